@@ -1,7 +1,7 @@
 //! Compares this crate with NeXosim on a full simulation of a closed-loop hub, with identical tasks and departures.
 //!
-//! Run it with `cargo bench --bench hub`. To set the agent counts and the number of rounds, use
-//! `cargo bench --bench hub -- 1000 10000 --rounds 5`.
+//! Run it with `cargo bench -p ceiling-benches --bench hub`. To set the agent counts and the number of rounds, use
+//! `cargo bench -p ceiling-benches --bench hub -- 1000 10000 --rounds 5`.
 //!
 //! With `--memory`, it runs each agent count once with ten tasks per agent, and prints the peak memory of the process.
 //! Pass one agent count at a time, because the peak is never reset.

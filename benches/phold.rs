@@ -2,8 +2,8 @@
 //! schedules another at a random agent after an exponential delay.
 //!
 //! It compares this crate's kernel, in a full event loop, with NeXosim, desque and bare priority queues. Run it with
-//! `cargo bench --bench phold`. To set the agent counts and the number of rounds, use
-//! `cargo bench --bench phold -- 1000 100000 --rounds 5`.
+//! `cargo bench -p ceiling-benches --bench phold`. To set the agent counts and the number of rounds, use
+//! `cargo bench -p ceiling-benches --bench phold -- 1000 100000 --rounds 5`.
 
 #[path = "phold/bare.rs"]
 mod bare;

@@ -1,8 +1,8 @@
 //! Measures the CPU time and the memory of outcome routing, by both routes, on the workload of
 //! `scenarios/hub_against_outcome_routing.toml`.
 //!
-//! Run it with `cargo bench --bench routing`. To set the agent counts and the number of rounds, use
-//! `cargo bench --bench routing -- 100 10000 --rounds 5`.
+//! Run it with `cargo bench -p ceiling-benches --bench routing`. To set the agent counts and the number of rounds, use
+//! `cargo bench -p ceiling-benches --bench routing -- 100 10000 --rounds 5`.
 //!
 //! Each measurement is a process of its own, so that its peak memory is that of one run. The agent counts take turns,
 //! because the speed of a shared machine drifts. It needs Linux.

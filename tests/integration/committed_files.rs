@@ -6,15 +6,16 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
+use ceiling_testing::in_repository;
+
 use crate::readme::{links, pages};
-use crate::sweep::of_package;
 
 const RESULTS_BYTES_MAX: u64 = 8_000_000;
 
 /// Runs git in the repository, and returns the paths that it prints.
 fn git<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let output =
-        Command::new("git").args(arguments).current_dir(of_package("")).output().expect("git starts");
+        Command::new("git").args(arguments).current_dir(in_repository("")).output().expect("git starts");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).lines().map(str::to_owned).collect()
 }
@@ -22,7 +23,7 @@ fn git<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Vec<String> {
 #[test]
 #[ignore = "needs git"]
 fn results_stay_within_their_size_limit_with_tools() {
-    let size = |name: &String| fs::metadata(of_package(name)).expect("a committed file exists").len();
+    let size = |name: &String| fs::metadata(in_repository(name)).expect("a committed file exists").len();
     let bytes: u64 = git(["ls-files", "results"]).iter().map(size).sum();
     assert!((1..=RESULTS_BYTES_MAX).contains(&bytes), "results/ has {bytes} committed bytes");
     let forced = git(["ls-files", "--cached", "--ignored", "--exclude-standard", "results"]);
@@ -32,7 +33,7 @@ fn results_stay_within_their_size_limit_with_tools() {
 #[test]
 #[ignore = "needs git"]
 fn every_linked_file_is_committed_with_tools() {
-    let committed = git(["ls-files"]).into_iter().filter_map(|name| of_package(&name).canonicalize().ok());
+    let committed = git(["ls-files"]).into_iter().filter_map(|name| in_repository(&name).canonicalize().ok());
     let committed: Vec<PathBuf> = committed.collect();
     for page in pages() {
         let text = fs::read_to_string(&page).expect("the page can be read");
@@ -54,7 +55,8 @@ fn every_manifest_entry_matches_its_hash_or_is_ignored_with_tools() {
     let committed: BTreeSet<String> = git(["ls-files", "results"]).into_iter().collect();
     let mut omitted = Vec::new();
     for directory in committed.iter().filter_map(|name| name.strip_suffix("/manifest.json")) {
-        let bytes = fs::read(of_package(&format!("{directory}/manifest.json"))).expect("the manifest exists");
+        let bytes =
+            fs::read(in_repository(&format!("{directory}/manifest.json"))).expect("the manifest exists");
         let manifest: serde_json::Value = serde_json::from_slice(&bytes).expect("a manifest is JSON");
         let tables = manifest["files_blake3"].as_object().expect("a manifest has hashes").keys();
         let others =
@@ -64,7 +66,7 @@ fn every_manifest_entry_matches_its_hash_or_is_ignored_with_tools() {
             let hash = manifest["files_blake3"][name].as_str().or(manifest["charts_blake3"][name].as_str());
             assert!(hash.is_some() || name.ends_with(".png") || name == "timing.csv", "{path} has no hash");
             if committed.contains(&path) {
-                let bytes = fs::read(of_package(&path)).expect("a committed file exists");
+                let bytes = fs::read(in_repository(&path)).expect("a committed file exists");
                 assert_eq!(Some(blake3::hash(&bytes).to_hex().as_str()), hash, "{path}");
             } else {
                 omitted.push(path);
@@ -74,4 +76,11 @@ fn every_manifest_entry_matches_its_hash_or_is_ignored_with_tools() {
     let ignored = git(["check-ignore"].into_iter().chain(omitted.iter().map(String::as_str)));
     omitted.retain(|path| !ignored.contains(path));
     assert!(omitted.is_empty(), "neither committed nor ignored: {omitted:?}");
+}
+
+/// Tests find public data through `CEILING_DATA`. Only CI names its own copy.
+#[test]
+#[ignore = "needs git"]
+fn only_ci_names_a_directory_of_public_data_with_tools() {
+    assert_eq!(git(["grep", "-lF", &["..", "shared"].join("/")]), [".ci/run"]);
 }

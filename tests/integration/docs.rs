@@ -4,10 +4,9 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
+use ceiling_testing::in_repository;
 use saphyr::{LoadableYamlNode, YamlOwned};
 use tempfile::TempDir;
-
-use crate::sweep::of_package;
 
 /// A fenced code block in a Markdown page.
 struct Block {
@@ -17,7 +16,7 @@ struct Block {
 
 /// Returns the code blocks of a page, in order.
 fn blocks(page: &str) -> Vec<Block> {
-    let text = fs::read_to_string(of_package(page)).unwrap_or_else(|error| panic!("{page}: {error}"));
+    let text = fs::read_to_string(in_repository(page)).unwrap_or_else(|error| panic!("{page}: {error}"));
     let mut blocks = Vec::new();
     let mut open: Option<Block> = None;
     for line in text.lines() {
@@ -98,7 +97,7 @@ fn documented_commands_print_the_output_shown_with_tools() {
         let directory = temp_directory();
         // Some pages read the recordings of the repository.
         assert_success(
-            &run(directory.path(), &format!("ln -s '{}' tests", of_package("tests").display())),
+            &run(directory.path(), &format!("ln -s '{}' tests", in_repository("tests").display())),
             "ln",
         );
         let consoles = blocks(page).into_iter().filter(|block| block.language == "console");
@@ -127,7 +126,7 @@ fn the_tables_of_the_agent_guide_form_a_valid_scenario() {
     let directory = temp_directory();
     let path = directory.path().join("agent.toml");
     fs::write(&path, &scenario).expect("the scenario can be written");
-    let checked = Command::new(env!("CARGO_BIN_EXE_ceiling")).arg("check").arg(path).output();
+    let checked = crate::program().arg("check").arg(path).output();
     assert_success(&checked.expect("the program starts"), &scenario);
 }
 
@@ -190,10 +189,10 @@ fn the_documented_gitlab_script_succeeds_with_tools() {
 
 #[test]
 fn the_ci_guide_lists_only_real_exit_codes() {
-    let codes =
-        Command::new(env!("CARGO_BIN_EXE_ceiling")).arg("exit-codes").output().expect("the program starts");
+    let codes = crate::program().arg("exit-codes").output().expect("the program starts");
     let known = String::from_utf8_lossy(&codes.stdout).into_owned();
-    let page = fs::read_to_string(of_package("docs/how-to/compare-in-ci.md")).expect("the page can be read");
+    let page =
+        fs::read_to_string(in_repository("docs/how-to/compare-in-ci.md")).expect("the page can be read");
     let documented = page.lines().filter_map(|line| line.strip_prefix("| ")?.split_once(' '));
     let documented: Vec<&str> =
         documented.map(|(code, _)| code).filter(|code| code.parse::<u8>().is_ok()).collect();

@@ -12,9 +12,8 @@ mod excerpt;
 use std::collections::BTreeMap;
 use std::fs;
 
+use ceiling_testing::in_repository;
 use coordination_ceiling::metrics::MetricKey;
-
-use crate::sweep::of_package;
 
 const FILES: [&str; 3] =
     ["results/findings.md", "results/findings_coordination.md", "results/findings_elections.md"];
@@ -206,7 +205,7 @@ fn with_current_tables(text: &str) -> String {
 #[test]
 fn the_tables_match_the_committed_results() {
     let is_update = std::env::var_os("UPDATE_RESULTS").is_some();
-    let pages = FILES.map(|file| fs::read_to_string(of_package(file)).expect("the page exists"));
+    let pages = FILES.map(|file| fs::read_to_string(in_repository(file)).expect("the page exists"));
     let mut by_scenario: BTreeMap<String, Vec<TableSpec>> = BTreeMap::new();
     for spec in pages.iter().flat_map(|page| page.lines()).filter_map(parse_marker) {
         by_scenario.entry(spec.scenario.clone()).or_default().push(spec);
@@ -215,7 +214,7 @@ fn the_tables_match_the_committed_results() {
         excerpt::check(scenario, tables, is_update);
     }
     for file in FILES {
-        let path = of_package(file);
+        let path = in_repository(file);
         let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{file}: {error}"));
         let expected = with_current_tables(&text);
         assert!(expected.contains("<!-- table: "), "{file} has tables");
@@ -231,7 +230,7 @@ fn the_tables_match_the_committed_results() {
 /// proportional to the agent count, so the committed runs imply each ceiling. Their intervals are up to ± 3 %.
 #[test]
 fn the_ceilings_of_looping_agents_agree_with_the_committed_results() {
-    let page = fs::read_to_string(of_package(FILES[0])).expect("the page exists");
+    let page = fs::read_to_string(in_repository(FILES[0])).expect("the page exists");
     let is_wanted = |spec: &TableSpec| spec.has_combinations && spec.scenario == "loops_under_a_quota";
     let spec = page.lines().filter_map(parse_marker).find(is_wanted).expect("the page has the marker");
     let values = summary(&spec, &excerpt::read(&spec.scenario)).values;

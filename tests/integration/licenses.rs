@@ -2,13 +2,13 @@
 
 use std::fs;
 
-use crate::sweep::of_package;
+use ceiling_testing::in_repository;
 
 const FONTS: &str = "crates/charts/src/fonts";
 const SCRIPTS: &str = "crates/report/src/page/assets/licenses";
 
 fn text(path: &str) -> String {
-    fs::read_to_string(of_package(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+    fs::read_to_string(in_repository(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
 #[test]
@@ -22,7 +22,7 @@ fn the_wheel_includes_the_license_files() {
 
 #[test]
 fn every_font_has_a_license() {
-    for entry in fs::read_dir(of_package(FONTS)).expect("the fonts exist") {
+    for entry in fs::read_dir(in_repository(FONTS)).expect("the fonts exist") {
         let name =
             entry.expect("the entry can be read").file_name().into_string().expect("the name is UTF-8");
         let license = match name.as_str() {

@@ -4,6 +4,7 @@
 
 mod cli;
 mod committed_files;
+mod committed_results;
 mod docs;
 mod encodings_and_spellings;
 mod findings;
@@ -17,7 +18,16 @@ mod readers;
 mod readme;
 mod released;
 mod shipped_checks;
+mod starts;
 #[expect(dead_code, reason = "the tests of ceiling-study use the rest")]
 #[path = "../../crates/study/tests/simulation/sweep.rs"]
 mod sweep;
 mod tidy;
+
+/// Returns a command that runs the program under test.
+fn program() -> std::process::Command {
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_ceiling"));
+    // Most runs spend a quarter of their time on page faults in the images of their charts, unless pages are huge.
+    command.env("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1");
+    command
+}

@@ -7,6 +7,7 @@ mod learning;
 mod metamorphic;
 mod schema_coverage;
 
+use ceiling_testing::{sized, two_forms};
 use coordination_ceiling::fuzz::parts::{Hub, duration_or_none, hub};
 use coordination_ceiling::metrics::Metric::{self, *};
 use coordination_ceiling::metrics::{RunStatus, RunSummary};
@@ -17,6 +18,10 @@ use crate::sweep::Sweep;
 
 fn fixed_seed_config() -> Config {
     Config { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Config::with_cases(48) }
+}
+
+fn config_of_form() -> Config {
+    Config { cases: sized(12, 48), ..fixed_seed_config() }
 }
 
 /// A scenario with one hub.
@@ -175,20 +180,22 @@ fn metric_value(summary: &RunSummary, metric: Metric) -> f64 {
     summary.figures.get(metric).unwrap_or_else(|| panic!("the run has no value for {}", metric.name()))
 }
 
-proptest! {
-    #![proptest_config(fixed_seed_config())]
-
-    /// A run only produces a summary if its conservation checks pass, so this also covers the sum of the latency
-    /// components and Little's law at every station.
-    #[test]
-    fn work_and_messages_are_conserved(drawn in drawn()) {
+/// A run only produces a summary if its conservation checks pass, so this also covers the sum of the latency
+/// components and Little's law at every station.
+#[test]
+fn work_and_messages_are_conserved() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in drawn())| {
         let counts = drawn.run(&[]).counts;
         prop_assert_eq!(counts.released, counts.completed + counts.lost + counts.in_progress);
         prop_assert_eq!(counts.sent, counts.delivered + counts.dropped + counts.in_flight);
-    }
+    });
+}
 
-    #[test]
-    fn the_mean_latency_components_add_up_to_the_mean_latency(drawn in drawn()) {
+#[test]
+fn the_mean_latency_components_add_up_to_the_mean_latency() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in drawn())| {
         let summary = drawn.run(&[]);
         // An unfinished task contributes its latency so far, but not its components, so only complete runs qualify.
         prop_assume!(summary.status == RunStatus::Complete && summary.figures.get(TaskLatencyMean).is_some());
@@ -198,10 +205,13 @@ proptest! {
         let outside_s = metric_value(&summary, DecideMean) + metric_value(&summary, WaitForAgentMean);
         let coordination_s = metric_value(&summary, CoordinationLatencyMean);
         prop_assert!((latency_s - outside_s - coordination_s).abs() <= 1e-9 + 1e-9 * latency_s);
-    }
+    });
+}
 
-    #[test]
-    fn utilizations_are_between_0_and_1_and_quantiles_are_sorted(drawn in drawn()) {
+#[test]
+fn utilizations_are_between_0_and_1_and_quantiles_are_sorted() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in drawn())| {
         let summary = drawn.run(&[]);
         prop_assume!(summary.status != RunStatus::Unstable && summary.figures.get(TaskLatencyMean).is_some());
         for utilization in [HubCpu, HottestStation, AgentsBusy] {
@@ -212,31 +222,66 @@ proptest! {
         prop_assert!(quantiles.is_sorted(), "{:?}", quantiles);
         prop_assert!(metric_value(&summary, TaskLatencyMean) <= quantiles[3]);
         prop_assert!(metric_value(&summary, HottestStation) >= metric_value(&summary, HubCpu));
-    }
+    });
+}
 
-    /// Busy time equals completions × demand, except for jobs that straddle either end of the measurement window.
-    #[test]
-    fn the_utilization_law_holds(drawn in plain_closed()) {
+/// In a FIFO queue with the same arrivals and demands, an additional core never increases any wait (Kiefer and
+/// Wolfowitz 1955).
+#[test]
+fn one_more_core_never_lengthens_a_wait() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in plain_open())| {
+        let submit = format!("topology.coordination.hub.submit={}", drawn.hub.result);
+        let wait_s = |cores: u32| {
+            let cores = format!("topology.coordination.hub.cores={cores}");
+            let overrides = [&submit, "topology.coordination.hub.result=0 s", &cores, "drain=1000 s"];
+            metric_value(&drawn.run(&overrides), HubWaitMean)
+        };
+        prop_assert!(wait_s(drawn.hub.cores + 1) <= wait_s(drawn.hub.cores) + 1e-12);
+    });
+}
+
+#[test]
+fn an_overloaded_hub_never_reports_a_steady_state() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in plain_open(), load in 1.5..4.0_f64)| {
+        let drawn = Drawn { arrivals: Arrivals::Open { load, cv: 1.0 }, ..drawn };
+        let status = drawn.run(&["drain=5 s"]).status;
+        prop_assert!(status >= RunStatus::NoSteadyState, "{}", status.name());
+    });
+}
+
+/// Busy time equals completions × demand, except for jobs that straddle either end of the measurement window.
+#[test]
+fn the_utilization_law_holds() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in plain_closed())| {
         let summary = drawn.run(&[]);
         let cores = f64::from(drawn.hub.cores);
         let busy_s = metric_value(&summary, HubCpu) * cores * WINDOW_S;
         let served_s = metric_value(&summary, Throughput) * WINDOW_S * DEMAND_S;
         let cut_off_s = DEMAND_S * (drawn.client_count() + cores);
         prop_assert!((busy_s - served_s).abs() <= cut_off_s, "{} s busy, {} s served", busy_s, served_s);
-    }
+    });
+}
 
-    #[test]
-    fn throughput_is_bounded_by_both_the_hub_and_the_agents(drawn in plain_closed()) {
+#[test]
+fn throughput_is_bounded_by_both_the_hub_and_the_agents() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in plain_closed())| {
         let drawn = Drawn { solve: String::from("\"800 ms\""), extras: "", ..drawn };
         let summary = drawn.run(&[]);
         let (hub_bound, agent_bound) = (f64::from(drawn.hub.cores) / DEMAND_S, drawn.client_count() / 0.8);
         let cut_off = (drawn.client_count() + f64::from(drawn.hub.cores)) / WINDOW_S;
         prop_assert!(metric_value(&summary, Throughput) <= hub_bound.min(agent_bound) + cut_off);
-    }
+    });
+}
 
-    /// Relates three metrics that are measured independently: jobs at the hub, throughput, and time at the hub.
-    #[test]
-    fn littles_law_holds_at_the_hub(drawn in plain_closed()) {
+/// Relates three metrics that are measured independently: jobs at the hub, throughput, and time at the hub.
+#[test]
+fn littles_law_holds_at_the_hub() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in plain_closed())| {
         let drawn = Drawn { hub: Hub { dispatch: "with_result", ..drawn.hub }, ..drawn };
         let summary = drawn.run(&[]);
         let present = metric_value(&summary, HubLevelMean);
@@ -245,25 +290,15 @@ proptest! {
         let cut_off = 2.0 * drawn.client_count() * metric_value(&summary, TaskLatencyMax) / WINDOW_S;
         let cut_off = cut_off.min(0.1 * drawn.client_count());
         prop_assert!((present - passed).abs() <= cut_off, "{} present, {} passed", present, passed);
-    }
+    });
+}
 
-    /// In a FIFO queue with the same arrivals and demands, an additional core never increases any wait (Kiefer and
-    /// Wolfowitz 1955).
-    #[test]
-    fn one_more_core_never_lengthens_a_wait(drawn in plain_open()) {
-        let submit = format!("topology.coordination.hub.submit={}", drawn.hub.result);
-        let wait_s = |cores: u32| {
-            let cores = format!("topology.coordination.hub.cores={cores}");
-            let overrides = [&submit, "topology.coordination.hub.result=0 s", &cores, "drain=1000 s"];
-            metric_value(&drawn.run(&overrides), HubWaitMean)
-        };
-        prop_assert!(wait_s(drawn.hub.cores + 1) <= wait_s(drawn.hub.cores) + 1e-12);
-    }
-
-    /// In a closed loop, a faster hub also receives more tasks, so the theorem does not apply. It holds approximately
-    /// if the agents are not synchronized.
-    #[test]
-    fn one_more_core_does_not_noticeably_lengthen_the_wait_in_a_closed_loop(drawn in plain_closed()) {
+/// In a closed loop, a faster hub also receives more tasks, so the theorem does not apply. It holds approximately
+/// if the agents are not synchronized.
+#[test]
+fn one_more_core_does_not_noticeably_lengthen_the_wait_in_a_closed_loop() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in plain_closed())| {
         let hub = Hub { discipline: "fifo", ..drawn.hub };
         let solve = String::from("{ exponential = { mean = \"1 s\" } }");
         let drawn = Drawn { hub, solve, ..drawn };
@@ -271,19 +306,15 @@ proptest! {
             metric_value(&drawn.run(&[&format!("topology.coordination.hub.cores={cores}")]), HubWaitMean)
         };
         prop_assert!(wait_s(drawn.hub.cores + 1) <= 1.05 * wait_s(drawn.hub.cores) + 1e-4);
-    }
+    });
+}
 
-    #[test]
-    fn an_overloaded_hub_never_reports_a_steady_state(drawn in plain_open(), load in 1.5..4.0_f64) {
-        let drawn = Drawn { arrivals: Arrivals::Open { load, cv: 1.0 }, ..drawn };
-        let status = drawn.run(&["drain=5 s"]).status;
-        prop_assert!(status >= RunStatus::NoSteadyState, "{}", status.name());
-    }
-
-    #[test]
-    fn a_lightly_loaded_hub_reaches_a_steady_state(drawn in plain_open(), load in 0.05..0.5_f64) {
+#[test]
+fn a_lightly_loaded_hub_reaches_a_steady_state() {
+    two_forms!();
+    proptest!(config_of_form(), |(drawn in plain_open(), load in 0.05..0.5_f64)| {
         let drawn = Drawn { arrivals: Arrivals::Open { load, cv: 1.0 }, ..drawn };
         let status = drawn.run(&[]).status;
         prop_assert!(status == RunStatus::Complete, "{}", status.name());
-    }
+    });
 }

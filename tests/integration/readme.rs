@@ -3,18 +3,16 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
-use crate::sweep::of_package;
+use ceiling_testing::in_repository;
 
 fn text(path: &str) -> String {
-    fs::read_to_string(of_package(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+    fs::read_to_string(in_repository(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
 /// Runs the program with `arguments`, and returns its stdout.
 fn printed(arguments: &[&str]) -> String {
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_ceiling")).args(arguments).output().expect("the program starts");
+    let output = crate::program().args(arguments).output().expect("the program starts");
     assert!(output.status.success(), "{arguments:?}");
     String::from_utf8(output.stdout).expect("the output is UTF-8")
 }
@@ -36,9 +34,9 @@ fn the_reference_shows_the_scenario_that_init_writes() {
 
 #[test]
 fn the_reference_shows_the_actual_error_messages() {
-    let checked = Command::new(env!("CARGO_BIN_EXE_ceiling"))
+    let checked = crate::program()
         .args(["check", "readme.toml"])
-        .current_dir(of_package("tests/data/bad"))
+        .current_dir(in_repository("tests/data/bad"))
         .output()
         .expect("the program starts");
     assert_eq!(checked.status.code(), Some(65));
@@ -63,7 +61,7 @@ fn documented_commands_refer_to_existing_files() {
         "tests/all",
         "scenarios/oracles",
     ] {
-        assert!(of_package(path).exists(), "{path}");
+        assert!(in_repository(path).exists(), "{path}");
     }
     assert!(
         text("docs/how-to/replay-a-request-log.md")
@@ -112,7 +110,7 @@ fn every_metric_is_documented() {
 #[test]
 fn every_scenario_is_listed() {
     let list = text("scenarios/README.md");
-    for entry in fs::read_dir(of_package("scenarios")).expect("the directory exists") {
+    for entry in fs::read_dir(in_repository("scenarios")).expect("the directory exists") {
         let name =
             entry.expect("the entry can be read").file_name().into_string().expect("the name is UTF-8");
         assert!(!name.ends_with(".toml") || list.contains(&format!("({name})")), "{name}");
@@ -123,7 +121,7 @@ fn every_scenario_is_listed() {
 pub(crate) fn pages() -> Vec<PathBuf> {
     let directories =
         ["", "docs", "docs/how-to", "docs/reference", "docs/explanation", "scenarios", "results"]
-            .map(of_package);
+            .map(in_repository);
     let entries =
         directories.iter().flat_map(|directory| fs::read_dir(directory).expect("the directory exists"));
     let paths = entries.map(|entry| entry.expect("the entry can be read").path());

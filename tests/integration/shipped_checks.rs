@@ -3,14 +3,13 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use ceiling_testing::in_repository;
 use coordination_ceiling::analysis::Verdict;
 use coordination_ceiling::experiment::{Cell, CellResult, RunResult};
 use coordination_ceiling::metrics::{Figures, MetricKey, RunCounts, RunStatus, RunSummary};
 use coordination_ceiling::report::{Judged, SweepStudy};
 use coordination_ceiling::scenario::document::Sources;
 use coordination_ceiling::scenario::{FilesIn, LoadedSweep, StatementKind};
-
-use crate::sweep::of_package;
 
 /// Synthetic substitutes for the real traces, which are not in the repository. A trace is needed only to load the
 /// scenario, and does not affect the verdicts.
@@ -21,20 +20,20 @@ const SYNTHETIC_TRACES: [(&str, &str); 2] = [
 
 /// Loads a shipped scenario.
 fn load(name: &str) -> LoadedSweep {
-    let path = of_package(&format!("scenarios/{name}.toml"));
+    let path = in_repository(&format!("scenarios/{name}.toml"));
     let mut sources = Sources::read(&path).unwrap_or_else(|errors| panic!("{errors}"));
     if let Some((_, trace)) = SYNTHETIC_TRACES.into_iter().find(|(replay, _)| *replay == name) {
-        let file = format!("workload.arrivals.trace.file={:?}", of_package(trace).to_string_lossy());
+        let file = format!("workload.arrivals.trace.file={:?}", in_repository(trace).to_string_lossy());
         // The synthetic traces are shorter than the real ones, so the scenario's own warm-up does not fit.
         sources = sources.with_overrides([file.as_str(), "warm_up=auto"]);
     }
-    let files = FilesIn::new(of_package("scenarios"));
+    let files = FilesIn::new(in_repository("scenarios"));
     LoadedSweep::from_sources(sources, name, files).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
 /// Returns the names of the shipped scenarios, sorted.
 fn names() -> Vec<String> {
-    let entries = fs::read_dir(of_package("scenarios")).expect("scenarios are shipped");
+    let entries = fs::read_dir(in_repository("scenarios")).expect("scenarios are shipped");
     let paths = entries.map(|entry| entry.expect("an entry can be read").path());
     let files = paths.filter(|path| path.extension().is_some_and(|extension| extension == "toml"));
     let mut names: Vec<String> =
@@ -78,7 +77,7 @@ fn run(fields: &BTreeMap<&str, &str>) -> RunResult {
 
 /// Returns the committed results of a scenario for each sweep combination, or `None` if there are none.
 fn results(name: &str, loaded: &LoadedSweep) -> Option<Vec<Vec<CellResult>>> {
-    let mut reader = csv::Reader::from_path(of_package(&format!("results/{name}/runs.csv"))).ok()?;
+    let mut reader = csv::Reader::from_path(in_repository(&format!("results/{name}/runs.csv"))).ok()?;
     let header = reader.headers().expect("the CSV has a header").clone();
     let matches_combination = |combination: &usize, fields: &BTreeMap<&str, &str>| {
         let mut values = loaded.axes().iter().zip(loaded.values(*combination));
@@ -107,7 +106,7 @@ fn results(name: &str, loaded: &LoadedSweep) -> Option<Vec<Vec<CellResult>>> {
 /// Returns the committed verdict of each check, by its description. Checks that need a search cannot be recomputed from
 /// `runs.csv`.
 fn recorded(name: &str) -> BTreeMap<String, String> {
-    let path = of_package(&format!("results/{name}/verdicts.csv"));
+    let path = in_repository(&format!("results/{name}/verdicts.csv"));
     let mut reader = csv::Reader::from_path(path).expect("verdicts are committed");
     let header = reader.headers().expect("the CSV has a header").clone();
     let records = reader.records().map(|record| record.expect("the row is valid CSV"));

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::sweep::of_package;
+use ceiling_testing::in_repository;
 
 const LINE_COUNT_MAX: usize = 400;
 
@@ -97,7 +97,7 @@ fn leading_identifier(text: &str) -> String {
 
 /// Returns every Rust file under the given directories, sorted by path.
 fn files(directories: &[&str]) -> Vec<SourceFile> {
-    let root = of_package("");
+    let root = in_repository("");
     let paths = directories.iter().flat_map(|directory| rust_files(&root.join(directory)));
     let name =
         |path: &Path| path.strip_prefix(&root).expect("the path is under the root").display().to_string();
@@ -123,15 +123,17 @@ fn rust_files(directory: &Path) -> Vec<PathBuf> {
 
 /// Returns the layers in the order in which ARCHITECTURE.md lists them.
 fn layers() -> Vec<String> {
-    let text = fs::read_to_string(of_package("ARCHITECTURE.md")).expect("ARCHITECTURE.md exists");
+    let text = fs::read_to_string(in_repository("ARCHITECTURE.md")).expect("ARCHITECTURE.md exists");
     let list = text.lines().skip_while(|line| *line != "crates/").skip(1).take_while(|line| *line != "```");
     let names = list.filter(|line| line.starts_with("  ")).filter_map(|line| line.split_whitespace().next());
     names.filter_map(|name| Some(name.strip_suffix('/')?.to_owned())).collect()
 }
 
-/// Returns the source files of the libraries and the command, excluding build scripts and their helper crate.
+/// Returns the source files of the libraries and the command, excluding the helper crates of build scripts and tests.
 fn sources() -> Vec<SourceFile> {
-    let is_source = |file: &SourceFile| file.name.contains("src/") && file.layer() != Some("source_hash");
+    let is_source = |file: &SourceFile| {
+        file.name.contains("src/") && !matches!(file.layer(), Some("source_hash" | "testing"))
+    };
     files(&["src", "crates"]).into_iter().filter(is_source).collect()
 }
 
@@ -240,4 +242,29 @@ fn only_the_allowed_layers_access_files() {
 #[test]
 fn no_source_file_uses_a_hash_map_or_hash_set() {
     assert_none(lines_with(&["HashMap", "HashSet"], |_| false));
+}
+
+/// The test profile in `Cargo.toml` turns debug assertions off for most other crates.
+#[test]
+fn only_core_and_model_have_debug_assertions() {
+    let is_enabled =
+        |file: &SourceFile| ["crates/core/", "crates/model/"].iter().any(|at| file.name.starts_with(at));
+    assert_none(lines_with(&["debug_assert"], is_enabled));
+}
+
+/// Searching a crate for examples takes `cargo test` a second, so the crates without any set `doctest = false`.
+#[test]
+fn every_example_in_a_doc_comment_is_tested() {
+    let is_untested = |file: &SourceFile| {
+        let package = file.name.split_once("src/").map_or("", |(package, _)| package);
+        let manifest = fs::read_to_string(in_repository(package).join("Cargo.toml"));
+        let blocks = file
+            .text
+            .lines()
+            .filter_map(|line| line.trim_start().strip_prefix("//")?.get(1..)?.strip_prefix(" ```"));
+        let has_example =
+            blocks.step_by(2).any(|language| !["text", "toml", "json", "csv", "sh"].contains(&language));
+        has_example && manifest.expect("a crate has a manifest").contains("doctest = false")
+    };
+    assert_none(files(&["src", "crates"]).into_iter().filter(is_untested).map(|file| file.name));
 }

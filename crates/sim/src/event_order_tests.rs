@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
-use ceiling_model::swarm::{AgentId, Coordination, Learning, Recorder, StationId, Task};
+use ceiling_model::coordination::CoordinationPlane;
+use ceiling_model::swarm::{AgentId, Recorder, StationId, Task};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{FilesIn, Loaded};
 use proptest::prelude::*;
 
-use super::planes::{PlanesVisitor, with_planes};
 use super::request::RunRequest;
 
 /// Records the order in which sequence numbers are assigned and handled, and which workflows complete.
@@ -33,24 +33,6 @@ impl Recorder for OrderLog {
     }
 }
 
-struct ObservedRun<'r, 'a>(&'r RunRequest<'a>);
-
-impl PlanesVisitor for ObservedRun<'_, '_> {
-    type Outcome = OrderLog;
-
-    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
-        self,
-        coordination: &C,
-        learning: &L,
-    ) -> OrderLog {
-        let run =
-            self.0.begin::<C, L, _, IS_PLAIN>(coordination, learning, OrderLog::default(), self.0.settings());
-        let mut run = run.expect("the work can be read");
-        run.finish().expect("the work can be read");
-        run.into_recorder()
-    }
-}
-
 fn run_and_observe(text: &str, tie_order: TieOrder) -> OrderLog {
     let loaded =
         Loaded::from_sources(Sources::from_text("in a test", text), "a test", &mut FilesIn::new("."));
@@ -66,7 +48,18 @@ fn run_and_observe(text: &str, tie_order: TieOrder) -> OrderLog {
         queue_kind: QueueKind::Auto,
         tie_order,
     };
-    with_planes(request.topology, ObservedRun(&request))
+    let CoordinationPlane::EventSpine(log) = &request.topology.coordination else {
+        panic!("no event log in {text}")
+    };
+    let run = request.begin::<_, _, _, false>(
+        log,
+        &request.topology.learning,
+        OrderLog::default(),
+        request.settings(),
+    );
+    let mut run = run.expect("the work can be read");
+    run.finish().expect("the work can be read");
+    run.into_recorder()
 }
 
 /// Builds a scenario with an event log over a network that reorders and drops messages. The workflow has one step for

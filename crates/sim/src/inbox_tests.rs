@@ -1,11 +1,11 @@
 //! Checks that the short path for events at inboxes has the same effect as the general one, which a traced run takes.
 
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
+use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::internal::TraceOrder;
-use ceiling_model::swarm::{Coordination, Learning};
+use ceiling_model::swarm::Coordination;
 use ceiling_scenario::Model;
 
-use super::planes::{PlanesVisitor, with_planes};
 use super::recorder::StandardRecorder;
 use super::request::RunRequest;
 
@@ -26,34 +26,21 @@ topology = [
 "#;
 
 /// Returns the digest and the totals of a run as text.
-struct Totals<'r, 'a> {
-    request: &'r RunRequest<'a>,
-    is_traced: bool,
-}
-
-impl PlanesVisitor for Totals<'_, '_> {
-    type Outcome = String;
-
-    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
-        self,
-        coordination: &C,
-        learning: &L,
-    ) -> String {
-        let settings = self.request.settings();
-        let recorder = StandardRecorder::for_pilot(settings.window);
-        let run = self.request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings);
-        let mut run = run.expect("the work can be read");
-        if self.is_traced {
-            let span = (SimTime::MAX, SimTime::MAX);
-            run.start_trace(TraceOrder { followed: None, finds_lost: false, span, job_count_max: 0 });
-        }
-        run.finish().expect("the work can be read");
-        let (digest, ended_at) = (run.digest(), run.now());
-        let totals = run.close().expect("the conservation checks pass");
-        assert!(totals.counts.events > 3_000, "{:?}", totals.counts);
-        let traffic = (totals.link_count, totals.bytes_by_kind, totals.cpu_ns_by_kind, totals.state_bytes);
-        format!("{digest} {ended_at} {:?} {:?} {traffic:?}", totals.counts, totals.busiest)
+fn totals<C: Coordination + Clone>(request: &RunRequest<'_>, coordination: &C, is_traced: bool) -> String {
+    let settings = request.settings();
+    let recorder = StandardRecorder::for_pilot(settings.window);
+    let run = request.begin::<_, _, _, false>(coordination, &request.topology.learning, recorder, settings);
+    let mut run = run.expect("the work can be read");
+    if is_traced {
+        let span = (SimTime::MAX, SimTime::MAX);
+        run.start_trace(TraceOrder { followed: None, finds_lost: false, span, job_count_max: 0 });
     }
+    run.finish().expect("the work can be read");
+    let (digest, ended_at) = (run.digest(), run.now());
+    let totals = run.close().expect("the conservation checks pass");
+    assert!(totals.counts.events > 3_000, "{:?}", totals.counts);
+    let traffic = (totals.link_count, totals.bytes_by_kind, totals.cpu_ns_by_kind, totals.state_bytes);
+    format!("{digest} {ended_at} {:?} {:?} {traffic:?}", totals.counts, totals.busiest)
 }
 
 #[test]
@@ -71,8 +58,14 @@ fn a_traced_run_has_the_same_events_and_totals() {
             queue_kind: QueueKind::Auto,
             tie_order: TieOrder::Schedule,
         };
-        let [plain, traced] =
-            [false, true].map(|is_traced| with_planes(topology, Totals { request, is_traced }));
+        // Each plane that is named here compiles the event loop once more.
+        let [plain, traced] = [false, true].map(|is_traced| match &topology.coordination {
+            CoordinationPlane::Hub(plane) => totals(request, plane, is_traced),
+            CoordinationPlane::WorkQueue(plane) => totals(request, plane, is_traced),
+            CoordinationPlane::PointToPoint(plane) => totals(request, plane, is_traced),
+            CoordinationPlane::EventSpine(plane) => totals(request, plane, is_traced),
+            _ => panic!("{} has another plane", topology.name),
+        });
         assert_eq!(plain, traced, "{}", topology.name);
     }
 }

@@ -1,5 +1,7 @@
 //! Tests `ceiling run --dry-run`, which estimates time and memory without writing files.
 
+use ceiling_testing::{record_numbers, sized, two_forms};
+
 use super::{GOOD, Sandbox};
 
 #[test]
@@ -24,9 +26,22 @@ fn a_dry_run_mentions_pilot_runs_and_precision() {
 
 #[test]
 fn more_runs_are_estimated_to_take_more_memory() {
-    let axis = "[[sweep.axis]]\nkey = \"topology.coordination.hub.cores\"\nrange = { from = 1, to = 50000, step = 1 }\n";
-    let output = Sandbox::with(format!("{GOOD}\n{axis}")).ceiling(&["run", "scenario.toml", "--dry-run"]);
-    let text = output.data();
-    assert!(text.contains("100000 cells × 2 replicates = 200000 runs"), "{text}");
+    two_forms!();
+    // Either form has 200,000 runs. The time that the test takes depends on the number of cells.
+    let (value_count, replicates) = sized((1_000, "100"), (50_000, "2"));
+    let range = format!("range = {{ from = 1, to = {value_count}, step = 1 }}");
+    let sandbox = Sandbox::with(format!(
+        "{GOOD}\n[[sweep.axis]]\nkey = \"topology.coordination.hub.cores\"\n{range}\n"
+    ));
+    // The estimate of the time varies, so the output is not recorded.
+    let output = sandbox.command(&["run", "scenario.toml", "--dry-run", "--replicates", replicates]).output();
+    let output = output.expect("the program starts");
+    let text = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        text.contains(&format!("{} cells × {replicates} replicates = 200000 runs", 2 * value_count)),
+        "{text}"
+    );
     assert!(text.contains(" GiB of memory"), "{text}");
+    record_numbers(text.lines().next().unwrap_or_default());
 }

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use ceiling_testing::{sized, two_forms};
 use insta::assert_snapshot;
 
 use super::{GOOD, Sandbox};
@@ -45,11 +46,14 @@ fn explain_writes_a_chart_a_table_and_a_manifest() {
 /// Raising the hub's service time by 10 % lowers its ceiling by about 10 %, and vice versa.
 #[test]
 fn sensitivity_matches_theory_and_does_not_depend_on_the_thread_count() {
+    two_forms!();
     let sandbox = Sandbox::with(GOOD);
     let low_precision = ["--set", "ceiling.precision=20 %", "--quiet"];
+    // With shorter steps, the hub supports fewer agents.
+    let brief: &[&str] = sized(&["--set", "workload.task.solve=1 s"], &[]);
     for jobs in ["1", "2"] {
         let arguments = ["explain", "scenario.toml", "--agents", "10", "--jobs", jobs, "--out", jobs];
-        let output = sandbox.ceiling(&[&arguments[..], &low_precision].concat());
+        let output = sandbox.ceiling(&[&arguments[..], &low_precision, brief].concat());
         assert_eq!(output.code, Some(0), "{}", output.stderr);
     }
     let contents = sandbox.contents("1");
@@ -105,12 +109,14 @@ fn an_output_directory_that_cannot_be_created_is_rejected_before_the_run() {
 
 #[test]
 fn an_expectation_for_another_agent_count_does_not_change_the_output() {
+    two_forms!();
     let expectation =
         "\n[[expect]]\nmetric = \"hub CPU\"\ntopology = \"hub\"\nagents = 5\nat_most = \"99 %\"\n";
     let explain = |text: String| {
         let arguments =
             ["explain", "scenario.toml", "--agents", "10", "--set", "ceiling.precision=10 %", "--quiet"];
-        Sandbox::with(text).ceiling(&arguments).data().to_owned()
+        let small = sized(&["--set", "workload.task.solve=1 s"][..], &[]);
+        Sandbox::with(text).ceiling(&[&arguments, small].concat()).data().to_owned()
     };
     assert_eq!(explain(format!("{}{expectation}", super::GOOD)), explain(super::GOOD.to_owned()));
 }

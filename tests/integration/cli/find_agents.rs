@@ -1,5 +1,7 @@
 //! Tests `ceiling find` with named models, quotas, sessions, admission control and subagents.
 
+use ceiling_testing::{sized, two_forms};
+
 use super::Sandbox;
 
 const NESTED_SLOTS: &str =
@@ -108,6 +110,7 @@ fn a_quota_that_is_never_restored_has_no_steady_ceiling() {
 /// own window it uses a third of that.
 #[test]
 fn a_search_outlasts_the_sessions() {
+    two_forms!();
     let scenario = r#"
         agents = [4]
         duration = "60 s"
@@ -122,7 +125,13 @@ fn a_search_outlasts_the_sessions() {
         prompt = 100
         do = [{ call = "gpt", output = 0, time = "5 s" }]
     "#;
-    assert_number(&find(scenario, &["--agents", "100"]), "supports ", 0.8e6 / 6_300.0);
+    let tokens = sized(250e3, 1e6);
+    let quota = format!("model.gpt.tokens_per_minute={tokens}");
+    assert_number(
+        &find(scenario, &["--agents", "100", "--set", &quota]),
+        "supports ",
+        0.8 * tokens / 6_300.0,
+    );
 }
 
 /// A session lasts 7,000 s, so the run has a quarter of the stated load, which would overload the model.
@@ -172,8 +181,10 @@ fn default_latencies_of_a_model_are_named() {
 /// The quota admits 60 calls per minute, which 10 clients make. It caps the cost far below the limit.
 #[test]
 fn a_search_by_cost_stops_where_the_work_fails() {
+    two_forms!();
     let quota = ["model.gpt.tokens_per_minute=60000", "model.gpt.retry.max_attempts=1"];
-    let answer = find(CALLS, &["--set", quota[0], "--set", quota[1], "--limit", "cost per day <= 5000"]);
+    let options = ["--set", quota[0], "--set", quota[1], "--limit", "cost per day <= 5000"];
+    let answer = find(CALLS, &[&options[..], sized(&["--set", "duration=900 s"][..], &[])].concat());
     assert!(answer.starts_with("app: supports 10") && answer.contains("abandoned <= 1 %"), "{answer}");
 }
 

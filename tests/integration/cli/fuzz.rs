@@ -1,5 +1,7 @@
 //! Tests `ceiling fuzz`, which checks properties on random scenarios.
 
+use ceiling_testing::{sized, two_forms};
+
 use super::Sandbox;
 
 #[test]
@@ -14,7 +16,9 @@ fn the_output_does_not_depend_on_the_thread_count() {
 
 #[test]
 fn short_runs_are_checked_too() {
+    two_forms!();
+    let count = sized("15", "300");
     let output = Sandbox::with("")
-        .ceiling(&["fuzz", "--seed", "1002", "--count", "300", "--events", "100", "--quiet"]);
-    assert!(output.data().starts_with("all properties hold in 300 scenarios ("), "{output:?}");
+        .ceiling(&["fuzz", "--seed", "1002", "--count", count, "--events", "100", "--quiet"]);
+    assert!(output.data().starts_with(&format!("all properties hold in {count} scenarios (")), "{output:?}");
 }

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 
+use ceiling_testing::{every, two_forms};
 use insta::assert_snapshot;
 use serde_json::{Value, json};
 
@@ -167,7 +168,8 @@ fn bundled_scenarios() -> Vec<(PathBuf, Vec<String>)> {
 
 #[test]
 fn every_bundled_scenario_round_trips_through_show() {
-    for (path, changes) in bundled_scenarios() {
+    two_forms!();
+    for (path, changes) in every(5, bundled_scenarios()) {
         let sandbox = Sandbox::with("");
         let data = ["identical_problem", "one_rumour"].map(|name| format!("scenarios/data/{name}.csv"));
         for trace in [TRACE, MOONCAKE].into_iter().chain(data.iter().map(String::as_str)) {

@@ -2,6 +2,8 @@
 
 use std::process::Command;
 
+use ceiling_testing::{sized, two_forms};
+
 use super::{CommandOutput, Sandbox};
 
 const BRIEF: &str = r#"
@@ -30,17 +32,22 @@ fn tables(count: u32, table: impl Fn(u32) -> String) -> String {
     (0..count).map(table).collect::<Vec<_>>().join(", ")
 }
 
+/// The topologies of the quick form still fit.
 #[test]
 fn too_many_topologies_for_a_chart_still_produce_tables() {
-    let topologies = tables(400, |number| format!("{{ name = 't{number}', coordination.hub = {{}} }}"));
+    two_forms!();
+    let count = sized(30, 400);
+    let topologies = tables(count, |number| format!("{{ name = 't{number}', coordination.hub = {{}} }}"));
     let sandbox = Sandbox::with(format!("{BRIEF}topology = [{topologies}]"));
-    assert!(run_with_memory_limit(&sandbox).stderr.contains("no charts: "));
+    assert_eq!(run_with_memory_limit(&sandbox).stderr.contains("no charts: "), count == 400);
     assert!(sandbox.path("out/runs.csv").is_file());
 }
 
 #[test]
 fn a_thousand_phases_take_little_memory() {
-    let phases = tables(1000, |number| format!("{{ name = 'p{number}', duration = '1 s', load = 1 }}"));
+    two_forms!();
+    let phases =
+        tables(sized(200, 1000), |number| format!("{{ name = 'p{number}', duration = '1 s', load = 1 }}"));
     run_with_memory_limit(&Sandbox::with(format!("{BRIEF}{HUB}\nworkload.phase = [{phases}]")));
 }
 

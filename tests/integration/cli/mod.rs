@@ -57,6 +57,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+use ceiling_testing::record_numbers;
 use tempfile::TempDir;
 
 /// A small valid scenario. Tests of invalid input replace a piece of it.
@@ -107,7 +108,7 @@ impl Sandbox {
 
     /// Builds a `ceiling` command that runs in the sandbox.
     fn command(&self, arguments: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ceiling"));
+        let mut command = crate::program();
         command.args(arguments);
         self.isolate(command)
     }
@@ -128,17 +129,16 @@ impl Sandbox {
         self.capture(&self.command(arguments).output().expect("the program starts"))
     }
 
-    /// Decodes a process's output, and replaces the sandbox's path with `[FOLDER]`.
+    /// Decodes a process's output, and replaces the sandbox's path with `[FOLDER]`. The numbers on stdout count toward
+    /// the fingerprint of the test.
     fn capture(&self, output: &Output) -> CommandOutput {
         let text = |bytes: &[u8]| {
             let text = String::from_utf8(bytes.to_vec()).expect("the output is UTF-8");
             text.replace(&*self.directory.path().to_string_lossy(), "[FOLDER]")
         };
-        CommandOutput {
-            code: output.status.code(),
-            stdout: text(&output.stdout),
-            stderr: text(&output.stderr),
-        }
+        let (stdout, stderr) = (text(&output.stdout), text(&output.stderr));
+        record_numbers(&stdout);
+        CommandOutput { code: output.status.code(), stdout, stderr }
     }
 
     /// Reads all files in the directory `name`, and returns their contents by file name.

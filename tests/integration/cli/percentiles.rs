@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use ceiling_testing::{sized, two_forms};
+
 use super::Sandbox;
 
 /// An M/M/1 queue with a service rate of 10 /s, and 0.1 arrivals a second for each agent.
@@ -51,9 +53,12 @@ below = "0.5 s"
 /// p95 reaches 0.75 s at λ = 10 − ln 20 ÷ 0.75 = 6.0 /s, which is 60 agents.
 #[test]
 fn a_limit_on_p95_gives_the_theoretical_ceiling() {
+    two_forms!();
     let sandbox = Sandbox::with(QUEUE);
     let limit = "p95 latency <= 0.75 s";
-    let output = sandbox.ceiling(&["find", "scenario.toml", "--limit", limit, "--quiet", "--out", "out"]);
+    let find = ["find", "scenario.toml", "--limit", limit, "--quiet", "--out", "out"];
+    let output = sandbox
+        .ceiling(&[&find[..], sized(&["--precision", "3%", "--set", "duration=1000 s"][..], &[])].concat());
     assert_eq!(output.code, Some(0), "{}", output.stderr);
     let ceiling: f64 = column(&sandbox, "ceilings.csv", "ceiling")[0].parse().expect("a number");
     assert!((ceiling - 60.0).abs() < 2.0, "{ceiling}");

@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use ceiling_testing::{first_or_all, sized, two_forms};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::{Value, json};
@@ -48,7 +49,8 @@ fn settings(change: &Value) -> Vec<&str> {
 
 #[test]
 fn the_limits_the_cost_and_the_change_match_arithmetic() {
-    let sandbox = Sandbox::with(OPEN);
+    two_forms!();
+    let sandbox = Sandbox::with(OPEN.replace("700 s", sized("300 s", "700 s")));
     let planned = plan(&sandbox, &["scenario.toml", "--scale", "10"]);
     assert_eq!(
         [&planned["verdict"], &planned["unit"], &planned["bottleneck"]],
@@ -77,7 +79,8 @@ fn the_limits_the_cost_and_the_change_match_arithmetic() {
 
 #[test]
 fn the_bytes_do_not_depend_on_the_threads_and_the_reports_are_written() {
-    let sandbox = Sandbox::with(OPEN);
+    two_forms!();
+    let sandbox = Sandbox::with(OPEN.replace("700 s", sized("300 s", "700 s")));
     let files = ["1", "2"].map(|jobs| {
         let arguments = ["scenario.toml", "--jobs", jobs, "--markdown", "plan.md", "--junit", "plan.xml"];
         assert_eq!(plan(&sandbox, &arguments)["verdict"], "yes");
@@ -92,7 +95,8 @@ fn the_bytes_do_not_depend_on_the_threads_and_the_reports_are_written() {
 
 #[test]
 fn a_target_at_the_ceiling_is_unknown_and_a_huge_one_is_extrapolated() {
-    let sandbox = Sandbox::with(OPEN);
+    two_forms!();
+    let sandbox = Sandbox::with(OPEN.replace("700 s", sized("300 s", "700 s")));
     let huge = plan(&sandbox, &["scenario.toml", "--rate", "1000000"]);
     assert_eq!([&huge["verdict"], &huge["changes"][0]["reaches_target"]], ["no", "unknown"]);
     let close = plan(&sandbox, &["scenario.toml", "--rate", &huge["ceiling"]["value"].to_string()]);
@@ -101,7 +105,10 @@ fn a_target_at_the_ceiling_is_unknown_and_a_huge_one_is_extrapolated() {
 
 #[test]
 fn a_latency_below_that_of_the_work_has_no_remedy() {
-    let planned = plan(&Sandbox::with(OPEN), &["scenario.toml", "--limit", "p95 latency < 1 s"]);
+    two_forms!();
+    let duration = sized("duration=100 s", "duration=700 s");
+    let planned =
+        plan(&Sandbox::with(OPEN), &["scenario.toml", "--limit", "p95 latency < 1 s", "--set", duration]);
     assert_eq!(planned["verdict"], "no");
     let change = &planned["changes"][0];
     assert!(change["reaches_target"] == "no" && settings(change).is_empty(), "{change}");
@@ -109,6 +116,7 @@ fn a_latency_below_that_of_the_work_has_no_remedy() {
 
 #[test]
 fn a_long_quota_averages_the_peak_with_the_other_phases() {
+    two_forms!();
     // The mean load is half the peak, so a day has 43,200 calls.
     let phases = r#"workload.phase=[{ duration = "100 s", load = 1 }, { duration = "200 s", load = 0.25 }]"#;
     let scenario = OPEN.replace("call = \"provider\"", "call = \"m\"").replace(
@@ -116,7 +124,7 @@ fn a_long_quota_averages_the_peak_with_the_other_phases() {
         "model = [{ name = \"m\", requests_per_day = 72000 }]",
     );
     let sandbox = Sandbox::with(scenario.replace("700 s", "3030 s"));
-    for limit in ["peak utilization <= 80 %", "p95 latency < 9 s"] {
+    for limit in first_or_all(["peak utilization <= 80 %", "p95 latency < 9 s"]) {
         let planned = plan(&sandbox, &["scenario.toml", "--set", phases, "--limit", limit]);
         assert_eq!(planned["verdict"], "yes", "{}", planned["answer"]);
         assert_near(&planned["limits"][0]["utilization_today"], 0.6, 0.03);
@@ -139,6 +147,7 @@ fn a_load_test_confirms_neither_an_unseen_load_nor_failed_requests() {
 
 #[test]
 fn a_cap_a_lifetime_and_a_fallback_are_proposed_where_they_help() {
+    two_forms!();
     let head = "agents = [200]\nreplicates = 2\nduration = \"2 h\"\nwarm_up = \"20 min\"\n\
         workload.arrivals.poisson.rate = \"0.1 /s\"\n\
         topology = [{ name = \"plain\", coordination.hub.result = \"1 ms\" }]\n";
@@ -149,12 +158,16 @@ fn a_cap_a_lifetime_and_a_fallback_are_proposed_where_they_help() {
     let fallback = r#"model = [{ name = "m", concurrency = 1 }, { name = "other" }]
         ceiling.limits = ["p95 latency < 30 s"]
         body = [{ name = "lead", do = [{ call = "m", time = "20 s" }] }]"#;
-    for (tables, expected) in [
+    let cases = [
         (cap, "body[0].do[0].max_running=4"),
         (lifetime, "model[0].cache.lifetime=10min"),
         (fallback, "model[0].fallback=\"other\""),
-    ] {
-        let planned = plan(&Sandbox::with(format!("{head}{tables}")), &["scenario.toml"]);
+    ];
+    for (tables, expected) in cases.into_iter().skip(sized(2, 0)) {
+        let planned = plan(
+            &Sandbox::with(format!("{head}{tables}")),
+            &["scenario.toml", "--set", sized("duration=50 min", "duration=2 h")],
+        );
         let mut confirmed =
             planned["changes"].as_array().into_iter().flatten().filter(|one| one["reaches_target"] == "yes");
         assert!(
@@ -204,6 +217,7 @@ fn repeating_requests() -> (String, [f64; 2]) {
 
 #[test]
 fn repetition_is_measured_and_only_its_counts_are_written() {
+    two_forms!();
     let (sandbox, (spans, [identical, similar])) = (Sandbox::with(""), repeating_requests());
     sandbox.write("spans.jsonl", spans);
     let planned = plan(&sandbox, &["spans.jsonl", "--scale", "10", "--replicates", "2"]);
@@ -211,12 +225,52 @@ fn repetition_is_measured_and_only_its_counts_are_written() {
     let sharing = &planned["sharing"];
     assert_near(&sharing["identical_ratio"], identical, 0.001);
     assert_near(&sharing["similar_ratio"], similar, 0.03 / similar);
-    // A reuse replaces four calls with one.
+    // A reuse replaces four calls with one. Similar requests save nothing.
     assert_near(&sharing["savings"][0]["calls_saved_ratio"], 0.75 * identical, 0.1);
-    assert_near(&sharing["savings"][1]["calls_saved_ratio"], 0.75 * (identical + similar), 0.15);
+    assert_near(&sharing["savings"][1]["calls_saved_ratio"], 0.75 * identical, 0.15);
     assert!(sandbox.contents("out").values().all(|bytes| !String::from_utf8_lossy(bytes).contains("secret")));
-    let again = plan(&sandbox, &["out/plan.toml", "--scale", "10", "--replicates", "2"]);
-    assert_eq!(again["sharing"], *sharing);
+    if sized(false, true) {
+        let again = plan(&sandbox, &["out/plan.toml", "--scale", "10", "--replicates", "2"]);
+        assert_eq!(again["sharing"], *sharing);
+    }
+}
+
+/// Plans a replay of 100 requests of four calls, of which 30 are identical. `rest` completes its `repetition`.
+fn plan_of_repetition(rest: &str) -> Value {
+    let sandbox = Sandbox::with("");
+    let spans: Vec<String> = repeating_requests().0.lines().take(500).map(str::to_owned).collect();
+    sandbox.write("spans.jsonl", spans.join("\n"));
+    sandbox.ceiling(&["import", "spans.jsonl", "--out", "mine.toml", "--holdout", "0"]).data();
+    let repetition =
+        format!("recording.repetition={{ requests = 100, identical = 30, similar = 40, {rest} }}");
+    plan(&sandbox, &["mine.toml", "--replicates", "2", "--set", &repetition])
+}
+
+#[test]
+fn savings_are_unknown_for_an_older_import_and_for_very_large_identical_requests() {
+    for (rest, reason) in [
+        ("similarity = 0.95, relative_calls = 1.2", "Import the traces again"),
+        ("relative_calls = 30", "far larger"),
+    ] {
+        let sharing = &plan_of_repetition(rest)["sharing"];
+        assert!(sharing["remark"].as_str().is_some_and(|remark| remark.contains(reason)), "{sharing}");
+        assert_near(&sharing["savings"][0]["reuse_ratio"], 0.3, 0.2);
+        assert!(sharing["savings"][0]["calls_saved_ratio"].is_null(), "{sharing}");
+    }
+}
+
+#[test]
+fn a_request_without_an_input_counts_as_new() {
+    let (sandbox, (spans, _)) = (Sandbox::with(""), repeating_requests());
+    // Each request has five spans. The last 40 of 100 requests lose their input.
+    let hidden = |(index, line): (usize, &str)| {
+        if index < 300 { line.to_owned() } else { line.replace("input.value", "other") }
+    };
+    sandbox
+        .write("spans.jsonl", spans.lines().take(500).enumerate().map(hidden).collect::<Vec<_>>().join("\n"));
+    sandbox.ceiling(&["import", "spans.jsonl", "--out", "mine.toml", "--holdout", "0"]).data();
+    let scenario = std::fs::read_to_string(sandbox.path("mine.toml")).expect("the import wrote it");
+    assert!(scenario.contains("requests = 100,") && !scenario.contains("similarity"), "{scenario}");
 }
 
 #[test]

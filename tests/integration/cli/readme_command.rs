@@ -2,15 +2,14 @@
 
 use std::fs;
 
-use super::Sandbox;
-use crate::sweep::of_package;
+use ceiling_testing::{first_or_all, in_repository, sized, two_forms};
 
-/// Runs the bundled comparison at agent counts around the ceilings of its hubs.
-const RUN: [&str; 7] = ["run", "scenario.toml", "--out", "out", "--agents", "10,100,150,200,300", "--quiet"];
+use super::Sandbox;
 
 fn comparison() -> Sandbox {
     Sandbox::with(
-        fs::read(of_package("scenarios/coordination_ceiling.toml")).expect("the file is in the repository"),
+        fs::read(in_repository("scenarios/coordination_ceiling.toml"))
+            .expect("the file is in the repository"),
     )
 }
 
@@ -20,24 +19,32 @@ fn read_file(sandbox: &Sandbox, file: &str) -> String {
 
 #[test]
 fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
+    two_forms!();
     let sandbox = comparison();
-    let short = sandbox.ceiling(&RUN).stdout;
+    // The agent counts lie around the ceilings of the hubs.
+    let hubs = ["--agents", "150,200,300", "--topology", "central hub,hub with memory"];
+    let (cells, last_label) =
+        sized((&hubs[..], "hub with memory"), (&["--agents", "10,100,150,200,300"], "300 or more"));
+    let run = [&["run", "scenario.toml", "--out", "out", "--quiet"], cells].concat();
+    let short = sandbox.ceiling(&run).stdout;
     assert!(short.lines().count() <= 24 && short.lines().all(|line| line.chars().count() <= 120), "{short}");
     assert!(short.starts_with("central hub: supports about 200 agents. Bottleneck: hub CPU"), "{short}");
-    let readme = fs::read_to_string(of_package("README.md")).expect("README.md exists");
+    let readme = fs::read_to_string(in_repository("README.md")).expect("README.md exists");
     assert!(
         short.lines().take(2).all(|verdict| readme.contains(verdict)),
         "README.md must show the first two lines of:\n{short}"
     );
     let chart = read_file(&sandbox, "out/ceiling.svg");
     for label in
-        ["Latency", "CPU", "Redundant work", "Synthesis paths", "central hub: ceiling ≈ 200", "300 or more"]
+        ["Latency", "CPU", "Redundant work", "Synthesis paths", "central hub: ceiling ≈ 200", last_label]
     {
         assert!(chart.contains(label), "{label}");
     }
     assert!(sandbox.path("out/ceiling.png").is_file());
-    let long = sandbox.ceiling(&[&RUN[..], &["--verbose"]].concat()).stdout;
-    assert!(long.contains("\nclaims\n") && long.lines().count() > 24, "{long}");
+    if sized(false, true) {
+        let long = sandbox.ceiling(&[&run[..], &["--verbose"]].concat()).stdout;
+        assert!(long.contains("\nclaims\n") && long.lines().count() > 24, "{long}");
+    }
 }
 
 #[test]
@@ -58,6 +65,7 @@ fn the_overview_chart_has_only_the_panels_that_apply() {
 
 #[test]
 fn replacing_results_that_have_different_overrides_gives_a_warning() {
+    two_forms!();
     let sandbox = Sandbox::with(
         r#"
         agents = [5, 20]
@@ -65,7 +73,7 @@ fn replacing_results_that_have_different_overrides_gives_a_warning() {
         topology = [{ name = "hub", coordination.hub = { cores = 1, result = "1 s" } }]
         "#,
     );
-    for command in ["run", "find"] {
+    for command in first_or_all(["run", "find"]) {
         let plain = [command, "scenario.toml", "--out", command];
         let changed = [&plain[..], &["--set", "agent.send=1ms"]].concat();
         let warns =

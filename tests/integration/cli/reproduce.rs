@@ -44,6 +44,31 @@ fn check_accepts_intact_results_and_names_a_modified_file() {
     assert!(output.stderr.contains(difference), "{}", output.stderr);
 }
 
+/// The results get the version number of another release, as if it had written them.
+#[test]
+fn another_version_number_alone_is_no_difference() {
+    let sandbox = with_results();
+    let own = env!("CARGO_PKG_VERSION");
+    let read = |name: &str| fs::read_to_string(sandbox.path("results/small").join(name)).expect(name);
+    let mut manifest = read("manifest.json").replace(own, "0.0.9");
+    for name in sandbox.names("results/small").iter().filter(|name| name.ends_with(".svg")) {
+        let (chart, older) = (read(name), read(name).replace(&format!("ceiling {own}"), "ceiling 0.0.9"));
+        let [hash, older_hash] = [&chart, &older].map(|text| blake3::hash(text.as_bytes()).to_hex());
+        assert_ne!(hash, older_hash, "{name} names the version");
+        manifest = manifest.replace(hash.as_str(), &older_hash);
+        sandbox.write(&format!("results/small/{name}"), older);
+    }
+    sandbox.write("results/small/manifest.json", &manifest);
+    sandbox.ceiling(&["reproduce", "results/small", "--check", "--quiet"]).data();
+    sandbox.ceiling(&["reproduce", "results/small", "--quiet"]).data();
+    assert_eq!(read("manifest.json"), manifest);
+    assert!(read("latency.svg").contains("ceiling 0.0.9"));
+    // Changed results are those of this version.
+    sandbox.write("scenarios/small.toml", format!("{GOOD}{CLAIM}").replace("seed = 1", "seed = 2"));
+    sandbox.ceiling(&["reproduce", "results/small", "--quiet"]).data();
+    assert!(read("manifest.json").contains(own) && read("latency.svg").contains(own));
+}
+
 #[test]
 fn claims_are_listed_in_the_results_and_a_stale_list_fails_the_check() {
     let sandbox = with_results();

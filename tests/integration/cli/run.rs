@@ -1,5 +1,6 @@
 //! Tests the output and result files of `ceiling run`, and that they are deterministic.
 
+use ceiling_testing::{sized, two_forms};
 use insta::assert_snapshot;
 
 use super::{GOOD, Sandbox};
@@ -84,15 +85,18 @@ fn a_single_agent_can_be_simulated() {
 
 #[test]
 fn a_million_agents_can_be_simulated() {
-    let changes = ["--agents", "1000000", "--replicates", "1", "--topology", "independent"];
+    two_forms!();
+    let agents = sized("100000", "1000000");
+    let changes = ["--agents", agents, "--replicates", "1", "--topology", "independent"];
     let short = ["--set", "duration=3 s", "--set", "warm_up=1 s", "--set", "drain=1 s"];
     let arguments = [&["run", "scenario.toml", "--quiet"], &changes as &[&str], &short].concat();
     let output = Sandbox::with(TWO_HUNDRED_RUNS).ceiling(&arguments);
-    assert!(output.data().contains("independent  1000000"), "{}", output.stdout);
+    assert!(output.data().contains(&format!("independent  {agents}")), "{}", output.stdout);
 }
 
 #[test]
 fn the_results_do_not_depend_on_the_thread_count_or_cpu_features() {
+    two_forms!();
     let sandbox = Sandbox::with(TWO_HUNDRED_RUNS);
     let without_avx = "glibc.cpu.hwcaps=-AVX2_Usable,-AVX2,-FMA,-FMA_Usable,-AVX512F";
     let runs_csv = |jobs, tunables| {
@@ -103,7 +107,8 @@ fn the_results_do_not_depend_on_the_thread_count_or_cpu_features() {
     };
     let one = runs_csv("1", "");
     assert_eq!(one.iter().filter(|byte| **byte == b'\n').count(), 201);
-    for (jobs, tunables) in [("2", ""), ("1", ""), ("2", without_avx)] {
+    let cases = [("2", ""), ("1", ""), ("2", without_avx)];
+    for (jobs, tunables) in cases.into_iter().skip(sized(2, 0)) {
         assert!(runs_csv(jobs, tunables) == one, "--jobs {jobs}, {tunables}");
     }
 }

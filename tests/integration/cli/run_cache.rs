@@ -6,6 +6,8 @@ use std::fs;
 use std::process::Stdio;
 use std::time::Duration;
 
+use ceiling_testing::{every, record_numbers, sized, two_forms};
+
 use super::{GOOD, Sandbox};
 
 /// Reads all files in a results directory except `timing.csv`, which depends on the machine.
@@ -59,11 +61,12 @@ fn runs_with_a_detected_warm_up_are_cached_too() {
 
 #[test]
 fn a_change_that_affects_results_invalidates_the_cache() {
+    two_forms!();
     let sandbox = Sandbox::with(GOOD);
     run_notes(&sandbox, &[]);
     let changes =
         ["seed=2", "duration=61 s", "warm_up=11 s", "topology.transport.loss=0.02", "agent.send=1 ms"];
-    for change in changes {
+    for change in every(3, changes) {
         assert_eq!(run_notes(&sandbox, &["--set", change]), "", "{change}");
     }
     assert!(
@@ -141,17 +144,19 @@ const MANY: &[&str] =
 
 #[test]
 fn a_repeatedly_killed_sweep_ends_with_identical_results() {
+    two_forms!();
     let swept =
         format!("{GOOD}\n[[sweep.axis]]\nkey = \"topology.coordination.hub.cores\"\nvalues = [2, 4]\n");
     let sandbox = Sandbox::with(swept);
-    let arguments = |out| [&["run", "scenario.toml", "--out", out], MANY].concat();
+    let (kill_count, fewer) = sized((3, &["--set", "duration=150 s"][..]), (8, &[]));
+    let arguments = |out| [&["run", "scenario.toml", "--out", out], MANY, fewer].concat();
     let run = |out| {
         let mut command = sandbox.command(&arguments(out));
         command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("the program starts")
     };
     assert!(run("whole").wait().expect("the process exits").success());
     let (mut cached_bytes, mut step) = (0, 0);
-    while step < 8 || cached_bytes == 0 {
+    while step < kill_count || cached_bytes == 0 {
         step += 1;
         assert!(step < 100, "no run finished in 100 attempts");
         let mut child = run("out");
@@ -169,6 +174,7 @@ fn a_repeatedly_killed_sweep_ends_with_identical_results() {
     for hidden in sandbox.names("out").iter().filter(|name| name.starts_with(".ceiling-")) {
         fs::remove_dir_all(sandbox.path("out").join(hidden)).expect("the entry is a directory");
     }
+    record_numbers(&String::from_utf8_lossy(&sandbox.contents("out")["runs.csv"]));
     assert!(read_results(&sandbox, "out") == read_results(&sandbox, "whole"));
     assert!(
         sandbox.names("out.cells").len() as u64 <= step + 1,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_testing::{first_or_all, sized, two_forms};
 use serde_json::Value;
 
 use super::Sandbox;
@@ -44,15 +45,26 @@ fn find(scenario: &str, options: &[&str]) -> (String, Row) {
     (answer, rows.remove(0))
 }
 
+/// Overrides of [`SESSIONS`] for the quick form of a test.
+fn brief() -> &'static [&'static str] {
+    sized(&["--set", "replicates=2", "--set", "duration=80 min", "--set", "warm_up=20 min"], &[])
+}
+
+fn find_sessions(options: &[&str]) -> (String, Row) {
+    find(SESSIONS, &[brief(), options].concat())
+}
+
 fn number(row: &Row, column: &str) -> f64 {
     row[column].parse().unwrap_or_else(|_| panic!("{column} is no number in {row:?}"))
 }
 
 #[test]
 fn find_reports_the_peak_from_either_side_and_warns_that_it_is_approximate() {
-    for (start, agents_per_client) in [("1", 1.0), ("200", 1.0), ("2", 4.0)] {
+    two_forms!();
+    let cases = [("1", 1.0), ("200", 1.0), ("2", 4.0)];
+    for (start, agents_per_client) in cases.into_iter().skip(sized(2, 0)) {
         let shared = format!("workload.arrivals.closed.agents_per_client={agents_per_client}");
-        let (answer, row) = find(SESSIONS, &["--agents", start, "--set", &shared]);
+        let (answer, row) = find_sessions(&["--agents", start, "--set", &shared]);
         assert!((7.0..10.0).contains(&(number(&row, "peak") / agents_per_client)), "{answer}");
         assert_eq!((&*row["station"], &*row["ending"]), ("model llama (KV cache)", "peak"));
         assert!((number(&row, "ceiling") / number(&row, "peak") - 0.8).abs() < 1e-6);
@@ -62,9 +74,10 @@ fn find_reports_the_peak_from_either_side_and_warns_that_it_is_approximate() {
 
 #[test]
 fn each_metric_of_a_server_is_a_limit() {
+    two_forms!();
     let limits = ["p99 TTFT < 8 s", "time/token < 150 ms", "cache hits >= 80 %", "KV use <= 80 %"];
-    for limit in limits {
-        let (answer, row) = find(SESSIONS, &["--limit", limit, "--precision", "0.1"]);
+    for limit in first_or_all(limits) {
+        let (answer, row) = find_sessions(&["--limit", limit, "--precision", "0.1"]);
         assert!((6.0..=13.0).contains(&number(&row, "ceiling")), "{limit}: {answer}");
     }
     // The cache holds 20 whole answers, or 40 that are half written.
@@ -72,45 +85,63 @@ fn each_metric_of_a_server_is_a_limit() {
                 body = [{ name = 'agent', prompt = 100, do = [{ call = 'llama', output = { uniform = { lower = 4000, upper = 6000 } } }] }]";
     let options =
         ["--limit", "preemptions <= 0.01", "--set", "model.server.kv_tokens=100000", "--precision", "0.1"];
-    let (answer, row) = find(long, &options);
+    let (answer, row) = find(long, &[brief(), &options].concat());
     assert!((18.0..=40.0).contains(&number(&row, "ceiling")), "{answer}");
 }
 
 #[test]
 fn a_minimum_throughput_is_met_up_to_a_load_beyond_the_peak() {
-    let (answer, row) = find(SESSIONS, &["--limit", "throughput >= 0.04 /s", "--precision", "0.1"]);
+    two_forms!();
+    let (answer, row) = find_sessions(&["--limit", "throughput >= 0.04 /s", "--precision", "0.1"]);
     assert!(number(&row, "ceiling") > number(&row, "peak") && number(&row, "ceiling") < 14.0, "{answer}");
 }
 
 #[test]
 fn no_peak_is_reported_without_a_fall_or_with_a_guessed_prefill_cost() {
-    let (answer, row) = find(SESSIONS, &["--set", "model.server.prefill_is_guessed=true"]);
+    two_forms!();
+    let (answer, row) = find_sessions(&["--set", "model.server.prefill_is_guessed=true"]);
     assert!(
         answer.contains("unknown whether and where")
             && !answer.contains("peaks near")
             && row["ending"] != "peak",
         "{answer}"
     );
-    let (answer, row) =
-        find(SESSIONS, &["--set", "model.server.prefill_per_1k_tokens=0 s", "--precision", "0.1"]);
+    let (answer, row) = find_sessions(&[
+        "--set",
+        "model.server.prefill_per_1k_tokens=0 s",
+        "--precision",
+        "0.1",
+        "--agents-max",
+        sized("16", "100000"),
+    ]);
     assert!(row["ending"] != "peak" && !answer.contains("peaks near"), "{answer}");
 }
 
 #[test]
 fn a_run_that_is_too_short_shows_neither_a_false_peak_nor_a_recovery() {
+    two_forms!();
     let options =
         ["--set", "model.server.kv_tokens=4000000000", "--set", "duration=70 min", "--precision", "0.1"];
-    let (answer, _) = find(SESSIONS, &options);
+    let (answer, _) = find(
+        SESSIONS,
+        &[&options[..], sized(&["--set", "replicates=2", "--agents-max", "30"], &[])].concat(),
+    );
     assert!(!answer.contains("peaks near"), "{answer}");
-    let (answer, _) = results(&sandbox(SESSIONS), "run", "runs.csv", &["--agents", "4,8,16,2000"]);
+    let (answer, _) = results(
+        &sandbox(SESSIONS),
+        "run",
+        "runs.csv",
+        &[&["--agents", sized("4,8,16,500", "4,8,16,2000")][..], sized(&["--replicates", "2"], &[])].concat(),
+    );
     assert!(answer.contains("peaks near 8 agents") && answer.contains("are not steady"), "{answer}");
 }
 
 #[test]
 fn runs_with_open_arrivals_rarely_collapse_below_the_peak_and_mostly_far_above_it() {
+    two_forms!();
     let open =
         SESSIONS.replace("closed.think = { exponential = { mean = \"2 s\" } }", "poisson.rate = '1 /h'");
-    for limit in ["peak utilization <= 80 %", "p95 TTFT < 60 s"] {
+    for limit in first_or_all(["peak utilization <= 80 %", "p95 TTFT < 60 s"]) {
         let (answer, row) =
             find(&open, &["--agents", "500", "--over", "workload.arrivals.rate", "--limit", limit]);
         assert!(
@@ -129,11 +160,12 @@ fn runs_with_open_arrivals_rarely_collapse_below_the_peak_and_mostly_far_above_i
 
 #[test]
 fn the_capacity_of_an_imported_server_is_above_its_ceiling_for_any_target() {
+    two_forms!();
     let test = concat!(
         env!("CARGO_MANIFEST_DIR"),
         "/crates/import/tests/data/llm_tests/guidellm_concurrent.json.gz"
     );
-    for users in ["16", "100"] {
+    for users in first_or_all(["16", "100"]) {
         let options = ["--users", users, "--set", "server.kv_tokens=461376", "--format", "json"];
         let output = Sandbox::with("").ceiling(&[&["plan", test], &options[..]].concat());
         let plan: Value =
@@ -143,12 +175,14 @@ fn the_capacity_of_an_imported_server_is_above_its_ceiling_for_any_target() {
     }
 }
 
+/// The quick form omits the second plan.
 #[test]
 fn plan_names_the_cache_and_adds_replicas_until_a_second_plan_says_yes() {
+    two_forms!();
     let plan = |setting: &str| {
         let options = ["--users", "12", "--set", "model.server.router=prefix_affinity", "--set", setting];
         let output = sandbox(SESSIONS)
-            .ceiling(&[&["plan", "scenario.toml", "--format", "json"], &options[..]].concat());
+            .ceiling(&[&["plan", "scenario.toml", "--format", "json"], brief(), &options[..]].concat());
         serde_json::from_str::<Value>(&output.stdout).unwrap()
     };
     let first = plan("seed=1");
@@ -157,7 +191,9 @@ fn plan_names_the_cache_and_adds_replicas_until_a_second_plan_says_yes() {
     assert!(first["answer"].as_str().unwrap().contains("approximate"));
     let change = first["changes"][0]["settings"][0].as_str().unwrap();
     assert!(change.starts_with("model.llama.server.replicas="), "{first}");
-    assert_eq!(plan(change)["verdict"], "yes");
+    if sized(false, true) {
+        assert_eq!(plan(change)["verdict"], "yes");
+    }
 }
 
 #[test]
@@ -179,13 +215,13 @@ fn only_the_calls_of_a_fitted_server_count_as_its_distance_from_the_measurements
 
 /// The cache has twice the size of the measured one, because the largest call has 469,139 tokens.
 #[test]
-#[ignore = "needs ../shared/servers"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn real_sessions_collapse_unless_their_number_is_capped_with_public_data() {
     let sandbox = sandbox(
         "replicates = 3\nagents = [10]\nduration = '200 h'\nwarm_up = '40 h'\nworkload.arrivals.closed.think = '10 s'\n\
          recording = { file = 'weka.csv', model = 'llama' }",
     );
-    let sessions = concat!(env!("CARGO_MANIFEST_DIR"), "/../shared/servers/weka_sessions");
+    let sessions = &ceiling_testing::public_data("servers/weka_sessions");
     assert_eq!(sandbox.ceiling(&["import", sessions, "--out", "weka.toml", "--holdout", "0"]).code, Some(0));
     let rate_hz = |users: &str, settings: &[&str]| {
         let options = [&["--agents", users, "--set", "model.server.kv_tokens=922752"], settings].concat();

@@ -1,5 +1,6 @@
 //! Tests sweeps with several axes: how their values are combined, filtered, run and charted.
 
+use ceiling_testing::{sized, two_forms};
 use insta::assert_snapshot;
 
 use super::{GOOD, Sandbox};
@@ -82,6 +83,7 @@ fn check_counts_combinations_and_skipped_cells() {
 
 #[test]
 fn each_cell_matches_a_separate_run_with_its_values_set() {
+    two_forms!();
     let sandbox = with_axes(AXES);
     sandbox.write("plain.toml", GOOD);
     let run = ["run", "scenario.toml", "--quiet", "--replicates", "1"];
@@ -91,8 +93,8 @@ fn each_cell_matches_a_separate_run_with_its_values_set() {
     let list = sandbox.ceiling(&["run", "scenario.toml", "--list-cells", "--format", "csv"]);
     let runs = read_file(&sandbox, "1", "runs.csv");
     assert!(runs.starts_with("topology.coordination.hub.cores,agent.send = agent.handle,topology,agents,"));
-    let mut expected = Vec::new();
-    for cell in list.data().lines().skip(1) {
+    let (mut expected, cell_count) = (Vec::new(), sized(2, usize::MAX));
+    for cell in list.data().lines().skip(1).take(cell_count) {
         let fields: Vec<&str> = cell.split(',').collect();
         let [_, cores, cpu, _, agents, _] = fields[..] else { panic!("{cell}") };
         let set = [
@@ -106,7 +108,7 @@ fn each_cell_matches_a_separate_run_with_its_values_set() {
         let separate = read_file(&sandbox, "alone", "runs.csv");
         expected.extend(separate.lines().skip(1).map(|row| format!("{cores},{cpu},{row}")));
     }
-    assert_eq!(runs.lines().skip(1).collect::<Vec<&str>>(), expected);
+    assert_eq!(runs.lines().skip(1).take(cell_count).collect::<Vec<&str>>(), expected);
     let without_timing = |directory| {
         let mut contents = sandbox.contents(directory);
         assert!(contents.remove("timing.csv").is_some());

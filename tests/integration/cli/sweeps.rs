@@ -31,11 +31,14 @@ fn each_value_matches_a_separate_run_with_that_value_set() {
     let sandbox = Sandbox::with(swept());
     sandbox.write("plain.toml", GOOD);
     sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--out", "swept"]).data();
+    let values = ["1", "2", "4"];
+    for value in values {
+        let set = format!("topology.coordination.hub.cores={value}");
+        sandbox.ceiling(&["run", "plain.toml", "--quiet", "--out", value, "--set", &set]).data();
+    }
     for name in ["runs.csv", "summary.csv", "timeline.csv"] {
         let mut expected = Vec::new();
-        for value in ["1", "2", "4"] {
-            let set = format!("topology.coordination.hub.cores={value}");
-            sandbox.ceiling(&["run", "plain.toml", "--quiet", "--out", value, "--set", &set]).data();
+        for value in values {
             let separate = read_file(&sandbox, value, name);
             expected.extend(rows(&separate).iter().map(|row| format!("{value},{row}")));
         }

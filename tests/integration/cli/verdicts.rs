@@ -4,13 +4,16 @@
 
 use std::fs;
 
+use ceiling_testing::{every, first_or_all, in_repository, sized, two_forms};
+
 use super::Sandbox;
-use crate::sweep::of_package;
 
 const SEARCH: [&str; 4] = ["--agents-max", "300", "--precision", "5%"];
 
 fn sandbox(case: &str) -> Sandbox {
-    Sandbox::with(fs::read(of_package(&format!("tests/data/{case}.toml"))).expect("the test scenario exists"))
+    Sandbox::with(
+        fs::read(in_repository(&format!("tests/data/{case}.toml"))).expect("the test scenario exists"),
+    )
 }
 
 /// Returns the answer that `command` prints above its table. The results go to a directory named after the command.
@@ -47,39 +50,52 @@ fn mean(sandbox: &Sandbox, metric: &str) -> f64 {
     summary(sandbox, metric, "mean").parse().expect("a number")
 }
 
-#[test]
-fn a_violation_is_the_first_sentence_of_every_answer_and_the_last_column() {
-    let cases = [
-        ("answers/timeouts_forever", "no work completes"),
-        ("answers/hub_dies", "down from 60 s onward"),
-        ("answers/start_within", "starts later than `start_within` (5 s)"),
-        ("answers/deadline_missed", "100 % of the work misses its `deadline`"),
-        ("answers/backlog_dead_hub", "work is stuck"),
-        ("troubled/provider_dies", "the provider is down from 500 s onward"),
-        ("troubled/most_calls_fail", "the provider is faulty from 60 s onward"),
-        ("troubled/shard_dies", "(shard 1) is down from 100 s onward, and 2"),
-        ("troubled/updates_are_lost", "of the updates are lost"),
-        ("troubled/calls_fail", "25 % of the work is abandoned"),
-        ("troubled/backlog_times_out", "work is stuck, and 20 of the jobs"),
-        ("troubled/network_fails", "the network is faulty from 100 s onward, and 100 %"),
-        ("troubled/calls_hang", "of the clients wait for work that does not complete within the run"),
-    ];
-    for (case, violation) in cases {
-        let sandbox = sandbox(case);
-        let explain = ["--agents", "10", "--no-sensitivity"];
-        let explain = if case.ends_with("shard_dies") { ["--agents", "400", explain[2]] } else { explain };
-        for (command, options) in [("run", &[][..]), ("find", &SEARCH), ("explain", &explain)] {
-            let answer = answer(&sandbox, command, options);
-            let first = first_sentence(&answer);
-            assert!(
-                first.contains("the work fails") && first.contains(violation),
-                "{case}, {command}: {answer}"
-            );
+/// Declares a test for each scenario, with the violation that its answers must name.
+macro_rules! violations {
+    ($($name:ident in $directory:literal: $violation:literal,)*) => {
+        mod a_violation_is_the_first_sentence_of_every_answer_and_the_last_column {
+            $(
+                #[test]
+                fn $name() {
+                    ceiling_testing::two_forms!();
+                    super::assert_violation(concat!($directory, "/", stringify!($name)), $violation);
+                }
+            )*
         }
-        let (column, field) =
-            rows(&sandbox, "find/ceilings.csv").remove(0).pop().expect("the row has columns");
-        assert!(column == "violation" && field.contains(violation), "{case}: {column} = {field}");
+    };
+}
+
+violations! {
+    timeouts_forever in "answers": "no work completes",
+    hub_dies in "answers": "down from 60 s onward",
+    start_within in "answers": "starts later than `start_within` (5 s)",
+    deadline_missed in "answers": "100 % of the work misses its `deadline`",
+    backlog_dead_hub in "answers": "work is stuck",
+    provider_dies in "troubled": "the provider is down from 500 s onward",
+    most_calls_fail in "troubled": "the provider is faulty from 60 s onward",
+    shard_dies in "troubled": "(shard 1) is down from 100 s onward, and 2",
+    updates_are_lost in "troubled": "of the updates are lost",
+    calls_fail in "troubled": "25 % of the work is abandoned",
+    backlog_times_out in "troubled": "work is stuck, and 20 of the jobs",
+    network_fails in "troubled": "the network is faulty from 100 s onward, and 100 %",
+    calls_hang in "troubled": "of the clients wait for work that does not complete within the run",
+}
+
+fn assert_violation(case: &str, violation: &str) {
+    let sandbox = sandbox(case);
+    // A shard fails only with many agents, and the short search of the quick form would miss it.
+    let is_sharded = case.ends_with("shard_dies");
+    let explain = ["--agents", if is_sharded { "400" } else { "10" }, "--no-sensitivity"];
+    let brief = sized(!is_sharded, false);
+    let search = if brief { ["--agents-max", "30", "--precision", "20%"] } else { SEARCH };
+    let quick_options: &[&str] = if brief { &["--set", "replicates=2"] } else { &[] };
+    for (command, options) in every(2, [("run", &[][..]), ("explain", &explain), ("find", &search)]) {
+        let answer = answer(&sandbox, command, &[options, quick_options].concat());
+        let first = first_sentence(&answer);
+        assert!(first.contains("the work fails") && first.contains(violation), "{command}: {answer}");
     }
+    let (column, field) = rows(&sandbox, "find/ceilings.csv").remove(0).pop().expect("the row has columns");
+    assert!(column == "violation" && field.contains(violation), "{column} = {field}");
 }
 
 #[test]
@@ -101,6 +117,7 @@ fn agents_that_are_always_busy_with_their_own_clients_are_supported() {
 
 #[test]
 fn overload_has_no_steady_state_whatever_the_work_waits_for() {
+    two_forms!();
     let slight = ["--set", "workload.arrivals.poisson.rate=1.1 /s"];
     let cases = [
         ("answers/overload_status", &[][..], "provider (calls)"),
@@ -108,7 +125,7 @@ fn overload_has_no_steady_state_whatever_the_work_waits_for() {
         ("troubled/gate_overloaded", &[], "gate (review)"),
         ("troubled/lock_overloaded", &[], "lock"),
     ];
-    for (case, options, bottleneck) in cases {
+    for (case, options, bottleneck) in every(2, cases) {
         let sandbox = sandbox(case);
         let answer = answer(&sandbox, "run", options);
         assert!(answer.contains(&format!("no steady state ({bottleneck} at 100 %")), "{case}: {answer}");
@@ -136,9 +153,9 @@ fn utilization_after_a_lasting_fault_is_not_averaged_away() {
 
 #[test]
 fn slow_work_is_not_stuck() {
-    for (case, done_s) in
-        [("backlog_waits_for_repair", 48.0 * 3600.0), ("backlog_is_throttled", 299.0 * 60.0)]
-    {
+    two_forms!();
+    let cases = [("backlog_waits_for_repair", 48.0 * 3600.0), ("backlog_is_throttled", 299.0 * 60.0)];
+    for (case, done_s) in first_or_all(cases) {
         let sandbox = sandbox(&format!("troubled/{case}"));
         let answer = answer(&sandbox, "run", &[]);
         assert!(answer.contains("the backlog is done after"), "{case}: {answer}");
@@ -179,7 +196,7 @@ fn a_run_that_is_too_short_gives_no_verdict() {
 
 #[test]
 fn work_that_completes_after_the_measurement_window_counts_as_done() {
-    let scenario = of_package("scenarios/questions/02_jobs_that_hang.toml");
+    let scenario = in_repository("scenarios/questions/02_jobs_that_hang.toml");
     let output = Sandbox::with("").ceiling(&["run", &scenario.to_string_lossy(), "--quiet"]);
     assert!(output.stdout.starts_with("reviews: with 8 agents, the work takes 7.06 h"), "{}", output.stdout);
 }
@@ -205,6 +222,7 @@ fn the_serial_part_of_a_hub_is_a_bottleneck_although_cores_are_idle() {
 
 #[test]
 fn defaults_that_determine_the_answer_are_listed_unless_they_are_set() {
+    two_forms!();
     let sandbox = sandbox("answers/all_defaults");
     let named = ["hub.cores` (8)", "hub.result` (40 ms)", "`workload.task.solve` (9.75 s)"];
     let set = [
@@ -213,7 +231,7 @@ fn defaults_that_determine_the_answer_are_listed_unless_they_are_set() {
         "workload.task.solve=9.75s",
     ];
     let set: Vec<&str> = set.into_iter().flat_map(|assignment| ["--set", assignment]).collect();
-    for (command, options) in [("run", &[][..]), ("find", &["--precision", "5%"])] {
+    for (command, options) in first_or_all([("run", &[][..]), ("find", &["--precision", "5%"])]) {
         let by_default = answer(&sandbox, command, options);
         assert!(named.iter().all(|default| by_default.contains(default)), "{by_default}");
         let written = answer(&sandbox, command, &[options, &set].concat());
@@ -223,10 +241,11 @@ fn defaults_that_determine_the_answer_are_listed_unless_they_are_set() {
 
 #[test]
 fn the_order_of_roles_does_not_change_the_latency() {
+    two_forms!();
     let sandbox = sandbox("answers/role_order");
     let swapped = r#"role=[{ name = "worker", share = 1 }, { name = "lead", count = 4 }]"#;
     for options in [&[][..], &["--set", swapped]] {
-        answer(&sandbox, "run", options);
+        answer(&sandbox, "run", &[options, sized(&["--replicates", "2"], &[])].concat());
         let latency_s = mean(&sandbox, "task_latency_s_mean");
         assert!((latency_s - 32.0).abs() < 2.5, "{options:?}: {latency_s}");
     }

@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
 
+use ceiling_testing::in_repository;
 use csv::StringRecord;
 
 use super::{TableSpec, table};
-use crate::sweep::of_package;
 
 const HEADING: &str = "# Rows of summary.csv with the BLAKE3 hash ";
 
@@ -37,11 +37,11 @@ impl Csv {
 }
 
 fn path(scenario: &str) -> PathBuf {
-    of_package(&format!("results/cited/{scenario}.csv"))
+    in_repository(&format!("results/cited/{scenario}.csv"))
 }
 
 fn result_file(scenario: &str, name: &str) -> Option<String> {
-    fs::read_to_string(of_package(&format!("results/{scenario}/{name}"))).ok()
+    fs::read_to_string(in_repository(&format!("results/{scenario}/{name}"))).ok()
 }
 
 /// The excerpt without its first line.
@@ -65,7 +65,7 @@ pub(super) fn check(scenario: &str, tables: &[TableSpec], is_update: bool) {
     if let Some(summary) = summary.filter(|text| blake3::hash(text.as_bytes()).to_hex().as_str() == hash) {
         let rows = cited_rows(&Csv::parse(&summary), tables);
         if is_update {
-            fs::create_dir_all(of_package("results/cited")).expect("the directory can be created");
+            fs::create_dir_all(in_repository("results/cited")).expect("the directory can be created");
             fs::write(path(scenario), format!("{heading}{rows}")).expect("the excerpt can be written");
         }
         let excerpt = fs::read_to_string(path(scenario)).unwrap_or_default();

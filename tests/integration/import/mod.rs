@@ -12,8 +12,6 @@ mod replays;
 mod round_trip;
 mod teams;
 
-use std::process::Command;
-
 use self::helpers::{Files, imported};
 use self::office_log::{log, office};
 
@@ -22,7 +20,7 @@ fn find_sizes_an_imported_worker_pool_for_the_peak_load() {
     let scenario = imported(log(60.0, 1, office)).scenario;
     let files =
         Files::of(&[("day.toml", scenario.text.as_bytes()), ("times.csv", scenario.table.as_bytes())]);
-    let output = Command::new(env!("CARGO_BIN_EXE_ceiling"))
+    let output = crate::program()
         .args(["find", "day.toml", "--quiet", "--precision", "0.05", "--agents-max", "20"])
         .current_dir(files.folder.path())
         .output()

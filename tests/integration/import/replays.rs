@@ -1,18 +1,18 @@
 //! Tests what the commands answer for a replay of a real LangGraph application, whose model serves 4 calls at once.
 
 use std::fs::File;
-use std::process::Command;
 
+use ceiling_testing::{first_or_all, in_repository, two_forms};
 use tempfile::TempDir;
 
 use super::round_trip::ceiling;
-use crate::sweep::{load, of_package};
+use crate::sweep::load;
 
 /// Imports the recording with this many users as `mine.toml`.
 fn imported(user_count: u32, options: &[&str]) -> TempDir {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let file =
-        of_package(&format!("tests/data/recordings/langgraph_openinference_{user_count}users.jsonl.gz"));
+        in_repository(&format!("tests/data/recordings/langgraph_openinference_{user_count}users.jsonl.gz"));
     let command = ["import", &file.display().to_string(), "--out", "mine.toml", "--holdout", "0"];
     ceiling(directory.path(), &[&command, options].concat());
     directory
@@ -20,8 +20,10 @@ fn imported(user_count: u32, options: &[&str]) -> TempDir {
 
 #[test]
 fn the_capacity_is_unknown_without_a_limit() {
+    two_forms!();
     let directory = imported(3, &[]);
-    for command in [&["find"][..], &["run", "--agents", "30"], &["explain", "--agents", "30"]] {
+    let cases = [&["find"][..], &["run", "--agents", "30"], &["explain", "--agents", "30"]];
+    for command in first_or_all(cases) {
         let answer = ceiling(directory.path(), &[command, &["mine.toml", "--quiet"]].concat());
         for text in [
             "no limit seen up to 3 calls at once; capacity unknown",
@@ -70,7 +72,7 @@ fn handoffs_are_the_messages_of_another_topology_at_any_number_of_jobs() {
 
 #[test]
 fn simultaneous_runs_with_the_same_user_ids_stay_separate() {
-    let other = of_package("tests/data/recordings/langgraph_openinference_6users.jsonl.gz");
+    let other = in_repository("tests/data/recordings/langgraph_openinference_6users.jsonl.gz");
     let directory = imported(3, &[&other.display().to_string()]);
     let scenario = std::fs::read_to_string(directory.path().join("mine.toml")).expect("it was written");
     assert!(
@@ -90,8 +92,8 @@ fn the_quota_of_the_provider_also_counts_a_model_with_its_own_limit() {
 #[test]
 fn a_recording_can_come_from_standard_input() {
     let directory = tempfile::tempdir().expect("a temporary directory");
-    let file = File::open(of_package("tests/data/cases/transcripts/atif.zip")).expect("the case exists");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ceiling"));
+    let file = File::open(in_repository("tests/data/cases/transcripts/atif.zip")).expect("the case exists");
+    let mut command = crate::program();
     command.args(["import", "-", "--holdout", "0"]).current_dir(&directory).stdin(file);
     let output = command.output().expect("the program starts");
     assert!(String::from_utf8_lossy(&output.stdout).contains("90 requests, of which 0 failed"), "{output:?}");

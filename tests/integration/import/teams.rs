@@ -7,15 +7,16 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::io::Read;
 
+use ceiling_testing::in_repository;
 use coordination_ceiling::import::{Import, Imported};
 use coordination_ceiling::metrics::MetricKey::TaskLatencyMean;
 use flate2::read::MultiGzDecoder;
 
 use super::Files;
-use crate::sweep::{Sweep, of_package};
+use crate::sweep::Sweep;
 
-const EVENTS: &str = "../shared/traces/llm_teams_events.csv.gz";
-const RUNS: &str = "../shared/traces/llm_teams_runs.csv.gz";
+const EVENTS: &str = "traces/llm_teams_events.csv.gz";
+const RUNS: &str = "traces/llm_teams_runs.csv.gz";
 
 /// A team configuration: the model, the mode and the number of agents.
 type Team = (String, String, u32);
@@ -31,7 +32,7 @@ struct Runs {
 }
 
 fn decompressed(path: &str) -> String {
-    let file = std::fs::File::open(of_package(path)).expect("the data file exists");
+    let file = std::fs::File::open(ceiling_testing::public_data(path)).expect("the data file exists");
     let mut text = String::new();
     MultiGzDecoder::new(file).read_to_string(&mut text).expect("the data file is gzipped UTF-8");
     text
@@ -124,11 +125,10 @@ fn table() -> String {
 }
 
 #[test]
-#[ignore = "needs public data in ../shared/traces"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn the_committed_forecasts_for_larger_teams_are_up_to_date_with_public_data() {
-    assert!(of_package(EVENTS).exists(), "{EVENTS} is missing");
     let table = table();
-    let path = of_package("results/llm_teams.csv");
+    let path = in_repository("results/llm_teams.csv");
     if std::env::var_os("UPDATE_RESULTS").is_some() {
         std::fs::write(&path, &table).expect("results can be written");
     }

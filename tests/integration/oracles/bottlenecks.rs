@@ -2,8 +2,7 @@
 //!
 //! The expected values need only the utilization law: utilization = arrival rate × mean demand ÷ number of servers.
 
-use std::process::Command;
-
+use ceiling_testing::record;
 use coordination_ceiling::metrics::Metric;
 
 use crate::sweep::Sweep;
@@ -26,15 +25,13 @@ pub(super) fn answer(text: &str, arguments: &[&str]) -> Answer {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let scenario = directory.path().join("scenario.toml");
     std::fs::write(&scenario, text).expect("the scenario can be written");
-    let find = |format: &str| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ceiling"));
-        command.arg("find").arg(&scenario).args(arguments).args(["--quiet", "--format", format, "--out"]);
-        let output = command.arg(directory.path().join("out")).output().expect("the program starts");
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        output.stdout
-    };
-    let table = String::from_utf8(find("table")).expect("the output is UTF-8");
-    let bytes = find("csv");
+    let out = directory.path().join("out");
+    let mut command = crate::program();
+    command.arg("find").arg(&scenario).args(arguments).args(["--quiet", "--out"]).arg(&out);
+    let output = command.output().expect("the program starts");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let table = String::from_utf8(output.stdout).expect("the output is UTF-8");
+    let bytes = std::fs::read(out.join("ceilings.csv")).expect("the search writes its table");
     let mut reader = csv::Reader::from_reader(bytes.as_slice());
     let names = reader.headers().expect("the CSV has a header").clone();
     let row = reader.records().next().expect("the CSV has a row").expect("the row is valid CSV");
@@ -43,6 +40,7 @@ pub(super) fn answer(text: &str, arguments: &[&str]) -> Answer {
         row[index.unwrap_or_else(|| panic!("there is no column {name}"))].to_owned()
     };
     let number = |name: &str| field(name).parse().unwrap_or(f64::NAN);
+    record(["ceiling", "half_width", "capacity"].map(number));
     Answer {
         sentence: table.lines().next().unwrap_or_default().to_owned(),
         found: number("ceiling"),

@@ -1,10 +1,7 @@
 //! Compares `ceiling find` for a hub with closed-loop clients against the M/M/c//N queue.
 
-use std::process::Command;
-
+use ceiling_testing::in_repository;
 use coordination_ceiling::analysis::FiniteSource;
-
-use crate::sweep::of_package;
 
 /// A row of `ceilings.csv`.
 struct Row {
@@ -24,8 +21,8 @@ impl Row {
 /// Runs `ceiling find` on `scenarios/oracles/ceiling.toml`, with additional `arguments`.
 fn find(arguments: &[&str]) -> Vec<Row> {
     let directory = tempfile::tempdir().expect("a temporary directory");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ceiling"));
-    command.arg("find").arg(of_package("scenarios/oracles/ceiling.toml")).args(arguments);
+    let mut command = crate::program();
+    command.arg("find").arg(in_repository("scenarios/oracles/ceiling.toml")).args(arguments);
     command.args(["--quiet", "--format", "csv", "--out"]).arg(directory.path().join("out"));
     let output = command.output().expect("the program starts");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));

@@ -1,5 +1,7 @@
 //! Checks that a ceiling based on utilization depends neither on the start-up transient nor on when a fault begins.
 
+use ceiling_testing::{first_or_all, sized, two_forms};
+
 use super::bottlenecks::{Answer, answer, assert_bottleneck};
 
 /// The load needs 1 /s × 100 s ÷ 80 % = 125 agents. A run of 1,000 s that starts empty underestimates their work by 5 %
@@ -32,7 +34,9 @@ fn with_fault(keys: &str) -> Answer {
 
 #[test]
 fn the_search_lengthens_runs_that_are_short_relative_to_the_tasks() {
-    for solve in ["'100 s'", "{ lognormal = { mean = '100 s', cv = 2 } }"] {
+    two_forms!();
+    let cases = ["'100 s'", "{ lognormal = { mean = '100 s', cv = 2 } }"];
+    for solve in first_or_all(cases) {
         let answer = with_task_duration(solve, &[]);
         assert_bottleneck(&answer, "agents", 125.0);
         assert!(!answer.sentence.contains("short"), "{}", answer.sentence);
@@ -57,7 +61,8 @@ fn runs_are_long_enough_for_per_agent_queues_to_reach_steady_state() {
 
 #[test]
 fn a_permanent_fault_applies_from_the_start_of_the_run() {
-    for end in ["", ", lasts = '10 h'"] {
+    two_forms!();
+    for end in first_or_all(["", ", lasts = '10 h'"]) {
         assert_bottleneck(&with_fault(&format!("of = 'hub', at = '30 min', speed = 0.5{end}")), "hub", 400.0);
     }
 }
@@ -81,8 +86,11 @@ fn synchronized_clients_are_measured_after_they_have_spread_out() {
 
 #[test]
 fn hub_downtime_reduces_the_ceiling() {
+    two_forms!();
+    let fault = "fault = [{ of = 'hub', mtbf = '18 s', mttr = '2 s', keeps_work = true }]";
+    let text = format!("{HUB}workload.arrivals.poisson.rate_per_agent = '0.01 /s'\n{fault}");
     assert_bottleneck(
-        &with_fault("of = 'hub', mtbf = '18 s', mttr = '2 s', keeps_work = true"),
+        &answer(&text, sized(&["--set", "duration=400 s", "--precision", "5%"], &[])),
         "hub",
         720.0,
     );

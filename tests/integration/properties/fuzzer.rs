@@ -3,6 +3,7 @@
 
 use std::num::NonZeroU64;
 
+use ceiling_testing::{in_repository, record, sized, two_forms};
 use coordination_ceiling::coordination::CoordinationChoice;
 use coordination_ceiling::experiment::Observer;
 use coordination_ceiling::fuzz::{
@@ -13,7 +14,7 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use super::fixed_seed_config;
-use crate::sweep::{Sweep, load, of_package};
+use crate::sweep::{Sweep, load};
 
 struct Unobserved;
 
@@ -34,16 +35,23 @@ fn fuzzed(count: u64, job_count: usize, properties: &[Property]) -> Fuzzed {
 
 #[test]
 fn every_property_holds_for_random_scenarios() {
-    let fuzzed = fuzzed(150, 2, Property::ALL);
+    two_forms!();
+    let count = sized(9, 150);
+    let fuzzed = fuzzed(count, 2, Property::ALL);
     assert_eq!(fuzzed.findings, []);
-    assert!(fuzzed.event_count >= 150 * 10_000, "{} events", fuzzed.event_count);
-    assert!(fuzzed.full_count >= 50, "only {} scenarios have steps, resources and faults", fuzzed.full_count);
+    assert!(fuzzed.event_count >= count * 10_000, "{} events", fuzzed.event_count);
+    assert!(
+        fuzzed.full_count >= count / 3,
+        "only {} scenarios have steps, resources and faults",
+        fuzzed.full_count
+    );
+    record(fuzzed.event_count);
 }
 
 /// Each file is a regression case that the fuzzer generates too rarely for the test above to cover.
 #[test]
 fn every_property_holds_for_the_regression_scenarios() {
-    for entry in std::fs::read_dir(of_package("tests/data/regressions")).expect("the directory exists") {
+    for entry in std::fs::read_dir(in_repository("tests/data/regressions")).expect("the directory exists") {
         let path = entry.expect("the entry can be read").path();
         let text = std::fs::read_to_string(&path).expect("the scenario can be read");
         assert_eq!(complaint_about(&text), None, "{}", path.display());
@@ -60,9 +68,12 @@ fn no_message_is_lost(trial: &Trial<'_>) -> Result<(), String> {
 
 #[test]
 fn a_violated_property_is_found_and_minimized() {
+    two_forms!();
     let injected = [Property { name: "no message is lost", check: no_message_is_lost }];
     let found = fuzzed(12, 2, &injected);
-    assert_eq!(found, fuzzed(12, 1, &injected), "the result must not depend on the number of threads");
+    if sized(false, true) {
+        assert_eq!(found, fuzzed(12, 1, &injected), "the result must not depend on the number of threads");
+    }
     let is_injected = |finding: &&Finding| finding.complaint.property == injected[0].name;
     let finding = found.findings.iter().find(is_injected).expect("some scenario loses a message");
     assert!((1..12).contains(&finding.scenarios.len()), "{finding:?}");
@@ -77,13 +88,16 @@ fn a_violated_property_is_found_and_minimized() {
 
 #[test]
 fn the_fuzzer_generates_every_feature() {
+    two_forms!();
     let mut runner = TestRunner::new(fixed_seed_config());
-    let drawn = (0..2_000).map(|_| {
+    let count = sized(400, 2_000);
+    let drawn = (0..count).map(|_| {
         let tree = drawn_scenario(Extent::Any).new_tree(&mut runner).expect("nothing is filtered");
         tree.current().text(1)
     });
     let valid: Vec<String> = drawn.filter(|text| load(text, &[]).is_ok()).collect();
-    assert!(valid.len() > 1_000, "only {} scenarios are valid", valid.len());
+    record(valid.len());
+    assert!(valid.len() > count / 2, "only {} scenarios are valid", valid.len());
     let planes =
         CoordinationChoice::PLANES.iter().map(|plane| format!("[topology.coordination.{}]", plane.name));
     let learning = LearningChoice::PLANES.iter().map(|plane| format!("[topology.learning.{}]", plane.name));

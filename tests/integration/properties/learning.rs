@@ -1,5 +1,6 @@
 //! Property tests: invariants that must hold for every knowledge model and learning strategy.
 
+use ceiling_testing::two_forms;
 use coordination_ceiling::experiment::Execution;
 use coordination_ceiling::fuzz::parts::{
     broadcast, duration_or_none, gossip, hub_memory, knowledge, outcome_routing, problems, shared_store,
@@ -9,7 +10,7 @@ use coordination_ceiling::metrics::{Manner, RunStatus, RunSummary};
 use proptest::prelude::*;
 
 use super::{Arrivals, WARM_UP_S, WINDOW_S};
-use super::{arrivals, fixed_seed_config, metric_value};
+use super::{arrivals, config_of_form, metric_value};
 use crate::sweep::{PLAINLY, Sweep, load};
 
 /// A scenario in which agents learn.
@@ -112,12 +113,11 @@ fn executions(summary: &RunSummary) -> impl Iterator<Item = Manner> {
     measured.map(|record| record.manner)
 }
 
-proptest! {
-    #![proptest_config(fixed_seed_config())]
-
-    /// A metric that counts a subset of events never exceeds the metric for the whole set.
-    #[test]
-    fn knowledge_metrics_are_consistent_with_each_other(learned in learned()) {
+/// A metric that counts a subset of events never exceeds the metric for the whole set.
+#[test]
+fn knowledge_metrics_are_consistent_with_each_other() {
+    two_forms!();
+    proptest!(config_of_form(), |(learned in learned())| {
         let summary = learned.run();
         prop_assume!(summary.status != RunStatus::Unstable && count(&summary, Throughput) > 0.0);
         let of = |metric| count(&summary, metric);
@@ -138,11 +138,14 @@ proptest! {
         prop_assert!(spread.reached_ratios.is_sorted());
         prop_assert!(spread.reached_ratios.iter().all(|reached| *reached <= of(Coverage) + 1e-9));
         prop_assert!(spread.paths.is_sorted_by_key(|paths| (paths.tasks_per_agent, paths.realised)));
-    }
+    });
+}
 
-    /// Every logged step was either solved from scratch or reused, and the metrics match the counts in the log.
-    #[test]
-    fn solve_and_reuse_metrics_match_the_decision_log(learned in learned()) {
+/// Every logged step was either solved from scratch or reused, and the metrics match the counts in the log.
+#[test]
+fn solve_and_reuse_metrics_match_the_decision_log() {
+    two_forms!();
+    proptest!(config_of_form(), |(learned in learned())| {
         let summary = learned.run();
         prop_assume!(summary.status != RunStatus::Unstable && count(&summary, Throughput) > 0.0);
         let all = executions(&summary).count() as f64;
@@ -154,11 +157,14 @@ proptest! {
         prop_assert!((metric_value(&summary, Reuse) - (1.0 - solves / all)).abs() < 1e-9);
         prop_assert!((metric_value(&summary, Solves) - solves / completed).abs() < 1e-9);
         prop_assert!((metric_value(&summary, FailedReuse) - number(Manner::SolvedAfterReuse) / completed).abs() < 1e-9);
-    }
+    });
+}
 
-    /// Counts and latency components must add up despite parallel queries, replies, copies and lost messages.
-    #[test]
-    fn conservation_checks_hold_with_learning(learned in learned()) {
+/// Counts and latency components must add up despite parallel queries, replies, copies and lost messages.
+#[test]
+fn conservation_checks_hold_with_learning() {
+    two_forms!();
+    proptest!(config_of_form(), |(learned in learned())| {
         let summary = learned.run();
         let counts = summary.counts;
         prop_assert_eq!(counts.released, counts.completed + counts.lost + counts.in_progress);
@@ -167,5 +173,5 @@ proptest! {
         let latency_s = metric_value(&summary, TaskLatencyMean);
         let components_s: f64 = Metric::PARTS.iter().map(|component| metric_value(&summary, *component)).sum();
         prop_assert!((components_s - latency_s).abs() <= 1e-9 + 1e-9 * latency_s, "{} is not {}", components_s, latency_s);
-    }
+    });
 }

@@ -1,10 +1,10 @@
 //! Checks that the fuzzer generates every key and enum value of the JSON Schema in at least one valid scenario.
 
 use std::collections::BTreeSet;
-use std::process::Command;
 
 use ceiling_scenario::Loaded;
 use ceiling_scenario::internal::Spelling;
+use ceiling_testing::{record, sized, two_forms};
 use coordination_ceiling::coordination::CoordinationChoice;
 use coordination_ceiling::fuzz::{DrawnFiles, scenario_texts};
 use coordination_ceiling::learning::LearningChoice;
@@ -84,10 +84,11 @@ fn may_use(text: &str, label: &str) -> bool {
     spellings.chain([last]).any(|word| text.contains(word))
 }
 
+/// The quick form draws too few scenarios for the rare keys. A new key changes its fingerprint.
 #[test]
 fn the_fuzzer_generates_every_key_of_the_schema() {
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_ceiling")).arg("schema").output().expect("the program starts");
+    two_forms!();
+    let output = crate::program().arg("schema").output().expect("the program starts");
     let schema: Value = serde_json::from_slice(&output.stdout).expect("the schema is JSON");
     let mut allowed = Labels { schema: &schema, found: BTreeSet::new() };
     allowed.add_allowed(&schema, "Scenario");
@@ -95,11 +96,13 @@ fn the_fuzzer_generates_every_key_of_the_schema() {
     assert!(allowed.found.contains("NumberDistribution.uniform.lower"), "{:?}", allowed.found);
     assert!(allowed.found.len() > 500, "the schema has only {} keys and values", allowed.found.len());
 
+    record(&allowed.found);
+    let missing_count_max = sized(allowed.found.len() / 2, 0);
     let mut missing = allowed.found;
     for (key, _reason) in EXEMPT {
         assert!(missing.remove(key), "the schema has no key {key}");
     }
-    for text in scenario_texts(1).take(20_000) {
+    for text in scenario_texts(1).take(sized(150, 20_000)) {
         // Most scenarios cannot add anything, and parsing them takes long.
         if !missing.iter().any(|label| may_use(&text, label)) {
             continue;
@@ -115,14 +118,17 @@ fn the_fuzzer_generates_every_key_of_the_schema() {
             break;
         }
     }
-    assert!(missing.is_empty(), "never generated in a valid scenario: {missing:#?}");
+    record(&missing);
+    assert!(missing.len() <= missing_count_max, "never generated in a valid scenario: {missing:#?}");
 }
 
 /// Invalid scenarios are skipped, so a feature that is valid only by luck would hardly be tested.
 #[test]
 fn models_and_bodies_are_valid_with_every_strategy_and_feature() {
-    let texts =
-        scenario_texts(2).take(800).filter(|text| text.contains("[[model]]") && text.contains("[[body]]"));
+    two_forms!();
+    let texts = scenario_texts(2)
+        .take(sized(200, 800))
+        .filter(|text| text.contains("[[model]]") && text.contains("[[body]]"));
     let is_valid = |text: &String| {
         Loaded::from_sources(Sources::from_text("drawn", text), "drawn", &mut DrawnFiles).is_ok()
     };
@@ -135,5 +141,6 @@ fn models_and_bodies_are_valid_with_every_strategy_and_feature() {
     let keys = ["spawn", "session", "admission", "provider"].map(|key| format!("{key} = "));
     let wanted = planes.chain(tables.map(|table| format!("[[{table}]]"))).chain(keys);
     let missing: Vec<String> = wanted.filter(|part| !valid.iter().any(|text| text.contains(part))).collect();
-    assert_eq!(missing, Vec::<String>::new());
+    record(&missing);
+    assert!(missing.len() <= sized(5, 0), "{missing:?}");
 }

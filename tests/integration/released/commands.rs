@@ -11,8 +11,9 @@ use std::net::{Ipv4Addr, TcpStream};
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
+use ceiling_testing::in_repository;
+
 use super::expectations::check;
-use crate::sweep::of_package;
 
 #[test]
 fn command_lines_of_0_1_0_keep_their_exit_codes_and_output_fields() {
@@ -64,7 +65,7 @@ sections! {
 
 fn repeat(release: &str, section: &str) {
     let sandbox = tempfile::tempdir().expect("a temporary directory");
-    let (directory, source) = (sandbox.path(), of_package(release));
+    let (directory, source) = (sandbox.path(), in_repository(release));
     copy(&source.join("scenarios"), directory);
     if source.join("stored").exists() {
         copy(&source.join("stored"), &directory.join("stored"));
@@ -87,7 +88,7 @@ fn repeat(release: &str, section: &str) {
 /// Returns the name and the lines of each section. The lines before the first heading have an empty name.
 fn sections(release: &str) -> Vec<(String, Vec<String>)> {
     let text =
-        fs::read_to_string(of_package(release).join("commands.txt")).expect("the release has commands");
+        fs::read_to_string(in_repository(release).join("commands.txt")).expect("the release has commands");
     let mut sections = vec![(String::new(), Vec::new())];
     for line in text.lines().filter(|line| !line.starts_with('#') && !line.is_empty()) {
         match line.strip_prefix('[').and_then(|line| line.strip_suffix(']')) {
@@ -118,7 +119,7 @@ fn run(line: &str, directory: &Path) -> Output {
         _ => vec![part],
     });
     let words: Vec<&str> = words.skip(1).collect();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ceiling"));
+    let mut command = crate::program();
     command.current_dir(directory).env_remove("GITHUB_ACTIONS").env_remove("GITHUB_STEP_SUMMARY");
     match &words[..] {
         [arguments @ .., "<-", file] => {

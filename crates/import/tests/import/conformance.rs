@@ -3,6 +3,7 @@
 use std::io::{Cursor, Write};
 
 use ceiling_import::{Import, Imported};
+use ceiling_testing::{every, two_forms};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use prost::Message;
 use ruzstd::encoding::{CompressionLevel, compress_to_vec};
@@ -158,7 +159,8 @@ pub(crate) fn protobuf(documents: &[Value], has_prefixes: bool) -> Vec<u8> {
 
 #[test]
 fn the_way_a_file_is_saved_changes_nothing() {
-    for (name, documents) in documents(2, 3) {
+    two_forms!();
+    for (name, documents) in every(3, documents(2, 3)) {
         let (lines, pretty) = (json_lines(&documents), format!("{:#}", Value::from(documents.clone())));
         let mut saved: Vec<(&str, Vec<u8>)> = vec![
             ("a list", Value::from(documents.clone()).to_string().into_bytes()),

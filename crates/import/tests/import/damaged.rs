@@ -1,9 +1,10 @@
 //! Tests that corrupted input produces either a valid scenario or an error, and never a panic.
 //!
-//! `READERS_FILE_COUNT` sets the number of mutations of each sample.
+//! `READERS_FILE_COUNT` raises the number of mutations of each sample in the full form.
 
 use ceiling_import::Import;
 use ceiling_report::session::Study;
+use ceiling_testing::{record, sized, two_forms};
 
 use crate::conformance::{protobuf, workbook, zstd};
 use crate::generator::Rng;
@@ -30,8 +31,9 @@ fn imports_successfully(bytes: &[u8]) -> bool {
 
 #[test]
 fn corrupted_input_gives_a_valid_scenario_or_an_error() {
-    let count: usize =
-        std::env::var("READERS_FILE_COUNT").map_or(100, |count| count.parse().expect("it is a number"));
+    two_forms!();
+    let more = std::env::var("READERS_FILE_COUNT").map_or(0, |count| count.parse().expect("it is a number"));
+    let count: usize = if sized(4, 100) == 100 { more.max(100) } else { 4 };
     let mut rng = Rng(6);
     let mut below = |limit: usize| (rng.uniform() * limit as f64) as usize;
     let all = documents(1, 2);
@@ -47,7 +49,7 @@ fn corrupted_input_gives_a_valid_scenario_or_an_error() {
                 let end = (start + below(4)).min(bytes.len());
                 bytes.splice(start..end, REPLACEMENTS[below(REPLACEMENTS.len())].bytes());
             }
-            imports_successfully(&bytes);
+            record(imports_successfully(&bytes));
         }
     }
 }

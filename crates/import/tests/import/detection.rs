@@ -1,6 +1,7 @@
 //! Tests that formats are recognized by evidence, that errors quote nothing, and that losses are reported first.
 
 use ceiling_import::{Import, told};
+use ceiling_testing::{sized, two_forms};
 use flate2::{Compression, write::GzEncoder};
 
 use crate::conformance::{protobuf, zipped, zstd};
@@ -103,14 +104,16 @@ fn a_file_whose_writer_was_killed_is_read_up_to_its_end() {
     }
 }
 
+/// The line of the quick form is long, but within the limit.
 #[test]
 fn a_document_on_one_line_may_exceed_the_limit_of_a_line() {
-    let padding = format!(r#""events":[],"note":"{}","name""#, "x".repeat(600_000));
+    two_forms!();
+    let padding = format!(r#""events":[],"note":"{}","name""#, "x".repeat(sized(10_000, 600_000)));
     let line = format!(
         r#"{{"spans":[{}]}}"#,
         spans().trim_end().replace('\n', ",").replace(r#"{"name""#, &format!("{{{padding}"))
     );
-    assert!(line.len() > 16 << 20);
+    assert_eq!(line.len() > 16 << 20, sized(false, true));
     assert_eq!(imported(line).record.counts(), "32 read, 32 used");
 }
 

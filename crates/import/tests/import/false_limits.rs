@@ -1,13 +1,15 @@
 //! Tests patterns that resemble a limit but are none, or are another one.
 
 use ceiling_import::{Import, told};
+use ceiling_testing::{sized, two_forms};
 
 use crate::generator::{Pool, Rng, span};
 use crate::helpers::{Files, assert_lacks, assert_part, imported};
 
 #[test]
 fn the_wait_for_an_untraced_pool_is_not_cpu_time() {
-    for seed in 0..3 {
+    two_forms!();
+    for seed in 0..sized(1, 3) {
         let (mut rng, mut pool, mut text) = (Rng(seed), Pool::of(4), String::new());
         for (number, at_s) in rng.arrivals(1.1, 900.0).into_iter().enumerate() {
             // The pool is held over a model call and a tool. Another call follows without it.
@@ -37,7 +39,8 @@ fn calls_with_slow_periods(seed: u64) -> String {
 
 #[test]
 fn slow_periods_of_regular_calls_are_no_queue() {
-    for seed in 0..6 {
+    two_forms!();
+    for seed in 0..sized(1, 6) {
         assert_lacks(&imported(calls_with_slow_periods(seed)), "concurrency =");
     }
 }

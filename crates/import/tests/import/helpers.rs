@@ -28,7 +28,9 @@ impl Files {
     /// Imports the files without a holdout.
     pub(crate) fn imported(&self, import: Import) -> Imported {
         let imported = import.with_holdout(0.0).run(&self.paths, &[], "times.csv");
-        imported.unwrap_or_else(|error| panic!("{}: {error}", self.folder.path().display()))
+        let imported = imported.unwrap_or_else(|error| panic!("{}: {error}", self.folder.path().display()));
+        ceiling_testing::record(&imported.scenario.table);
+        imported
     }
 }
 

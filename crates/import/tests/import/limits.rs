@@ -1,6 +1,7 @@
 //! Tests that provider and service concurrency limits are detected if, and only if, calls queued or were rejected.
 
 use ceiling_import::Import;
+use ceiling_testing::{first_or_all, sized, two_forms};
 
 use crate::generator::{Pool, Rng, Served, in_turns, span};
 use crate::helpers::{Files, assert_lacks, assert_near, assert_part, forecast, imported, structure};
@@ -68,12 +69,14 @@ fn calls_that_time_out_are_replayed_with_their_duration() {
 
 #[test]
 fn noise_slow_periods_and_fast_errors_do_not_imply_a_limit() {
+    two_forms!();
     let plain = Model::default();
-    for model in [
+    let cases = [
         plain,
         Model { slowdown_sigma: 0.5, ..plain },
         Model { failure_ratio: 0.1, failure_s: Some(0.02), ..plain },
-    ] {
+    ];
+    for model in cases.into_iter().skip(sized(2, 0)) {
         let imported = imported(model.record());
         assert!(!imported.system.can_be_full(), "{}", imported.scenario.text);
     }
@@ -105,7 +108,8 @@ fn gateway(worker_count: usize, wait: Wait) -> String {
 
 #[test]
 fn a_worker_pool_is_detected_whichever_span_includes_the_wait() {
-    for wait in [Wait::Caller, Wait::Server, Wait::Neither] {
+    two_forms!();
+    for wait in first_or_all([Wait::Caller, Wait::Server, Wait::Neither]) {
         let limited = forecast(&gateway(4, wait));
         let pools = limited.scenario.parameters.iter().filter(|one| one.key.starts_with("resource."));
         assert_eq!(pools.map(|pool| pool.mean).collect::<Vec<f64>>(), [4.0], "{}", limited.scenario.text);

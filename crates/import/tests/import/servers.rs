@@ -7,6 +7,7 @@ use std::path::PathBuf;
 
 use ceiling_core::random::{mixed, uniform};
 use ceiling_import::{Import, Imported, told};
+use ceiling_testing::{record, sized, two_forms};
 use serde_json::json;
 
 use crate::helpers::{Files, assert_near, imported};
@@ -190,7 +191,10 @@ fn records_of_an_overloaded_server_give_its_limit_and_forecast_their_last_third(
 
 #[test]
 fn a_slowdown_in_spans_forecasts_the_latency_at_twice_the_load() {
-    let [light, heavy] = [1.5, 3.0].map(|rate_hz| chunked_server(rate_hz, 3_000, 1_000));
+    two_forms!();
+    // The slowdown shows only in many light requests, but fewer heavy ones suffice to test the forecast.
+    let [light, heavy] = [(1.5, 3_000), (3.0, sized(600, 3_000))]
+        .map(|(rate_hz, count)| chunked_server(rate_hz, count, 1_000));
     let files =
         Files::of(&[("light.json", spans(&light).as_bytes()), ("heavy.json", spans(&heavy).as_bytes())]);
     let imported = Import::default().run(&files.paths[..1], &files.paths[1..], "times.csv").unwrap();
@@ -203,19 +207,17 @@ fn a_slowdown_in_spans_forecasts_the_latency_at_twice_the_load() {
         .iter()
         .find(|one| one.what == "latency, mean")
         .unwrap();
+    record(latency.forecast);
     assert!(mean_latency_s(&heavy) > 1.5 * mean_latency_s(&light));
     assert!(latency.is_covered() && latency.error().abs() < 0.2, "{}", told(&imported));
 }
 
 #[test]
-#[ignore = "needs ../shared/servers"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn real_requests_are_forecast_from_their_first_third_with_public_data() {
     for gpu in ["RTX4090", "RTXPRO6000"] {
         let path = |end: &str| {
-            format!(
-                "{}/../../../shared/servers/vllm_requests/{gpu}_Llama-3.1-8B.{end}.gz",
-                env!("CARGO_MANIFEST_DIR")
-            )
+            ceiling_testing::public_data(&format!("servers/vllm_requests/{gpu}_Llama-3.1-8B.{end}.gz"))
         };
         let paths = ["requests.jsonl", "meta.json"].map(|end| PathBuf::from(path(end)));
         let backtest = Import::default()

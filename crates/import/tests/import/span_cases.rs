@@ -1,27 +1,30 @@
 //! Tests files that tools really write in a way that is easy to misread. `tests/data/cases/README.md` describes them.
 
-use std::path::{Path, PathBuf};
+use std::io::Write;
+use std::path::PathBuf;
 
 use ceiling_import::{Import, Imported, told};
+use ceiling_testing::{every, first_or_all, in_repository, public_data, record, two_forms};
+use flate2::Compression;
+use flate2::write::GzEncoder;
 
-use crate::helpers::{assert_lacks, assert_near, assert_part, structure};
-
-fn path(root: &str, name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(root).join(name)
-}
+use crate::helpers::{Files, assert_lacks, assert_near, assert_part, structure};
 
 fn import(path: PathBuf) -> Result<Imported, String> {
     Import::default().with_holdout(0.0).run(&[path], &[], "times.csv").map_err(|error| error.to_string())
 }
 
 fn case(name: &str) -> Imported {
-    import(path("tests/data/cases", name)).expect("the case is read")
+    let imported = import(in_repository("tests/data/cases").join(name)).expect("the case is read");
+    record(&imported.scenario.table);
+    imported
 }
 
 #[test]
 fn each_case_has_its_requests_and_times() {
+    two_forms!();
     // The file, its requests, and one of its parts with the count per request and the mean duration.
-    for (name, request_count, part, per_request, mean_s) in [
+    let cases = [
         ("spans/llm_beside_agent.json", 1, "Completion", 2.0, 4.48),
         ("spans/llm_beside_agent.json", 1, "Executor", 1.0, 10.0),
         ("spans/parent_as_object.json", 1, "solo", 1.0, 3.0),
@@ -50,7 +53,8 @@ fn each_case_has_its_requests_and_times() {
         ("transcripts/atif.zip", 90, "lead", 1.0, 60.0),
         ("transcripts/openhands.json", 1, "model", 2.0, 4.0),
         ("transcripts/openhands.json", 1, "run", 1.0, 1.0),
-    ] {
+    ];
+    for (name, request_count, part, per_request, mean_s) in every(4, cases) {
         let imported = case(name);
         assert_eq!(structure(&imported)["requests"], request_count, "{name}");
         assert_part(&imported, part, "per_request", per_request, 0.0);
@@ -92,7 +96,8 @@ fn broken_json_is_rejected_with_its_line_and_cause() {
         ("literal_backslash_n.jsonl", "line 1: JSON documents are separated by the two characters `\\n`"),
         ("otlp_trailing_comma.json.gz", "line 3565: invalid JSON: trailing comma"),
     ] {
-        let error = import(path("tests/data/cases/spans", name)).expect_err("the file is broken");
+        let error =
+            import(in_repository("tests/data/cases/spans").join(name)).expect_err("the file is broken");
         assert!(error.contains(cause), "{error}");
     }
 }
@@ -109,29 +114,56 @@ fn private_names_and_formulas_do_not_reach_the_scenario() {
 }
 
 #[test]
-#[ignore = "needs ../shared"]
-fn large_cases_equal_their_controls_with_public_data() {
-    let shared = |name: &str| import(path("../shared", name));
-    let span_case = |name: &str| shared(&format!("cases/spans/{name}.gz")).expect("the case is read");
+fn the_exports_of_one_system_equal_the_control() {
+    two_forms!();
+    let span_case = |name: &str| case(&format!("spans/{name}.gz"));
     let summary = |imported: &Imported| told(imported).lines().skip(3).take(2).collect::<String>();
     let control = summary(&span_case("otel.jsonl"));
     assert!(control.contains("12 users") && control.contains("2.00 model calls"), "{control}");
     let names = "langfuse_ui.csv langfuse_ui.jsonl langfuse_api_v2.json langfuse_blob.jsonl mlflow.jsonl phoenix.csv \
                  openllmetry_legacy.jsonl";
-    for name in names.split_whitespace() {
+    for name in first_or_all(names.split_whitespace()) {
         let imported = span_case(name);
         assert_eq!(summary(&imported), control, "{name}");
         assert!(told(&imported).contains(" 18000 "), "{name}");
     }
+}
+
+#[test]
+fn retries_inside_a_span_are_recognized() {
+    let span_case = |name: &str| case(&format!("spans/{name}.gz"));
     let with_http = span_case("retries_with_http.jsonl");
     assert_near(&with_http, "provider.concurrency", 8.0, 0.0);
     assert_part(&with_http, "chat", "mean_s", 4.0, 0.02);
     assert!(told(&span_case("retries_inside.jsonl")).contains("the client library retries"));
-    assert!(shared("cases/spans/doc.json.gz").is_err_and(|error| error.contains("too large")));
-    assert!(shared("cases/logs/rows.csv.gz").is_err_and(|error| error.contains("16,000,000 lines")));
+}
+
+/// A gzip file with `start`, and then `count` times a million copies of `piece`.
+fn compressed_millions(start: &str, piece: &str, count: usize) -> Vec<u8> {
+    let member = |text: &str| {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+        encoder.write_all(text.as_bytes()).and_then(|()| encoder.finish()).expect("a vector is writable")
+    };
+    [member(start), member(&piece.repeat(1_000_000)).repeat(count)].concat()
+}
+
+#[test]
+#[ignore = "decompresses and reads 400 MB"]
+fn a_huge_document_or_table_is_rejected_with_large_files() {
+    for (file, message) in [
+        (compressed_millions("{\n\"x\":[\n", "1,", 164), "too large"),
+        (compressed_millions("queued,started,ended,worker\n", "1,2,3,a\n", 42), "16,000,000 lines"),
+    ] {
+        let files = Files::of(&[("huge.gz", &file)]);
+        let error = import(files.paths[0].clone()).expect_err("the file is beyond a limit");
+        assert!(error.contains(message), "{error}");
+    }
+}
+
+#[test]
+#[ignore = "needs public data in CEILING_DATA"]
+fn every_call_and_subagent_of_real_sessions_is_used_with_public_data() {
+    let imported = import(public_data("servers/weka_sessions").into()).expect("the sessions are read");
     // 8,493 calls and 63 subagents.
-    assert_eq!(
-        shared("servers/weka_sessions").expect("the sessions are read").record.counts(),
-        "8556 read, 8556 used"
-    );
+    assert_eq!(imported.record.counts(), "8556 read, 8556 used");
 }

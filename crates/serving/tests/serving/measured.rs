@@ -12,7 +12,7 @@ use crate::assert_within;
 type Row = BTreeMap<String, String>;
 
 fn rows(name: &str) -> Vec<Row> {
-    let path = format!("{}/../../../shared/servers/{name}", env!("CARGO_MANIFEST_DIR"));
+    let path = ceiling_testing::public_data(&format!("servers/{name}"));
     let mut text = String::new();
     let file = std::fs::File::open(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     flate2::read::GzDecoder::new(file).read_to_string(&mut text).unwrap();
@@ -79,7 +79,7 @@ fn llmd_fleet() -> FleetConfig {
 }
 
 #[test]
-#[ignore = "needs ../shared/servers"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn the_peaks_of_two_routers_are_forecast_from_a_third_and_one_uncached_stage_with_public_data() {
     let training =
         [llmd("precise", Router::PrefixAffinity, 9, 1.0, 1), llmd("random", Router::Random, 1, 3.0, 1)];
@@ -105,7 +105,7 @@ fn the_peaks_of_two_routers_are_forecast_from_a_third_and_one_uncached_stage_wit
 }
 
 #[test]
-#[ignore = "needs ../shared/servers"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn cached_prompts_do_not_determine_the_prefill_cost_with_public_data() {
     let fitted = fit(&[llmd_fleet()], &[llmd("precise", Router::PrefixAffinity, 9, 1.0, 1)]);
     assert!(!fitted.determines_prefill, "{fitted:?}");
@@ -113,7 +113,7 @@ fn cached_prompts_do_not_determine_the_prefill_cost_with_public_data() {
 
 /// The forecast is a simulation of the fitted server, with answers whose lengths vary by ± 20 %.
 #[test]
-#[ignore = "needs ../shared/servers"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn the_highest_concurrency_of_a_curve_is_forecast_from_the_lowest_three_with_public_data() {
     let mut rows = rows("load_curves.csv.gz");
     rows.sort_by_key(|row| (number(row, "curve") as u32, number(row, "concurrency") as u32));

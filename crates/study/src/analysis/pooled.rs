@@ -312,13 +312,17 @@ mod tests {
     /// averaging the percentiles of ten runs gives a coverage of only 25 %.
     #[test]
     fn intervals_usually_cover_the_theoretical_percentile() {
-        for (count, ratio_min) in [(3, 0.75), (10, 0.75)] {
+        ceiling_testing::two_forms!();
+        // The quick form's limit is two standard errors lower.
+        let (seed_count, ratio_min) = ceiling_testing::sized((20, 0.55), (200, 0.75));
+        for count in [3, 10] {
             let covers = |seed: &u64| {
                 let Estimate { mean, half_width, .. } =
                     pooled(&queues(count, 100 + seed), |pooled| pooled.estimate(*seed));
                 half_width.is_some_and(|half| (mean - 4.605).abs() <= half)
             };
-            let coverage = (0..200).filter(covers).count() as f64 / 200.0;
+            let coverage = (0..seed_count).filter(covers).count() as f64 / seed_count as f64;
+            ceiling_testing::record(coverage);
             assert!(coverage > ratio_min, "{coverage} with {count} runs");
         }
     }

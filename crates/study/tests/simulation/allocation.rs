@@ -14,6 +14,7 @@ use ceiling_core::metrics::RunSummary;
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, Model, NoFiles};
 use ceiling_sim::{RunRequest, run};
+use ceiling_testing::{record, sized, two_forms};
 
 use crate::sweep::load;
 
@@ -120,10 +121,11 @@ const LATE_ALLOCATION_COUNT_MAX: u64 = 8;
 
 #[test]
 fn events_do_not_allocate_after_warm_up() {
+    two_forms!();
     let variants: [&[&str]; 14] = [
         &[],
         &["topology.coordination={ independent = {} }"],
-        &["topology.coordination.hub.result=100 ms"],
+        &["topology.coordination.hub.result=100 ms", "duration=150 s"],
         &["topology.coordination.hub.dispatch=separate"],
         &["topology.coordination.hub.discipline=processor_sharing"],
         &["topology.coordination.hub.heartbeat_interval=1 s"],
@@ -137,7 +139,8 @@ fn events_do_not_allocate_after_warm_up() {
         &["topology.coordination={ hierarchy = { hub.result = '5 ms', request = '1 ms' } }", OPEN],
     ];
     for variant in variants {
-        let (late_count, event_count) = late_allocations(scenario(variant), variant);
+        let (late_count, event_count) =
+            late_allocations(scenario(&[sized(&["duration=35 s"][..], &[]), variant].concat()), variant);
         assert!(late_count <= LATE_ALLOCATION_COUNT_MAX, "{variant:?}: {late_count} in {event_count}");
     }
 }
@@ -147,6 +150,7 @@ fn late_allocations(mut scenario: Model, variant: &[&str]) -> (u64, u64) {
     let (once, allocations_once, _) = measure_heap(|| run_of(&scenario));
     scenario.horizon.duration = scenario.horizon.duration.map(|duration| duration.scaled(2.0));
     let (twice, allocations_twice, _) = measure_heap(|| run_of(&scenario));
+    record((once.digest, twice.digest));
     let event_count = twice.counts.events - once.counts.events;
     let late_count = allocations_twice.saturating_sub(allocations_once);
     println!("{variant:?}: {late_count} more allocations in {event_count} more events");
@@ -172,6 +176,7 @@ const SMALL_BUCKETS: &str = "bucket_packets = 4, bucket_subscribers = 8, fanout 
 
 #[test]
 fn learning_strategies_do_not_allocate_after_warm_up() {
+    two_forms!();
     let routing = |settings: &str| {
         format!("topology.learning={{ outcome_routing = {{ {SMALL_BUCKETS}, {settings} }} }}")
     };
@@ -193,7 +198,7 @@ fn learning_strategies_do_not_allocate_after_warm_up() {
         (routing("route = 'dht', delivery = 'at_most_once'"), lossy),
         (routing("route = 'index', delivery = 'repeated'"), lossy),
     ];
-    for (learning, other) in &variants {
+    for (learning, other) in variants.iter().skip(sized(2, 0)).step_by(sized(4, 1)) {
         let overrides = [learning.as_str(), other];
         let (late_count, event_count) = late_allocations(loaded(LEARNING, &overrides), &overrides);
         // The largest number of outcomes that a store has held for one problem keeps growing, although ever more
@@ -239,25 +244,28 @@ const POLLING: &str = r#"
 
 #[test]
 fn polling_does_not_allocate_after_warm_up() {
+    two_forms!();
     for watch in ["predecessor", "ancestors", "role", "role_standing"] {
         let watch = format!("topology.coordination.point_to_point.watch={watch}");
-        let overrides = [watch.as_str()];
+        let overrides = [watch.as_str(), sized("duration=100 s", "duration=300 s")];
         let (late_count, event_count) = late_allocations(loaded(POLLING, &overrides), &overrides);
         assert!(late_count <= LATE_ALLOCATION_COUNT_MAX, "{overrides:?}: {late_count} in {event_count}");
     }
 }
 
-/// Peak heap usage per agent in a run of 100,000 agents.
+/// Peak heap usage per agent in a large run.
 fn bytes_per_agent(overrides: &[&str]) -> i64 {
-    const AGENT_COUNT: i64 = 100_000;
-    let scenario = scenario(&[&["agents=[100000]", "duration=5 s"], overrides].concat());
-    let (_, _, bytes_max) = measure_heap(|| run_of(&scenario));
-    println!("{overrides:?}: {} bytes per agent", bytes_max / AGENT_COUNT);
-    bytes_max / AGENT_COUNT
+    let agent_count = sized(12_500, 100_000);
+    let scenario = scenario(&[&[&format!("agents=[{agent_count}]"), "duration=5 s"], overrides].concat());
+    let (summary, _, bytes_max) = measure_heap(|| run_of(&scenario));
+    record(summary.digest);
+    println!("{overrides:?}: {} bytes per agent", bytes_max / agent_count);
+    bytes_max / agent_count
 }
 
 #[test]
 fn an_agent_needs_less_than_1_kib() {
+    two_forms!();
     let variants: [&[&str]; 3] = [
         &["topology.coordination.hub.result=1 us"],
         // An overloaded hub, where every agent has a result in the queue.
@@ -287,6 +295,7 @@ fn bytes_per_learning_agent(overrides: &[&str]) -> i64 {
     let scenario = loaded(LARGE_LEARNING_SWARM, overrides);
     let (summary, _, bytes_max) = measure_heap(|| run_of(&scenario));
     let bytes = bytes_max / 20_000;
+    record(summary.digest);
     let (events, tasks) = (summary.counts.events, summary.counts.completed as f64 / 2e4);
     println!("{overrides:?}: {bytes} bytes per agent, {tasks:.1} tasks each, {events} events");
     bytes
@@ -294,13 +303,14 @@ fn bytes_per_learning_agent(overrides: &[&str]) -> i64 {
 
 #[test]
 fn a_learning_agent_needs_less_than_2_kib() {
+    two_forms!();
     let variants: [&[&str]; 3] = [
         &[],
         &["topology.learning.outcome_routing.route=dht", "duration=20 s"],
         &["topology.learning={ none = {} }"],
     ];
     for variant in variants {
-        let bytes = bytes_per_learning_agent(variant);
+        let bytes = bytes_per_learning_agent(&[variant, sized(&["duration=15 s"], &[])].concat());
         assert!(bytes < 2_048, "{variant:?}: {bytes}");
     }
 }
@@ -308,9 +318,10 @@ fn a_learning_agent_needs_less_than_2_kib() {
 /// Each agent also stores reputations, a score for each definition of similarity, and its choice of network.
 #[test]
 fn elections_raise_the_memory_limit_per_agent_by_512_bytes() {
+    two_forms!();
     let elections = "knowledge={ memory = 8, reuse = '9 s', aggregate = 'reputation', \
                      similarity.definition = [{}, { works = '90 %' }], networks.network = [{}, {}] }";
-    let bytes = bytes_per_learning_agent(&[elections]);
+    let bytes = bytes_per_learning_agent(&[elections, sized("duration=15 s", "duration=100 s")]);
     assert!(bytes < 2_048 + 512, "{bytes}");
 }
 
@@ -334,6 +345,7 @@ fn print_the_memory_of_a_learning_agent_with_eight_bands() {
 /// tasks.
 #[test]
 fn an_agent_needs_less_than_2_kib_with_heartbeats_or_open_arrivals() {
+    two_forms!();
     let variants: [&[&str]; 2] = [
         &["topology.coordination.hub={ result = '1 us', heartbeat_interval = '10 s' }"],
         &[
@@ -349,6 +361,7 @@ fn an_agent_needs_less_than_2_kib_with_heartbeats_or_open_arrivals() {
 /// A loaded sweep stores only which combinations exist, and not a scenario for each.
 #[test]
 fn a_sweep_needs_less_than_32_bytes_per_combination() {
+    two_forms!();
     let bytes = |count: u32| {
         let axis =
             |key, count| format!("{{ key = '{key}', range = {{ from = 1, to = {count}, step = 1 }} }}");
@@ -360,13 +373,15 @@ fn a_sweep_needs_less_than_32_bytes_per_combination() {
         let loaded = loaded.unwrap_or_else(|errors| panic!("{errors}"));
         assert_eq!(loaded.combination_count(), count as usize);
         let last = loaded.combination(loaded.combination_count() - 1).as_toml();
+        record(loaded.combination_count());
         assert!(
             last.contains(&format!("cores = {}", count / 100)) && last.contains("clients_per_agent = 100")
         );
         bytes
     };
-    let (few, many) = (bytes(2_000), bytes(20_000));
-    assert!(many - few < 18_000 * 32, "{few} {many}");
+    let count = sized(2_000, 20_000);
+    let (few, many) = (bytes(count / 10), bytes(count));
+    assert!(many - few < i64::from(count - count / 10) * 32, "{few} {many}");
 }
 
 const SWEEP_BASE: &str =

@@ -8,9 +8,7 @@ mod options;
 mod traces;
 mod variants;
 
-use std::sync::{LazyLock, Mutex};
-
-use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
+use ceiling_core::kernel::{QueueKind, TieOrder};
 use ceiling_core::metrics::{MetricKey, RunStatus, RunSummary};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
@@ -18,10 +16,11 @@ use ceiling_scenario::{Loaded, Model, Topology};
 use ceiling_sim::{RunRequest, run};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::Execution;
+use ceiling_testing::{every, in_repository, sized, two_forms};
 
 use self::options::{COORDINATION_OPTIONS, LEARNING_OPTIONS};
 use self::variants::{FREE, GATED, OPEN, PROBLEMS, STEPS, THINKING, VARIANTS};
-use crate::sweep::{PLAINLY, Sweep, load, load_file, of_package};
+use crate::sweep::{PLAINLY, Sweep, first_request, load, load_file, loaded, record_run};
 
 /// Duration and warm-up of the base scenario.
 const LENGTH: &str = "duration = \"120 s\"\nwarm_up = \"20 s\"";
@@ -89,66 +88,50 @@ impl Pair {
     }
 }
 
-fn loaded(text: &str, overrides: &[&str]) -> Loaded {
-    load(text, overrides).unwrap_or_else(|report| panic!("{report}"))
-}
-
 /// A short run, because there are thousands of cases. It is still long enough for every kind of message and fault to
 /// occur.
 const SHORT_LENGTH: &str = "duration = \"50 s\"\nwarm_up = \"10 s\"";
 
-/// Loading takes long, so the tests share the cases.
-static CASES: LazyLock<Vec<(String, Loaded)>> = LazyLock::new(cases);
-
 /// Returns every pair with each scenario variant, and with each assignment, context flow and option that it accepts.
-fn cases() -> Vec<(String, Loaded)> {
-    let mut cases = Vec::new();
-    for mut pair in pairs() {
-        pair.text = pair.text.replace(LENGTH, SHORT_LENGTH);
-        for variant in VARIANTS {
-            cases.push((format!("{}, {variant:?}", pair.name), loaded(&pair.text, variant)));
-        }
+/// Only every `stride`-th case is loaded.
+fn cases(stride: usize) -> impl Iterator<Item = (String, Loaded)> {
+    let of_pair = |pair: Pair| {
         let plane = CoordinationChoice::PLANES.iter().find(|plane| plane.name == pair.coordination);
         let plane = plane.expect("the strategy is registered");
+        let joined = |fixed: &[&str], own: Vec<String>| {
+            own.into_iter().chain(fixed.iter().map(|setting| (*setting).to_owned())).collect::<Vec<_>>()
+        };
+        let mut valid: Vec<Vec<String>> =
+            VARIANTS.iter().map(|variant| joined(variant, Vec::new())).collect();
         for assignment in plane.assignments {
             let assignment = format!("topology.assignment={}", assignment.name());
-            for steps in [STEPS, GATED] {
-                let overrides = [steps, OPEN, assignment.as_str()];
-                cases.push((format!("{}, {overrides:?}", pair.name), loaded(&pair.text, &overrides)));
-            }
+            valid.extend([STEPS, GATED].map(|steps| joined(&[steps, OPEN, &assignment], Vec::new())));
         }
         for flow in plane.context_flows {
-            let flow = format!("topology.context={}", flow.name());
-            let overrides = [GATED, OPEN, flow.as_str()];
-            cases.push((format!("{}, {overrides:?}", pair.name), loaded(&pair.text, &overrides)));
+            valid.push(joined(&[GATED, OPEN, &format!("topology.context={}", flow.name())], Vec::new()));
         }
-        for settings in pair.strategy_options() {
-            for workload in [&[THINKING][..], &[OPEN], &[STEPS, OPEN]] {
-                let settings = settings.iter().map(String::as_str);
-                let overrides: Vec<&str> = settings.chain(workload.iter().copied()).collect();
-                if let Ok(loaded) = load(&pair.text, &overrides) {
-                    cases.push((format!("{}, {overrides:?}", pair.name), loaded));
-                }
-            }
-        }
-    }
-    cases
+        let workloads = [&[THINKING][..], &[OPEN], &[STEPS, OPEN]];
+        let options =
+            pair.strategy_options().flat_map(|own| workloads.map(|fixed| joined(fixed, own.clone())));
+        let all: Vec<_> =
+            valid.into_iter().map(|one| (one, true)).chain(options.map(|one| (one, false))).collect();
+        let text = pair.text.replace(LENGTH, SHORT_LENGTH);
+        all.into_iter()
+            .map(move |(overrides, is_valid)| (pair.name.clone(), text.clone(), overrides, is_valid))
+    };
+    pairs().into_iter().flat_map(of_pair).step_by(stride).filter_map(|(name, text, overrides, is_valid)| {
+        let overrides: Vec<&str> = overrides.iter().map(String::as_str).collect();
+        let loaded = if is_valid { loaded(&text, &overrides) } else { load(&text, &overrides).ok()? };
+        Some((format!("{name}, {overrides:?}"), loaded))
+    })
 }
 
 /// Runs the first replicate at the scenario's first agent count.
 fn run_of(scenario: &Model, topology: &Topology, queue_kind: QueueKind) -> RunSummary {
-    let request = RunRequest {
-        scenario,
-        topology,
-        agent_count: scenario.agent_counts[0],
-        replicate: 0,
-        opens_at: SimTime::ZERO + scenario.horizon.warm_up.unwrap_or_default(),
-        timeline_bin_count: 10,
-        logs_decisions: false,
-        queue_kind,
-        tie_order: TieOrder::Schedule,
-    };
-    run(&request).unwrap_or_else(|error| panic!("{}: {error}", topology.name))
+    let request = RunRequest { timeline_bin_count: 10, queue_kind, ..first_request(scenario, topology) };
+    let summary = run(&request).unwrap_or_else(|error| panic!("{}: {error}", topology.name));
+    record_run(&summary);
+    summary
 }
 
 #[test]
@@ -167,8 +150,8 @@ fn every_option_is_accepted_by_some_strategy() {
     let mut is_accepted = vec![false; COORDINATION_OPTIONS.len() + LEARNING_OPTIONS.len()];
     for pair in pairs() {
         for (is_accepted, settings) in is_accepted.iter_mut().zip(pair.strategy_options()) {
-            *is_accepted |=
-                load(&pair.text, &settings.iter().map(String::as_str).collect::<Vec<_>>()).is_ok();
+            *is_accepted = *is_accepted
+                || load(&pair.text, &settings.iter().map(String::as_str).collect::<Vec<_>>()).is_ok();
         }
     }
     assert!(is_accepted.iter().all(|is_accepted| *is_accepted), "{is_accepted:?}");
@@ -200,17 +183,8 @@ fn assert_conforms(case: &str, mut loaded: Loaded) {
 /// All invariants are checked in one test so that they share the runs of thousands of cases.
 #[test]
 fn every_case_passes_the_conservation_checks_and_is_reproducible() {
-    let cases = Mutex::new(CASES.iter());
-    let next = || cases.lock().expect("no thread panics while holding the lock").next();
-    std::thread::scope(|threads| {
-        for _ in 0..2 {
-            threads.spawn(|| {
-                while let Some((case, loaded)) = next() {
-                    assert_conforms(case, loaded.clone());
-                }
-            });
-        }
-    });
+    two_forms!();
+    cases(sized(47, 1)).for_each(|(case, loaded)| assert_conforms(&case, loaded));
 }
 
 /// A single kind of work does not change the model, but it disables the fast path of the event loop.
@@ -230,10 +204,11 @@ fn the_fast_path_gives_the_same_result_as_the_general_event_loop() {
     }
 }
 
-/// Compares the first 15,000 events at the smallest and the largest agent count.
+/// Compares the first events at the smallest and the largest agent count. The quick form omits the largest.
 #[test]
 fn all_event_queues_give_the_same_result_for_every_shipped_scenario() {
-    const EVENT_COUNT: u64 = 15_000;
+    two_forms!();
+    let (event_count, size_count) = sized((2_000, 1), (15_000, 2));
     for file in shipped_scenarios() {
         let trace: &[&str] = match file.as_str() {
             "azure_replay.toml" => &["workload.arrivals.trace.file=../tests/data/azure_llm_synthetic.csv"],
@@ -243,9 +218,9 @@ fn all_event_queues_give_the_same_result_for_every_shipped_scenario() {
             _ => &[],
         };
         let mut scenario = load_file(&file, trace).scenario;
-        scenario.budget.events = EVENT_COUNT;
+        scenario.budget.events = event_count;
         let sizes = scenario.agent_counts.clone();
-        for agent_count in [sizes[0], sizes[sizes.len() - 1]] {
+        for agent_count in [sizes[0], sizes[sizes.len() - 1]].into_iter().take(size_count) {
             scenario.agent_counts = vec![agent_count];
             for topology in &scenario.topologies {
                 let heap = run_of(&scenario, topology, QueueKind::Heap);
@@ -261,7 +236,7 @@ fn all_event_queues_give_the_same_result_for_every_shipped_scenario() {
 
 /// Returns the paths of all shipped scenarios, relative to `scenarios/`.
 fn shipped_scenarios() -> Vec<String> {
-    let root = of_package("scenarios");
+    let root = in_repository("scenarios");
     let mut dirs = vec![root.clone()];
     let mut files = Vec::new();
     while let Some(dir) = dirs.pop() {
@@ -284,8 +259,10 @@ fn shipped_scenarios() -> Vec<String> {
 /// latency, many events are simultaneous.
 #[test]
 fn means_do_not_depend_on_the_order_of_simultaneous_events() {
-    let many_ties = ["replicates=8", "duration=80 s", "topology.transport.latency=0 s"];
-    for Pair { name: pair, text, .. } in pairs() {
+    two_forms!();
+    let many_ties =
+        ["replicates=8", sized("duration=40 s", "duration=80 s"), "topology.transport.latency=0 s"];
+    for Pair { name: pair, text, .. } in every(11, pairs()) {
         for variant in [&[][..], &[THINKING], &[OPEN]] {
             let overrides = [&many_ties[..], &FREE[..], variant].concat();
             let cells = [TieOrder::Schedule, TieOrder::Shuffled(1), TieOrder::Shuffled(2)].map(|tie_order| {

@@ -1,13 +1,12 @@
 //! Checks that the same inputs give the same results, regardless of the number of threads and the order of the runs.
 
-use std::sync::LazyLock;
-
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_study::experiment::Execution;
+use ceiling_testing::{sized, two_forms};
 
-use crate::sweep::{PLAINLY, Sweep, load};
+use crate::sweep::{PLAINLY, Sweep, loaded};
 
-/// A scenario with many sources of randomness. Its four topologies at 50 agent counts make 200 cells.
+/// A scenario with many sources of randomness. It has four topologies.
 const GRID: &str = r#"
     replicates = 2
     duration = "40 s"
@@ -39,14 +38,15 @@ const GRID: &str = r#"
 
 const OPEN: &str = "workload.arrivals={ gamma = { rate_per_agent = '0.4 /s', cv = 2 } }";
 
-fn simulate(text: &str, overrides: &[&str], execution: &Execution<'_>) -> Sweep {
-    let sizes: Vec<String> = (1..=50).map(|size| size.to_string()).collect();
-    let sizes = format!("agents=[{}]", sizes.join(","));
-    let overrides = [&[sizes.as_str()], overrides].concat();
-    Sweep::of(load(text, &overrides).unwrap_or_else(|report| panic!("{report}")), execution)
+/// The agent counts are those from 1 to 50, or a sample of them.
+fn sizes() -> Vec<u32> {
+    sized(vec![1, 2, 7, 31, 35], (1..=50).collect())
 }
 
-static BASELINE: LazyLock<Sweep> = LazyLock::new(|| simulate(GRID, &[], &PLAINLY));
+fn simulate(text: &str, overrides: &[&str], execution: &Execution<'_>) -> Sweep {
+    let sizes = format!("agents={:?}", sizes());
+    Sweep::of(loaded(text, &[&[sizes.as_str()], overrides].concat()), execution)
+}
 
 /// Returns the event digest and the bit pattern of every metric value.
 fn bits(summary: &RunSummary) -> Vec<u64> {
@@ -66,10 +66,10 @@ fn assert_same<'a>(
     }
 }
 
-/// Checks that 200 cells give the same results on one and on two threads, in forward and in reverse order.
+/// Checks that all cells give the same results on one and on two threads, in forward and in reverse order.
 fn assert_reproducible(overrides: &[&str]) {
     let baseline = simulate(GRID, overrides, &PLAINLY);
-    assert_eq!(baseline.cells.len(), 200);
+    assert_eq!(baseline.cells.len(), 4 * sizes().len());
     for (job_count, is_reversed) in [(1, false), (2, false), (1, true), (2, true)] {
         let again = simulate(GRID, overrides, &Execution { job_count, is_reversed, ..PLAINLY });
         assert_same(baseline.summaries(), again.summaries());
@@ -78,17 +78,20 @@ fn assert_reproducible(overrides: &[&str]) {
 
 #[test]
 fn closed_loop_results_do_not_depend_on_threads_or_cell_order() {
+    two_forms!();
     assert_reproducible(&[]);
 }
 
 #[test]
 fn open_loop_results_do_not_depend_on_threads_or_cell_order() {
+    two_forms!();
     assert_reproducible(&[OPEN]);
 }
 
 /// The automatic warm-up pools the pilot runs of all replicates, so it could depend on their order.
 #[test]
 fn the_automatic_warm_up_does_not_depend_on_threads_or_cell_order() {
+    two_forms!();
     assert_reproducible(&[OPEN, "warm_up=auto"]);
 }
 
@@ -129,11 +132,11 @@ const LEARNING: &str = r#"
 
 #[test]
 fn learning_results_do_not_depend_on_threads_or_cell_order() {
-    let learning = |execution: &Execution<'_>| {
-        Sweep::of(load(LEARNING, &[]).unwrap_or_else(|report| panic!("{report}")), execution)
-    };
+    two_forms!();
+    let overrides = sized(&["agents=[1, 3, 13]"][..], &[]);
+    let learning = |execution: &Execution<'_>| Sweep::of(loaded(LEARNING, overrides), execution);
     let baseline = learning(&Execution { logs_decisions: true, ..PLAINLY });
-    assert_eq!(baseline.cells.len(), 27);
+    assert_eq!(baseline.cells.len(), sized(9, 27));
     assert!(baseline.summaries().any(|summary| summary.figures.value(MetricKey::Reuse) > Some(0.2)));
     for (job_count, is_reversed) in [(1, false), (2, false), (1, true), (2, true)] {
         let again = learning(&Execution { job_count, is_reversed, logs_decisions: true, ..PLAINLY });
@@ -146,26 +149,30 @@ fn learning_results_do_not_depend_on_threads_or_cell_order() {
 
 #[test]
 fn adding_a_topology_does_not_change_the_results_of_the_others() {
+    two_forms!();
     let at = GRID.find("[[topology]]").expect("the grid has topologies");
     let first = "[[topology]]\nname = \"first\"\ncoordination.hub = { cores = 8, result = \"1 ms\" }\n";
     let five = simulate(&format!("{}{first}{}", &GRID[..at], &GRID[at..]), &[], &PLAINLY);
     let others = five.cells.iter().filter(|cell| cell.cell.topology > 0).flat_map(|cell| &cell.runs);
-    assert_same(BASELINE.summaries(), others.map(|run| &run.summary));
+    assert_same(simulate(GRID, &[], &PLAINLY).summaries(), others.map(|run| &run.summary));
 }
 
 #[test]
 fn adding_replicates_and_agent_counts_does_not_change_existing_runs() {
+    two_forms!();
+    let baseline = simulate(GRID, &[], &PLAINLY);
     let more = Sweep::of_text(GRID, &["agents=[7, 31, 60]", "replicates=4"]);
     for (topology, size) in [("alone", 7), ("hub", 31), ("lossy", 7), ("shared", 31)] {
-        let runs = |sweep: &'static Sweep| sweep.cell(topology, size).runs.iter().map(|run| &run.summary);
+        let runs = baseline.cell(topology, size).runs.iter().map(|run| &run.summary);
         let same = more.cell(topology, size).runs.iter().take(2).map(|run| &run.summary);
-        assert_same(runs(&BASELINE), same);
+        assert_same(runs, same);
     }
 }
 
 #[test]
 fn a_different_seed_changes_every_run() {
-    let other = simulate(GRID, &["seed=2"], &PLAINLY);
-    let pairs = BASELINE.summaries().zip(other.summaries());
+    two_forms!();
+    let [baseline, other] = ["seed=1", "seed=2"].map(|seed| simulate(GRID, &[seed], &PLAINLY));
+    let pairs = baseline.summaries().zip(other.summaries());
     assert!(pairs.into_iter().all(|(one, other)| one.digest != other.digest));
 }

@@ -3,24 +3,29 @@
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
+use ceiling_testing::{sized, two_forms};
 
 use crate::sweep::{Sweep, load};
 
 /// Random times keep events apart, so that adding a nanosecond does not change their order.
-const BASE: &str = "agents = [6]\nreplicates = 1\nduration = \"400 s\"\nwarm_up = \"0 s\"\ndrain = \"0 s\"\n\
+const BASE: &str = "agents = [6]\nreplicates = 1\nwarm_up = \"0 s\"\ndrain = \"0 s\"\n\
     agent.step_cpu = \"10 us\"\nworkload.arrivals.closed.think = { exponential = { mean = \"5 s\" } }\n\
     workload.task.solve = { exponential = { mean = \"1 s\" } }\n";
 const PROBLEMS: &str = "workload.problems = { count = 40, families = 8, spread = \"4 %\" }\n";
 const STEPS: &str = "workload.workflow.step = [{ name = \"a\" }, { name = \"b\", after = [\"a\"] }]\n";
 
+fn duration_s() -> f64 {
+    sized(100.0, 400.0)
+}
+
 /// Runs a pair of strategies with their default settings. Returns `None` if the pair is not valid.
 fn run_of(head: &str, coordination: &str, learning: &str, overrides: &[&str]) -> Option<RunSummary> {
     let text = format!(
-        "{BASE}{head}[[topology]]\nname = \"pair\"\ncoordination.{coordination} = {{}}\nlearning.{learning} = {{}}\n\
-         transport.jitter = {{ exponential = {{ mean = \"100 us\" }} }}\n"
+        "{BASE}duration = \"{} s\"\n{head}[[topology]]\nname = \"pair\"\ncoordination.{coordination} = {{}}\nlearning.{learning} = {{}}\n\
+         transport.jitter = {{ exponential = {{ mean = \"100 us\" }} }}\n",
+        duration_s()
     );
-    load(&text, overrides).ok()?;
-    let sweep = Sweep::of_text(&text, overrides);
+    let sweep = Sweep::unreduced(load(&text, overrides).ok()?);
     Some(sweep.summaries().next().expect("there is one run").clone())
 }
 
@@ -29,7 +34,7 @@ fn cpu_s(summary: &RunSummary) -> f64 {
     let per_task_s = summary.figures.value(MetricKey::CoordinationCpu).expect("tasks completed");
     per_task_s
         * summary.figures.value(MetricKey::Throughput).expect("the measurement window is not empty")
-        * 400.0
+        * duration_s()
 }
 
 /// Returns how much more CPU time `costlier` uses than `baseline`, in nanoseconds.
@@ -41,6 +46,7 @@ fn extra_cpu_ns(baseline: &RunSummary, costlier: &RunSummary) -> f64 {
 /// pair of strategies. The test uses the run's counters, and not the costs that the strategies declare.
 #[test]
 fn every_strategy_pays_the_same_per_message_and_per_step() {
+    two_forms!();
     let mut tested_count = 0;
     for coordination in CoordinationChoice::PLANES {
         for learning in LearningChoice::PLANES {

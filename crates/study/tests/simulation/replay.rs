@@ -1,12 +1,13 @@
 //! Replays traces, including published ones through the shipped scenario `azure_replay.toml`.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_testing::in_repository;
 
-use crate::sweep::{PLAINLY, Sweep, load_file, of_package};
+use crate::sweep::{PLAINLY, Sweep, load_file};
 
 /// Replays `trace` for ten minutes at each agent count in `sizes`. The trace's original rate corresponds to 50 agents.
 fn replayed(trace: &str, sizes: &str) -> Sweep {
-    let file = format!("workload.arrivals.trace.file={:?}", of_package(trace).to_string_lossy());
+    let file = format!("workload.arrivals.trace.file={:?}", in_repository(trace).to_string_lossy());
     let overrides = [&file, &format!("agents={sizes}"), "duration=600 s", "warm_up=60 s", "replicates=1"];
     Sweep::of(load_file("azure_replay.toml", &overrides), &PLAINLY)
 }
@@ -20,10 +21,9 @@ fn the_replay_rate_scales_with_the_agent_count() {
 }
 
 #[test]
-#[ignore = "needs public data in ../shared/traces"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn a_production_trace_overloads_the_hub_above_its_capacity_with_public_data() {
-    let trace = "../shared/traces/azure_llm_2023_conv.csv.gz";
-    assert!(of_package(trace).exists(), "{trace} is missing");
+    let trace = &ceiling_testing::public_data("traces/azure_llm_2023_conv.csv.gz");
     let sweep = replayed(trace, "[50, 500]");
     // Over the whole hour, the trace has 5.53 tasks per second, with 1,155 input and 211 output tokens on average.
     let rate_hz = sweep.mean("hub", 50, MetricKey::Throughput);

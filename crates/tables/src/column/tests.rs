@@ -125,9 +125,9 @@ fn mutated_files_do_not_panic() {
 }
 
 #[test]
-#[ignore = "needs public data in ../shared/traces"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn the_coding_agent_steps_have_the_expected_count_and_mean_with_public_data() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/traces/claude_code_agent_steps.csv.gz");
+    let path = &ceiling_testing::public_data("traces/claude_code_agent_steps.csv.gz");
     let file = crate::source::open_file(path.as_ref()).unwrap_or_else(|error| panic!("{path}: {error}"));
     let cells = read_cells(path, file, "api_time").unwrap();
     let times_s: Vec<f64> = cells.into_iter().flatten().collect();

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_testing::{first_or_all, two_forms};
 use serde_json::{Value, json};
 
 use super::client::{Recorder, of_spans, span, text_of};
@@ -130,16 +131,19 @@ fn time_of_day_ns(timestamp: &Value) -> u64 {
 
 #[test]
 fn recordings_of_real_frameworks_import_the_same_without_their_text() {
-    for name in [
+    two_forms!();
+    let names = [
         "agents_sdk_429",
         "autogen_semaphore8",
         "langgraph_openinference_6users",
         "langgraph_openllmetry_6users",
         "pydantic_ai_limit6",
-    ] {
+    ];
+    for name in first_or_all(names) {
         let export = exported(name);
         let (signed, whole) =
             (record_and_import(&export, &["--signatures"]), record_and_import(&export, &["--keep-text"]));
         assert_eq!(signed.1, whole.1, "{name}");
+        ceiling_testing::record(&signed.1["mine.csv"]);
     }
 }

@@ -241,13 +241,9 @@ mod tests {
     /// In the recorded trace, a 3 s bin has zero, one or two distinct timestamps (index of dispersion 5.8), which is an
     /// artifact. The counts in bins of minutes are real, and must be preserved.
     #[test]
-    #[ignore = "needs public data in ../shared/traces"]
+    #[ignore = "needs public data in CEILING_DATA"]
     fn spreading_gives_poisson_arrivals_in_short_bins_and_preserves_long_bins_with_public_data() {
-        let path = concat!(
-            env!("CARGO_MANIFEST_DIR"),
-            "/../../../shared/traces/mooncake_conversation_trace.jsonl.gz"
-        );
-        assert!(std::path::Path::new(path).exists(), "{path} is missing");
+        let path = &ceiling_testing::public_data("traces/mooncake_conversation_trace.jsonl.gz");
         let open = || TraceReader::open(path, TraceFormat::Mooncake).unwrap();
         let recorded: Vec<SimTime> = open().map(|row| row.unwrap().arrival).collect();
         let moved: Vec<SimTime> = Spread::new(open(), QUANTUM, 7).map(|row| row.unwrap().arrival).collect();

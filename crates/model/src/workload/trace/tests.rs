@@ -293,16 +293,14 @@ fn a_trace_of_one_row_has_no_rate() {
 }
 
 #[test]
-#[ignore = "needs public data in ../shared/traces"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn published_traces_have_the_expected_statistics_with_public_data() {
     let conversation = "19366 rows over 3501.7 s, 5.53 /s, inter-arrival cv 1.094, \
                         mean 1154.7 input and 211.1 output tokens";
     let code = "8819 rows over 3435.9 s, 2.57 /s, inter-arrival cv 13.151, \
                 mean 2047.8 input and 27.9 output tokens";
     for (name, expected) in [("conv", conversation), ("code", code)] {
-        let path =
-            format!("{}/../../../shared/traces/azure_llm_2023_{name}.csv.gz", env!("CARGO_MANIFEST_DIR"));
-        assert!(Path::new(&path).exists(), "{path} is missing");
+        let path = ceiling_testing::public_data(&format!("traces/azure_llm_2023_{name}.csv.gz"));
         let summary = TraceSummary::scan(TraceReader::open(&path, TraceFormat::AzureLlm).unwrap()).unwrap();
         assert_eq!(summary.to_string(), expected);
     }

@@ -1,5 +1,6 @@
 //! Property tests: no input makes decoding or error reporting panic.
 
+use ceiling_testing::{record, sized, two_forms};
 use proptest::prelude::*;
 
 use super::{GOOD, report, report_with};
@@ -59,13 +60,17 @@ proptest! {
 
 #[test]
 fn deep_nesting_does_not_overflow_the_stack() {
-    let dotted = format!("{}a = 1", "a.".repeat(1_000_000));
+    two_forms!();
+    let depth = sized(30_000, 1_000_000);
+    let dotted = format!("{}a = 1", "a.".repeat(depth));
     let nested =
         "a = ".to_owned() + &"{ b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b.b = ".repeat(1_000);
-    let lists = "a = ".to_owned() + &"[".repeat(1_000_000);
-    let headers = format!("[{}a]", "a . ".repeat(1_000_000));
+    let lists = "a = ".to_owned() + &"[".repeat(depth);
+    let headers = format!("[{}a]", "a . ".repeat(depth));
     for text in [dotted, nested, lists, headers] {
-        assert_ne!(report(&text), "fine");
+        let report = report(&text);
+        record(report.lines().next());
+        assert_ne!(report, "fine");
         assert_ne!(report_with(GOOD, &[&text]), "fine");
     }
 }

@@ -336,9 +336,12 @@ mod tests {
     }
 
     /// With runs of two million events, the search takes the slope from smaller swarms, and looks ahead with two threads.
+    /// The runs of the quick form are small.
     #[test]
     fn the_ceiling_of_a_large_hub_matches_theory_with_any_number_of_threads() {
-        let scenario = hubs(&["topology.near.coordination.hub.cores=2000", "ceiling.agents_max=200000"]);
+        ceiling_testing::two_forms!();
+        let cores = format!("topology.near.coordination.hub.cores={}", ceiling_testing::sized(30, 2_000));
+        let scenario = hubs(&[&cores, "ceiling.agents_max=200000"]);
         let truth =
             closed_form_ceiling(&scenario, &scenario.topologies[0], &scenario.ceiling).expect("it has one");
         let [one, two] = [1, 2].map(|job_count| {
@@ -346,13 +349,17 @@ mod tests {
             find_ceiling(&scenario, 0, &scenario.ceiling, &execution)
                 .unwrap_or_else(|error| panic!("{error}"))
         });
+        ceiling_testing::record((&one.per_replicate, one.event_count));
         assert_eq!((&one.per_replicate, one.event_count), (&two.per_replicate, two.event_count));
         assert!(
-            one.estimate.is_some_and(|found| (found.mean / truth - 1.0).abs() < 0.005),
+            one.estimate
+                .is_some_and(|found| (found.mean / truth - 1.0).abs() < ceiling_testing::sized(0.01, 0.005)),
             "{:?}",
             one.estimate
         );
-        assert!(one.evaluations.iter().any(|runs| (runs.value / truth - 0.25).abs() < 0.01));
+        // Only a search with large runs takes its slope from a smaller swarm.
+        let has_smaller = one.evaluations.iter().any(|runs| (runs.value / truth - 0.25).abs() < 0.01);
+        assert_eq!(has_smaller, ceiling_testing::sized(false, true));
     }
 
     /// At light load, the hub's utilization is N S ÷ (Z + S), which reaches 1 at N = 32.2.

@@ -4,6 +4,7 @@ use ceiling_core::kernel::QueueKind;
 use ceiling_core::metrics::{MetricKey, RunStatus, RunSummary};
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_study::experiment::Execution;
+use ceiling_testing::{every, two_forms};
 
 use super::{assert_conforms, loaded, pairs, run_of};
 use crate::sweep::{PLAINLY, Sweep};
@@ -162,7 +163,8 @@ fn every_strategy_runs_the_same_sessions() {
 
 #[test]
 fn sessions_with_reuse_and_faults_pass_the_conservation_checks_and_are_reproducible() {
-    for case in cases() {
+    two_forms!();
+    for case in every(5, cases()) {
         for fault in DELAYS.into_iter().chain(CRASHES) {
             let overrides = case.overrides(RECURRING, &[&SESSIONS[..], &[fault]].concat());
             assert_conforms(&format!("{}, {fault}", case.name), loaded(&case.text, &overrides));

@@ -5,6 +5,7 @@ use ceiling_model::swarm::Source;
 use ceiling_scenario::Model;
 use ceiling_sim::replicate_seed;
 use ceiling_study::analysis::saturation;
+use ceiling_testing::{sized, two_forms};
 
 use super::options::COORDINATION_OPTIONS;
 use super::{Pair, loaded, pairs_without_problems};
@@ -70,14 +71,17 @@ fn utilization_at(
     Some(aggregate(&sweep.cells[0].values_of(MetricKey::HottestStation)))
 }
 
+/// The quick form omits the options of the strategies.
 #[test]
 fn every_strategy_saturates_at_its_predicted_capacity() {
+    two_forms!();
     let low_overhead =
         ["topology.transport.latency=0 s", "agent.handle=50 us", "agent.send=50 us", "agent.step_cpu=0 s"];
     let mut tested_count = 0;
     for pair in pairs_without_problems() {
         let Pair { name, text, .. } = &pair;
-        for settings in std::iter::once([].as_slice()).chain(COORDINATION_OPTIONS) {
+        for settings in std::iter::once([].as_slice()).chain(COORDINATION_OPTIONS).take(sized(1, usize::MAX))
+        {
             let settings = pair.coordination_overrides(settings);
             let overrides: Vec<&str> = settings.iter().map(String::as_str).chain(low_overhead).collect();
             let is_accepted = settings.is_empty() || load(text, &overrides).is_ok();
@@ -118,6 +122,7 @@ fn the_reported_capacity_matches_the_bottleneck_of_the_strategy() {
 /// state.
 #[test]
 fn no_strategy_has_a_steady_state_above_its_maximum_rate() {
+    two_forms!();
     for Pair { name: pair, text, .. } in pairs_without_problems() {
         let scenario = loaded(&text, &[]).scenario;
         let plane = &scenario.topologies[0].coordination;
@@ -126,7 +131,10 @@ fn no_strategy_has_a_steady_state_above_its_maximum_rate() {
         let largest_ratio = f64::from(bound.agent_count_max()) / 2_000.0;
         let rate_hz = 1.3 * f64::from(bound.cores) / bound.demand_s / largest_ratio;
         let rate = format!("workload.arrivals.poisson.rate={rate_hz:.3} /s");
-        let sweep = Sweep::of_text(&text, &[&rate, "agents=[2000]", "drain=10 s"]);
+        let sweep = Sweep::of_text(
+            &text,
+            &[&rate, "agents=[2000]", "drain=10 s", sized("duration=40 s", "duration=120 s")],
+        );
         let busy = sweep.mean("pair", 2_000, MetricKey::HottestStation);
         assert!(busy > 0.98, "{pair}: utilization {busy} at 1.3 × the maximum rate");
         assert_eq!(sweep.cells[0].status(), RunStatus::NoSteadyState, "{pair}");

@@ -1,12 +1,14 @@
 //! The hierarchy, a tree of hubs.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_testing::two_forms;
 
 use super::assert_equivalent_to_hub;
 use crate::sweep::Sweep;
 
 #[test]
 fn a_hierarchy_with_one_level_is_equivalent_to_a_hub() {
+    two_forms!();
     assert_equivalent_to_hub(|hub| format!("hierarchy = {{ levels = 1, hub = {{ {hub} }} }}"));
 }
 

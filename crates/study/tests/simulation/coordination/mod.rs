@@ -5,6 +5,7 @@ mod profiles;
 mod sharded_hub;
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
+use ceiling_testing::sized;
 
 use crate::sweep::Sweep;
 
@@ -89,7 +90,7 @@ fn assert_equivalent_to_hub(plane: impl Fn(&str) -> String) {
             let reference = topology("hub", &format!("hub = {{ {hub} }}"));
             let text = format!("{COSTLY}\n{steps}\n{reference}{}", topology("plane", &plane(hub)));
             for variant in VARIANTS {
-                let sweep = Sweep::of_text(&text, variant);
+                let sweep = Sweep::of_text(&text, &[variant, sized(&["duration=60 s"][..], &[])].concat());
                 let (hubs, planes): (Vec<_>, Vec<_>) = sweep
                     .cells
                     .iter()

@@ -1,12 +1,14 @@
 //! The sharded hub, which partitions the agents among several hubs.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_testing::two_forms;
 
 use super::assert_equivalent_to_hub;
 use crate::sweep::Sweep;
 
 #[test]
 fn a_single_shard_is_equivalent_to_a_hub() {
+    two_forms!();
     assert_equivalent_to_hub(|hub| format!("sharded_hub = {{ shards = 1, hub = {{ {hub} }} }}"));
 }
 
@@ -151,6 +153,7 @@ fn a_task_waits_in_its_shard_while_other_shards_are_idle() {
 /// shard on the ring would be uneven, because the gaps between the eligible shards differ.
 #[test]
 fn steps_without_a_local_agent_are_spread_evenly_over_the_eligible_shards() {
+    two_forms!(9);
     let text = r#"
         agents = [404]
         replicates = 4

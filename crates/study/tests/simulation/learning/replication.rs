@@ -3,6 +3,7 @@
 use ceiling_core::metrics::Manner::{Reused, Solved};
 use ceiling_core::metrics::MetricKey::{HottestStation, Reuse, RoutingHops};
 use ceiling_core::metrics::RunSummary;
+use ceiling_testing::{every, two_forms};
 
 use super::ring::{Ring, keys};
 use super::{
@@ -136,12 +137,14 @@ fn with_chord_the_predecessor_remains_a_hot_spot() {
 /// Agents leave and rejoin. When a holder is replaced, the remaining holders send the bucket to the new one.
 #[test]
 fn a_bucket_survives_the_loss_of_a_holder() {
+    two_forms!();
     let churn = [
         "topology.hot.learning.outcome_routing.churn=0.02 /s",
         "topology.hot.learning.outcome_routing.bands=8x8",
         "workload.problems={ count = 30, families = 30, popularity = 0 }",
     ];
-    for (dht, route) in [("chord", "dht"), ("chord", "index"), ("kademlia", "dht"), ("kademlia", "index")] {
+    let routes = [("chord", "dht"), ("chord", "index"), ("kademlia", "dht"), ("kademlia", "index")];
+    for (dht, route) in every(3, routes) {
         let [single, replicated] =
             [1, 3].map(|holders| 1.0 - swarm(dht, route, holders, &churn).mean("hot", 40, Reuse));
         println!("{dht}, {route}: {single} solved from scratch with one holder, {replicated} with three");

@@ -5,6 +5,7 @@ use ceiling_model::swarm::{Problem, Workload};
 use ceiling_model::workload::Generator;
 use ceiling_sim::replicate_seed;
 use ceiling_study::experiment::Execution;
+use ceiling_testing::{first_or_all, two_forms};
 
 use crate::sweep::{PLAINLY, Sweep, load};
 
@@ -101,7 +102,9 @@ fn runs(settings: &[&str]) -> Vec<Vec<DecisionRecord>> {
 
 #[test]
 fn closed_loop_clients_get_the_same_tasks_under_every_topology() {
-    for settings in [&[][..], &[PER_SWARM], &[SEVERAL_CLIENTS]] {
+    two_forms!();
+    let cases = [&[][..], &[PER_SWARM], &[SEVERAL_CLIENTS]];
+    for settings in first_or_all(cases) {
         let runs = runs(settings);
         assert_eq!(runs.len(), 5);
         let count = compare_runs(&runs);

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::MetricKey::{HottestStation, Messages};
 use ceiling_core::random::mixed;
+use ceiling_testing::{record, sized, two_forms};
 
 use super::{FREE_HUB, Tiny, metric_value};
 use crate::sweep::load;
@@ -34,9 +35,13 @@ fn peak_utilization(problems: impl Iterator<Item = u64>, bands: &str) -> [f64; 2
 /// pull and the publish of each problem cost the bucket's rendezvous agent 3 ms.
 #[test]
 fn a_hot_bucket_with_different_signatures_is_split() {
+    two_forms!();
     let is_alike = |problem: &u64| mixed(*problem, 0) & 0xffff == 7;
-    let [off, on] = peak_utilization((1..).filter(is_alike), "4x16");
+    // Such problems take long to find, so the quick form repeats a few hundred.
+    let problems: Vec<u64> = (1..).filter(is_alike).take(sized(400, ARRIVALS as usize)).collect();
+    let [off, on] = peak_utilization(problems.into_iter().cycle(), "4x16");
     println!("{off} without splitting, {on} with it");
+    record([off, on]);
     let of_hot_bucket = ARRIVALS as f64 * 0.003 / SECONDS;
     assert!(off > of_hot_bucket, "the owner of the hot bucket should be the bottleneck");
     // The bucket starts with 200 packets and pulls per second, and the limit is 50, so a quarter of the load remains.

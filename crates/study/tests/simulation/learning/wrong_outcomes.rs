@@ -5,6 +5,7 @@ use ceiling_core::metrics::MetricKey::{
     ErrorLifeMean, ErrorReachMax, ErrorReachMean, FailedReuse, ProblemsMastered, WrongAnswers, WrongOfOthers,
     WrongSpread,
 };
+use ceiling_testing::{sized, two_forms};
 
 use super::{FREE_HUB, REUSE, S, Tiny, assert_close, assert_ns, manners, metric_value, run_of};
 
@@ -78,12 +79,14 @@ fn agents_solve_from_scratch_until_they_have_a_quorum_of_reports() {
 /// A third of the agents publish outcomes that never work.
 #[test]
 fn feedback_reduces_failed_reuses_under_every_strategy() {
+    two_forms!();
+    let duration_s = sized(700, 3_000);
     for planes in PLANES {
         let text = format!(
             r#"
             agents = [24]
             replicates = 1
-            duration = "3000 s"
+            duration = "{duration_s} s"
             warm_up = "0 s"
             workload.arrivals.closed.think = "1 s"
             workload.problems = {{ count = 200, families = 200 }}

@@ -1,20 +1,18 @@
 //! Queueing at the agents, compared with M/M/1 and M/M/c.
 
-use std::sync::LazyLock;
-
 use ceiling_core::metrics::MetricKey::{
     AgentsBusy, TaskLatencyMean, TaskLatencyP50, TaskLatencyP90, TaskLatencyP99, Throughput, WaitForAgentMean,
 };
+use ceiling_testing::two_forms;
 
 use super::assert_agrees;
 use super::theory::Mmc;
 use crate::sweep::Sweep;
 
-static AGENTS: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/agents.toml", &[]));
-
 /// Splitting a Poisson process at random gives each agent a Poisson process. The response time of M/M/1 is exponential.
 #[test]
 fn each_independent_agent_is_m_m_1() {
+    two_forms!(64);
     let mean_s = 0.1 / (1.0 - 0.6);
     let quantile = |ratio: f64| -libm::log(1.0 - ratio) * mean_s;
     let claims = [
@@ -25,19 +23,21 @@ fn each_independent_agent_is_m_m_1() {
         (TaskLatencyP90, quantile(0.9)),
         (TaskLatencyP99, quantile(0.99)),
     ];
-    assert_agrees(&AGENTS, "each_alone", 3, &claims);
+    assert_agrees(&Sweep::of_topology("oracles/agents.toml", "each_alone", &[]), "each_alone", 3, &claims);
 }
 
 #[test]
 fn any_idle_assignment_makes_the_agents_an_m_m_c_pool() {
+    two_forms!(64);
     let theory = Mmc { cores: 3, demand_s: 0.1, rate_hz: 18.0 };
     let claims = [(AgentsBusy, theory.busy_ratio()), (WaitForAgentMean, theory.wait_s())];
-    assert_agrees(&AGENTS, "any_idle", 3, &claims);
+    assert_agrees(&Sweep::of_topology("oracles/agents.toml", "any_idle", &[]), "any_idle", 3, &claims);
 }
 
 /// Ten agents of speed 1 and twenty of speed 2 have the throughput of fifty agents of speed 1.
 #[test]
 fn step_duration_is_inversely_proportional_to_agent_speed() {
+    two_forms!(4);
     let scenario = r#"
         agents = [30]
         replicates = 10

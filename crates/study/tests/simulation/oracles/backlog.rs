@@ -2,9 +2,10 @@
 
 use ceiling_core::metrics::MetricKey::{BacklogDoneMax, BacklogDoneP50, BacklogDoneP90, CaughtUp};
 use ceiling_core::metrics::RunStatus;
+use ceiling_testing::{reduction, tolerance, two_forms};
 
 use super::assert_agrees;
-use crate::sweep::Sweep;
+use crate::sweep::{Sweep, loaded};
 
 const JOBS: f64 = 1_000.0;
 const WORKERS: u32 = 10;
@@ -19,6 +20,7 @@ fn done_s(job_count: f64) -> f64 {
 /// With c workers, n exponential jobs take (n − c) ÷ (c μ) + (1 + 1/2 + … + 1/c) ÷ μ.
 #[test]
 fn the_time_to_clear_a_backlog_matches_theory() {
+    two_forms!(16);
     let harmonic: f64 = (1..=WORKERS).map(|left| 1.0 / f64::from(left)).sum();
     let last_s = (JOBS - f64::from(WORKERS)) / f64::from(WORKERS) + harmonic;
     assert!((done_s(JOBS) - last_s).abs() < 1e-9, "the sum and the closed form should agree");
@@ -48,6 +50,7 @@ fn the_time_to_clear_a_backlog_matches_theory() {
 /// as backlog for the workers.
 #[test]
 fn workers_catch_up_while_new_work_arrives() {
+    two_forms!(4);
     let text = r#"
         agents = [25, 30, 50]
         replicates = 20
@@ -62,7 +65,10 @@ fn workers_catch_up_while_new_work_arrives() {
         transport.latency = "0 s"
         coordination.work_queue = {}
         "#;
-    let sweep = Sweep::of_text(text, &[]);
+    // The catch-up takes its time, so only the number of replicates can shrink.
+    let replicates = format!("replicates={}", 20 / reduction());
+    let simulate = |overrides: &[&str]| Sweep::unreduced(loaded(text, &[overrides, &[&replicates]].concat()));
+    let sweep = simulate(&[]);
     assert_agrees(&sweep, "workers", 50, &[(CaughtUp, 4950.0 / (50.0 / 9.0 - 3.0))]);
     for agents in [25, 30] {
         let cell = sweep.cell("workers", agents);
@@ -75,9 +81,9 @@ fn workers_catch_up_while_new_work_arrives() {
         "agents=[50]",
     ];
     // The workers catch up at the same time, although the queue at an overloaded gate grows.
-    let gated = Sweep::of_text(text, &gate);
+    let gated = simulate(&gate);
     let cell = gated.cell("workers", 50);
     assert_eq!(cell.status(), RunStatus::NoSteadyState);
     let mean_s = cell.estimate_of(CaughtUp).expect("the workers catch up").mean;
-    assert!((mean_s / (4950.0 / (50.0 / 9.0 - 3.0)) - 1.0).abs() < 0.015, "{mean_s} s");
+    assert!((mean_s / (4950.0 / (50.0 / 9.0 - 3.0)) - 1.0).abs() < tolerance(0.015), "{mean_s} s");
 }

@@ -1,9 +1,10 @@
 //! The probability that two similar problems share a bucket under locality-sensitive hashing.
 
 use ceiling_core::metrics::MetricKey::Reuse;
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
-use crate::sweep::{PLAINLY, Sweep, load_file};
+use crate::sweep::Sweep;
 
 /// Each banding as its name, its number of bands and its bits per band.
 const BANDINGS: [(&str, i32, i32); 3] = [("4x16", 4, 16), ("8x8", 8, 8), ("16x4", 16, 4)];
@@ -19,9 +20,7 @@ fn recall(flip_ratio: f64, band_count: i32, bits: i32) -> f64 {
 fn runs_of(banding: &str, spread_pct: u32, duration_s: u32) -> Sweep {
     let (spread, duration) =
         (format!("workload.problems.spread={spread_pct} %"), format!("duration={duration_s} s"));
-    let loaded = load_file("oracles/band_recall.toml", &[&spread, &duration]);
-    let index = loaded.scenario.topologies.iter().position(|topology| topology.name == banding);
-    Sweep::of_cells(loaded, &PLAINLY, |cell| Some(cell.topology) == index)
+    Sweep::of_topology("oracles/band_recall.toml", banding, &[&spread, &duration])
 }
 
 /// A low recall needs a longer run to reach the same relative precision.
@@ -31,6 +30,7 @@ fn duration_s(recall: f64) -> u32 {
 
 #[test]
 fn a_similar_problem_is_found_if_it_shares_a_bucket() {
+    two_forms!(64);
     for spread_pct in [2, 5, 10] {
         for (banding, band_count, bits) in BANDINGS {
             let theory = recall(f64::from(spread_pct) / 100.0, band_count, bits);
@@ -61,6 +61,7 @@ fn assert_misses_are_rare(sweep: &Sweep, banding: &str, theory: f64) {
 
 #[test]
 fn the_comparison_detects_a_different_spread() {
+    two_forms!(4);
     let sweep = runs_of("4x16", 6, 4_000);
     assert_disagrees(&sweep, "4x16", 4, &[(Reuse, recall(0.05, 4, 16))]);
 }

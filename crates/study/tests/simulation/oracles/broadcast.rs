@@ -4,6 +4,7 @@ use ceiling_core::metrics::MetricKey::{
     CoordinationCpu, InboxBusyP50, Links, LinksError, Messages, Throughput,
 };
 use ceiling_core::metrics::RunStatus;
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
@@ -22,6 +23,7 @@ fn busy_ratio(agent_count: u32) -> f64 {
 
 #[test]
 fn inbox_utilization_below_capacity_matches_the_message_costs() {
+    two_forms!(9);
     let sweep = Sweep::of_file("oracles/broadcast_bound.toml", &["agents=[29]"]);
     assert!((busy_ratio(29) - 0.7).abs() < 1e-9);
     let claims = [
@@ -35,6 +37,7 @@ fn inbox_utilization_below_capacity_matches_the_message_costs() {
 
 #[test]
 fn saturated_inboxes_do_not_reduce_throughput() {
+    two_forms!(25);
     let sweep = Sweep::of_file("oracles/broadcast_bound.toml", &["agents=[53]"]);
     assert!((busy_ratio(53) - 1.3).abs() < 1e-9);
     let busy = sweep.cell("broadcast", 53).values_of(InboxBusyP50);
@@ -51,6 +54,7 @@ fn ten_broadcasting_agents_have_45_links() {
 
 #[test]
 fn the_comparison_detects_a_change_in_each_broadcast_cost() {
+    two_forms!(9);
     for demand in ["agent.send=80 ms", "agent.handle=240 ms", FASTER] {
         let overrides = ["agents=[29]", "replicates=6", demand];
         let sweep = Sweep::of_file("oracles/broadcast_bound.toml", &overrides);

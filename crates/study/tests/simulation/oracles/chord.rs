@@ -1,14 +1,13 @@
 //! The number of hops that Chord routing needs to reach the owner of a key.
 
-use std::sync::LazyLock;
-
 use ceiling_core::metrics::MetricKey::{self, Messages, RoutingHops};
 use ceiling_core::metrics::RunSummary;
+use ceiling_testing::{sized, two_forms};
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
 
-static RINGS: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/chord_hops.toml", &[]));
+const RINGS: &str = "oracles/chord_hops.toml";
 
 /// Agent counts, and the mean number of hops to a key's owner over random rings.
 const HOPS: [(u32, f64); 3] = [(256, 4.836), (1_024, 5.856), (4_096, 6.860)];
@@ -29,9 +28,11 @@ fn routed_messages(summary: &RunSummary) -> f64 {
 
 #[test]
 fn hop_counts_match_chord() {
+    two_forms!(6);
+    let rings = Sweep::of_file(RINGS, &[]);
     for (agent_count, hops) in HOPS {
         let claims = [(RoutingHops, hops), (Messages, ROUTED_PER_TASK * hops)];
-        assert_agrees(&RINGS, "ring", agent_count, &claims);
+        assert_agrees(&rings, "ring", agent_count, &claims);
     }
 }
 
@@ -39,7 +40,9 @@ fn hop_counts_match_chord() {
 /// simulation counts messages when they are sent.
 #[test]
 fn every_hop_is_a_message_that_an_inbox_handles() {
-    for summary in RINGS.summaries() {
+    two_forms!();
+    let rings = Sweep::of_file(RINGS, sized(&["replicates=1"], &[]));
+    for summary in rings.summaries() {
         let (hops, messages) = (metric_value(summary, RoutingHops), routed_messages(summary));
         assert!((ROUTED_PER_TASK * hops - messages).abs() < 1e-9, "{hops} hops, {messages} messages");
         let counts = summary.counts;
@@ -59,7 +62,7 @@ fn every_hop_of_a_pull_is_a_job_at_an_inbox() {
         "agent.handle=2 ms",
         "topology.ring.learning.outcome_routing.mode=pull",
     ];
-    let sweep = Sweep::of_file("oracles/chord_hops.toml", &overrides);
+    let sweep = Sweep::of_file(RINGS, &overrides);
     for summary in sweep.summaries() {
         let (hops, messages) = (metric_value(summary, RoutingHops), routed_messages(summary));
         assert!((ROUTED_PER_TASK * hops - messages).abs() < 1e-9, "{hops} hops, {messages} messages");
@@ -74,7 +77,7 @@ fn every_hop_of_a_pull_is_a_job_at_an_inbox() {
 #[test]
 fn index_routing_takes_one_hop() {
     let overrides = ["agents=[256]", "replicates=10", "topology.ring.learning.outcome_routing.route=index"];
-    let sweep = Sweep::of_file("oracles/chord_hops.toml", &overrides);
+    let sweep = Sweep::of_file(RINGS, &overrides);
     // A message takes one hop, unless its sender owns the bucket.
     let claims = [(RoutingHops, 1.0 - 1.0 / 256.0), (Messages, ROUTED_PER_TASK * (1.0 - 1.0 / 256.0))];
     assert_agrees(&sweep, "ring", 256, &claims);
@@ -82,6 +85,6 @@ fn index_routing_takes_one_hop() {
 
 #[test]
 fn the_comparison_detects_a_different_ring_size() {
-    let sweep = Sweep::of_file("oracles/chord_hops.toml", &["agents=[300]", "replicates=20"]);
+    let sweep = Sweep::of_file(RINGS, &["agents=[300]", "replicates=20"]);
     assert_disagrees(&sweep, "ring", 300, &[(RoutingHops, HOPS[0].1)]);
 }

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::MetricKey::{HottestStation, Throughput};
 use ceiling_study::analysis::{closed_form_ceiling, predict, saturation};
+use ceiling_testing::two_forms;
 
 use super::assert_agrees;
 use crate::sweep::{Sweep, load};
@@ -98,6 +99,7 @@ fn assert_prediction_holds(text: &str, overrides: &[&str]) {
 
 #[test]
 fn the_rates_of_fast_and_slow_agents_add_up() {
+    two_forms!(25);
     assert!(
         ceiling(CLASSES, &[]).is_some_and(|found| (found - 121.7).abs() < 0.1),
         "{:?}",
@@ -111,6 +113,7 @@ fn the_rates_of_fast_and_slow_agents_add_up() {
 
 #[test]
 fn the_closed_form_averages_over_long_epochs() {
+    two_forms!(25);
     assert!(
         ceiling(EPOCHS, &[]).is_some_and(|found| (found - 49.7).abs() < 0.15),
         "{:?}",
@@ -128,6 +131,7 @@ fn the_closed_form_averages_over_long_epochs() {
 
 #[test]
 fn the_closed_form_uses_the_mean_of_the_maximum_of_think_time_and_latency() {
+    two_forms!(9);
     assert!(
         ceiling(OVERLAP, &[]).is_some_and(|found| (found - 395.4).abs() < 0.5),
         "{:?}",
@@ -138,6 +142,7 @@ fn the_closed_form_uses_the_mean_of_the_maximum_of_think_time_and_latency() {
 
 #[test]
 fn an_open_hierarchy_grants_one_task_at_a_time() {
+    two_forms!(9);
     assert!(ceiling(TREE, &[]).is_some_and(|found| (found - 107.2).abs() < 0.5), "{:?}", ceiling(TREE, &[]));
     assert_prediction_holds(TREE, &[]);
 }
@@ -160,6 +165,7 @@ transport.latency = "0 s"
 
 #[test]
 fn the_closed_form_accounts_for_optional_settings() {
+    two_forms!(64);
     let hub = "topology.hub.coordination.hub";
     let cases = [
         vec![format!("{hub}.heartbeat_interval=1 s"), format!("{hub}.heartbeat=2 ms")],

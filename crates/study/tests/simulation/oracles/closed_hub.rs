@@ -1,20 +1,12 @@
 //! A hub with a fixed number of agents that each wait for their next instruction, compared with M/M/c//N.
 
-use std::sync::LazyLock;
-
 use ceiling_core::metrics::MetricKey::{HubCpu, HubTimeMean, Throughput};
 use ceiling_study::analysis::{predict, saturation};
+use ceiling_testing::{sized, tolerance, two_forms};
 
 use super::assert_agrees;
 use super::theory::ClosedHub;
 use crate::sweep::{Sweep, load_file};
-
-static CLOSED: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/closed_hub.toml", &[]));
-
-/// Waits vary most near saturation, so this agent count needs more and longer runs.
-static NEAR_SATURATION: LazyLock<Sweep> = LazyLock::new(|| {
-    Sweep::of_file("oracles/closed_hub.toml", &["agents=[250]", "duration=4000 s", "replicates=48"])
-});
 
 const HUB: ClosedHub = ClosedHub { cores: 8, demand_s: 0.195, think_s: 6.078 };
 
@@ -22,8 +14,12 @@ const HUB: ClosedHub = ClosedHub { cores: 8, demand_s: 0.195, think_s: 6.078 };
 const PUBLISHED: [(u32, f64, f64); 5] =
     [(100, 0.389, 0.196), (200, 0.773, 0.232), (250, 0.941, 0.399), (400, 1.0, 3.672), (1_000, 1.0, 18.30)];
 
-fn sweep(agent_count: u32) -> &'static Sweep {
-    if agent_count == 250 { &NEAR_SATURATION } else { &CLOSED }
+fn sweep(topology: &str, agent_count: u32) -> Sweep {
+    let agents = format!("agents=[{agent_count}]");
+    // Waits vary most near saturation, so this agent count needs more and longer runs.
+    let longer: &[&str] = if agent_count == 250 { &["duration=4000 s", "replicates=48"] } else { &[] };
+    let overrides = [&[agents.as_str(), sized("warm_up=80 s", "warm_up=300 s")], longer].concat();
+    Sweep::of_topology("oracles/closed_hub.toml", topology, &overrides)
 }
 
 #[test]
@@ -37,6 +33,7 @@ fn the_formula_gives_the_published_values() {
 
 #[test]
 fn a_closed_hub_is_m_m_c_with_a_finite_source() {
+    two_forms!(25);
     for (agent_count, ..) in PUBLISHED {
         let (busy_ratio, time_s) = HUB.solve(agent_count);
         let claims = [
@@ -44,26 +41,32 @@ fn a_closed_hub_is_m_m_c_with_a_finite_source() {
             (HubTimeMean, time_s),
             (Throughput, f64::from(agent_count) / (HUB.think_s + time_s)),
         ];
-        assert_agrees(sweep(agent_count), "with_result", agent_count, &claims);
+        assert_agrees(&sweep("with_result", agent_count), "with_result", agent_count, &claims);
     }
 }
 
 #[test]
 fn separate_dispatch_splits_the_hub_time_over_two_jobs() {
+    two_forms!(25);
     for (agent_count, ..) in PUBLISHED {
         let (busy_ratio, time_s) = HUB.solve(agent_count);
         let claims = [(HubCpu, busy_ratio), (HubTimeMean, time_s / 2.0)];
-        assert_agrees(sweep(agent_count), "separate", agent_count, &claims);
+        assert_agrees(&sweep("separate", agent_count), "separate", agent_count, &claims);
     }
 }
 
 /// Above the capacity N* = c(Z + S) ÷ S, each additional agent adds S ÷ c to the time at the hub.
 #[test]
 fn hub_time_grows_linearly_above_saturation() {
-    let time_s = |agent_count| CLOSED.mean("with_result", agent_count, HubTimeMean);
+    two_forms!(9);
+    let time_s =
+        |agent_count| sweep("with_result", agent_count).mean("with_result", agent_count, HubTimeMean);
     let slope_s = (time_s(1_000) - time_s(400)) / 600.0;
     let theory_s = HUB.demand_s / f64::from(HUB.cores);
-    assert!((slope_s / theory_s - 1.0).abs() < 0.01, "{slope_s} s, but theory predicts {theory_s} s");
+    assert!(
+        (slope_s / theory_s - 1.0).abs() < tolerance(0.01),
+        "{slope_s} s, but theory predicts {theory_s} s"
+    );
 }
 
 /// Charts draw these predictions as dashed lines, and tables print them next to the simulated values.

@@ -4,9 +4,10 @@ use ceiling_core::metrics::MetricKey::{
     self, CoordinationCpu, CoordinationLatencyMean, DecideMean, HubCpu, HubTimeMean, HubWaitMean,
     StationServiceMean, StationWaitMean, TaskLatencyMax, TaskLatencyMean, Throughput, WireMean,
 };
+use ceiling_testing::{every, sized, two_forms};
 
 use super::theory::{ClosedHub, m_g_1_wait_s};
-use super::{Comparison, assert_agrees};
+use super::{Comparison, assert_agrees, assert_disagrees};
 use crate::sweep::{Sweep, load_file};
 
 /// Runs a shipped oracle with one demand changed, and checks that every metric departs from the unchanged `theory`.
@@ -18,20 +19,14 @@ fn assert_changes_result(
     theory: &[(MetricKey, f64)],
 ) {
     let brief = ["replicates=5", "duration=2000 s", &format!("agents=[{agent_count}]"), demand];
-    let sweep = Sweep::of_file(file, &brief);
-    for claim in theory {
-        let comparison = Comparison::of(&sweep, topology, agent_count, *claim);
-        let line = comparison.line();
-        assert!(
-            !comparison.is_within_tolerance(),
-            "{demand} changes the result by less than the tolerance: {line}"
-        );
-        assert!(!comparison.is_in_interval(), "the effect of {demand} is not significant: {line}");
-    }
+    let sweep = Sweep::of_topology(file, topology, &[&brief[..], sized(&["warm_up=80 s"], &[])].concat());
+    println!("{demand}");
+    assert_disagrees(&sweep, topology, agent_count, theory);
 }
 
 #[test]
 fn every_demand_of_an_open_hub_changes_the_result() {
+    two_forms!(4);
     let demands = [
         "topology.hub.coordination.hub.submit={ exponential = { mean = '110 ms' } }",
         "topology.hub.coordination.hub.submit={ lognormal = { mean = '110 ms', cv = 1 } }",
@@ -55,6 +50,7 @@ fn every_demand_of_an_open_hub_changes_the_result() {
 
 #[test]
 fn every_demand_of_a_closed_hub_changes_the_result() {
+    two_forms!();
     let (busy_ratio, time_s) = ClosedHub { cores: 8, demand_s: 0.195, think_s: 6.078 }.solve(200);
     let demands = [
         "topology.with_result.coordination.hub.result={ exponential = { mean = '210 ms' } }",
@@ -68,7 +64,7 @@ fn every_demand_of_a_closed_hub_changes_the_result() {
         "agent.cpu_per_kib=30 ms",
         "workload.task.solve={ lognormal = { mean = '5.6 s', cv = 1.25 } }",
     ];
-    for demand in demands {
+    for demand in every(4, demands) {
         let claims = [(HubCpu, busy_ratio), (HubTimeMean, time_s)];
         assert_changes_result("oracles/closed_hub.toml", "with_result", 200, demand, &claims);
     }
@@ -76,6 +72,7 @@ fn every_demand_of_a_closed_hub_changes_the_result() {
 
 #[test]
 fn the_submit_demand_changes_the_result_of_the_other_queueing_oracles() {
+    two_forms!(4);
     let submit =
         |topology: &str, demand: &str| format!("topology.{topology}.coordination.hub.submit={demand}");
     let exponential = |ms: u32| format!("{{ exponential = {{ mean = '{ms} ms' }} }}");
@@ -151,6 +148,7 @@ fn an_uncontended_task_takes_the_sum_of_its_demands() {
 /// `per_agent` adds a cost for each agent to every result. The hub is then M/D/1 with a demand proportional to N.
 #[test]
 fn a_per_agent_demand_grows_with_the_agent_count() {
+    two_forms!(25);
     let scenario = r#"
         agents = [25, 50]
         replicates = 20
@@ -175,6 +173,7 @@ fn a_per_agent_demand_grows_with_the_agent_count() {
 /// Heartbeats with demand h and interval T add N·h ÷ T to the hub's load, independently of its other work.
 #[test]
 fn heartbeats_add_to_the_hub_utilization() {
+    two_forms!(16);
     let scenario = r#"
         agents = [50]
         replicates = 10
@@ -200,6 +199,7 @@ fn heartbeats_add_to_the_hub_utilization() {
 /// The mean network time of a closed-loop task is two latencies, two jitters and the transmission time of its bytes.
 #[test]
 fn network_time_is_the_sum_of_latency_jitter_and_transmission() {
+    two_forms!(9);
     let scenario = r#"
         agents = [20]
         replicates = 10

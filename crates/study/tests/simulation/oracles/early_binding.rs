@@ -2,6 +2,7 @@
 //! links.
 
 use ceiling_core::metrics::MetricKey::{Links, TaskLatencyMean};
+use ceiling_testing::two_forms;
 
 use super::assert_agrees;
 use crate::sweep::Sweep;
@@ -29,6 +30,7 @@ fn round_robin_response_s(agent_count: i32, rate_hz: f64) -> f64 {
 /// agent an E_k/M/1 queue.
 #[test]
 fn a_one_step_workflow_waits_as_long_as_a_single_task() {
+    two_forms!(64);
     let random_s = 1.0 / (1.0 - RATE_HZ / 10.0);
     let round_robin_s = round_robin_response_s(10, RATE_HZ);
     let step = "workload.workflow.step = [{ name = \"only\" }]\n";

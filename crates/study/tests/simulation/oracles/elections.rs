@@ -2,9 +2,10 @@
 //! and a choice between two networks.
 
 use ceiling_core::metrics::MetricKey::{self, FirstNetwork, FirstSimilarity, Reuse, WrongSpread};
+use ceiling_testing::{reduction, sized, two_forms};
 
 use super::{Comparison, assert_agrees, assert_all_agree};
-use crate::sweep::Sweep;
+use crate::sweep::{Sweep, loaded};
 
 /// Runs one agent that solves each problem `quorum` times and then follows the majority. Each solution is wrong with
 /// probability `wrong`, and all wrong solutions agree.
@@ -45,6 +46,7 @@ fn wrong_majority(k: u32, q: f64) -> f64 {
 
 #[test]
 fn the_probability_of_a_wrong_majority_is_the_binomial_tail() {
+    two_forms!(64);
     let comparisons = [(3, "40 %", 0.4), (5, "30 %", 0.3)].map(|(quorum, wrong, q)| {
         let sweep = majority(quorum, wrong);
         let ratio = |summary: &ceiling_core::metrics::RunSummary| {
@@ -105,12 +107,14 @@ fn first_definition_ratio(works: [f64; 2], exploration: f64, task_count: usize) 
 
 #[test]
 fn the_choice_of_similarity_definition_matches_the_markov_chain() {
+    two_forms!(9);
+    let (agent_count, task_count) = (2_000 / reduction(), sized(25, 60));
     let sweep = |works: [&str; 2], exploration: &str| {
         let text = format!(
             r#"
-            agents = [2000]
+            agents = [{agent_count}]
             replicates = 20
-            duration = "60.5 s"
+            duration = "{task_count}.5 s"
             warm_up = "0 s"
             agent = {{ send = "0 s", handle = "0 s" }}
             [workload]
@@ -128,13 +132,13 @@ fn the_choice_of_similarity_definition_matches_the_markov_chain() {
             "#,
             works[0], works[1]
         );
-        Sweep::of_text(&text, &[])
+        Sweep::unreduced(loaded(&text, &[]))
     };
     for (works, exploration, probabilities) in
         [(["90 %", "50 %"], "10 %", ([0.9, 0.5], 0.1)), (["40 %", "60 %"], "30 %", ([0.4, 0.6], 0.3))]
     {
-        let theory = first_definition_ratio(probabilities.0, probabilities.1, 60);
-        assert_agrees(&sweep(works, exploration), "alone", 2_000, &[(FirstSimilarity, theory)]);
+        let theory = first_definition_ratio(probabilities.0, probabilities.1, task_count);
+        assert_agrees(&sweep(works, exploration), "alone", agent_count, &[(FirstSimilarity, theory)]);
     }
 }
 
@@ -142,6 +146,7 @@ fn the_choice_of_similarity_definition_matches_the_markov_chain() {
 /// so each agent is a two-state Markov chain.
 #[test]
 fn the_split_between_networks_matches_the_logit_model() {
+    two_forms!(64);
     let sweep = |noise: &str, cost: &str| {
         let text = format!(
             r#"
@@ -165,7 +170,7 @@ fn the_split_between_networks_matches_the_logit_model() {
             coordination.independent = {{}}
             "#
         );
-        Sweep::of_text(&text, &[])
+        Sweep::of_text(&text, &[sized("warm_up=600 s", "warm_up=2000 s")])
     };
     for (noise_s, cost_s) in [(1.0, 0.0), (0.7, 0.5)] {
         let moves = |gain_s: f64| 1.0 / (1.0 + libm::exp(-(gain_s - cost_s) / noise_s));

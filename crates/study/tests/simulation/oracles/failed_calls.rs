@@ -3,10 +3,10 @@
 use ceiling_core::metrics::MetricKey::{
     CallFailures, DecideMean, GivenUp, ProviderBusy, TaskLatencyMean, Throughput, WastedMind,
 };
-use ceiling_study::experiment::Execution;
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
-use crate::sweep::{PLAINLY, Sweep, load};
+use crate::sweep::Sweep;
 
 /// Runs a scenario with the given provider, and with enough agents that no task waits for one.
 fn simulate(provider: &str, overrides: &[&str]) -> Sweep {
@@ -29,8 +29,7 @@ fn simulate(provider: &str, overrides: &[&str]) -> Sweep {
         transport.latency = "0 s"
         "#
     );
-    let loaded = load(&text, overrides).unwrap_or_else(|report| panic!("{report}"));
-    Sweep::of(loaded, &Execution { job_count: 2, ..PLAINLY })
+    Sweep::of_text(&text, overrides)
 }
 
 /// Returns the utilization and the abandoned fraction of one server whose callers time out after an exponential time,
@@ -49,6 +48,7 @@ fn impatient(rate_hz: f64, patience_s: f64) -> (f64, f64) {
 
 #[test]
 fn calls_that_time_out_match_a_queue_with_impatient_customers() {
+    two_forms!(25);
     let text = "concurrency = 1\nretry = { max_attempts = 1 }\ntimeout = { exponential = { mean = '5 s' } }";
     let (busy_ratio, abandoned_ratio) = impatient(0.9, 5.0);
     let claims = [(ProviderBusy, busy_ratio), (GivenUp, abandoned_ratio), (Throughput, busy_ratio)];
@@ -65,6 +65,7 @@ fn calls_that_time_out_match_a_queue_with_impatient_customers() {
 /// If each attempt fails with probability p, a task needs 1 ÷ (1 − p) attempts, with a delay between them.
 #[test]
 fn failed_calls_are_retried() {
+    two_forms!(9);
     let text = "failures = 0.2\nretry = { wait = '2 s', factor = 1, jitter = 0 }";
     // Processing time includes the service time of failed attempts.
     let claims =
@@ -75,6 +76,7 @@ fn failed_calls_are_retried() {
 /// With three attempts that each fail with probability p, a fraction p³ of the work is abandoned.
 #[test]
 fn work_is_abandoned_after_the_last_attempt() {
+    two_forms!(9);
     let text = "failures = 0.4\nretry = { max_attempts = 3, wait = '1 s' }";
     let claims = [(GivenUp, 0.064), (Throughput, 0.9 * 0.936), (CallFailures, 1.56 * 0.4 / 0.936)];
     assert_agrees(&simulate(text, &["duration=80000 s"]), "only", 100, &claims);
@@ -83,6 +85,7 @@ fn work_is_abandoned_after_the_last_attempt() {
 /// Service times of attempts are independent, so two attempts both time out with the square of the probability for one.
 #[test]
 fn each_attempt_draws_a_new_service_time() {
+    two_forms!(9);
     let text = "timeout = '0.7 s'\nretry = { max_attempts = 2, wait = '1 s', jitter = 0 }";
     let timeout_ratio = libm::exp(-0.7);
     assert_agrees(&simulate(text, &[]), "only", 100, &[(GivenUp, timeout_ratio * timeout_ratio)]);

@@ -3,10 +3,10 @@
 use ceiling_core::metrics::MetricKey::{
     Availability, Halted, HubCpu, Lost, Recovery, TaskLatencyMean, Throughput,
 };
-use ceiling_study::experiment::Execution;
+use ceiling_testing::{sized, two_forms};
 
 use super::{assert_agrees, assert_disagrees};
-use crate::sweep::{PLAINLY, Sweep, load};
+use crate::sweep::Sweep;
 
 /// A single-core hub with a mean demand of 1 s per task, and agents with zero costs.
 const HUB: &str = r#"
@@ -26,9 +26,7 @@ const HUB: &str = r#"
 "#;
 
 fn simulate(fault: &str, overrides: &[&str]) -> Sweep {
-    let loaded =
-        load(&format!("{HUB}\n[[fault]]\n{fault}"), overrides).unwrap_or_else(|report| panic!("{report}"));
-    Sweep::of(loaded, &Execution { job_count: 2, ..PLAINLY })
+    Sweep::of_text(&format!("{HUB}\n[[fault]]\n{fault}"), overrides)
 }
 
 /// The mean latency of M/M/1 whose server fails at the rate ξ, whether busy or idle, and is repaired at the rate η.
@@ -41,6 +39,7 @@ fn breakdown_latency_s(rate_hz: f64, served_hz: f64, mtbf_s: f64, mttr_s: f64) -
 
 #[test]
 fn a_hub_that_breaks_down_is_m_m_1_with_breakdowns() {
+    two_forms!(64);
     let latency_s = breakdown_latency_s(0.5, 1.0, 20.0, 4.0);
     assert!((latency_s - 4.6667).abs() < 1e-4);
     let fault = "of = 'hub'\nmtbf = '20 s'\nmttr = '4 s'\nkeeps_work = true";
@@ -62,6 +61,7 @@ fn a_hub_that_breaks_down_is_m_m_1_with_breakdowns() {
 /// A permanent slowdown is equivalent to a lower service rate.
 #[test]
 fn a_slow_hub_is_m_m_1_with_a_lower_service_rate() {
+    two_forms!(36);
     let claims = [(TaskLatencyMean, 1.0 / (0.8 - 0.5)), (HubCpu, 0.5 / 0.8)];
     assert_agrees(&simulate("of = 'hub'\nat = '0 s'\nspeed = 0.8", &[]), "only", 20, &claims);
 }
@@ -69,6 +69,7 @@ fn a_slow_hub_is_m_m_1_with_a_lower_service_rate() {
 /// Crashes interrupt jobs that run at double speed, and must not reset that speed.
 #[test]
 fn a_fast_hub_keeps_its_speed_after_each_repair() {
+    two_forms!(36);
     let faults = "of = 'hub'\nat = '0 s'\nspeed = 2\n[[fault]]\nof = 'hub'\nmtbf = '20 s'\nmttr = '4 s'\nkeeps_work = true";
     let claims = [(TaskLatencyMean, breakdown_latency_s(0.5, 2.0, 20.0, 4.0)), (HubCpu, 0.25)];
     assert_agrees(&simulate(faults, &[]), "only", 20, &claims);
@@ -78,16 +79,19 @@ fn a_fast_hub_keeps_its_speed_after_each_repair() {
 /// throughput.
 #[test]
 fn availability_metrics_match_the_duration_of_an_outage() {
-    let outage = "of = 'hub'\nat = '10000 s'\nlasts = '10000 s'\nkeeps_work = true";
-    let busy = ["workload.arrivals.poisson.rate=50 /s", "duration=40200 s", "replicates=2"];
+    two_forms!();
+    let outage_s = sized(500, 10_000);
+    let outage = format!("of = 'hub'\nat = '{outage_s} s'\nlasts = '{outage_s} s'\nkeeps_work = true");
+    let duration = format!("duration={} s", 200 + 4 * outage_s);
+    let busy = ["workload.arrivals.poisson.rate=50 /s", &duration, "replicates=2"];
     let quick = ["topology.coordination.hub.submit={ exponential = { mean = '2 ms' } }"];
-    let sweep = simulate(outage, &[&busy[..], &quick[..]].concat());
+    let sweep = simulate(&outage, &[&busy[..], &quick[..]].concat());
     let near = |metric, theory: f64| {
         let found = sweep.mean("only", 20, metric);
         assert!((found - theory).abs() < 0.01 * theory, "{metric:?}: expected {theory}, found {found}");
     };
     near(Availability, 0.75);
-    near(Recovery, 10_000.0);
+    near(Recovery, outage_s.into());
     near(Halted, 1.0);
     assert_eq!(sweep.mean("only", 20, Lost), 0.0, "queued work should not be lost");
 }

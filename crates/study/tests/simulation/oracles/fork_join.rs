@@ -1,6 +1,7 @@
 //! Fork-join queues, in which a workflow completes with the last of its parallel steps.
 
 use ceiling_core::metrics::MetricKey::{DecideMean, TaskLatencyMean, Throughput};
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
@@ -45,6 +46,7 @@ fn the_approximation_gives_the_published_values() {
 
 #[test]
 fn two_parallel_steps_match_the_exact_formula() {
+    two_forms!(16);
     let sweep = Sweep::of_file("oracles/fork_join.toml", &[]);
     assert_agrees(&sweep, "alone", 2, &[(TaskLatencyMean, two_server_response_s(0.5)), (Throughput, 0.5)]);
     let busier = Sweep::of_file("oracles/fork_join.toml", &["workload.arrivals.poisson.rate=0.6 /s"]);
@@ -53,6 +55,7 @@ fn two_parallel_steps_match_the_exact_formula() {
 
 #[test]
 fn the_comparison_detects_slower_steps() {
+    two_forms!(9);
     let slower = "workload.task.solve={ exponential = { mean = '1.05 s' } }";
     let sweep = Sweep::of_file("oracles/fork_join.toml", &[slower]);
     assert_disagrees(&sweep, "alone", 2, &[(TaskLatencyMean, two_server_response_s(0.5)), (DecideMean, 1.0)]);
@@ -60,6 +63,7 @@ fn the_comparison_detects_slower_steps() {
 
 #[test]
 fn many_parallel_steps_are_within_5_percent_of_nelson_and_tantawi() {
+    two_forms!(64);
     for (count, rho, duration_s) in [
         (3, 0.1, 40_000),
         (3, 0.5, 40_000),

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::MetricKey::{Copies, InboxBusyP50, Messages};
 use ceiling_core::metrics::RunSummary;
+use ceiling_testing::{sized, two_forms};
 
 use super::assert_agrees;
 use crate::sweep::Sweep;
@@ -45,8 +46,9 @@ fn mean(rounds: &[u32]) -> f64 {
 
 #[test]
 fn the_number_of_rounds_matches_pittels_analysis() {
-    for (agent_count, replicate_count, lower, upper) in [(1_000, 20, 14.79, 19.67), (10_000, 5, 21.09, 25.98)]
-    {
+    two_forms!();
+    let sizes = [(1_000, sized(6, 20), 14.79, 19.67), (10_000, 5, 21.09, 25.98)];
+    for (agent_count, replicate_count, lower, upper) in sizes.into_iter().take(sized(1, 2)) {
         let rounds = rounds(agent_count, replicate_count, &[]);
         let mean = mean(&rounds);
         println!("{agent_count} agents: {mean:.2} rounds, {rounds:?}");
@@ -65,6 +67,7 @@ fn a_fanout_of_two_needs_fewer_rounds() {
 /// While all agents have news to send, inbox utilization is fanout × (handle + send) ÷ interval, for any N.
 #[test]
 fn inbox_utilization_under_constant_gossip_matches_the_message_costs() {
+    two_forms!(4);
     let run = |send: &str, fanout: u32| {
         let fanout = format!("topology.rumour.learning.gossip.fanout={fanout}");
         let overrides = [

@@ -1,13 +1,12 @@
 //! The number of hops that Kademlia routing needs to reach the agent closest to a key by XOR distance.
 
-use std::sync::LazyLock;
-
 use ceiling_core::metrics::MetricKey::{self, Messages, RoutingHops};
+use ceiling_testing::{sized, two_forms};
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
 
-static CONTACTS: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/kademlia_hops.toml", &[]));
+const CONTACTS: &str = "oracles/kademlia_hops.toml";
 
 /// Agent counts, and the mean number of hops with 20 contacts per prefix: first the published value, then a more
 /// precise one computed from the definition.
@@ -18,14 +17,16 @@ const ROUTED_PER_TASK: f64 = 4.0;
 
 #[test]
 fn hop_counts_match_kademlia() {
-    for (agent_count, published, hops) in HOPS {
-        let found = CONTACTS.mean("contacts", agent_count, RoutingHops);
+    two_forms!(6);
+    let contacts = Sweep::of_file(CONTACTS, sized(&["agents=[1000]"], &[]));
+    for (agent_count, published, hops) in HOPS.into_iter().take(contacts.cells.len()) {
+        let found = contacts.mean("contacts", agent_count, RoutingHops);
         assert!(
             (found / published - 1.0).abs() < 0.03,
             "found {found}, but the published value is {published}"
         );
         let claims = [(RoutingHops, hops), (Messages, ROUTED_PER_TASK * hops)];
-        assert_agrees(&CONTACTS, "contacts", agent_count, &claims);
+        assert_agrees(&contacts, "contacts", agent_count, &claims);
     }
 }
 
@@ -33,7 +34,9 @@ fn hop_counts_match_kademlia() {
 /// simulation counts messages when an inbox has handled them.
 #[test]
 fn every_hop_is_a_message_that_an_inbox_handles() {
-    for summary in CONTACTS.summaries() {
+    two_forms!();
+    let contacts = Sweep::of_file(CONTACTS, sized(&["replicates=1"], &[]));
+    for summary in contacts.summaries() {
         let of = |metric: MetricKey| summary.figures.value(metric).expect("tasks were completed");
         let (hops, counts) = (of(RoutingHops), summary.counts);
         assert!((ROUTED_PER_TASK * hops - of(Messages)).abs() < 1e-9);
@@ -46,7 +49,7 @@ fn every_hop_is_a_message_that_an_inbox_handles() {
 fn the_comparison_detects_fewer_contacts_and_more_agents() {
     for change in ["topology.learning.outcome_routing.prefix_contacts=10", "agents=[1500]"] {
         let settings = ["agents=[1000]", "replicates=20", change];
-        let sweep = Sweep::of_file("oracles/kademlia_hops.toml", &settings);
+        let sweep = Sweep::of_file(CONTACTS, &settings);
         let agent_count = sweep.scenario.agent_counts[0];
         assert_disagrees(&sweep, "contacts", agent_count, &[(RoutingHops, HOPS[0].2)]);
     }

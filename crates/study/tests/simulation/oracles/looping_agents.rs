@@ -1,6 +1,7 @@
 //! Oracles for loops, subagents, fallbacks, prompt caches and admission control.
 
 use ceiling_core::metrics::MetricKey::{self, *};
+use ceiling_testing::two_forms;
 
 use super::assert_agrees;
 use super::theory::Mmc;
@@ -31,6 +32,7 @@ fn m_m_c_k(load: f64, server_count: u32, present_max: u32) -> Vec<f64> {
 /// Each station behaves as an M/M/c queue whose arrival rate includes the repeated visits.
 #[test]
 fn a_geometric_loop_is_a_jackson_network() {
+    two_forms!(9);
     let text = r#"
         duration = "12000 s"
         workload.arrivals.poisson.rate = "1 /s"
@@ -53,6 +55,7 @@ fn a_geometric_loop_is_a_jackson_network() {
 /// With m children per agent, generation k has mᵏ agents on average.
 #[test]
 fn recursive_subagents_are_a_branching_process() {
+    two_forms!(9);
     let text = r#"
         duration = "2200 s"
         workload.arrivals.poisson.rate = "10 /s"
@@ -97,6 +100,7 @@ fn a_cache_hits_if_the_previous_call_came_within_its_lifetime() {
 
 #[test]
 fn admission_control_is_an_m_m_c_k_queue() {
+    two_forms!(9);
     let text = r#"
         duration = "16000 s"
         workload.arrivals.poisson.rate = "3 /s"

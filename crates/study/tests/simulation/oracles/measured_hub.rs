@@ -5,14 +5,14 @@
 //! measurement is described in `tests/data/measurements/README.md`.
 
 use std::fmt::Write;
-use std::sync::LazyLock;
 
 use ceiling_core::metrics::MetricKey::{
     self, CoordinationLatencyMean, CoordinationLatencyP50, CoordinationLatencyP99, HubCpu,
 };
 use ceiling_study::analysis::Estimate;
+use ceiling_testing::{in_repository, sized, two_forms};
 
-use crate::sweep::{PLAINLY, Sweep, load_file, of_package};
+use crate::sweep::{Sweep, load_file};
 
 const MEASUREMENT: &str = "tests/data/measurements/autogen_core_hub.csv";
 const MEASURED_SIZES: [u32; 5] = [10, 100, 200, 500, 1_000];
@@ -35,7 +35,7 @@ struct Measured {
 impl Measured {
     fn at(agent_count: u32) -> Measured {
         let mut reader =
-            csv::Reader::from_path(of_package(MEASUREMENT)).expect("the measurement is committed");
+            csv::Reader::from_path(in_repository(MEASUREMENT)).expect("the measurement is committed");
         let header = reader.headers().expect("the file has a header").clone();
         let index_of = |name| header.iter().position(|column| column == name).expect("the column exists");
         let latencies = ["hub_latency_ms_mean", "hub_latency_ms_p50", "hub_latency_ms_p99"].map(index_of);
@@ -73,14 +73,19 @@ fn cells() -> impl Iterator<Item = (&'static str, String, u32)> {
     measured.into_iter().chain(held).chain(declining)
 }
 
-static SIMULATED: LazyLock<Sweep> = LazyLock::new(|| {
-    let loaded = load_file("measured_hub.toml", &[]);
-    let names: Vec<String> =
-        loaded.scenario.topologies.iter().map(|topology| topology.name.clone()).collect();
-    Sweep::of_cells(loaded, &PLAINLY, |cell| {
-        cells().any(|(_, topology, size)| topology == names[cell.topology] && size == cell.agent_count)
-    })
-});
+fn simulate(topology: &str, size: u32, overrides: &[&str]) -> Sweep {
+    Sweep::of_topology(
+        "measured_hub.toml",
+        topology,
+        &[&[format!("agents=[{size}]").as_str()], overrides].concat(),
+    )
+}
+
+/// The mean of `metric` with the CPU time per step that was measured at `size` agents.
+fn simulated_mean(size: u32, metric: MetricKey, overrides: &[&str]) -> f64 {
+    let topology = format!("cpu_at_{size}");
+    simulate(&topology, size, overrides).mean(&topology, size, metric)
+}
 
 #[test]
 fn the_scenario_has_the_measured_cpu_per_step() {
@@ -102,8 +107,9 @@ fn the_scenario_has_the_measured_cpu_per_step() {
 
 #[test]
 fn mean_latency_is_within_300_microseconds_of_the_measured_one() {
+    two_forms!(4);
     for size in MEASURED_SIZES {
-        let simulated_ms = 1e3 * SIMULATED.mean(&format!("cpu_at_{size}"), size, CoordinationLatencyMean);
+        let simulated_ms = 1e3 * simulated_mean(size, CoordinationLatencyMean, &[]);
         let measured_ms = mean(&Measured::at(size).latency_ms[0]);
         assert!(
             (simulated_ms - measured_ms).abs() < LATENCY_TOLERANCE_MS,
@@ -117,8 +123,9 @@ fn mean_latency_is_within_300_microseconds_of_the_measured_one() {
 /// within the 95 % confidence interval of the repetitions. The next test uses the actual sleep times.
 #[test]
 fn utilization_is_within_5_percent_of_the_measured_one() {
+    two_forms!(4);
     for size in MEASURED_SIZES {
-        let simulated = SIMULATED.mean(&format!("cpu_at_{size}"), size, HubCpu);
+        let simulated = simulated_mean(size, HubCpu, &[]);
         let measured = Estimate::of(&Measured::at(size).busy_ratio).expect("this agent count was measured");
         let sampling_error = if size == 10 { measured.half_width.unwrap_or(0.0) } else { 0.0 };
         assert!(
@@ -131,50 +138,56 @@ fn utilization_is_within_5_percent_of_the_measured_one() {
 
 #[test]
 fn utilization_is_within_5_percent_at_every_size_with_the_actual_sleep_time() {
+    two_forms!(4);
     for size in MEASURED_SIZES {
         let measured = Measured::at(size);
         let sleep_s = measured.sleep_s(size);
         let sleep = format!("workload.task.solve={{ exponential = {{ mean = '{sleep_s:.6} s' }} }}");
-        let only = format!("agents=[{size}]");
-        let name = format!("cpu_at_{size}");
-        let loaded = load_file("measured_hub.toml", &[&sleep, &only]);
-        let index = loaded.scenario.topologies.iter().position(|topology| topology.name == name);
-        let sweep = Sweep::of_cells(loaded, &PLAINLY, |cell| Some(cell.topology) == index);
-        let simulated = sweep.mean(&name, size, HubCpu);
+        let simulated = simulated_mean(size, HubCpu, &[&sleep]);
         let measured = mean(&measured.busy_ratio);
         let error = simulated / measured - 1.0;
         assert!(error.abs() < BUSY_TOLERANCE, "{size}: simulated {simulated}, measured {measured}");
     }
 }
 
+/// The quick form compares the rows up to 200 agents.
 #[test]
 fn the_committed_table_matches_the_simulation() {
-    let table = table();
-    let path = of_package("results/measured_hub.csv");
+    two_forms!();
+    let row_count = sized(3, cells().count());
+    let table = table(row_count);
+    let path = in_repository("results/measured_hub.csv");
+    let line_count = sized(1 + row_count, usize::MAX);
     if std::env::var_os("UPDATE_RESULTS").is_some() {
-        std::fs::write(&path, &table).expect("results can be written");
+        // Only the full form has the whole table.
+        if row_count == cells().count() {
+            std::fs::write(&path, &table).expect("results can be written");
+        }
+        return;
     }
     let committed = std::fs::read_to_string(&path).unwrap_or_default();
-    assert_eq!(committed, table, "run results/reproduce to regenerate the table");
+    let compared: String = committed.split_inclusive('\n').take(line_count).collect();
+    assert_eq!(compared, table, "run results/reproduce to regenerate the table");
 }
 
-fn table() -> String {
+fn table(row_count: usize) -> String {
     let mut table = String::from(
         "agents,cpu_per_step,cpu_us_per_step,hub_cpu_ratio_measured,hub_cpu_ratio,\
          latency_ms_mean_measured,latency_ms_mean,latency_ms_p50_measured,latency_ms_p50,\
          latency_ms_p99_measured,latency_ms_p99,saturates_at_agents\n",
     );
-    for (basis, topology, size) in cells() {
+    for (basis, topology, size) in cells().take(row_count) {
+        let sweep = simulate(&topology, size, &[]);
         let measured = (basis == "measured").then(|| Measured::at(size));
-        let demand_s = SIMULATED.mean(&topology, size, MetricKey::CoordinationCpu);
+        let demand_s = sweep.mean(&topology, size, MetricKey::CoordinationCpu);
         let measured_busy = measured.as_ref().map(|found| format!("{:.4}", mean(&found.busy_ratio)));
-        let busy = SIMULATED.mean(&topology, size, HubCpu);
+        let busy = sweep.mean(&topology, size, HubCpu);
         write!(table, "{size},{basis},{:.1},{},{busy:.4}", 1e6 * demand_s, measured_busy.unwrap_or_default())
             .expect("writing to a string cannot fail");
         let metrics = [CoordinationLatencyMean, CoordinationLatencyP50, CoordinationLatencyP99];
         for (index, metric) in metrics.into_iter().enumerate() {
             let found = measured.as_ref().map(|found| format!("{:.3}", mean(&found.latency_ms[index])));
-            let simulated_ms = 1e3 * SIMULATED.mean(&topology, size, metric);
+            let simulated_ms = 1e3 * sweep.mean(&topology, size, metric);
             write!(table, ",{},{simulated_ms:.3}", found.unwrap_or_default())
                 .expect("writing to a string cannot fail");
         }

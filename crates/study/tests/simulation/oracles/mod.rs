@@ -2,9 +2,13 @@
 //!
 //! Each test runs end to end, always with seed 1. A metric agrees with theory if it is within 1 % of the theoretical
 //! value **and** that value lies within the 99.9 % Student-t interval over the replicates. Run lengths keep the
-//! interval's half-width to about 1.5 % at most, which puts 1 % at two and a half standard errors. A half-width above 2
-//! % would prove too little, so it fails the test. `cargo test oracles -- --nocapture` prints every result next to its
-//! theoretical value.
+//! interval's half-width to about 1.5 % at most, which puts 1 % at two and a half standard errors. A half-width above
+//! 2 % would prove too little, so it fails the test.
+//!
+//! A quick form with 1 ÷ k of the sample has √k times the standard error, and as few as eight replicates. Its two limits
+//! are 1.5 √k times as wide, and its interval must still contain the theoretical value.
+//!
+//! `cargo test oracles -- --nocapture` prints every result next to its theoretical value.
 
 mod agents;
 mod arrivals;
@@ -51,6 +55,7 @@ mod workload;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
+use ceiling_testing::{record, reduction, tolerance};
 
 use crate::sweep::Sweep;
 
@@ -60,6 +65,12 @@ const TOLERANCE: f64 = 0.01;
 const CONFIDENCE: f64 = 0.999;
 /// The largest allowed half-width of that interval, relative to the theoretical value.
 const HALF_WIDTH_MAX: f64 = 0.02;
+
+/// Scales a limit of the full sample to the sample of the running form.
+fn limit(of_full_sample: f64) -> f64 {
+    // Eight replicates have 1.4 times the t quantile of twenty, and estimate the standard error less exactly.
+    tolerance(of_full_sample) * if reduction() > 1 { 1.5 } else { 1.0 }
+}
 
 /// A simulated estimate and its theoretical value.
 struct Comparison {
@@ -77,13 +88,14 @@ impl Comparison {
     }
 
     fn of_values(label: String, values: &[f64], theory: f64) -> Comparison {
+        record(values);
         let found = Estimate::with_confidence(values, CONFIDENCE);
         let found = found.unwrap_or_else(|| panic!("{label}: no value"));
         Comparison { label, found, theory }
     }
 
-    fn is_within_tolerance(&self) -> bool {
-        (self.found.mean - self.theory).abs() <= TOLERANCE * self.theory.abs()
+    fn is_within(&self, ratio: f64) -> bool {
+        (self.found.mean - self.theory).abs() <= ratio * self.theory.abs()
     }
 
     fn is_in_interval(&self) -> bool {
@@ -92,7 +104,7 @@ impl Comparison {
     }
 
     fn is_precise(&self) -> bool {
-        self.half_width() <= HALF_WIDTH_MAX * self.theory.abs()
+        self.half_width() <= limit(HALF_WIDTH_MAX) * self.theory.abs()
     }
 
     fn half_width(&self) -> f64 {
@@ -101,9 +113,9 @@ impl Comparison {
 
     /// Returns the reason why the estimate does not agree with theory, if any.
     fn failure(&self) -> Option<&'static str> {
-        match (self.is_within_tolerance(), self.is_in_interval(), self.is_precise()) {
+        match (self.is_within(limit(TOLERANCE)), self.is_in_interval(), self.is_precise()) {
             (true, true, true) => None,
-            (false, ..) => Some("the difference exceeds 1 %"),
+            (false, ..) => Some("the difference exceeds the tolerance"),
             (_, false, _) => Some("the theoretical value is outside the confidence interval"),
             (.., false) => Some("the confidence interval is too wide"),
         }
@@ -154,7 +166,7 @@ fn assert_disagrees(sweep: &Sweep, topology: &str, agent_count: u32, theory: &[(
     for pair in theory {
         let comparison = Comparison::of(sweep, topology, agent_count, *pair);
         let line = comparison.line();
-        assert!(!comparison.is_within_tolerance(), "the change is within the tolerance: {line}");
+        assert!(!comparison.is_within(TOLERANCE), "the change is within the tolerance: {line}");
         assert!(!comparison.is_in_interval(), "the change is not significant: {line}");
     }
 }

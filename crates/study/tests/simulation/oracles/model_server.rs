@@ -1,6 +1,7 @@
 //! A model server whose batched calls slow each other down, compared with a birth–death chain.
 
 use ceiling_core::metrics::MetricKey::{TaskLatencyMean, Throughput};
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
@@ -49,6 +50,7 @@ fn simulate(provider: &str) -> Sweep {
 
 #[test]
 fn the_slowdown_of_concurrent_calls_matches_the_birth_death_chain() {
+    two_forms!(25);
     let (completed_hz, time_s) = chain(0.2, CLIENTS);
     let claims = [(Throughput, completed_hz), (TaskLatencyMean, time_s)];
     assert_agrees(&simulate("provider = { slowdown = 0.2, concurrency = 12 }"), "agents", CLIENTS, &claims);
@@ -62,6 +64,7 @@ fn the_slowdown_of_concurrent_calls_matches_the_birth_death_chain() {
 
 #[test]
 fn calls_queue_when_the_batch_is_full() {
+    two_forms!(9);
     let (completed_hz, time_s) = chain(0.2, 3);
     let claims = [(Throughput, completed_hz), (TaskLatencyMean, time_s)];
     assert_agrees(&simulate("provider = { slowdown = 0.2, concurrency = 3 }"), "agents", CLIENTS, &claims);

@@ -3,11 +3,11 @@
 use ceiling_core::metrics::MetricKey::{
     HubCpu, HubLevelMean, HubTimeMean, HubWaitMean, HubWaitP99, HubWaitRatio,
 };
-use ceiling_study::experiment::Execution;
+use ceiling_testing::two_forms;
 
 use super::assert_agrees;
 use super::theory::{Mmc, m_g_1_wait_s};
-use crate::sweep::{PLAINLY, Sweep, load_file};
+use crate::sweep::Sweep;
 
 /// Checks the hub's metrics against M/M/c.
 fn assert_is_m_m_c(sweep: &Sweep, topology: &str, agent_count: u32, theory: Mmc) {
@@ -24,6 +24,7 @@ fn assert_is_m_m_c(sweep: &Sweep, topology: &str, agent_count: u32, theory: Mmc)
 
 #[test]
 fn one_core_is_m_m_1() {
+    two_forms!(16);
     let sweep = Sweep::of_file("oracles/mm1.toml", &[]);
     assert_is_m_m_c(&sweep, "hub", 20, Mmc { cores: 1, demand_s: 0.1, rate_hz: 6.0 });
 }
@@ -32,30 +33,26 @@ const TWO: Mmc = Mmc { cores: 2, demand_s: 0.06, rate_hz: 20.0 };
 const EIGHT: Mmc = Mmc { cores: 8, demand_s: 0.3, rate_hz: 20.0 };
 const MANY: Mmc = Mmc { cores: 32, demand_s: 1.36, rate_hz: 20.0 };
 
-/// Runs one topology of a shipped oracle on two threads. With more cores, periods in which all are busy become rarer
-/// and longer, so the mean wait needs more replicates to reach 1 % precision. With 32 cores it needs 48 million tasks,
-/// which makes that test by far the longest.
-fn topology_of(file: &str, topology: &str, overrides: &[&str]) -> Sweep {
-    let loaded = load_file(file, overrides);
-    let index = loaded.scenario.topologies.iter().position(|found| found.name == topology);
-    Sweep::of_cells(loaded, &Execution { job_count: 2, ..PLAINLY }, |cell| Some(cell.topology) == index)
-}
-
 #[test]
 fn two_cores_are_m_m_2() {
-    let sweep = topology_of("oracles/mmc.toml", "two", &["replicates=12"]);
+    two_forms!(9);
+    let sweep = Sweep::of_topology("oracles/mmc.toml", "two", &["replicates=12"]);
     assert_is_m_m_c(&sweep, "two", 100, TWO);
 }
 
 #[test]
 fn eight_cores_are_m_m_8() {
-    let sweep = topology_of("oracles/mmc.toml", "eight", &["replicates=44"]);
+    two_forms!(64);
+    let sweep = Sweep::of_topology("oracles/mmc.toml", "eight", &["replicates=44"]);
     assert_is_m_m_c(&sweep, "eight", 100, EIGHT);
 }
 
+/// With more cores, periods in which all are busy become rarer and longer, so the mean wait needs more replicates to
+/// reach 1 % precision: here 48 million tasks.
 #[test]
 fn thirty_two_cores_are_m_m_32() {
-    let sweep = topology_of("oracles/mmc.toml", "many", &["replicates=120"]);
+    two_forms!(100);
+    let sweep = Sweep::of_topology("oracles/mmc.toml", "many", &["replicates=120"]);
     assert_is_m_m_c(&sweep, "many", 100, MANY);
 }
 
@@ -63,40 +60,45 @@ fn thirty_two_cores_are_m_m_32() {
 /// are Poisson again (Mirasol 1963).
 #[test]
 fn results_from_many_agents_also_match_m_m_2() {
+    two_forms!(36);
     let overrides = [
         "workload.task.solve={ lognormal = { mean = '500 ms', cv = 1.25 } }",
         "topology.two.coordination.hub.submit=0 s",
         "topology.two.coordination.hub.result={ exponential = { mean = '60 ms' } }",
         "replicates=12",
     ];
-    let sweep = topology_of("oracles/mmc.toml", "two", &overrides);
+    let sweep = Sweep::of_topology("oracles/mmc.toml", "two", &overrides);
     assert_agrees(&sweep, "two", 100, &[(HubCpu, TWO.busy_ratio()), (HubWaitMean, TWO.wait_s())]);
 }
 
 fn assert_is_m_g_1(topology: &str, cv: f64, overrides: &[&str]) {
-    let sweep = topology_of("oracles/mg1.toml", topology, overrides);
+    let sweep = Sweep::of_topology("oracles/mg1.toml", topology, overrides);
     let claims = [(HubCpu, 0.5), (HubWaitRatio, 0.5), (HubWaitMean, m_g_1_wait_s(0.5, 0.1, cv))];
     assert_agrees(&sweep, topology, 20, &claims);
 }
 
 #[test]
 fn constant_demands_are_m_d_1() {
+    two_forms!(16);
     assert_is_m_g_1("deterministic", 0.0, &["replicates=10"]);
 }
 
 #[test]
 fn lognormal_demands_are_m_g_1() {
+    two_forms!(64);
     assert_is_m_g_1("lognormal", 1.25, &[]);
 }
 
 #[test]
 fn hyperexponential_demands_are_m_g_1() {
+    two_forms!(64);
     assert_is_m_g_1("hyperexponential", 2.0, &[]);
 }
 
 /// The mean response time is S ÷ (1 − ρ) for any distribution of demands.
 #[test]
 fn processor_sharing_is_insensitive_to_the_demand_distribution() {
+    two_forms!(25);
     let sweep = Sweep::of_file("oracles/processor_sharing.toml", &[]);
     for topology in ["deterministic", "exponential", "lognormal", "hyperexponential"] {
         let claims = [(HubCpu, 0.5), (HubTimeMean, 0.2), (HubLevelMean, 1.0)];

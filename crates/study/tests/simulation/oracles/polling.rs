@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::MetricKey::{HottestStation, PollGapMean, WireMean};
 use ceiling_model::swarm::Role;
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::{Sweep, load_file};
@@ -10,6 +11,7 @@ const D_S: f64 = 0.2;
 
 #[test]
 fn a_hand_off_waits_half_a_poll_interval_at_any_agent_count() {
+    two_forms!(9);
     let sweep = Sweep::of_file("oracles/poll_gap.toml", &[]);
     assert_agrees(&sweep, "polling", 3, &[(PollGapMean, 2.0 * D_S / 2.0)]);
     assert_agrees(&sweep, "polling", 300, &[(PollGapMean, 2.0 * D_S / 2.0)]);
@@ -28,6 +30,7 @@ fn a_poll_in_flight_when_a_step_ends_has_no_gap() {
 
 #[test]
 fn the_comparison_detects_a_different_poll_interval() {
+    two_forms!(4);
     let interval = "topology.coordination.point_to_point.poll_interval=210 ms";
     let sweep = Sweep::of_file("oracles/poll_gap.toml", &[interval, "agents=[3]"]);
     assert_disagrees(&sweep, "polling", 3, &[(PollGapMean, D_S)]);
@@ -52,6 +55,7 @@ const BUSIEST_EXCESS: f64 = 1.54 * 3.46 * 0.01 / 120.0;
 
 #[test]
 fn inbox_utilization_under_standing_polls_matches_the_closed_form() {
+    two_forms!(9);
     assert!(
         (utilization(&[]) - 0.7).abs() < 1e-9,
         "expected 20 × 6.99 ms ÷ 200 ms + 0.1 %, found {}",
@@ -67,6 +71,7 @@ fn inbox_utilization_under_standing_polls_matches_the_closed_form() {
 
 #[test]
 fn polling_above_capacity_saturates_the_inbox() {
+    two_forms!(4);
     let interval = "topology.coordination.point_to_point.poll_interval=107 ms";
     assert!((utilization(&[interval]) - 1.3).abs() < 0.01);
     let beyond = Sweep::of_file(STANDING, &[interval]).cell("polling", 30).values_of(HottestStation);

@@ -1,6 +1,7 @@
 //! Non-preemptive and preemptive priority queues (Cobham 1954; Conway, Maxwell and Miller 1967).
 
 use ceiling_core::metrics::MetricKey::{TaskLatencyMean, WaitForAgentMean};
+use ceiling_testing::two_forms;
 
 use super::assert_group_agrees;
 use crate::sweep::Sweep;
@@ -40,6 +41,7 @@ const LOAD: f64 = 0.3;
 
 #[test]
 fn non_preemptive_priorities_match_cobhams_formula() {
+    two_forms!(64);
     let urgent_s = RESIDUAL_S / (1.0 - LOAD);
     let other_s = RESIDUAL_S / ((1.0 - LOAD) * (1.0 - 2.0 * LOAD));
     for plane in ["hub = { result = '0 s' }", "work_queue.fetch = 'notified'"] {
@@ -51,6 +53,7 @@ fn non_preemptive_priorities_match_cobhams_formula() {
 
 #[test]
 fn preempting_work_is_not_delayed_by_lower_priorities() {
+    two_forms!(16);
     let sweep = simulate(true, "independent = {}");
     let urgent_s = 1.0 / (1.0 - LOAD);
     let other_s = 1.0 / (1.0 - LOAD) + RESIDUAL_S / ((1.0 - LOAD) * (1.0 - 2.0 * LOAD));

@@ -6,11 +6,11 @@ use ceiling_core::metrics::MetricKey::{
     Throughput, WaitForAgentMean,
 };
 use ceiling_study::analysis::saturation;
-use ceiling_study::experiment::Execution;
+use ceiling_testing::two_forms;
 
 use super::theory::{ClosedHub, Mmc};
 use super::{assert_agrees, assert_disagrees};
-use crate::sweep::{PLAINLY, Sweep, load};
+use crate::sweep::{Sweep, load};
 
 /// A hub with zero costs, so that latency comes only from the agents and the provider.
 const FREE_HUB: &str = r#"
@@ -26,13 +26,13 @@ const FREE_HUB: &str = r#"
 
 fn simulate(overrides: &[&str]) -> Sweep {
     let text = format!("agents = [100]\n{FREE_HUB}");
-    let loaded = load(&text, overrides).unwrap_or_else(|report| panic!("{report}"));
-    Sweep::of(loaded, &Execution { job_count: 2, ..PLAINLY })
+    Sweep::of_text(&text, overrides)
 }
 
 /// With enough agents that no task waits for one, the wait follows Erlang's C formula.
 #[test]
 fn a_provider_with_open_arrivals_is_m_m_c() {
+    two_forms!(64);
     let open = [
         "workload.arrivals.poisson.rate=20 /s",
         "workload.task.solve={ exponential = { mean = '140 ms' } }",
@@ -56,6 +56,7 @@ fn a_provider_with_open_arrivals_is_m_m_c() {
 /// The N clients are machines that break down after a think time, and the provider's c slots are the repairmen.
 #[test]
 fn a_provider_with_closed_loop_clients_matches_the_machine_repairman_model() {
+    two_forms!(25);
     let closed = [
         "agents=[28]",
         "replicates=32",
@@ -83,6 +84,7 @@ fn blocked_ratio(cores: u32, load: f64) -> f64 {
 /// B(λ'S)) are served, and each task is rejected λ'B ÷ λ times.
 #[test]
 fn a_provider_without_a_queue_is_erlangs_loss_system() {
+    two_forms!(16);
     let (rate_hz, demand_s) = (4.0, 0.5);
     let mut attempts_hz = rate_hz;
     for _ in 0..200 {
@@ -116,6 +118,7 @@ fn a_provider_without_a_queue_is_erlangs_loss_system() {
 /// here, because otherwise small calls would starve the large ones.
 #[test]
 fn the_token_limit_caps_throughput() {
+    two_forms!(64);
     let tokens = [
         "agents=[200]",
         "duration=20000 s",
@@ -133,6 +136,7 @@ fn the_token_limit_caps_throughput() {
 /// At saturation, throughput is requests per minute ÷ 60, for any agent count and call duration.
 #[test]
 fn the_request_limit_caps_throughput() {
+    two_forms!(64);
     let requests = [
         "agents=[200]",
         "duration=20000 s",

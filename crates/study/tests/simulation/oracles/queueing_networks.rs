@@ -1,6 +1,7 @@
 //! Sequential workflows, compared with open and closed queueing networks.
 
 use ceiling_core::metrics::MetricKey::{DecideMean, TaskLatencyMean, Throughput};
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
@@ -46,6 +47,7 @@ fn mean_value_analysis_gives_the_published_values() {
 
 #[test]
 fn a_chain_of_steps_is_a_tandem_of_m_m_1_queues() {
+    two_forms!(25);
     let sweep = Sweep::of_file("oracles/tandem.toml", &[]);
     let theory_s: f64 =
         [0.4, 0.8, 1.2].map(|demand_s: f64| demand_s / (1.0 - 0.5 * demand_s)).into_iter().sum();
@@ -54,6 +56,7 @@ fn a_chain_of_steps_is_a_tandem_of_m_m_1_queues() {
 
 #[test]
 fn a_closed_network_matches_mean_value_analysis() {
+    two_forms!(64);
     let sweep = Sweep::of_file("oracles/closed_network.toml", &[]);
     let theory_s = response_s(&JAIN, 4.0, 20);
     assert_agrees(&sweep, "alone", 20, &[(TaskLatencyMean, theory_s), (Throughput, 20.0 / (4.0 + theory_s))]);
@@ -64,6 +67,7 @@ fn a_closed_network_matches_mean_value_analysis() {
 
 #[test]
 fn the_comparison_detects_a_longer_think_time() {
+    two_forms!(9);
     let longer = "workload.arrivals.closed.think={ exponential = { mean = '8 s' } }";
     let sweep = Sweep::of_file("oracles/closed_network.toml", &[longer, "agents=[5]"]);
     let theory_s = response_s(&JAIN, 4.0, 5);

@@ -4,10 +4,10 @@ use ceiling_core::metrics::MetricKey::{
     AgentsBusy, Conflicts, ContextAge, DecideMean, DisorderedUpdates, LostUpdates, Overtaken, RecordAge,
     Superseded, SupersededAge,
 };
-use ceiling_study::experiment::Execution;
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
-use crate::sweep::{PLAINLY, Sweep, load};
+use crate::sweep::Sweep;
 
 /// Runs the workload `text` on 100 agents without coordination costs.
 fn simulate(text: &str, overrides: &[&str]) -> Sweep {
@@ -25,8 +25,7 @@ fn simulate(text: &str, overrides: &[&str]) -> Sweep {
         transport.latency = "0 s"
         "#
     );
-    let loaded = load(&text, overrides).unwrap_or_else(|report| panic!("{report}"));
-    Sweep::of(loaded, &Execution { job_count: 2, ..PLAINLY })
+    Sweep::of_text(&text, overrides)
 }
 
 const UPDATES: &str = r#"
@@ -43,6 +42,7 @@ const UPDATES: &str = r#"
 /// 1 ÷ (1 + λd).
 #[test]
 fn concurrent_writes_cause_lost_updates() {
+    two_forms!(16);
     assert_agrees(&simulate(UPDATES, &[]), "only", 100, &[(LostUpdates, 2.0 / 3.0)]);
     // With ten records, each is written a tenth as often.
     let claims = [(LostUpdates, 0.2 / 1.2)];
@@ -72,6 +72,7 @@ fn no_updates_are_lost_with_one_agent_or_with_retries() {
 /// The age of information for updates that pass through one FIFO server (Kaul, Yates and Gruteser, 2012).
 #[test]
 fn the_age_of_a_record_matches_m_m_1() {
+    two_forms!(25);
     for (rate_hz, age_s) in [(0.5, 3.5), (0.8, 5.45)] {
         let rate = format!("workload.arrivals.poisson.rate={rate_hz} /s");
         let sweep = simulate(UPDATES, &["agents=[1]", "duration=150000 s", &rate]);
@@ -83,6 +84,7 @@ fn the_age_of_a_record_matches_m_m_1() {
 /// probability 1 ÷ (1 + λ ÷ μ).
 #[test]
 fn newer_work_cancels_waiting_work() {
+    two_forms!(16);
     let sweep = simulate(&format!("{UPDATES}\nnewest_only = true"), &["agents=[1]", "duration=60000 s"]);
     let load: f64 = 2.0;
     // The states idle, serving, and serving with one job waiting have probabilities in the ratio 1 : ρ : ρ².
@@ -94,6 +96,7 @@ fn newer_work_cancels_waiting_work() {
 /// outdated context.
 #[test]
 fn the_fraction_of_steps_with_an_outdated_context_matches_theory() {
+    two_forms!(9);
     let text = r#"
         [workload.arrivals.poisson]
         rate = "2 /s"

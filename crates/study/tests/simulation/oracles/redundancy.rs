@@ -1,6 +1,7 @@
 //! The fraction of work that is repeated if agents do not learn.
 
 use ceiling_core::metrics::MetricKey::{RedundantByItself, RedundantSolves, Solves, Throughput};
+use ceiling_testing::{first_or_all, sized, two_forms};
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
@@ -27,7 +28,8 @@ fn the_formula_gives_the_published_values() {
 
 #[test]
 fn without_memory_every_recurring_problem_is_solved_again() {
-    for (task_count, replicates) in [(10_000_u32, 20), (100_000, 8)] {
+    two_forms!();
+    for (task_count, replicates) in [(10_000_u32, sized(10, 20)), (sized(20_000, 100_000), 8)] {
         let duration = format!("duration={task_count}.5 s");
         let sweep = sweep(&[&duration, &format!("replicates={replicates}")]);
         let theory = repeated_ratio(10_000, 1.0, f64::from(task_count));
@@ -61,8 +63,13 @@ fn redundancy_across_ten_agents_is_close_to_that_of_one_agent() {
 
 #[test]
 fn the_comparison_detects_a_different_workload_or_memory() {
+    two_forms!();
     let theory = [(RedundantSolves, repeated_ratio(10_000, 1.0, 10_000.0))];
-    for change in ["workload.problems.count=14000", "workload.problems.popularity=0.9", "duration=7500.5 s"] {
+    for change in first_or_all([
+        "workload.problems.count=14000",
+        "workload.problems.popularity=0.9",
+        "duration=7500.5 s",
+    ]) {
         assert_disagrees(&sweep(&[change]), "forgetful", 1, &theory);
     }
     let memory = ["knowledge.memory=5", "knowledge.reuse=100 ms", "replicates=5"];

@@ -1,6 +1,7 @@
 //! The agent count at which the owner of the hottest bucket saturates.
 
 use ceiling_core::metrics::MetricKey::{HottestStation, Messages, Solves, Throughput};
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
@@ -27,6 +28,7 @@ fn capacity() -> f64 {
 
 #[test]
 fn rendezvous_utilization_below_capacity_matches_the_message_costs() {
+    two_forms!(9);
     let sweep = Sweep::of_file("oracles/rendezvous.toml", &["agents=[40]"]);
     println!("N* = {:.1} with subscriptions, {:.1} without", capacity(), CYCLE_S / OUTCOME_S);
     assert!((39.0 / capacity() - 0.7).abs() < 0.005, "the other 39 agents should be 70 % of the capacity");
@@ -53,6 +55,7 @@ fn a_saturated_rendezvous_agent_does_not_reduce_throughput() {
 
 #[test]
 fn the_comparison_detects_a_change_in_each_rendezvous_cost() {
+    two_forms!(9);
     let demands = [
         "agent.send=25 ms",
         "agent.handle=57 ms",

@@ -1,11 +1,11 @@
 //! Shared resources: a pool compared with M/M/c, and a lock compared with the machine repairman model.
 
 use ceiling_core::metrics::MetricKey::{DecideMean, Overtaken, ResourceWait, TaskLatencyMean, Throughput};
-use ceiling_study::experiment::Execution;
+use ceiling_testing::two_forms;
 
 use super::theory::{ClosedHub, Mmc};
 use super::{assert_agrees, assert_disagrees};
-use crate::sweep::{PLAINLY, Sweep, load};
+use crate::sweep::Sweep;
 
 /// Runs a scenario without coordination costs, so that latency comes only from the steps and the resource.
 fn simulate(resource: &str, task: &str, overrides: &[&str]) -> Sweep {
@@ -26,12 +26,12 @@ fn simulate(resource: &str, task: &str, overrides: &[&str]) -> Sweep {
         transport.latency = "0 s"
         "#
     );
-    let loaded = load(&text, overrides).unwrap_or_else(|report| panic!("{report}"));
-    Sweep::of(loaded, &Execution { job_count: 2, ..PLAINLY })
+    Sweep::of_text(&text, overrides)
 }
 
 #[test]
 fn a_pool_of_connections_is_m_m_c() {
+    two_forms!(64);
     let task = "solve = { exponential = { mean = '140 ms' } }\nholds = ['pool']";
     let theory = Mmc { cores: 4, demand_s: 0.14, rate_hz: 20.0 };
     let claims =
@@ -45,6 +45,7 @@ fn a_pool_of_connections_is_m_m_c() {
 /// Two hosts that each have memory for two busy agents act as a pool of four.
 #[test]
 fn host_memory_limits_the_number_of_busy_agents() {
+    two_forms!(64);
     let task = "solve = { exponential = { mean = '140 ms' } }\nholds = ['host']";
     let host = "name = 'host'\nunits = 2\nmemory = '7 GB'\nmemory_per_agent = '3 GB'";
     let theory = Mmc { cores: 4, demand_s: 0.14, rate_hz: 20.0 };
@@ -54,6 +55,7 @@ fn host_memory_limits_the_number_of_busy_agents() {
 
 #[test]
 fn a_lock_matches_the_machine_repairman_model() {
+    two_forms!(25);
     let task = "solve = '0 s'\nholds_for = { lock = { exponential = { mean = '100 ms' } } }";
     let closed = ["agents=[28]", "workload.arrivals.closed.think={ exponential = { mean = '3 s' } }"];
     let (busy_ratio, time_s) = ClosedHub { cores: 1, demand_s: 0.1, think_s: 3.0 }.solve(28);
@@ -64,6 +66,7 @@ fn a_lock_matches_the_machine_repairman_model() {
 /// A third of the work runs under a lock, so four workers achieve less than three times the throughput of one.
 #[test]
 fn a_serial_fraction_limits_the_speedup() {
+    two_forms!(16);
     let task = "solve = { exponential = { mean = '660 ms' } }\nholds_for = { lock = { exponential = { mean = '340 ms' } } }";
     let closed = [
         "agents=[1, 4, 40]",

@@ -1,6 +1,7 @@
 //! Retransmission of messages that the network loses or a full queue rejects.
 
 use ceiling_core::metrics::MetricKey::{HubCpu, Messages, RetryMean};
+use ceiling_testing::two_forms;
 
 use super::assert_agrees;
 use crate::sweep::Sweep;
@@ -9,6 +10,7 @@ use crate::sweep::Sweep;
 /// timeout T, factor f and jitter j. The mean total wait is T·(1 + j ÷ 2)·p ÷ (1 − f·p). Each task needs two messages.
 #[test]
 fn retransmissions_on_a_lossy_network_match_theory() {
+    two_forms!(9);
     let scenario = r#"
         agents = [50]
         replicates = 10
@@ -33,6 +35,7 @@ fn retransmissions_on_a_lossy_network_match_theory() {
 /// (1 − ρ) on average (Falin and Templeton, Retrial Queues, 1997, section 1.2).
 #[test]
 fn retries_at_a_full_queue_match_the_retrial_queue() {
+    two_forms!(25);
     let scenario = r#"
         agents = [20]
         replicates = 20

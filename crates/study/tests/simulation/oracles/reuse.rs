@@ -1,6 +1,7 @@
 //! How often a reuse succeeds, and how far errors spread through reuse.
 
 use ceiling_core::metrics::MetricKey::{DecideMean, FailedReuse, Reuse, Solves, WrongAnswers, WrongSpread};
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
@@ -19,6 +20,7 @@ fn wrong_ratio(works_wrong: f64) -> f64 {
 
 #[test]
 fn errors_spread_through_a_chain_of_reuses() {
+    two_forms!(36);
     let wrong = wrong_ratio(WORKS_WRONG);
     let reused = (1.0 - wrong) * WORKS_RIGHT + wrong * WORKS_WRONG;
     let claims = [
@@ -34,6 +36,7 @@ fn errors_spread_through_a_chain_of_reuses() {
 
 #[test]
 fn verification_reduces_errors_and_adds_time() {
+    two_forms!(64);
     let (caught, verify_s) = (0.6, 0.2);
     let wrong = wrong_ratio(WORKS_WRONG * (1.0 - caught));
     let appears_to_work = (1.0 - wrong) * WORKS_RIGHT + wrong * WORKS_WRONG;
@@ -53,6 +56,7 @@ fn verification_reduces_errors_and_adds_time() {
 /// `similarity_weight`. With spread p, two problems of a family have a mean similarity of 1 − 2p(1 − p).
 #[test]
 fn reuse_succeeds_less_often_for_less_similar_problems() {
+    two_forms!(64);
     for (spread, weight) in [(0.02, 2.0), (0.05, 2.0), (0.05, 4.0), (0.1, 1.0)] {
         let spread_text = format!("workload.problems.spread={} %", 100.0 * spread);
         let weight_text = format!("knowledge.similarity_weight={weight}");
@@ -66,6 +70,7 @@ fn reuse_succeeds_less_often_for_less_similar_problems() {
 
 #[test]
 fn the_comparison_detects_a_change_in_each_probability() {
+    two_forms!(9);
     let changes = [
         "knowledge.works_right=75 %",
         "knowledge.works_wrong=60 %",

@@ -2,6 +2,7 @@
 //! to m.
 
 use ceiling_core::metrics::MetricKey::{DecideMean, Rework};
+use ceiling_testing::two_forms;
 
 use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
@@ -37,6 +38,7 @@ fn passes(probability: f64, at_most: u32) -> f64 {
 
 #[test]
 fn the_number_of_passes_follows_a_truncated_geometric_distribution() {
+    two_forms!(9);
     let sweep = Sweep::of_text(REVIEWED, &[]);
     let passes = passes(0.4, 3);
     let claims = [(DecideMean, 3.0 * passes + 3.0), (Rework, (2.0 * passes - 2.0) / (2.0 * passes + 1.0))];
@@ -46,6 +48,7 @@ fn the_number_of_passes_follows_a_truncated_geometric_distribution() {
 /// If `at_most` is so high that hardly any workflow reaches it, the mean number of passes is 1 ÷ (1 − p).
 #[test]
 fn only_a_low_repetition_limit_reduces_the_number_of_passes() {
+    two_forms!(16);
     let unlimited = [(DecideMean, 3.0 / 0.6 + 3.0)];
     let limit = |count: u32| {
         Sweep::of_text(REVIEWED, &[&format!("workload.workflow.step.review.rework.at_most={count}")])
@@ -58,6 +61,7 @@ fn only_a_low_repetition_limit_reduces_the_number_of_passes() {
 /// review, and half of the reviews send the draft back.
 #[test]
 fn abandoned_workflows_are_not_reworked() {
+    two_forms!(16);
     let sweep = Sweep::of_text(
         r#"
         agents = [200]

@@ -1,11 +1,11 @@
 //! Hubs whose cores share a lock for a third of their work, compared with the machine repairman model.
 
 use ceiling_core::metrics::MetricKey::{HubCpu, TaskLatencyMean, Throughput};
-use ceiling_study::experiment::Execution;
+use ceiling_testing::two_forms;
 
 use super::assert_agrees;
 use super::theory::ClosedHub;
-use crate::sweep::{PLAINLY, Sweep, load};
+use crate::sweep::Sweep;
 
 /// A saturated hub.
 const HUB: &str = r#"
@@ -23,13 +23,13 @@ transport.latency = "0 s"
 "#;
 
 fn simulate(overrides: &[&str]) -> Sweep {
-    let loaded = load(HUB, overrides).unwrap_or_else(|report| panic!("{report}"));
-    Sweep::of(loaded, &Execution { job_count: 2, ..PLAINLY })
+    Sweep::of_text(HUB, overrides)
 }
 
 /// A core stays occupied while it waits for the lock. The cores are the machines, and the lock is the repairman.
 #[test]
 fn cores_that_share_a_lock_match_the_machine_repairman_model() {
+    two_forms!(16);
     for cores in [1, 4, 40] {
         let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(cores);
         let sweep = simulate(&[&format!("topology.coordination.hub.cores={cores}")]);
@@ -39,6 +39,7 @@ fn cores_that_share_a_lock_match_the_machine_repairman_model() {
 
 #[test]
 fn a_slowdown_also_applies_to_serial_work() {
+    two_forms!(9);
     let slow = "fault=[{ of = 'hub', speed = 0.5, at = '100 s' }]";
     let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.68, think_s: 1.32 }.solve(4);
     assert_agrees(&simulate(&[slow]), "only", 60, &[(Throughput, busy_ratio / 0.68)]);
@@ -47,6 +48,7 @@ fn a_slowdown_also_applies_to_serial_work() {
 /// The hub is up 90 % of the time, and resumes its work after each outage.
 #[test]
 fn serial_work_resumes_after_an_outage() {
+    two_forms!(16);
     let stops = "fault=[{ of = 'hub', keeps_work = true, mtbf = '18 s', mttr = '2 s' }]";
     let (busy_ratio, _) = ClosedHub { cores: 1, demand_s: 0.34, think_s: 0.66 }.solve(4);
     assert_agrees(&simulate(&[stops]), "only", 60, &[(Throughput, 0.9 * busy_ratio / 0.34)]);

@@ -1,23 +1,22 @@
 //! A sharded hub, compared with independent closed hubs among which the agents are divided at random.
 
-use std::sync::LazyLock;
-
 use ceiling_core::metrics::MetricKey::{HubCpu, Throughput};
+use ceiling_scenario::Model;
 use ceiling_sim::replicate_seed;
-use ceiling_study::analysis::{Estimate, predict, saturation};
+use ceiling_study::analysis::{predict, saturation};
+use ceiling_testing::two_forms;
 
 use super::theory::ClosedHub;
-use super::{CONFIDENCE, Comparison};
-use crate::sweep::Sweep;
+use super::{Comparison, assert_all_agree};
+use crate::sweep::{Sweep, load_file};
 
-static SHARDS: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/sharded_hub.toml", &[]));
+const SHARDS: &str = "oracles/sharded_hub.toml";
 
 const HALF: ClosedHub = ClosedHub { cores: 4, demand_s: 0.195, think_s: 6.078 };
 
 /// Returns the theoretical utilization of the larger shard and the total throughput for each replicate, given how that
 /// replicate divides the agents.
-fn theory(agent_count: u32) -> Vec<(f64, f64)> {
-    let scenario = &SHARDS.scenario;
+fn theory(scenario: &Model, agent_count: u32) -> Vec<(f64, f64)> {
     let source = scenario.workload.arrivals.source(agent_count);
     let of_run = |replicate| {
         let seed = replicate_seed(scenario.seed, replicate);
@@ -37,37 +36,40 @@ fn theory(agent_count: u32) -> Vec<(f64, f64)> {
 /// error.
 #[test]
 fn shards_behave_like_independent_closed_hubs() {
+    two_forms!(25);
+    let shards = Sweep::of_file(SHARDS, &[]);
     for agent_count in [170, 320] {
-        let (busy_ratios, throughputs_hz): (Vec<f64>, Vec<f64>) = theory(agent_count).into_iter().unzip();
+        let (busy_ratios, throughputs_hz): (Vec<f64>, Vec<f64>) =
+            theory(&shards.scenario, agent_count).into_iter().unzip();
         for (metric, theory) in [(HubCpu, busy_ratios), (Throughput, throughputs_hz)] {
-            let values = SHARDS.cell("shards", agent_count).values_of(metric);
+            let values = shards.cell("shards", agent_count).values_of(metric);
             assert_eq!(values.len(), theory.len());
             let ratios: Vec<f64> = values.iter().zip(&theory).map(|(found, theory)| found / theory).collect();
-            let found = Estimate::with_confidence(&ratios, CONFIDENCE).expect("the cell has runs");
             let label = format!("shards at {agent_count}: {} ÷ theory", metric.name());
-            let comparison = Comparison { label, found, theory: 1.0 };
-            println!("{}", comparison.line());
-            assert_eq!(comparison.failure(), None, "{}", comparison.line());
+            assert_all_agree([Comparison::of_values(label, &ratios, 1.0)].into_iter());
         }
     }
 }
 
 #[test]
 fn the_larger_shard_saturates_at_the_predicted_capacity() {
-    let capacity = saturation(&SHARDS.scenario, &SHARDS.scenario.topologies[0]).expect("shards saturate");
+    two_forms!(16);
+    let scenario = load_file(SHARDS, &[]).scenario;
+    let capacity = saturation(&scenario, &scenario.topologies[0]).expect("shards saturate");
     // The capacity is below that of two equal shards, which would be 2 × 128.7 agents.
     assert!((235.0..257.0).contains(&capacity), "{capacity}");
     assert!((170.0 / capacity - 0.7).abs() < 0.03, "{capacity}");
     assert!((320.0 / capacity - 1.3).abs() < 0.06, "{capacity}");
-    assert!(SHARDS.mean("shards", 320, HubCpu) > 0.98);
+    assert!(Sweep::of_file(SHARDS, &["agents=[320]"]).mean("shards", 320, HubCpu) > 0.98);
 }
 
 #[test]
 fn the_closed_form_predictions_match_the_reference_formula() {
+    let scenario = load_file(SHARDS, &[]).scenario;
     for agent_count in [170, 320] {
-        let topology = &SHARDS.scenario.topologies[0];
-        let predicted = predict(&SHARDS.scenario, topology, agent_count).expect("shards have a closed form");
-        let runs = theory(agent_count);
+        let topology = &scenario.topologies[0];
+        let predicted = predict(&scenario, topology, agent_count).expect("shards have a closed form");
+        let runs = theory(&scenario, agent_count);
         let mean = |of: fn(&(f64, f64)) -> f64| runs.iter().map(of).sum::<f64>() / runs.len() as f64;
         let (busy_ratio, throughput_hz) = (mean(|run| run.0), mean(|run| run.1));
         assert!((predicted.utilisation - busy_ratio).abs() < 1e-9, "{predicted:?}");

@@ -1,9 +1,8 @@
 //! The hit ratio of a shared store with LRU eviction, and the agent count at which a store saturates.
 
-use std::sync::LazyLock;
-
 use ceiling_core::metrics::MetricKey::{Coordinators, HottestStation, Reuse, Throughput};
 use ceiling_study::analysis::Estimate;
+use ceiling_testing::{every, sized, tolerance, two_forms};
 
 use super::{CONFIDENCE, assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
@@ -40,6 +39,7 @@ fn ches_approximation_gives_the_published_values() {
 /// %.
 #[test]
 fn the_lru_hit_ratio_matches_ches_approximation() {
+    two_forms!(9);
     let sweep = Sweep::of_file("oracles/lru_store.toml", &[]);
     for (topology, capacity) in [("ten", 10.0), ("hundred", 100.0), ("thousand", 1_000.0)] {
         let theory = hit_ratio(capacity);
@@ -47,13 +47,20 @@ fn the_lru_hit_ratio_matches_ches_approximation() {
         let found = Estimate::with_confidence(&values, CONFIDENCE).expect("the cell has runs");
         let half_width = found.half_width.expect("the cell has several replicates");
         println!("{topology}: theory {theory:.4}, found {:.4} ± {half_width:.4}", found.mean);
-        assert!((found.mean / theory - 1.0).abs() < 0.02, "{topology}: expected {theory}, found {found:?}");
-        assert!(half_width < 0.02 * theory, "{topology}: the interval of {found:?} is too wide for {theory}");
+        assert!(
+            (found.mean / theory - 1.0).abs() < tolerance(0.02),
+            "{topology}: expected {theory}, found {found:?}"
+        );
+        assert!(
+            half_width < tolerance(0.02) * theory,
+            "{topology}: the interval of {found:?} is too wide for {theory}"
+        );
     }
 }
 
 #[test]
 fn the_comparison_detects_a_different_eviction_capacity_or_popularity() {
+    two_forms!(9);
     let theory = [(Reuse, hit_ratio(100.0))];
     let short = ["duration=30000 s", "replicates=8"];
     let changes: [&[&str]; 3] = [
@@ -62,7 +69,7 @@ fn the_comparison_detects_a_different_eviction_capacity_or_popularity() {
         &["workload.problems.popularity=0.9"],
     ];
     for change in changes {
-        let sweep = Sweep::of_file("oracles/lru_store.toml", &[&short, change].concat());
+        let sweep = Sweep::of_topology("oracles/lru_store.toml", "hundred", &[&short, change].concat());
         assert_disagrees(&sweep, "hundred", 1, &theory);
     }
 }
@@ -72,7 +79,7 @@ const CORES: f64 = 4.0;
 const DEMAND_S: f64 = 0.2;
 const DECIDE_S: f64 = 10.0;
 
-static STORE: LazyLock<Sweep> = LazyLock::new(|| Sweep::of_file("oracles/store_bound.toml", &[]));
+const STORE: &str = "oracles/store_bound.toml";
 
 fn capacity_in_agents() -> f64 {
     CORES * DECIDE_S / DEMAND_S
@@ -80,21 +87,25 @@ fn capacity_in_agents() -> f64 {
 
 #[test]
 fn queries_and_inserts_together_saturate_the_store() {
+    two_forms!(36);
+    let store = Sweep::of_file(STORE, &[]);
     for (agent_count, multiple) in [(140, 0.7), (260, 1.3)] {
         assert!((f64::from(agent_count) / capacity_in_agents() - multiple).abs() < 1e-9);
     }
-    let below = STORE.mean("store", 140, Throughput) * DEMAND_S / CORES;
+    let below = store.mean("store", 140, Throughput) * DEMAND_S / CORES;
     assert!((0.68..0.71).contains(&below), "{below}");
-    assert_agrees(&STORE, "store", 140, &[(HottestStation, below)]);
+    assert_agrees(&store, "store", 140, &[(HottestStation, below)]);
     let beyond = [(HottestStation, 1.0), (Throughput, CORES / DEMAND_S)];
-    assert_agrees(&STORE, "store", 260, &beyond);
-    assert!(STORE.cell("store", 260).values_of(HottestStation).iter().all(|busy| *busy > 0.98));
+    assert_agrees(&store, "store", 260, &beyond);
+    assert!(store.cell("store", 260).values_of(HottestStation).iter().all(|busy| *busy > 0.98));
 }
 
 /// The store is reported as the bottleneck under its own name.
 #[test]
 fn a_store_does_not_count_as_a_coordinator() {
-    for summary in STORE.summaries() {
+    two_forms!(36);
+    let store = Sweep::of_file(STORE, &[]);
+    for summary in store.summaries() {
         assert_eq!(summary.hottest_station, "shared_store");
         assert_eq!(summary.figures.value(Coordinators), Some(0.0));
     }
@@ -102,7 +113,9 @@ fn a_store_does_not_count_as_a_coordinator() {
 
 #[test]
 fn the_comparison_detects_a_change_in_each_store_cost() {
-    let below = STORE.mean("store", 140, Throughput) * DEMAND_S / CORES;
+    two_forms!(9);
+    let store = Sweep::of_file(STORE, &["agents=[140]"]);
+    let below = store.mean("store", 140, Throughput) * DEMAND_S / CORES;
     let demands = [
         "query={ exponential = { mean = '70 ms' } }",
         "insert={ exponential = { mean = '120 ms' } }",
@@ -111,10 +124,10 @@ fn the_comparison_detects_a_change_in_each_store_cost() {
         "growth=0.5 %",
         "cores=5",
     ];
-    for demand in demands {
+    for demand in every(2, demands) {
         let demand = format!("topology.store.learning.shared_store.{demand}");
-        let overrides = ["agents=[140]", "replicates=6", demand.as_str()];
-        let sweep = Sweep::of_file("oracles/store_bound.toml", &overrides);
+        let overrides = ["agents=[140]", "replicates=6", sized("warm_up=100 s", "warm_up=600 s"), &demand];
+        let sweep = Sweep::of_file(STORE, &overrides);
         assert_disagrees(&sweep, "store", 140, &[(HottestStation, below)]);
     }
 }

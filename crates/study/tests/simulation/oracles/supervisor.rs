@@ -3,6 +3,7 @@
 use ceiling_core::metrics::MetricKey::{
     Cost, HubCpu, HubTimeMean, HubWaitMean, InputTokens, OutputTokens, StationServiceMean, TaskLatencyMean,
 };
+use ceiling_testing::two_forms;
 
 use super::assert_agrees;
 use super::theory::m_g_1_wait_s;
@@ -46,6 +47,7 @@ fn an_uncontended_supervisor_call_takes_the_time_of_its_tokens() {
 /// A prompt that includes tokens for every agent makes the hub M/D/1 with a demand proportional to N.
 #[test]
 fn a_prompt_with_tokens_per_agent_grows_with_the_agent_count() {
+    two_forms!(25);
     let scenario = r#"
         agents = [25, 50]
         replicates = 20

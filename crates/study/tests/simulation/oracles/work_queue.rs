@@ -1,9 +1,10 @@
 //! The work queue: the wait for a poll, the rate of empty polls, and duplicate work.
 
 use ceiling_core::metrics::MetricKey::{DoneAgain, EmptyFetches, QueueWaitMean, TaskLatencyMean};
+use ceiling_testing::{sized, two_forms};
 
 use super::{assert_agrees, assert_disagrees};
-use crate::sweep::Sweep;
+use crate::sweep::{Sweep, loaded};
 
 /// A scenario without CPU or network costs, so that the wait for a poll is the only overhead.
 const FREE: &str = r#"
@@ -33,6 +34,7 @@ fn next_poll_s(workers: i32, (from_s, to_s): (f64, f64)) -> f64 {
 /// Jobs arrive at random times between polls. Jitter keeps the workers from polling in lockstep.
 #[test]
 fn a_job_waits_for_the_next_poll_of_any_worker() {
+    two_forms!(16);
     assert!(
         (next_poll_s(4, (2.0, 2.0 + 1e-9)) - 0.4).abs() < 1e-6,
         "without jitter, the wait should be D ÷ (n + 1)"
@@ -66,12 +68,14 @@ const GAP_S: f64 = 0.4;
 /// exp(−2 μ g)) ÷ 2.
 #[test]
 fn duplicates_from_a_claim_gap_match_theory() {
+    two_forms!(8);
     let settings = [
         "agents=[2]",
-        "workload.backlog.jobs=20000",
+        sized("workload.backlog.jobs=2500", "workload.backlog.jobs=20000"),
         "workload.task.solve={ exponential = { mean = '1 s' } }",
         "topology.coordination.work_queue.claim_gap=400 ms",
     ];
+    let simulate = |settings: &[&str]| Sweep::unreduced(loaded(&format!("agents = [1]\n{FREE}"), settings));
     let theory = (1.0 - libm::exp(-2.0 * GAP_S)) / 2.0;
     assert_agrees(&simulate(&settings), "queue", 2, &[(DoneAgain, theory)]);
     let atomic = simulate(&[&settings[..3], &["replicates=2"]].concat());

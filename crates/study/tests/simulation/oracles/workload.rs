@@ -3,6 +3,7 @@
 use ceiling_core::metrics::MetricKey::{
     Cost, DecideMean, InputTokens, OutputTokens, RoundIcc, TaskLatencyMean, TaskLatencyP50, TaskLatencyP90,
 };
+use ceiling_testing::two_forms;
 
 use super::assert_agrees;
 use crate::sweep::Sweep;
@@ -22,6 +23,7 @@ const ROUNDS: &str = r#"
 /// Under a Gaussian copula with correlation r, two uniform variables have the correlation 6 ÷ π × asin(r ÷ 2).
 #[test]
 fn uniform_durations_in_a_round_correlate_as_in_a_gaussian_copula() {
+    two_forms!(25);
     let theory = 6.0 / std::f64::consts::PI * libm::asin(0.25);
     assert_agrees(&Sweep::of_text(ROUNDS, &[]), "alone", 10, &[(RoundIcc, theory)]);
 }
@@ -30,6 +32,7 @@ fn uniform_durations_in_a_round_correlate_as_in_a_gaussian_copula() {
 /// 1).
 #[test]
 fn lognormal_durations_in_a_round_correlate_as_in_a_gaussian_copula() {
+    two_forms!(25);
     let overrides = ["workload.task.solve={ lognormal = { mean = '1 s', cv = 0.5 } }"];
     let theory = libm::expm1(0.5 * libm::log(1.25)) / 0.25;
     assert_agrees(&Sweep::of_text(ROUNDS, &overrides), "alone", 10, &[(RoundIcc, theory)]);
@@ -38,6 +41,7 @@ fn lognormal_durations_in_a_round_correlate_as_in_a_gaussian_copula() {
 /// Each epoch multiplies the constant step duration by a lognormal factor with mean 1.
 #[test]
 fn epochs_make_constant_step_durations_lognormal() {
+    two_forms!(16);
     let scenario = r#"
         agents = [40]
         replicates = 20
@@ -94,6 +98,7 @@ fn token_counts_determine_step_duration_and_cost() {
 /// Steps take 1 s for three quarters of the workflows and 5 s for the rest, unless a step sets its own duration.
 #[test]
 fn a_kind_of_work_sets_the_default_duration_of_every_step() {
+    two_forms!(16);
     let sweep = Sweep::of_text(
         r#"
         agents = [100]

@@ -1,10 +1,11 @@
-//! Compares nine agent systems with separate implementations of them, those of `../shared/trials/systems`.
+//! Compares nine agent systems with separate implementations of them.
 //!
 //! The true capacity is the limit ÷ the mean demand of a request. The true p95 is measured on about 15,000 requests,
 //! at two thirds of the capacity, which is the load of each scenario.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
+use ceiling_testing::{tolerance, two_forms};
 
 use super::simulate;
 
@@ -46,7 +47,7 @@ fn assert_interval_within(values: &[f64], truth: f64, tolerance_ratio: f64) {
     let half_width_ratio = found.half_width.expect("the cell has several replicates") / truth;
     let line = format!("truth {truth}: {:+.2} % ± {:.2} %", 100.0 * error_ratio, 100.0 * half_width_ratio);
     println!("{line}");
-    assert!(error_ratio.abs() + half_width_ratio <= tolerance_ratio, "{line}");
+    assert!(error_ratio.abs() + half_width_ratio <= tolerance(tolerance_ratio), "{line}");
 }
 
 #[test]
@@ -72,6 +73,7 @@ fn a_loop_behind_a_semaphore_matches_its_true_values() {
 
 #[test]
 fn a_loop_under_a_token_quota_matches_its_true_values() {
+    two_forms!(4);
     assert_matches(
         "quota_tpm",
         Truth { bottleneck: "model large (tokens)", capacity_hz: 0.892, latency_s_p95: 39.8 },
@@ -80,6 +82,7 @@ fn a_loop_under_a_token_quota_matches_its_true_values() {
 
 #[test]
 fn a_loop_on_one_core_matches_its_true_values() {
+    two_forms!(4);
     assert_matches("loop_cpu", Truth { bottleneck: "core", capacity_hz: 3.7193, latency_s_p95: 56.14 });
 }
 
@@ -95,6 +98,7 @@ fn sticky_sessions_match_their_true_values() {
 
 #[test]
 fn a_supervisor_with_subagents_matches_its_true_values() {
+    two_forms!(4);
     assert_matches(
         "supervisor",
         Truth { bottleneck: "model large (calls)", capacity_hz: 1.1331, latency_s_p95: 45.65 },

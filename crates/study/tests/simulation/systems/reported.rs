@@ -1,4 +1,4 @@
-//! Situations from public reports about agent systems: the rows under `systems/` in `../shared/cases/README.md`.
+//! Situations from public reports about agent systems.
 
 use ceiling_core::metrics::MetricKey::{self, *};
 use ceiling_core::metrics::RunStatus;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use ceiling_core::metrics::{DecisionRecord, RunStatus};
 use ceiling_study::experiment::Execution;
+use ceiling_testing::{first_or_all, two_forms};
 
 use crate::sweep::{PLAINLY, Sweep, load};
 
@@ -117,9 +118,10 @@ fn workflows(decisions: &[DecisionRecord]) -> Workflows {
 
 #[test]
 fn every_strategy_runs_the_same_workflows() {
-    for arrivals in
-        ["workload.arrivals.closed={ think = '1 s' }", "workload.arrivals.poisson={ rate = '1.4 /s' }"]
-    {
+    two_forms!();
+    let cases =
+        ["workload.arrivals.closed={ think = '1 s' }", "workload.arrivals.poisson={ rate = '1.4 /s' }"];
+    for arrivals in first_or_all(cases) {
         let loaded = load(SCENARIO, &[arrivals]).unwrap_or_else(|report| panic!("{report}"));
         let sweep = Sweep::of(loaded, &Execution { logs_decisions: true, ..PLAINLY });
         let of = |name: &str| {

@@ -186,7 +186,7 @@ fn single_byte_mutations_do_not_panic() {
 }
 
 #[test]
-#[ignore = "needs public data in ../shared/traces"]
+#[ignore = "needs public data in CEILING_DATA"]
 fn published_traces_have_the_expected_statistics_with_public_data() {
     use crate::workload::trace::TraceSummary;
 
@@ -197,9 +197,7 @@ fn published_traces_have_the_expected_statistics_with_public_data() {
     for (name, problem_count, expected) in
         [("conversation", 11_913, conversation), ("synthetic", 3_780, synthetic)]
     {
-        let path =
-            format!("{}/../../../shared/traces/mooncake_{name}_trace.jsonl.gz", env!("CARGO_MANIFEST_DIR"));
-        assert!(std::path::Path::new(&path).exists(), "{path} is missing");
+        let path = ceiling_testing::public_data(&format!("traces/mooncake_{name}_trace.jsonl.gz"));
         let open = || TraceReader::open(&path, TraceFormat::Mooncake).unwrap();
         let summary = TraceSummary::scan(open()).unwrap();
         assert_eq!(summary.to_string(), expected);
