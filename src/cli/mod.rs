@@ -22,6 +22,7 @@ mod footprint;
 mod fuzz;
 mod github;
 mod help;
+mod http;
 mod import;
 mod init;
 mod input;

@@ -1,7 +1,6 @@
 //! `ceiling record`: receives the spans of an application over OTLP/HTTP, and writes them to a file.
 
 mod application;
-mod http;
 mod otlp;
 mod receiver;
 mod redaction;

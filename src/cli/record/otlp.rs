@@ -13,7 +13,7 @@ use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, Span};
 use prost::Message;
 use serde_json::{Map, Value, json};
 
-use super::http::{BODY_BYTES_MAX, Rejection};
+use crate::cli::http::{BODY_BYTES_MAX, Rejection};
 
 pub(super) const INVALID_IDS: &str = "a span needs a trace ID of 16 bytes and a span ID of 8 bytes";
 

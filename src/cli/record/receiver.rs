@@ -1,7 +1,7 @@
-//! The OTLP/HTTP server. Each connection has a thread, and an export is acknowledged only after it is on disk.
+//! The OTLP/HTTP server. An export is acknowledged only after it is on disk.
 
-use std::io::{self, BufRead, BufReader, Write};
-use std::net::{Shutdown, TcpListener, TcpStream};
+use std::io::{self, BufRead, Write};
+use std::net::TcpListener;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
@@ -10,14 +10,12 @@ use std::time::Duration;
 use ceiling_report::report::reason;
 
 use super::POLL_INTERVAL;
-use super::http::{self, Head, ReadError, Rejection};
 use super::otlp::{self, Encoding};
 use super::redaction::{Privacy, redact};
 use super::tally::Tally;
 use super::trace_file::{Batch, TraceFile};
+use crate::cli::http::{self, Head, ReadError, Rejection, Response};
 
-/// How long a client may stall in the middle of a request.
-const STALL_MAX: Duration = Duration::from_secs(30);
 /// How long the end of a recording waits for the requests that have begun.
 const GRACE: Duration = Duration::from_secs(2);
 
@@ -37,16 +35,11 @@ impl Receiver {
         let receiver = Arc::new(Receiver { privacy, file, tally: Mutex::default(), open_count: 0.into() });
         let shared = Arc::clone(&receiver);
         thread::spawn(move || {
-            for stream in listener.incoming() {
-                let receiver = Arc::clone(&shared);
-                let serving =
-                    stream.and_then(|stream| thread::Builder::new().spawn(move || receiver.serve(&stream)));
-                // Descriptors or threads have run out. The client retries.
-                if let Err(error) = serving {
-                    shared.tally().warn(format!("cannot accept a connection: {}", reason(&error)));
-                    thread::sleep(POLL_INTERVAL);
-                }
-            }
+            http::serve(
+                &listener,
+                |reader, writer| shared.answer_while_open(reader, writer),
+                |error| shared.tally().warn(format!("cannot accept a connection: {}", reason(error))),
+            );
         });
         receiver
     }
@@ -71,25 +64,12 @@ impl Receiver {
         tally.clone()
     }
 
-    fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {
-        stream.set_write_timeout(Some(STALL_MAX))?;
-        let mut reader = BufReader::new(stream);
-        loop {
-            // An idle connection stays open: closing it could cross an export, which some clients would not repeat.
-            stream.set_read_timeout(None)?;
-            if reader.fill_buf()?.is_empty() {
-                return Ok(());
-            }
-            stream.set_read_timeout(Some(STALL_MAX))?;
-            self.open_count.fetch_add(1, Ordering::SeqCst);
-            let keeps_alive = self.answer(&mut reader, &mut stream);
-            self.open_count.fetch_sub(1, Ordering::SeqCst);
-            if !keeps_alive? {
-                // Closing with unread input resets the connection, and the client might not see the response.
-                stream.shutdown(Shutdown::Write)?;
-                return io::copy(&mut reader, &mut io::sink()).map(drop);
-            }
-        }
+    /// Answers one request, and includes it in `open_count` meanwhile.
+    fn answer_while_open(&self, reader: &mut impl BufRead, writer: &mut impl Write) -> io::Result<bool> {
+        self.open_count.fetch_add(1, Ordering::SeqCst);
+        let keeps_alive = self.answer(reader, writer);
+        self.open_count.fetch_sub(1, Ordering::SeqCst);
+        keeps_alive
     }
 
     /// Answers one request, and returns whether the connection stays open.
@@ -122,7 +102,13 @@ impl Receiver {
         };
         let keeps_alive = status == 200 && head.as_ref().is_some_and(Head::keeps_alive);
         let body = if head.is_some_and(|head| head.method == "HEAD") { &[][..] } else { &body };
-        writer.write_all(&http::response(status, encoding.content_type(), body, keeps_alive))?;
+        let headers: &[_] = match status {
+            405 => &[("Allow", "POST")],
+            503 => &[("Retry-After", "1")],
+            _ => &[],
+        };
+        let content_type = encoding.content_type();
+        writer.write_all(&Response { status, content_type, headers, body, keeps_alive }.to_bytes())?;
         Ok(keeps_alive)
     }
 

@@ -1,24 +1,22 @@
-//! Reads HTTP/1.1 requests from a connection, and writes the responses.
-//!
-//! `tiny_http` does not fit here. It has no timeouts, and allocates the declared length of a body that it discards.
+//! Reads HTTP/1.1 requests from a connection. The messages of rejections address the OTLP exporters of `record`.
 
 use std::io::{self, BufRead, Read, Write};
 
 /// The largest request body, before and after decompression.
-pub(super) const BODY_BYTES_MAX: u64 = 64 << 20;
+pub(in crate::cli) const BODY_BYTES_MAX: u64 = 64 << 20;
 const HEAD_BYTES_MAX: u64 = 64 << 10;
 const HEADER_COUNT_MAX: usize = 128;
 
 /// Why a request is not accepted. The message never quotes the request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Rejection {
-    pub(super) status: u16,
-    pub(super) message: String,
+pub(in crate::cli) struct Rejection {
+    pub(in crate::cli) status: u16,
+    pub(in crate::cli) message: String,
 }
 
 /// Why a request could not be read.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum ReadError {
+pub(in crate::cli) enum ReadError {
     /// The client closed the connection, or stalled.
     Disconnected,
     Rejected(Rejection),
@@ -26,21 +24,21 @@ pub(super) enum ReadError {
 
 /// The request line and the headers.
 #[derive(Debug)]
-pub(super) struct Head {
-    pub(super) method: String,
+pub(in crate::cli) struct Head {
+    pub(in crate::cli) method: String,
     /// The path without the query.
-    pub(super) path: String,
+    pub(in crate::cli) path: String,
     is_version_1_1: bool,
     /// Names and values in lowercase.
     headers: Vec<(String, String)>,
 }
 
 impl Rejection {
-    pub(super) fn new(status: u16, message: impl Into<String>) -> Self {
+    pub(in crate::cli) fn new(status: u16, message: impl Into<String>) -> Self {
         Rejection { status, message: message.into() }
     }
 
-    pub(super) fn too_large() -> Self {
+    pub(in crate::cli) fn too_large() -> Self {
         let mib = BODY_BYTES_MAX >> 20;
         Rejection::new(413, format!("the body exceeds {mib} MiB; lower OTEL_BSP_MAX_EXPORT_BATCH_SIZE"))
     }
@@ -63,7 +61,7 @@ fn malformed(message: &str) -> ReadError {
 }
 
 impl Head {
-    pub(super) fn read(reader: &mut impl BufRead) -> Result<Head, ReadError> {
+    pub(in crate::cli) fn read(reader: &mut impl BufRead) -> Result<Head, ReadError> {
         // The first byte of a TLS handshake.
         if reader.fill_buf()?.first() == Some(&0x16) {
             return Err(malformed("the client uses TLS; use an http:// endpoint"));
@@ -101,16 +99,16 @@ impl Head {
         }
     }
 
-    pub(super) fn header(&self, name: &str) -> Option<&str> {
+    pub(in crate::cli) fn header(&self, name: &str) -> Option<&str> {
         self.headers.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
     }
 
-    pub(super) fn keeps_alive(&self) -> bool {
+    pub(in crate::cli) fn keeps_alive(&self) -> bool {
         self.is_version_1_1 && !self.header("connection").is_some_and(|value| value.contains("close"))
     }
 
     /// Reads the body that follows this head. Writes to `writer` only if the client waits for permission to send it.
-    pub(super) fn read_body(
+    pub(in crate::cli) fn read_body(
         &self,
         reader: &mut impl BufRead,
         writer: &mut impl Write,
@@ -167,27 +165,6 @@ fn line(reader: &mut impl BufRead) -> Result<Vec<u8>, ReadError> {
     let mut line = Vec::new();
     reader.take(HEAD_BYTES_MAX).read_until(b'\n', &mut line)?;
     if line.is_empty() { Err(ReadError::Disconnected) } else { Ok(line) }
-}
-
-/// The bytes of a response.
-pub(super) fn response(status: u16, content_type: &str, body: &[u8], keeps_alive: bool) -> Vec<u8> {
-    let (phrase, extra) = match status {
-        200 => ("OK", ""),
-        404 => ("Not Found", ""),
-        405 => ("Method Not Allowed", "Allow: POST\r\n"),
-        413 => ("Content Too Large", ""),
-        415 => ("Unsupported Media Type", ""),
-        431 => ("Request Header Fields Too Large", ""),
-        501 => ("Not Implemented", ""),
-        503 => ("Service Unavailable", "Retry-After: 1\r\n"),
-        _ => ("Bad Request", ""),
-    };
-    let (length, connection) = (body.len(), if keeps_alive { "keep-alive" } else { "close" });
-    let head = format!(
-        "HTTP/1.1 {status} {phrase}\r\nContent-Type: {content_type}\r\nContent-Length: {length}\r\n\
-         Connection: {connection}\r\n{extra}\r\n"
-    );
-    [head.as_bytes(), body].concat()
 }
 
 #[cfg(test)]

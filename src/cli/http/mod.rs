@@ -1,0 +1,12 @@
+//! The HTTP/1.1 server of `record` and `watch`: `httparse`, and a thread for each connection.
+//!
+//! It uses no server library, because a client that stalls in the middle of a request must time out. The small blocking
+//! library `tiny_http` has no timeouts, and allocates the declared length of a body that it discards.
+
+mod connections;
+mod request;
+mod response;
+
+pub(super) use self::connections::serve;
+pub(super) use self::request::{BODY_BYTES_MAX, Head, ReadError, Rejection};
+pub(super) use self::response::Response;
