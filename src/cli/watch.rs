@@ -3,26 +3,36 @@
 //! The server listens only on the loopback interface and checks the `Host` header, so other sites that are open in the
 //! browser cannot read the page.
 
-use std::io::Cursor;
+use std::io::{self, BufRead, Write};
+use std::net::TcpListener;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
 use ceiling_report::page::{Page, Shown};
+use ceiling_report::report::reason;
 use ceiling_report::session::Study;
 use ceiling_scenario::document::Sources;
 use clap::Args;
 use serde_json::{Value, json};
-use tiny_http::{Header, Request, Response, Server};
 
 use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
+use super::http::{self, Head, ReadError, Response};
 use super::input::{overrides, read};
 use super::output::eprint;
 
 /// How often the scenario file is checked for changes.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// The headers that keep responses out of caches and away from other sites.
+const HEADERS: [(&str, &str); 4] = [
+    ("Cache-Control", "no-store"),
+    ("X-Content-Type-Options", "nosniff"),
+    ("X-Frame-Options", "DENY"),
+    ("Cross-Origin-Resource-Policy", "same-origin"),
+];
+const PLAIN_TEXT: &str = "text/plain; charset=utf-8";
 
 /// Options of `watch`.
 #[derive(Args, Debug)]
@@ -45,9 +55,9 @@ type LatestUpdate = Arc<Mutex<(u64, Value)>>;
 /// Serves the page until the process is stopped.
 pub(super) fn watch(options: &WatchOptions) -> Outcome {
     let first = read(&options.scenario)?;
-    let server = Server::http(("127.0.0.1", options.port))
+    let listener = TcpListener::bind(("127.0.0.1", options.port))
         .map_err(|error| Failure::input_output(format!("127.0.0.1:{}: {error}", options.port)))?;
-    let port = server.server_addr().to_ip().map_or(options.port, |address| address.port());
+    let port = listener.local_addr().map_or(options.port, |address| address.port());
     let address = format!("http://127.0.0.1:{port}/");
     eprint(format_args!("{address} shows {}; press Ctrl-C to stop", options.scenario.display()));
     if options.open && open::that_detached(&address).is_err() {
@@ -57,11 +67,11 @@ pub(super) fn watch(options: &WatchOptions) -> Outcome {
     let latest: LatestUpdate = Arc::new(Mutex::new((0, json!({}))));
     thread::scope(|threads| {
         threads.spawn(|| follow(options, &latest));
-        for request in server.incoming_requests() {
-            let response = respond(&request, port, &page, &latest);
-            // Ignore the error if the browser has disconnected.
-            request.respond(response).ok();
-        }
+        http::serve(
+            &listener,
+            |reader, writer| answer(reader, writer, |head| route(head, port, &page, &latest)),
+            |error| eprint(format_args!("warning: cannot accept a connection: {}", reason(error))),
+        );
     });
     Ok(())
 }
@@ -97,33 +107,44 @@ fn results(options: &WatchOptions, sources: Sources) -> Result<Value, String> {
     Ok(json!({ "results": Shown::of_runs(&results) }))
 }
 
-fn respond(request: &Request, port: u16, page: &str, latest: &LatestUpdate) -> Response<Cursor<Vec<u8>>> {
-    let host = request.headers().iter().find(|header| header.field.equiv("Host"));
+/// Answers one request, and returns whether the connection stays open.
+fn answer(
+    reader: &mut impl BufRead,
+    writer: &mut impl Write,
+    route: impl Fn(&Head) -> (u16, &'static str, String),
+) -> io::Result<bool> {
+    let ((status, content_type, body), head) = match Head::read(reader) {
+        Ok(head) => (route(&head), Some(head)),
+        Err(ReadError::Rejected(rejection)) => {
+            ((rejection.status, PLAIN_TEXT, "invalid request".to_owned()), None)
+        }
+        Err(ReadError::Disconnected) => return Ok(false),
+    };
+    // No route reads a body, so no request can follow one.
+    let keeps_alive = head.as_ref().is_some_and(|head| head.keeps_alive() && !head.has_body());
+    let response = Response { status, content_type, headers: &HEADERS, body: body.as_bytes(), keeps_alive };
+    let omits_body = head.is_some_and(|head| head.method == "HEAD");
+    writer.write_all(&if omits_body { response.head().into_bytes() } else { response.to_bytes() })?;
+    Ok(keeps_alive)
+}
+
+/// Returns the status, the content type and the body of the response.
+fn route(head: &Head, port: u16, page: &str, latest: &LatestUpdate) -> (u16, &'static str, String) {
     let own = [format!("127.0.0.1:{port}"), format!("localhost:{port}")];
-    if !host.is_some_and(|host| own.iter().any(|own| own == host.value.as_str())) {
-        return Response::from_string("invalid Host header").with_status_code(403);
+    if !head.header("host").is_some_and(|host| own.iter().any(|own| own == host)) {
+        return (403, PLAIN_TEXT, "invalid Host header".to_owned());
     }
-    let (body, kind) = match request.url().split('?').next() {
-        Some("/") => (page.to_owned(), "text/html; charset=utf-8"),
-        Some("/results") => {
+    match head.path.as_str() {
+        "/" => (200, "text/html; charset=utf-8", page.to_owned()),
+        "/results" => {
             let latest = latest.lock().unwrap_or_else(PoisonError::into_inner);
-            let known = request.url().split("after=").nth(1).and_then(|known| known.parse::<u64>().ok());
+            let known = head.query.split("after=").nth(1).and_then(|known| known.parse::<u64>().ok());
             let mut update = if known == Some(latest.0) { json!({}) } else { latest.1.clone() };
             if let Value::Object(update) = &mut update {
                 update.insert("version".to_owned(), json!(latest.0));
             }
-            (update.to_string(), "application/json")
+            (200, "application/json", update.to_string())
         }
-        _ => return Response::from_string("not found").with_status_code(404),
-    };
-    let headers = [
-        ("Content-Type", kind),
-        ("Cache-Control", "no-store"),
-        ("X-Content-Type-Options", "nosniff"),
-        ("X-Frame-Options", "DENY"),
-        ("Cross-Origin-Resource-Policy", "same-origin"),
-    ];
-    headers.into_iter().fold(Response::from_string(body), |response, (name, value)| {
-        response.with_header(Header::from_bytes(name, value).expect("names and values are plain text"))
-    })
+        _ => (404, PLAIN_TEXT, "not found".to_owned()),
+    }
 }

@@ -28,6 +28,8 @@ pub(in crate::cli) struct Head {
     pub(in crate::cli) method: String,
     /// The path without the query.
     pub(in crate::cli) path: String,
+    /// The text after `?`, which may be empty.
+    pub(in crate::cli) query: String,
     is_version_1_1: bool,
     /// Names and values in lowercase.
     headers: Vec<(String, String)>,
@@ -91,9 +93,12 @@ impl Head {
         let lowercase = |header: &httparse::Header<'_>| {
             (header.name.to_lowercase(), String::from_utf8_lossy(header.value).trim().to_lowercase())
         };
+        let target = request.path.unwrap_or_default();
+        let (path, query) = target.split_once('?').unwrap_or((target, ""));
         Head {
             method: request.method.unwrap_or_default().to_owned(),
-            path: request.path.and_then(|target| target.split('?').next()).unwrap_or_default().to_owned(),
+            path: path.to_owned(),
+            query: query.to_owned(),
             is_version_1_1: request.version == Some(1),
             headers: request.headers.iter().map(lowercase).collect(),
         }
@@ -105,6 +110,11 @@ impl Head {
 
     pub(in crate::cli) fn keeps_alive(&self) -> bool {
         self.is_version_1_1 && !self.header("connection").is_some_and(|value| value.contains("close"))
+    }
+
+    pub(in crate::cli) fn has_body(&self) -> bool {
+        self.header("transfer-encoding").is_some()
+            || self.header("content-length").is_some_and(|length| length != "0")
     }
 
     /// Reads the body that follows this head. Writes to `writer` only if the client waits for permission to send it.

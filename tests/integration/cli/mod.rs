@@ -51,6 +51,7 @@ mod sweeps;
 mod trace_command;
 mod trace_formats;
 mod verdicts;
+mod watch;
 
 use std::collections::BTreeMap;
 use std::fs;
