@@ -13,89 +13,52 @@
 //! A [`Record`] holds all the input. It has one or more *recordings*, each a continuous period of observation. The
 //! *holdout* is the data that is reserved to test the scenario's forecast, and the rest is the *training data*.
 
-mod agents;
-mod arrivals;
-mod arrivals_text;
-mod assumptions;
 mod backtest;
-#[cfg(feature = "charts")]
-mod chart;
-mod clock;
-mod clock_skew;
-mod contention;
-mod correlation;
-mod enclosing;
+mod common;
 mod error;
-mod file_groups;
-mod fitting;
-mod formats;
-mod formatting;
-mod generation;
-mod holdout_load;
-mod holdout_metrics;
-mod hosted;
-mod input;
-mod left_out;
-mod load_test;
-mod occupancy;
-mod privacy;
-mod profile;
-mod record;
-mod recording;
-mod repetition;
-mod replay;
+mod import;
+mod limits;
+mod read;
 mod report;
-mod runs;
-mod sample;
-mod scenario_text;
-mod schedule;
-mod shape;
-mod steps;
-mod stragglers;
+mod requests;
+mod scenario;
 mod system;
-mod users;
-mod vocabulary;
-mod work_text;
-mod workflow;
 
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 
 use ceiling_serving::REPLICA_COUNT_MAX;
 
-pub use self::arrivals::Arrivals;
 pub use self::backtest::{Backtest, Comparison};
-#[cfg(feature = "charts")]
-pub use self::chart::backtest_picture;
-use self::clock::Clock;
+pub use self::common::Sample;
 pub use self::error::ImportError;
-pub use self::formats::Format;
-use self::formats::{DecimalMarks, NamedColumn, ReadOptions, Reader};
-use self::hosted::KnownServer;
-use self::profile::Profile;
-pub use self::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind};
-use self::recording::Recording;
-use self::replay::{GivenLimits, Holdout};
-pub use self::report::{told, told_to_programs};
-pub use self::sample::Sample;
-pub use self::scenario_text::{Assumption, ImportedScenario, Parameter};
-use self::schedule::Schedule;
+use self::import::Holdout;
+use self::limits::spans::GivenLimits;
+use self::read::Clock;
+pub use self::read::formats::Format;
+use self::read::formats::{DecimalMarks, NamedColumn, ReadOptions, Reader};
+use self::read::record::KnownServer;
+pub use self::read::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind};
+#[cfg(feature = "charts")]
+pub use self::report::backtest_picture;
+pub use self::report::{Imported, told, told_to_programs};
+pub use self::requests::load::Arrivals;
+use self::requests::load::{Profile, Schedule};
+use self::requests::{HOLDOUT_WORKFLOWS_MIN, Recording};
+pub use self::scenario::{Assumption, ImportedScenario, Parameter};
 pub use self::system::System;
 
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::input::{BoundedError, decode_bounded, has_more_values};
-    pub use crate::privacy::without_free_text;
-    pub use crate::replay::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
-    pub use crate::vocabulary::{
+    pub use crate::read::input::{BoundedError, decode_bounded, has_more_values};
+    pub use crate::read::vocabulary::{
         SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_model_call, is_rate_limit,
         is_read_attribute,
     };
+    pub use crate::read::without_free_text;
+    pub use crate::system::replay::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 }
-
-/// The minimum number of workflows for which a holdout is split off.
-const HOLDOUT_WORKFLOWS_MIN: usize = 30;
 
 /// The largest holdout fraction. The rest of the data is needed to fit the scenario.
 pub const HOLDOUT_MAX: f64 = 0.9;
@@ -108,21 +71,6 @@ pub struct Import {
     is_anonymous: bool,
     given: GivenLimits,
     known_server: KnownServer,
-}
-
-/// The result of an import.
-#[derive(Clone, Debug)]
-pub struct Imported {
-    /// The input statistics and notes, without the spans.
-    #[doc(hidden)]
-    pub record: Record,
-    /// The fitted system.
-    #[doc(hidden)]
-    pub system: System,
-    /// The generated scenario.
-    pub scenario: ImportedScenario,
-    /// The forecast for the holdout, or `None` if the holdout is too small.
-    pub backtest: Option<Backtest>,
 }
 
 impl Default for Import {
@@ -157,8 +105,11 @@ impl Import {
     /// # Errors
     /// If `column` is unknown. The message lists the known columns.
     pub fn with_column(mut self, column: &str, name: &str) -> Result<Self, String> {
-        let known = formats::job_column(column).ok_or_else(|| {
-            format!("unknown column `{column}`; expected one of {}", formats::job_column_names().join(", "))
+        let known = read::formats::job_column(column).ok_or_else(|| {
+            format!(
+                "unknown column `{column}`; expected one of {}",
+                read::formats::job_column_names().join(", ")
+            )
         })?;
         self.options.columns.push((known, name.to_owned()) as NamedColumn);
         Ok(self)
@@ -265,7 +216,7 @@ impl Import {
                 [] => Holdout::End(self.holdout),
                 files => Holdout::Separate(Box::new(self.record(files)?)),
             };
-            return replay::import(record, holdout, self.given, table_name);
+            return import::import(record, holdout, self.given, table_name);
         }
         if record.spans.is_empty() {
             return self.of_load_tests(record, files, held_back, table_name);
@@ -317,7 +268,7 @@ impl Import {
     ) -> Result<Imported, ImportError> {
         let mut tests = std::mem::take(&mut record.load_tests);
         let own_holdout = if held_back.is_empty() { self.holdout } else { 0.0 };
-        let Some(system) = load_test::system(&mut tests, &mut record) else {
+        let Some(system) = system::load_tests::system(&mut tests, &mut record) else {
             let help = "look for the cause in the output of the test, and run it again at a lower load";
             let (file, message) =
                 (files[0].display().to_string(), "all requests of the test failed".to_owned());
@@ -326,8 +277,8 @@ impl Import {
         let scenario = ImportedScenario::of(&system, &record.source(), table_name);
         let holdout = if held_back.is_empty() { Vec::new() } else { self.record(held_back)?.load_tests };
         let backtest = backtest::of_load_test(&system, &scenario, &holdout, table_name)?;
-        let backtest =
-            backtest.or_else(|| hosted::backtest(system.fitted_servers().next()?, &tests, own_holdout));
+        let backtest = backtest
+            .or_else(|| backtest::hosted::backtest(system.fitted_servers().next()?, &tests, own_holdout));
         if backtest.is_none() && !held_back.is_empty() {
             record.warn(
                 "the holdout is skipped: it needs a load test with answers, which is open if the others are, and \
@@ -344,9 +295,9 @@ impl Import {
     #[doc(hidden)]
     pub fn record(&self, files: &[PathBuf]) -> Result<Record, ImportError> {
         let mut record = Record { is_anonymous: self.is_anonymous, ..Record::default() };
-        input::read(files, &self.options, &mut record)?;
+        read::input::read(files, &self.options, &mut record)?;
         record.known_server = self.known_server.or(record.known_server);
-        vocabulary::complete(&mut record);
+        read::vocabulary::complete(&mut record);
         if record.spans.is_empty() && record.loads.is_empty() {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
@@ -356,8 +307,8 @@ impl Import {
 
 /// Groups the jobs of `record` into workflows and recordings.
 fn build_recordings(record: &mut Record) -> Vec<Recording> {
-    let has_runs = runs::join(record);
-    let mut all = workflow::recordings_of_jobs(record);
+    let has_runs = requests::runs::join(record);
+    let mut all = requests::workflow::recordings_of_jobs(record);
     all.iter_mut().for_each(|one| one.has_runs = has_runs);
     all
 }

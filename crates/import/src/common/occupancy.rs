@@ -1,0 +1,99 @@
+//! The number of intervals that are open over time.
+
+/// A step function: the number of open intervals after each change.
+pub(crate) struct Occupancy {
+    /// The instants at which the number changes, with the number from then on.
+    steps: Vec<(i64, u32)>,
+}
+
+/// The work that an interval has received since the start, if all open intervals share a server.
+pub(crate) struct Progress<'a> {
+    steps: &'a [(i64, u32)],
+    /// For each step: the work until it, and the speed from then on.
+    totals: Vec<(f64, f64)>,
+}
+
+/// The most intervals that are open at once.
+pub(crate) fn peak(intervals: impl Iterator<Item = (i64, i64)>) -> u32 {
+    Occupancy::of(intervals).peak()
+}
+
+impl Occupancy {
+    /// An interval is open from its start until just before its end.
+    pub(crate) fn of(intervals: impl Iterator<Item = (i64, i64)>) -> Occupancy {
+        let open = intervals.filter(|(from_ns, until_ns)| until_ns > from_ns);
+        let mut changes: Vec<(i64, i32)> =
+            open.flat_map(|(from_ns, until_ns)| [(from_ns, 1), (until_ns, -1)]).collect();
+        changes.sort_unstable();
+        let mut level = 0;
+        let step = |same: &[(i64, i32)]| {
+            level += same.iter().map(|(_, change)| change).sum::<i32>();
+            (same[0].0, level as u32)
+        };
+        Occupancy { steps: changes.chunk_by(|one, other| one.0 == other.0).map(step).collect() }
+    }
+
+    pub(crate) fn peak(&self) -> u32 {
+        self.steps.iter().map(|(_, level)| *level).max().unwrap_or(0)
+    }
+
+    /// The number of open intervals at an instant, including those that start then.
+    pub(crate) fn at(&self, at_ns: i64) -> u32 {
+        let count = self.steps.partition_point(|(from_ns, _)| *from_ns <= at_ns);
+        count.checked_sub(1).map_or(0, |last| self.steps[last].1)
+    }
+
+    /// The seconds during which at least `level` intervals are open. With 0, that is from the first start to the last end.
+    pub(crate) fn seconds_from(&self, level: u32) -> f64 {
+        let high = self.steps.windows(2).filter(|pair| pair[0].1 >= level);
+        high.map(|pair| (pair[1].0 - pair[0].0) as f64 / 1e9).sum()
+    }
+
+    /// The total duration of the intervals, in seconds.
+    pub(crate) fn total_s(&self) -> f64 {
+        self.steps.windows(2).map(|pair| f64::from(pair[0].1) * (pair[1].0 - pair[0].0) as f64 / 1e9).sum()
+    }
+
+    /// The progress of an interval, given its `speed` at each number of open intervals.
+    pub(crate) fn progress(&self, speed: impl Fn(f64) -> f64) -> Progress<'_> {
+        let mut totals: Vec<(f64, f64)> = Vec::with_capacity(self.steps.len());
+        for (index, (at_ns, level)) in self.steps.iter().enumerate() {
+            let total = totals
+                .last()
+                .map_or(0.0, |(total, speed)| total + speed * (at_ns - self.steps[index - 1].0) as f64);
+            totals.push((total, speed(f64::from(*level).max(1.0))));
+        }
+        Progress { steps: &self.steps, totals }
+    }
+}
+
+impl Progress<'_> {
+    /// The nanoseconds of work between two instants.
+    pub(crate) fn between(&self, from_ns: i64, until_ns: i64) -> f64 {
+        self.until(until_ns) - self.until(from_ns)
+    }
+
+    fn until(&self, at_ns: i64) -> f64 {
+        let count = self.steps.partition_point(|(from_ns, _)| *from_ns <= at_ns);
+        let at =
+            |last: usize| self.totals[last].0 + self.totals[last].1 * (at_ns - self.steps[last].0) as f64;
+        count.checked_sub(1).map_or(0.0, at)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn adjacent_intervals_do_not_overlap() {
+        let occupancy = Occupancy::of([(0, 10), (10, 20), (5, 15), (15, 16), (3, 3)].into_iter());
+        assert_eq!((occupancy.peak(), [-1, 0, 10, 16, 20].map(|at| occupancy.at(at))), (2, [0, 1, 2, 1, 0]));
+    }
+
+    #[test]
+    fn intervals_that_share_a_server_divide_its_time() {
+        let occupancy = Occupancy::of([(0, 10), (4, 14)].into_iter());
+        assert_eq!(occupancy.progress(|count| 1.0 / count).between(0, 10), 7.0);
+    }
+}

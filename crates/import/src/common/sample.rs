@@ -1,0 +1,106 @@
+//! A sample of observed durations, with its summary statistics.
+
+use ceiling_study::analysis::Estimate;
+
+/// The maximum number of values in a column of the scenario's table. More values add little information.
+const VALUES_MAX: usize = 2_000;
+
+/// Observed durations, in seconds.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Sample {
+    seconds: Vec<f64>,
+}
+
+impl Sample {
+    pub(crate) fn push(&mut self, seconds: f64) {
+        self.seconds.push(seconds.max(0.0));
+    }
+
+    pub(crate) fn extend(&mut self, other: &Sample) {
+        self.seconds.extend(&other.seconds);
+    }
+
+    /// Returns the values in the order of observation.
+    pub(crate) fn values(&self) -> &[f64] {
+        &self.seconds
+    }
+
+    /// Returns the number of values.
+    pub fn count(&self) -> usize {
+        self.seconds.len()
+    }
+
+    /// Returns the mean with its 95 % confidence interval, or `None` if the sample is empty.
+    pub fn mean(&self) -> Option<Estimate> {
+        Estimate::of(&self.seconds)
+    }
+
+    /// Returns the mean, or zero if the sample is empty.
+    pub(crate) fn mean_s(&self) -> f64 {
+        self.seconds.iter().sum::<f64>() / self.seconds.len().max(1) as f64
+    }
+
+    /// Returns the coefficient of variation (standard deviation ÷ mean).
+    pub fn cv(&self) -> f64 {
+        let Some(Estimate { mean, .. }) = self.mean().filter(|estimate| estimate.mean > 0.0) else {
+            return 0.0;
+        };
+        let squares: f64 = self.seconds.iter().map(|seconds| (seconds - mean) * (seconds - mean)).sum();
+        (squares / self.seconds.len() as f64).sqrt() / mean
+    }
+
+    /// Returns the `ratio` quantile, or zero if the sample is empty.
+    pub fn quantile(&self, ratio: f64) -> f64 {
+        let sorted = self.sorted();
+        let index = (ratio * sorted.len() as f64).ceil() as usize;
+        sorted.get(index.saturating_sub(1)).copied().unwrap_or(0.0)
+    }
+
+    /// Returns `true` if the coefficient of variation is below 0.001.
+    pub fn is_constant(&self) -> bool {
+        self.cv() < 1e-3
+    }
+
+    /// Returns at most `VALUES_MAX` values with nearly the same distribution, by averaging groups of adjacent sorted
+    /// values.
+    pub(crate) fn condensed(&self) -> Vec<f64> {
+        let sorted = self.sorted();
+        let count = sorted.len();
+        if count <= VALUES_MAX {
+            return sorted;
+        }
+        let group = |index: usize| {
+            let group = &sorted[index * count / VALUES_MAX..(index + 1) * count / VALUES_MAX];
+            group.iter().sum::<f64>() / group.len() as f64
+        };
+        (0..VALUES_MAX).map(group).collect()
+    }
+
+    fn sorted(&self) -> Vec<f64> {
+        let mut sorted = self.seconds.clone();
+        sorted.sort_unstable_by(f64::total_cmp);
+        sorted
+    }
+}
+
+impl FromIterator<f64> for Sample {
+    fn from_iter<I: IntoIterator<Item = f64>>(values: I) -> Self {
+        Sample { seconds: values.into_iter().map(|seconds| seconds.max(0.0)).collect() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn condensing_preserves_the_mean_and_the_spread() {
+        let sample: Sample = (1..=30_001).map(|value| f64::from(value) / 100.0).collect();
+        let few: Sample = sample.condensed().into_iter().collect();
+        let mean = |sample: &Sample| sample.mean().expect("there are values").mean;
+        assert_eq!(few.count(), VALUES_MAX);
+        assert!((mean(&few) / mean(&sample) - 1.0).abs() < 1e-4);
+        assert!((few.cv() / sample.cv() - 1.0).abs() < 1e-3);
+        assert_eq!(few.quantile(1.0).round(), 300.0);
+    }
+}

@@ -1,0 +1,48 @@
+//! Recognizes retries that a client library makes inside one span, where they are too few to show the limit itself.
+//!
+//! Most calls then take the time that their tokens predict. The others take at least one backoff longer, and they start
+//! when more calls are open.
+
+use ceiling_model::internal::RowKind;
+
+use super::token_fit::{Law, terms};
+use crate::common::{Occupancy, Sample};
+use crate::requests::{Label, Node, Outcome, Requests};
+
+/// The client libraries of OpenAI and Anthropic wait at least 0.375 s before a retry.
+const BACKOFF_S_MIN: f64 = 0.35;
+/// A call without a retry differs from its prediction by at most this.
+const USUAL_S_MAX: f64 = 0.15;
+const DELAYED_COUNT_MIN: usize = 10;
+/// The least difference of the open calls, in standard errors.
+const SCORE_MIN: f64 = 3.0;
+
+/// The fraction of a model's calls that seem to contain retries.
+pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
+    let is_own =
+        |node: &&Node| node.kind == RowKind::Model && node.label == model && node.outcome == Outcome::Done;
+    let mut calls: Vec<&Node> = requests.nodes.iter().filter(is_own).collect();
+    let point = |call: &&Node| (terms(call), call.own_ns as f64 / 1e9);
+    let excess_s = |law: &Law, call: &&Node| point(call).1 - law.seconds(terms(call));
+    // Fit the law to the half of the calls with the least excess, so that the delayed ones do not distort it.
+    let mut law = Law::default();
+    for _ in 0..4 {
+        calls.sort_by(|one, other| excess_s(&law, one).total_cmp(&excess_s(&law, other)));
+        law = Law::of(calls[..calls.len() / 2].iter().map(point));
+    }
+    let occupancy = Occupancy::of(calls.iter().map(|call| (call.start_ns, call.end_ns)));
+    let levels = |is_selected: &dyn Fn(f64) -> bool| -> Sample {
+        let selected = calls.iter().filter(|call| is_selected(excess_s(&law, call)));
+        selected.map(|call| occupancy.at(call.start_ns).into()).collect()
+    };
+    let usual = levels(&|excess_s| excess_s.abs() <= USUAL_S_MAX);
+    let delayed = levels(&|excess_s| excess_s >= BACKOFF_S_MIN);
+    let other_count = calls.len() - usual.count() - delayed.count();
+    if delayed.count() < DELAYED_COUNT_MIN.max(4 * other_count) || usual.count() < DELAYED_COUNT_MIN {
+        return None;
+    }
+    let error = |levels: &Sample| levels.cv() * levels.mean_s() / (levels.count() as f64).sqrt();
+    let is_load_dependent =
+        delayed.mean_s() - usual.mean_s() > SCORE_MIN * libm::hypot(error(&usual), error(&delayed));
+    is_load_dependent.then(|| delayed.count() as f64 / calls.len() as f64)
+}

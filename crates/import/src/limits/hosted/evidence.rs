@@ -1,0 +1,160 @@
+//! Turns measurements into experiments that a fit replays, and guesses the limits that they may have reached.
+
+use std::ops::Range;
+
+use ceiling_core::random::{mixed, uniform};
+use ceiling_serving::fit::{Experiment, Fit, MeasuredCall, Stage, Summary, fit};
+use ceiling_serving::{Arrival, FleetConfig, Prompt, Timing};
+
+use crate::common::Sample;
+use crate::read::record::{GeneratedCall, Generation, KnownServer, Lengths, LoadTest, Pacing, levels};
+
+/// The most calls that are replayed of one test without single calls. A closed loop needs fewer.
+const STAGE_CALL_COUNT_MAX: u64 = 4_000;
+const CALLS_PER_CLIENT: u64 = 8;
+const STAGE_CALL_COUNT_MIN: u64 = 100;
+/// Answers of one length would keep all clients in step, which real engines do not. Their lengths vary by this fraction.
+const SPREAD_RATIO: f64 = 0.2;
+
+/// A limit is inferred only if the calls in progress exceed the running ones by this factor.
+const WAITING_FACTOR_MIN: f64 = 1.25;
+
+/// The measurements of one server.
+#[derive(Debug, Default)]
+pub(crate) struct Evidence {
+    pub(crate) experiments: Vec<Experiment>,
+    /// The most calls, and the most tokens, that were decoded at once at all replicas.
+    running_count: f64,
+    running_tokens: f64,
+    /// The most calls that were in progress, running or not.
+    present_count: f64,
+}
+
+impl Evidence {
+    /// Adds calls that are replayed at their own times. Those in `measured` are compared.
+    pub(crate) fn add_calls(&mut self, calls: &[GeneratedCall], measured: Range<usize>) {
+        let arrival = |call: &GeneratedCall| arrival(call.start_s - calls[0].start_s, call.lengths);
+        let times = |index: usize| {
+            let GeneratedCall { first_token_s, latency_s, .. } = calls[index];
+            Some(MeasuredCall { index, first_token_s, latency_s: latency_s? })
+        };
+        let arrivals = calls.iter().map(arrival).collect();
+        self.experiments.push(Experiment {
+            arrivals,
+            calls: measured.clone().filter_map(times).collect(),
+            ..Experiment::default()
+        });
+        let decoding =
+            |call: &GeneratedCall| Some(call.start_s + call.first_token_s?..call.start_s + call.latency_s?);
+        let (mut counts, mut tokens) = (Sample::default(), Sample::default());
+        for at_s in calls[measured].iter().filter_map(|call| Some(decoding(call)?.start)) {
+            let contexts = calls.iter().filter_map(|call| {
+                let period = decoding(call).filter(|period| period.contains(&at_s))?;
+                Some(
+                    call.lengths.input
+                        + call.lengths.output * (at_s - period.start) / (period.end - period.start),
+                )
+            });
+            counts.push(contexts.clone().count() as f64);
+            tokens.push(contexts.sum());
+        }
+        if counts.count() > 0 {
+            // A preempted call holds no memory, but is counted here. The maximum would be too high.
+            self.running_tokens = self.running_tokens.max(tokens.quantile(0.6));
+            self.running_count = self.running_count.max(counts.quantile(0.9));
+            self.present_count = self.present_count.max(levels(calls, 0.5).quantile(0.9));
+        }
+    }
+
+    /// Adds a test of which only the means are known.
+    pub(crate) fn add_summary(&mut self, test: &LoadTest, generation: &Generation) {
+        let (answers, lengths) = (&test.whole.answers, generation.lengths);
+        let rate_hz =
+            matches!(test.pacing, Pacing::Open(_)).then_some(test.offered_hz.max(test.whole.request_hz));
+        let concurrency = (rate_hz.is_none() || answers.is_concurrency_told).then(|| test.whole.user_count());
+        let needed = match rate_hz {
+            Some(_) => u64::MAX,
+            None => (CALLS_PER_CLIENT * u64::from(test.whole.user_count())).max(STAGE_CALL_COUNT_MIN),
+        };
+        let mut due_s = 0.0;
+        let next = |index: u64| {
+            due_s -= rate_hz.map_or(0.0, |hz| libm::log(uniform(mixed(1, index))) / hz);
+            arrival(due_s, spread(lengths, index))
+        };
+        let arrivals: Vec<Arrival> =
+            (0..answers.count.min(needed).min(STAGE_CALL_COUNT_MAX)).map(next).collect();
+        let (latency_s, first_token_s) = (answers.mean_s, generation.first_token_s.min(answers.mean_s));
+        let summary =
+            Summary { latency_s: Some(latency_s), first_token_s: Some(first_token_s), ..Summary::default() };
+        let stages = vec![Stage { calls: 0..arrivals.len(), summary, weight: 1.0 }];
+        self.experiments.push(Experiment { arrivals, concurrency, stages, ..Experiment::default() });
+        self.running_count = self.running_count.max(answers.rate_hz * (latency_s - first_token_s));
+        self.present_count = self.present_count.max(test.whole.pressure());
+    }
+
+    /// The tokens of the largest call.
+    pub(crate) fn tokens_max(&self) -> u32 {
+        let arrivals = self.experiments.iter().flat_map(|experiment| &experiment.arrivals);
+        arrivals.map(|call| call.prompt.tokens + call.output_tokens.max(1)).max().unwrap_or(0)
+    }
+
+    /// Fits a server with the `known` limits, and with a further one if that explains the waits. Returns `None` if a call
+    /// cannot have fitted into the known KV cache.
+    pub(crate) fn fit(&self, known: KnownServer) -> Option<Fit> {
+        let base = known.config(Timing::default());
+        let per_replica = |amount: f64| {
+            Some((amount / f64::from(base.replica_count)).round() as u32).filter(|count| *count > 0)
+        };
+        let candidates = [
+            base,
+            FleetConfig { running_max: known.running_max.or(per_replica(self.running_count)), ..base },
+            FleetConfig { kv_tokens: known.kv_tokens.or(per_replica(self.running_tokens)), ..base },
+        ];
+        let is_possible =
+            |config: &FleetConfig| config.kv_tokens.is_none_or(|tokens| tokens >= self.tokens_max());
+        let has_waits = self.present_count >= WAITING_FACTOR_MIN * self.running_count;
+        let others =
+            candidates.into_iter().filter(|config| has_waits && *config != base && is_possible(config));
+        is_possible(&base)
+            .then(|| fit(&std::iter::once(base).chain(others).collect::<Vec<_>>(), &self.experiments))
+    }
+}
+
+impl KnownServer {
+    pub(crate) fn config(self, timing: Timing) -> FleetConfig {
+        let KnownServer { replica_count, kv_tokens, running_max } = self;
+        FleetConfig {
+            replica_count: replica_count.unwrap_or(1),
+            kv_tokens,
+            running_max,
+            ..FleetConfig::unlimited(timing)
+        }
+    }
+}
+
+/// The densest `count` consecutive `calls`, and the range of those whose load is complete among them.
+pub(crate) fn window(calls: &[GeneratedCall], count: usize) -> (&[GeneratedCall], Range<usize>) {
+    let length_s = |window: &&[GeneratedCall]| window[count - 1].start_s - window[0].start_s;
+    let Some(densest) = calls.windows(count).min_by(|one, other| length_s(one).total_cmp(&length_s(other)))
+    else {
+        return (calls, 0..calls.len());
+    };
+    // If calls queue for longer than the window, it must start where the server was idle.
+    let margin_s = densest.iter().filter_map(|call| call.latency_s).collect::<Sample>().quantile(0.9);
+    let before = |at_s: f64| densest.partition_point(|call| call.start_s < at_s);
+    let inner = before(densest[0].start_s + 3.0 * margin_s)..before(densest[count - 1].start_s - margin_s);
+    if inner.len() >= count / 4 { (densest, inner) } else { (&calls[..count], 0..count / 2) }
+}
+
+/// The lengths of the call `index` of a test that has only their means.
+pub(crate) fn spread(lengths: Lengths, index: u64) -> Lengths {
+    // Consecutive calls mirror each other, so that the mean is exact.
+    let offset =
+        SPREAD_RATIO * uniform(mixed(2, index / 2)) * if index.is_multiple_of(2) { 1.0 } else { -1.0 };
+    Lengths { output: lengths.output * (1.0 + offset), ..lengths }
+}
+
+pub(crate) fn arrival(due_s: f64, Lengths { input, cached, output }: Lengths) -> Arrival {
+    let prompt = Prompt { precomputed_tokens: cached.round() as u32, ..Prompt::unique(input.round() as u32) };
+    Arrival { due_s, prompt, output_tokens: output.round() as u32 }
+}

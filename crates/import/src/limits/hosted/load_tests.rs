@@ -1,0 +1,202 @@
+//! Chooses how a server is fitted to load tests.
+
+use ceiling_serving::fit::{CurvePoint, Fit, fit_curve};
+
+use super::FittedServer;
+use super::evidence::{Evidence, spread, window};
+use crate::common::Sample;
+use crate::read::record::{
+    FAILURE_RATIO_MIN, GeneratedCall, Generation, KnownServer, Lengths, LoadTest, Pacing, Record, Tool,
+    is_near, levels,
+};
+
+/// The fewest different loads that determine a server. Loads differ by at least `LOAD_FACTOR_MIN`.
+const LOAD_COUNT_MIN: usize = 3;
+const LOAD_FACTOR_MIN: f64 = 1.2;
+/// Fewer tests suffice if they have this many single calls, among which the load varies by this factor.
+pub(crate) const CALL_COUNT_MIN: usize = 30;
+const LEVEL_FACTOR_MIN: f64 = 2.5;
+/// The most tests, and the most single calls, that a fit replays.
+const TEST_COUNT_MAX: usize = 12;
+pub(crate) const REPLAYED_COUNT_MAX: usize = 2_400;
+/// The largest errors of a curve and of a replay with which a fit is used.
+const CURVE_ERROR_RATIO_MAX: f64 = 0.1;
+const ERROR_RATIO_MAX: f64 = 0.25;
+/// The fewest and the most requests in the table of a scenario.
+const ROW_COUNTS: (usize, usize) = (200, 2_000);
+
+/// The name of the model in the scenario.
+const MODEL: &str = "llm";
+
+/// A test with its tokens.
+type Test<'t> = (&'t LoadTest, &'t Generation);
+
+/// The result of a fit to load tests.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum TestFit {
+    /// The tests are not of a language model.
+    Inapplicable,
+    /// The tests of this tool, with these tokens, have too few loads.
+    TooFewLoads(Tool, Lengths),
+    /// The server, and the calls that its scenario replays.
+    Fitted(FittedServer, Vec<Lengths>),
+}
+
+/// Fits a server to all of `tests`.
+pub(crate) fn of_load_tests(tests: &[LoadTest], record: &mut Record) -> TestFit {
+    let all: Option<Vec<Test<'_>>> =
+        tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect();
+    let mut tests = all.unwrap_or_default();
+    // Rejections show a limit that the server's model does not have.
+    if tests.iter().any(|(test, _)| test.whole.failure_ratio() >= FAILURE_RATIO_MIN) {
+        record.warn("no model server is fitted, because a test has 1 % or more errors; leave that test out to fit one");
+        return TestFit::Inapplicable;
+    }
+    tests.sort_by(|one, other| level(*one).total_cmp(&level(*other)));
+    let Some(&(_, heaviest)) = tests.last() else { return TestFit::Inapplicable };
+    let mut loads: Vec<f64> = tests.iter().map(|test| level(*test)).collect();
+    loads.dedup_by(|load, lower| *load < LOAD_FACTOR_MIN * *lower);
+    // A closed loop has a lower load only while it starts.
+    let open = tests.iter().filter(|(test, _)| matches!(test.pacing, Pacing::Open(_)));
+    let calls: Sample = open.flat_map(|(_, one)| levels(&one.calls, 0.0).values().to_vec()).collect();
+    let does_vary =
+        calls.count() >= CALL_COUNT_MIN && calls.quantile(0.95) >= LEVEL_FACTOR_MIN * calls.quantile(0.05);
+    if loads.len() < LOAD_COUNT_MIN && !does_vary {
+        if record.known_server != KnownServer::default() {
+            record.warn(format!(
+                "a model server needs tests at {LOAD_COUNT_MIN} loads, or {CALL_COUNT_MIN} single requests under a varying \
+                 load; the input has {} and {}",
+                loads.len(),
+                calls.count()
+            ));
+        }
+        return TestFit::TooFewLoads(heaviest.tool, heaviest.lengths);
+    }
+    let known = record.known_server;
+    let by_curve = curve(&tests, known)
+        .filter(|fit| loads.len() >= LOAD_COUNT_MIN && fit.error_ratio <= CURVE_ERROR_RATIO_MAX);
+    let evidence = evidence(&tests);
+    let is_possible = known.kv_tokens.is_none_or(|tokens| tokens >= evidence.tokens_max());
+    let Some(fit) = by_curve.filter(|_| is_possible).or_else(|| evidence.fit(known)) else {
+        record.warn(format!(
+            "no model server is fitted: a call of {} tokens does not fit into `server.kv_tokens`",
+            evidence.tokens_max()
+        ));
+        return TestFit::Inapplicable;
+    };
+    if fit.error_ratio > ERROR_RATIO_MAX {
+        let error_pct = 100.0 * fit.error_ratio;
+        record.warn(format!("no model server is fitted: the best misses the times by {error_pct:.0} %; check that all tests are of one server, and pass its `--set server.replicas=N`, `server.kv_tokens` and `server.max_running`"));
+        return TestFit::Inapplicable;
+    }
+    let server = FittedServer {
+        name: MODEL.to_owned(),
+        fit,
+        known,
+        measured_call_count: level(tests[tests.len() - 1]) / f64::from(fit.config.replica_count),
+        lengths: heaviest.lengths,
+        input_tokens_max: tests.iter().map(|test| test.1.lengths.input).fold(0.0, f64::max),
+        call_count: tests.iter().map(|(test, _)| test.whole.answers.count as usize).sum(),
+        tool: heaviest.tool,
+    };
+    TestFit::Fitted(server, rows(heaviest))
+}
+
+/// The calls that a scenario replays. Answers of one length would keep its users in step, so they are spread.
+fn rows(test: &Generation) -> Vec<Lengths> {
+    let chosen = test.calls.iter().step_by(test.calls.len().div_ceil(ROW_COUNTS.1).max(1));
+    let mut rows: Vec<Lengths> = chosen.map(|call| call.lengths).collect();
+    if rows.len() < CALL_COUNT_MIN {
+        rows = vec![test.lengths; ROW_COUNTS.0];
+    }
+    let equal_count = rows.iter().filter(|row| is_near(row.output, test.lengths.output, 0.05)).count();
+    if 2 * equal_count > rows.len() {
+        rows = (0..).zip(rows).map(|(index, row)| spread(row, index)).collect();
+    }
+    rows
+}
+
+impl FittedServer {
+    /// Fits the server of the model `name` to the calls in spans.
+    pub(crate) fn of_calls(
+        name: &str,
+        evidence: &Evidence,
+        calls: &[GeneratedCall],
+        level: f64,
+        known: KnownServer,
+    ) -> Option<FittedServer> {
+        let fit = evidence.fit(known)?;
+        let mean = |tokens: fn(&GeneratedCall) -> f64| calls.iter().map(tokens).collect::<Sample>().mean_s();
+        let lengths = Lengths {
+            input: mean(|call| call.lengths.input),
+            cached: mean(|call| call.lengths.cached),
+            output: mean(|call| call.lengths.output),
+        };
+        let measured_call_count = level / f64::from(fit.config.replica_count);
+        let (name, call_count) = (name.to_owned(), calls.len());
+        Some(FittedServer {
+            name,
+            fit,
+            known,
+            measured_call_count,
+            lengths,
+            input_tokens_max: lengths.input,
+            call_count,
+            tool: Tool::default(),
+        })
+    }
+}
+
+/// The number of calls in progress in a test.
+fn level((test, generation): Test<'_>) -> f64 {
+    match test.pacing {
+        Pacing::Closed => test.whole.user_count().into(),
+        _ if generation.calls.is_empty() => test.whole.pressure(),
+        _ => levels(&generation.calls, 0.5).mean_s(),
+    }
+}
+
+/// Fits closed loops of uncached calls with the same lengths, unless calls have waited for a slot or for memory.
+fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
+    let (lengths, replica_count) = (tests[0].1.lengths, f64::from(known.replica_count.unwrap_or(1)));
+    let point = |test: &Test<'_>| {
+        let own = test.1.lengths;
+        let is_alike = is_near(own.input, lengths.input, 0.1) && is_near(own.output, lengths.output, 0.1);
+        let concurrency = level(*test) / replica_count;
+        (test.0.pacing == Pacing::Closed && is_alike && own.cached == 0.0 && concurrency >= 1.0).then_some(
+            CurvePoint {
+                concurrency,
+                first_token_s: test.1.first_token_s,
+                latency_s: test.0.whole.answers.mean_s,
+            },
+        )
+    };
+    let points: Vec<CurvePoint> =
+        tests.iter().map(point).collect::<Option<_>>().filter(|points: &Vec<_>| points.len() > 1)?;
+    // Without such waits, a call waits on average for the prefill of at most half of the others.
+    let has_waited = |point: &CurvePoint| {
+        let most_s = points[0].first_token_s * (point.concurrency + 1.0) / (points[0].concurrency + 1.0);
+        let reaches = |limit: Option<u32>, each: f64| {
+            limit.is_some_and(|limit| point.concurrency * each > limit.into())
+        };
+        point.first_token_s > (1.3 * most_s).max(0.2 * point.latency_s)
+            || reaches(known.running_max, 1.0)
+            || reaches(known.kv_tokens, lengths.input + lengths.output / 2.0)
+    };
+    let fit = (!points.iter().any(has_waited)).then(|| fit_curve(&points, lengths.input, lengths.output))?;
+    let timing = fit.config.timing;
+    (timing.step_s + timing.batch_s > 0.0).then_some(Fit { config: known.config(timing), ..fit })
+}
+
+fn evidence(tests: &[Test<'_>]) -> Evidence {
+    let mut evidence = Evidence::default();
+    let chosen = || tests.iter().rev().step_by(tests.len().div_ceil(TEST_COUNT_MAX));
+    for (test, generation) in chosen() {
+        let count = (REPLAYED_COUNT_MAX / chosen().count()).max(4 * test.whole.user_count() as usize);
+        match window(&generation.calls, count.min(REPLAYED_COUNT_MAX)) {
+            ([], _) => evidence.add_summary(test, generation),
+            (calls, measured) => evidence.add_calls(calls, measured),
+        }
+    }
+    evidence
+}

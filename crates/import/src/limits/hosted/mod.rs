@@ -1,0 +1,31 @@
+//! Fits a self-hosted model to load tests, to records of single requests, or to spans.
+
+mod evidence;
+mod load_tests;
+pub(crate) mod spans;
+mod summary;
+
+use ceiling_serving::fit::Fit;
+
+pub(crate) use self::evidence::{Evidence, window};
+pub(crate) use self::load_tests::{CALL_COUNT_MIN, REPLAYED_COUNT_MAX, TestFit, of_load_tests};
+use crate::read::record::{KnownServer, Lengths, Tool};
+
+/// A server that was fitted to measurements.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct FittedServer {
+    /// The name of its model in the scenario.
+    pub(crate) name: String,
+    pub(crate) fit: Fit,
+    pub(crate) known: KnownServer,
+    /// The most calls in progress per replica.
+    pub(crate) measured_call_count: f64,
+    /// The mean tokens of the measured calls.
+    pub(crate) lengths: Lengths,
+    /// The mean input tokens of the test with the longest prompts.
+    pub(crate) input_tokens_max: f64,
+    /// The number of measured calls.
+    pub(crate) call_count: usize,
+    /// The tool for a further test.
+    pub(crate) tool: Tool,
+}

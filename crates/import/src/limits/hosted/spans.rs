@@ -1,0 +1,62 @@
+//! Fits a self-hosted model to the calls of each model that slows down under load without a limit that explains it.
+
+use super::FittedServer;
+use super::evidence::{Evidence, window};
+use crate::limits::slowdown::slowdown_of_calls;
+use crate::limits::token_fit::{Law, terms};
+use crate::read::record::{GeneratedCall, KnownServer, Lengths, levels};
+use crate::requests::{Label, Node, Outcome, Requests};
+
+/// The most recordings, and the most calls of all together, that a fit replays.
+const RECORDING_COUNT_MAX: usize = 4;
+const REPLAYED_COUNT_MAX: usize = 2_400;
+/// With fewer calls at once, a slowdown has another cause than batching.
+const LEVEL_MIN: f64 = 3.0;
+/// A fit is used if its error is at most this, and at most this fraction of the error of a latency that ignores the load.
+/// The noisy latencies of a provider's API fail this test.
+const ERROR_RATIO_MAX: f64 = 0.2;
+const RELATIVE_ERROR_MAX: f64 = 0.7;
+
+/// Returns the server of the model `label`, if one explains the durations of its calls.
+pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> Option<FittedServer> {
+    let is_call = |(index, node): &(u32, &Node)| {
+        node.label == label && node.outcome == Outcome::Done && requests.is_leaf(*index)
+    };
+    let nodes = || (0..).zip(&requests.nodes).filter(is_call);
+    slowdown_of_calls(requests, label)?;
+    let mut recordings: Vec<Vec<GeneratedCall>> = vec![Vec::new(); requests.recording_count];
+    for (index, node) in nodes().filter(|(_, node)| node.recorded_ns() > 0) {
+        let cached = f64::from(node.tokens.cache_read);
+        let lengths =
+            Lengths::new(Some(node.new_tokens() + cached), Some(cached), Some(node.tokens.output.into()));
+        let Some((recording, lengths)) = requests.request_of(index).recording.zip(lengths) else { continue };
+        let (start_s, latency_s) = (node.start_ns as f64 / 1e9, Some(node.recorded_ns() as f64 / 1e9));
+        recordings[usize::from(recording)].push(GeneratedCall {
+            start_s,
+            lengths,
+            first_token_s: None,
+            latency_s,
+        });
+    }
+    recordings.retain(|calls| !calls.is_empty());
+    // Calls without tokens would be missing from the load.
+    (10 * recordings.iter().map(Vec::len).sum::<usize>() >= 9 * nodes().count().max(1)).then_some(())?;
+    recordings.iter_mut().for_each(|calls| calls.sort_by(|one, other| one.start_s.total_cmp(&other.start_s)));
+    recordings.sort_by_cached_key(|calls| std::cmp::Reverse(levels(calls, 0.5).mean_s().to_bits()));
+    let chosen = || recordings.iter().step_by(recordings.len().div_ceil(RECORDING_COUNT_MAX));
+    let mut evidence = Evidence::default();
+    for (calls, measured) in chosen().map(|calls| window(calls, REPLAYED_COUNT_MAX / chosen().count())) {
+        evidence.add_calls(calls, measured);
+    }
+    let level = levels(&recordings[0], 0.5).quantile(0.9);
+    (level >= LEVEL_MIN).then_some(())?;
+    let server =
+        FittedServer::of_calls(requests.labels.text(label), &evidence, &recordings.concat(), level, known)?;
+    let points = || nodes().map(|(_, node)| (terms(node), node.recorded_ns().max(1) as f64 / 1e9));
+    let law = Law::of(points());
+    let errors = points().map(|(terms, seconds)| libm::log(law.seconds(terms) / seconds));
+    let plain_error_ratio = (errors.map(|error| error * error).sum::<f64>() / points().count() as f64).sqrt();
+    Some(server).filter(|server| {
+        server.fit.error_ratio <= ERROR_RATIO_MAX.min(RELATIVE_ERROR_MAX * plain_error_ratio)
+    })
+}

@@ -1,0 +1,126 @@
+//! Reads the results of AIPerf: the summary `profile_export_aiperf.json`, and the requests in `profile_export.jsonl`.
+
+use serde_json::Value;
+
+use super::generated::Calls;
+use super::load_timeline::Outcome;
+use super::load_totals::{Times, Totals};
+use super::{Parser, ReadOptions, Reader};
+use crate::read::fields::{field, is_true, list, number, text};
+use crate::read::record::{GeneratedCall, Generation, LeftOut, Lengths, LoadTest, Pacing, Record, Tool};
+
+pub(super) const READER: &Reader = &Reader::new(
+    "aiperf",
+    "AIPerf",
+    &[
+        &["input_config", "request_latency.avg|error_request_count.avg"],
+        &["metadata.request_start_ns", "metrics"],
+    ],
+    // A test with a warm-up also writes a summary of that, which only its directory distinguishes.
+    |name| Box::new(AiPerf { is_warm_up: name.replace('\\', "/").contains("phases/warmup/"), calls: None }),
+);
+
+const QUANTILES: [(f64, &str); 6] =
+    [(0.25, "p25"), (0.5, "p50"), (0.75, "p75"), (0.9, "p90"), (0.95, "p95"), (0.99, "p99")];
+
+struct AiPerf {
+    is_warm_up: bool,
+    calls: Option<Calls>,
+}
+
+impl Parser for AiPerf {
+    fn read(&mut self, document: &Value, _options: &ReadOptions, record: &mut Record) {
+        record.read_count += 1;
+        if self.is_warm_up
+            || text(document, &["metadata.benchmark_phase"]).is_some_and(|phase| phase == "warmup")
+        {
+            return record.skip(LeftOut::Aside);
+        }
+        let Some(start_ns) = number(document, &["metadata.request_start_ns"]) else {
+            return summary(document).add_to(record);
+        };
+        let calls = self.calls.get_or_insert_default();
+        if field(document, &["error"]).is_some() || is_true(document, &["metadata.was_cancelled"]) {
+            return calls.add_failure(Outcome::of_http(
+                &text(document, &["error.code"]).unwrap_or_default(),
+                Some(false),
+            ));
+        }
+        let metric = |name: &str| number(document, &[&format!("metrics.{name}.value")]);
+        let latency_s = metric("request_latency").map(|ms| ms / 1e3);
+        let call = lengths(metric, None).filter(|_| latency_s.is_some()).map(|lengths| GeneratedCall {
+            start_s: start_ns / 1e9,
+            lengths,
+            // Without streaming there is no time to first token, and no server is fitted.
+            first_token_s: Some(metric("time_to_first_token").unwrap_or(0.0) / 1e3),
+            latency_s,
+        });
+        calls.add(call, record);
+    }
+
+    fn finish(&mut self, record: &mut Record) {
+        if let Some(calls) = self.calls.take() {
+            LoadTest { lacks_settings: true, ..calls.into_test(Tool::AiPerf) }.add_to(record);
+        }
+    }
+}
+
+fn lengths(metric: impl Fn(&str) -> Option<f64>, prefix_tokens: Option<f64>) -> Option<Lengths> {
+    let cached = metric("usage_prompt_cache_read_tokens").or(prefix_tokens);
+    Lengths::new(metric("input_sequence_length"), cached, metric("output_sequence_length"))
+}
+
+fn summary(document: &Value) -> LoadTest {
+    let mean = |name: &str| number(document, &[&format!("{name}.avg")]);
+    let phases = list(document, &["input_config.phases"]).unwrap_or_default();
+    let load = phases
+        .iter()
+        .find(|phase| phase["kind"] == "profiling")
+        .or_else(|| field(document, &["input_config.loadgen"]));
+    let setting = |names: &[&str]| number(load?, names).filter(|value| *value > 0.0);
+    let (rate_hz, users) = (setting(&["rate", "request_rate"]), setting(&["concurrency"]));
+    let quantile = |(ratio, name): &(f64, &str)| {
+        Some((*ratio, number(document, &[&format!("request_latency.{name}")])? / 1e3))
+    };
+    let times = Times {
+        mean_s: mean("request_latency").unwrap_or(0.0) / 1e3,
+        quantiles_s: QUANTILES.iter().filter_map(quantile).collect(),
+    };
+    let [answer_count, failed_count] =
+        ["request_count", "error_request_count"].map(|name| mean(name).unwrap_or(0.0));
+    let count = answer_count + failed_count;
+    let request_hz =
+        mean("benchmark_duration").map(|length_s| count / length_s).or_else(|| mean("request_throughput"));
+    let totals = Totals {
+        count: count as u64,
+        failed_count: failed_count as u64,
+        request_hz: request_hz.unwrap_or(0.0),
+        times: times.clone(),
+    };
+    let mut whole = totals.with_answers(times).with_users(users.map(|users| users.min(count)));
+    let rejected = list(document, &["error_summary"]).unwrap_or_default().iter().filter_map(|error| {
+        let outcome = Outcome::of_http(&text(error, &["error_details.code"])?, Some(false));
+        number(error, &["count"]).filter(|_| outcome == Outcome::Rejected)
+    });
+    (whole.rejected_count, whole.failure_s) = (rejected.sum::<f64>() as u64, 0.0);
+    let prefixes =
+        ["input_config.datasets.0.prefix_prompts.length", "input_config.input.prompt.prefix_prompt.length"];
+    let first_token_s = mean("time_to_first_token").map(|ms| ms / 1e3);
+    let pacing = match (rate_hz, users) {
+        (Some(_), _) => Pacing::Open("AIPerf has set a request rate"),
+        (None, Some(_)) => Pacing::Closed,
+        (None, None) => Pacing::Unclear,
+    };
+    LoadTest {
+        pacing,
+        offered_hz: rate_hz.unwrap_or(0.0),
+        timed_think_s: (pacing == Pacing::Closed).then_some(0.0),
+        whole,
+        generation: Generation::of_means(
+            Tool::AiPerf,
+            lengths(mean, number(document, &prefixes)),
+            first_token_s,
+        ),
+        ..LoadTest::default()
+    }
+}

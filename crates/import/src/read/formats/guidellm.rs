@@ -1,0 +1,189 @@
+//! Reads the JSON report of GuideLLM from version 0.2, and its CSV report with three heading rows. Each benchmark is one test.
+
+use ceiling_tables::internal::{Lines, Table, TableDefect};
+use serde_json::{Map, Value, json};
+
+use super::load_timeline::Outcome;
+use super::load_totals::{Times, Totals, column, decimal};
+use super::reader::advance;
+use super::{ReadOptions, Reader, Tables};
+use crate::read::fields::{field, list, number, text};
+use crate::read::record::{
+    GeneratedCall, Generation, Lengths, LoadTest, Pacing, Record, Resolution, Tool, refuse_empty,
+};
+
+pub(super) const READER: &Reader = &Reader {
+    tables: Tables::Own { is_header, read: read_table },
+    ..Reader::new(
+        "guidellm",
+        "GuideLLM",
+        &[&["benchmarks.0.metrics.request_latency", "benchmarks.0.requests"]],
+        |_| Box::new(read),
+    )
+};
+
+/// For the columns of the CSV report: their three headings, and the field of a benchmark that they stand for.
+const COLUMNS: [([&str; 3], &str); 9] = [
+    (["Request Counts", "Successful", ""], "request_totals.successful"),
+    (["Request Counts", "Errored", ""], "request_totals.errored"),
+    (["Request Counts", "Incomplete", ""], "request_totals.incomplete"),
+    (["Request Latency", "Successful Sec", "Mean"], "metrics.request_latency.successful.mean"),
+    (["Request Latency", "Successful Sec", "Median"], "metrics.request_latency.successful.median"),
+    (["Time to First Token", "Successful ms", "Mean"], "metrics.time_to_first_token_ms.successful.mean"),
+    (["Server Throughput", "Successful Requests/Sec", "Mean"], "metrics.requests_per_second.successful.mean"),
+    (["Token Metrics", "Successful Input Tokens", "Mean"], "metrics.prompt_token_count.successful.mean"),
+    (["Token Metrics", "Successful Output Tokens", "Mean"], "metrics.output_token_count.successful.mean"),
+];
+
+const QUANTILES: [(f64, &str); 6] = [
+    (0.25, "percentiles.p25"),
+    (0.5, "median"),
+    (0.75, "percentiles.p75"),
+    (0.9, "percentiles.p90"),
+    (0.95, "percentiles.p95"),
+    (0.99, "percentiles.p99"),
+];
+
+fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
+    let prefix_tokens = number(document, &["config.spec.data.0.prefix_buckets.0.prefix_tokens"]);
+    let benchmarks = list(document, &["benchmarks"]).unwrap_or_default();
+    if benchmarks.is_empty() {
+        refuse_empty(record);
+    }
+    for benchmark in benchmarks {
+        record.read_count += 1;
+        LoadTest { resolution: Resolution::Requests, ..test(benchmark, prefix_tokens) }.add_to(record);
+    }
+}
+
+fn is_header(names: &[String]) -> bool {
+    ["runinfo", "requestcounts", "requestlatency"].iter().all(|name| column(names, &[name]).is_some())
+}
+
+fn read_table(
+    mut table: Table,
+    lines: &mut Lines<'_>,
+    _options: &ReadOptions,
+    record: &mut Record,
+) -> Result<(), TableDefect> {
+    let mut headings = vec![table.names().to_vec()];
+    while headings.len() < 3 && advance(&mut table, lines, record)? {
+        headings.push((0..headings[0].len()).map(|index| table.field(index).to_owned()).collect());
+    }
+    let position = |names: [&str; 3]| {
+        (0..headings[0].len()).find(|index| {
+            headings.iter().zip(names).all(|(row, name)| row[*index].trim().eq_ignore_ascii_case(name))
+        })
+    };
+    let (strategy, columns) =
+        (position(["Benchmark", "Strategy", ""]), COLUMNS.map(|(names, field)| (position(names), field)));
+    while advance(&mut table, lines, record)? {
+        record.read_count += 1;
+        let value = |(index, field): &(Option<usize>, &str)| {
+            Some(((*field).to_owned(), json!(decimal(&table, table.field((*index)?))?)))
+        };
+        let mut benchmark: Map<String, Value> = columns.iter().filter_map(value).collect();
+        let strategy = strategy.map_or("", |index| table.field(index));
+        let (kind, load) = strategy.split_once('@').unwrap_or((strategy, ""));
+        let key = if kind == "concurrent" {
+            "streams"
+        } else if kind == "throughput" {
+            "cap"
+        } else {
+            "rate"
+        };
+        benchmark.insert("config".to_owned(), json!({ "strategy": { "type": kind, key: load } }));
+        test(&benchmark.into(), None).add_to(record);
+    }
+    Ok(())
+}
+
+fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
+    let metric =
+        |name: &str, statistic: &str| number(benchmark, &[&format!("metrics.{name}.successful.{statistic}")]);
+    let total = |status: &str| {
+        let names = [format!("metrics.request_totals.{status}"), format!("request_totals.{status}")];
+        number(benchmark, &names.each_ref().map(String::as_str)).unwrap_or(0.0) as u64
+    };
+    let strategy = field(benchmark, &["config.strategy", "args.strategy"]).unwrap_or(&Value::Null);
+    let (pacing, users) = match text(strategy, &["type"]).as_deref() {
+        Some("synchronous") => (Pacing::Closed, Some(1.0)),
+        Some("concurrent") => (Pacing::Closed, number(strategy, &["streams"])),
+        Some("constant" | "poisson") => (Pacing::Open("GuideLLM has set a request rate"), None),
+        _ => (Pacing::Unclear, None),
+    };
+    let times = Times {
+        mean_s: metric("request_latency", "mean").unwrap_or(0.0),
+        quantiles_s: QUANTILES
+            .iter()
+            .filter_map(|(ratio, name)| Some((*ratio, metric("request_latency", name)?)))
+            .collect(),
+    };
+    let (answer_count, failed_count) = (total("successful"), total("errored"));
+    // A time limit cuts off the requests in progress, and the reported rate omits them.
+    let by_users = users.filter(|_| total("incomplete") > 0).map(|users| users / times.mean_s);
+    let answer_hz = by_users.or_else(|| metric("requests_per_second", "mean")).unwrap_or(0.0);
+    let count = answer_count.saturating_add(failed_count);
+    let totals = Totals {
+        count,
+        failed_count,
+        request_hz: answer_hz * count as f64 / answer_count.max(1) as f64,
+        times: times.clone(),
+    };
+    let mut whole = totals.with_answers(times).with_users(users);
+    let requests = |status: &str| list(benchmark, &[&format!("requests.{status}")]).unwrap_or_default();
+    let is_rejected = |one: &&Value| {
+        text(one, &["info.error", "error"])
+            .is_some_and(|error| Outcome::of_error(&error) == Outcome::Rejected)
+    };
+    (whole.rejected_count, whole.failure_s) =
+        (requests("errored").iter().filter(is_rejected).count() as u64, 0.0);
+    let cached: Vec<f64> =
+        requests("successful").iter().filter_map(|one| number(one, &["cached_tokens"])).collect();
+    let cached =
+        (!cached.is_empty()).then(|| cached.iter().sum::<f64>() / cached.len() as f64).or(prefix_tokens);
+    let lengths =
+        Lengths::new(metric("prompt_token_count", "mean"), cached, metric("output_token_count", "mean"));
+    let first_token_s = metric("time_to_first_token_ms", "mean").map(|ms| ms / 1e3);
+    let generation = Generation::of_means(Tool::GuideLlm, lengths, first_token_s).map(|means| {
+        let answered = requests("successful").iter().filter_map(|one| answered_call(one, means.lengths));
+        let cut_off = requests("incomplete").iter().filter_map(|one| {
+            Some(GeneratedCall {
+                start_s: start_s(one)?,
+                lengths: means.lengths,
+                first_token_s: None,
+                latency_s: None,
+            })
+        });
+        // A report may have only a sample of its requests.
+        let calls =
+            answered.chain(cut_off).filter(|_| requests("successful").len() as u64 >= answer_count).collect();
+        means.with_calls(calls)
+    });
+    LoadTest {
+        pacing,
+        offered_hz: number(strategy, &["rate"]).unwrap_or(0.0),
+        timed_think_s: (pacing == Pacing::Closed).then_some(0.0),
+        whole,
+        generation,
+        ..LoadTest::default()
+    }
+}
+
+fn answered_call(request: &Value, means: Lengths) -> Option<GeneratedCall> {
+    let cached = number(request, &["cached_tokens"]).unwrap_or(means.cached);
+    Some(GeneratedCall {
+        start_s: start_s(request)?,
+        lengths: Lengths::new(
+            number(request, &["prompt_tokens"]),
+            Some(cached),
+            number(request, &["output_tokens"]),
+        )?,
+        first_token_s: number(request, &["time_to_first_token_ms"]).map(|ms| ms / 1e3),
+        latency_s: Some(number(request, &["request_latency"])?),
+    })
+}
+
+fn start_s(request: &Value) -> Option<f64> {
+    number(request, &["request_start_time", "start_time"])
+}

@@ -1,0 +1,69 @@
+//! Reads Jaeger's JSON, as its API returns it and its UI downloads it. Times are in microseconds.
+
+use serde_json::Value;
+
+use super::{ReadOptions, Reader};
+use crate::read::fields::{entries, field, list, scaled, text};
+use crate::read::record::{LeftOut, Record, id_of};
+use crate::read::vocabulary::{Attributes, Facts, Field, Origin, SourceSpan};
+
+const LISTS: &[&str] = &["data"];
+
+pub(super) const READER: &Reader = &Reader {
+    lists: LISTS,
+    ..Reader::new(
+        "jaeger",
+        "Jaeger traces",
+        &[&["spans.0.spanID", "spans.0.operationName", "spans.0.startTime", "spans.0.duration"]],
+        |_| Box::new(read),
+    )
+};
+
+fn read(document: &Value, _: &ReadOptions, record: &mut Record) {
+    for trace in entries(document, LISTS) {
+        match list(trace, &["spans"]) {
+            Some(spans) => spans.iter().for_each(|span| add(span, trace, record)),
+            None => record.skip_entry(LeftOut::Unreadable),
+        }
+    }
+}
+
+fn add(span: &Value, trace: &Value, record: &mut Record) {
+    let process = field(span, &["process"]).or_else(|| trace["processes"].get(&*text(span, &["processID"])?));
+    let (process, tags) = (process.unwrap_or(&Value::Null), Attributes::of(field(span, &["tags"])));
+    let [service, scope] =
+        [text(process, &["serviceName"]), tags.text(&["otel.scope.name", "otel.library.name"])];
+    let resource = Attributes::of(field(process, &["tags"]));
+    let origin = Origin::of(&resource, &service.unwrap_or_default(), &scope.unwrap_or_default(), record);
+    let mut facts = Facts::of(tags.clone());
+    facts.set(Field::Error, tags.text(&["error"]).filter(|error| error != "false"));
+    facts.add_message(tags.text(&["otel.status_description"]));
+    for log in list(span, &["logs"]).unwrap_or_default() {
+        facts.add_event(&Attributes::of(field(log, &["fields"])));
+    }
+    // A link to another trace is a reference too, but no parent.
+    let references = list(span, &["references"]).unwrap_or_default().iter();
+    let inside = references.filter(|one| [0, hex_id(span, "traceID")].contains(&hex_id(one, "traceID")));
+    let parent = inside.min_by_key(|one| one["refType"] != "CHILD_OF");
+    let start_ns = scaled(span, &["startTime"], 1_000);
+    SourceSpan {
+        trace: hex_id(span, "traceID").max(1),
+        id: hex_id(span, "spanID"),
+        parent: parent.map_or_else(|| hex_id(span, "parentSpanID"), |parent| hex_id(parent, "spanID")),
+        start_ns,
+        end_ns: start_ns
+            .zip(scaled(span, &["duration"], 1_000))
+            .map(|(start_ns, ns)| start_ns.saturating_add(ns)),
+        name: text(span, &["operationName"]).unwrap_or_default(),
+        is_client: tags.text(&["span.kind"]).is_some_and(|kind| kind == "client"),
+        origin,
+        input: None,
+        facts,
+    }
+    .add_entry(record);
+}
+
+/// Jaeger may omit the leading zeros of an ID.
+fn hex_id(object: &Value, name: &str) -> u64 {
+    text(object, &[name]).map_or(0, |id| id_of(id.trim_start_matches('0')))
+}

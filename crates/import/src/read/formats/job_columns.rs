@@ -1,0 +1,255 @@
+//! Finds the columns of a job log, by their common names or by `--column`, and parses their values.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use ceiling_tables::internal::Table;
+use ceiling_tables::internal::excerpt;
+
+pub(crate) use super::job_names::JobColumn;
+use super::job_names::{DATE_NAMES, USUAL_NAMES};
+use super::job_numbers::DecimalMarks;
+use super::job_units::{
+    header_matches, is_iso_duration, is_stem_of, parse_duration_s, unit_warning, without_unit,
+};
+use crate::read::clock::{Clock, Instant, parse_in_unit};
+use crate::read::record::Record;
+
+/// A column mapping from the command line, such as `started=began_at`.
+pub(crate) type NamedColumn = (JobColumn, String);
+
+/// Returns the column with this command-line name.
+pub(crate) fn job_column(name: &str) -> Option<JobColumn> {
+    USUAL_NAMES.iter().find(|(_, usual)| usual[0] == name).map(|(column, _)| *column)
+}
+
+/// Returns the command-line names of all columns.
+pub(crate) fn job_column_names() -> Vec<&'static str> {
+    USUAL_NAMES.iter().map(|(_, usual)| usual[0]).collect()
+}
+
+/// The layout of a job log: the index of each column and, if its name has a unit suffix, that unit in nanoseconds.
+#[derive(Debug, Default)]
+pub(super) struct Columns {
+    indices: BTreeMap<JobColumn, (usize, Option<i64>)>,
+    /// For time columns whose date is in a separate column, the index of that column.
+    dates: BTreeMap<JobColumn, usize>,
+    /// The decimal marks of the duration columns, where known.
+    decimal_marks: DecimalMarks,
+}
+
+impl Columns {
+    /// Finds the columns in a header. Returns `None` if a mapped column is missing, or if start and end times cannot be
+    /// derived.
+    pub(super) fn of(names: &[String], named: &[NamedColumn]) -> Option<Columns> {
+        let mut columns = Columns::default();
+        let headers: Vec<(String, Option<i64>)> = names.iter().map(|name| without_unit(name)).collect();
+        let mut add = |column: JobColumn, index: usize| {
+            columns.indices.insert(column, (index, headers[index].1));
+        };
+        let mut taken: Vec<usize> = Vec::new();
+        for (column, name) in named {
+            let index = names.iter().position(|header| header.trim().eq_ignore_ascii_case(name.trim()))?;
+            taken.push(index);
+            add(*column, index);
+        }
+        for (column, usual) in &USUAL_NAMES {
+            if named.iter().any(|(other, _)| other == column) {
+                continue;
+            }
+            // In Slurm's accounting, `Group` is the user's Unix group.
+            let mut usual = usual.iter().filter(|usual| **usual != "group" || slurm_id(names).is_none());
+            let index = usual.find_map(|usual| {
+                let is_match = |index: &usize| header_matches(&headers[*index], *column, usual);
+                (0..names.len()).find(|index| !taken.contains(index) && is_match(index))
+            });
+            if let Some(index) = index {
+                taken.push(index);
+                add(*column, index);
+            }
+        }
+        for (column, usual) in DATE_NAMES {
+            let index =
+                usual.iter().find_map(|usual| headers.iter().position(|(stem, _)| is_stem_of(stem, usual)));
+            let index =
+                index.filter(|index| columns.indices.get(&column).is_some_and(|(header, _)| header != index));
+            columns.dates.extend(index.map(|index| (column, index)));
+        }
+        let has = |column: JobColumn| columns.indices.contains_key(&column);
+        let has_end = has(JobColumn::Ended) || has(JobColumn::Duration);
+        let is_log = has_end && (has(JobColumn::Started) || has(JobColumn::Queued) || has(JobColumn::Ended));
+        is_log.then_some(columns)
+    }
+
+    /// Sets the decimal marks of the duration columns.
+    pub(super) fn with_decimal_marks(mut self, marks: &DecimalMarks) -> Columns {
+        self.decimal_marks.clone_from(marks);
+        self
+    }
+
+    pub(super) fn has(&self, column: JobColumn) -> bool {
+        self.indices.contains_key(&column)
+    }
+
+    /// Returns the unit in the column's header, in nanoseconds.
+    pub(super) fn unit_ns(&self, column: JobColumn) -> Option<i64> {
+        self.indices.get(&column)?.1
+    }
+
+    /// Returns the column's header, shortened for messages.
+    pub(super) fn name(&self, table: &Table, column: JobColumn) -> String {
+        self.indices.get(&column).map_or_else(String::new, |(index, _)| excerpt(&table.names()[*index]))
+    }
+
+    pub(super) fn text<'t>(&self, table: &'t Table, column: JobColumn) -> &'t str {
+        let text = self.indices.get(&column).map_or("", |(index, _)| table.field(*index).trim());
+        let is_none =
+            ["null", "none", "nan", "n/a", "nil", "-"].iter().any(|none| text.eq_ignore_ascii_case(none));
+        if is_none { "" } else { text }
+    }
+
+    /// Parses the column of the current row as a duration in nanoseconds.
+    pub(super) fn elapsed_ns(&self, table: &Table, column: JobColumn) -> Option<i64> {
+        let (_, unit_ns) = self.indices.get(&column)?;
+        let text = self.text(table, column);
+        let mark = self.decimal_marks.get(&column).filter(|_| !text.contains(':') && !is_iso_duration(text));
+        let number = match mark {
+            Some(mark) => Cow::Owned(mark.plain_numbers(text)),
+            None => table.decimals().number(text).ok()?,
+        };
+        let ns = match number.parse::<f64>() {
+            Ok(number) => number * unit_ns.unwrap_or(1_000_000_000) as f64,
+            Err(_) => parse_duration_s(&number)? * 1e9,
+        };
+        (ns.is_finite() && ns >= 0.0).then_some(ns as i64)
+    }
+
+    /// Returns the text of a timestamp. A bare time of day is combined with the date from its date column.
+    pub(super) fn stamp<'t>(&self, table: &'t Table, column: JobColumn) -> Cow<'t, str> {
+        let text = self.text(table, column);
+        let Some(date) = self.dates.get(&column).filter(|_| is_time_of_day(text)) else {
+            return Cow::Borrowed(text);
+        };
+        // Spreadsheets append midnight to a date, so remove it.
+        let date = table.field(*date).trim();
+        let midnight = date.split_once([' ', 'T']).filter(|(_, rest)| is_time_of_day(rest));
+        Cow::Owned(format!("{} {text}", midnight.map_or(date, |(day, _)| day)))
+    }
+
+    /// Parses the column of the current row as a timestamp, using the unit in its header if there is one.
+    pub(super) fn instant(&self, table: &Table, column: JobColumn, clock: &Clock) -> Option<Instant> {
+        let (_, unit_ns) = self.indices.get(&column)?;
+        let text = self.text(table, column);
+        if let Cow::Owned(stamp) = self.stamp(table, column) {
+            return clock.read(&stamp);
+        }
+        let number = table.decimals().number(text).ok();
+        let number = number.as_deref().unwrap_or(text);
+        let counted = unit_ns.and_then(|unit_ns| parse_in_unit(number, unit_ns)).map(Instant::exact);
+        counted.or_else(|| clock.read(number)).or_else(|| clock.read(text))
+    }
+
+    /// Returns a note that lists the header chosen for each column.
+    pub(super) fn sentence(&self, names: &[String]) -> String {
+        let one = |(column, (index, _)): (&JobColumn, &(usize, Option<i64>))| {
+            let known =
+                USUAL_NAMES.iter().find(|(other, _)| other == column).map_or("", |(_, usual)| usual[0]);
+            format!("{known} = {}", excerpt(&names[*index]))
+        };
+        format!("columns: {}", self.indices.iter().map(one).collect::<Vec<String>>().join(", "))
+    }
+
+    /// Returns `true` if the timestamps of this row are spreadsheet day counts. For example, 46091.33 is in March 2026.
+    pub(super) fn counts_days(&self, table: &Table) -> bool {
+        let is_day = |column: JobColumn| {
+            let has_unit = self.indices.get(&column).is_some_and(|(_, unit_ns)| unit_ns.is_some());
+            let number = table.decimals().number(self.text(table, column)).ok();
+            let day = number.filter(|text| text.contains('.')).and_then(|text| text.parse::<f64>().ok());
+            !has_unit && day.is_some_and(|day| (30_000.0..80_000.0).contains(&day))
+        };
+        [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].into_iter().any(is_day)
+    }
+
+    /// Returns the headers of the columns whose numbers are assumed to be seconds. The length of a Unix timestamp
+    /// determines its unit, and a duration between two timestamps is not read.
+    fn without_units(&self, table: &Table) -> Vec<String> {
+        let is_guessed = |(column, (_, unit_ns)): &(&JobColumn, &(usize, Option<i64>))| {
+            let text = self.text(table, **column);
+            let number =
+                table.decimals().number(text).map_or_else(|_| text.replace(',', "."), Cow::into_owned);
+            let is_read = match column {
+                JobColumn::Duration => !(self.has(JobColumn::Started) && self.has(JobColumn::Ended)),
+                JobColumn::Wait => !(self.has(JobColumn::Queued) && self.has(JobColumn::Started)),
+                _ => !column.is_text() && number.split('.').next().is_some_and(|whole| whole.len() < 9),
+            };
+            is_read && unit_ns.is_none() && number.parse::<f64>().is_ok()
+        };
+        self.indices.iter().filter(is_guessed).map(|(column, _)| self.name(table, *column)).collect()
+    }
+
+    /// Returns `true` if the only timestamp of a job has a name that does not say whether it is the start or the end.
+    fn guesses_end(&self, table: &Table) -> bool {
+        let is_plain =
+            ["time", "timestamp", "t"].contains(&&*without_unit(&self.name(table, JobColumn::Ended)).0);
+        is_plain && self.has(JobColumn::Duration) && !self.has(JobColumn::Started)
+    }
+
+    /// Returns `true` if the column holds only a time of day, and shares its date column with another column.
+    pub(super) fn is_undated(&self, table: &Table, column: JobColumn) -> bool {
+        let date = self.dates.get(&column);
+        let is_shared = self.dates.iter().any(|(other, index)| *other != column && Some(index) == date);
+        is_shared && is_time_of_day(self.text(table, column))
+    }
+
+    /// Returns `true` if the table is an event log, with only one timestamp per row.
+    pub(super) fn are_events(&self) -> bool {
+        let lacks = |column: JobColumn| !self.indices.contains_key(&column);
+        lacks(JobColumn::Started) && lacks(JobColumn::Queued) && lacks(JobColumn::Duration)
+    }
+}
+
+/// Reports what the header and the first row leave open.
+pub(super) fn report_guesses(columns: &Columns, table: &Table, named: &[NamedColumn], record: &mut Record) {
+    let is_named = |column: JobColumn| named.iter().any(|(other, _)| *other == column);
+    let names = columns.without_units(table);
+    if !names.is_empty() && !columns.counts_days(table) {
+        record.warn(unit_warning(&names, record.is_anonymous));
+    }
+    if columns.guesses_end(table) && !is_named(JobColumn::Ended) {
+        record.warn(
+            "the timestamp of a job is read as its end; if it is the start, use `--column started=NAME`",
+        );
+    }
+    if columns.has(JobColumn::Parent) && !is_named(JobColumn::Parent) {
+        record.guessed_parent = Some(columns.name(table, JobColumn::Parent));
+    }
+}
+
+/// Returns the index of the column of job IDs, if the table is from Slurm's `sacct`.
+pub(super) fn slurm_id(names: &[String]) -> Option<usize> {
+    names.iter().position(|name| ["jobid", "jobidraw"].iter().any(|id| name.trim().eq_ignore_ascii_case(id)))
+}
+
+/// Returns `true` for a time without a date, such as `8:30`, `08:30:00` or `8:30 PM`.
+fn is_time_of_day(text: &str) -> bool {
+    let clock = text.trim_end_matches(|character: char| {
+        character.is_alphabetic() || character == ' ' || character == '\u{202f}'
+    });
+    let parts: Vec<&str> = clock.split(':').collect();
+    let is_number =
+        |part: &&str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
+    (2..=3).contains(&parts.len()) && parts[0].len() <= 2 && parts.iter().all(is_number)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_explicitly_mapped_column_is_not_also_matched_by_name() {
+        let names = ["created_at", "finished_at"].map(str::to_owned);
+        let columns = Columns::of(&names, &[(JobColumn::Started, "created_at".to_owned())]);
+        let indices = columns.expect("it is a log").indices;
+        assert_eq!(indices.keys().collect::<Vec<_>>(), [&JobColumn::Started, &JobColumn::Ended]);
+    }
+}

@@ -1,0 +1,374 @@
+//! Reads job logs, which have one row per job with its queue, start and end times and, optionally, its worker.
+//!
+//! ```text
+//! queued,started,ended,worker,kind
+//! 2026-06-02T10:00:00Z,2026-06-02T10:13:19Z,2026-06-02T10:20:55Z,hive-3,test
+//! ```
+//!
+//! Columns are found by their common names, or mapped with `--column`.
+
+use ceiling_core::random::mixed;
+use ceiling_tables::internal::Lines;
+use ceiling_tables::internal::Table;
+use ceiling_tables::internal::TableDefect;
+use ceiling_tables::internal::excerpt;
+
+use super::event_log::EventLog;
+use super::job_columns::{Columns, JobColumn, NamedColumn, report_guesses, slurm_id};
+use super::job_names::{ATTEMPT, JOB_IDS, PIPELINE};
+use super::job_numbers::DecimalMarks;
+use super::job_units::folded;
+use super::lifecycle::Lifecycle;
+use super::reader::advance;
+use crate::read::clock::{Clock, Instant, slash_date_prefix};
+use crate::read::record::{JobLink, LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
+
+/// A job, independent of the input format.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Job<'t> {
+    pub(super) queued: Option<Instant>,
+    pub(super) started: Option<Instant>,
+    pub(super) ended: Option<Instant>,
+    pub(super) worker: &'t str,
+    /// Whether a worker took the job, according to evidence other than the times and the worker name.
+    pub(super) was_taken: Option<bool>,
+    pub(super) kind: &'t str,
+    pub(super) outcome: &'t str,
+    /// The ID of the round of jobs that started together with this one, or zero if there is none.
+    pub(super) round: u64,
+    /// The job's ID, or a hash of its whole row.
+    pub(super) id: u64,
+    pub(super) link: JobLink,
+    /// Whether the job is listed under a later attempt of its run.
+    pub(super) is_of_rerun: bool,
+}
+
+impl Job<'_> {
+    /// Returns whether a canceled job occupied a worker, or `None` if the log does not show it. Some logs, such as
+    /// GitHub's, set the start time to the queue time for a job that never left the queue.
+    fn has_run(&self) -> Option<bool> {
+        let Some((started, ended)) = self.started.zip(self.ended) else { return Some(false) };
+        if ended.not_before(started.ns) <= started.ns {
+            return Some(false);
+        }
+        if !NO_WORKER.iter().any(|none| none.eq_ignore_ascii_case(self.worker)) {
+            return Some(true);
+        }
+        self.was_taken.or(self.queued.is_none_or(|queued| queued.ns < started.ns).then_some(true))
+    }
+}
+
+/// The placeholders that logs write for a job without a worker.
+const NO_WORKER: [&str; 6] = ["", "-", "null", "none", "none assigned", "n/a"];
+/// The outcomes of jobs that were never meant to run.
+const SKIPPED: [&str; 2] = ["skipped", "upstream_failed"];
+/// The prefixes of the outcome of a canceled job. Slurm appends the user who canceled it.
+const CANCELLED: [&str; 5] = ["cancelled", "canceled", "aborted", "abgebrochen", "storniert"];
+/// The outcomes of failed jobs.
+const FAILED: [&str; 11] = [
+    "failure",
+    "failed",
+    "up_for_retry",
+    "error",
+    "timed_out",
+    "timeout",
+    "node_fail",
+    "out_of_memory",
+    "false",
+    "fehler",
+    "fehlgeschlagen",
+];
+const CANCELED_JOBS_NOTE: &str = "skipped canceled jobs that have no worker and whose start time equals \
+    their queue time; if they did run, the scenario underestimates worker utilization";
+
+/// Builds a job's link to its run or parent. The IDs include the pipeline, because Airflow names runs by their time,
+/// which is not unique across pipelines. They include the attempt, because a re-run keeps the ID of its run.
+pub(super) fn link(key: &str, parent: &str, pipeline: &str, attempt: &str) -> JobLink {
+    let id = |text: &str| if text.is_empty() { 0 } else { id_of(&format!("{pipeline}={text}={attempt}")) };
+    JobLink { key: id(key), parent: id(parent) }
+}
+
+/// Returns `true` for the number of any attempt after the first.
+pub(super) fn is_rerun(attempt: &str) -> bool {
+    attempt.parse::<f64>().is_ok_and(|number| number > 1.0)
+}
+
+/// Adds a job to the record, or counts it as skipped.
+pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
+    record.read_count += 1;
+    let outcome = job.outcome.to_lowercase();
+    let is_cancelled = CANCELLED.iter().any(|prefix| outcome.starts_with(prefix));
+    let has_run = if is_cancelled { job.has_run() } else { Some(!SKIPPED.contains(&outcome.as_str())) };
+    if has_run.is_none() && !record.notes.iter().any(|note| note == CANCELED_JOBS_NOTE) {
+        record.notes.push(CANCELED_JOBS_NOTE.to_owned());
+    }
+    if has_run != Some(true) {
+        return record.skip(LeftOut::Cancelled);
+    }
+    let Some(started) = job.started else { return record.skip(LeftOut::NeverBegan) };
+    let Some(ended) = job.ended else { return record.skip(LeftOut::NeverEnded) };
+    let queued_ns = job.queued.map(|queued| queued.ns);
+    // A re-run of the failed jobs lists the others again, with the times of the attempt in which they ran.
+    if job.is_of_rerun && queued_ns.is_some_and(|queued_ns| queued_ns >= ended.ns && queued_ns > started.ns) {
+        record.warn("jobs that a re-run has carried over from an earlier attempt do not count as work");
+        return record.skip(LeftOut::Aside);
+    }
+    let start_ns = started.not_before(queued_ns.unwrap_or(i64::MIN));
+    let end_ns = ended.not_before(start_ns);
+    // A worker runs one job at a time, so identical rows are duplicates. That does not follow if the job has no worker,
+    // or is shorter than the clock's resolution.
+    let is_known = !job.worker.is_empty() && job.id != 0 && start_ns != end_ns;
+    let id = if is_known { job.id } else { record.read_count };
+    let (kind, worker) = (record.names.of(job.kind), record.names.of("worker"));
+    if job.link != JobLink::default() {
+        record.job_links.insert(id, job.link);
+    }
+    record.add(Span {
+        trace: if job.round == 0 { id } else { job.round },
+        id,
+        parent: 0,
+        session: 0,
+        // `id_of` maps `0` to "no ID", but `0` is a valid worker name, so add a prefix.
+        instance: if job.worker.is_empty() { 0 } else { id_of(&format!("={}", job.worker)) },
+        queued_ns: queued_ns.filter(|queued_ns| *queued_ns <= start_ns),
+        start_ns,
+        end_ns,
+        kind: SpanKind::Job,
+        has_failed: FAILED.contains(&outcome.as_str()),
+        agent: worker,
+        service: Name::NONE,
+        name: kind,
+        step: Name::NONE,
+        tool: Name::NONE,
+        tokens: (0, 0),
+        file: 0,
+    });
+}
+
+/// Returns `true` if a table with these column names is a job log.
+pub(crate) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {
+    Columns::of(names, named).is_some()
+}
+
+/// The order of day and month in a table's dates with slashes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Dates {
+    /// The dates were read in the correct order, or have no slashes.
+    AsRead,
+    /// The dates start with the day, but were read as starting with the month.
+    DayFirst,
+    /// Every date is valid in both orders.
+    Unclear,
+}
+
+/// Reads the rows of a job log. If the result is not [`Dates::AsRead`], the caller must read the log again with the day
+/// first.
+pub(crate) fn read_jobs(
+    mut table: Table,
+    lines: &mut Lines<'_>,
+    named: &[NamedColumn],
+    clock: &Clock,
+    marks: &DecimalMarks,
+    record: &mut Record,
+) -> Result<Dates, TableDefect> {
+    let mut dates = Dates::AsRead;
+    let columns = Columns::of(table.names(), named).expect("the header was already recognized as a job log");
+    let columns = columns.with_decimal_marks(marks);
+    note(columns.sentence(table.names()), record);
+    // Slurm lists the steps of a job as extra rows, with a dot in the ID.
+    let slurm_id = slurm_id(table.names());
+    let (before, mut last_ns) = (record.spans.len(), None);
+    let mut rows: Option<(Rows, Clock)> = None;
+    let index = |name: &str| table.names().iter().position(|header| folded(header) == folded(name));
+    let link_indices = [JOB_IDS.into_iter().find_map(index), index(PIPELINE), index(ATTEMPT)];
+    while advance(&mut table, lines, record)? {
+        let (rows, clock) = rows.get_or_insert_with(|| {
+            report_guesses(&columns, &table, named, record);
+            let clock = if columns.counts_days(&table) { clock.clone().in_days() } else { clock.clone() };
+            (Rows::of(&table, &columns, named), clock)
+        });
+        let mut at = |column: JobColumn| {
+            dates = match slash_date_prefix(&columns.stamp(&table, column)).filter(|_| !clock.is_day_first) {
+                Some((13.., _)) => Dates::DayFirst,
+                Some((_, 13..)) => Dates::AsRead,
+                // An ambiguous first date makes the order unclear, until an unambiguous date settles it.
+                Some(_) if record.spans.len() == before => Dates::Unclear,
+                _ => dates,
+            };
+            columns.instant(&table, column, clock)
+        };
+        let parsed = [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].map(&mut at);
+        if dates == Dates::DayFirst {
+            return Ok(dates);
+        }
+        let is_step = slurm_id.is_some_and(|index| table.field(index).contains('.'));
+        let times = times(&columns, &table, parsed, &mut last_ns);
+        let Some(Times { queued, started, ended, round }) =
+            rows.job(&columns, &table, times).filter(|_| !is_step)
+        else {
+            record.read_count += 1;
+            record.skip(if times.ended.is_some() { LeftOut::Aside } else { LeftOut::WithoutTime });
+            continue;
+        };
+        let text = |column: JobColumn| columns.text(&table, column);
+        if started.is_none() {
+            note_unreadable(JobColumn::Started, text(JobColumn::Started), record);
+        }
+        if started.is_some() && ended.is_none() && has_unreadable_end(&columns, &table, record) {
+            continue;
+        }
+        let [key, pipeline, attempt] =
+            link_indices.map(|index| index.map_or("", |index| table.field(index).trim()));
+        let is_linked = columns.has(JobColumn::Parent) && !matches!(rows, Rows::Events(_));
+        let link = if is_linked {
+            link(key, text(JobColumn::Parent), pipeline, attempt)
+        } else {
+            JobLink::default()
+        };
+        let (worker, kind, outcome) =
+            (text(JobColumn::Worker), text(JobColumn::Kind), text(JobColumn::Outcome));
+        // When daylight saving time ends, an identical row one hour later is a different job, so the ID includes the
+        // resolved time.
+        let resolved_ns = queued.or(started).map_or(0, |instant| instant.ns.cast_unsigned());
+        let id = (0..table.names().len()).fold(resolved_ns, |id, index| mixed(id, id_of(table.field(index))));
+        let (was_taken, is_of_rerun) = (rows.was_taken(&columns), is_rerun(attempt));
+        add_job(
+            &Job { queued, started, ended, worker, was_taken, kind, outcome, round, id, link, is_of_rerun },
+            record,
+        );
+    }
+    Ok(dates)
+}
+
+const DAY_NS: i64 = 86_400_000_000_000;
+/// An upper bound on clock skew, and on the shift when daylight saving time ends.
+const HOUR_NS: i64 = 3_600_000_000_000;
+
+/// The queue, start and end times of a job, and the ID of its round (zero if it has none).
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Times {
+    pub(super) queued: Option<Instant>,
+    pub(super) started: Option<Instant>,
+    pub(super) ended: Option<Instant>,
+    pub(super) round: u64,
+}
+
+/// Completes the timestamps of a row from its durations. A time in a repeated hour is resolved by the preceding rows.
+fn times(
+    columns: &Columns,
+    table: &Table,
+    [mut queued, mut started, mut ended]: [Option<Instant>; 3],
+    last_ns: &mut Option<i64>,
+) -> Times {
+    let first = if queued.is_some() { &mut queued } else { &mut started };
+    *first = first.map(|instant| instant.nearest(last_ns.unwrap_or(instant.ns)));
+    *last_ns = first.map(|instant| instant.ns).or(*last_ns);
+    // If the times share one date column, a time that precedes the previous one by more than an hour is on the next
+    // day.
+    let dated = |column: JobColumn, later: Option<Instant>, earlier: Option<Instant>| {
+        let is_out_of_order =
+            later.zip(earlier).is_some_and(|(later, earlier)| earlier.ns - later.ns > HOUR_NS);
+        let is_next_day = is_out_of_order && columns.is_undated(table, column);
+        later.map(|later| if is_next_day { later.later(DAY_NS) } else { later })
+    };
+    started = dated(JobColumn::Started, started, queued);
+    ended = dated(JobColumn::Ended, ended, started.or(queued));
+    let wait_ns = columns.elapsed_ns(table, JobColumn::Wait);
+    let elapsed_ns = columns.elapsed_ns(table, JobColumn::Duration);
+    started = started.or_else(|| Some(queued?.later(wait_ns?)));
+    started = started.or_else(|| Some(ended?.later(-elapsed_ns?)));
+    started = started.or(queued.filter(|_| elapsed_ns.is_some()));
+    ended = ended.or_else(|| Some(started?.later(elapsed_ns?)));
+    queued = queued.or_else(|| Some(started?.later(-wait_ns?)));
+    Times { queued, started, ended, round: 0 }
+}
+
+/// The meaning of a row in the log.
+enum Rows {
+    /// A job.
+    Jobs,
+    /// An event of a worker.
+    Events(EventLog),
+    /// A change of a job's state.
+    Changes(Lifecycle),
+}
+
+impl Rows {
+    fn of(table: &Table, columns: &Columns, named: &[NamedColumn]) -> Rows {
+        match Lifecycle::of(table).filter(|_| named.is_empty()) {
+            _ if !columns.are_events() => Rows::Jobs,
+            Some(lifecycle) => Rows::Changes(lifecycle),
+            None => Rows::Events(EventLog::default()),
+        }
+    }
+
+    /// For a started job without a worker name, returns whether a worker took it, if the type of log implies that.
+    fn was_taken(&self, columns: &Columns) -> Option<bool> {
+        match self {
+            Rows::Changes(_) => Some(true),
+            Rows::Events(_) => Some(false),
+            Rows::Jobs => columns.has(JobColumn::Worker).then_some(false),
+        }
+    }
+
+    /// Returns the times of the job that the current row describes or ends, or `None` if the row ends no job.
+    fn job(&mut self, columns: &Columns, table: &Table, times: Times) -> Option<Times> {
+        let text = |column: JobColumn| columns.text(table, column);
+        match self {
+            Rows::Jobs => Some(times),
+            Rows::Changes(lifecycle) => lifecycle.ended(table, times.ended?),
+            Rows::Events(events) => {
+                let (parent, worker, kind) =
+                    (text(JobColumn::Parent), text(JobColumn::Worker), text(JobColumn::Kind));
+                let (began, round) = events.ended(parent, worker, kind, times.ended?)?;
+                Some(Times { started: Some(began), round, ..times })
+            }
+        }
+    }
+}
+
+/// Adds a note once. Anonymous imports omit it, because it contains column names.
+fn note(text: String, record: &mut Record) {
+    if !record.is_anonymous && !record.notes.contains(&text) {
+        record.notes.push(text);
+    }
+}
+
+/// Counts the row as skipped and returns `true` if its end time or duration is present but cannot be parsed. This
+/// distinguishes it from a job that is still running.
+fn has_unreadable_end(columns: &Columns, table: &Table, record: &mut Record) -> bool {
+    let ends = [JobColumn::Ended, JobColumn::Duration];
+    let Some(column) = ends.into_iter().find(|column| has_time(columns.text(table, *column))) else {
+        return false;
+    };
+    note_unreadable(column, columns.text(table, column), record);
+    record.read_count += 1;
+    record.skip(LeftOut::WithoutTime);
+    true
+}
+
+/// Returns `true` if the text has a nonzero digit. A time of all zeros is a placeholder for an unset value.
+fn has_time(text: &str) -> bool {
+    text.bytes().any(|byte| (b'1'..=b'9').contains(&byte))
+}
+
+/// Adds at most one note about unreadable timestamps, and one about unreadable durations.
+fn note_unreadable(column: JobColumn, text: &str, record: &mut Record) {
+    let (prefix, expected) = match column {
+        JobColumn::Duration => (UNREADABLE[1], "expected a number of seconds or a number with a unit"),
+        _ => (UNREADABLE[0], "expected a date and a time"),
+    };
+    if !text.is_empty() && !record.notes.iter().any(|note| note.starts_with(prefix)) {
+        record.notes.push(format!("{prefix} `{}` cannot be read: {expected}", masked_text(text)));
+    }
+}
+
+/// Replaces letters with `a` and digits with `0`, so that a message shows the format of a value but not its content.
+fn masked_text(text: &str) -> String {
+    let masked = |character: char| match character {
+        _ if character.is_alphabetic() => 'a',
+        _ if character.is_numeric() => '0',
+        _ => character,
+    };
+    excerpt(text).chars().map(masked).collect()
+}

@@ -1,0 +1,310 @@
+//! Reads the results of k6: its samples as CSV or JSON lines, and its three layouts of a summary.
+
+use ceiling_tables::internal::{Lines, Table, TableDefect};
+use serde_json::Value;
+
+use super::load_timeline::{Outcome, Request, Timeline};
+use super::load_totals::{Times, Totals, column, decimal};
+use super::reader::advance;
+use super::{Parser, ReadOptions, Reader, Tables};
+use crate::read::fields::{field, number, number_of, text};
+use crate::read::record::{LeftOut, LoadTest, Pacing, Record, refuse_empty};
+
+pub(super) const READER: &Reader = &Reader {
+    tables: Tables::Own { is_header, read: read_table },
+    ..Reader::new(
+        "k6",
+        "k6 results",
+        &[
+            &["type=Point|type=Metric", "metric", "data"],
+            // AIPerf's requests have an `http_req_duration` too, but no statistics of it.
+            &[
+                "metrics.http_req_duration.avg|metrics.http_req_duration.med|metrics.http_req_duration.values|metrics.http_reqs|metrics.iterations",
+            ],
+            &["results.metrics", "metadata.k6Version"],
+        ],
+        |_| Box::<K6>::default(),
+    )
+};
+
+/// The tags that describe how a request has ended, and the group that it belongs to.
+const TAGS: [&str; 4] = ["expected_response", "status", "error_code", "group"];
+
+/// Returns `true` for the header of k6's CSV output.
+fn is_header(names: &[String]) -> bool {
+    ["metricname", "timestamp", "metricvalue"].iter().all(|name| column(names, &[name]).is_some())
+}
+
+/// Reads k6's CSV output.
+fn read_table(
+    mut table: Table,
+    lines: &mut Lines<'_>,
+    options: &ReadOptions,
+    record: &mut Record,
+) -> Result<(), TableDefect> {
+    let index = |name: &str| column(table.names(), &[&name.replace('_', "")]).unwrap_or(usize::MAX);
+    let (indices, tag_indices) = (["metric_name", "timestamp", "metric_value"].map(index), TAGS.map(index));
+    let mut samples = K6::default();
+    while advance(&mut table, lines, record)? {
+        let [metric, at, value] = indices.map(|index| table.field(index));
+        let at_ns = || Some(options.clock.read(&table.decimals().number(at).unwrap_or(at.into()))?.ns);
+        samples.add(
+            metric,
+            at_ns,
+            decimal(&table, value),
+            tag_indices.map(|index| table.field(index)),
+            record,
+        );
+    }
+    samples.is_started = true;
+    samples.finish(record);
+    Ok(())
+}
+
+/// The reader of k6's JSON, and the samples of a test so far.
+#[derive(Debug, Default)]
+struct K6 {
+    timeline: Timeline,
+    /// The latest request. The sample `http_req_failed` follows its duration.
+    pending: Option<Request>,
+    users: Users,
+    is_started: bool,
+    has_untimed: bool,
+}
+
+/// What k6 reports about its virtual users.
+#[derive(Debug, Default)]
+struct Users {
+    /// The most that were active at once.
+    peak: Option<f64>,
+    allocated: Option<f64>,
+    iteration_count: f64,
+    /// The total duration of the iterations.
+    iterations_s: f64,
+    dropped_count: f64,
+    failed_check_count: f64,
+}
+
+impl Parser for K6 {
+    /// Reads one line of the JSON output, or a summary.
+    fn read(&mut self, document: &Value, options: &ReadOptions, record: &mut Record) {
+        if let Some(metrics) = field(document, &["metrics", "results.metrics"]) {
+            record.read_count += 1;
+            return match summary(&Metrics(metrics), number(document, &["config.duration"])) {
+                Some(test) => test.add_to(record),
+                None => refuse_empty(record),
+            };
+        }
+        // A line of the type `Metric` only declares a metric.
+        let is_point = text(document, &["type"]).is_some_and(|kind| kind.eq_ignore_ascii_case("point"));
+        let metric = text(document, &["metric"]).filter(|_| is_point).unwrap_or_default();
+        let tags = field(document, &["data.tags"]).unwrap_or(&Value::Null);
+        let tags = TAGS.map(|tag| text(tags, &[tag]).unwrap_or_default());
+        let at_ns = || Some(options.clock.read(&text(document, &["data.time"])?)?.ns);
+        self.add(
+            &metric,
+            at_ns,
+            number(document, &["data.value"]),
+            tags.each_ref().map(AsRef::as_ref),
+            record,
+        );
+    }
+
+    /// Adds the test whose samples were read, if there are any.
+    fn finish(&mut self, record: &mut Record) {
+        let K6 { mut timeline, pending, users, is_started, has_untimed } = std::mem::take(self);
+        match pending {
+            Some(request) => timeline.add(request, record),
+            None if has_untimed => {
+                return record.refuse(
+                    "no request of the test has a valid timestamp",
+                    "import the file as k6 has written it; a spreadsheet may have rounded the timestamps",
+                );
+            }
+            None if is_started => return refuse_empty(record),
+            None => return,
+        }
+        let length_s = timeline.length_s();
+        let test = timeline.into_test(users.pacing(length_s));
+        users.completed(test, length_s).add_to(record);
+    }
+}
+
+impl K6 {
+    fn add(
+        &mut self,
+        metric: &str,
+        at_ns: impl FnOnce() -> Option<i64>,
+        value: Option<f64>,
+        [expected, status, error, group]: [&str; 4],
+        record: &mut Record,
+    ) {
+        (record.read_count, self.is_started) = (record.read_count + 1, true);
+        let metric = metric.to_ascii_lowercase();
+        let is_timed = matches!(&*metric, "http_req_duration" | "grpc_req_duration" | "vus");
+        let Some(value) = value.filter(|_| !matches!(group, "::setup" | "::teardown")) else {
+            return record.skip(if is_timed && value.is_none() {
+                LeftOut::Unreadable
+            } else {
+                LeftOut::Aside
+            });
+        };
+        let users = &mut self.users;
+        match &*metric {
+            "vus_max" => users.allocated = Some(value.max(users.allocated.unwrap_or(0.0))),
+            "checks" => users.failed_check_count += f64::from(value == 0.0),
+            "dropped_iterations" => users.dropped_count += value,
+            "iteration_duration" => {
+                users.iteration_count += 1.0;
+                users.iterations_s += value / 1e3;
+            }
+            "http_req_failed" => {
+                let answered = self.pending.as_mut().filter(|request| request.outcome == Outcome::Answered);
+                answered.into_iter().filter(|_| value > 0.0).for_each(|one| one.outcome = Outcome::Failed);
+            }
+            _ if is_timed => (),
+            _ => return record.skip(LeftOut::Aside),
+        }
+        if !is_timed {
+            return;
+        }
+        let Some(end_ns) = at_ns() else {
+            self.has_untimed = true;
+            return record.skip(LeftOut::WithoutTime);
+        };
+        self.timeline.is_fine |= end_ns % 1_000_000_000 != 0;
+        let is_expected = expected.to_ascii_lowercase().parse().ok().or((!error.is_empty()).then_some(false));
+        let outcome = match (&*metric, status) {
+            ("vus", _) => {
+                users.peak = Some(value.max(users.peak.unwrap_or(0.0)));
+                self.timeline.second(end_ns, record).users = Some(value);
+                return;
+            }
+            ("http_req_duration", _) => Outcome::of_http(status, is_expected),
+            (_, "" | "0") => Outcome::Answered,
+            // gRPC's RESOURCE_EXHAUSTED.
+            (_, "8") => Outcome::Rejected,
+            _ => Outcome::Failed,
+        };
+        if let Some(request) =
+            self.pending.replace(Request { end_ns, seconds: (value / 1e3) as f32, outcome })
+        {
+            self.timeline.add(request, record);
+        }
+    }
+}
+
+impl Users {
+    /// An arrival-rate executor allocates users in advance, and activates one only for an iteration that is due. The
+    /// other executors keep all of theirs busy.
+    fn pacing(&self, length_s: f64) -> Pacing {
+        let Some(peak) = self.peak.or(self.allocated) else { return Pacing::Unclear };
+        match () {
+            () if self.dropped_count > 0.0 => Pacing::Open("k6 has dropped iterations"),
+            () if self.allocated.is_some_and(|allocated| peak + 1.0 < 0.9 * allocated) => {
+                Pacing::Open("k6 has left allocated users idle")
+            }
+            () if self.iterations_s >= 0.75 * peak * length_s => Pacing::Closed,
+            () => Pacing::Unclear,
+        }
+    }
+
+    /// Adds the offered rate and the think time to a test.
+    fn completed(&self, mut test: LoadTest, length_s: f64) -> LoadTest {
+        let (whole, count) = (&test.whole, test.whole.request_count() as f64);
+        // After its last iteration has started, a test waits for the responses.
+        let slow = whole.answers.quantiles_s.iter().find(|(ratio, _)| *ratio >= 0.95);
+        let sending_s =
+            length_s - slow.map_or(whole.answers.mean_s, |(_, seconds)| *seconds).min(length_s / 2.0);
+        let per_iteration = if self.iteration_count > 0.0 { count / self.iteration_count } else { 1.0 };
+        test.offered_hz = (count + self.dropped_count * per_iteration) / sending_s;
+        let think_s = self.iterations_s / count - whole.mean_s();
+        let is_parallel = self.peak.is_some_and(|peak| whole.request_hz * whole.mean_s() > 1.2 * peak);
+        if is_parallel && !matches!(test.pacing, Pacing::Open(_)) {
+            test.whole = test.whole.with_users(None);
+            test.stages = test.stages.into_iter().map(|stage| stage.with_users(None)).collect();
+            test.guesses.push("the users of a test send several requests at once");
+        }
+        if self.failed_check_count > 0.0 && test.whole.failed_count == 0 {
+            test.guesses
+                .push("checks of a test have failed, but its requests count as answers, by their status");
+        }
+        test.timed_think_s = (self.iterations_s > 0.0).then_some(think_s);
+        test
+    }
+}
+
+/// The metrics of a summary: an object by name, or a list in the machine-readable summary.
+struct Metrics<'v>(&'v Value);
+
+impl<'v> Metrics<'v> {
+    /// Returns the values of a metric. `--summary-export` has no `values` object around them.
+    fn values(&self, wanted: &[&str]) -> Option<&'v Value> {
+        let by_key = self.0.as_object().into_iter().flatten().map(|(name, metric)| (name.as_str(), metric));
+        let listed = self.0.as_array().into_iter().flatten();
+        let mut all = by_key.chain(listed.filter_map(|metric| Some((metric.get("name")?.as_str()?, metric))));
+        let (_, metric) = all.find(|(name, _)| wanted.contains(&&*name.replace(' ', "").to_lowercase()))?;
+        Some(metric.get("values").unwrap_or(metric))
+    }
+
+    fn number(&self, metric: &str, keys: &[&str]) -> Option<f64> {
+        number(self.values(&[metric])?, keys).filter(|number| *number >= 0.0)
+    }
+
+    fn times(&self, wanted: &[&str]) -> Option<Times> {
+        let values = self.values(wanted)?;
+        let quantile = |(key, value): (&String, &Value)| {
+            let ratio = match key.as_str() {
+                "min" => 0.0,
+                "med" => 0.5,
+                "max" => 1.0,
+                key => key.strip_prefix('p')?.trim_matches(['(', ')']).parse::<f64>().ok()? / 100.0,
+            };
+            Some((ratio, number_of(value)? / 1e3))
+        };
+        let mut quantiles_s: Vec<(f64, f64)> = values.as_object()?.iter().filter_map(quantile).collect();
+        quantiles_s.sort_by(|one, other| one.0.total_cmp(&other.0));
+        // `summaryTrendStats` may omit the mean.
+        let mean_ms = number(values, &["avg", "med", "p(50)"]);
+        Some(Times {
+            mean_s: mean_ms.map(|ms| ms / 1e3).or(quantiles_s.first().map(|one| one.1))?,
+            quantiles_s,
+        })
+    }
+}
+
+/// Reads a summary. Only the machine-readable one has the `length_s` of the test, and only the others have rates.
+fn summary(metrics: &Metrics<'_>, length_s: Option<f64>) -> Option<LoadTest> {
+    let times = metrics.times(&["http_req_duration"]).or_else(|| metrics.times(&["grpc_req_duration"]))?;
+    let counter = if metrics.values(&["http_reqs"]).is_some() { "http_reqs" } else { "iterations" };
+    let count = metrics.number(counter, &["count"])?;
+    let length_s = metrics.number(counter, &["rate"]).map(|hz| count / hz).or(length_s);
+    let length_s = length_s.filter(|length_s| length_s.is_finite() && *length_s > 0.0)?;
+    // A request "passes" the metric `http_req_failed` if it has failed.
+    let failed_count = metrics
+        .number("http_req_failed", &["passes", "matches"])
+        .or_else(|| Some(count * metrics.number("http_req_failed", &["rate", "value"])?));
+    let failed_count = failed_count.unwrap_or(0.0).round() as u64;
+    let totals = Totals { count: count as u64, failed_count, request_hz: count / length_s, times };
+    let answers = metrics.times(&["http_req_duration{expected_response:true}", "{expected_response:true}"]);
+    let (load, guess) =
+        answers.map_or_else(|| totals.separated(), |times| (totals.with_answers(times), None));
+    let iteration_count = metrics.number("iterations", &["count"]).unwrap_or(0.0);
+    let users = Users {
+        peak: metrics.number("vus", &["max", "value"]),
+        allocated: metrics.number("vus_max", &["max", "value"]),
+        iteration_count,
+        iterations_s: iteration_count * metrics.number("iteration_duration", &["avg"]).unwrap_or(0.0) / 1e3,
+        failed_check_count: metrics.number("checks", &["fails"]).unwrap_or(0.0),
+        dropped_count: metrics.number("dropped_iterations", &["count"]).unwrap_or(0.0),
+    };
+    let pacing = users.pacing(length_s);
+    let varied = (pacing == Pacing::Unclear && users.iterations_s > 0.0).then_some(
+        "the load of a test has varied, and its summary has only means, which may underestimate the capacity; \
+         `k6 run --out csv=FILE` shows the stages",
+    );
+    let whole = load.with_users(users.peak.or(users.allocated));
+    let test =
+        LoadTest { pacing, whole, guesses: guess.into_iter().chain(varied).collect(), ..LoadTest::default() };
+    Some(users.completed(test, length_s))
+}

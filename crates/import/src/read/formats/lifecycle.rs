@@ -1,0 +1,68 @@
+//! Reconstructs jobs from a log that has one row per state change.
+//!
+//! ```text
+//! timestamp,job_id,event,worker
+//! 2026-03-10 08:00:02,17,created,
+//! 2026-03-10 08:00:09,17,started,w0
+//! 2026-03-10 08:01:57,17,finished,w0
+//! ```
+
+use std::collections::BTreeMap;
+
+use ceiling_tables::internal::Table;
+
+use super::jobs::Times;
+use crate::read::clock::Instant;
+use crate::read::record::id_of;
+
+/// The recognized names of the job ID column and of the state column.
+const IDS: [&str; 8] = ["job_id", "jobid", "task_id", "taskid", "request_id", "job", "task", "id"];
+const STATES: [&str; 6] = ["event", "event_type", "status", "state", "action", "phase"];
+
+const QUEUED: [&str; 8] =
+    ["created", "queued", "submitted", "enqueued", "received", "pending", "scheduled", "waiting"];
+const STARTED: [&str; 9] =
+    ["started", "start", "running", "run", "begin", "began", "in_progress", "active", "picked_up"];
+
+/// The state of a state-change log while it is read.
+#[derive(Debug)]
+pub(super) struct Lifecycle {
+    /// The column indices of the job ID and of the state.
+    indices: (usize, usize),
+    /// The queue and start times of the unfinished jobs, by job ID.
+    open: BTreeMap<u64, Times>,
+}
+
+impl Lifecycle {
+    /// Recognizes a state-change log by its columns and its first row, whose state must be queued or started.
+    pub(super) fn of(table: &Table) -> Option<Lifecycle> {
+        let folded: Vec<String> =
+            table.names().iter().map(|name| name.trim().to_lowercase().replace([' ', '-'], "_")).collect();
+        let index =
+            |names: &[&str]| names.iter().find_map(|name| folded.iter().position(|header| header == name));
+        let indices = (index(&IDS)?, index(&STATES)?);
+        let state = state(table.field(indices.1));
+        let is_match = QUEUED.contains(&state.as_str()) || STARTED.contains(&state.as_str());
+        is_match.then(|| Lifecycle { indices, open: BTreeMap::new() })
+    }
+
+    /// Processes a row. If the row ends a job, returns the job's times.
+    pub(super) fn ended(&mut self, table: &Table, now: Instant) -> Option<Times> {
+        let (id, state) = (id_of(table.field(self.indices.0)), state(table.field(self.indices.1)));
+        let job = self.open.entry(id).or_default();
+        if QUEUED.contains(&state.as_str()) {
+            job.queued.get_or_insert(now);
+            return None;
+        }
+        if STARTED.contains(&state.as_str()) {
+            // A second start is a retry, and replaces the earlier start time.
+            job.started = Some(now);
+            return None;
+        }
+        self.open.remove(&id).map(|job| Times { ended: Some(now), ..job })
+    }
+}
+
+fn state(text: &str) -> String {
+    text.trim().to_lowercase().replace([' ', '-'], "_")
+}

@@ -1,0 +1,67 @@
+//! Reads the spend logs of LiteLLM's proxy, and its standard logging payload. A row is one call, without a parent.
+
+use ceiling_core::random::mixed;
+use serde_json::Value;
+
+use super::{ReadOptions, Reader, Tables};
+use crate::read::fields::{decoded, entries, field, id, is_true, text};
+use crate::read::record::{LeftOut, Record};
+use crate::read::vocabulary::{Facts, Field, SourceSpan};
+
+const LISTS: &[&str] = &["data"];
+
+pub(super) const READER: &Reader = &Reader {
+    lists: LISTS,
+    tables: Tables::AsObjects,
+    ..Reader::new(
+        "litellm",
+        "LiteLLM spend logs",
+        &[&["request_id|id", "call_type|spend", "startTime", "endTime", "prompt_tokens|total_tokens"]],
+        |_| Box::new(read),
+    )
+};
+
+fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
+    record.warn("spend logs do not group calls, so each call counts as one request");
+    for row in entries(document, LISTS) {
+        // The proxy's own cache has answered, or the proxy has tested a deployment.
+        if is_true(row, &["cache_hit"])
+            || text(row, &["api_key"]).as_deref() == Some("litellm-internal-health-check")
+        {
+            record.skip_entry(LeftOut::Aside);
+        } else {
+            add(row, options, record);
+        }
+    }
+}
+
+fn add(row: &Value, options: &ReadOptions, record: &mut Record) {
+    let inside = text(row, &["metadata"]).and_then(|text| decoded(&text));
+    let metadata = inside.as_ref().or(field(row, &["metadata"])).unwrap_or(&Value::Null);
+    let mut facts = Facts::default();
+    facts.set(Field::Input, text(row, &["prompt_tokens"]));
+    facts.set(Field::Output, text(row, &["completion_tokens"]));
+    facts.add_usage(field(metadata, &["usage_object"]));
+    facts.add_usage(field(metadata, &["additional_usage_values"]));
+    let call_type = text(row, &["call_type"]).unwrap_or_default();
+    let is_tool = call_type.contains("mcp") || call_type.ends_with("search");
+    facts.set(Field::Kind, Some(if is_tool { "tool" } else { "chat" }));
+    facts.set(Field::Tool, text(row, &["mcp_namespaced_tool_name"]));
+    // The group is what the client has asked for. The model is the deployment that has answered.
+    ["model_group", "model"].iter().for_each(|name| facts.set(Field::Model, text(row, &[name])));
+    facts.set(Field::Cost, text(row, &["spend", "response_cost"]));
+    facts.set(Field::Session, text(row, &["session_id"]));
+    facts.set(Field::User, text(row, &["end_user"]));
+    for section in [row, metadata] {
+        facts.set(Field::Status, text(section, &["status"]));
+        facts.add_message(text(section, &["error_information.error_code"]));
+        facts.add_message(text(section, &["error_information.error_class"]));
+    }
+    let start_ns = options.time(row, &["startTime"]);
+    // Some servers give all responses the same ID.
+    let id = mixed(id(row, &["request_id", "id"]), start_ns.unwrap_or(0) as u64).max(1);
+    let (end_ns, input) = (options.time(row, &["endTime"]), field(row, &["messages"]));
+    let name = if is_tool { call_type } else { "chat".into() };
+    SourceSpan { trace: id, id, start_ns, end_ns, name, input, facts, ..SourceSpan::default() }
+        .add_entry(record);
+}

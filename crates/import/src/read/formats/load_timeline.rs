@@ -1,0 +1,304 @@
+//! Collects the requests of a load test second by second, and divides the test into stages of steady load.
+
+use std::collections::BTreeMap;
+
+use crate::read::record::{
+    DURATION_S_MAX, LeftOut, Load, LoadTest, MeasuredLoad, Pacing, Record, Resolution, is_near,
+};
+use crate::read::vocabulary::is_rate_limit;
+
+/// The quantiles of the response time that are retained.
+const QUANTILES: [f64; 11] = [0.0, 0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 1.0];
+/// The most requests of one test.
+const REQUEST_COUNT_MAX: usize = 20_000_000;
+/// The most seconds of one test in which something has happened.
+const SECOND_COUNT_MAX: usize = 1_000_000;
+const SECOND_NS: i64 = 1_000_000_000;
+
+/// How a request has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    Answered,
+    /// The server has declined the request for lack of capacity.
+    Rejected,
+    Failed,
+}
+
+impl Outcome {
+    /// The outcome of a request with this HTTP status. An overloaded or broken server gives no answer, even if the
+    /// test expects that status.
+    pub(super) fn of_http(status: &str, is_expected: Option<bool>) -> Outcome {
+        match (status.parse::<u16>(), is_expected) {
+            (Ok(429 | 503 | 529), _) => Outcome::Rejected,
+            (Ok(500..600), _) | (_, Some(false)) | (Ok(0 | 400..500), None) => Outcome::Failed,
+            _ => Outcome::Answered,
+        }
+    }
+
+    /// The outcome of a request that has failed with this message.
+    pub(super) fn of_error(message: &str) -> Outcome {
+        let is_rejected = is_rate_limit(message) || message.to_lowercase().contains("service unavailable");
+        if is_rejected { Outcome::Rejected } else { Outcome::Failed }
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Request {
+    pub(super) end_ns: i64,
+    pub(super) seconds: f32,
+    pub(super) outcome: Outcome,
+}
+
+impl Request {
+    pub(super) fn start_ns(&self) -> i64 {
+        self.end_ns.saturating_sub((f64::from(self.seconds) * 1e9) as i64)
+    }
+}
+
+/// The users in one second, and the requests that have ended in it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Second {
+    pub(super) users: Option<f64>,
+    pub(super) answer_count: f64,
+    pub(super) failed_count: f64,
+    pub(super) rejected_count: f64,
+    /// The total duration of the answers.
+    pub(super) answers_s: f64,
+    pub(super) failures_s: f64,
+}
+
+/// Consecutive seconds, and the start of the first one after them.
+#[derive(Clone, Copy)]
+struct Period<'t> {
+    seconds: &'t [(i64, Second)],
+    until_s: i64,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Timeline {
+    pub(super) seconds: BTreeMap<i64, Second>,
+    /// Empty if the tool reports only totals.
+    requests: Vec<Request>,
+    /// Whether the tool's timestamps have fractions of a second.
+    pub(super) is_fine: bool,
+}
+
+impl Timeline {
+    /// An empty timeline for timestamps with fractions of a second.
+    pub(super) fn fine() -> Timeline {
+        Timeline { is_fine: true, ..Timeline::default() }
+    }
+
+    pub(super) fn request_count(&self) -> usize {
+        self.requests.len()
+    }
+
+    pub(super) fn add(&mut self, request: Request, record: &mut Record) {
+        let seconds = f64::from(request.seconds);
+        if !(0.0..=DURATION_S_MAX).contains(&seconds) {
+            return record.skip(LeftOut::Unreadable);
+        }
+        if self.requests.len() == REQUEST_COUNT_MAX {
+            return record.refuse("the test has more than 20,000,000 requests", SHORTEN);
+        }
+        self.requests.push(request);
+        let second = self.second(request.end_ns, record);
+        if request.outcome == Outcome::Answered {
+            second.answer_count += 1.0;
+            second.answers_s += seconds;
+        } else {
+            second.failed_count += 1.0;
+            second.failures_s += seconds;
+            second.rejected_count += f64::from(request.outcome == Outcome::Rejected);
+        }
+    }
+
+    pub(super) fn second(&mut self, at_ns: i64, record: &mut Record) -> &mut Second {
+        if self.seconds.len() >= SECOND_COUNT_MAX {
+            record.refuse("the test has data for more than 1,000,000 seconds", SHORTEN);
+            self.seconds.clear();
+        }
+        self.seconds.entry(at_ns.div_euclid(SECOND_NS)).or_default()
+    }
+
+    /// The seconds from the first start to the last end.
+    pub(super) fn length_s(&self) -> f64 {
+        let (Some(first_s), Some(last_s)) = (self.seconds.keys().next(), self.seconds.keys().last()) else {
+            return 1.0;
+        };
+        let first_ns = self.requests.iter().map(Request::start_ns).min();
+        let last_ns = self.requests.iter().map(|request| request.end_ns).max();
+        let length_s =
+            first_ns.zip(last_ns).map_or(0.0, |(first, last)| last.saturating_sub(first) as f64 / 1e9);
+        if self.is_fine { length_s.max(1e-3) } else { length_s.max((last_s - first_s + 1) as f64) }
+    }
+
+    /// Summarizes the test. Its stages follow the number of users, or the rate if the arrivals are open.
+    pub(super) fn into_test(mut self, pacing: Pacing) -> LoadTest {
+        self.requests.sort_unstable_by_key(|request| request.end_ns);
+        let seconds: Vec<(i64, Second)> =
+            self.seconds.iter().map(|(at_s, second)| (*at_s, *second)).collect();
+        let Some(&(last_s, _)) = seconds.last() else { return LoadTest::default() };
+        let all = Period { seconds: &seconds, until_s: last_s + 1 };
+        // The test covers only a part of its first and its last second.
+        let inner =
+            Period { seconds: seconds.get(1..seconds.len() - 1).unwrap_or_default(), until_s: last_s };
+        let total = all.total();
+        let length_s = match inner.total().count() {
+            count if !self.is_fine && count >= 50.0 && inner.length_s() >= 5.0 => {
+                inner.length_s() * total.count() / count
+            }
+            _ => self.length_s(),
+        };
+        let stages = Some(inner.stages(!matches!(pacing, Pacing::Open(_)))).filter(|stages| stages.len() > 1);
+        let stages = stages.unwrap_or_default();
+        let mean_users = all.mean_users().filter(|_| total.count() > 0.0);
+        let users = if stages.is_empty() { all.median_users() } else { all.users().reduce(f64::max) };
+        LoadTest {
+            resolution: if self.requests.is_empty() { Resolution::Seconds } else { Resolution::Requests },
+            pacing,
+            derived_think_s: mean_users.map(|users| (users * length_s - total.total_s()) / total.count()),
+            whole: self.load(all, length_s).with_users(users),
+            stages: stages.iter().map(|stage| self.load(*stage, stage.length_s())).collect(),
+            ..LoadTest::default()
+        }
+    }
+
+    fn load(&self, period: Period<'_>, length_s: f64) -> Load {
+        let total = period.total();
+        let index = |at_s: i64| self.requests.partition_point(|one| one.end_ns.div_euclid(SECOND_NS) < at_s);
+        let requests = &self.requests[index(period.seconds[0].0)..index(period.until_s)];
+        let answered = requests.iter().filter(|request| request.outcome == Outcome::Answered);
+        let answers = MeasuredLoad {
+            rate_hz: total.answer_count / length_s,
+            quantiles_s: quantiles(answered.map(|request| request.seconds).collect()),
+            mean_s: total.answers_s / total.answer_count.max(1.0),
+            count: total.answer_count as u64,
+            ..MeasuredLoad::default()
+        };
+        let load = Load {
+            answers,
+            request_hz: total.count() / length_s,
+            failed_count: total.failed_count as u64,
+            rejected_count: total.rejected_count as u64,
+            failure_s: total.failures_s / total.failed_count.max(1.0),
+            level_at_rejection: self.is_fine.then(|| level_at_rejection(requests)).flatten(),
+        };
+        load.with_users(period.median_users())
+    }
+}
+
+const SHORTEN: &str = "import the summary of the test, or a part of the file";
+
+/// Returns the [`QUANTILES`] of the durations.
+pub(super) fn quantiles(mut seconds: Vec<f32>) -> Vec<(f64, f64)> {
+    seconds.sort_unstable_by(f32::total_cmp);
+    let at = |ratio: &f64| {
+        let index = ((ratio * seconds.len() as f64).ceil() as usize).saturating_sub(1);
+        Some((*ratio, f64::from(*seconds.get(index)?)))
+    };
+    QUANTILES.iter().filter_map(at).collect()
+}
+
+/// The median number of successful requests in progress when a rejected one started. `requests` are sorted by their end.
+fn level_at_rejection(requests: &[Request]) -> Option<f64> {
+    let with = |outcome: Outcome| requests.iter().filter(move |request| request.outcome == outcome);
+    with(Outcome::Rejected).next()?;
+    let ends: Vec<i64> = with(Outcome::Answered).map(|request| request.end_ns).collect();
+    let mut starts: Vec<i64> = with(Outcome::Answered).map(Request::start_ns).collect();
+    starts.sort_unstable();
+    let level = |at_ns: i64| {
+        starts.partition_point(|ns| *ns <= at_ns).saturating_sub(ends.partition_point(|ns| *ns <= at_ns))
+            as f64
+    };
+    median(with(Outcome::Rejected).map(|request| level(request.start_ns())).collect())
+}
+
+fn median(mut values: Vec<f64>) -> Option<f64> {
+    values.sort_unstable_by(f64::total_cmp);
+    values.get(values.len() / 2).copied()
+}
+
+impl Second {
+    fn count(&self) -> f64 {
+        self.answer_count + self.failed_count
+    }
+
+    fn total_s(&self) -> f64 {
+        self.answers_s + self.failures_s
+    }
+
+    fn plus(self, other: &Second) -> Second {
+        Second {
+            users: None,
+            answer_count: self.answer_count + other.answer_count,
+            failed_count: self.failed_count + other.failed_count,
+            rejected_count: self.rejected_count + other.rejected_count,
+            answers_s: self.answers_s + other.answers_s,
+            failures_s: self.failures_s + other.failures_s,
+        }
+    }
+}
+
+impl<'t> Period<'t> {
+    fn total(self) -> Second {
+        self.seconds.iter().fold(Second::default(), |total, (_, second)| total.plus(second))
+    }
+
+    fn length_s(self) -> f64 {
+        self.seconds.first().map_or(0.0, |(from_s, _)| (self.until_s - from_s) as f64)
+    }
+
+    fn users(self) -> impl Iterator<Item = f64> {
+        self.seconds.iter().filter_map(|(_, second)| second.users)
+    }
+
+    fn median_users(self) -> Option<f64> {
+        median(self.users().filter(|users| *users > 0.0).collect())
+    }
+
+    fn mean_users(self) -> Option<f64> {
+        self.median_users().map(|_| self.users().sum::<f64>() / self.users().count() as f64)
+    }
+
+    fn part(self, from: usize, until: usize) -> Period<'t> {
+        let until_s = self.seconds.get(until).map_or(self.until_s, |(at_s, _)| *at_s);
+        Period { seconds: &self.seconds[from..until], until_s }
+    }
+
+    /// Cuts the period into parts that are long enough to measure, and joins neighbors with the same load.
+    fn stages(self, follows_users: bool) -> Vec<Period<'t>> {
+        let (mut cuts, mut total) = (vec![0], Second::default());
+        for (index, (_, second)) in self.seconds.iter().enumerate() {
+            total = total.plus(second);
+            // In a shorter part, only the fast requests would end.
+            let least_s =
+                (5.0 * total.total_s() / total.count().max(1.0)).max(self.length_s() / 20.0).max(3.0);
+            if total.count() >= 20.0 && self.part(cuts[cuts.len() - 1], index + 1).length_s() >= least_s {
+                cuts.push(index + 1);
+                total = Second::default();
+            }
+        }
+        let is_same = |one: Period<'_>, other: Period<'_>| match (one.mean_users(), other.mean_users()) {
+            (Some(one), Some(other)) if follows_users => is_near(one, other, 0.1),
+            _ => {
+                let (count, others) = (one.total().count(), other.total().count());
+                is_near(
+                    count / one.length_s(),
+                    others / other.length_s(),
+                    0.1 + 3.0 / count.min(others).sqrt(),
+                )
+            }
+        };
+        let mut stages: Vec<(usize, usize)> = Vec::new();
+        for pair in cuts.windows(2) {
+            match stages.last_mut() {
+                Some(last) if is_same(self.part(last.0, last.1), self.part(pair[0], pair[1])) => {
+                    last.1 = pair[1];
+                }
+                _ => stages.push((pair[0], pair[1])),
+            }
+        }
+        stages.into_iter().map(|(from, until)| self.part(from, until)).collect()
+    }
+}

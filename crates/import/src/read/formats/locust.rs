@@ -1,0 +1,261 @@
+//! Reads the results of Locust: the statistics and the history of `--csv`, and the histograms of `--json`.
+//!
+//! Locust's users wait for their responses. Its times include the failed requests.
+
+use std::collections::BTreeMap;
+
+use ceiling_tables::internal::{Lines, Table, TableDefect};
+use serde_json::Value;
+
+use super::load_timeline::{Outcome, Second, Timeline};
+use super::load_totals::{Times, Totals, column, decimal, whole};
+use super::reader::advance;
+use super::{Parser, ReadOptions, Reader, Tables};
+use crate::read::fields::{number, number_of};
+use crate::read::record::{Failures, LeftOut, LoadTest, Pacing, Record, Resolution, refuse_empty};
+
+pub(super) const READER: &Reader = &Reader {
+    tables: Tables::Own { is_header, read: read_table },
+    ..Reader::new("locust", "Locust statistics", &[&["num_requests", "response_times"]], |_| {
+        Box::<Locust>::default()
+    })
+};
+
+/// The names of a column in the statistics, in the history, and in the statistics of versions before 1.0.
+const COUNT: [&str; 3] = ["requestcount", "totalrequestcount", "requests"];
+const FAILED: [&str; 3] = ["failurecount", "totalfailurecount", "failures"];
+const MEAN: [&str; 2] = ["averageresponsetime", "totalaverageresponsetime"];
+const LEAST: [&str; 2] = ["minresponsetime", "totalminresponsetime"];
+
+/// Returns `true` for the header of any table that `--csv` writes, including those of failures and exceptions.
+fn is_header(names: &[String]) -> bool {
+    let has = |wanted: &[&str]| column(names, wanted).is_some();
+    has(&COUNT) && has(&MEAN)
+        || has(&["traceback"]) && has(&["nodes"])
+        || has(&["occurrences"]) && has(&["error"])
+}
+
+/// Reads a table. The rows named `Aggregated` have the totals.
+fn read_table(
+    mut table: Table,
+    lines: &mut Lines<'_>,
+    options: &ReadOptions,
+    record: &mut Record,
+) -> Result<(), TableDefect> {
+    let names = table.names().to_vec();
+    let index = |wanted: &[&str]| column(&names, wanted).unwrap_or(usize::MAX);
+    let [name, method, stamp, users] = ["name", "type", "timestamp", "usercount"].map(|name| index(&[name]));
+    let Some(columns) = Columns::of(&names) else { return read_failures(table, lines, record) };
+    let (mut history, mut total, mut parts) = (History::default(), None, Totals::default());
+    while advance(&mut table, lines, record)? {
+        record.read_count += 1;
+        let Some(totals) = columns.totals(&table) else {
+            record.skip(LeftOut::Unreadable);
+            continue;
+        };
+        // The totals have no request type.
+        let is_total = name == usize::MAX
+            || table.field(name).eq_ignore_ascii_case("aggregated")
+            || method != usize::MAX && matches!(table.field(method), "" | "None");
+        match (is_total, stamp == usize::MAX) {
+            (true, true) => total = Some(totals),
+            (false, true) => add_part(&mut parts, totals),
+            (false, false) => record.skip(LeftOut::Aside),
+            (true, false) => {
+                let stamp = table.field(stamp);
+                match options.clock.read(&table.decimals().number(stamp).unwrap_or(stamp.into())) {
+                    Some(at) => history.add(at.ns, whole(&table, table.field(users)), totals, record),
+                    None => record.skip(LeftOut::WithoutTime),
+                }
+            }
+        }
+    }
+    if stamp == usize::MAX {
+        add_totals(&total.unwrap_or(parts), Resolution::Summary, record);
+    } else {
+        history.into_test().add_to(record);
+    }
+    Ok(())
+}
+
+/// Reads the table of failures, which shows how many were rejections, or skips that of exceptions.
+fn read_failures(mut table: Table, lines: &mut Lines<'_>, record: &mut Record) -> Result<(), TableDefect> {
+    let [error, count] =
+        ["error", "occurrences"].map(|name| column(table.names(), &[name]).unwrap_or(usize::MAX));
+    let mut failures = Failures::default();
+    while advance(&mut table, lines, record)? {
+        record.read_count += 1;
+        let Some(count) = whole(&table, table.field(count)) else {
+            record.skip(LeftOut::Aside);
+            continue;
+        };
+        failures.count += count;
+        if Outcome::of_error(table.field(error)) == Outcome::Rejected {
+            failures.rejected_count += count;
+        }
+    }
+    record.load_failures.push(failures);
+    Ok(())
+}
+
+/// The indices of the columns with numbers.
+struct Columns {
+    count: usize,
+    failed: usize,
+    mean: usize,
+    rate: usize,
+    /// Pairs of a fraction and an index, in ascending order.
+    quantiles: Vec<(f64, usize)>,
+}
+
+impl Columns {
+    fn of(names: &[String]) -> Option<Columns> {
+        let quantile = |(index, name): (usize, &String)| {
+            let percent: f64 = name.strip_suffix('%')?.trim().replace(',', ".").parse().ok()?;
+            Some((percent / 100.0, index))
+        };
+        let mut quantiles: Vec<(f64, usize)> = names.iter().enumerate().filter_map(quantile).collect();
+        quantiles.extend(column(names, &LEAST).map(|index| (0.0, index)));
+        quantiles.sort_by(|one, other| one.0.total_cmp(&other.0));
+        let optional = |wanted: &[&str]| column(names, wanted).unwrap_or(usize::MAX);
+        let (failed, rate) = (optional(&FAILED), optional(&["requestss"]));
+        Some(Columns { count: column(names, &COUNT)?, failed, mean: column(names, &MEAN)?, rate, quantiles })
+    }
+
+    fn totals(&self, table: &Table) -> Option<Totals> {
+        let quantile = |&(ratio, index): &(f64, usize)| {
+            let parse = if ratio == 0.0 { decimal } else { whole };
+            Some((ratio, parse(table, table.field(index))? / 1e3))
+        };
+        let failed = if self.failed == usize::MAX { 0.0 } else { whole(table, table.field(self.failed))? };
+        Some(Totals {
+            count: whole(table, table.field(self.count))? as u64,
+            failed_count: failed as u64,
+            request_hz: decimal(table, table.field(self.rate)).unwrap_or(0.0),
+            times: Times {
+                mean_s: decimal(table, table.field(self.mean))? / 1e3,
+                quantiles_s: self.quantiles.iter().filter_map(quantile).collect(),
+            },
+        })
+    }
+}
+
+/// Adds the requests of one name to those of the others. The quantiles are those of the largest part.
+fn add_part(all: &mut Totals, part: Totals) {
+    let count = all.count.saturating_add(part.count);
+    all.times.mean_s += (part.times.mean_s - all.times.mean_s) * part.count as f64 / count.max(1) as f64;
+    if part.count > all.count {
+        all.times.quantiles_s = part.times.quantiles_s;
+    }
+    (all.count, all.failed_count) = (count, all.failed_count.saturating_add(part.failed_count));
+    all.request_hz += part.request_hz;
+}
+
+fn add_totals(totals: &Totals, resolution: Resolution, record: &mut Record) {
+    if totals.count > 0 && totals.request_hz <= 0.0 {
+        return record.refuse("the results have no request rate", "import the file as Locust has written it");
+    }
+    let (load, guess) = totals.separated();
+    let (whole, guesses) = (load.with_users(None), guess.into_iter().collect());
+    LoadTest { resolution, pacing: Pacing::Closed, whole, guesses, ..LoadTest::default() }.add_to(record);
+}
+
+/// The rows of a history so far. Each has the totals since the start.
+#[derive(Default)]
+struct History {
+    timeline: Timeline,
+    last: Totals,
+}
+
+impl History {
+    fn add(&mut self, at_ns: i64, users: Option<f64>, totals: Totals, record: &mut Record) {
+        // `--reset-stats` discards the requests of the ramp.
+        if totals.count < self.last.count {
+            *self = History::default();
+        }
+        let total_s = |totals: &Totals| totals.count as f64 * totals.times.mean_s;
+        let count = (totals.count - self.last.count) as f64;
+        let failed_count = (totals.failed_count.saturating_sub(self.last.failed_count) as f64).min(count);
+        // The history continues while no test is running.
+        if count > 0.0 || users.is_some_and(|users| users > 0.0) {
+            let second = self.timeline.second(at_ns, record);
+            second.users = users;
+            second.answer_count += count - failed_count;
+            second.failed_count += failed_count;
+            second.answers_s += (total_s(&totals) - total_s(&self.last)).max(0.0);
+        }
+        self.last = totals;
+    }
+
+    fn into_test(mut self) -> LoadTest {
+        let (whole, guess) = self.last.separated();
+        // Divide the time of each second between its answers and its failures.
+        for Second { answer_count, failed_count, answers_s, failures_s, .. } in
+            self.timeline.seconds.values_mut()
+        {
+            let of_failures = *failed_count * whole.failure_s;
+            let weight = of_failures + *answer_count * whole.answers.mean_s;
+            *failures_s = if weight > 0.0 { *answers_s * of_failures / weight } else { 0.0 };
+            *answers_s -= *failures_s;
+        }
+        let mut test = self.timeline.into_test(Pacing::Closed);
+        test.whole.answers.quantiles_s = whole.answers.quantiles_s;
+        test.guesses.extend(guess);
+        test
+    }
+}
+
+/// The reader of the output of `--json`, which has an object for each name of a request.
+#[derive(Debug, Default)]
+struct Locust {
+    totals: Option<Totals>,
+    /// The number of requests for each rounded time in microseconds.
+    histogram: BTreeMap<u64, f64>,
+    /// The start of the test and the time of its last request, in seconds since 1970.
+    period_s: Option<(f64, f64)>,
+}
+
+impl Parser for Locust {
+    fn read(&mut self, entry: &Value, _options: &ReadOptions, record: &mut Record) {
+        record.read_count += 1;
+        let value = |key: &str| number(entry, &[key]).filter(|value| *value >= 0.0);
+        let Some((count, total_ms)) = value("num_requests").zip(value("total_response_time")) else {
+            return record.skip(LeftOut::Unreadable);
+        };
+        let mean_s = total_ms / 1e3 / (count - value("num_none_requests").unwrap_or(0.0)).max(1.0);
+        let (failed_count, times) =
+            (value("num_failures").unwrap_or(0.0) as u64, Times { mean_s, ..Times::default() });
+        let part = Totals { count: count as u64, failed_count, request_hz: 0.0, times };
+        add_part(self.totals.get_or_insert_default(), part);
+        for (ms, count) in entry.get("response_times").and_then(Value::as_object).into_iter().flatten() {
+            if let Some((ms, count)) = ms.parse::<f64>().ok().zip(number_of(count)) {
+                *self.histogram.entry((ms * 1e3) as u64).or_default() += count.max(0.0);
+            }
+        }
+        if let Some((from_s, until_s)) = value("start_time").zip(value("last_request_timestamp")) {
+            let (first_s, last_s) = self.period_s.unwrap_or((from_s, until_s));
+            self.period_s = Some((first_s.min(from_s), last_s.max(until_s)));
+        }
+    }
+
+    fn finish(&mut self, record: &mut Record) {
+        let Locust { totals, histogram, period_s } = std::mem::take(self);
+        let Some(mut totals) = totals else { return };
+        if totals.count == 0 {
+            return refuse_empty(record);
+        }
+        let length_s = period_s.map(|(first_s, last_s)| last_s - first_s).filter(|length_s| *length_s > 0.0);
+        totals.request_hz = length_s.map_or(0.0, |length_s| totals.count as f64 / length_s);
+        let count: f64 = histogram.values().sum();
+        let quantile = |percent: u8| {
+            let (ratio, mut below) = (f64::from(percent) / 100.0, 0.0);
+            let (us, _) = histogram.iter().find(|(_, own)| {
+                below += **own;
+                below >= ratio * count
+            })?;
+            Some((ratio, *us as f64 / 1e6))
+        };
+        totals.times.quantiles_s = (0..=100).filter_map(quantile).collect();
+        add_totals(&totals, Resolution::Histogram, record);
+    }
+}

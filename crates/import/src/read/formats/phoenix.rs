@@ -1,0 +1,24 @@
+//! Reads the spans of Phoenix: its download, the pages of its API, and its data frame as a table.
+
+use serde_json::Value;
+
+use super::otel::plain_span;
+use super::{ReadOptions, Reader, Tables};
+use crate::read::fields::entries;
+use crate::read::record::Record;
+
+const LISTS: &[&str] = &["data", "spans"];
+
+pub(super) const READER: &Reader = &Reader {
+    lists: LISTS,
+    tables: Tables::AsObjects,
+    ..Reader::new("phoenix", "Phoenix spans", &[&["context.span_id", "span_kind", "start_time"]], |_| {
+        Box::new(read)
+    })
+};
+
+fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
+    for span in entries(document, LISTS) {
+        plain_span(span, options, record).add_entry(record);
+    }
+}

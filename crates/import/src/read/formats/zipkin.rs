@@ -1,0 +1,89 @@
+//! Reads the JSON of Zipkin's API, version 2. Times are in microseconds, and all tags are strings.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ceiling_core::random::mixed;
+use serde_json::Value;
+
+use super::{Parser, ReadOptions, Reader};
+use crate::read::fields::{field, id, is_true, parent_id, scaled, text};
+use crate::read::record::{Record, id_of};
+use crate::read::vocabulary::{Attributes, Facts, Field, Origin, SourceSpan};
+
+pub(super) const READER: &Reader = &Reader {
+    // Without an endpoint, only the microseconds distinguish a span from a job.
+    fits: |span, _| {
+        span.get("traceId").and(span.get("id")).is_some() && span["timestamp"].as_f64() > Some(1e14)
+    },
+    ..Reader::new("zipkin", "Zipkin spans", &[&["traceId", "id", "timestamp", "localEndpoint"]], |_| {
+        Box::<Zipkin>::default()
+    })
+};
+
+/// The two halves of a remote call may share an ID. The server's half gets its own, and becomes the client's child.
+#[derive(Default)]
+struct Zipkin {
+    /// The index in the record of the file's first span.
+    first: Option<usize>,
+    /// The trace and the original ID of each server's half.
+    shared: BTreeSet<(u64, u64)>,
+}
+
+fn server_id(id: u64) -> u64 {
+    mixed(id, 1).max(1)
+}
+
+impl Parser for Zipkin {
+    fn read(&mut self, span: &Value, _: &ReadOptions, record: &mut Record) {
+        self.first.get_or_insert(record.spans.len());
+        let tags = Attributes::of(field(span, &["tags"]));
+        let [service, scope] = [text(span, &["localEndpoint.serviceName"]), tags.text(&["otel.scope.name"])];
+        let origin = Origin::of(&tags, &service.unwrap_or_default(), &scope.unwrap_or_default(), record);
+        let mut facts = Facts::of(tags.clone());
+        // The tag marks a failure even if it is empty.
+        facts.set(
+            Field::Error,
+            tags.text(&["error"]).filter(|error| error != "false").map(|error| error + " error"),
+        );
+        facts.set(Field::Peer, text(span, &["remoteEndpoint.serviceName"]));
+        // A trace ID of 128 bits is the same as its lower 64 bits.
+        let trace = text(span, &["traceId"]).unwrap_or_default();
+        let trace = id_of(trace.get(trace.len().saturating_sub(16)..).unwrap_or(&trace)).max(1);
+        let (own, is_shared) = (id(span, &["id"]), is_true(span, &["shared"]));
+        self.shared.extend(is_shared.then_some((trace, own)));
+        let start_ns = scaled(span, &["timestamp"], 1_000);
+        SourceSpan {
+            trace,
+            id: if is_shared { server_id(own) } else { own },
+            parent: parent_id(span, &["parentId"]),
+            start_ns,
+            end_ns: start_ns
+                .zip(scaled(span, &["duration"], 1_000))
+                .map(|(start_ns, ns)| start_ns.saturating_add(ns)),
+            name: text(span, &["name"]).unwrap_or_default(),
+            is_client: span["kind"] == "CLIENT",
+            origin,
+            input: None,
+            facts,
+        }
+        .add_entry(record);
+    }
+
+    fn finish(&mut self, record: &mut Record) {
+        let Some(first) = self.first.filter(|_| !self.shared.is_empty()) else { return };
+        let spans = &mut record.spans[first..];
+        let ids: BTreeSet<(u64, u64)> = spans.iter().map(|span| (span.trace, span.id)).collect();
+        let clients = self.shared.iter().filter(|client| ids.contains(client));
+        let clients: BTreeMap<(u64, u64), u64> =
+            clients.map(|(trace, id)| ((*trace, server_id(*id)), *id)).collect();
+        for span in spans {
+            match clients.get(&(span.trace, span.id)) {
+                Some(client) => span.parent = *client,
+                None if self.shared.contains(&(span.trace, span.parent)) => {
+                    span.parent = server_id(span.parent);
+                }
+                None => (),
+            }
+        }
+    }
+}

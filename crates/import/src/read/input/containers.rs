@@ -1,0 +1,162 @@
+//! Unpacks gzip, zstd, zip and xlsx. The first bytes of a file decide what it is, not its name.
+
+use std::io::{self, BufRead, BufReader, Cursor, Read};
+use std::path::Path;
+
+use ceiling_tables::internal::{Seekable, reopen, reopen_seekable, utf_16};
+use ceiling_tables::source::{Source, SourceError, decompressed};
+use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
+use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};
+use zip::ZipArchive;
+
+use super::file_error::FileError;
+use super::workbook;
+use crate::error::ImportError;
+
+/// The number of bytes from which the type of a content is detected.
+const HEAD_BYTES: u64 = 512;
+
+/// The bytes of a file, of a member of an archive, or of a sheet.
+pub(super) trait Content {
+    /// Starts to read from the beginning.
+    fn open_packed(&mut self) -> Result<Source<'_>, FileError>;
+
+    /// Starts to read from the beginning, and decompresses.
+    fn open(&mut self) -> Result<Source<'_>, FileError> {
+        let mut source = self.open_packed()?;
+        match source.fill_buf().map_err(SourceError::from)? {
+            [0x28, 0xb5, 0x2f, 0xfd, ..] | [0x50..=0x5f, 0x2a, 0x4d, 0x18, ..] => Ok(Box::new(
+                BufReader::new(Named(Frames { source, decoder: FrameDecoder::new() }, "the zstd stream")),
+            )),
+            [b'P', b'A', b'R', b'1', 0x15, ..] => Err(FileError::unreadable(
+                "this is a Parquet file, which only the Python package reads",
+                "call `ceiling.import_traces(FILE)` in Python, with pyarrow installed, or export JSON lines or CSV",
+            )),
+            _ => Ok(decompressed(source)?),
+        }
+    }
+}
+
+impl Content for &Path {
+    fn open_packed(&mut self) -> Result<Source<'_>, FileError> {
+        Ok(reopen(self)?)
+    }
+}
+
+impl Content for Vec<u8> {
+    fn open_packed(&mut self) -> Result<Source<'_>, FileError> {
+        Ok(Box::new(Cursor::new(&*self)))
+    }
+}
+
+impl Content for (&mut ZipArchive<Box<dyn Seekable>>, usize) {
+    fn open_packed(&mut self) -> Result<Source<'_>, FileError> {
+        let member = self.0.by_index(self.1).map_err(|error| {
+            FileError::new(
+                format!("cannot be unpacked: {error}"),
+                "unpack the archive, and pass its directory",
+            )
+        })?;
+        Ok(Box::new(BufReader::new(Named(member, "the zip archive"))))
+    }
+}
+
+/// Takes the name of a content, the content, and whether it is one of several in its file.
+pub(super) type Visitor<'v> = dyn FnMut(&str, &mut dyn Content, bool) -> Result<(), ImportError> + 'v;
+
+/// Visits the file at `path`, or each of its members or sheets.
+pub(super) fn each_content(mut path: &Path, visit: &mut Visitor<'_>) -> Result<(), ImportError> {
+    let name = if path == Path::new("-") { "standard input".to_owned() } else { path.display().to_string() };
+    let open = || reopen_seekable(path).map_err(|error| FileError::from(error).at(&name));
+    if !head(open()?).map_err(|error| error.at(&name))?.starts_with(b"PK\x03\x04") {
+        return visit(&name, &mut path, false);
+    }
+    let mut archive =
+        ZipArchive::new(open()?).map_err(|_| FileError::damaged("the zip archive").at(&name))?;
+    if archive.index_for_name("xl/workbook.xml").is_some() {
+        return workbook::each_sheet(&name, open()?, archive.decompressed_size(), visit);
+    }
+    let names = archive.file_names().map(|member| member.unwrap_or_default().into_owned());
+    let mut members: Vec<(String, usize)> = names.zip(0..).collect();
+    let is_hidden = |part: &str| part == "__MACOSX" || part.starts_with('.') && part != ".";
+    members.retain(|(member, _)| !member.ends_with('/') && !member.split('/').any(is_hidden));
+    members.sort();
+    members.into_iter().try_for_each(|(member, index)| {
+        visit(&format!("{name}/{}", member.replace(char::is_control, " ")), &mut (&mut archive, index), true)
+    })
+}
+
+/// The first bytes of a source.
+pub(super) fn head(source: impl Read) -> Result<Vec<u8>, FileError> {
+    let mut head = Vec::new();
+    source.take(HEAD_BYTES).read_to_end(&mut head).map_err(SourceError::from)?;
+    Ok(head)
+}
+
+/// Rejects binary data.
+pub(super) fn check_is_text(head: &[u8]) -> Result<(), FileError> {
+    if head.get(257..262) == Some(b"ustar") {
+        return Err(FileError::unreadable(
+            "this is a tar archive",
+            "unpack it with `tar -xf FILE`, and pass its directory",
+        ));
+    }
+    if utf_16(head).is_none() && head.iter().filter(|byte| **byte < b'\t').count() > 2 {
+        let message = "the file is binary, but not OTLP protobuf with spans";
+        return Err(FileError::foreign(message, "export the data as JSON, CSV or xlsx"));
+    }
+    Ok(())
+}
+
+/// A reader whose errors name its container.
+struct Named<Inner>(Inner, &'static str);
+
+impl<Inner: Read> Read for Named<Inner> {
+    fn read(&mut self, target: &mut [u8]) -> io::Result<usize> {
+        self.0.read(target).map_err(|_| {
+            io::Error::other(format!(
+                "{} is truncated or damaged, or uses an unusual compression setting",
+                self.1
+            ))
+        })
+    }
+}
+
+/// Decompresses all frames of a zstd stream.
+struct Frames<'s> {
+    source: Source<'s>,
+    decoder: FrameDecoder,
+}
+
+impl Read for Frames<'_> {
+    fn read(&mut self, target: &mut [u8]) -> io::Result<usize> {
+        let Frames { source, decoder } = self;
+        while decoder.can_collect() == 0 {
+            if !decoder.is_finished() {
+                decoder
+                    .decode_blocks(&mut *source, BlockDecodingStrategy::UptoBlocks(1))
+                    .map_err(io::Error::other)?;
+                continue;
+            }
+            if decoder
+                .get_checksum_from_data()
+                .is_some_and(|sum| Some(sum) != decoder.get_calculated_checksum())
+            {
+                return Err(io::ErrorKind::InvalidData.into());
+            }
+            if source.fill_buf()?.is_empty() {
+                return Ok(0);
+            }
+            match decoder.reset(&mut *source) {
+                Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
+                    length,
+                    ..
+                })) => {
+                    io::copy(&mut source.take(length.into()), &mut io::sink())?;
+                }
+                reset => reset.map_err(io::Error::other)?,
+            }
+        }
+        decoder.read(target)
+    }
+}

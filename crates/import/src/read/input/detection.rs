@@ -1,0 +1,255 @@
+//! Recognizes the format of a file by the fields that each format requires.
+//!
+//! A message names only fields that a format expects. Any other key or column may be private text.
+
+use ceiling_tables::internal::{Lines, Table, excerpt};
+use serde_json::Value;
+
+use super::containers::{self, Content};
+use super::documents::{Broken, Documents, Flaw, Next};
+use super::file_error::FileError;
+use super::protobuf;
+use super::rows::nested;
+use crate::read::fields::{at, entries};
+use crate::read::formats::{
+    Layout, OTLP, READERS, ReadLines, ReadOptions, Reader, Tables, is_job_log, job_column_names,
+};
+
+/// The search gives up after this many documents or lines that fit no format.
+const ATTEMPT_COUNT_MAX: usize = 10_000;
+
+/// How the entries of a file are encoded.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Syntax {
+    Json,
+    Table,
+    Protobuf,
+    Xml(ReadLines),
+}
+
+/// Detects the format of a content. JSON and tables may follow other lines, such as a title or a program's messages.
+pub(super) fn of_content(
+    content: &mut dyn Content,
+    options: &ReadOptions,
+) -> Result<(Syntax, &'static Reader), FileError> {
+    let head = containers::head(content.open()?)?;
+    if protobuf::is_otlp(&head) {
+        return Ok((Syntax::Protobuf, OTLP));
+    }
+    containers::check_is_text(&head)?;
+    let first_byte = first_byte(Lines::new(content.open()?))?;
+    let text = String::from_utf8_lossy(&head).replace('\0', "");
+    let of_xml = |reader: &&'static Reader| {
+        Some((Syntax::Xml(reader.xml.filter(|(root, _)| text.contains(root))?.1), *reader))
+    };
+    if let Some(found) = READERS.iter().find_map(of_xml).filter(|_| first_byte == b'<') {
+        return Ok(found);
+    }
+    let of_table =
+        if first_byte == b'{' { None } else { Some(of_table(Lines::new(content.open()?), options)) };
+    let of_json = match of_table {
+        Some(Ok(reader)) => return Ok((Syntax::Table, reader)),
+        Some(Err(error)) if first_byte != b'[' => of_documents(Lines::new(content.open()?), options)
+            .ok()
+            .filter(|_| error.is_skippable)
+            .ok_or(error),
+        _ => of_documents(Lines::new(content.open()?), options),
+    };
+    Ok((Syntax::Json, of_json?))
+}
+
+/// The first byte of a text that is not whitespace.
+fn first_byte(mut lines: Lines<'_>) -> Result<u8, FileError> {
+    while lines.advance_in_parts()? {
+        if let Some(byte) = lines.bytes().trim_ascii_start().first() {
+            return Ok(*byte);
+        }
+    }
+    Err(FileError::foreign("the file is empty", "use a file with at least one job or span"))
+}
+
+/// The format of the first JSON document that fits any.
+fn of_documents(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Reader, FileError> {
+    let mut documents = Documents::new(lines);
+    let (mut unknown, mut broken): (Option<FileError>, Option<Broken>) = (None, None);
+    for _ in 0..ATTEMPT_COUNT_MAX {
+        match documents.advance()? {
+            Next::End => break,
+            Next::Broken(one) if matches!(one.flaw, Flaw::TooLarge | Flaw::EscapedLineBreak) => {
+                return Err(one.into());
+            }
+            Next::Broken(one) => broken = broken.or(Some(one)),
+            Next::Document(document) => {
+                let fits = |reader: &Reader| {
+                    (reader.fits)(&document, options)
+                        || probes(reader, &document)
+                            .any(|probe| reader.layouts.iter().any(|one| fits(one, probe)))
+                };
+                if let Some(reader) = only(fits, documents.line(), options)? {
+                    return Ok(reader);
+                }
+                // The given format applies, unless the document plainly has another. Job logs fit too easily to say that.
+                if let Some(given) = options.reader {
+                    let other =
+                        only(fits, documents.line(), &ReadOptions { reader: None, ..options.clone() });
+                    let is_plain = |other: &&Reader| {
+                        [given, *other].iter().all(|one| !["jobs", "github"].contains(&one.name))
+                    };
+                    return Ok(other.ok().flatten().filter(is_plain).unwrap_or(given));
+                }
+                unknown = unknown.or_else(|| Some(unknown_document(&document, documents.line())));
+            }
+        }
+    }
+    // The parts of a document that follow its syntax error are documents too, but of no format.
+    let broken = broken.filter(|one| unknown.is_none() || !matches!(one.flaw, Flaw::NotJson));
+    let broken = broken.map(|one| FileError::from(one).skippable());
+    let empty =
+        || FileError::foreign("the list in the file is empty", "use a file with at least one job or span");
+    Err(broken.or(unknown).unwrap_or_else(empty))
+}
+
+/// The format of the first row that is the header of any.
+fn of_table(mut lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Reader, FileError> {
+    let mut headers = Table::headers(&mut lines);
+    for (line, names) in &headers {
+        if let Some(reader) = only(|reader| is_header(reader, names, options), *line, options)? {
+            return Ok(reader);
+        }
+    }
+    headers.reverse();
+    let widest =
+        headers.into_iter().max_by_key(|(_, names)| names.iter().filter(|name| !name.is_empty()).count());
+    let (line, names) = widest.unwrap_or((1, Vec::new()));
+    Err(unknown_table(&names, line, options))
+}
+
+/// Whether `names` are the columns of a table of this format.
+pub(super) fn is_header(reader: &Reader, names: &[String], options: &ReadOptions) -> bool {
+    match reader.tables {
+        Tables::Never => false,
+        Tables::AsObjects => reader.layouts.iter().any(|layout| fits(layout, &object_of(names))),
+        Tables::Jobs => is_job_log(names, &options.columns),
+        Tables::Own { is_header, .. } => is_header(names),
+    }
+}
+
+fn object_of(names: &[String]) -> Value {
+    nested(names.iter().map(|name| (name.trim(), Value::Null)))
+}
+
+/// The one format that fits. A generic format yields to a specific one, and to the generic ones before it.
+fn only(
+    fits: impl Fn(&Reader) -> bool,
+    line: u64,
+    options: &ReadOptions,
+) -> Result<Option<&'static Reader>, FileError> {
+    let is_allowed = |reader: &&Reader| options.reader.is_none_or(|given| given.name == reader.name);
+    let all: Vec<&Reader> =
+        READERS.iter().copied().filter(is_allowed).filter(|reader| fits(reader)).collect();
+    let of_columns = all.iter().find(|reader| reader.name == "jobs" && !options.columns.is_empty());
+    match all.iter().filter(|reader| !reader.is_generic).collect::<Vec<_>>()[..] {
+        _ if of_columns.is_some() => Ok(of_columns.copied()),
+        [] => Ok(all.first().copied()),
+        [one] => Ok(Some(one)),
+        [one, other, ..] => Err(FileError::new(
+            format!(
+                "line {line} has the fields of two formats: {}, and {}",
+                described(one),
+                described(other)
+            ),
+            format!("choose one with `--as {}` or `--as {}`", one.name, other.name),
+        )),
+    }
+}
+
+/// The values in which a format's fields may be: the document, and the first entry of its list.
+fn probes<'v>(reader: &Reader, document: &'v Value) -> impl Iterator<Item = &'v Value> + use<'v> {
+    std::iter::once(document).chain(entries(document, reader.lists).first())
+}
+
+fn fits(layout: Layout, value: &Value) -> bool {
+    layout.iter().all(|requirement| matching(requirement, value).is_some())
+}
+
+/// The first alternative of `requirement` that `value` has.
+fn matching(requirement: &'static str, value: &Value) -> Option<&'static str> {
+    requirement.split('|').find(|alternative| match alternative.split_once('=') {
+        Some((key, text)) => at(value, key).is_some_and(|found| found == text),
+        None => at(value, alternative).is_some(),
+    })
+}
+
+fn described(reader: &Reader) -> String {
+    match reader.layouts.first() {
+        Some(layout) => format!("{} ({})", reader.title, listed(layout.iter().copied())),
+        None => reader.title.to_owned(),
+    }
+}
+
+/// The first alternative of each requirement, in backticks.
+fn listed(requirements: impl Iterator<Item = &'static str>) -> String {
+    let name = |requirement: &str| format!("`{}`", requirement.split('|').next().unwrap_or_default());
+    requirements.map(name).collect::<Vec<String>>().join(", ")
+}
+
+/// Says which fields of the closest format are present, and which are missing.
+fn closest<'v>(candidates: impl Iterator<Item = (&'static Reader, &'v Value)>) -> Option<String> {
+    let all = candidates
+        .flat_map(|(reader, value)| reader.layouts.iter().map(move |layout| (reader, *layout, value)));
+    let found = |layout: Layout, value: &'v Value| layout.iter().filter_map(move |one| matching(one, value));
+    let (reader, layout, value) = all.min_by_key(|(_, layout, value)| {
+        let count = found(layout, value).count();
+        (std::cmp::Reverse(count), layout.len() - count)
+    })?;
+    let missing = layout.iter().copied().filter(|one| matching(one, value).is_none());
+    found(layout, value).next().map(|_| {
+        format!("it has {}, but {} also need {}", listed(found(layout, value)), reader.title, listed(missing))
+    })
+}
+
+fn unknown_document(document: &Value, line: u64) -> FileError {
+    let candidates =
+        READERS.iter().copied().flat_map(|reader| probes(reader, document).map(move |one| (reader, one)));
+    let expected = closest(candidates)
+        .unwrap_or_else(|| "it has neither the IDs of a span nor the start and end of a job".to_owned());
+    let count = document.as_object().map_or(0, serde_json::Map::len);
+    let keys = if count == 1 { "1 key".to_owned() } else { format!("{count} keys") };
+    FileError::foreign(
+        format!("line {line}: a JSON object with {keys} fits no known format; {expected}"),
+        as_help(),
+    )
+}
+
+fn unknown_table(names: &[String], line: u64, options: &ReadOptions) -> FileError {
+    let exists = |wanted: &str| names.iter().any(|name| name.trim().eq_ignore_ascii_case(wanted.trim()));
+    let columns = if names.len() == 1 { "1 column".to_owned() } else { format!("{} columns", names.len()) };
+    if let Some((_, missing)) = options.columns.iter().find(|(_, name)| !exists(name)) {
+        let message = format!("there is no column `{}` among the {columns} of line {line}", excerpt(missing));
+        return FileError::foreign(message, "spell the name as in the header of the file");
+    }
+    let object = object_of(names);
+    let is_candidate =
+        |reader: &&Reader| matches!(reader.tables, Tables::AsObjects) && options.reader.is_none();
+    let of_spans = closest(READERS.iter().copied().filter(is_candidate).map(|reader| (reader, &object)));
+    if let Some(given) = options.reader.filter(|given| given.name != "jobs") {
+        let message = format!("line {line}: a row with {columns} is no header of {}", described(given));
+        return FileError::foreign(message, "remove `--as`, so that the format is detected");
+    }
+    let expected =
+        "fits no known format; a job log needs a start or queue time, and an end time or a duration";
+    FileError::foreign(
+        format!(
+            "line {line}: a row with {columns} {expected}{}",
+            of_spans.map_or_else(String::new, |text| format!("; {text}"))
+        ),
+        format!(
+            "for a job log, map the columns, such as `--column started=BEGAN --column ended=DONE`; you can map {}",
+            job_column_names().join(", ")
+        ),
+    )
+}
+
+fn as_help() -> String {
+    format!("the formats are {}; `--as FORMAT` skips the detection", Reader::names().join(", "))
+}

@@ -1,0 +1,188 @@
+//! Reads files, directories and archives into one [`Record`].
+//!
+//! ```text
+//! path ──▶ contents ──▶ JSON documents, protobuf messages or rows ──▶ the reader of a format
+//!          (containers) (documents, protobuf, rows)                   (detection, formats/)
+//! ```
+
+mod containers;
+mod detection;
+mod documents;
+mod file_error;
+mod otlp_line;
+mod portions;
+mod protobuf;
+mod rows;
+mod workbook;
+
+use std::path::PathBuf;
+
+use ceiling_tables::files_below;
+use ceiling_tables::internal::{LineError, Lines, excerpt};
+use ceiling_tables::source::SourceError;
+
+use self::containers::Content;
+use self::detection::Syntax;
+pub use self::documents::has_more_values;
+use self::documents::{Documents, Flaw, Next};
+use self::file_error::FileError;
+pub use self::protobuf::{BoundedError, decode_bounded};
+use super::formats::{Parser, ReadOptions, Reader};
+use super::record::{LeftOut, Record};
+use crate::error::ImportError;
+
+/// Reads `paths` into `record`. A file inside a directory or an archive is skipped if it has no known format.
+pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record) -> Result<(), ImportError> {
+    let (mut reading, mut skipped) = (Reading { options, record, current: None }, Vec::new());
+    for path in paths {
+        let files = files_below(std::slice::from_ref(path));
+        let files =
+            files.map_err(|(path, error)| FileError::from(SourceError::from(error)).at(path.display()))?;
+        for file in &files {
+            containers::each_content(file, &mut |name, content, is_member| {
+                match detection::of_content(content, options) {
+                    Err(error) if error.is_skippable && (is_member || file != path) => {
+                        skipped.push((name.to_owned(), error));
+                    }
+                    detected => reading.read(name, detected.map_err(|error| error.at(name))?, content)?,
+                }
+                Ok(())
+            })?;
+        }
+    }
+    reading.finish()?;
+    // Files that may have data come first.
+    skipped.sort_by_key(|(_, error)| error.is_foreign);
+    if record.file_count > 0 {
+        report_skipped(&skipped, record);
+        return Ok(());
+    }
+    let name = paths.first().map(|path| path.display().to_string()).unwrap_or_default();
+    let count = skipped.len();
+    Err(match skipped.into_iter().next() {
+        None => FileError::new("there is no file in it", "pass the files of a recording").at(name),
+        Some((file, error)) if count == 1 || !error.is_foreign => error.at(file),
+        Some((file, mut error)) => {
+            error.message =
+                format!("none of {count} files has a known format; {}: {}", base_name(&file), error.message);
+            error.at(name)
+        }
+    })
+}
+
+/// The most skipped files that are named.
+const NAMED_COUNT_MAX: usize = 3;
+
+fn report_skipped(skipped: &[(String, FileError)], record: &mut Record) {
+    let files = |count: usize| if count == 1 { "1 file".to_owned() } else { format!("{count} files") };
+    let (unreadable, foreign) = skipped.split_at(skipped.partition_point(|(_, error)| !error.is_foreign));
+    for (all, clause) in [(unreadable, "that cannot be read"), (foreign, "without a known format")] {
+        if !all.is_empty() {
+            record.warn(format!("skipped {} {clause}", files(all.len())));
+        }
+        let named = all.iter().take(if record.is_anonymous { 0 } else { NAMED_COUNT_MAX });
+        record
+            .notes
+            .extend(named.map(|(file, error)| format!("skipped {}: {}", base_name(file), error.message)));
+    }
+}
+
+struct Reading<'a> {
+    options: &'a ReadOptions,
+    record: &'a mut Record,
+    /// The latest file. Its parser stays open, because some tools write a file for each event.
+    current: Option<(String, &'static Reader, Box<dyn Parser>)>,
+}
+
+impl Reading<'_> {
+    fn read(
+        &mut self,
+        name: &str,
+        (syntax, reader): (Syntax, &'static Reader),
+        content: &mut dyn Content,
+    ) -> Result<(), ImportError> {
+        if !self
+            .current
+            .as_ref()
+            .is_some_and(|(_, own, parser)| own.name == reader.name && parser.continues(name))
+        {
+            self.finish()?;
+        }
+        let Reading { options, record, current } = self;
+        if let Some(given) = options.reader.filter(|given| given.name != reader.name) {
+            record.warn(format!(
+                "a file is read as {}, because it lacks the fields of {}",
+                reader.title, given.title
+            ));
+        }
+        let (.., parser) = current.get_or_insert_with(|| (name.to_owned(), reader, (reader.parser)(name)));
+        let read = match syntax {
+            Syntax::Json => read_documents(name, parser.as_mut(), content, options, record),
+            Syntax::Table => rows::read(reader, content, options, record),
+            Syntax::Xml(read) => {
+                content.open().and_then(|source| Ok(read(&mut Lines::new(source), options, record)?))
+            }
+            Syntax::Protobuf => content.open().and_then(|source| protobuf::read(source, options, record)),
+        };
+        read.map_err(|error| error.at(name))
+    }
+
+    fn finish(&mut self) -> Result<(), ImportError> {
+        let (Some((name, reader, mut parser)), record) = (self.current.take(), &mut *self.record) else {
+            return Ok(());
+        };
+        parser.finish(record);
+        if let Some((message, help)) = record.refusal.take() {
+            return Err(FileError::new(message, help).at(name));
+        }
+        if !record.formats.contains(&reader.title) {
+            record.formats.push(reader.title);
+        }
+        record.file_count = record.file_count.checked_add(1).ok_or_else(|| {
+            let message = "there are too many input files (the limit is 65,535)";
+            FileError::new(message, "concatenate them: `cat *.jsonl > all.jsonl`").at(name)
+        })?;
+        Ok(())
+    }
+}
+
+fn read_documents(
+    name: &str,
+    parser: &mut dyn Parser,
+    content: &mut dyn Content,
+    options: &ReadOptions,
+    record: &mut Record,
+) -> Result<(), FileError> {
+    let mut documents = Documents::new(Lines::new(content.open()?));
+    while record.refusal.is_none() {
+        let unreadable_count = record.count_of(LeftOut::Unreadable);
+        match documents.advance() {
+            Ok(Next::End) => break,
+            Ok(Next::Document(document)) => parser.read(&document, options, record),
+            Ok(Next::Broken(broken)) if matches!(broken.flaw, Flaw::TooLarge | Flaw::EscapedLineBreak) => {
+                return Err(broken.into());
+            }
+            Ok(Next::Broken(broken)) => {
+                if matches!(broken.flaw, Flaw::Truncated) {
+                    record.warn("a JSON document is truncated, so the requests around it may be incomplete");
+                }
+                record.skip_entry(LeftOut::Unreadable);
+            }
+            // A program that is killed while it writes leaves such a file.
+            Err(LineError::Source(SourceError::GzipCut)) => {
+                record.warn("a compressed file is truncated, and was read up to its end");
+                break;
+            }
+            Err(error) => return Err(error.into()),
+        }
+        if unreadable_count == 0 && record.count_of(LeftOut::Unreadable) > 0 {
+            let file = if record.is_anonymous { String::new() } else { format!(" of {}", base_name(name)) };
+            record.first_unreadable = Some(format!("line {}{file}", documents.line()));
+        }
+    }
+    Ok(())
+}
+
+fn base_name(path: &str) -> String {
+    excerpt(path.rsplit(['/', '\\']).next().unwrap_or_default())
+}

@@ -1,0 +1,161 @@
+//! Reads the rows of a table with the reader of its format.
+
+use std::io::BufRead;
+
+use ceiling_tables::internal::{Lines, Table, TableDefect};
+use serde_json::{Map, Value};
+
+use super::containers::Content;
+use super::detection::is_header;
+use super::file_error::FileError;
+use crate::read::clock::slash_date_prefix;
+use crate::read::fields::decoded;
+use crate::read::formats::{Dates, ReadOptions, Reader, Tables, advance, decimal_marks, read_jobs};
+use crate::read::record::{Record, Span};
+
+/// Reads a table. If its dates have slashes, it may be read again with the day first.
+pub(super) fn read(
+    reader: &Reader,
+    content: &mut dyn Content,
+    options: &ReadOptions,
+    record: &mut Record,
+) -> Result<(), FileError> {
+    let mut options = options.clone();
+    if matches!(reader.tables, Tables::Jobs) {
+        check_length(content)?;
+        let mut lines = Lines::new(content.open()?);
+        let table = open(reader, &mut lines, &options)?;
+        options.decimal_marks = decimal_marks(table, &mut lines, &options, record);
+    }
+    let before = (record.spans.len(), record.read_count, record.left_out.clone());
+    let mut read = |options: &ReadOptions| -> Result<(Dates, i64), FileError> {
+        record.spans.truncate(before.0);
+        (record.read_count, record.left_out) = (before.1, before.2.clone());
+        let mut lines = Lines::new(content.open()?);
+        let table = open(reader, &mut lines, options)?;
+        let dates = match reader.tables {
+            Tables::Jobs => read_jobs(
+                table,
+                &mut lines,
+                &options.columns,
+                &options.clock,
+                &options.decimal_marks,
+                record,
+            )?,
+            Tables::Own { read, .. } => read(table, &mut lines, options, record).map(|()| Dates::AsRead)?,
+            _ => read_objects(reader, table, &mut lines, options, record)?,
+        };
+        Ok((dates, length_ns(&record.spans[before.0..])))
+    };
+    let (dates, month_first_ns) = read(&options)?;
+    if dates == Dates::AsRead {
+        return Ok(());
+    }
+    let (_, day_first_ns) =
+        read(&ReadOptions { clock: options.clock.clone().with_day_first(), ..options.clone() })?;
+    // Reading days as months spreads the dates out, so choose the order that gives the shorter time range.
+    if dates == Dates::Unclear && month_first_ns < day_first_ns {
+        read(&options)?;
+    }
+    if dates == Dates::Unclear && month_first_ns != day_first_ns {
+        let order = if month_first_ns < day_first_ns { "month/day/year" } else { "day/month/year" };
+        record.warn(format!(
+            "the dates fit both orders, and are read as {order}, which gives the shorter recording"
+        ));
+    }
+    Ok(())
+}
+
+/// The most lines of a job log. A log of events has several for each job.
+const LINE_COUNT_MAX: u64 = 16_000_000;
+
+/// Rejects a log that is far too long, which is much faster than to parse it up to the limit on jobs.
+fn check_length(content: &mut dyn Content) -> Result<(), FileError> {
+    let (mut source, mut count) = (content.open()?, 0);
+    // The reader of the rows reports any error.
+    while count <= LINE_COUNT_MAX && source.skip_until(b'\n').is_ok_and(|size| size > 0) {
+        count += 1;
+    }
+    let help = "import a shorter period, such as the busiest day";
+    if count > LINE_COUNT_MAX {
+        Err(FileError::new("the job log has more than 16,000,000 lines", help))
+    } else {
+        Ok(())
+    }
+}
+
+fn open(reader: &Reader, lines: &mut Lines<'_>, options: &ReadOptions) -> Result<Table, TableDefect> {
+    Table::open(lines, |names| is_header(reader, names, options).then(|| (0..names.len()).collect()))
+}
+
+/// The time from the first start to the last end.
+fn length_ns(spans: &[Span]) -> i64 {
+    let first_ns = spans.iter().map(|span| span.start_ns).min().unwrap_or(0);
+    spans.iter().map(|span| span.end_ns).max().unwrap_or(0) - first_ns
+}
+
+/// Converts each row to the JSON object that the format's parser reads.
+fn read_objects(
+    reader: &Reader,
+    mut table: Table,
+    lines: &mut Lines<'_>,
+    options: &ReadOptions,
+    record: &mut Record,
+) -> Result<Dates, TableDefect> {
+    let (names, mut parser, mut dates) = (table.names().to_vec(), (reader.parser)(""), None);
+    while advance(&mut table, lines, record)? {
+        let mut value = |name: &str, text: &str| {
+            match slash_date_prefix(text).filter(|_| name.to_lowercase().contains("time")) {
+                Some((13.., _)) => dates = Some(Dates::DayFirst),
+                Some((_, 13..)) => dates = Some(Dates::AsRead),
+                Some(_) => dates = dates.or(Some(Dates::Unclear)),
+                None => (),
+            }
+            let is_number =
+                text.chars().all(|one| one.is_ascii_digit() || ",.' \u{a0}\u{202f}".contains(one));
+            // In a count, a mark before three digits separates thousands.
+            let groups = || text.split(|one: char| !one.is_ascii_digit());
+            let is_count = ["token", "usage"].iter().any(|word| name.to_lowercase().contains(word));
+            match text {
+                "" | "null" | "NULL" | "None" | "nan" | "NaN" | "NaT" => Value::Null,
+                _ if is_number && is_count && groups().skip(1).all(|group| group.len() == 3) => {
+                    groups().collect::<String>().into()
+                }
+                _ if is_number && is_count => groups().take(groups().count() - 1).collect::<String>().into(),
+                _ if is_number => table.decimals().number(text).unwrap_or(text.into()).into(),
+                _ => decoded(text).unwrap_or_else(|| text.into()),
+            }
+        };
+        let fields =
+            names.iter().enumerate().map(|(index, name)| (name.trim(), value(name, table.field(index))));
+        parser.read(&nested(fields), options, record);
+    }
+    parser.finish(record);
+    Ok(dates.unwrap_or(Dates::AsRead))
+}
+
+/// Makes an object of a row. A column such as `usage.input` is a field of the object `usage`, which was flattened.
+pub(super) fn nested<'n>(fields: impl Iterator<Item = (&'n str, Value)>) -> Value {
+    let mut row = Map::new();
+    for (name, value) in fields {
+        let (mut object, mut rest) = (&mut row, name);
+        for _ in 0..DEPTH_MAX {
+            let is_free = |(first, _): &(&str, &str)| {
+                object.get(*first).is_none_or(|old| old.is_object() || old.is_null())
+            };
+            let Some((first, tail)) = rest.split_once('.').filter(is_free) else { break };
+            let inner = object.entry(first).or_insert(Value::Null);
+            if inner.is_null() {
+                *inner = Map::new().into();
+            }
+            (object, rest) = (inner.as_object_mut().expect("the field is an object"), tail);
+        }
+        if !value.is_null() || !object.contains_key(rest) {
+            object.insert(rest.to_owned(), value);
+        }
+    }
+    row.into()
+}
+
+/// The deepest nesting of columns.
+const DEPTH_MAX: usize = 8;

@@ -1,0 +1,179 @@
+//! Removes private data from span names, which often contain addresses, files, queries or prompts.
+
+use super::record::{Names, id_of};
+
+/// A name with more words is treated as free text, and dropped entirely.
+const WORDS_MAX: usize = 6;
+const CHARACTERS_MAX: usize = 60;
+/// A word of a script without spaces is treated as free text if it has more characters.
+const UNSPACED_COUNT_MAX: usize = 8;
+/// A longer word is no name of a model or a function.
+const WORD_BYTES_MAX: usize = 200;
+/// The words that start a span name, and whether a name of several words may follow.
+const OPERATIONS: [(&str, bool); 6] = [
+    ("chat", false),
+    ("text_completion", false),
+    ("execute_tool", false),
+    ("execute_task", true),
+    ("invoke_agent", true),
+    ("invoke_workflow", true),
+];
+/// The words that instrumentations put before or after a dot.
+const KINDS: [&str; 6] = ["agent", "chain", "llm", "task", "tool", "workflow"];
+/// The suffixes that identify a host name with only one dot.
+const DOMAINS: [&str; 10] = ["com", "net", "org", "dev", "cloud", "internal", "local", "lan", "corp", "svc"];
+
+/// The extensions that identify a file name.
+const EXTENSIONS: [&str; 16] = [
+    "csv", "doc", "docx", "html", "jpg", "json", "jsonl", "parquet", "pdf", "png", "pptx", "txt", "xls",
+    "xlsx", "yaml", "zip",
+];
+
+/// Truncates a name before its first word that may be a path, a host, a user or a value. Returns `None` if nothing
+/// remains, or if the name has too many words.
+pub(crate) fn public_name(name: &str) -> Option<String> {
+    truncated(name, is_private)
+}
+
+/// Like [`public_name`], for the name of a span. Code often builds these from data, so any word with a dot that does not
+/// look like a method or a version counts as a host.
+pub(crate) fn public_span_name(name: &str) -> Option<String> {
+    let has_domain =
+        |word: &str| word.rsplit_once('.').is_some_and(|(first, last)| !is_method_or_version(first, last));
+    truncated(name, |word| {
+        is_private(word) || has_domain(word.trim_matches(|character: char| !character.is_alphanumeric()))
+    })
+}
+
+/// Replaces the part of a name or an ID that may be a prompt, a key or an email address with a hash, for a recording.
+///
+/// Different names stay different. Hosts and paths remain, because the import needs them to tell models and processes
+/// apart. It truncates a name no later than at the hash.
+pub fn without_free_text(name: &str) -> String {
+    let all: Vec<&str> = name.split_whitespace().collect();
+    let operation = OPERATIONS.into_iter().find(|(operation, _)| all.first() == Some(operation));
+    let (operation_words, words) = all.split_at(usize::from(operation.is_some()));
+    let count_max = match operation {
+        Some(("execute_tool", _)) => 1,
+        Some((_, false)) if words.len() > 1 => 0,
+        _ if words.len() > WORDS_MAX || name.trim_end().ends_with('?') => 0,
+        _ => WORDS_MAX,
+    };
+    let public: Vec<&str> =
+        words.iter().copied().take(count_max).take_while(|word| !is_free_text(word)).collect();
+    if public.len() == words.len() {
+        return name.to_owned();
+    }
+    let hash = format!("id={:016x}", id_of(&words.join(" ")));
+    [operation_words, &public, &[&hash]].concat().join(" ")
+}
+
+fn is_free_text(word: &str) -> bool {
+    let is_email = word.split_once('@').is_some_and(|(user, host)| !user.is_empty() && host.contains('.'));
+    is_email
+        || word.len() > WORD_BYTES_MAX
+        || word.contains(['=', '?', '"', '\''])
+        || word.split(['/', ':']).any(is_key)
+        || is_unspaced_text(word)
+}
+
+fn truncated(name: &str, is_private: impl Fn(&str) -> bool) -> Option<String> {
+    let words = name.split(|character: char| character.is_whitespace() || character.is_control());
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    let public: Vec<&str> = words.iter().copied().take_while(|word| !is_private(word)).collect();
+    let name: String = public.join(" ").chars().take(CHARACTERS_MAX).collect();
+    (!name.is_empty() && words.len() <= WORDS_MAX).then(|| name.trim_end().to_owned())
+}
+
+fn is_private(word: &str) -> bool {
+    let bare = word.trim_matches(|character: char| !character.is_alphanumeric());
+    let has_port = bare.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+    let has_domain =
+        bare.rsplit_once('.').is_some_and(|(host, last)| host.contains('.') || ends_host_or_file(last));
+    is_key(word)
+        || word != "/" && word.contains(['/', '\\', '@', '=', '?', '"', '\''])
+        || has_port
+        || has_domain
+        || is_unspaced_text(word)
+}
+
+fn is_key(word: &str) -> bool {
+    let bare = word.trim_matches(|character: char| !character.is_alphanumeric());
+    bare.starts_with("sk-")
+        || bare.split(['-', '_', '.']).any(|part| part.len() > 20 && part.contains(char::is_numeric))
+}
+
+fn is_unspaced_text(word: &str) -> bool {
+    word.chars().filter(|character| is_unspaced(*character)).count() > UNSPACED_COUNT_MAX
+}
+
+/// Returns `true` for a known suffix, or for any two letters, which may be a country domain or a source file extension.
+fn ends_host_or_file(ending: &str) -> bool {
+    let is_short = ending.len() == 2 && ending.bytes().all(|character| character.is_ascii_alphabetic());
+    is_short || DOMAINS.iter().chain(&EXTENSIONS).any(|known| known.eq_ignore_ascii_case(ending))
+}
+
+/// Whether `first.last` is a name such as `planner.agent`, `Planner.make_plan` or `model-4.1`.
+fn is_method_or_version(first: &str, last: &str) -> bool {
+    let is_version = first.ends_with(char::is_numeric) && last.starts_with(char::is_numeric);
+    let is_class = first.starts_with(char::is_uppercase) && first.contains(char::is_lowercase);
+    is_version
+        || is_class && last.starts_with(char::is_lowercase)
+        || KINDS.contains(&first)
+        || KINDS.contains(&last)
+}
+
+/// Whether a character is Thai, Lao, Tibetan, Burmese, Khmer, Japanese or Chinese.
+fn is_unspaced(character: char) -> bool {
+    matches!(u32::from(character), 0x0e00..=0x109f | 0x1780..=0x17ff | 0x3000..=0x9fff | 0x2_0000..=0x3_ffff)
+}
+
+/// The names in a record, and whether they may appear in the scenario.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Naming<'a> {
+    pub(crate) names: &'a Names,
+    pub(crate) is_anonymous: bool,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hosts_and_files_are_removed_but_methods_and_versions_are_kept() {
+        for name in ["read DB01.CORP", "read example.de", "read salaries.xlsx"] {
+            assert_eq!(public_name(name).as_deref(), Some("read"));
+        }
+        for name in ["agent.plan", "chat model-4.1"] {
+            assert_eq!(public_span_name(name).as_deref(), Some(name));
+        }
+    }
+
+    #[test]
+    fn a_recording_keeps_names_but_not_free_text() {
+        for name in
+            ["chat openai/gpt-4o", "claude-3@2024", "invoke_agent Senior Analyst", "ai.generateText", ""]
+        {
+            assert_eq!(without_free_text(name), name);
+        }
+        for (name, start) in [
+            ("invoke_agent Write a summary of the file of Ann", "invoke_agent "),
+            ("chat tell me more", "chat "),
+            ("execute_tool search Ann", "execute_tool search "),
+            ("mail ann@example.com now", "mail "),
+            ("Is Ann ill?", ""),
+            ("sk-abc", ""),
+        ] {
+            assert_eq!(without_free_text(name).split_once("id=").map(|(start, _)| start), Some(start));
+        }
+        assert_ne!(without_free_text("ann@example.com"), without_free_text("bob@example.com"));
+    }
+
+    #[test]
+    fn a_job_may_have_a_dot_but_a_span_may_not() {
+        assert_eq!(public_name("build.linux").as_deref(), Some("build.linux"));
+        for name in ["read db.prod", "read john.van_dyke", "read 请总结张三的病历并告诉我"] {
+            assert_eq!(public_span_name(name).as_deref(), Some("read"));
+        }
+    }
+}

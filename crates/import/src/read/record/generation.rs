@@ -1,0 +1,110 @@
+//! What a test of a language model shows in addition to response times: tokens, and the time to the first one.
+
+use crate::common::Sample;
+
+/// The most calls of a test that are stored.
+pub(crate) const CALL_COUNT_MAX: usize = 100_000;
+/// The most tokens of a prompt or an answer. More come from a damaged file.
+const TOKENS_MAX: f64 = 1e8;
+
+/// The tool that has made a test.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Tool {
+    #[default]
+    Vllm,
+    GuideLlm,
+    AiPerf,
+}
+
+/// The tokens of a call, or their means.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Lengths {
+    pub(crate) input: f64,
+    /// The part of the input that is known to have been cached.
+    pub(crate) cached: f64,
+    pub(crate) output: f64,
+}
+
+/// One call.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct GeneratedCall {
+    pub(crate) start_s: f64,
+    pub(crate) lengths: Lengths,
+    pub(crate) first_token_s: Option<f64>,
+    /// `None` if the call has only added load, as one does that the end of a test cuts off.
+    pub(crate) latency_s: Option<f64>,
+}
+
+/// The answered calls of a test.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Generation {
+    pub(crate) tool: Tool,
+    pub(crate) lengths: Lengths,
+    /// The mean time to first token.
+    pub(crate) first_token_s: f64,
+    /// The calls in order of their start. Empty unless the test has all of them with their times.
+    pub(crate) calls: Vec<GeneratedCall>,
+}
+
+impl Lengths {
+    /// Returns `None` unless there is an input and an output.
+    pub(crate) fn new(input: Option<f64>, cached: Option<f64>, output: Option<f64>) -> Option<Lengths> {
+        let [input, output] =
+            [input, output].map(|tokens| tokens.filter(|tokens| (1.0..=TOKENS_MAX).contains(tokens)));
+        Some(Lengths { input: input?, cached: cached.unwrap_or(0.0).clamp(0.0, input?), output: output? })
+    }
+}
+
+impl Generation {
+    /// Returns `None` unless the test has tokens and a time to first token.
+    pub(crate) fn of_means(
+        tool: Tool,
+        lengths: Option<Lengths>,
+        first_token_s: Option<f64>,
+    ) -> Option<Generation> {
+        let first_token_s = first_token_s.filter(|seconds| *seconds > 0.0)?;
+        Some(Generation { tool, lengths: lengths?, first_token_s, calls: Vec::new() })
+    }
+
+    /// Like [`Generation::of_means`], for single calls.
+    pub(crate) fn of_calls(tool: Tool, calls: Vec<GeneratedCall>) -> Option<Generation> {
+        let mean = |value: fn(&GeneratedCall) -> Option<f64>| {
+            Some(
+                calls
+                    .iter()
+                    .filter(|call| call.latency_s.is_some())
+                    .filter_map(value)
+                    .collect::<Sample>()
+                    .mean()?
+                    .mean,
+            )
+        };
+        let [input, cached, output] = [
+            mean(|call| Some(call.lengths.input)),
+            mean(|call| Some(call.lengths.cached)),
+            mean(|call| Some(call.lengths.output)),
+        ];
+        let means =
+            Generation::of_means(tool, Lengths::new(input, cached, output), mean(|call| call.first_token_s))?;
+        Some(means.with_calls(calls))
+    }
+
+    pub(crate) fn with_calls(self, mut calls: Vec<GeneratedCall>) -> Generation {
+        calls.sort_by(|one, other| one.start_s.total_cmp(&other.start_s));
+        calls.truncate(CALL_COUNT_MAX);
+        Generation { calls, ..self }
+    }
+}
+
+/// For each call that was answered: the number of calls in progress after the fraction `ratio` of it, including itself.
+/// `calls` are in order of their start.
+pub(crate) fn levels(calls: &[GeneratedCall], ratio: f64) -> Sample {
+    let mut ends_s: Vec<f64> =
+        calls.iter().map(|call| call.start_s + call.latency_s.unwrap_or(f64::INFINITY)).collect();
+    ends_s.sort_by(f64::total_cmp);
+    let level = |at_s: f64| {
+        let started_count = calls.partition_point(|call| call.start_s <= at_s);
+        started_count.saturating_sub(ends_s.partition_point(|end_s| *end_s < at_s)) as f64
+    };
+    calls.iter().filter_map(|call| Some(level(call.start_s + ratio * call.latency_s?))).collect()
+}

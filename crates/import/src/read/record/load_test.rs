@@ -1,0 +1,236 @@
+//! The results of load tests, independent of the tool that made them.
+//!
+//! A test has one load, or several if its users or its rate changed over time. A light load gives the server's response
+//! time, and a heavy one its limit.
+
+use super::generation::Generation;
+use super::{MeasuredLoad, Record};
+
+/// The upper bound on response times and think times, in seconds.
+pub(crate) const DURATION_S_MAX: f64 = 1e7;
+/// The lower bound on a response time, in seconds. Some tools round a fast response to zero.
+pub(crate) const DURATION_S_MIN: f64 = 1e-5;
+/// A smaller fraction of failed requests says nothing about a limit.
+pub(crate) const FAILURE_RATIO_MIN: f64 = 0.01;
+/// The upper bound on users, on requests in progress and on requests per second.
+pub(crate) const LOAD_MAX: f64 = 1e6;
+/// A generator has kept its rate if it has reached at least this fraction of it.
+pub(crate) const KEPT_RATIO: f64 = 0.8;
+/// One run of a load generator.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct LoadTest {
+    pub(crate) resolution: Resolution,
+    pub(crate) pacing: Pacing,
+    /// The requests per second that the generator tried to send, or 0 if that is unknown.
+    pub(crate) offered_hz: f64,
+    /// The mean time from a response to the same user's next request, if the tool has timed it.
+    pub(crate) timed_think_s: Option<f64>,
+    /// The think time by Little's law, if the user count is known for each second.
+    pub(crate) derived_think_s: Option<f64>,
+    pub(crate) whole: Load,
+    /// The periods of steady load, if there are several.
+    pub(crate) stages: Vec<Load>,
+    /// The guesses that were needed to read the test.
+    pub(crate) guesses: Vec<&'static str>,
+    /// The tokens, if the test is of a language model.
+    pub(crate) generation: Option<Generation>,
+    /// Whether the file has only requests, and leaves the pacing and the shared prompt to the test's summary.
+    pub(crate) lacks_settings: bool,
+}
+
+/// How much a file shows of a test, in ascending order.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Resolution {
+    #[default]
+    Summary,
+    Histogram,
+    Seconds,
+    Requests,
+}
+
+/// What makes a generator send the next request.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Pacing {
+    /// Users wait for their responses.
+    Closed,
+    /// Requests arrive at a set rate. The text gives the evidence.
+    Open(&'static str),
+    /// The file does not show it.
+    #[default]
+    Unclear,
+}
+
+/// The requests of a test, or of one of its stages.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Load {
+    /// The successful requests.
+    pub(crate) answers: MeasuredLoad,
+    /// The rate of all requests.
+    pub(crate) request_hz: f64,
+    pub(crate) failed_count: u64,
+    /// The failures whose status says that the server has rejected them.
+    pub(crate) rejected_count: u64,
+    /// The mean duration of a failure.
+    pub(crate) failure_s: f64,
+    /// The median number of successful requests in progress at a rejection, if the timestamps are fine enough.
+    pub(crate) level_at_rejection: Option<f64>,
+}
+
+/// The failures of a test, from a file that lists their causes.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Failures {
+    pub(crate) count: f64,
+    pub(crate) rejected_count: f64,
+}
+
+impl LoadTest {
+    /// Takes the fraction of rejections from the list with as many failures as the test.
+    pub(crate) fn explain_failures(&mut self, lists: &[Failures]) {
+        let distance = |list: &&Failures| (list.count - self.whole.failed_count as f64).abs();
+        let nearest = lists.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)));
+        let Some(list) = nearest.filter(|list| distance(list) < 0.1 * list.count) else { return };
+        for load in std::iter::once(&mut self.whole).chain(&mut self.stages) {
+            let count = (load.failed_count as f64 * list.rejected_count / list.count).round() as u64;
+            load.rejected_count = load.rejected_count.max(count);
+        }
+    }
+
+    /// The stages, or else the whole test.
+    pub(crate) fn loads(&self) -> &[Load] {
+        if self.stages.is_empty() { std::slice::from_ref(&self.whole) } else { &self.stages }
+    }
+
+    /// Whether requests were answered at about the rate at which they were due.
+    pub(crate) fn has_kept_rate(&self) -> bool {
+        self.whole.answers.rate_hz >= KEPT_RATIO * self.offered_hz
+            && self.whole.failure_ratio() < FAILURE_RATIO_MIN
+    }
+
+    fn take_settings(&mut self, summary: &LoadTest) {
+        (self.pacing, self.offered_hz, self.timed_think_s) =
+            (summary.pacing, summary.offered_hz, summary.timed_think_s);
+        let answers = &summary.whole.answers;
+        self.whole =
+            self.whole.clone().with_users(answers.is_concurrency_told.then_some(answers.concurrency));
+        self.lacks_settings = summary.lacks_settings;
+        let uncached = self.generation.as_mut().filter(|own| own.lengths.cached == 0.0);
+        if let Some((own, other)) = uncached.zip(summary.generation.as_ref()) {
+            let all = own.calls.iter_mut().map(|call| &mut call.lengths).chain([&mut own.lengths]);
+            all.for_each(|lengths| lengths.cached = other.lengths.cached.min(lengths.input));
+        }
+    }
+
+    /// Adds the test to the record. The files of one test become one test, with the data of the most detailed.
+    pub(crate) fn add_to(mut self, record: &mut Record) {
+        if self.whole.request_count() == 0 {
+            return refuse_empty(record);
+        }
+        std::iter::once(&mut self.whole).chain(&mut self.stages).for_each(Load::bound);
+        let is_full = record.load_tests.len() == TEST_COUNT_MAX;
+        match record.load_tests.iter_mut().find(|other| other.is_same_test(&self)) {
+            Some(other) => {
+                if self.resolution > other.resolution {
+                    std::mem::swap(other, &mut self);
+                }
+                if other.lacks_settings {
+                    other.take_settings(&self);
+                }
+                // The percentiles of a history may cover only its last seconds.
+                if other.resolution == Resolution::Seconds && !self.whole.answers.quantiles_s.is_empty() {
+                    other.whole.answers.quantiles_s = self.whole.answers.quantiles_s;
+                }
+            }
+            None if is_full => {
+                record.refuse("there are more than 1,000 load tests", "import the tests of one system");
+            }
+            None => record.load_tests.push(self),
+        }
+        record.loads = record.load_tests.iter().map(|test| test.whole.answers.clone()).collect();
+    }
+
+    /// The totals of two files of one test may differ slightly, because one can end a few seconds earlier.
+    fn is_same_test(&self, other: &LoadTest) -> bool {
+        let (own, others) = (&self.whole, &other.whole);
+        if self.resolution == other.resolution {
+            return own.request_count() == others.request_count()
+                && is_near(own.mean_s(), others.mean_s(), 1e-6)
+                && is_near(own.request_hz, others.request_hz, 0.1);
+        }
+        is_near(own.request_count() as f64, others.request_count() as f64, 0.05)
+            && is_near(own.mean_s(), others.mean_s(), 0.05)
+            && is_near(own.request_hz, others.request_hz, 0.25)
+    }
+}
+
+const TEST_COUNT_MAX: usize = 1_000;
+
+/// Refuses the results of a test without requests.
+pub(crate) fn refuse_empty(record: &mut Record) {
+    record.refuse("the test made no request", "look for errors in the output of the test, and run it again");
+}
+
+/// Whether two values differ by at most `ratio` of the larger.
+pub(crate) fn is_near(one: f64, other: f64, ratio: f64) -> bool {
+    (one - other).abs() <= ratio * one.max(other)
+}
+
+impl Load {
+    pub(crate) fn request_count(&self) -> u64 {
+        self.answers.count.saturating_add(self.failed_count)
+    }
+
+    pub(crate) fn failure_ratio(&self) -> f64 {
+        self.failed_count as f64 / self.request_count().max(1) as f64
+    }
+
+    /// The mean duration of all requests.
+    pub(crate) fn mean_s(&self) -> f64 {
+        self.answers.mean_s + self.failure_ratio() * (self.failure_s - self.answers.mean_s)
+    }
+
+    /// The mean number of requests that would be in progress if all succeeded. It orders loads of any pacing.
+    pub(crate) fn pressure(&self) -> f64 {
+        (self.request_hz * self.answers.mean_s).min(LOAD_MAX)
+    }
+
+    /// Sets the number of users, if it is known.
+    pub(crate) fn with_users(mut self, users: Option<f64>) -> Load {
+        let users = users.filter(|users| *users > 0.0);
+        self.answers.is_concurrency_told = users.is_some();
+        self.answers.concurrency = users.unwrap_or(self.pressure());
+        self
+    }
+
+    /// The reported users, or else the fewest that can send the requests.
+    pub(crate) fn user_count(&self) -> u32 {
+        let MeasuredLoad { concurrency, is_concurrency_told, .. } = self.answers;
+        (if is_concurrency_told { concurrency.round() } else { (concurrency - 0.05).ceil() } as u32).max(1)
+    }
+
+    /// Limits the values of a damaged file to what a scenario accepts.
+    fn bound(&mut self) {
+        let within = |value: f64, least: f64, most: f64| if value >= least { value.min(most) } else { least };
+        let answers = &mut self.answers;
+        answers.mean_s = within(answers.mean_s, DURATION_S_MIN, DURATION_S_MAX);
+        answers.rate_hz = within(answers.rate_hz, 1.0 / DURATION_S_MAX, LOAD_MAX);
+        answers.concurrency = within(answers.concurrency, 0.0, LOAD_MAX);
+        answers.quantiles_s.retain(|(ratio, seconds)| {
+            (0.0..=1.0).contains(ratio) && (0.0..=DURATION_S_MAX).contains(seconds)
+        });
+        answers.quantiles_s.sort_by(|one, other| one.0.total_cmp(&other.0));
+        self.request_hz = within(self.request_hz, answers.rate_hz, LOAD_MAX);
+        self.failure_s = within(self.failure_s, 0.0, DURATION_S_MAX);
+    }
+}
+
+/// Returns `count` ascending values that follow the ascending quantiles, or none without quantiles.
+pub(crate) fn interpolated(quantiles_s: &[(f64, f64)], count: usize) -> Vec<f64> {
+    let (Some(first), Some(last)) = (quantiles_s.first(), quantiles_s.last()) else { return Vec::new() };
+    let points = [&[(0.0, first.1 * first.0.min(0.5))], quantiles_s, &[(1.0, last.1 * 1.2)]].concat();
+    let at = |ratio: f64| {
+        let above = points.iter().position(|(other, _)| *other >= ratio).unwrap_or(points.len() - 1).max(1);
+        let ((from, from_s), (to, to_s)) = (points[above - 1], points[above]);
+        from_s + (to_s - from_s) * if to > from { (ratio - from) / (to - from) } else { 0.0 }
+    };
+    (0..count).map(|index| at((index as f64 + 0.5) / count as f64)).collect()
+}

@@ -1,0 +1,344 @@
+//! The format-independent representation of the input: a list of spans, with counts of the skipped entries.
+//!
+//! A span takes about 100 bytes. Names are interned, and prompts, responses and paths are not stored.
+
+mod generation;
+mod known_server;
+mod load_test;
+mod repetition;
+mod skipped;
+mod subagents;
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+pub(crate) use self::generation::{CALL_COUNT_MAX, GeneratedCall, Generation, Lengths, Tool, levels};
+pub(crate) use self::known_server::KnownServer;
+pub(crate) use self::load_test::{
+    DURATION_S_MAX, DURATION_S_MIN, FAILURE_RATIO_MIN, Failures, KEPT_RATIO, LOAD_MAX, Load, LoadTest,
+    Pacing, Resolution, interpolated, is_near, refuse_empty,
+};
+use self::repetition::Inputs;
+pub(crate) use self::repetition::Problem;
+pub use self::skipped::LeftOut;
+pub(crate) use self::skipped::UNREADABLE;
+pub(crate) use self::subagents::Link;
+use self::subagents::Subagents;
+
+/// The type of activity that a span represents.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum SpanKind {
+    /// A whole workflow, from the request to the response.
+    Workflow,
+    /// An invocation of an agent.
+    Agent,
+    /// A model call.
+    Model,
+    /// A tool call.
+    Tool,
+    /// A job that a worker took from a queue.
+    Job,
+    /// Anything else.
+    Other,
+}
+
+/// An interned name: an index into [`Names`]. Zero is the empty name.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Name(pub(crate) u32);
+
+impl Name {
+    /// No name.
+    pub const NONE: Name = Name(0);
+}
+
+/// One span of work. IDs are hashes of the IDs in the input, and zero means no ID. Times are in nanoseconds since 1970,
+/// or since the log's own origin.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Span {
+    /// The ID of the span's workflow.
+    pub trace: u64,
+    /// The ID of the span.
+    pub id: u64,
+    /// The ID of the parent span.
+    pub parent: u64,
+    /// The ID of the client or conversation that sent the request.
+    pub session: u64,
+    /// The ID that distinguishes agents or workers with the same name.
+    pub instance: u64,
+    /// The time at which the work was queued, if the input records it.
+    pub queued_ns: Option<i64>,
+    /// The start time.
+    pub start_ns: i64,
+    /// The end time.
+    pub end_ns: i64,
+    /// The type of activity.
+    pub kind: SpanKind,
+    /// Whether the work failed.
+    pub has_failed: bool,
+    /// The name of the agent or role that did the work.
+    pub agent: Name,
+    /// The service that recorded the span.
+    pub service: Name,
+    /// The name of the span, or the kind of job.
+    pub name: Name,
+    /// The name of the workflow step, if the input records it.
+    pub step: Name,
+    /// The name of the tool, for a tool call.
+    pub tool: Name,
+    /// The numbers of uncached input tokens and of output tokens.
+    pub tokens: (u32, u32),
+    /// The index of the input file that contains the span.
+    pub file: u16,
+}
+
+impl Span {
+    /// Returns the duration in seconds.
+    pub fn seconds(&self) -> f64 {
+        (self.end_ns - self.start_ns) as f64 / 1e9
+    }
+}
+
+/// The further fields of a span. [`Span`] is released, and cannot gain any.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Detail {
+    pub(crate) trace: u64,
+    pub(crate) id: u64,
+    /// The model of a model call.
+    pub(crate) model: Name,
+    /// The part of the span's input tokens that was written to a cache.
+    pub(crate) cache_write_tokens: u32,
+    /// The input tokens that were read from a cache. The span's own count excludes them.
+    pub(crate) cache_read_tokens: u32,
+    /// The cost that the span reports, or 0.
+    pub(crate) cost: f32,
+    /// A hash of the ID of the process, or 0.
+    pub(crate) host: u32,
+    /// For a model call: a hash of the name of the instrumentation that has reported it, or 0.
+    pub(crate) scope: u32,
+    /// Whether a model call stays open while the tools beside it run, as a stream of the Vercel AI SDK does.
+    pub(crate) awaits_tools: bool,
+    /// Whether the span is a whole node of a graph, such as one of LangGraph.
+    pub(crate) is_graph_node: bool,
+    /// Whether the span is the caller's side of a call to another service.
+    pub(crate) is_client: bool,
+    /// Whether it has failed with HTTP status 429 or a rate limit error.
+    pub(crate) is_rate_limited: bool,
+}
+
+impl Detail {
+    /// The detail of `span` among `all`, which are sorted by trace and ID.
+    pub(crate) fn of(span: &Span, all: &[Detail]) -> Detail {
+        let found = all.binary_search_by_key(&(span.trace, span.id), |detail| (detail.trace, detail.id));
+        found.map_or_else(|_| Detail::default(), |index| all[index])
+    }
+}
+
+/// The table of interned names.
+#[derive(Clone, Debug)]
+pub struct Names {
+    texts: Vec<String>,
+    indices: BTreeMap<String, u32>,
+}
+
+impl Default for Names {
+    fn default() -> Self {
+        Names { texts: vec![String::new()], indices: BTreeMap::from([(String::new(), 0)]) }
+    }
+}
+
+impl Names {
+    /// Interns `text`, and returns its name.
+    pub fn of(&mut self, text: &str) -> Name {
+        if let Some(index) = self.indices.get(text) {
+            return Name(*index);
+        }
+        let index = self.texts.len() as u32;
+        self.texts.push(text.to_owned());
+        self.indices.insert(text.to_owned(), index);
+        Name(index)
+    }
+
+    /// Returns the text of a name.
+    pub fn text(&self, name: Name) -> &str {
+        &self.texts[name.0 as usize]
+    }
+}
+
+/// The data read from one or more input files.
+#[derive(Clone, Debug, Default)]
+pub struct Record {
+    /// The spans, in no particular order.
+    pub spans: Vec<Span>,
+    /// The names that the spans refer to.
+    pub names: Names,
+    /// The display names of the detected formats.
+    pub formats: Vec<&'static str>,
+    /// The number of entries (rows, lines or spans) that were read.
+    pub read_count: u64,
+    /// The number of skipped entries for each reason.
+    pub left_out: BTreeMap<LeftOut, u64>,
+    /// Notes for the user about corrections and guesses.
+    pub notes: Vec<String>,
+    /// One summary for each load test.
+    pub loads: Vec<MeasuredLoad>,
+    /// The number of files read so far, which is also the index of the current file.
+    pub file_count: u16,
+    /// The user ID for each trace ID.
+    pub(crate) users: BTreeMap<u64, u64>,
+    /// What is known about spans in addition to their [`Span`], in no particular order.
+    pub(crate) details: Vec<Detail>,
+    /// The tests that `loads` summarizes.
+    pub(crate) load_tests: Vec<LoadTest>,
+    /// The failures of load tests that are listed in files of their own.
+    pub(crate) load_failures: Vec<Failures>,
+    /// The highest fraction of failed requests in any load test.
+    pub(crate) load_test_failure_ratio: f64,
+    /// The hashes of the requests' inputs.
+    pub(crate) inputs: Inputs,
+    /// The link to a run or parent for each job ID.
+    pub(crate) job_links: BTreeMap<u64, JobLink>,
+    /// The calls and the turns of subagents, until they are joined.
+    pub(crate) subagents: Subagents,
+    /// Whether the input has whole sessions, so that no request is missing at its ends.
+    pub(crate) has_whole_sessions: bool,
+    /// If one user has several sessions: their starts, in ascending order.
+    pub(crate) session_starts_ns: Vec<i64>,
+    /// What the command line, or a file with its settings, says about a model server.
+    pub(crate) known_server: KnownServer,
+    /// The number of skipped spans that belong to no request.
+    pub(crate) outside_count: u64,
+    /// The position of the first unreadable entry, such as "line 3".
+    pub(crate) first_unreadable: Option<String>,
+    /// The losses and the guesses that change the answer. The report starts with them.
+    pub(crate) warnings: Vec<String>,
+    /// The reason why the current file cannot be used, and advice on how to fix it.
+    pub(crate) refusal: Option<(String, String)>,
+    /// The column from which the links were read, if only its name suggests that it identifies a run.
+    pub(crate) guessed_parent: Option<String>,
+    /// Whether notes must omit names.
+    pub is_anonymous: bool,
+}
+
+/// The summary of one load test.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct MeasuredLoad {
+    /// The number of concurrent users or requests.
+    pub concurrency: f64,
+    /// Whether the test reported the concurrency. Otherwise it is derived from Little's law.
+    pub is_concurrency_told: bool,
+    /// Successful requests per second.
+    pub rate_hz: f64,
+    /// Response time quantiles as pairs of a fraction and seconds, in ascending order.
+    pub quantiles_s: Vec<(f64, f64)>,
+    /// The mean response time, in seconds.
+    pub mean_s: f64,
+    /// The number of successful requests.
+    pub count: u64,
+}
+
+impl Record {
+    /// Adds a clause, once, to the first lines of the report.
+    pub(crate) fn warn(&mut self, text: impl Into<String>) {
+        let text = text.into();
+        if !self.warnings.contains(&text) {
+            self.warnings.push(text);
+        }
+    }
+
+    /// Makes the import fail after the current file. The first reason is reported.
+    pub(crate) fn refuse(&mut self, message: impl Into<String>, help: impl Into<String>) {
+        self.refusal.get_or_insert((message.into(), help.into()));
+    }
+
+    /// Takes the fraction of the requests of a load test that have failed.
+    pub(crate) fn note_failures(&mut self, ratio: f64) {
+        self.load_test_failure_ratio = self.load_test_failure_ratio.max(ratio.clamp(0.0, 1.0));
+    }
+
+    /// Adds a span, or counts it as skipped if its times are invalid.
+    pub(crate) fn add(&mut self, span: Span) {
+        if self.spans.len() >= ENTRIES_MAX {
+            return self.refuse(
+                "the input has more than 4,000,000 jobs or spans",
+                "import a shorter period, such as the busiest day; `head -n 1000000 FILE` takes the start of a file",
+            );
+        }
+        if !TIMES_NS.contains(&span.start_ns) || !TIMES_NS.contains(&span.end_ns) {
+            return self.skip(LeftOut::WithoutTime);
+        }
+        if span.end_ns < span.start_ns {
+            return self.skip(LeftOut::Backwards);
+        }
+        if span.end_ns.saturating_sub(span.start_ns) > YEAR_NS {
+            return self.skip(LeftOut::TooLong);
+        }
+        // Discard a queue time that is after the start, or more than a year before it.
+        let is_wait = |queued_ns: &i64| (0..=YEAR_NS).contains(&span.start_ns.saturating_sub(*queued_ns));
+        let queued_ns = span.queued_ns.filter(is_wait);
+        self.spans.push(Span { queued_ns, file: self.file_count, ..span });
+    }
+
+    /// Like [`Record::add`], with the span's further fields.
+    pub(crate) fn add_detailed(&mut self, span: Span, detail: Detail) {
+        if detail != Detail::default() {
+            self.details.push(Detail { trace: span.trace, id: span.id, ..detail });
+        }
+        self.add(span);
+    }
+
+    /// Prepares [`Record::detail`].
+    pub(crate) fn sort_details(&mut self) {
+        self.details.sort_by_key(|detail| (detail.trace, detail.id));
+    }
+
+    pub(crate) fn detail(&self, span: &Span) -> Detail {
+        Detail::of(span, &self.details)
+    }
+
+    /// Moves the spans of some traces to others. `targets` has the new trace and its session, by the old trace.
+    pub(crate) fn move_traces(&mut self, targets: &BTreeMap<u64, (u64, u64)>) {
+        for span in &mut self.spans {
+            (span.trace, span.session) =
+                targets.get(&span.trace).copied().unwrap_or((span.trace, span.session));
+        }
+        for detail in &mut self.details {
+            detail.trace = targets.get(&detail.trace).map_or(detail.trace, |(trace, _)| *trace);
+        }
+    }
+
+    /// Describes the input for the scenario's header comment.
+    pub(crate) fn source(&self) -> String {
+        format!("{} ({} entries)", self.formats.join(", "), self.used_count())
+    }
+}
+
+/// The most spans that a record stores. An import of this many fits into 2 GB.
+pub(crate) const ENTRIES_MAX: usize = 4_000_000;
+const YEAR_NS: i64 = 366 * 86_400_000_000_000;
+/// The valid timestamps: from one year before the origin (1969 for Unix time) to 2116. Values outside this range are
+/// placeholders, and differences within it cannot overflow.
+const TIMES_NS: RangeInclusive<i64> = -YEAR_NS..=i64::MAX / 2;
+
+/// Hashes an ID of any format. Returns zero if the ID is empty or all zeros.
+pub(crate) fn id_of(text: &str) -> u64 {
+    if text.is_empty() || text.bytes().all(|byte| byte == b'0') {
+        return 0;
+    }
+    // FNV-1a. Among a million 64-bit IDs, the probability of a collision is about 1 in 40 million.
+    let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| {
+        (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3)
+    });
+    hash.max(1)
+}
+
+/// A job's link to its run or parent. Zero means that the log has no value.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct JobLink {
+    /// The ID of the job in the log.
+    pub(crate) key: u64,
+    /// The ID of the job's run, or the `key` of its parent job.
+    pub(crate) parent: u64,
+}
+
+/// The maximum depth to which chains of jobs are followed.
+pub(crate) const DEPTH_MAX: u32 = 64;

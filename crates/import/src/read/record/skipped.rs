@@ -1,0 +1,140 @@
+//! Counts the entries of the input that are skipped, and describes them.
+
+use super::Record;
+
+/// The prefixes of the notes about unreadable timestamps and durations.
+pub(crate) const UNREADABLE: [&str; 2] = ["times such as", "durations such as"];
+/// The input is rejected if the invalid entries number at least this many, and more than this many per used entry.
+const LOST_MIN: u64 = 20;
+
+/// The reason why an input entry was skipped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum LeftOut {
+    /// The entry does not match the format of the file.
+    Unreadable,
+    /// The entry has no valid timestamp.
+    WithoutTime,
+    /// The entry is a duplicate.
+    Twice,
+    /// The job was skipped, or canceled before a worker took it.
+    Cancelled,
+    /// The job never started.
+    NeverBegan,
+    /// The work was still running when the recording ended.
+    NeverEnded,
+    /// The end time is before the start time.
+    Backwards,
+    /// The duration exceeds one year.
+    TooLong,
+    /// The span belongs to an incomplete workflow: a parent span is missing, or the recording ended first.
+    Unfinished,
+    /// The entry is not relevant to the workload, such as a heading, a summary, a metric or an outlier.
+    Aside,
+}
+
+impl LeftOut {
+    /// Returns the key of this reason in the `left_out` object of the JSON report.
+    pub fn words(self) -> &'static str {
+        match self {
+            LeftOut::Unreadable => "could not be read",
+            LeftOut::WithoutTime => "have no time",
+            LeftOut::Twice => "are there twice",
+            LeftOut::Cancelled => "were cancelled",
+            LeftOut::NeverBegan => "never began",
+            LeftOut::NeverEnded => "were not done at the end of the record",
+            LeftOut::Backwards => "end before they begin",
+            LeftOut::TooLong => "last for more than a year",
+            LeftOut::Unfinished => "belong to work of which the beginning or the end is missing",
+            LeftOut::Aside => "tell nothing of work",
+        }
+    }
+
+    /// Returns the phrase that follows a count in messages, as in "3 unreadable".
+    fn label(self) -> &'static str {
+        match self {
+            LeftOut::Unreadable => "unreadable",
+            LeftOut::WithoutTime => "without a valid time",
+            LeftOut::Twice => "duplicated",
+            LeftOut::Cancelled => "canceled",
+            LeftOut::NeverBegan => "never started",
+            LeftOut::NeverEnded => "unfinished at the end of the recording",
+            LeftOut::Backwards => "with the end before the start",
+            LeftOut::TooLong => "longer than a year",
+            LeftOut::Unfinished => "from incomplete workflows",
+            LeftOut::Aside => "not relevant to the workload",
+        }
+    }
+}
+
+impl Record {
+    /// Counts one entry as skipped.
+    pub(crate) fn skip(&mut self, reason: LeftOut) {
+        *self.left_out.entry(reason).or_default() += 1;
+    }
+
+    /// Counts one entry as read and skipped.
+    pub(crate) fn skip_entry(&mut self, reason: LeftOut) {
+        self.read_count += 1;
+        self.skip(reason);
+    }
+
+    pub(crate) fn count_of(&self, reason: LeftOut) -> u64 {
+        self.left_out.get(&reason).copied().unwrap_or(0)
+    }
+
+    /// Returns the number of entries that were not skipped.
+    pub fn used_count(&self) -> u64 {
+        self.read_count.saturating_sub(self.left_out.values().sum())
+    }
+
+    /// Returns `true` if too few entries are usable to represent the input. Unreadable lines, irrelevant entries,
+    /// duplicates and canceled jobs do not count against it.
+    pub(crate) fn has_too_few_usable(&self) -> bool {
+        let invalid_reasons = [
+            LeftOut::WithoutTime,
+            LeftOut::NeverBegan,
+            LeftOut::NeverEnded,
+            LeftOut::Backwards,
+            LeftOut::TooLong,
+            LeftOut::Unfinished,
+        ];
+        let lost: u64 = invalid_reasons.iter().filter_map(|reason| self.left_out.get(reason)).sum();
+        lost >= LOST_MIN && self.used_count() * LOST_MIN < lost
+    }
+
+    /// Returns the formats and [`Record::counts`], followed by the notes about unreadable times.
+    pub(crate) fn counts_with_times(&self) -> String {
+        let is_about_times = |note: &&String| UNREADABLE.iter().any(|prefix| note.starts_with(prefix));
+        let times = self.notes.iter().filter(is_about_times);
+        times.fold(format!("{}: {}", self.formats.join(", "), self.counts()), |text, note| {
+            format!("{text}; {note}")
+        })
+    }
+
+    /// Counts the skipped entries that may have been work, as in "skipped 3 of 305 entries: 3 unreadable".
+    pub(crate) fn losses(&self) -> Option<String> {
+        let lost = self.left_out.iter().filter(|(reason, _)| **reason != LeftOut::Aside);
+        let part = |(reason, count): (&LeftOut, &u64)| match &self.first_unreadable {
+            Some(first) if *reason == LeftOut::Unreadable => {
+                (*count, format!("{count} unreadable (first: {first})"))
+            }
+            _ => (*count, format!("{count} {}", reason.label())),
+        };
+        let outside = Some(self.outside_count).filter(|count| *count > 0);
+        let outside = outside.map(|count| (count, format!("{count} outside any request")));
+        let (counts, parts): (Vec<u64>, Vec<String>) = lost.map(part).chain(outside).unzip();
+        let count: u64 = counts.iter().sum();
+        (count > 0).then(|| {
+            format!("skipped {count} of {} entries: {}", self.read_count.max(count), parts.join(", "))
+        })
+    }
+
+    /// Describes how many entries were read, used and skipped, as in "305 read, 304 used, 1 duplicated".
+    pub fn counts(&self) -> String {
+        let mut text = format!("{} read, {} used", self.read_count, self.used_count());
+        for (reason, count) in &self.left_out {
+            text += &format!(", {count} {}", reason.label());
+        }
+        text
+    }
+}

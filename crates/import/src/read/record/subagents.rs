@@ -1,0 +1,126 @@
+//! Attaches the turns of subagents, which have their own transcripts, to the calls that have started them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::Record;
+use super::skipped::LeftOut;
+
+/// The difference of times that still counts as simultaneous.
+const SLACK_NS: i64 = 2_000_000_000;
+/// The most calls that are considered as the parent of a subagent, and the deepest nesting of subagents.
+const CANDIDATE_COUNT_MAX: usize = 256;
+const DEPTH_MAX: usize = 64;
+
+/// A span of a transcript that may start a subagent, or the turn of a subagent.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Link {
+    /// The session in which the call is made.
+    pub(crate) family: u64,
+    pub(crate) start_ns: i64,
+    pub(crate) end_ns: i64,
+    /// The ID of the subagent, or zero if the transcript does not name it.
+    pub(crate) agent: u64,
+    pub(crate) trace: u64,
+    pub(crate) id: u64,
+}
+
+/// The links of all transcripts.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Subagents {
+    /// The calls of agents, and the turns in which a subagent may have started without a recorded call.
+    pub(crate) calls: Vec<Link>,
+    pub(crate) callers: Vec<Link>,
+    /// The turns of subagents.
+    pub(crate) turns: Vec<Link>,
+    /// The responses of leads, and those of subagents with their traces and spans, if responses have unique IDs.
+    pub(crate) lead_responses: BTreeSet<u64>,
+    pub(crate) responses: Vec<(u64, u64, u64)>,
+}
+
+impl Subagents {
+    pub(crate) fn join(mut self, record: &mut Record) {
+        self.remove_copies(record);
+        // Without the transcript of any lead, each subagent is a request.
+        let own: BTreeSet<u64> = self.turns.iter().map(|turn| turn.trace).collect();
+        if own.is_empty()
+            || self.callers.iter().all(|caller| own.contains(&caller.trace)) && self.calls.is_empty()
+        {
+            return;
+        }
+        self.calls.sort_unstable();
+        self.callers.sort_unstable();
+        let parents: BTreeMap<u64, (Link, Link)> =
+            self.turns.iter().filter_map(|turn| Some((turn.trace, (self.parent_of(turn)?, *turn)))).collect();
+        let sessions: BTreeMap<u64, u64> =
+            record.spans.iter().map(|span| (span.trace, span.session)).collect();
+        let top = |trace: &u64| {
+            let above = |trace: &u64| parents.get(trace).map(|(call, _)| call.trace);
+            let top = std::iter::successors(Some(*trace), above).take(DEPTH_MAX).last()?;
+            Some((*trace, (top, *sessions.get(&top)?))).filter(|_| !parents.contains_key(&top))
+        };
+        let traces: BTreeMap<u64, (u64, u64)> = parents.keys().filter_map(top).collect();
+        let has_lead = self.callers.iter().any(|caller| !own.contains(&caller.trace));
+        let is_orphan = |trace: u64| has_lead && own.contains(&traces.get(&trace).map_or(trace, |top| top.0));
+        // A call that returns at once lasts as long as its subagent, which then works in the background.
+        let mut ends_ns: BTreeMap<u64, i64> = BTreeMap::new();
+        for (call, turn) in parents.values().filter(|(call, _)| call.id != call.trace) {
+            ends_ns
+                .entry(call.id)
+                .and_modify(|end_ns| *end_ns = turn.end_ns.max(*end_ns))
+                .or_insert(turn.end_ns);
+        }
+        let count = record.spans.len();
+        record.spans.retain_mut(|span| {
+            span.end_ns = span.end_ns.max(ends_ns.get(&span.id).copied().unwrap_or(i64::MIN));
+            if let Some((call, _)) = parents.get(&span.id).filter(|_| traces.contains_key(&span.id)) {
+                span.parent = call.id;
+            }
+            !is_orphan(span.trace)
+        });
+        (record.spans.len()..count).for_each(|_| record.skip(LeftOut::Unfinished));
+        record.move_traces(&traces);
+    }
+
+    /// Removes the calls that a subagent has inherited from the lead, and the turns that have no others.
+    fn remove_copies(&mut self, record: &mut Record) {
+        let (copies, own): (Vec<_>, Vec<_>) =
+            self.responses.iter().copied().partition(|(response, ..)| self.lead_responses.contains(response));
+        let own: BTreeSet<u64> = own.into_iter().map(|(_, trace, _)| trace).collect();
+        let copied: BTreeSet<u64> =
+            copies.iter().map(|(_, trace, id)| if own.contains(trace) { *id } else { *trace }).collect();
+        let count = record.spans.len();
+        record.spans.retain(|span| !copied.contains(&span.id) && !copied.contains(&span.trace));
+        (record.spans.len()..count).for_each(|_| record.skip(LeftOut::Twice));
+        for links in [&mut self.turns, &mut self.calls] {
+            links.retain(|link| !copied.contains(&link.trace));
+        }
+    }
+
+    /// The call that names the subagent, or else the one closest in time, or else the turn in progress.
+    fn parent_of(&self, turn: &Link) -> Option<Link> {
+        let in_progress = |all: &[Link]| {
+            let count = all.partition_point(|one| {
+                (one.family, one.start_ns) <= (turn.family, turn.start_ns.saturating_add(SLACK_NS))
+            });
+            let of_family = all[..count]
+                .iter()
+                .rev()
+                .take(CANDIDATE_COUNT_MAX)
+                .take_while(|one| one.family == turn.family);
+            of_family
+                .filter(|one| one.end_ns.saturating_add(SLACK_NS) >= turn.start_ns && one.trace != turn.trace)
+                .copied()
+                .collect()
+        };
+        let [calls, callers]: [Vec<Link>; 2] = [in_progress(&self.calls), in_progress(&self.callers)];
+        let rank = |call: &Link| {
+            (
+                call.agent == 0,
+                call.start_ns.abs_diff(turn.start_ns).saturating_add(call.end_ns.abs_diff(turn.end_ns)),
+            )
+        };
+        let call =
+            calls.into_iter().filter(|call| call.agent == 0 || call.agent == turn.agent).min_by_key(rank);
+        call.or(callers.first().copied())
+    }
+}

@@ -1,0 +1,125 @@
+//! Finds the model calls that two instrumentations report, such as those of a framework and of its client library.
+//!
+//! The second report becomes a child of the first, as it is when the instrumentations share their context. The tree of
+//! the request then counts the call once.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::read::record::{DEPTH_MAX, Detail, Name, Names, Record, Span, SpanKind};
+
+/// A report is compared with this many that start after it.
+const NEIGHBOR_COUNT: usize = 64;
+/// The two reports of a call start and end within this time of each other, and a tenth of the duration.
+const SLACK_NS: i64 = 100_000_000;
+
+/// The instrumentation that has reported a call: its scope, and the name that it gives to the span.
+type Reporter = (u32, Name);
+
+type Call<'r> = (&'r Span, Detail);
+
+pub(super) fn join(record: &mut Record) {
+    record.sort_details();
+    let mut calls: Vec<Call<'_>> = record
+        .spans
+        .iter()
+        .filter(|span| span.kind == SpanKind::Model)
+        .map(|span| (span, record.detail(span)))
+        .collect();
+    calls.sort_unstable_by_key(|(span, _)| (span.start_ns, Reverse(span.end_ns), span.trace, span.id));
+    calls.dedup_by_key(|(span, _)| (span.trace, span.id));
+    let pairs: Vec<(Span, Span)> = pairs(&calls, &record.names)
+        .into_iter()
+        .map(|(first, second)| (*calls[first].0, *calls[second].0))
+        .collect();
+    if pairs.is_empty() {
+        return;
+    }
+    let shared: BTreeSet<u64> = pairs.iter().map(|(_, second)| second.trace).collect();
+    let of_shared = record.spans.iter().filter(|span| shared.contains(&span.trace));
+    let mut parents: BTreeMap<(u64, u64), u64> =
+        of_shared.map(|span| ((span.trace, span.id), span.parent)).collect();
+    let mut traces: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
+    for (first, second) in &pairs {
+        let is_below = |inner: &Span, outer: &Span| {
+            let above = |id: &u64| parents.get(&(inner.trace, *id)).copied();
+            std::iter::successors(Some(inner.id), above).take(DEPTH_MAX as usize).any(|id| id == outer.id)
+        };
+        // The tree already relates nested reports.
+        if first.trace == second.trace && (is_below(first, second) || is_below(second, first)) {
+            continue;
+        }
+        parents.insert((second.trace, second.id), first.id);
+        traces.extend((first.trace != second.trace).then_some((second.trace, (first.trace, first.session))));
+    }
+    for span in &mut record.spans {
+        span.parent = parents.get(&(span.trace, span.id)).copied().unwrap_or(span.parent);
+    }
+    record.move_traces(&traces);
+}
+
+/// The indices of each report that repeats another, after those of the other.
+fn pairs(calls: &[Call<'_>], names: &Names) -> Vec<(usize, usize)> {
+    let reporter = |index: usize| -> Reporter { (calls[index].1.scope, calls[index].0.name) };
+    let mut counts: BTreeMap<Reporter, (usize, usize)> = BTreeMap::new();
+    (0..calls.len()).for_each(|index| counts.entry(reporter(index)).or_default().0 += 1);
+    // A third report follows the second, so each has at most one before it and one after it.
+    let (mut before, mut is_first) = (vec![None::<usize>; calls.len()], vec![false; calls.len()]);
+    for one in (0..calls.len()).filter(|_| counts.len() > 1) {
+        let ordered =
+            (one + 1..calls.len()).take(NEIGHBOR_COUNT).flat_map(|other| [(one, other), (other, one)]);
+        let is_free = |&(first, second): &(usize, usize)| {
+            let is_lone = calls[second].0.parent == 0;
+            let is_third = |earlier: usize| {
+                !is_lone
+                    && reporter(earlier) != reporter(second)
+                    && calls[earlier].0.trace == calls[second].0.trace
+            };
+            (first < second || is_lone)
+                && !is_first[first]
+                && before[second].is_none()
+                && before[first].is_none_or(is_third)
+        };
+        let scored = |(first, second): (usize, usize)| {
+            Some((distance(&calls[first], &calls[second], names)?, first, second))
+        };
+        if let Some((_, first, second)) = ordered.filter(is_free).filter_map(scored).min() {
+            (is_first[first], before[second]) = (true, Some(first));
+        }
+    }
+    let mut pairs: Vec<(usize, usize)> =
+        (0..calls.len()).filter_map(|second| Some((before[second]?, second))).collect();
+    pairs.iter().for_each(|(_, second)| counts.entry(reporter(*second)).or_default().1 += 1);
+    let failed = (0..calls.len()).filter(|index| calls[*index].0.has_failed && before[*index].is_none());
+    failed.for_each(|index| counts.entry(reporter(index)).or_default().0 -= 1);
+    // Two calls may be alike by chance, but not most calls of one instrumentation.
+    pairs.retain(|(_, second)| 2 * counts[&reporter(*second)].1 > counts[&reporter(*second)].0);
+    pairs
+}
+
+/// The difference of the times of two reports, if `second` may repeat `first`.
+fn distance((first, own): &Call<'_>, (second, other): &Call<'_>, names: &Names) -> Option<i64> {
+    let has_other_scope = own.scope != other.scope;
+    let is_lone = second.parent == 0 && first.parent != 0 && (has_other_scope || first.name != second.name);
+    let is_beside = first.trace == second.trace && second.parent != 0 && has_other_scope;
+    if !(is_lone || is_beside) || own.host != other.host {
+        return None;
+    }
+    let all_tokens = |span: &Span, detail: &Detail| {
+        (span.tokens.0.saturating_add(detail.cache_read_tokens), span.tokens.1)
+    };
+    let tokens = [all_tokens(first, own), all_tokens(second, other)];
+    // One report may name the model with its vendor or its date.
+    let models = [own.model, other.model].map(|model| names.text(model));
+    let are_alike = (tokens[0] == tokens[1]
+        || has_other_scope && tokens.contains(&(0, 0)) && !second.has_failed)
+        && (models[0].contains(models[1]) || models[1].contains(models[0]));
+    let offsets_ns = [(second.start_ns - first.start_ns).abs(), (second.end_ns - first.end_ns).abs()];
+    let lengths_ns = [first.end_ns - first.start_ns, second.end_ns - second.start_ns];
+    let is_near = offsets_ns.map(|offset_ns| offset_ns <= SLACK_NS + lengths_ns[0] / 10);
+    // The first report may also cover earlier attempts.
+    let is_last_attempt = is_beside && !tokens.contains(&(0, 0));
+    let total_ns = offsets_ns[0].saturating_add(offsets_ns[1]);
+    let one_encloses = total_ns <= (lengths_ns[0] - lengths_ns[1]).abs() + 2_000_000;
+    (are_alike && one_encloses && is_near[1] && (is_near[0] || is_last_attempt)).then_some(total_ns)
+}

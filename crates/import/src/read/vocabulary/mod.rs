@@ -1,0 +1,30 @@
+//! The one vocabulary of all readers of spans and transcripts.
+//!
+//! A reader maps the fields of its tool to a [`SourceSpan`], or its lines to the events of a [`Transcript`], which makes
+//! such spans. The conventions for kinds, sessions, tokens and failures are applied here.
+
+mod attributes;
+mod duplicates;
+mod facts;
+mod input_text;
+mod names;
+mod source_span;
+mod strays;
+mod tokens;
+mod transcript;
+
+pub(crate) use self::attributes::Attributes;
+pub(crate) use self::facts::Facts;
+pub(crate) use self::names::Field;
+pub use self::names::{SIGNATURE_ATTRIBUTE, has_read_members, is_rate_limit, is_read_attribute};
+pub(crate) use self::source_span::{Origin, SourceSpan};
+pub use self::source_span::{input_signature, is_model_call};
+pub(crate) use self::transcript::{Transcript, Transcripts};
+use super::record::Record;
+
+/// Joins the spans that belong together, and removes those that belong to no request. All files must have been read.
+pub(crate) fn complete(record: &mut Record) {
+    std::mem::take(&mut record.subagents).join(record);
+    duplicates::join(record);
+    strays::remove(record);
+}

@@ -1,0 +1,223 @@
+//! The attribute names of all conventions: OpenTelemetry GenAI, OpenInference, OpenLLMetry and those of single tools.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use crate::read::record::SpanKind;
+
+/// A property of a span that attributes may state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Field {
+    /// A word for the type of activity, such as `chat` or `GENERATION`.
+    Kind,
+    Agent,
+    /// The ID of one of several agents with the same name.
+    Instance,
+    /// The node of a graph in which the span runs.
+    Node,
+    /// The name of an agent or a tool, depending on the kind.
+    Entity,
+    Model,
+    Tool,
+    /// A called service that records no spans itself. Host names are deliberately excluded.
+    Peer,
+    Session,
+    User,
+    Cost,
+    Step,
+    WaitSeconds,
+    Signature,
+    /// The type of an error. Its presence means a failure.
+    Error,
+    /// A status or a level. Only some values mean a failure.
+    Status,
+    /// Input tokens, by convention with the cached ones.
+    Input,
+    /// Input tokens, by convention without the cached ones. The output then excludes reasoning too.
+    NewInput,
+    CacheRead,
+    CacheWrite,
+    Output,
+    Reasoning,
+    Total,
+}
+
+impl Field {
+    pub(super) fn counts_tokens(self) -> bool {
+        USAGE_NAMES.iter().any(|(field, _)| *field == self)
+    }
+}
+
+/// The attribute that stands for the input of a span whose text was dropped.
+pub const SIGNATURE_ATTRIBUTE: &str = "ceiling.input.signature";
+pub(super) const SERVICE: &str = "service.name";
+/// The attributes of a resource that together identify a process. Only their hash is kept.
+pub(super) const HOST: [&str; 4] = ["service.instance.id", "k8s.pod.name", "host.name", "process.pid"];
+pub(super) const EXCEPTION_TYPE: &str = "exception.type";
+
+/// The names of each field, separated by whitespace. An earlier name has priority.
+const NAMES: [(Field, &str); 16] = [
+    (
+        Field::Kind,
+        "langsmith.span.kind gen_ai.operation.name openinference.span.kind mlflow.spanType traceloop.span.kind llm.request.type \
+         langfuse.observation.type ai.operationId span.type",
+    ),
+    (Field::Agent, "gen_ai.agent.name agent.name graph.node.id agent_name"),
+    (Field::Instance, "gen_ai.agent.id"),
+    (Field::Node, "langgraph_node"),
+    (Field::Entity, "traceloop.entity.name"),
+    (
+        Field::Model,
+        "gen_ai.request.model gen_ai.response.model llm.model_name ls_model_name mlflow.llm.model ai.model.id \
+         langfuse.observation.model.name embedding.model_name",
+    ),
+    (Field::Tool, "gen_ai.tool.name tool.name ai.toolCall.name tool_name"),
+    (Field::Peer, "peer.service db.system.name db.system messaging.system rpc.service"),
+    (
+        Field::Session,
+        "gen_ai.conversation.id session.id exgentic.session.id langfuse.session.id mlflow.trace.session session_id \
+         sessionId thread_id conversation_id",
+    ),
+    (Field::User, "user.id enduser.id langfuse.user.id mlflow.trace.user user_id userId ls_user_id"),
+    (
+        Field::Cost,
+        "operation.cost llm.cost.total gen_ai.usage.cost langfuse.observation.cost_details.total mlflow.llm.cost.total_cost",
+    ),
+    (Field::Step, "ceiling.step"),
+    (Field::WaitSeconds, "ceiling.wait_s"),
+    (Field::Signature, SIGNATURE_ATTRIBUTE),
+    (Field::Error, "error.type"),
+    (
+        Field::Status,
+        "http.response.status_code http.status_code status_code success otel.status_code langfuse.observation.level",
+    ),
+];
+/// The prefixes under which tools store the attributes of other tools, and the user's own.
+const PREFIXES: &str = "metadata. attributes. metadata.attributes. traceloop.association.properties. \
+    langsmith.metadata. langfuse.observation.metadata. ai.telemetry.metadata.";
+
+/// The keys of a usage object.
+const USAGE_NAMES: [(Field, &str); 7] = [
+    (Field::NewInput, "input"),
+    (Field::Input, "input_tokens prompt_tokens prompt inputTokens promptTokens"),
+    (
+        Field::CacheRead,
+        "cache_read.input_tokens cache_read_input_tokens cache_read_tokens prompt_details.cache_read cached_tokens \
+         cached_input_tokens cachedInputTokens input_cached_tokens input_cache_read input_tokens.cached \
+         prompt_tokens_details.cached_tokens input_tokens_details.cached_tokens input_token_details.cache_read prompt_token_details.cache_read \
+         inputTokenDetails.cacheReadTokens details.cache_read_tokens details.cache_read_input_tokens",
+    ),
+    (
+        Field::CacheWrite,
+        "cache_creation.input_tokens cache_write.input_tokens cache_creation_input_tokens cache_write_input_tokens \
+         cache_creation_tokens cache_write_tokens prompt_details.cache_write input_cache_creation \
+         prompt_tokens_details.cache_write_tokens prompt_tokens_details.cache_creation_tokens \
+         input_token_details.cache_creation prompt_token_details.cache_creation input_token_details.ephemeral_5m_input_tokens \
+         inputTokenDetails.cacheWriteTokens details.cache_write_tokens \
+         details.cache_creation_input_tokens",
+    ),
+    (Field::Output, "output_tokens completion_tokens completion output outputTokens completionTokens"),
+    (
+        Field::Reasoning,
+        "reasoning.output_tokens reasoning_tokens reasoningTokens output_reasoning_tokens output_reasoning \
+         reasoning_output_tokens completion_details.reasoning completion_tokens_details.reasoning_tokens \
+         output_tokens_details.reasoning_tokens output_token_details.reasoning",
+    ),
+    (Field::Total, "total_tokens total totalTokens"),
+];
+/// The attributes that are usage objects. [`USAGE`] is for those outside the attributes.
+const USAGE_PREFIXES: &str = "gen_ai.usage. llm.token_count. llm.usage. mlflow.chat.tokenUsage. ai.usage. \
+    langfuse.observation.usage_details. usage_metadata. usage.";
+pub(super) const USAGE: &str = "usage.";
+
+/// The field of each name, and its rank. The lowest rank has priority.
+static FIELDS: LazyLock<BTreeMap<String, (Field, u16)>> = LazyLock::new(|| {
+    let words =
+        |(field, names): (Field, &'static str)| names.split_whitespace().map(move |name| (field, name));
+    let prefixed = |prefixes: &'static str, names: Vec<(Field, &str)>| -> Vec<(Field, String)> {
+        let prefixes = std::iter::once("").chain(prefixes.split_whitespace());
+        prefixes
+            .flat_map(|prefix| names.iter().map(move |(field, name)| (*field, format!("{prefix}{name}"))))
+            .collect()
+    };
+    let mut usage = prefixed(USAGE_PREFIXES, USAGE_NAMES.into_iter().flat_map(words).collect());
+    // Without a prefix, `input` and `prompt` are texts.
+    usage.retain(|(_, name)| name.contains('.') || name.ends_with("_tokens"));
+    usage.sort_by_key(|(_, name)| !USAGE_PREFIXES.split_whitespace().any(|prefix| name.starts_with(prefix)));
+    let others = prefixed(PREFIXES, NAMES.into_iter().flat_map(words).collect());
+    (0..)
+        .zip(usage.into_iter().chain(others))
+        .map(|(rank, (field, name))| (name.to_lowercase(), (field, rank)))
+        .collect()
+});
+
+/// What the vocabulary knows about a name.
+pub(super) enum Meaning {
+    Field(Field, u16),
+    /// The names of some fields start with this one and a dot.
+    Container,
+    Unknown,
+}
+
+pub(super) fn meaning(name: &str) -> Meaning {
+    let folded = name
+        .contains(|one: char| one.is_ascii_uppercase() || one == ' ')
+        .then(|| name.to_lowercase().replace(' ', "_"));
+    let name = folded.as_deref().unwrap_or(name);
+    let from = (std::ops::Bound::Included(name), std::ops::Bound::Unbounded);
+    match FIELDS
+        .range::<str, _>(from)
+        .next()
+        .and_then(|(known, field)| Some((known.strip_prefix(name)?, field)))
+    {
+        Some(("", (field, rank))) => Meaning::Field(*field, *rank),
+        Some((rest, _)) if rest.starts_with('.') => Meaning::Container,
+        _ => Meaning::Unknown,
+    }
+}
+
+/// Returns `true` if the import reads the attribute `name`, for another purpose than to compare inputs. The keys inside
+/// an attribute that holds an object count as `attribute.key`.
+pub fn is_read_attribute(name: &str) -> bool {
+    matches!(meaning(name), Meaning::Field(..))
+        || HOST.contains(&name)
+        || [SERVICE, EXCEPTION_TYPE].contains(&name)
+}
+
+/// Returns `true` if the import reads keys inside the attribute `name`, as it does in `metadata`.
+pub fn has_read_members(name: &str) -> bool {
+    matches!(meaning(name), Meaning::Container)
+}
+
+/// The kind that a word stands for. [`SpanKind::Other`] is the kind of every unknown word.
+pub(super) fn kind_of(word: &str) -> SpanKind {
+    match word.to_lowercase().as_str() {
+        "chat"
+        | "generate_content"
+        | "text_completion"
+        | "completion"
+        | "embeddings"
+        | "embedding"
+        | "llm"
+        | "chat_model"
+        | "generation"
+        | "call_llm"
+        | "llm_request"
+        | "claude_code.llm_request" => SpanKind::Model,
+        "invoke_agent" | "agent" | "agent run" => SpanKind::Agent,
+        "execute_tool" | "tool" | "retriever" | "retrieval" | "reranker" | "ai.toolcall" | "running tool"
+        | "claude_code.tool" => SpanKind::Tool,
+        "invoke_workflow" | "workflow" => SpanKind::Workflow,
+        vercel if vercel.starts_with("ai.") && vercel.contains(".do") => SpanKind::Model,
+        _ => SpanKind::Other,
+    }
+}
+
+/// Returns `true` if an error's code, type or message names a rate limit.
+pub fn is_rate_limit(text: &str) -> bool {
+    let text = text.to_lowercase();
+    text.split(|character: char| !character.is_ascii_alphanumeric()).any(|word| word == "429")
+        || ["ratelimit", "rate limit", "rate_limit", "too many requests"]
+            .iter()
+            .any(|phrase| text.contains(phrase))
+}

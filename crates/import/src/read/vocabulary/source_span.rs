@@ -1,0 +1,185 @@
+//! A span as its tool has recorded it, and its conversion to the compact [`Span`] of a record.
+
+use std::borrow::Cow;
+
+use serde_json::Value;
+
+use super::attributes::Attributes;
+use super::facts::Facts;
+use super::input_text;
+use super::names::{Field, HOST, SERVICE, kind_of};
+use crate::read::fields::text;
+use crate::read::record::{Detail, LeftOut, Name, Problem, Record, Span, SpanKind, id_of};
+
+/// The span type that every reader fills. IDs are hashes, and zero means no ID.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct SourceSpan<'v> {
+    pub(crate) trace: u64,
+    pub(crate) id: u64,
+    pub(crate) parent: u64,
+    pub(crate) start_ns: Option<i64>,
+    pub(crate) end_ns: Option<i64>,
+    pub(crate) name: Cow<'v, str>,
+    /// Whether the span is the caller's side of a call to another service.
+    pub(crate) is_client: bool,
+    pub(crate) origin: Origin,
+    /// The input, if the tool stores it outside the attributes.
+    pub(crate) input: Option<&'v Value>,
+    pub(crate) facts: Facts<'v>,
+}
+
+/// The process and the instrumentation that have recorded a span.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Origin {
+    service: Name,
+    host: u32,
+    scope: u32,
+}
+
+impl Origin {
+    /// `service` applies if `resource` names none, and `scope` is the name of the instrumentation.
+    pub(crate) fn of(resource: &Attributes<'_>, service: &str, scope: &str, record: &mut Record) -> Origin {
+        let service = resource.text(&[SERVICE]).unwrap_or(service.into());
+        // An unnamed service is reported as `unknown_service:PATH`. Keep only the file name.
+        let service = match service.strip_prefix("unknown_service:") {
+            Some(path) => path.rsplit(['/', '\\']).next().unwrap_or_default(),
+            None => &service,
+        };
+        let host = HOST
+            .iter()
+            .filter_map(|name| resource.text(&[name]))
+            .fold(String::new(), |all, part| all + "=" + &part);
+        Origin {
+            service: record.names.of(service),
+            host: (id_of(&host) >> 16) as u32,
+            scope: (id_of(scope) >> 16) as u32,
+        }
+    }
+}
+
+/// The operations with which the name of a span may start. The rest may be a model, a path or a prompt.
+const OPERATIONS: [&str; 6] =
+    ["chat", "invoke_agent", "create_agent", "execute_tool", "invoke_workflow", "text_completion"];
+
+impl SourceSpan<'_> {
+    /// Counts the span as an entry of the input, and adds it.
+    pub(crate) fn add_entry(&self, record: &mut Record) {
+        record.read_count += 1;
+        self.add_to(record);
+    }
+
+    /// Adds the span to a record, or counts it as skipped.
+    pub(super) fn add_to(&self, record: &mut Record) {
+        let (start_ns, end_ns) = match (self.start_ns, self.end_ns) {
+            _ if self.trace == 0 || self.id == 0 => return record.skip(LeftOut::Unreadable),
+            (None, _) => return record.skip(LeftOut::WithoutTime),
+            (Some(start_ns), Some(end_ns)) if end_ns > 0 || start_ns <= 0 => (start_ns, end_ns),
+            _ => return record.skip(LeftOut::NeverEnded),
+        };
+        let (facts, kind) = (&self.facts, self.kind());
+        if kind != SpanKind::Tool {
+            record.inputs.offer(self.trace, (start_ns, end_ns), || self.problem());
+        }
+        record.users.extend(Some((self.trace, facts.id(Field::User))).filter(|(_, user)| *user != 0));
+        let is_call = kind == SpanKind::Model;
+        let (tokens, model) =
+            if is_call { (facts.tokens(), facts.text(Field::Model)) } else { Default::default() };
+        let operation =
+            OPERATIONS.into_iter().find(|prefix| self.name.starts_with(prefix)).unwrap_or(&self.name);
+        let mut name_of = |text: Option<&str>| text.map_or(Name::NONE, |text| record.names.of(text));
+        let span = Span {
+            trace: self.trace,
+            id: self.id,
+            parent: self.parent,
+            session: facts.id(Field::Session),
+            instance: facts.id(Field::Instance),
+            queued_ns: facts
+                .number(Field::WaitSeconds)
+                .map(|wait_s| start_ns.saturating_sub((wait_s * 1e9) as i64)),
+            start_ns,
+            end_ns,
+            kind,
+            has_failed: facts.has_failed(),
+            agent: name_of(self.agent(kind)),
+            service: self.origin.service,
+            // A span named after an operation, such as `chat gpt-4`, takes the name of its model. A custom name, such as
+            // `planner`, is kept.
+            name: name_of(model.filter(|_| operation != self.name).or(Some(operation))),
+            step: name_of(facts.text(Field::Step)),
+            tool: name_of((kind == SpanKind::Tool).then(|| self.tool())),
+            tokens: (tokens.input, tokens.output),
+            file: 0,
+        };
+        let detail = Detail {
+            model: name_of(model),
+            cache_write_tokens: tokens.cache_write,
+            cache_read_tokens: tokens.cache_read,
+            cost: facts.number(Field::Cost).filter(|_| is_call).unwrap_or(0.0) as f32,
+            host: self.origin.host,
+            scope: if is_call { self.origin.scope } else { 0 },
+            is_client: self.is_client,
+            is_rate_limited: facts.has_failed() && facts.names_rate_limit,
+            awaits_tools: is_call && self.name.ends_with(".doStream"),
+            is_graph_node: facts.text(Field::Node) == Some(&self.name),
+            ..Detail::default()
+        };
+        record.add_detailed(span, detail);
+    }
+
+    /// Classifies the span by its declared kind, or else by its name or its token counts.
+    fn kind(&self) -> SpanKind {
+        let declared = self.facts.text(Field::Kind);
+        let first_word = self.name.split(' ').next().filter(|word| OPERATIONS.contains(word));
+        let first_word =
+            first_word.or(["agent run", "running tool"].into_iter().find(|name| *name == self.name));
+        let mut kinds = [declared, first_word].into_iter().flatten().map(kind_of);
+        let is_call =
+            || declared.is_none() && self.facts.text(Field::Model).is_some() && self.facts.has_tokens();
+        kinds
+            .find(|kind| *kind != SpanKind::Other)
+            .or_else(|| is_call().then_some(SpanKind::Model))
+            .unwrap_or(SpanKind::Other)
+    }
+
+    fn agent(&self, kind: SpanKind) -> Option<&str> {
+        let text = |field| self.facts.text(field);
+        text(Field::Agent).or_else(|| match kind {
+            SpanKind::Agent => {
+                let named = self.name.strip_prefix("invoke_agent ").or(text(Field::Entity));
+                named.or(text(Field::Node)).or(Some(&self.name))
+            }
+            // A client span is attributed to the called service, which may record no spans itself.
+            SpanKind::Other if self.is_client => text(Field::Peer).or(Some(&self.name)),
+            _ => None,
+        })
+    }
+
+    /// The name of the tool, without any arguments in the name of the span.
+    fn tool(&self) -> &str {
+        let named = self.name.strip_prefix("execute_tool ").and_then(|rest| rest.split_whitespace().next());
+        self.facts.text(Field::Tool).or(named).or(self.facts.text(Field::Entity)).unwrap_or(&self.name)
+    }
+
+    fn problem(&self) -> Option<Problem> {
+        match self.facts.text(Field::Signature) {
+            Some(signature) => Problem::parse(signature),
+            None => Problem::of_text(&input_text::of_span(self.input, self.facts.attributes())?),
+        }
+    }
+}
+
+/// The value of [`SIGNATURE_ATTRIBUTE`](super::SIGNATURE_ATTRIBUTE) for a span of OTLP JSON, if the span has an input.
+pub fn input_signature(span: &Value) -> Option<String> {
+    Some(of_otlp(span).problem()?.to_string())
+}
+
+/// Returns `true` if a span of OTLP JSON is a model call.
+pub fn is_model_call(span: &Value) -> bool {
+    of_otlp(span).kind() == SpanKind::Model
+}
+
+fn of_otlp(span: &Value) -> SourceSpan<'_> {
+    let (name, facts) =
+        (text(span, &["name"]).unwrap_or_default(), Facts::of(Attributes::of(span.get("attributes"))));
+    SourceSpan { name, facts, ..SourceSpan::default() }
+}

@@ -1,0 +1,106 @@
+//! Corrects clock skew between services.
+//!
+//! A child span must lie within its parent. If the spans of a service start too early or end too late, those
+//! differences bound the offset of its clock.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::read::public_span_name;
+use crate::read::record::{Name, Record, Span};
+
+/// Offsets up to this size are treated as network latency, not as clock skew.
+const TOLERANCE_NS: i64 = 1_000_000;
+
+/// Bounds on the clock offset of a service relative to a caller, with one entry per call.
+#[derive(Default)]
+struct Bounds {
+    /// Lower bounds: the smallest shift that makes the child span start within its parent.
+    lower_ns: Vec<i64>,
+    /// Upper bounds: the largest shift that lets the child span end within its parent.
+    upper_ns: Vec<i64>,
+}
+
+/// Aligns the clock of each service with that of its callers, and adds a note for each correction.
+pub(crate) fn correct(record: &mut Record) {
+    let mut offsets = offsets(&record.spans);
+    offsets.retain(|_, offset_ns| offset_ns.abs() > TOLERANCE_NS);
+    for span in &mut record.spans {
+        let Some(offset_ns) = offsets.get(&span.service) else { continue };
+        span.start_ns += offset_ns;
+        span.end_ns += offset_ns;
+        span.queued_ns = span.queued_ns.map(|queued_ns| queued_ns + offset_ns);
+    }
+    for (service, offset_ns) in &offsets {
+        let service = public_span_name(record.names.text(*service)).filter(|_| !record.is_anonymous);
+        let service = service.as_deref().unwrap_or("a service");
+        let offset_s = *offset_ns as f64 / 1e9;
+        let direction = if offset_s > 0.0 { "behind" } else { "ahead of" };
+        record.notes.push(format!(
+            "the clock of {service} is {:.3} s {direction} that of its callers; its timestamps were \
+                 corrected",
+            offset_s.abs()
+        ));
+    }
+}
+
+/// Returns the offset to add to the timestamps of each service.
+fn offsets(spans: &[Span]) -> BTreeMap<Name, i64> {
+    let mut span_indices: Vec<(u64, u64, usize)> =
+        spans.iter().enumerate().map(|(index, span)| (span.trace, span.id, index)).collect();
+    span_indices.sort_unstable();
+    let mut pairs: BTreeMap<(Name, Name), Bounds> = BTreeMap::new();
+    for child in spans.iter().filter(|span| span.parent != 0) {
+        let found =
+            span_indices.binary_search_by_key(&(child.trace, child.parent), |(trace, id, _)| (*trace, *id));
+        let Ok(found) = found else { continue };
+        let parent = &spans[span_indices[found].2];
+        if parent.service != child.service {
+            let bounds = pairs.entry((parent.service, child.service)).or_default();
+            bounds.lower_ns.push(parent.start_ns - child.start_ns);
+            bounds.upper_ns.push(parent.end_ns - child.end_ns);
+        }
+    }
+    // Services with root spans are the reference. Every other service is aligned with a caller that is already aligned.
+    let roots = spans.iter().filter(|span| span.parent == 0);
+    let mut offsets: BTreeMap<Name, i64> = roots.map(|span| (span.service, 0)).collect();
+    // Callers are visited in rounds, ordered by name ID within each round.
+    let mut pending: BTreeSet<(u32, Name)> = offsets.keys().map(|service| (0, *service)).collect();
+    while let Some((round, parent)) = pending.pop_first() {
+        let parent_offset_ns = offsets[&parent];
+        for ((_, child), bounds) in pairs.range_mut((parent, Name::NONE)..=(parent, Name(u32::MAX))) {
+            if !offsets.contains_key(child)
+                && let Some(relative_ns) = bounds.offset_ns()
+            {
+                offsets.insert(*child, relative_ns + parent_offset_ns);
+                pending.insert((round + u32::from(*child < parent), *child));
+            }
+        }
+    }
+    offsets
+}
+
+impl Bounds {
+    /// Returns the offset to add: zero if the child spans already lie within their parents, and `None` if no single
+    /// offset makes them fit.
+    fn offset_ns(&mut self) -> Option<i64> {
+        self.lower_ns.sort_unstable();
+        self.upper_ns.sort_unstable();
+        let count = self.lower_ns.len();
+        // Ignore the most extreme 5 % of the bounds, which may be outliers.
+        let (lower_ns, upper_ns) = (self.lower_ns[count - 1 - count / 20], self.upper_ns[count / 20]);
+        match () {
+            () if lower_ns <= TOLERANCE_NS && upper_ns >= -TOLERANCE_NS => Some(0),
+            () if lower_ns <= upper_ns + TOLERANCE_NS => {
+                // If both sides of a call have spans, both bounds are tight. Otherwise one bound varies with the work,
+                // so weight each bound by the inverse of its squared spread.
+                let spread = |sorted: &[i64]| (sorted[count * 3 / 4] - sorted[count / 4] + 1_000) as f64;
+                let (lower_spread, upper_spread) = (spread(&self.lower_ns), spread(&self.upper_ns));
+                let (lower_variance, upper_variance) =
+                    (lower_spread * lower_spread, upper_spread * upper_spread);
+                let weight = lower_variance / (lower_variance + upper_variance);
+                Some(lower_ns + ((upper_ns - lower_ns) as f64 * weight).round() as i64)
+            }
+            () => None,
+        }
+    }
+}

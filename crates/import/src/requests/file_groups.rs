@@ -1,0 +1,106 @@
+//! Groups the input files into recordings.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::read::record::{Span, SpanKind};
+
+/// Returns the index of the recording for each file. Files that share a workflow belong to the same recording.
+pub(crate) fn recordings_of_files(spans: &[Span]) -> Vec<usize> {
+    let count = spans.iter().map(|span| usize::from(span.file) + 1).max().unwrap_or(0);
+    let mut first: Vec<usize> = (0..count).collect();
+    for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
+        let lowest = trace.iter().map(|span| first[usize::from(span.file)]).min().unwrap_or(0);
+        for span in trace {
+            let joined = first[usize::from(span.file)];
+            if joined != lowest {
+                first.iter_mut().filter(|one| **one == joined).for_each(|one| *one = lowest);
+            }
+        }
+    }
+    join_overlapping(spans, &mut first);
+    let mut numbers = BTreeMap::new();
+    for one in &first {
+        let next = numbers.len();
+        numbers.entry(*one).or_insert(next);
+    }
+    first.iter().map(|one| numbers[one]).collect()
+}
+
+/// January 1, 2000. Earlier timestamps are assumed to be relative to an arbitrary origin, and are not compared across
+/// files.
+const DATED_FROM_NS: i64 = 946_684_800_000_000_000;
+
+/// The time range, workers and workflow count of a group of files.
+#[derive(Debug, Default)]
+struct FileGroup {
+    start_ns: i64,
+    end_ns: i64,
+    workers: BTreeSet<u64>,
+    work_count: usize,
+    /// Whether the files are job logs. Consecutive job logs may repeat some jobs.
+    is_job_log: bool,
+}
+
+/// Whether more than one in twenty requests overlaps one of the same session in another group. A user waits for each
+/// response, so the groups are then separate runs that reuse their IDs.
+fn are_sessions_repeated(spans: &[Span], first: &[usize]) -> bool {
+    let request = |trace: &[Span]| {
+        let session = trace.iter().map(|span| span.session).find(|session| *session != 0)?;
+        let (starts_ns, ends_ns) =
+            (trace.iter().map(|span| span.start_ns), trace.iter().map(|span| span.end_ns));
+        Some((session, starts_ns.min()?, ends_ns.max()?, first[usize::from(trace[0].file)]))
+    };
+    let mut requests: Vec<(u64, i64, i64, usize)> =
+        spans.chunk_by(|one, other| one.trace == other.trace).filter_map(request).collect();
+    requests.sort_unstable();
+    let collides = |pair: &&[(u64, i64, i64, usize)]| {
+        let [(session, _, end_ns, group), (next_session, start_ns, _, next_group)] = [pair[0], pair[1]];
+        session == next_session && start_ns < end_ns && group != next_group
+    };
+    20 * requests.windows(2).filter(collides).count() > requests.len()
+}
+
+/// Merges groups that overlap in time, such as one log per worker or per workflow. Groups of several traces that share
+/// workers stay separate, because they are repeated runs of a system. So do groups in which the same users are active at
+/// the same time.
+fn join_overlapping(spans: &[Span], first: &mut [usize]) {
+    let are_sessions_repeated = are_sessions_repeated(spans, first);
+    let mut group: BTreeMap<usize, FileGroup> = BTreeMap::new();
+    for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
+        let one = group.entry(first[usize::from(trace[0].file)]).or_insert_with(|| FileGroup {
+            start_ns: i64::MAX,
+            end_ns: i64::MIN,
+            ..FileGroup::default()
+        });
+        one.work_count += 1;
+        one.is_job_log = trace.iter().all(|span| span.kind == SpanKind::Job);
+        for span in trace {
+            (one.start_ns, one.end_ns) = (one.start_ns.min(span.start_ns), one.end_ns.max(span.end_ns));
+            one.workers.extend(Some(span.session).filter(|session| are_sessions_repeated && *session != 0));
+            one.workers.extend(Some(span.instance).filter(|instance| *instance != 0));
+        }
+    }
+    let mut by_start: Vec<(usize, FileGroup)> =
+        group.into_iter().filter(|(_, group)| group.start_ns > DATED_FROM_NS).collect();
+    by_start.sort_by_key(|(_, group)| group.start_ns);
+    let mut current: Option<(usize, FileGroup)> = None;
+    for (joined, group) in by_start {
+        let can_merge = |current: &&mut (usize, FileGroup)| {
+            let is_single_workflow = group.work_count == 1 || current.1.work_count == 1;
+            let are_jobs = group.is_job_log && current.1.is_job_log;
+            // A build server exports one file per run.
+            are_jobs && group.work_count == 1
+                || group.start_ns < current.1.end_ns
+                    && (is_single_workflow || are_jobs || current.1.workers.is_disjoint(&group.workers))
+        };
+        match current.as_mut().filter(can_merge) {
+            Some((into, current)) => {
+                first.iter_mut().filter(|one| **one == joined).for_each(|one| *one = *into);
+                current.end_ns = current.end_ns.max(group.end_ns);
+                current.work_count += group.work_count;
+                current.workers.extend(group.workers);
+            }
+            None => current = Some((joined, group)),
+        }
+    }
+}

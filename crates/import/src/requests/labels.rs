@@ -1,0 +1,162 @@
+//! The names under which spans and processes appear in an imported scenario. They contain no private data.
+
+use std::collections::BTreeMap;
+
+use crate::common::unique;
+use crate::read::public_span_name;
+use crate::read::record::{Name, Names, Span};
+
+/// The most names of one noun. Further names share one.
+const COUNT_MAX: usize = 120;
+/// Among at least this many requests, a name that only one or two have is probably data, such as a prompt or an ID.
+const REQUEST_COUNT_MIN: usize = 20;
+
+/// An index into [`Labels`]. Zero is the empty label.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Label(pub(crate) u16);
+
+/// What a name stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Noun {
+    Agent,
+    Model,
+    Tool,
+    Span,
+    Service,
+}
+
+/// The table of labels.
+#[derive(Debug)]
+pub(crate) struct Labels {
+    texts: Vec<String>,
+    of_names: BTreeMap<(Noun, Name), Label>,
+    of_texts: BTreeMap<(Noun, String), Label>,
+    counts: [usize; 5],
+    /// The names that occur in one or two requests of many.
+    is_rare: BTreeMap<Name, bool>,
+    is_anonymous: bool,
+}
+
+impl Label {
+    pub(crate) const NONE: Label = Label(0);
+
+    pub(crate) fn index(self) -> usize {
+        self.0.into()
+    }
+}
+
+impl Noun {
+    fn text(self) -> &'static str {
+        ["agent", "model", "tool", "span", "service"][self as usize]
+    }
+}
+
+impl Labels {
+    /// Prepares the labels of `spans`, which are sorted by trace.
+    pub(crate) fn new(spans: &[Span], is_anonymous: bool) -> Labels {
+        // For each name: the latest trace that has it, and the number of such traces.
+        let mut traces: BTreeMap<Name, (u64, usize)> = BTreeMap::new();
+        for span in spans {
+            for name in [span.name, span.agent, span.tool] {
+                let (trace, count) = traces.entry(name).or_insert((span.trace, 1));
+                (*trace, *count) = (span.trace, *count + usize::from(*trace != span.trace));
+            }
+        }
+        let are_many =
+            spans.chunk_by(|one, other| one.trace == other.trace).nth(REQUEST_COUNT_MIN - 1).is_some();
+        Labels {
+            texts: vec![String::new()],
+            of_names: BTreeMap::new(),
+            of_texts: BTreeMap::new(),
+            counts: [0; 5],
+            is_rare: traces.into_iter().map(|(name, (_, count))| (name, are_many && count <= 2)).collect(),
+            is_anonymous,
+        }
+    }
+
+    /// The label of a name. Different nouns never share a label.
+    pub(crate) fn of(&mut self, noun: Noun, name: Name, names: &Names) -> Label {
+        if let Some(label) = self.of_names.get(&(noun, name)) {
+            return *label;
+        }
+        let text = shortened(noun, names.text(name));
+        let is_data = noun != Noun::Model && self.is_rare.get(&name) == Some(&true);
+        let is_host = noun == Noun::Service && public_span_name(names.text(name)).is_none();
+        let public = public_span_name(text).filter(|public| !is_data && !is_host && public != "provider");
+        // A private name is numbered only where it matters that it differs from others.
+        let is_numbered = self.is_anonymous || (public.is_none() && !text.is_empty() && noun == Noun::Model);
+        let key = match public {
+            _ if self.counts[noun as usize] >= COUNT_MAX => format!("other {}", noun.text()),
+            Some(public) => public,
+            None if is_numbered => format!("\0{text}"),
+            None => noun.text().to_owned(),
+        };
+        let label = self.of_key(noun, key, is_numbered);
+        self.of_names.insert((noun, name), label);
+        label
+    }
+
+    fn of_key(&mut self, noun: Noun, key: String, is_numbered: bool) -> Label {
+        let key = (noun, key);
+        if let Some(label) = self.of_texts.get(&key) {
+            return *label;
+        }
+        self.counts[noun as usize] += 1;
+        let is_taken = |text: &str| self.texts.iter().any(|other| other == text);
+        let text = match is_numbered {
+            true => format!("{} {}", noun.text(), self.counts[noun as usize]),
+            false if is_taken(&key.1) && key.1 != noun.text() => format!("{} {}", key.1, noun.text()),
+            false => key.1.clone(),
+        };
+        let label = Label(self.texts.len() as u16);
+        self.texts.push(unique(&text, is_taken));
+        self.of_texts.insert(key, label);
+        label
+    }
+
+    pub(crate) fn text(&self, label: Label) -> &str {
+        &self.texts[label.index()]
+    }
+
+    pub(crate) fn texts(&self) -> &[String] {
+        &self.texts
+    }
+}
+
+/// Removes the parts of a name that differ between instrumentations or instances, and what starts a formula in CSV.
+fn shortened(noun: Noun, text: &str) -> &str {
+    let text = match noun {
+        Noun::Model => model_name(text),
+        Noun::Service => {
+            text.trim_end_matches(|last: char| last.is_ascii_digit()).trim_end_matches([' ', '-', '_'])
+        }
+        _ => text.strip_prefix("execute_task ").unwrap_or(text),
+    };
+    text.trim_start_matches(|first: char| first.is_whitespace() || matches!(first, '=' | '+' | '-' | '@'))
+}
+
+/// Removes the vendor, the owner of a fine-tuned model, and a revision. An address or a path stays, and counts as private.
+fn model_name(text: &str) -> &str {
+    if text.contains("://") || text.starts_with('/') {
+        return text;
+    }
+    let name = text.rsplit('/').next().unwrap_or(text);
+    let name = name.strip_prefix("ft:").and_then(|rest| rest.split(':').next()).unwrap_or(name);
+    let vendors = ["amazon.", "anthropic.", "cohere.", "deepseek.", "meta.", "mistral.", "openai.", "qwen."];
+    let of_bedrock = vendors.into_iter().find_map(|vendor| name.split_once(vendor)?.1.split(':').next());
+    of_bedrock.unwrap_or(name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_model_keeps_its_name_but_not_its_owner_or_address() {
+        let public = |text| public_span_name(model_name(text));
+        assert_eq!(public("openai/gpt-4.1").as_deref(), Some("gpt-4.1"));
+        assert_eq!(public("ft:gpt-4o:acme:bob").as_deref(), Some("gpt-4o"));
+        assert_eq!(public("us.anthropic.claude-3-5-sonnet-v1:0").as_deref(), Some("claude-3-5-sonnet-v1"));
+        assert_eq!((public("http://gpu7"), public("/home/alice")), (None, None));
+    }
+}

@@ -1,0 +1,146 @@
+//! A continuous period of observation, with the workflows that finished in it.
+
+use super::workflow::Workflow;
+use crate::common::Sample;
+
+/// One continuous observation of a system.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Recording {
+    /// The workflows, sorted by start time.
+    pub(crate) workflows: Vec<Workflow>,
+    /// The start and end of the recording.
+    pub(crate) from_ns: i64,
+    pub(crate) until_ns: i64,
+    /// Whether this is the second part of a split recording, and so starts with work in progress.
+    pub(crate) is_later_part: bool,
+    /// Whether no workflow is missing at its ends.
+    pub(crate) is_whole: bool,
+    /// Whether its jobs were grouped into runs.
+    pub(crate) has_runs: bool,
+}
+
+/// The quantile of the workflow duration that [`Recording::settled`] excludes at the end of a recording.
+const SETTLED_QUANTILE: f64 = 0.99;
+/// The fewest workflows of a busy period that counts as a recording of its own.
+const PERIOD_COUNT_MIN: usize = 30;
+/// The end of a recording is checked for truncated work in a window of at most 1 ÷ this of its length.
+const END_WINDOW_DIVISOR: i64 = 1_000;
+
+impl Recording {
+    /// Creates a recording that spans these workflows.
+    pub(crate) fn of(mut workflows: Vec<Workflow>) -> Recording {
+        workflows.sort_by_key(|workflow| (workflow.start_ns, workflow.end_ns));
+        let from_ns = workflows.first().map_or(0, |workflow| workflow.start_ns);
+        let until_ns = workflows.iter().map(|workflow| workflow.end_ns).max().unwrap_or(from_ns);
+        Recording { workflows, from_ns, until_ns, ..Recording::default() }
+    }
+
+    /// Returns the duration in seconds.
+    pub(crate) fn seconds(&self) -> f64 {
+        (self.until_ns - self.from_ns).max(1) as f64 / 1e9
+    }
+
+    /// Returns the mean arrivals per second.
+    pub(crate) fn rate_hz(&self) -> f64 {
+        let (count, last_ns) =
+            self.settled().fold((0, self.from_ns), |(count, _), one| (count + 1, one.start_ns));
+        f64::from((count - 1).max(0)) / ((last_ns - self.from_ns).max(1) as f64 / 1e9)
+    }
+
+    /// Returns the time at each end of the recording in which a slow workflow may be missing.
+    pub(crate) fn margin_ns(&self) -> i64 {
+        if self.is_whole { 0 } else { self.long_ns().min((self.until_ns - self.from_ns) / 4) }
+    }
+
+    /// Returns the duration of a slow workflow.
+    fn long_ns(&self) -> i64 {
+        let mut lengths_ns: Vec<i64> =
+            self.workflows.iter().map(|workflow| workflow.end_ns - workflow.start_ns).collect();
+        lengths_ns.sort_unstable();
+        lengths_ns.get((lengths_ns.len() as f64 * SETTLED_QUANTILE) as usize).copied().unwrap_or(0)
+    }
+
+    /// Splits the recording if it is idle for most of its time between two busy periods, as concatenated files are.
+    pub(crate) fn split_at_pause(mut self) -> Vec<Recording> {
+        let pause_ns = |next: &usize| self.workflows[*next].start_ns - self.workflows[next - 1].start_ns;
+        let longest =
+            (PERIOD_COUNT_MIN..self.workflows.len().saturating_sub(PERIOD_COUNT_MIN)).max_by_key(pause_ns);
+        let Some(next) = longest.filter(|next| pause_ns(next) > (self.until_ns - self.from_ns) / 2) else {
+            return vec![self];
+        };
+        let later = Recording::of(self.workflows.split_off(next));
+        [Recording::of(self.workflows), later].into_iter().flat_map(Recording::split_at_pause).collect()
+    }
+
+    /// Returns the workflows that started early enough to finish within the recording even if they were slow. Later
+    /// workflows appear only if they were fast, which would bias the estimates. The cutoff is never before the median
+    /// start time.
+    pub(crate) fn settled(&self) -> impl Iterator<Item = &Workflow> + Clone {
+        let middle_ns = self.workflows.get(self.workflows.len() / 2).map_or(0, |workflow| workflow.start_ns);
+        let last_ns = (self.until_ns - self.long_ns()).max(middle_ns);
+        self.workflows
+            .iter()
+            .filter(move |workflow| workflow.start_ns <= last_ns && !workflow.is_carried_over)
+    }
+
+    /// Splits the recording in time. The second part has the `fraction` of the workflows that finished last.
+    pub(crate) fn split(self, fraction: f64) -> (Recording, Recording) {
+        let mut ends_ns: Vec<i64> = self.workflows.iter().map(|workflow| workflow.end_ns).collect();
+        ends_ns.sort_unstable();
+        let kept_count = ((1.0 - fraction) * ends_ns.len() as f64).round() as usize;
+        let cut_ns = ends_ns.get(kept_count.max(1) - 1).copied().unwrap_or(self.until_ns);
+        let (workflows, later) = self.workflows.into_iter().partition(|workflow| workflow.end_ns <= cut_ns);
+        let until_ns = self.until_ns;
+        let earlier = Recording { workflows, until_ns: cut_ns, ..self };
+        let later = Recording {
+            workflows: later,
+            from_ns: cut_ns,
+            until_ns,
+            is_later_part: true,
+            is_whole: self.is_whole,
+            has_runs: self.has_runs,
+        };
+        (earlier, later)
+    }
+
+    /// Removes and returns the workflows that were probably still running when the recording stopped, but were logged
+    /// as finished. The sign of this is that more workflows end in the final window than in any other.
+    pub(crate) fn remove_truncated(&mut self) -> Vec<Workflow> {
+        let lengths: Sample = self
+            .workflows
+            .iter()
+            .map(|workflow| (workflow.end_ns - workflow.start_ns) as f64 / 1e9)
+            .collect();
+        // Limit the window to the median duration. In a long recording with pauses, it could otherwise contain a whole
+        // batch of finished work.
+        let window_ns =
+            ((self.until_ns - self.from_ns) / END_WINDOW_DIVISOR).min((lengths.quantile(0.5) * 1e9) as i64);
+        let last_ns = self.until_ns - window_ns;
+        let (count, usual_count) = (self.workflows.len(), self.workflows.len() / END_WINDOW_DIVISOR as usize);
+        let cut_count = self.workflows.iter().filter(|workflow| workflow.end_ns >= last_ns).count();
+        if cut_count <= 3 + 5 * usual_count
+            || 2 * cut_count >= count
+            || cut_count <= self.most_ends_within(window_ns, last_ns)
+        {
+            return Vec::new();
+        }
+        self.workflows.extract_if(.., |workflow| workflow.end_ns >= last_ns).collect()
+    }
+
+    /// Returns the largest number of workflows that ended within `window_ns` of each other, before `until_ns`.
+    fn most_ends_within(&self, window_ns: i64, until_ns: i64) -> usize {
+        let mut ends_ns: Vec<i64> = self
+            .workflows
+            .iter()
+            .map(|workflow| workflow.end_ns)
+            .filter(|end_ns| *end_ns < until_ns)
+            .collect();
+        ends_ns.sort_unstable();
+        let count_from =
+            |first: usize| ends_ns[first..].partition_point(|end_ns| end_ns - ends_ns[first] <= window_ns);
+        (0..ends_ns.len()).map(count_from).max().unwrap_or(0)
+    }
+}
+
+/// The minimum number of workflows for which a holdout is split off.
+pub(crate) const HOLDOUT_WORKFLOWS_MIN: usize = 30;

@@ -1,0 +1,294 @@
+//! The recorded requests, each a tree of nodes whose times can be shortened by the waits in them.
+
+use std::ops::Range;
+
+use ceiling_core::internal::ByToken;
+use ceiling_model::internal::RowKind;
+
+use super::labels::{Label, Labels};
+use super::recording::Recording;
+use super::tree::TreeBuilder;
+use super::workflow::{self, Workflow};
+use crate::common::Sample;
+use crate::error::ImportError;
+use crate::read::record::{LeftOut, Record};
+
+/// A span that starts at most this long before another belongs to its start.
+pub(crate) const RECEIPT_NS_MAX: i64 = 1_000_000;
+/// The most nodes that belong to one start.
+const ENTRY_COUNT_MAX: usize = 80;
+
+/// A span of a request. The nodes of a request are in depth-first order, and siblings are sorted by their start.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Node {
+    /// The recorded start and end.
+    pub(crate) start_ns: i64,
+    pub(crate) end_ns: i64,
+    /// The time since the predecessor has ended or the parent has started, without the waits that were removed.
+    pub(crate) gap_ns: i64,
+    /// The duration of a leaf, or the time after the last child, without the waits that were removed.
+    pub(crate) own_ns: i64,
+    pub(crate) tokens: ByToken<u32>,
+    /// The cost that the span reports, or 0.
+    pub(crate) cost: f32,
+    pub(crate) request: u32,
+    /// The root of a request is its own parent.
+    pub(crate) parent: u32,
+    /// The index after the last descendant.
+    pub(crate) subtree_end: u32,
+    /// The sibling that ended last before the node started, or else the parent.
+    pub(crate) predecessor: u32,
+    pub(crate) stage: u32,
+    /// Distinguishes the instances of a service.
+    pub(crate) host: u32,
+    pub(crate) label: Label,
+    /// The service that runs the gaps between the children; empty if the span only waits for something else.
+    pub(crate) process: Label,
+    pub(crate) kind: RowKind,
+    pub(crate) outcome: Outcome,
+    /// Whether its gap may contain a wait for a unit, so that it is no evidence of CPU time.
+    pub(crate) may_wait: bool,
+    /// Whether the span outlasts its parent.
+    pub(crate) is_background: bool,
+}
+
+/// How a span has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Outcome {
+    Done,
+    Failed,
+    /// A limit has rejected it, as with HTTP status 429.
+    Rejected,
+}
+
+/// One request.
+#[derive(Clone, Debug)]
+pub(crate) struct Request {
+    pub(crate) nodes: Range<u32>,
+    /// The ID of its session, or 0.
+    pub(crate) session: u64,
+    /// The index of its recording; `None` if the request is skipped.
+    pub(crate) recording: Option<u16>,
+    /// Whether it is far enough from both ends of its recording that the work around it was recorded.
+    pub(crate) is_inner: bool,
+    /// The agent that runs the request itself, if it has a name.
+    pub(crate) lead: Label,
+}
+
+/// All requests of an import.
+#[derive(Debug)]
+pub(crate) struct Requests {
+    pub(crate) nodes: Vec<Node>,
+    pub(crate) list: Vec<Request>,
+    pub(crate) labels: Labels,
+    pub(crate) recording_count: usize,
+    /// The resolution of the timestamps.
+    pub(crate) tick_ns: i64,
+    /// See [`Record::session_starts_ns`].
+    pub(crate) session_starts_ns: Vec<i64>,
+}
+
+impl Node {
+    pub(crate) fn recorded_ns(&self) -> i64 {
+        self.end_ns - self.start_ns
+    }
+
+    /// The input tokens that take time to read.
+    pub(crate) fn new_tokens(&self) -> f64 {
+        f64::from(self.tokens.input) + f64::from(self.tokens.cache_write)
+    }
+}
+
+impl Requests {
+    /// Takes the spans of `record`. Also returns the recordings, whose workflows refer to the requests.
+    pub(crate) fn of(record: &mut Record) -> Result<(Requests, Vec<Recording>), ImportError> {
+        super::users::join_conversations(record);
+        let spans = workflow::prepared_spans(record);
+        record.sort_details();
+        let details = std::mem::take(&mut record.details);
+        let is_multiple =
+            |tick: &i64| spans.iter().all(|span| span.start_ns % tick == 0 && span.end_ns % tick == 0);
+        let tick_ns =
+            [1_000_000_000, 100_000_000, 10_000_000, 1_000_000].into_iter().find(is_multiple).unwrap_or(0);
+        let labels = Labels::new(&spans, record.is_anonymous);
+        let nodes = Vec::with_capacity(spans.len());
+        let session_starts_ns = std::mem::take(&mut record.session_starts_ns);
+        let mut requests =
+            Requests { nodes, list: Vec::new(), labels, recording_count: 0, tick_ns, session_starts_ns };
+        let (names, builder) = (std::mem::take(&mut record.names), TreeBuilder::new(&spans, &details));
+        let workflows = workflow::by_recording(&spans, record, |trace| {
+            builder.add(trace, &names, &mut requests);
+            requests.last_workflow(trace.len())
+        });
+        record.names = names;
+        (0..builder.duplicate_count()).for_each(|_| record.skip(LeftOut::Twice));
+        drop((spans, details));
+        let recordings = workflow::recordings_of(workflows, record);
+        let mut recordings: Vec<Recording> =
+            recordings.into_iter().flat_map(Recording::split_at_pause).collect();
+        if record.has_too_few_usable() {
+            return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
+        }
+        if recordings
+            .iter()
+            .flat_map(|one| &one.workflows)
+            .all(|workflow| workflow.end_ns == workflow.start_ns)
+        {
+            return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
+        }
+        recordings.iter_mut().for_each(|recording| recording.is_whole = record.has_whole_sessions);
+        requests.assign(&recordings);
+        requests.warn_of_gaps(record);
+        Ok((requests, recordings))
+    }
+
+    /// Warns of what only some model calls lack. If all lack tokens, the scenario says so.
+    fn warn_of_gaps(&self, record: &mut Record) {
+        let calls =
+            || self.nodes.iter().filter(|node| node.kind == RowKind::Model && node.outcome == Outcome::Done);
+        let (count, untimed_count) =
+            (calls().count(), calls().filter(|call| call.recorded_ns() == 0).count());
+        let uncounted_count = calls().filter(|call| call.tokens.values() == [0; 4]).count();
+        if (1..count).contains(&uncounted_count) {
+            record.warn(format!(
+                "{uncounted_count} of {count} model calls have no token counts, and count as none"
+            ));
+        }
+        if 10 * untimed_count > count {
+            record.warn(format!(
+                "{untimed_count} of {count} model calls take no time; the timestamps may be too coarse"
+            ));
+        }
+    }
+
+    fn last_workflow(&self, span_count: usize) -> Workflow {
+        let request = self.list.len() as u32 - 1;
+        let Node { start_ns, end_ns, .. } = *self.root(request);
+        let (session, is_abandoned) = (self.list[request as usize].session, self.is_abandoned(request));
+        Workflow { session, start_ns, end_ns, span_count, request, is_abandoned, ..Workflow::default() }
+    }
+
+    /// Tells each request its recording. Long requests are missing near the end of a recording. They have delayed the
+    /// requests before them, and missing requests have filled the queues near its start.
+    fn assign(&mut self, recordings: &[Recording]) {
+        self.recording_count = recordings.len();
+        for (index, recording) in (0..=u16::MAX).zip(recordings) {
+            let margin_ns = recording.margin_ns();
+            let last = &recording.workflows[recording.workflows.len() * 3 / 4..];
+            let lengths: Sample = last.iter().map(|one| (one.end_ns - one.start_ns) as f64).collect();
+            let end_margin_ns =
+                (margin_ns + lengths.quantile(0.5) as i64).min((recording.until_ns - recording.from_ns) / 3);
+            let inner_ns = recording.from_ns + margin_ns..=recording.until_ns - end_margin_ns;
+            for workflow in &recording.workflows {
+                let request = &mut self.list[workflow.request as usize];
+                (request.recording, request.is_inner) = (Some(index), inner_ns.contains(&workflow.start_ns));
+            }
+        }
+    }
+
+    pub(crate) fn node(&self, index: u32) -> &Node {
+        &self.nodes[index as usize]
+    }
+
+    pub(crate) fn node_mut(&mut self, index: u32) -> &mut Node {
+        &mut self.nodes[index as usize]
+    }
+
+    pub(crate) fn request_of(&self, node: u32) -> &Request {
+        &self.list[self.node(node).request as usize]
+    }
+
+    pub(crate) fn root(&self, request: u32) -> &Node {
+        self.node(self.list[request as usize].nodes.start)
+    }
+
+    /// The indices of the nodes of a request.
+    pub(crate) fn nodes_of(&self, request: u32) -> Range<u32> {
+        self.list[request as usize].nodes.clone()
+    }
+
+    pub(crate) fn is_leaf(&self, node: u32) -> bool {
+        self.node(node).subtree_end == node + 1
+    }
+
+    pub(crate) fn children(&self, node: u32) -> impl Iterator<Item = u32> {
+        let end = self.node(node).subtree_end;
+        let first = Some(node + 1).filter(|child| *child < end);
+        std::iter::successors(first, move |child| {
+            Some(self.node(*child).subtree_end).filter(|next| *next < end)
+        })
+    }
+
+    /// The parent of a node, its parent, and so on.
+    pub(crate) fn ancestors(&self, node: u32) -> impl Iterator<Item = u32> {
+        let above = |node: &u32| Some(self.node(*node).parent).filter(|parent| parent != node);
+        std::iter::successors(above(&node), above)
+    }
+
+    /// The nodes with which a request ends, from its root downward.
+    fn last_nodes(&self, request: u32) -> impl Iterator<Item = &Node> {
+        let last_child = |node: &u32| {
+            let awaited = self.children(*node).filter(|child| !self.node(*child).is_background);
+            awaited.max_by_key(|child| self.node(*child).end_ns)
+        };
+        std::iter::successors(Some(self.nodes_of(request).start), last_child).map(|node| self.node(node))
+    }
+
+    /// Whether a request has ended with an error.
+    pub(crate) fn has_failed(&self, request: u32) -> bool {
+        self.last_nodes(request).any(|node| node.outcome != Outcome::Done)
+    }
+
+    /// Whether a request has ended early because a limit has rejected a call.
+    pub(crate) fn is_abandoned(&self, request: u32) -> bool {
+        self.last_nodes(request).last().is_some_and(|node| node.outcome == Outcome::Rejected)
+    }
+
+    /// Removes the time from the start of a node until `until_ns` from the node and its descendants.
+    pub(crate) fn remove_start(&mut self, node: u32, until_ns: i64) {
+        let Node { start_ns: from_ns, subtree_end, .. } = *self.node(node);
+        let overlap =
+            |end_ns: i64, length_ns: i64| (until_ns.min(end_ns) - from_ns.max(end_ns - length_ns)).max(0);
+        for inner in &mut self.nodes[node as usize..subtree_end as usize] {
+            inner.gap_ns -= overlap(inner.start_ns, inner.gap_ns);
+            inner.own_ns -= overlap(inner.end_ns, inner.own_ns);
+        }
+    }
+
+    /// The nodes whose gaps directly precede the start of `node`: itself, the ancestors that begin with it, and a sibling
+    /// just before them, such as the receipt of a message.
+    pub(crate) fn entry(&self, node: u32) -> impl Iterator<Item = u32> {
+        let start_ns = self.node(node).start_ns;
+        let before = move |node: &u32| {
+            let Node { parent, predecessor, .. } = *self.node(*node);
+            let is_receipt = start_ns - self.node(predecessor).start_ns <= RECEIPT_NS_MAX;
+            (predecessor != *node && (predecessor == parent || is_receipt)).then_some(predecessor)
+        };
+        std::iter::successors(Some(node), before).take(ENTRY_COUNT_MAX)
+    }
+
+    /// For each node, its duration without the waits that were removed.
+    pub(crate) fn lengths_ns(&self) -> Vec<i64> {
+        let (mut lengths, mut ends) = (vec![0; self.nodes.len()], vec![0; self.nodes.len()]);
+        for node in (0..self.nodes.len() as u32).rev() {
+            let (mut stage, mut stage_start, mut end) = (0, 0, 0);
+            for index in self.children(node).filter(|child| !self.node(*child).is_background) {
+                let child = self.node(index);
+                if child.stage != stage {
+                    (stage, stage_start) = (child.stage, end);
+                }
+                let start = self.follows(index).map_or(stage_start, |sibling| ends[sibling as usize]);
+                ends[index as usize] = start + child.gap_ns + lengths[index as usize];
+                end = end.max(ends[index as usize]);
+            }
+            lengths[node as usize] = end + self.node(node).own_ns;
+        }
+        lengths
+    }
+
+    /// The sibling of the same stage after which a node starts.
+    pub(crate) fn follows(&self, node: u32) -> Option<u32> {
+        let Node { parent, predecessor, stage, .. } = *self.node(node);
+        (predecessor != parent && self.node(predecessor).stage == stage).then_some(predecessor)
+    }
+}
