@@ -1,5 +1,6 @@
 //! Words a plan as titled tables and sentences, which the terminal, Markdown and the page share.
 
+use ceiling_numbers::with_separators;
 use ceiling_study::analysis::Estimate;
 use serde::Serialize;
 
@@ -13,7 +14,7 @@ use super::sharing::Saving;
 use super::verdict::{Verdict, sentence_case};
 use crate::report::phrases::integer;
 use crate::report::replayed::amount;
-use crate::report::table::{Notation, money, with_separators};
+use crate::report::table::{Notation, money};
 
 const MISSING: &str = "–";
 

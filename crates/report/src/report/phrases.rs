@@ -3,13 +3,14 @@
 use ceiling_core::internal::Deadlock;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::FaultTarget;
+use ceiling_numbers::with_separators;
 use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::internal::{DeadlockedRuns, FailedWork};
 use ceiling_study::internal::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
 
 use super::metric_labels::{phrase, value};
 use super::rate_unit::RateUnit;
-use super::table::{Notation, with_separators};
+use super::table::Notation;
 
 /// Formats a number of agents: `1 agent`, `100,000 agents`.
 pub(super) fn agents(count: impl Into<f64>) -> String {

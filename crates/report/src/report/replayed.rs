@@ -4,13 +4,14 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::internal::{Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_numbers::with_separators;
 use ceiling_scenario::Model;
 use ceiling_scenario::internal::CaveatFile;
 use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
 use ceiling_study::internal::{Judgement, Support};
 
 use super::phrases::{integer, reason};
-use super::table::{Notation, with_separators};
+use super::table::Notation;
 
 /// The load of a replay: `6 users`, `1.20 requests/s`, or `1.20 requests/s with 16 workers`.
 pub(super) fn load(scenario: &Model, agent_count: u32) -> String {

@@ -14,6 +14,7 @@ use std::borrow::Cow;
 
 pub(super) use answer::bottleneck;
 use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::with_separators;
 use ceiling_scenario::{Loaded, Model, VariedKey};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
 use ceiling_study::experiment::{FoundCeiling, FoundCrossover};
@@ -26,7 +27,7 @@ pub use records::{
 };
 pub use table::{ceiling_table, verbose_ceiling_table};
 
-use super::table::{Notation, ceiling_estimate, with_separators};
+use super::table::{Notation, ceiling_estimate};
 
 /// The variable of a search.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,5 +1,6 @@
 //! The terminal output of `ceiling find`: the answers, the table of ceilings, and the details for `--verbose`.
 
+use ceiling_numbers::with_separators;
 use ceiling_study::analysis::{Fitted, ScalabilityLaw};
 use ceiling_study::experiment::Ending;
 use ceiling_study::internal::is_of_cost;
@@ -7,7 +8,7 @@ use ceiling_study::internal::is_of_cost;
 use super::answer::{answers, bottleneck};
 use super::{CeilingRow, CeilingStudy, CrossoverRow, Searched, exact};
 use crate::report::phrases::limit_label;
-use crate::report::table::{aligned, ceiling_estimate, with_separators};
+use crate::report::table::{aligned, ceiling_estimate};
 
 /// Formats the answer and a table row for each topology, followed by any crossovers and notes.
 pub fn ceiling_table(study: &CeilingStudy<'_>) -> String {

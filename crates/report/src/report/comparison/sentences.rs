@@ -1,13 +1,12 @@
 //! The verdict and the notes of a comparison, as sentences.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::trimmed;
+use ceiling_numbers::{trimmed, with_separators};
 use ceiling_study::analysis::{
     CellKey, Comparison, ComparisonVerdict, Gate, Incomparable, PairedStudy, Standing,
 };
 
 use crate::report::phrases::agents;
-use crate::report::table::with_separators;
 
 /// The verdict in one line.
 pub(super) fn verdict(comparison: &Comparison) -> String {

@@ -15,7 +15,7 @@ use activity::{activity, hosted};
 use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};
 pub(super) use cost::cost;
 use losses::losses;
-pub(crate) use numbers::{Notation, ceiling_estimate, count, money, with_separators};
+pub(crate) use numbers::{Notation, ceiling_estimate, count, money};
 use unicode_width::UnicodeWidthStr;
 use utilization::utilization;
 pub(super) use verdicts::{VerdictFields, verdicts};

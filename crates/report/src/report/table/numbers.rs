@@ -1,6 +1,6 @@
 //! Formats numbers with few digits and a suitable unit.
 
-use ceiling_numbers::{price, significant, trimmed};
+use ceiling_numbers::{price, significant, trimmed, with_separators};
 use ceiling_study::analysis::Estimate;
 
 use crate::report::rate_unit::RateUnit;
@@ -96,18 +96,6 @@ pub(crate) fn money(estimate: Estimate) -> String {
     }
 }
 
-/// Inserts thousands separators into a formatted number: `12345.6` becomes `12,345.6`.
-pub(crate) fn with_separators(number: &str) -> String {
-    let start = usize::from(number.starts_with('-'));
-    let mut end = start + number[start..].bytes().take_while(u8::is_ascii_digit).count();
-    let mut text = number.to_owned();
-    while end > start + 3 {
-        end -= 3;
-        text.insert(end, ',');
-    }
-    text
-}
-
 fn is_nonzero(number: &str) -> bool {
     number.contains(|digit| ('1'..='9').contains(&digit))
 }
@@ -148,12 +136,6 @@ mod tests {
         let formatted =
             [(119.0, 1.2), (119.0, 0.2), (27.84, 0.26), (2.5, 0.001), (123_456.0, 1_234.4)].map(format);
         assert_eq!(formatted, ["119 ± 1", "119 ± 1", "27.8 ± 0.3", "2.50 ± 0.01", "123,456 ± 1,234"]);
-    }
-
-    #[test]
-    fn thousands_are_separated() {
-        let formatted = ["999", "1000", "-1234567.8912", "0.12345"].map(with_separators);
-        assert_eq!(formatted, ["999", "1,000", "-1,234,567.8912", "0.12345"]);
     }
 
     #[test]
