@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_core::kernel::TieOrder;
+use ceiling_numbers::counted_ungrouped;
 use ceiling_report::report::{Opening, Origin, RunStore};
 use ceiling_study::experiment::{Execution, Keeping, SweepCell};
 use clap::Args;
@@ -107,7 +108,7 @@ pub(super) fn cell(options: &CellOptions) -> Outcome {
     if !options.quiet {
         let topology = &input.loaded.base().scenario.topologies[cell.cell.topology].name;
         let (count, agents, runs) = (plan.cell_count(), cell.cell.agent_count, cell.runs.len());
-        let runs = super::check::counted(runs, "run", "runs");
+        let runs = counted_ungrouped(runs, "run");
         let folder = options.out.display();
         eprint(format_args!(
             "cell {index} of {count} ({topology}, {agents} agents): {runs} saved in {folder}"

@@ -1,5 +1,6 @@
 //! `ceiling check`: validates scenarios without running them.
 
+use ceiling_numbers::counted_ungrouped;
 use ceiling_scenario::StatementKind;
 
 use super::arguments::CheckOptions;
@@ -26,20 +27,20 @@ fn run_count_text(input: &Input) -> Result<String, Failure> {
     let replicates = scenario.replicate_count as usize;
     let combinations = match loaded.axes() {
         [] => None,
-        [_] => Some(("value", "values")),
-        _ => Some(("combination", "combinations")),
+        [_] => Some("value"),
+        _ => Some("combination"),
     };
     let count = loaded.combination_count_unfiltered();
     let mut parts: Vec<String> =
-        combinations.map(|(singular, plural)| counted(count, singular, plural)).into_iter().collect();
-    parts.push(counted(topologies, "topology", "topologies"));
-    parts.push(counted(sizes, "agent count", "agent counts"));
+        combinations.map(|noun| counted_ungrouped(count, noun)).into_iter().collect();
+    parts.push(counted_ungrouped(topologies, "topology"));
+    parts.push(counted_ungrouped(sizes, "agent count"));
     let skipped = match plan.left_out_count() {
         0 => String::new(),
-        count => format!(" − {}", counted(count, "skipped cell", "skipped cells")),
+        count => format!(" − {}", counted_ungrouped(count, "skipped cell")),
     };
-    let runs = counted(plan.cell_count() * replicates, "run", "runs");
-    let (cells, replicates) = (parts.join(" × "), counted(replicates, "replicate", "replicates"));
+    let runs = counted_ungrouped(plan.cell_count() * replicates, "run");
+    let (cells, replicates) = (parts.join(" × "), counted_ungrouped(replicates, "replicate"));
     Ok(match skipped.as_str() {
         "" => format!("{cells} × {replicates} = {runs}{}", check_counts_text(input)),
         skipped => format!("({cells}{skipped}) × {replicates} = {runs}{}", check_counts_text(input)),
@@ -53,12 +54,8 @@ fn check_counts_text(input: &Input) -> String {
     let expectations = Some(count(StatementKind::Expectation)).filter(|count| *count > 0);
     let claims = Some(count(StatementKind::Claim)).filter(|count| *count > 0);
     let parts = [
-        expectations.map(|count| counted(count, "expectation", "expectations")),
-        claims.map(|count| counted(count, "claim", "claims")),
+        expectations.map(|count| counted_ungrouped(count, "expectation")),
+        claims.map(|count| counted_ungrouped(count, "claim")),
     ];
     parts.into_iter().flatten().map(|part| format!(", {part}")).collect()
-}
-
-pub(super) fn counted(count: usize, singular: &str, plural: &str) -> String {
-    format!("{count} {}", if count == 1 { singular } else { plural })
 }

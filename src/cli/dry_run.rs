@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use ceiling_numbers::counted_ungrouped;
 use ceiling_study::experiment::{Cell, Trials, forecast_ns};
 use indicatif::{HumanBytes, HumanDuration};
 
 use super::cells::plan;
-use super::check::counted;
 use super::clock::{memory_bytes_max, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::input::Input;
@@ -44,9 +44,9 @@ pub(super) fn dry_run(input: &Input, topologies: &[String], job_count: usize, is
     let mut text = format!(
         "{}: {} × {} = {}\n",
         scenario.name,
-        counted(plan.cell_count(), "cell", "cells"),
-        counted(scenario.replicate_count as usize, "replicate", "replicates"),
-        counted(runs, "run", "runs")
+        counted_ungrouped(plan.cell_count(), "cell"),
+        counted_ungrouped(scenario.replicate_count, "replicate"),
+        counted_ungrouped(runs, "run")
     );
     if pilot_count > 0 {
         text += "plus the same number of pilot runs, to detect the warm-up\n";
@@ -57,10 +57,10 @@ pub(super) fn dry_run(input: &Input, topologies: &[String], job_count: usize, is
     let statements = &input.loaded.base().statements;
     let searches = statements.iter().filter(|statement| statement.measure.is_searched()).count();
     if searches > 0 {
-        let searches = counted(searches, "ceiling or crossover search", "ceiling or crossover searches");
+        let searches = counted_ungrouped(searches, "ceiling or crossover search");
         text += &format!("plus {searches}, which the estimate does not include\n");
     }
-    let threads = counted(job_count, "thread", "threads");
+    let threads = counted_ungrouped(job_count, "thread");
     let time = if total < Duration::from_secs(1) {
         "less than a second".to_owned()
     } else {

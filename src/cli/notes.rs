@@ -2,6 +2,7 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_numbers::counted_ungrouped;
 use ceiling_study::experiment::CellResult;
 
 use super::arguments::Changes;
@@ -49,7 +50,7 @@ pub(super) fn note_empty_cells(input: &Input, results: &[Vec<CellResult>]) {
     let topology = &input.loaded.base().scenario.topologies[first.cell.topology].name;
     let others = match empty.count() {
         0 => String::new(),
-        count => format!(", or in {}", super::check::counted(count, "other cell", "other cells")),
+        count => format!(", or in {}", counted_ungrouped(count, "other cell")),
     };
     let agents = first.cell.agent_count;
     eprint(format_args!("note: no tasks arrived in topology `{topology}` with {agents} agents{others}"));

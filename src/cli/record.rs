@@ -14,6 +14,7 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use ceiling_numbers::{counted, counted_as};
 use ceiling_report::report::reason;
 use clap::Args;
 
@@ -21,7 +22,7 @@ use self::application::{Application, Interrupts};
 use self::receiver::Receiver;
 use self::redaction::Privacy;
 use self::status::Status;
-use self::tally::{Tally, counted};
+use self::tally::Tally;
 use self::trace_file::TraceFile;
 use super::exit::{Failure, Outcome};
 use super::output::eprint;
@@ -177,14 +178,14 @@ fn summarize(options: &RecordOptions, tally: &Tally, address: SocketAddr) -> Out
         (_, 0) => Ok(()),
         (_, count) => Err(Failure::invalid(format!(
             "the recording is incomplete: {} rejected",
-            counted(count, "export was", "exports were")
+            counted_as(count, "export was", "exports were")
         ))
         .help("the warnings above give the reasons")),
     }
 }
 
 fn unwritten(path: &Path, span_count: u64, cause: &str) -> Failure {
-    let spans = counted(span_count, "span", "spans");
+    let spans = counted(span_count, "span");
     Failure::input_output(format!("cannot write {spans} to {}: {cause}", path.display()))
         .help("all acknowledged spans are in the file; free some disk space, or choose another disk with `--out FILE`")
 }

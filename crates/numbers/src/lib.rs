@@ -4,8 +4,10 @@
 //!
 //! This crate is internal to the workspace and may change in any release.
 
+mod count;
 mod digits;
 
+pub use count::{counted, counted_as, counted_ungrouped};
 pub use digits::{
     THREE_DIGITS, decimals, fixed, price, rounded, short, significant, trimmed, with_separators,
 };

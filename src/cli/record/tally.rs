@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_import::internal::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
+use ceiling_numbers::counted;
 use opentelemetry_proto::tonic::trace::v1::{Span, SpanFlags};
 
 use super::otlp::spans;
@@ -112,9 +113,9 @@ impl Tally {
     }
 
     pub(super) fn counts(&self) -> String {
-        let spans = counted(self.span_count, "span", "spans");
-        let requests = counted(self.requests().count as u64, "request", "requests");
-        format!("{spans}, {requests}, {}", counted(self.call_count, "model call", "model calls"))
+        let spans = counted(self.span_count, "span");
+        let requests = counted(self.requests().count, "request");
+        format!("{spans}, {requests}, {}", counted(self.call_count, "model call"))
     }
 
     /// What a forecast still needs, by the rule of the import's warning. `None` if there is enough.
@@ -132,15 +133,6 @@ impl Tally {
 
 fn first_id(batch: &Batch<'_>) -> Vec<u8> {
     spans(batch.resources).next().map(|span| span.span_id.clone()).unwrap_or_default()
-}
-
-/// A count with grouped thousands, and its noun.
-pub(super) fn counted(count: u64, singular: &str, plural: &str) -> String {
-    let mut digits = count.to_string();
-    for position in (1..digits.len()).rev().skip(2).step_by(3) {
-        digits.insert(position, ',');
-    }
-    format!("{digits} {}", if count == 1 { singular } else { plural })
 }
 
 #[cfg(test)]
@@ -166,11 +158,5 @@ mod tests {
         assert_eq!(tally(99, 1000).shortage().as_deref(), Some("it needs 100 requests"));
         assert_eq!(tally(100, 100).shortage().as_deref(), Some("it needs 20 s (10 mean latencies)"));
         assert_eq!(tally(100, 200).shortage(), None);
-    }
-
-    #[test]
-    fn thousands_are_grouped() {
-        let texts = [1, 999, 1000, 1_234_567].map(|count| counted(count, "span", "spans"));
-        assert_eq!(texts, ["1 span", "999 spans", "1,000 spans", "1,234,567 spans"]);
     }
 }

@@ -6,6 +6,7 @@ pub(crate) mod replay;
 
 use std::ops::Range;
 
+use ceiling_numbers::counted_ungrouped;
 use ceiling_study::analysis::Estimate;
 
 use self::jobs::{Epochs, FittedStep, NamedSample};
@@ -35,13 +36,8 @@ impl WorkKind {
             WorkKind::Jobs => "job",
             WorkKind::Requests => "request",
         };
-        counted(count, noun)
+        counted_ungrouped(count, noun)
     }
-}
-
-/// Formats a count with the singular or plural of `noun`.
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// A system, as fitted to its recordings.
@@ -186,8 +182,12 @@ impl System {
     pub fn sentence(&self) -> String {
         let workflows = match (&self.run_gaps, self.kinds.len()) {
             (None, _) => self.kind.counted(self.work_count),
-            (_, 1) => format!("{} of {}", counted(self.work_count, "run"), counted(self.steps.len(), "job")),
-            (_, count) => format!("{} of {count} kinds", counted(self.work_count, "run")),
+            (_, 1) => format!(
+                "{} of {}",
+                counted_ungrouped(self.work_count, "run"),
+                counted_ungrouped(self.steps.len(), "job")
+            ),
+            (_, count) => format!("{} of {count} kinds", counted_ungrouped(self.work_count, "run")),
         };
         let client = if self.is_replay() { "user" } else { "client" };
         let arrivals = match &self.arrivals {
@@ -214,7 +214,7 @@ impl System {
         if let Some(replayed) = &self.replay {
             return format!(
                 "{}, of which {} failed; {arrivals}.",
-                counted(self.work_count, "request"),
+                counted_ungrouped(self.work_count, "request"),
                 replayed.structure.failed_count
             );
         }
@@ -222,10 +222,10 @@ impl System {
             return format!("{workflows}; {arrivals}.");
         }
         if self.is_queue() {
-            let workers = counted(self.busy_agent_count as usize, "worker");
+            let workers = counted_ungrouped(self.busy_agent_count, "worker");
             return format!("{workflows}, served from a queue by {workers}; {arrivals}.");
         }
-        let steps = counted(self.steps.len(), "step");
+        let steps = counted_ungrouped(self.steps.len(), "step");
         let roles: Vec<&str> = self.roles.iter().map(|(role, _)| role.as_str()).collect();
         format!("{workflows} of {steps}, run by {}; {arrivals}.", roles.join(", "))
     }

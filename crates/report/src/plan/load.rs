@@ -1,13 +1,14 @@
 //! The load of a scenario in the user's unit, and the key that sets it.
 
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_numbers::counted;
 use ceiling_scenario::{Loaded, VariedKey};
 use serde::{Deserialize, Serialize};
 
 use super::ImportReport;
 use super::performance::Interval;
 use crate::report::phrases::integer;
-use crate::report::replayed::{amount, counted};
+use crate::report::replayed::amount;
 use crate::session::variable::RequestError;
 
 /// The largest target, in any unit.

@@ -1,5 +1,6 @@
 //! Lists what a plan does not know, with the most decisive first.
 
+use ceiling_numbers::counted;
 use ceiling_scenario::internal::CaveatFile;
 use serde::Serialize;
 
@@ -12,7 +13,7 @@ use super::survey::Survey;
 use super::verdict::{Verdict, is_recorded, recorded_load, sentence_case, untested};
 use crate::report::hosting::Doubt;
 use crate::report::phrases::integer;
-use crate::report::replayed::{applies, counted, exceeds_recorded_calls, unpriced_cache};
+use crate::report::replayed::{applies, exceeds_recorded_calls, unpriced_cache};
 
 const SET_LIMITS: &str = "look up the provider's limits, and pass them with `--set provider.concurrency=N`, \
     `provider.requests_per_minute` or `provider.tokens_per_minute`";
@@ -106,10 +107,8 @@ fn missing_limit(survey: &Survey<'_>) -> Option<Unknown> {
     }
     let is_missing = survey.found.is_unknown()
         || exceeds_recorded_calls(scenario, survey.target * survey.pace.hz_per_load);
-    let what = format!(
-        "no limit of the models is known; the recording has up to {} at once",
-        counted(peak.into(), "call")
-    );
+    let what =
+        format!("no limit of the models is known; the recording has up to {} at once", counted(peak, "call"));
     is_missing.then(|| Unknown::new(&what, SET_LIMITS))
 }
 
@@ -164,7 +163,7 @@ fn first_count(survey: &Survey<'_>) -> Option<Unknown> {
         && survey.runner.scenario().recording.is_none();
     let what = format!(
         "today's system is assumed to have {}, the first value of `agents`",
-        counted(survey.runner.axis.agent_count.into(), "agent")
+        counted(survey.runner.axis.agent_count, "agent")
     );
     is_guessed.then(|| Unknown::new(&what, "pass today's number with `--agents N`"))
 }

@@ -1,13 +1,14 @@
 //! The sentences about self-hosted models: the collapse of a KV cache, and what a fitted server leaves unknown.
 
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_numbers::counted;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::{CellResult, RunResult};
 use ceiling_study::internal::{Extrapolation, Level};
 
 use super::Study;
 use super::rate_unit::RateUnit;
-use super::replayed::{amount, counted};
+use super::replayed::amount;
 use super::table::Notation;
 
 /// The interval of a forecast is stated from this multiple of the measured load upward.

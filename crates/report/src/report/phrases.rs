@@ -3,7 +3,7 @@
 use ceiling_core::internal::Deadlock;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::FaultTarget;
-use ceiling_numbers::with_separators;
+use ceiling_numbers::{counted, with_separators};
 use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::internal::{DeadlockedRuns, FailedWork};
 use ceiling_study::internal::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
@@ -14,8 +14,7 @@ use super::table::Notation;
 
 /// Formats a number of agents: `1 agent`, `100,000 agents`.
 pub(super) fn agents(count: impl Into<f64>) -> String {
-    let count = count.into();
-    if count == 1.0 { "1 agent".to_owned() } else { format!("{} agents", integer(count)) }
+    counted(count.into(), "agent")
 }
 
 /// Formats an integer with thousands separators.

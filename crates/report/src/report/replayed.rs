@@ -4,23 +4,23 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::internal::{Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_numbers::with_separators;
+use ceiling_numbers::{counted, with_separators};
 use ceiling_scenario::Model;
 use ceiling_scenario::internal::CaveatFile;
 use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
 use ceiling_study::internal::{Judgement, Support};
 
-use super::phrases::{integer, reason};
+use super::phrases::reason;
 use super::table::Notation;
 
 /// The load of a replay: `6 users`, `1.20 requests/s`, or `1.20 requests/s with 16 workers`.
 pub(super) fn load(scenario: &Model, agent_count: u32) -> String {
     if scenario.counts_users() {
-        return counted(agent_count.into(), "user");
+        return counted(agent_count, "user");
     }
     match scenario.workload.arrivals.rate_hz(agent_count) {
         Some(rate_hz) => rate(rate_hz) + &with_workers(scenario, agent_count),
-        None => counted(agent_count.into(), "agent"),
+        None => counted(agent_count, "agent"),
     }
 }
 
@@ -28,13 +28,8 @@ pub(super) fn load(scenario: &Model, agent_count: u32) -> String {
 pub(super) fn with_workers(scenario: &Model, agent_count: u32) -> String {
     match scenario.assumes_agents(agent_count) {
         true => String::new(),
-        false => format!(" with {}", counted(agent_count.into(), "worker")),
+        false => format!(" with {}", counted(agent_count, "worker")),
     }
-}
-
-/// Formats a count with the singular or the plural of `noun`.
-pub(crate) fn counted(count: f64, noun: &str) -> String {
-    format!("{} {noun}{}", integer(count), if count == 1.0 { "" } else { "s" })
 }
 
 fn rate(rate_hz: f64) -> String {
@@ -61,7 +56,7 @@ pub(super) fn verdict(scenario: &Model, topology: usize, judgement: &Judgement, 
 pub(crate) fn no_limit(scenario: &Model) -> String {
     match scenario.recording.as_ref().map_or(0, |recording| recording.peak_call_count) {
         0 => "no limit seen; capacity unknown".to_owned(),
-        count => format!("no limit seen up to {} at once; capacity unknown", counted(count.into(), "call")),
+        count => format!("no limit seen up to {} at once; capacity unknown", counted(count, "call")),
     }
 }
 
@@ -98,7 +93,7 @@ pub(super) fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f6
         text += &format!(
             "\n  Warning: this assumes that the models have no limit, which the recording shows only up to {} at \
              once. Set `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`.",
-            counted(recording.peak_call_count.into(), "call")
+            counted(recording.peak_call_count, "call")
         );
     }
     text + &unpriced_cache(scenario, &recording.replay) + &caveats(scenario, fullest_resource(runs).as_ref())

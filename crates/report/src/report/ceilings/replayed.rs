@@ -1,10 +1,11 @@
 //! The answer of `ceiling find` for a scenario that replays a recording.
 
+use ceiling_numbers::counted;
 use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
 
 use super::answer::cause;
 use super::{CeilingStudy, Searched, exact};
-use crate::report::replayed::{counted, load, needs_without_limit, no_limit, notes, with_workers};
+use crate::report::replayed::{load, needs_without_limit, no_limit, notes, with_workers};
 
 impl CeilingStudy<'_> {
     /// Whether the search is over the load of a replay: its users, or its arrival rate.

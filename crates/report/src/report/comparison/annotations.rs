@@ -1,9 +1,10 @@
 //! Reports regressions as GitHub annotations at the lines that define their topologies.
 
+use ceiling_numbers::counted;
 use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
 
 use super::rows::{Row, regressions, rows};
-use super::sentences::{comparison_lacking, counted, lacking, verdict};
+use super::sentences::{comparison_lacking, lacking, verdict};
 use crate::report::{Annotation, Severity};
 
 /// A scenario file and a line number.

@@ -1,9 +1,10 @@
 //! Formats a comparison as Markdown, for a pull request or a build summary.
 
+use ceiling_numbers::counted;
 use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
 
 use super::rows::{Row, rows};
-use super::sentences::{counted, lacking, notes, verdict};
+use super::sentences::{lacking, notes, verdict};
 use crate::report::markdown_text::escaped;
 
 /// Returns the verdict, the changes and the notes as GitHub-flavored Markdown of at most `bytes_max` bytes. Lines that

@@ -1,7 +1,7 @@
 //! The verdict and the notes of a comparison, as sentences.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{trimmed, with_separators};
+use ceiling_numbers::{counted, counted_as, trimmed};
 use ceiling_study::analysis::{
     CellKey, Comparison, ComparisonVerdict, Gate, Incomparable, PairedStudy, Standing,
 };
@@ -12,7 +12,8 @@ use crate::report::phrases::agents;
 pub(super) fn verdict(comparison: &Comparison) -> String {
     let cells = comparison.cells().count();
     let runs: usize = comparison.cells().map(|cell| cell.replicate_count).sum();
-    let extent = format!("{} ({})", counted(cells, "cell"), counted(runs, "pair of runs"));
+    let extent =
+        format!("{} ({})", counted(cells, "cell"), counted_as(runs, "pair of runs", "pairs of runs"));
     let threshold = percent(comparison.gate.increase_max);
     let count =
         |standing: Standing| comparison.changes().filter(|change| change.standing == standing).count();
@@ -33,13 +34,13 @@ pub(super) fn verdict(comparison: &Comparison) -> String {
         ComparisonVerdict::Within => format!("no regression: {}", no_regression()),
         ComparisonVerdict::Regressed => {
             let statuses = comparison.cells().filter(|cell| cell.has_worse_status()).count();
-            let statuses = counted(statuses, "cell with a worse status");
+            let statuses = counted_as(statuses, "cell with a worse status", "cells with a worse status");
             let changes = format!(
                 "{} worse than the {threshold} threshold",
                 counted(count(Standing::Regressed), "change")
             );
-            let gone = comparison.cells().map(|cell| cell.gone().count()).sum();
-            let gone = counted(gone, "metric with missing values");
+            let gone: usize = comparison.cells().map(|cell| cell.gone().count()).sum();
+            let gone = counted_as(gone, "metric with missing values", "metrics with missing values");
             let parts = [statuses, gone, changes].into_iter().filter(|part| !part.starts_with("0 "));
             let regressed =
                 format!("regressed: {} in {extent}", parts.collect::<Vec<String>>().join(" and "));
@@ -177,22 +178,12 @@ pub(super) fn percent(ratio: f64) -> String {
     format!("{} %", trimmed(ratio * 100.0, 6))
 }
 
-/// Formats a count with its noun phrase, pluralizing the first word: `1 cell`, `2 cells`, `3 pairs of runs`.
-pub(super) fn counted(count: usize, one: &str) -> String {
-    let plural = match one.split_once(' ') {
-        Some((noun, rest)) => format!("{noun}s {rest}"),
-        None => format!("{one}s"),
-    };
-    if count == 1 { format!("1 {one}") } else { format!("{} {plural}", with_separators(&count.to_string())) }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn nouns_are_pluralized_and_percentages_keep_their_digits() {
-        assert_eq!([1, 2].map(|count| counted(count, "pair of runs")), ["1 pair of runs", "2 pairs of runs"]);
+    fn percentages_keep_their_digits() {
         assert_eq!([0.03, 0.005, 0.1, 1.0].map(percent), ["3 %", "0.5 %", "10 %", "100 %"]);
     }
 
