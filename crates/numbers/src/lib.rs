@@ -6,8 +6,10 @@
 
 mod count;
 mod digits;
+mod percent;
 
 pub use count::{counted, counted_as, counted_ungrouped};
 pub use digits::{
     THREE_DIGITS, decimals, fixed, price, rounded, short, significant, trimmed, with_separators,
 };
+pub use percent::{exact_percent, percent, rough_percent};

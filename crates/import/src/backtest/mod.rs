@@ -274,10 +274,10 @@ fn comparisons_for(measured: &HoldoutMetrics, cell: &CellResult, system: &System
     }
     if let Some(ratio) = measured.abandoned_ratio {
         let runs = Some(values(MetricKey::GivenUp)).filter(|runs| !runs.is_empty());
-        compare("abandoned requests", "%", 100.0 * ratio, &percent(&runs.unwrap_or(vec![0.0; RUN_COUNT])));
+        compare("abandoned requests", "%", 100.0 * ratio, &in_percent(&runs.unwrap_or(vec![0.0; RUN_COUNT])));
     }
     if let Some(ratio) = measured.workers_ratio {
-        compare("workers busy", "%", 100.0 * ratio, &percent(&values(MetricKey::AgentsBusy)));
+        compare("workers busy", "%", 100.0 * ratio, &in_percent(&values(MetricKey::AgentsBusy)));
     }
     comparisons
 }
@@ -305,7 +305,7 @@ fn parameter_error(system: &System, measured: &HoldoutMetrics) -> f64 {
     works.filter_map(relative).fold(0.0, f64::max).hypot(rate_error).hypot(epoch_error)
 }
 
-fn percent(ratios: &[f64]) -> Vec<f64> {
+fn in_percent(ratios: &[f64]) -> Vec<f64> {
     ratios.iter().map(|ratio| 100.0 * ratio).collect()
 }
 

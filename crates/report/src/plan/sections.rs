@@ -1,6 +1,6 @@
 //! Words a plan as titled tables and sentences, which the terminal, Markdown and the page share.
 
-use ceiling_numbers::with_separators;
+use ceiling_numbers::rough_percent;
 use ceiling_study::analysis::Estimate;
 use serde::Serialize;
 
@@ -41,15 +41,6 @@ impl Section {
 
 fn or_missing(text: Option<String>) -> String {
     text.unwrap_or_else(|| MISSING.to_owned())
-}
-
-/// Formats a fraction as a whole percentage, unless it is tiny.
-pub(super) fn percent(ratio: f64) -> String {
-    match ratio.abs() {
-        0.0 => "0 %".to_owned(),
-        ..0.1 => format!("{:.1} %", 100.0 * ratio),
-        _ => format!("{} %", with_separators(&format!("{:.0}", 100.0 * ratio))),
-    }
 }
 
 fn cost(value: f64) -> String {
@@ -113,8 +104,8 @@ impl CapacityPlan {
             vec![
                 limit.name.clone(),
                 or_missing(limit.value.map(integer)),
-                percent(limit.utilization_today),
-                percent(limit.utilization_at_target),
+                rough_percent(limit.utilization_today),
+                rough_percent(limit.utilization_at_target),
                 or_missing(saturation.map(|load| self.unit.format(ceiling_numbers::rounded(load, 3)))),
                 or_missing(saturation.map(|load| times(ceiling_numbers::rounded(load / self.today, 2)))),
                 source.to_owned(),
@@ -151,7 +142,7 @@ impl CapacityPlan {
         let rows = [
             row("p50 latency", &|performance| latency(performance, performance.p50_s)),
             row("p95 latency", &|performance| latency(performance, performance.p95_s)),
-            row("failures", &|performance| performance.failure_ratio.map(percent)),
+            row("failures", &|performance| performance.failure_ratio.map(rough_percent)),
             row("model calls per minute", &|performance| performance.calls_per_minute.map(amount)),
             row("tokens per minute", &|performance| performance.tokens_per_minute.map(amount)),
             row("cost per request", &|performance| unknown(performance.cost_per_request.map(cost))),
@@ -213,7 +204,7 @@ impl CapacityPlan {
         let tokens = performance.tokens_per_minute.map(|tokens| format!(" and {} tokens", least(tokens)));
         Some(format!(
             "To stay within {} utilization, the models must allow at least {} calls at once, and {} requests{} per minute.",
-            percent(level),
+            rough_percent(level),
             least(performance.calls_at_once?),
             least(performance.calls_per_minute?),
             tokens.unwrap_or_default()
@@ -235,7 +226,7 @@ impl CapacityPlan {
                 saving.calls_saved_ratio,
                 saving.cost_saved_ratio,
             ];
-            let ratios = ratios.map(|ratio| or_missing(ratio.map(percent)));
+            let ratios = ratios.map(|ratio| or_missing(ratio.map(rough_percent)));
             [saving.strategy.to_owned()]
                 .into_iter()
                 .chain(ratios)
@@ -246,7 +237,7 @@ impl CapacityPlan {
             format!(
                 "Of {} requests, {} were identical to a recent one. Only these count.",
                 integer(sharing.requests),
-                percent(sharing.identical_ratio),
+                rough_percent(sharing.identical_ratio),
             ),
             sharing.remark.to_owned(),
             "Whether the other requests could share answers is unknown: similar words do not show it."
@@ -276,7 +267,7 @@ impl CapacityPlan {
             let value = |value: f64| match compared.unit.as_str() {
                 "s" => Notation::Seconds.number(value, 3),
                 "1/s" => format!("{} /s", amount(value)),
-                _ => percent(value),
+                _ => rough_percent(value),
             };
             vec![
                 compared.what.clone(),

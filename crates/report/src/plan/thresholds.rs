@@ -1,13 +1,13 @@
 //! Checks each limit of the ceiling at the target.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::rough_percent;
 use ceiling_scenario::{Limit, Model};
 use ceiling_study::experiment::Criterion;
 use ceiling_study::internal::Violation;
 use serde::Serialize;
 
 use super::performance::Interval;
-use super::sections::percent;
 use super::survey::Survey;
 use super::verdict::Verdict;
 use crate::report::metric_labels::value;
@@ -75,7 +75,7 @@ fn observe(survey: &Survey<'_>, limit: &Limit) -> (Verdict, String) {
             };
         };
         let error_ratio = demand.saturation.map_or(0.0, |load| load.upper / load.value - 1.0);
-        let observed = format!("{} of {}", percent(ratio), phrases::resource(&demand.resource));
+        let observed = format!("{} of {}", rough_percent(ratio), phrases::resource(&demand.resource));
         return (standing(Interval::around(ratio, ratio * error_ratio)), observed);
     }
     if survey.is_overloaded(survey.target) && limit.limited.is_of_latency() {

@@ -2,11 +2,11 @@
 
 use ceiling_core::quantities::Positive;
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_numbers::rough_percent;
 use ceiling_study::internal::{Doubt, Support};
 use serde::Serialize;
 
 use super::performance::Interval;
-use super::sections::percent;
 use super::survey::{FAILURE_RATIO_MAX, Survey};
 use crate::report::hosting::{self, collapse};
 use crate::report::phrases::{self, limit_label};
@@ -166,7 +166,7 @@ pub(super) fn untested(survey: &Survey<'_>) -> Option<(String, &'static str)> {
     {
         let what = format!(
             "{} of the requests of a load test failed, and the scenario has no limit that explains it",
-            percent(ratio)
+            rough_percent(ratio)
         );
         return Some((what, "repeat the load test at a load at which the requests succeed"));
     }

@@ -2,11 +2,12 @@
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_model::swarm::Part;
+use ceiling_numbers::percent;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{CellResult, fullest_resource};
 
 use super::Study;
-use super::phrases::{percent, resource};
+use super::phrases::resource;
 use super::remedies::deadlock;
 
 /// The components and their labels, in display order.

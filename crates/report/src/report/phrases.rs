@@ -3,7 +3,7 @@
 use ceiling_core::internal::Deadlock;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::FaultTarget;
-use ceiling_numbers::{counted, with_separators};
+use ceiling_numbers::{counted, percent, with_separators};
 use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::internal::{DeadlockedRuns, FailedWork};
 use ceiling_study::internal::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
@@ -31,10 +31,6 @@ pub(crate) fn limit_label(text: &str) -> String {
 pub(super) fn agents_are(count: impl Into<f64>) -> String {
     let count = count.into();
     format!("{} {}", agents(count), if count == 1.0 { "is" } else { "are" })
-}
-
-pub(crate) fn percent(ratio: f64) -> String {
-    Notation::Percent.number(ratio, 3)
 }
 
 /// The name of a resource: `hub CPU`, `provider (tokens)`.

@@ -4,13 +4,14 @@ use ceiling_core::internal::{Deadlock, Renewal};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_model::internal::{Counted, Models, Quota};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_numbers::percent;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{DeadlockedRuns, SizeJudgement, Violation};
 
 use super::Study;
 use super::models::ModelSummary;
-use super::phrases::{self, agents, percent};
+use super::phrases::{self, agents};
 use super::table::Notation;
 
 /// The text of an answer, with the violations that it states.

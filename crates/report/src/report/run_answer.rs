@@ -7,6 +7,7 @@ mod backlog;
 mod headline;
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_numbers::percent;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{SizeJudgement, Support, SupportedSizes, Violation};
@@ -15,7 +16,7 @@ use super::caveats::{caveats, exhausted_quota, hidden_deadlock};
 use super::cost_note::cost_line;
 use super::headline_metric::HeadlineMetric;
 use super::hosting::{notes_of_run, of_parameters};
-use super::phrases::{agents, agents_are, defaults, integer, percent, reason, resource, verdict};
+use super::phrases::{agents, agents_are, defaults, integer, reason, resource, verdict};
 use super::remedies::{Answer, needs_remedy, with_remedies};
 use super::table::Notation;
 use super::{Study, SweepStudy, replayed};

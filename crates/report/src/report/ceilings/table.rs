@@ -162,7 +162,8 @@ fn scalability_table(study: &CeilingStudy<'_>) -> String {
             fitted(law.gamma, rate_unit.seconds()),
         ]);
         fields.extend(peaks.map(|value| value.map_or_else(dash, four_digits)));
-        fields.extend([law.point_count.to_string(), percent(law.error_ratio_max)]);
+        fields
+            .extend([law.point_count.to_string(), format!("{} %", two_digits(100.0 * law.error_ratio_max))]);
         fields
     });
     let rows: Vec<Vec<String>> = [names.map(str::to_owned).to_vec()].into_iter().chain(rows).collect();
@@ -178,11 +179,6 @@ fn scalability_table(study: &CeilingStudy<'_>) -> String {
     };
     let title = "Universal Scalability Law for N agents (standard errors in parentheses)";
     format!("\n{title}\nthroughput = γN ÷ (1 + α(N − 1) + βN(N − 1))\n{}{note}", aligned(&rows, &is_left))
-}
-
-/// Formats a ratio in percent, with two significant digits.
-fn percent(ratio: f64) -> String {
-    format!("{} %", two_digits(100.0 * ratio))
 }
 
 /// Formats a coefficient and its standard error, both multiplied by `factor`.

@@ -1,7 +1,7 @@
 //! The verdict and the notes of a comparison, as sentences.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{counted, counted_as, trimmed};
+use ceiling_numbers::{counted, counted_as, exact_percent};
 use ceiling_study::analysis::{
     CellKey, Comparison, ComparisonVerdict, Gate, Incomparable, PairedStudy, Standing,
 };
@@ -14,7 +14,7 @@ pub(super) fn verdict(comparison: &Comparison) -> String {
     let runs: usize = comparison.cells().map(|cell| cell.replicate_count).sum();
     let extent =
         format!("{} ({})", counted(cells, "cell"), counted_as(runs, "pair of runs", "pairs of runs"));
-    let threshold = percent(comparison.gate.increase_max);
+    let threshold = exact_percent(comparison.gate.increase_max);
     let count =
         |standing: Standing| comparison.changes().filter(|change| change.standing == standing).count();
     let no_regression = || {
@@ -172,20 +172,9 @@ pub(super) fn cell_label(key: &CellKey, axes: &[String]) -> String {
     format!("{} ({}{})", key.topology, agents(key.agent_count as f64), values.collect::<String>())
 }
 
-/// Formats a ratio in percent, without trailing zeros: `3 %`, `0.5 %`.
-pub(super) fn percent(ratio: f64) -> String {
-    // Six decimals preserve the digits that the user wrote, and hide rounding errors.
-    format!("{} %", trimmed(ratio * 100.0, 6))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn percentages_keep_their_digits() {
-        assert_eq!([0.03, 0.005, 0.1, 1.0].map(percent), ["3 %", "0.5 %", "10 %", "100 %"]);
-    }
 
     #[test]
     fn a_cell_label_includes_the_swept_values() {
