@@ -7,9 +7,11 @@
 mod count;
 mod digits;
 mod percent;
+mod rate_unit;
 
 pub use count::{counted, counted_as, counted_ungrouped};
 pub use digits::{
     THREE_DIGITS, decimals, fixed, price, rounded, short, significant, trimmed, with_separators,
 };
 pub use percent::{exact_percent, percent, rough_percent};
+pub use rate_unit::RateUnit;

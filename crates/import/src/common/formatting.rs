@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use ceiling_core::kernel::SimDuration;
+use ceiling_numbers::RateUnit;
 
 /// Formats a duration with four significant digits, in scenario syntax.
 pub(crate) fn duration(seconds: f64) -> String {
@@ -15,31 +16,6 @@ pub(crate) fn duration(seconds: f64) -> String {
 /// Formats a rate in scenario syntax, in the unit that [`RateUnit::fitting`] chooses.
 pub(crate) fn rate(hz: f64) -> String {
     RateUnit::fitting(hz).format(hz)
-}
-
-/// A unit of rate, such as `/min`.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct RateUnit {
-    /// The length of the unit of time, in seconds.
-    pub(crate) seconds: f64,
-    pub(crate) symbol: &'static str,
-}
-
-impl RateUnit {
-    /// Returns the shortest unit of time, up to a day, in which the rate `hz` is at least 1.
-    pub(crate) fn fitting(hz: f64) -> RateUnit {
-        let units = [(1.0, "/s"), (60.0, "/min"), (3_600.0, "/h"), (86_400.0, "/d")];
-        let (seconds, symbol) =
-            units.into_iter().find(|(seconds, _)| hz * seconds >= 1.0).unwrap_or(units[3]);
-        RateUnit { seconds, symbol }
-    }
-
-    /// Formats the rate `hz` in this unit, with one to three decimals.
-    pub(crate) fn format(self, hz: f64) -> String {
-        let value = hz * self.seconds;
-        let decimals = 1 + ceiling_numbers::decimals(value, &[100.0, 10.0]);
-        format!("{value:.decimals$} {}", self.symbol)
-    }
 }
 
 /// Formats text as a TOML string.

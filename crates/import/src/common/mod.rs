@@ -5,7 +5,7 @@ mod normal_scores;
 mod occupancy;
 mod sample;
 
-pub(crate) use self::formatting::{RateUnit, duration, listed, quoted, rate, unique};
+pub(crate) use self::formatting::{duration, listed, quoted, rate, unique};
 pub(crate) use self::normal_scores::normal_scores;
 pub(crate) use self::occupancy::{Occupancy, peak};
 pub use self::sample::Sample;

@@ -4,6 +4,7 @@
 mod chart;
 mod imported;
 
+use ceiling_numbers::RateUnit;
 use ceiling_report::internal::aligned;
 use serde_json::{Value, json};
 
@@ -11,7 +12,6 @@ use serde_json::{Value, json};
 pub use self::chart::backtest_picture;
 pub use self::imported::Imported;
 use crate::backtest::{Backtest, Comparison};
-use crate::common::RateUnit;
 use crate::limits::hosted::FittedServer;
 use crate::requests::HOLDOUT_WORKFLOWS_MIN;
 use crate::scenario::Parameter;
@@ -199,7 +199,7 @@ fn quantity(value: f64, reference: f64, unit: &str, rate_unit: RateUnit) -> Stri
     let (scale, unit) = match unit {
         "s" if reference < 1e-3 => (1e6, "µs"),
         "s" if reference < 1.0 => (1e3, "ms"),
-        "1/s" => (rate_unit.seconds, rate_unit.symbol),
+        "1/s" => (rate_unit.seconds(), rate_unit.symbol()),
         "1" => (1.0, ""),
         unit => (1.0, unit),
     };

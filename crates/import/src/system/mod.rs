@@ -6,13 +6,13 @@ pub(crate) mod replay;
 
 use std::ops::Range;
 
-use ceiling_numbers::counted_ungrouped;
+use ceiling_numbers::{RateUnit, counted_ungrouped};
 use ceiling_study::analysis::Estimate;
 
 use self::jobs::{Epochs, FittedStep, NamedSample};
 pub(crate) use self::load_tests::TestedServer;
 use self::replay::{ASSUMED_AGENT_COUNT, Caveat, Replayed};
-use crate::common::{RateUnit, Sample, duration, listed};
+use crate::common::{Sample, duration, listed};
 use crate::limits::hosted::FittedServer;
 use crate::requests::Gaps;
 use crate::requests::load::{Arrivals, Profile, Schedule};

@@ -7,6 +7,7 @@ use serde_json::Value;
 use toml::Table;
 
 use crate::report::models::MODELS;
+use crate::report::rate_unit::manifest_value;
 use crate::report::{CeilingStudy, ResultFolder, Study, ceilings_csv, evaluations_csv, manifest, timeline};
 use crate::session::Results;
 
@@ -82,7 +83,7 @@ impl Shown {
         let tables = [summary, timeline].into_iter().chain(verdicts).chain(models);
         let mut shown = Shown::of_study(&results.study().first(), tables);
         shown.manifest["answer"] = results.answer().trim_end().into();
-        if let Some(unit) = results.study().rate_unit().manifest_value() {
+        if let Some(unit) = manifest_value(results.study().rate_unit()) {
             shown.manifest["rate_unit"] = unit.into();
         }
         #[cfg(feature = "charts")]

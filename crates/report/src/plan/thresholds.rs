@@ -12,7 +12,7 @@ use super::survey::Survey;
 use super::verdict::Verdict;
 use crate::report::metric_labels::value;
 use crate::report::phrases::{self, limit_label};
-use crate::report::rate_unit::RateUnit;
+use crate::report::rate_unit::unit_written_in;
 
 /// One condition, and what the target does to it.
 #[derive(Clone, Debug, Serialize)]
@@ -87,7 +87,7 @@ fn observe(survey: &Survey<'_>, limit: &Limit) -> (Verdict, String) {
     let Some(estimate) = checked.or_else(|| point.estimate(metric)) else {
         return (Verdict::Unknown, "not measured".to_owned());
     };
-    let rate_unit = RateUnit::written_in(&limit.text).unwrap_or_default();
+    let rate_unit = unit_written_in(&limit.text).unwrap_or_default();
     (standing(Interval::of(estimate)), value(metric, estimate.mean, rate_unit))
 }
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Measure, Statement, StatementKind, Subject};
 use ceiling_study::analysis::Verdict;
 
 use super::Judged;
 use super::markdown_text::escaped;
-use super::rate_unit::RateUnit;
 use super::table::VerdictFields;
 
 /// A scenario with the verdicts on its expectations and claims.

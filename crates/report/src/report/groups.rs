@@ -1,10 +1,10 @@
 //! Reports results separately for each kind of work and each arrival phase.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::RateUnit;
 use ceiling_study::experiment::CellResult;
 
 use super::dataset::Dataset;
-use super::rate_unit::RateUnit;
 use super::table::{Notation, grouped};
 use super::{Study, summary};
 

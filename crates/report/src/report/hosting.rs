@@ -1,13 +1,12 @@
 //! The sentences about self-hosted models: the collapse of a KV cache, and what a fitted server leaves unknown.
 
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_numbers::counted;
+use ceiling_numbers::{RateUnit, counted};
 use ceiling_scenario::Model;
 use ceiling_study::experiment::{CellResult, RunResult};
 use ceiling_study::internal::{Extrapolation, Level};
 
 use super::Study;
-use super::rate_unit::RateUnit;
 use super::replayed::amount;
 use super::table::Notation;
 
@@ -67,7 +66,7 @@ impl Doubt {
 
 /// States where throughput peaks, and how it collapses. `load` formats the value of a level.
 pub(crate) fn collapse(top: Level, beyond: Level, load: impl Fn(f64) -> String) -> String {
-    let rate_unit = RateUnit::fitting([top.throughput_hz.mean].into_iter());
+    let rate_unit = RateUnit::for_throughputs([top.throughput_hz.mean].into_iter());
     let percent = |ratio: f64| format!("{:.0} %", 100.0 * ratio);
     let rate = |level: Level| {
         format!("{} {}", amount(level.throughput_hz.mean * rate_unit.seconds()), rate_unit.tasks_label())

@@ -1,10 +1,11 @@
 //! Formats the labels, values and units of metrics for sentences and charts.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::RateUnit;
 
 #[cfg(feature = "charts")]
 use super::charts::Unit;
-use super::rate_unit::{RateUnit, is_event_rate};
+use super::rate_unit::is_event_rate;
 use super::table::{Notation, count};
 
 /// The label of a metric on an axis: `coordination latency, mean`.

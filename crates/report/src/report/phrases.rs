@@ -9,7 +9,7 @@ use ceiling_study::internal::{DeadlockedRuns, FailedWork};
 use ceiling_study::internal::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
 
 use super::metric_labels::{phrase, value};
-use super::rate_unit::RateUnit;
+use super::rate_unit::unit_written_in;
 use super::table::Notation;
 
 /// Formats a number of agents: `1 agent`, `100,000 agents`.
@@ -176,7 +176,7 @@ pub(super) fn measured(check: &LimitCheck) -> String {
     match (&check.resource, check.limit.figure()) {
         (Some(load), _) => format!("{} at {} utilization", resource(load), percent(check.value.mean)),
         (None, Some(metric)) => {
-            let rate_unit = RateUnit::written_in(&check.limit.text).unwrap_or_default();
+            let rate_unit = unit_written_in(&check.limit.text).unwrap_or_default();
             format!("{} of {}", phrase(metric), value(metric, check.value.mean, rate_unit))
         }
         (None, None) => format!("efficiency of {}", percent(check.value.mean)),

@@ -7,24 +7,11 @@
 use ceiling_charts::{Axis as ChartAxis, Body, Chart, Guide, Panel, Reading, Unit, worded};
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::{Kind, Rate};
+use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Axis, Loaded};
 use ceiling_study::experiment::CellResult;
 
 use super::{CeilingStudy, Study, SweepStudy};
-
-/// Rates are shown per hour if the highest throughput is below this value.
-const HOURLY_BELOW_HZ: f64 = 0.01;
-
-/// The unit in which rates are shown.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[expect(clippy::enum_variant_names, reason = "a bare `Second` would suggest a duration")]
-pub(crate) enum RateUnit {
-    #[default]
-    PerSecond,
-    PerMinute,
-    PerHour,
-    PerDay,
-}
 
 /// Returns `true` if the metric counts events per unit of simulated time.
 pub(super) fn is_event_rate(metric: MetricKey) -> bool {
@@ -34,23 +21,25 @@ pub(super) fn is_event_rate(metric: MetricKey) -> bool {
 
 impl Study<'_> {
     pub(super) fn rate_unit(&self) -> RateUnit {
-        RateUnit::of_limits(self.loaded).unwrap_or_else(|| RateUnit::fitting(throughputs(self.cells)))
+        unit_of_limits(self.loaded).unwrap_or_else(|| RateUnit::for_throughputs(throughputs(self.cells)))
     }
 }
 
 impl SweepStudy<'_> {
     /// One unit for all combinations.
     pub(crate) fn rate_unit(&self) -> RateUnit {
-        RateUnit::of_limits(self.loaded.base())
-            .or_else(|| self.loaded.axes().iter().find_map(RateUnit::of_axis))
-            .unwrap_or_else(|| RateUnit::fitting(self.results.iter().flat_map(|cells| throughputs(cells))))
+        unit_of_limits(self.loaded.base())
+            .or_else(|| self.loaded.axes().iter().find_map(unit_of_axis))
+            .unwrap_or_else(|| {
+                RateUnit::for_throughputs(self.results.iter().flat_map(|cells| throughputs(cells)))
+            })
     }
 }
 
 impl CeilingStudy<'_> {
     pub(super) fn rate_unit(&self) -> RateUnit {
         let points = self.ceilings.iter().flat_map(|row| row.found.throughputs());
-        RateUnit::of_limits(self.loaded).unwrap_or_else(|| RateUnit::fitting(points.map(|(_, hz)| hz)))
+        unit_of_limits(self.loaded).unwrap_or_else(|| RateUnit::for_throughputs(points.map(|(_, hz)| hz)))
     }
 }
 
@@ -58,115 +47,73 @@ fn throughputs(cells: &[CellResult]) -> impl Iterator<Item = f64> {
     cells.iter().filter_map(|cell| Some(cell.estimate_of(MetricKey::Throughput)?.mean))
 }
 
-impl RateUnit {
-    fn of_limits(loaded: &Loaded) -> Option<RateUnit> {
-        let limits = loaded.scenario.ceiling.limits.iter();
-        let mut rate_limits = limits.filter(|limit| limit.figure().is_some_and(is_event_rate));
-        rate_limits.find_map(|limit| RateUnit::written_in(&limit.text))
-    }
-
-    /// The unit of the first value of a sweep axis, if its values are rates.
-    pub(super) fn of_axis(axis: &Axis) -> Option<RateUnit> {
-        axis.numbers().filter(|(_, kind)| *kind == Kind::Rate)?;
-        RateUnit::written_in(&axis.values.first()?.text())
-    }
-
-    /// The unit at the end of `text`, such as `throughput >= 30 /min`.
-    pub(crate) fn written_in(text: &str) -> Option<RateUnit> {
-        let unit = text.rsplit(|character: char| character.is_ascii_digit()).next()?;
-        let one_hz = format!("1{unit}").parse::<Rate>().ok()?.as_hz();
-        let units = [RateUnit::PerSecond, RateUnit::PerMinute, RateUnit::PerHour, RateUnit::PerDay];
-        units.into_iter().find(|unit| (one_hz * unit.seconds() - 1.0).abs() < 1e-9)
-    }
-
-    pub(super) fn fitting(throughputs_hz: impl Iterator<Item = f64>) -> RateUnit {
-        let highest_hz = throughputs_hz.fold(0.0, f64::max);
-        if highest_hz > 0.0 && highest_hz < HOURLY_BELOW_HZ { RateUnit::PerHour } else { RateUnit::PerSecond }
-    }
-
-    /// The factor that converts a rate per second to this unit.
-    pub(super) fn seconds(self) -> f64 {
-        match self {
-            RateUnit::PerSecond => 1.0,
-            RateUnit::PerMinute => 60.0,
-            RateUnit::PerHour => 3_600.0,
-            RateUnit::PerDay => 86_400.0,
-        }
-    }
-
-    /// The symbol with a leading space, to append to a number.
-    pub(super) fn suffix(self) -> &'static str {
-        match self {
-            RateUnit::PerSecond => " /s",
-            RateUnit::PerMinute => " /min",
-            RateUnit::PerHour => " /h",
-            RateUnit::PerDay => " /d",
-        }
-    }
-
-    pub(super) fn symbol(self) -> &'static str {
-        self.suffix().trim_start()
-    }
-
-    /// The unit of throughput, for a column heading or an axis.
-    pub(super) fn tasks_label(self) -> &'static str {
-        match self {
-            RateUnit::PerSecond => "tasks/s",
-            RateUnit::PerMinute => "tasks/min",
-            RateUnit::PerHour => "tasks/h",
-            RateUnit::PerDay => "tasks/d",
-        }
-    }
-
-    /// The `rate_unit` of the manifest, which the page reads. `None` for the default, which is not written.
-    pub(crate) fn manifest_value(self) -> Option<&'static str> {
-        (self != RateUnit::PerSecond).then(|| self.symbol())
-    }
+fn unit_of_limits(loaded: &Loaded) -> Option<RateUnit> {
+    let limits = loaded.scenario.ceiling.limits.iter();
+    let mut rate_limits = limits.filter(|limit| limit.figure().is_some_and(is_event_rate));
+    rate_limits.find_map(|limit| unit_written_in(&limit.text))
 }
 
+/// The unit of the first value of a sweep axis, if its values are rates.
+pub(super) fn unit_of_axis(axis: &Axis) -> Option<RateUnit> {
+    axis.numbers().filter(|(_, kind)| *kind == Kind::Rate)?;
+    unit_written_in(&axis.values.first()?.text())
+}
+
+/// The unit at the end of `text`, such as `throughput >= 30 /min`.
+pub(crate) fn unit_written_in(text: &str) -> Option<RateUnit> {
+    let unit = text.rsplit(|character: char| character.is_ascii_digit()).next()?;
+    let one_hz = format!("1{unit}").parse::<Rate>().ok()?.as_hz();
+    RateUnit::ALL.into_iter().find(|unit| (one_hz * unit.seconds() - 1.0).abs() < 1e-9)
+}
+
+/// The `rate_unit` of the manifest, which the page reads. `None` for the default, which is not written.
+pub(crate) fn manifest_value(unit: RateUnit) -> Option<&'static str> {
+    (unit != RateUnit::PerSecond).then(|| unit.symbol())
+}
+
+/// Converts the values and limits of a panel if it shows a rate per second.
 #[cfg(feature = "charts")]
-impl RateUnit {
-    /// Converts the values and limits of a panel if it shows a rate per second.
-    pub(super) fn convert_panel(self, mut panel: Panel) -> Panel {
-        if !self.convert_axis(&mut panel.y) {
-            return panel;
-        }
-        let factor = self.seconds();
-        for point in panel.series.iter_mut().flat_map(|series| &mut series.points) {
-            if let Reading::Value(value) | Reading::Unsettled(value) = &mut point.reading {
-                *value *= factor;
-            }
-            point.interval = point.interval.map(|(lower, upper)| (lower * factor, upper * factor));
-        }
-        for guide in &mut panel.guides {
-            if let Guide::Limit { at, label, .. } = guide {
-                *at *= factor;
-                *label = format!("limit {}", worded(*at, &panel.y.unit));
-            }
-        }
-        panel
+pub(super) fn convert_panel(unit: RateUnit, mut panel: Panel) -> Panel {
+    if !convert_axis(unit, &mut panel.y) {
+        return panel;
     }
+    let factor = unit.seconds();
+    for point in panel.series.iter_mut().flat_map(|series| &mut series.points) {
+        if let Reading::Value(value) | Reading::Unsettled(value) = &mut point.reading {
+            *value *= factor;
+        }
+        point.interval = point.interval.map(|(lower, upper)| (lower * factor, upper * factor));
+    }
+    for guide in &mut panel.guides {
+        if let Guide::Limit { at, label, .. } = guide {
+            *at *= factor;
+            *label = format!("limit {}", worded(*at, &panel.y.unit));
+        }
+    }
+    panel
+}
 
-    /// Converts the values and contour levels of a heat map if it shows a rate per second.
-    pub(super) fn convert_map(self, mut chart: Chart) -> Chart {
-        if let Body::Map(map) = &mut chart.body
-            && self.convert_axis(&mut map.value)
-        {
-            let cells = map.panels.iter_mut().flat_map(|panel| &mut panel.cells);
-            for value in cells.filter_map(|cell| cell.value.as_mut()).chain(&mut map.levels) {
-                *value *= self.seconds();
-            }
+/// Converts the values and contour levels of a heat map if it shows a rate per second.
+#[cfg(feature = "charts")]
+pub(super) fn convert_map(unit: RateUnit, mut chart: Chart) -> Chart {
+    if let Body::Map(map) = &mut chart.body
+        && convert_axis(unit, &mut map.value)
+    {
+        let cells = map.panels.iter_mut().flat_map(|panel| &mut panel.cells);
+        for value in cells.filter_map(|cell| cell.value.as_mut()).chain(&mut map.levels) {
+            *value *= unit.seconds();
         }
-        chart
     }
+    chart
+}
 
-    /// Relabels an axis of tasks or polls per second. Returns `false` for any other axis.
-    fn convert_axis(self, axis: &mut ChartAxis) -> bool {
-        let Unit::Named(name) = &mut axis.unit else { return false };
-        let Some(noun @ ("tasks" | "polls")) = name.strip_suffix("/s") else { return false };
-        *name = format!("{noun}{}", self.symbol());
-        true
-    }
+/// Relabels an axis of tasks or polls per second. Returns `false` for any other axis.
+#[cfg(feature = "charts")]
+fn convert_axis(unit: RateUnit, axis: &mut ChartAxis) -> bool {
+    let Unit::Named(name) = &mut axis.unit else { return false };
+    let Some(noun @ ("tasks" | "polls")) = name.strip_suffix("/s") else { return false };
+    *name = format!("{noun}{}", unit.symbol());
+    true
 }
 
 #[cfg(test)]
@@ -176,12 +123,12 @@ mod tests {
 
     #[test]
     fn the_unit_is_taken_from_the_end_of_a_text() {
-        let units = ["throughput >= 30 /min", "2/h", "5 per day", "1 /s", "hub CPU <= 80 %"]
-            .map(RateUnit::written_in);
+        let units =
+            ["throughput >= 30 /min", "2/h", "5 per day", "1 /s", "hub CPU <= 80 %"].map(unit_written_in);
         let expected =
             [RateUnit::PerMinute, RateUnit::PerHour, RateUnit::PerDay, RateUnit::PerSecond].map(Some);
         assert_eq!((&units[..4], units[4]), (&expected[..], None));
-        assert_eq!(RateUnit::written_in("throughput >= 30 rpm"), Some(RateUnit::PerMinute));
+        assert_eq!(unit_written_in("throughput >= 30 rpm"), Some(RateUnit::PerMinute));
     }
 
     #[test]
@@ -206,7 +153,7 @@ mod tests {
                 .with_series([series])
                 .with_guides([Guide::limit(value, label)])
         };
-        let converted = RateUnit::PerMinute.convert_panel(panel("tasks/s", 0.5, "limit 0.5"));
+        let converted = convert_panel(RateUnit::PerMinute, panel("tasks/s", 0.5, "limit 0.5"));
         assert_eq!(converted, panel("tasks/min", 30.0, "limit 30"));
     }
 }

@@ -57,7 +57,7 @@ pub(super) fn numbers(sweep: &SweptAxis) -> Option<(Vec<f64>, Unit)> {
         Kind::Duration => Unit::Seconds,
         Kind::Size => Unit::Bytes,
         Kind::Rate => {
-            let rate_unit = super::rate_unit::RateUnit::of_axis(sweep).unwrap_or_default();
+            let rate_unit = super::rate_unit::unit_of_axis(sweep).unwrap_or_default();
             for number in &mut numbers {
                 *number *= rate_unit.seconds();
             }

@@ -5,6 +5,7 @@
 //! combination of the other axes. A heat map is added if the scenario requests one.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Axis as SweptAxis, Loaded};
 use ceiling_study::analysis::Estimate;
 
@@ -16,7 +17,7 @@ use super::headline_metric::HeadlineMetric;
 use super::panel_bars::sweep_bars;
 use super::phrases::agents;
 use super::pictures::{marked, rendered, unsettled_key, with_question_as_title};
-use super::rate_unit::RateUnit;
+use super::rate_unit::{convert_map, convert_panel};
 use super::replicates::replicates;
 use super::sweep_axis::SweepAxis;
 use super::sweep_map::sweep_map;
@@ -184,7 +185,7 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     let written = study.loaded.sweep().and_then(|sweep| sweep.map.as_ref());
     let studies = || charts.studies_of(&charts.sweep_panels[0]);
     let map = written.and_then(|written| sweep_map(&studies(), x, written, |title| charts.heading(title)));
-    let map = map.map(|map| charts.rate_unit.convert_map(map));
+    let map = map.map(|map| convert_map(charts.rate_unit, map));
     let answer = map.clone().map(|map| Chart { heading: with_question_as_title(map.heading), ..map });
     let mut files = Vec::new();
     if let Some(answer) = answer.or_else(|| charts.answer()) {
@@ -347,7 +348,7 @@ impl<'a> SweepCharts<'a> {
             .map(|topology| self.series(metric, &panel.y, sweep_panel, (topology, agent_count)))
             .filter(|series| series.points.iter().any(|point| point.reading != Reading::Missing));
         let series: Vec<Series> = series.collect();
-        self.rate_unit.convert_panel(panel.with_series(series).with_guides(guides))
+        convert_panel(self.rate_unit, panel.with_series(series).with_guides(guides))
     }
 
     fn series(&self, metric: MetricKey, axis: &Axis, sweep_panel: &SweepPanel, of: (usize, u32)) -> Series {

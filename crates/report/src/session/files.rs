@@ -8,6 +8,7 @@ use ceiling_study::experiment::Sensitivity;
 
 use super::{Study, StudyError};
 use crate::report::models::{MODELS, models};
+use crate::report::rate_unit::manifest_value;
 use crate::report::{
     CeilingStudy, Dataset, OutputFile, Study as Cells, SweepStudy, ceilings, crossings, crossovers,
     decisions, evaluations, explanation, groups, propagation, run_answers, runs, sensitivity, summary,
@@ -36,7 +37,7 @@ impl Study {
         let (charts, note) = run_charts(runs, &self.for_charts(runs.loaded.base()))?;
         files.extend(charts);
         let files = with_manifest(&runs.first(), &self.traces, precision, files);
-        let files = with_text(files, "rate_unit", runs.rate_unit().manifest_value().unwrap_or_default());
+        let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());
         Ok((self.with_overrides(with_text(files, "answer", run_answers(runs).trim_end())), note))
     }
 

@@ -10,6 +10,7 @@ use super::super::charts::{
 use super::super::pictures::{heading_of_search, rendered, with_question_as_title};
 use super::{CeilingRow, CeilingStudy, Searched, exact};
 use crate::report::phrases::limit_label;
+use crate::report::rate_unit::convert_panel;
 
 /// If the largest ceiling exceeds the smallest by this factor, they are drawn as dots on a log axis.
 const BAR_SPAN_MAX: f64 = 30.0;
@@ -135,7 +136,7 @@ fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
     }
     let y = Axis::log("throughput", Unit::Named("tasks/s".to_owned()));
     let lines = LineChart::new(Axis::log(study.size_noun(), Unit::Count))
-        .with_panels([study.rate_unit().convert_panel(Panel::new("", y).with_series(series))]);
+        .with_panels([convert_panel(study.rate_unit(), Panel::new("", y).with_series(series))]);
     let (title, lines) = match study.ceilings.iter().all(|row| row.found.peak().is_some()) {
         true => ("Throughput peaks, and falls when the KV cache overflows", lines),
         false => (

@@ -9,6 +9,7 @@ use super::heading;
 use super::single_agent_count::as_bars;
 use crate::report::Study;
 use crate::report::headline_metric::HeadlineMetric;
+use crate::report::rate_unit::convert_panel;
 
 /// With more topologies than this, utilization lines overlap near the limit, so ceilings are drawn as bars.
 const CEILING_LINE_COUNT_MAX: usize = 3;
@@ -61,7 +62,7 @@ fn headline(study: &Study<'_>) -> Option<Chart> {
     };
     let values = series.iter().flat_map(|line| &line.points).filter_map(Point::value);
     let panel = Panel::new("", subject.axis(values)).with_series(series).with_guides(subject.limits.clone());
-    let lines = lines_over(agents(), [rate_unit.convert_panel(panel)])?.with_keys(run_keys(study));
+    let lines = lines_over(agents(), [convert_panel(rate_unit, panel)])?.with_keys(run_keys(study));
     let title = format!("{}{} by number of agents", subject.caption(), subject.group_suffix(study.loaded));
     Some(Chart::lines(with_question_as_title(heading(study, &title)), lines))
 }

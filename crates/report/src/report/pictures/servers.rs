@@ -6,6 +6,7 @@ use ceiling_core::metrics::MetricKey;
 use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
 use super::heading;
 use crate::report::Study;
+use crate::report::rate_unit::convert_panel;
 
 pub(super) fn servers(study: &Study<'_>) -> Option<Chart> {
     study.loaded.scenario.hosted().next()?;
@@ -13,7 +14,7 @@ pub(super) fn servers(study: &Study<'_>) -> Option<Chart> {
         |title: &str, axis: Axis, metric| Panel::new(title, axis).with_series(topology_series(study, metric));
     let throughput = Axis::linear("completed", Unit::Named("tasks/s".to_owned()));
     let panels = [
-        study.rate_unit().convert_panel(panel("throughput", throughput, MetricKey::Throughput)),
+        convert_panel(study.rate_unit(), panel("throughput", throughput, MetricKey::Throughput)),
         panel(
             "cache hits",
             Axis::linear("of input tokens", Unit::Ratio).covering(0.0, 1.0),

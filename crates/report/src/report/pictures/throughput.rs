@@ -7,6 +7,7 @@ use super::by_agent_count::{agents, keys, lines_over, topology_series};
 use super::closed_form::closed_forms;
 use super::heading;
 use crate::report::Study;
+use crate::report::rate_unit::convert_panel;
 
 pub(super) fn throughput(study: &Study<'_>) -> Option<Chart> {
     let mut series = topology_series(study, MetricKey::Throughput);
@@ -18,7 +19,7 @@ pub(super) fn throughput(study: &Study<'_>) -> Option<Chart> {
     series.extend(forms);
     series.extend(proportional(study));
     let y = Axis::log("throughput", Unit::Named("tasks/s".to_owned()));
-    let panel = study.rate_unit().convert_panel(Panel::new("", y).with_series(series));
+    let panel = convert_panel(study.rate_unit(), Panel::new("", y).with_series(series));
     let lines = lines_over(agents(), [panel])?.with_keys(keys);
     Some(Chart::lines(heading(study, "Throughput by number of agents"), lines))
 }

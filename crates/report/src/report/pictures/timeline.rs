@@ -8,6 +8,7 @@ use ceiling_study::experiment::CellResult;
 use super::by_agent_count::{clamp_fraction, with_estimate};
 use super::heading;
 use crate::report::Study;
+use crate::report::rate_unit::convert_panel;
 use crate::report::records::{TIMELINE, timeline_bin_count};
 
 pub(super) fn timeline(study: &Study<'_>) -> Option<Chart> {
@@ -23,7 +24,7 @@ pub(super) fn timeline(study: &Study<'_>) -> Option<Chart> {
         let is_fraction = panel.y.unit == Unit::Ratio;
         let series: Vec<Series> =
             cells().filter_map(|cell| over_time(study, cell, value, is_fraction)).collect();
-        study.rate_unit().convert_panel(panel.with_series(series))
+        convert_panel(study.rate_unit(), panel.with_series(series))
     });
     let panels: Vec<Panel> = panels.filter(is_visible).collect();
     let largest = study.loaded.scenario.agent_counts.last().copied().unwrap_or(0);

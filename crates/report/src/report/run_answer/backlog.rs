@@ -1,14 +1,13 @@
 //! The answer for a scenario with a backlog: when it is finished, and how many agents meet the deadline.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
-use ceiling_numbers::percent;
+use ceiling_numbers::{RateUnit, percent};
 use ceiling_scenario::{Limit, Loaded};
 use ceiling_study::internal::{SizeJudgement, SupportedSizes};
 
 use crate::report::Study;
 use crate::report::metric_labels::value;
 use crate::report::phrases::{agents, agents_are, resource, verdict};
-use crate::report::rate_unit::RateUnit;
 use crate::report::remedies::Answer;
 
 /// A resource counts as saturated from this utilization upward.

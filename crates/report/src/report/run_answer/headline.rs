@@ -1,11 +1,11 @@
 //! The answer that reports the headline metric at both ends of the agent counts or of a sweep.
 
+use ceiling_numbers::RateUnit;
 use ceiling_study::internal::{SizeJudgement, Violation};
 
 use crate::report::headline_metric::HeadlineMetric;
 use crate::report::metric_labels::{phrase, value};
 use crate::report::phrases::{agents, failing, stated, violations};
-use crate::report::rate_unit::RateUnit;
 use crate::report::remedies::Answer;
 use crate::report::{Study, SweepStudy};
 

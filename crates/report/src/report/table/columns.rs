@@ -1,12 +1,11 @@
 //! The columns of the main results table.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::price;
+use ceiling_numbers::{RateUnit, price};
 use ceiling_study::experiment::CellResult;
 
 use super::numbers::{Notation, count};
 use crate::report::Study;
-use crate::report::rate_unit::RateUnit;
 
 /// Formats a cell's value in a column. Returns `None` without data.
 type Field = fn(&Study<'_>, &CellResult) -> Option<String>;

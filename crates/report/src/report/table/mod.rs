@@ -9,6 +9,7 @@ mod utilization;
 mod verdicts;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_numbers::RateUnit;
 use ceiling_study::experiment::CellResult;
 
 use activity::{activity, hosted};
@@ -22,7 +23,6 @@ pub(super) use verdicts::{VerdictFields, verdicts};
 
 use super::Study;
 use super::groups::groups_table;
-use super::rate_unit::RateUnit;
 use super::remedies::{deadlock, status_label};
 
 /// The status of a cell without arrivals.

@@ -1,9 +1,7 @@
 //! Formats numbers with few digits and a suitable unit.
 
-use ceiling_numbers::{price, significant, trimmed, with_separators};
+use ceiling_numbers::{RateUnit, price, significant, trimmed, with_separators};
 use ceiling_study::analysis::Estimate;
-
-use crate::report::rate_unit::RateUnit;
 
 /// How a number is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

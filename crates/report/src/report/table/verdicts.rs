@@ -1,6 +1,7 @@
 //! The table of a scenario's expectations and claims: whether each holds, and by what margin.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Measure, Statement, StatementKind, Subject};
 use ceiling_study::analysis::{Judgement, Side, Verdict};
 
@@ -8,7 +9,7 @@ use super::aligned;
 use super::numbers::{Notation, ceiling_estimate};
 use crate::report::Judged;
 use crate::report::phrases::{agents, integer};
-use crate::report::rate_unit::{RateUnit, is_event_rate};
+use crate::report::rate_unit::is_event_rate;
 
 /// The indent of the quote and the source below a row.
 const INDENT: &str = "   ";
