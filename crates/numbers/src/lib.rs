@@ -7,6 +7,7 @@
 mod count;
 mod digits;
 mod percent;
+mod quantile;
 mod rate_unit;
 
 pub use count::{counted, counted_as, counted_ungrouped};
@@ -14,4 +15,5 @@ pub use digits::{
     THREE_DIGITS, decimals, fixed, price, rounded, short, significant, trimmed, with_separators,
 };
 pub use percent::{exact_percent, percent, rough_percent};
+pub use quantile::{nearest_rank, nearest_rank_index, upper_median, upper_quantile};
 pub use rate_unit::RateUnit;

@@ -1,5 +1,6 @@
 //! A sample of observed durations, with its summary statistics.
 
+use ceiling_numbers::nearest_rank;
 use ceiling_study::analysis::Estimate;
 
 /// The maximum number of values in a column of the scenario's table. More values add little information.
@@ -51,9 +52,7 @@ impl Sample {
 
     /// Returns the `ratio` quantile, or zero if the sample is empty.
     pub fn quantile(&self, ratio: f64) -> f64 {
-        let sorted = self.sorted();
-        let index = (ratio * sorted.len() as f64).ceil() as usize;
-        sorted.get(index.saturating_sub(1)).copied().unwrap_or(0.0)
+        nearest_rank(&self.sorted(), ratio).unwrap_or(0.0)
     }
 
     /// Returns `true` if the coefficient of variation is below 0.001.

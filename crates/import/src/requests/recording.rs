@@ -1,5 +1,7 @@
 //! A continuous period of observation, with the workflows that finished in it.
 
+use ceiling_numbers::upper_quantile;
+
 use super::workflow::Workflow;
 use crate::common::Sample;
 
@@ -57,7 +59,7 @@ impl Recording {
         let mut lengths_ns: Vec<i64> =
             self.workflows.iter().map(|workflow| workflow.end_ns - workflow.start_ns).collect();
         lengths_ns.sort_unstable();
-        lengths_ns.get((lengths_ns.len() as f64 * SETTLED_QUANTILE) as usize).copied().unwrap_or(0)
+        upper_quantile(&lengths_ns, SETTLED_QUANTILE).copied().unwrap_or(0)
     }
 
     /// Splits the recording if it is idle for most of its time between two busy periods, as concatenated files are.

@@ -3,6 +3,7 @@
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_model::internal::LOCAL_CPU;
 use ceiling_model::swarm::{CompletedTask, Fate, Part};
+use ceiling_numbers::upper_quantile;
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use serde::Serialize;
 
@@ -60,7 +61,7 @@ pub(super) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
     tasks.sort_by_key(|task| task.completed_at - task.released_at);
     let load = survey.runner.axis.unit.format(point.load);
     let waterfall = |(name, ratio): (&str, f64)| {
-        let task = tasks.get((ratio * tasks.len() as f64) as usize)?.task;
+        let task = upper_quantile(&tasks, ratio)?.task;
         let traced = trace(&TraceRequest { task: Some(task), ..request }).ok()??;
         Some(Waterfall::of(format!("{name} at {load}"), &traced))
     };

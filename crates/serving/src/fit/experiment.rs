@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use ceiling_numbers::nearest_rank_index;
+
 use crate::config::{FleetConfig, Router, Timing};
 use crate::replay::{Arrival, Replayed, replay};
 
@@ -77,7 +79,7 @@ impl Summary {
         };
         let end_s = replayed.iter().map(|call| call.sent_s + call.latency_s).fold(0.0, f64::max);
         let mut first_tokens_s: Vec<f64> = replayed.iter().map(|call| call.first_token_s).collect();
-        let rank = (first_tokens_s.len() * 9).div_ceil(10) - 1;
+        let rank = nearest_rank_index(first_tokens_s.len(), 0.9);
         let later_tokens = |arrival: &Arrival| f64::from(arrival.output_tokens.max(2) - 1);
         Summary {
             output_hz: mean(&|arrival, _| f64::from(arrival.output_tokens))

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_numbers::{nearest_rank, upper_median};
+
 use crate::read::record::{
     DURATION_S_MAX, LeftOut, Load, LoadTest, MeasuredLoad, Pacing, Record, Resolution, is_near,
 };
@@ -193,10 +195,7 @@ const SHORTEN: &str = "import the summary of the test, or a part of the file";
 /// Returns the [`QUANTILES`] of the durations.
 pub(super) fn quantiles(mut seconds: Vec<f32>) -> Vec<(f64, f64)> {
     seconds.sort_unstable_by(f32::total_cmp);
-    let at = |ratio: &f64| {
-        let index = ((ratio * seconds.len() as f64).ceil() as usize).saturating_sub(1);
-        Some((*ratio, f64::from(*seconds.get(index)?)))
-    };
+    let at = |ratio: &f64| Some((*ratio, f64::from(nearest_rank(&seconds, *ratio)?)));
     QUANTILES.iter().filter_map(at).collect()
 }
 
@@ -216,7 +215,7 @@ fn level_at_rejection(requests: &[Request]) -> Option<f64> {
 
 fn median(mut values: Vec<f64>) -> Option<f64> {
     values.sort_unstable_by(f64::total_cmp);
-    values.get(values.len() / 2).copied()
+    upper_median(&values)
 }
 
 impl Second {

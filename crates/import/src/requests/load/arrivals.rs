@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_numbers::upper_median;
 use ceiling_study::analysis::Estimate;
 
 use super::profile::Profile;
@@ -149,7 +150,7 @@ fn by_restart(workflows: &[&Workflow]) -> Option<Clients> {
     }
     let mut steady: Vec<usize> = later.iter().map(|index| levels[*index]).collect();
     steady.sort_unstable();
-    let level = steady[steady.len() / 2];
+    let level = upper_median(&steady)?;
     let is_steady =
         steady.iter().filter(|one| one.abs_diff(level) <= 1 + level / 20).count() * 10 >= steady.len() * 9;
     let delays: Sample = delays.into_iter().collect();
