@@ -6,6 +6,7 @@
 
 mod count;
 mod digits;
+mod least_squares;
 mod percent;
 mod quantile;
 mod rate_unit;
@@ -13,6 +14,9 @@ mod rate_unit;
 pub use count::{counted, counted_as, counted_ungrouped};
 pub use digits::{
     THREE_DIGITS, decimals, fixed, price, rounded, short, significant, trimmed, with_separators,
+};
+pub use least_squares::{
+    dot, least_squares_slope, nonnegative_least_squares, nonnegative_pairs, solve_normal_equations,
 };
 pub use percent::{exact_percent, percent, rough_percent};
 pub use quantile::{nearest_rank, nearest_rank_index, upper_median, upper_quantile};

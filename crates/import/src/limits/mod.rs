@@ -11,4 +11,3 @@ mod token_fit;
 pub(crate) use self::contention::Timed;
 pub(crate) use self::hidden_retries::delayed_ratio;
 pub(crate) use self::slowdown::{BATCH_SLOWDOWN_MIN, leaves_and_gaps, without_token_effects};
-pub(crate) use self::token_fit::{dot, least_squares};

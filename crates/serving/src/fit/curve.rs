@@ -3,6 +3,8 @@
 //! With n clients the latency is A + B √n + h n, where h is the prefill time of one call. A free h extrapolates badly, so
 //! it comes from the time to first token.
 
+use ceiling_numbers::nonnegative_pairs;
+
 use super::{Fit, seems_cached};
 use crate::config::{FleetConfig, Timing};
 
@@ -34,7 +36,7 @@ pub fn fit_curve(points: &[CurvePoint], input_tokens: f64, output_tokens: f64) -
     let own_s = if lowest.concurrency < 2.0 { first_token_s - 2.0 * token_s } else { first_token_s / 2.0 };
     let slope_s = (highest.latency_s - lowest.latency_s) / (highest.concurrency - lowest.concurrency);
     let prefill_s = own_s.min(slope_s).max(0.0);
-    let [fixed_s, batch_s] = least_squares(points, prefill_s);
+    let [fixed_s, batch_s] = coefficients(points, prefill_s);
     let delay_s = (first_token_s - prefill_s - 2.0 * token_s).clamp(0.0, fixed_s);
     let timing = Timing {
         step_s: (fixed_s - delay_s) / (output_tokens + 1.0),
@@ -54,20 +56,12 @@ pub fn fit_curve(points: &[CurvePoint], input_tokens: f64, output_tokens: f64) -
 }
 
 /// The A and B that minimize the relative errors, and are not negative.
-fn least_squares(points: &[CurvePoint], prefill_s: f64) -> [f64; 2] {
+fn coefficients(points: &[CurvePoint], prefill_s: f64) -> [f64; 2] {
     let columns = |point: &CurvePoint| {
         [1.0, point.concurrency.sqrt(), point.latency_s - prefill_s * point.concurrency]
             .map(|value| value / point.latency_s)
     };
-    let dot =
-        |one: usize, other: usize| points.iter().map(columns).map(|row| row[one] * row[other]).sum::<f64>();
-    let determinant = dot(0, 0) * dot(1, 1) - dot(0, 1) * dot(0, 1);
-    let both = [dot(0, 2) * dot(1, 1) - dot(1, 2) * dot(0, 1), dot(1, 2) * dot(0, 0) - dot(0, 2) * dot(0, 1)];
-    let solutions =
-        [both.map(|value| value / determinant), [dot(0, 2) / dot(0, 0), 0.0], [0.0, dot(1, 2) / dot(1, 1)]];
-    let allowed = solutions
-        .into_iter()
-        .filter(|solution| solution.iter().all(|value| (0.0..f64::INFINITY).contains(value)));
+    let allowed = nonnegative_pairs(&points.iter().map(columns).collect::<Vec<_>>());
     let error = |solution: &[f64; 2]| squared_error(points, prefill_s, *solution);
     allowed.min_by(|one, other| error(one).total_cmp(&error(other))).unwrap_or_default()
 }

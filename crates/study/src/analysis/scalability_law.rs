@@ -8,6 +8,8 @@
 //! The curve has a peak whenever β > 0, even if the throughput only levels off, as it does at a saturated hub. The
 //! result therefore includes the largest fit error, and reports a peak only if the measured throughput falls.
 
+use ceiling_numbers::solve_normal_equations;
+
 use super::Estimate;
 
 /// The iteration limit of the fit, which typically needs a few dozen.
@@ -148,7 +150,7 @@ fn descend(points: &[(f64, f64)], is_free: [bool; 3]) -> Option<Descent> {
         for (index, row) in damped.iter_mut().enumerate() {
             row[index] += damping * row[index];
         }
-        let step = solve(damped, gradient)?;
+        let step = solve_normal_equations(damped, gradient)?;
         let moved = [0, 1, 2].map(|index| parameters[index] + step[index]);
         let moved_sum = if is_defined(points, moved) { squares(points, moved) } else { f64::INFINITY };
         if moved_sum <= sum {
@@ -208,43 +210,6 @@ fn slopes([alpha, beta, gamma]: Parameters, size: f64) -> Parameters {
     [by_divisor * (size - 1.0), by_divisor * size * (size - 1.0), size / divisor]
 }
 
-/// Solves a 3 × 3 linear system, or returns `None` if it is singular. The system is first scaled to a unit diagonal,
-/// because the parameters differ by orders of magnitude.
-fn solve(mut rows: [Parameters; 3], mut right: Parameters) -> Option<Parameters> {
-    let scales = [0, 1, 2].map(|index| libm::sqrt(rows[index][index]));
-    if scales.iter().any(|scale| *scale <= 0.0 || !scale.is_finite()) {
-        return None;
-    }
-    for row in 0..3 {
-        right[row] /= scales[row];
-        for column in 0..3 {
-            rows[row][column] /= scales[row] * scales[column];
-        }
-    }
-    for index in 0..3 {
-        let pivot =
-            (index..3).max_by(|one, other| rows[*one][index].abs().total_cmp(&rows[*other][index].abs()))?;
-        if rows[pivot][index].abs() < 1e-14 {
-            return None;
-        }
-        rows.swap(index, pivot);
-        right.swap(index, pivot);
-        for row in index + 1..3 {
-            let factor = rows[row][index] / rows[index][index];
-            let above = rows[index];
-            rows[row].iter_mut().zip(above).skip(index).for_each(|(left, above)| *left -= factor * above);
-            right[row] -= factor * right[index];
-        }
-    }
-    for index in (0..3).rev() {
-        for column in index + 1..3 {
-            right[index] -= rows[index][column] * right[column];
-        }
-        right[index] /= rows[index][index];
-    }
-    Some([0, 1, 2].map(|index| right[index] / scales[index]))
-}
-
 impl Descent {
     /// Each parameter with its standard error: √(s² (JᵀJ)⁻¹), s² = squares ÷ (points − free parameters).
     fn fitted(&self, points: &[(f64, f64)]) -> [Fitted; 3] {
@@ -254,7 +219,7 @@ impl Descent {
         [0, 1, 2].map(|index| {
             let mut unit = [0.0; 3];
             unit[index] = 1.0;
-            let inverse = solve(normal, unit).filter(|_| self.is_free[index] && freedom > 0);
+            let inverse = solve_normal_equations(normal, unit).filter(|_| self.is_free[index] && freedom > 0);
             let variance = inverse.map(|column| column[index] * self.squares / freedom as f64);
             Fitted { value: self.parameters[index], standard_error: variance.map(libm::sqrt) }
         })

@@ -1,5 +1,7 @@
 //! Estimates the exponent with which a metric grows with the agent count.
 
+use ceiling_numbers::least_squares_slope;
+
 /// Returns the least-squares slope of ln y against ln x: 0 for a constant, 1 for linear growth and 2 for quadratic
 /// growth. Returns `None` if there are fewer than two distinct x values, or if any value is not positive.
 pub fn log_log_slope(points: &[(f64, f64)]) -> Option<f64> {
@@ -8,12 +10,7 @@ pub fn log_log_slope(points: &[(f64, f64)]) -> Option<f64> {
         return None;
     }
     let logs: Vec<(f64, f64)> = points.iter().map(|(x, y)| (libm::log(*x), libm::log(*y))).collect();
-    let count = logs.len() as f64;
-    let mean_x = logs.iter().map(|(x, _)| x).sum::<f64>() / count;
-    let mean_y = logs.iter().map(|(_, y)| y).sum::<f64>() / count;
-    let products: f64 = logs.iter().map(|(x, y)| (x - mean_x) * (y - mean_y)).sum();
-    let squares: f64 = logs.iter().map(|(x, _)| (x - mean_x) * (x - mean_x)).sum();
-    (squares > 0.0).then(|| products / squares)
+    least_squares_slope(&logs)
 }
 
 #[cfg(test)]

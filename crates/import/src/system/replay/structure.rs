@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 
 use ceiling_core::internal::ByToken;
 use ceiling_model::internal::RowKind;
-use ceiling_numbers::significant;
+use ceiling_numbers::{dot, nonnegative_least_squares, significant};
 use ceiling_report::internal::aligned;
 use ceiling_study::analysis::Estimate;
 use serde_json::{Value, json};
 
 use super::deck::Deck;
 use crate::common::{Sample, duration, peak};
-use crate::limits::{dot, least_squares};
 use crate::requests::{Label, Node, Outcome, Requests};
 
 /// The most agents, models or tools that the report lists of each kind.
@@ -201,7 +200,7 @@ fn prices<'n>(calls: impl Iterator<Item = &'n Node> + Clone) -> Option<ByToken<f
         let ByToken { input, cache_write, cache_read, output } = call.tokens.map(f64::from);
         ([input, output, cache_read, cache_write], f64::from(call.cost))
     });
-    let fitted = least_squares(points.clone());
+    let fitted = nonnegative_least_squares(points.clone());
     let total: f64 = points.clone().map(|(_, cost)| cost).sum();
     let error: f64 = points.map(|(tokens, cost)| (dot(fitted, tokens) - cost).abs()).sum();
     let [input, output, cache_read, cache_write] = fitted;
