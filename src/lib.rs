@@ -33,30 +33,24 @@
     reason = "doc comments on options are help texts that contain placeholders"
 )]
 pub mod cli;
-#[doc(hidden)]
-mod compat;
 #[cfg(feature = "cli")]
 #[doc(hidden)]
 pub mod fuzz;
 #[cfg(feature = "cli")]
 pub mod import;
 pub mod plane;
+#[doc(hidden)]
+mod released;
 #[cfg(feature = "search")]
 pub mod session;
 
-#[doc(hidden)]
-pub use ceiling_core::{kernel, metrics, quantities, random, stations};
-#[doc(hidden)]
-pub use ceiling_model::{coordination, learning, swarm, workload};
 #[doc(inline)]
 pub use ceiling_outcome as outcome;
+#[doc(hidden)]
+pub use released::{
+    analysis, coordination, kernel, learning, metrics, quantities, random, scenario, simulation, stations,
+    swarm, tables, workload,
+};
 #[cfg(feature = "search")]
 #[doc(hidden)]
-pub use ceiling_report::page;
-#[doc(hidden)]
-pub use ceiling_tables as tables;
-#[doc(hidden)]
-pub use compat::{analysis, scenario, simulation};
-#[cfg(feature = "search")]
-#[doc(hidden)]
-pub use compat::{experiment, report};
+pub use released::{experiment, page, report};

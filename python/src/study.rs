@@ -124,8 +124,9 @@ impl Study {
     }
 
     /// Reloads `study` as a Python object.
-    pub(crate) fn reopen(study: &session::Study) -> PyResult<Study> {
-        let reloaded = study.with_sources(study.sources().clone()).map_err(load_error)?;
+    pub(crate) fn reopen(study: &coordination_ceiling::session::Study) -> PyResult<Study> {
+        let reloaded =
+            session::Study::from_sources(study.sources().clone(), study.path()).map_err(load_error)?;
         Ok(Study(Arc::new(reloaded)))
     }
 }
@@ -293,7 +294,7 @@ impl Study {
             let for_topology = |topology: usize| {
                 let parameters = base.file.parameters(topology);
                 let read = |variation: &ceiling_scenario::Variation| {
-                    study.with_assignment(base, &variation.assignment)
+                    Some(study.with_assignment(base, &variation.assignment)?.scenario)
                 };
                 sensitivity(&base.scenario, topology, parameters, read, &execution).map_err(failed)
             };

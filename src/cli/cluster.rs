@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ceiling_report::session::{Study, execution};
+use ceiling_report::session::execution;
 use ceiling_study::experiment::{
     Execution, Keeping, Key, Observer, Portion, SweepPlan, decoded_run, missing_portions,
 };
@@ -11,6 +11,8 @@ use super::exit::{Failure, Outcome};
 use super::input::Input;
 use super::interrupt::Interrupt;
 use super::progress::Progress;
+use crate::released::{Released, experiment};
+use crate::session::Study;
 
 /// Computes portions of a study on other machines. The Python package implements it for Dask.
 pub trait Cluster: Sync {
@@ -42,7 +44,7 @@ pub struct ClusterWork<'a> {
     /// Whether decisions are recorded.
     pub logs_decisions: bool,
     /// The portions that are not cached yet.
-    pub portions: &'a [Portion],
+    pub portions: &'a [experiment::Portion],
     /// The relative cost of each portion.
     pub costs: &'a [u64],
 }
@@ -88,7 +90,8 @@ pub(super) fn compute(
     let pieces = portions.iter().flat_map(|one| std::iter::repeat_n(piece(one), one.replicates.len()));
     progress.on_started(&pieces.collect::<Vec<_>>());
     let costs: Vec<u64> = portions.iter().map(|one| one.cost(&input.loaded, plan)).collect();
-    let work = ClusterWork { study: input, topologies, logs_decisions, portions: &portions, costs: &costs };
+    let (study, sent) = (&Study::new(input.clone()), Vec::from_current(&portions));
+    let work = ClusterWork { study, topologies, logs_decisions, portions: &sent, costs: &costs };
     let outcome = cluster.compute(address, &work, &mut |index, entries| {
         for (key, bytes) in entries {
             keeping.keeper.keep(&key, &bytes);

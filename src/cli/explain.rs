@@ -155,7 +155,7 @@ fn sensitivities(
                 parameters.len()
             ));
         }
-        let read = |variation: &Variation| input.with_assignment(base, &variation.assignment);
+        let read = |variation: &Variation| Some(input.with_assignment(base, &variation.assignment)?.scenario);
         sensitivity(&base.scenario, topology, parameters, read, execution)
             .map_err(|error| failed(&error, "sensitivity analysis: "))
     };

@@ -3,14 +3,12 @@
 use std::io::Cursor;
 use std::sync::Arc;
 
+use ceiling_core::random::{ColumnReader, mixed};
 use ceiling_model::internal::RecordedRequests;
-use ceiling_scenario::Loaded;
-
-use crate::random::{ColumnReader, mixed};
-use crate::scenario::document::{Mistakes, Sources};
-use crate::scenario::{ScenarioFiles, TraceOpener};
-use crate::tables::column::read_cells;
-use crate::workload::trace::{TraceFormat, TraceReader};
+use ceiling_model::workload::trace::{TraceFormat, TraceReader};
+use ceiling_scenario::document::{Mistakes, Sources};
+use ceiling_scenario::{Loaded, ScenarioFiles, TraceOpener};
+use ceiling_tables::column::read_cells;
 
 /// The in-memory files that generated scenarios can refer to.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,8 +1,13 @@
 //! The properties that every run must satisfy, whatever its scenario.
 
 use ceiling_core::internal::ByToken;
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
+use ceiling_model::swarm::Source;
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_report::report::{Study, runs_csv};
 use ceiling_scenario::LoadedSweep;
+use ceiling_scenario::document::Sources;
 use ceiling_sim::{RunRequest, TraceRequest, run, trace};
 use ceiling_study::analysis::Judgement;
 use ceiling_study::experiment::{CellResult, Evidence, Execution, Plan, execute};
@@ -12,11 +17,6 @@ use super::scenario::DrawnScenario;
 use super::search::EVENT_COUNT_MIN;
 use super::trial::{ModelTrial, ON_ONE_THREAD, has_exhausted_budget};
 use super::{Property, metamorphic};
-use crate::kernel::{SimDuration, SimTime};
-use crate::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
-use crate::scenario::document::Sources;
-use crate::swarm::Source;
-use crate::workload::ArrivalPlan;
 
 /// Checks an invariant, and describes any violation.
 pub(super) type Check = fn(&ModelTrial<'_>) -> Result<(), String>;

@@ -1,9 +1,8 @@
-//! The trial and the property of version 0.1.0, which cannot hold models, bodies, sessions or admission control.
-
-use ceiling_core::internal::Convert;
+//! The trial and the property of version 0.1.0, which cannot hold newer keys and strategies.
 
 use super::trial::ModelTrial;
 use crate::metrics::RunSummary;
+use crate::released::{Released, TooNew};
 use crate::scenario::Loaded;
 use crate::simulation::RunRequest;
 
@@ -31,39 +30,29 @@ pub struct Property {
     pub check: fn(&Trial<'_>) -> Result<(), String>,
 }
 
-/// Copies a run request to the type `$type`, with another scenario.
-macro_rules! request_as {
-    ($type:path, $request:expr, $scenario:expr) => {{
-        use $type as Target;
-        let request = $request;
-        Target {
-            scenario: $scenario,
-            topology: request.topology,
-            agent_count: request.agent_count,
-            replicate: request.replicate,
-            opens_at: request.opens_at,
-            timeline_bin_count: request.timeline_bin_count,
-            logs_decisions: request.logs_decisions,
-            queue_kind: request.queue_kind,
-            tie_order: request.tie_order,
-        }
-    }};
-}
-
 impl Trial<'_> {
     pub(super) fn with_current<T>(&self, call: impl FnOnce(&ModelTrial<'_>) -> T) -> T {
-        let (loaded, model): (ceiling_scenario::Loaded, ceiling_scenario::Model) =
-            (self.loaded.convert(), self.request.scenario.convert());
-        let request = request_as!(ceiling_sim::RunRequest, self.request, &model);
-        call(&ModelTrial { loaded: &loaded, request, summary: self.summary, summaries: self.summaries })
+        let (loaded, summary, summaries) = (&self.loaded.to_current(), self.summary, self.summaries);
+        self.request
+            .with_current(|request| call(&ModelTrial { loaded, request: *request, summary, summaries }))
     }
 }
 
 impl ModelTrial<'_> {
-    /// The scenario must have no behavior.
-    pub(super) fn with_released<T>(&self, call: impl FnOnce(&Trial<'_>) -> T) -> T {
-        let loaded: Loaded = self.loaded.convert();
-        let request = request_as!(crate::simulation::RunRequest, self.request, &loaded.scenario);
-        call(&Trial { loaded: &loaded, request, summary: self.summary, summaries: self.summaries })
+    /// Fails if a [`Trial`] cannot hold the scenario.
+    pub(super) fn with_released<T>(&self, call: impl FnOnce(&Trial<'_>) -> T) -> Result<T, TooNew> {
+        let (loaded, current) = (&Loaded::try_from_current(self.loaded)?, self.request);
+        let request = RunRequest {
+            scenario: &loaded.scenario,
+            topology: &Released::try_from_current(current.topology)?,
+            agent_count: current.agent_count,
+            replicate: current.replicate,
+            opens_at: current.opens_at,
+            timeline_bin_count: current.timeline_bin_count,
+            logs_decisions: current.logs_decisions,
+            queue_kind: current.queue_kind,
+            tie_order: current.tie_order,
+        };
+        Ok(call(&Trial { loaded, request, summary: self.summary, summaries: self.summaries }))
     }
 }

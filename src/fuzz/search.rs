@@ -4,6 +4,8 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::io;
 
+use ceiling_core::random::{Address, Purpose};
+use ceiling_study::experiment::{Clock, Observer, Piece};
 use ceiling_study::internal::each_on_threads;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
@@ -13,8 +15,6 @@ use super::files::with_files;
 use super::metamorphic::is_statistical;
 use super::trial::{ANY_EVENT_COUNT, Tried, tried};
 use super::{Complaint, DrawnScenario, Extent, Property, drawn_scenario};
-use crate::experiment::{Clock, Observer, Piece};
-use crate::random::{Address, Purpose};
 
 /// The settings of a fuzzing run.
 #[derive(Clone, Copy)]

@@ -5,6 +5,9 @@ use std::cell::Cell;
 use std::ops::RangeInclusive;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
+use ceiling_core::metrics::{RunStatus, RunSummary};
+use ceiling_model::swarm::{FaultLaw, FaultSchedule, Source};
 use ceiling_scenario::{Loaded, Model};
 use ceiling_sim::{RunRequest, run};
 use ceiling_study::experiment::{
@@ -14,9 +17,7 @@ use ceiling_study::experiment::{
 use super::Property;
 use super::files::load;
 use super::property::built_in;
-use crate::kernel::{QueueKind, SimTime, TieOrder};
-use crate::metrics::{RunStatus, RunSummary};
-use crate::swarm::{FaultLaw, FaultSchedule, Source};
+use crate::released::Released;
 
 /// The first run of a scenario.
 #[derive(Clone, Copy, Debug)]
@@ -84,8 +85,8 @@ pub(super) fn tried(
         Ok(Err(_)) => return None,
         Err(panic) => return Some(without_result(panic)),
     };
-    let has_behavior = !loaded.scenario.behavior.is_empty();
-    if has_behavior && properties.iter().any(|property| built_in(property.name).is_none()) {
+    let has_own_property = properties.iter().any(|property| built_in(property.name).is_none());
+    if has_own_property && crate::scenario::Loaded::try_from_current(&loaded).is_err() {
         return None;
     }
     let budget_max = loaded.scenario.budget.events;
@@ -121,9 +122,9 @@ pub(super) fn tried(
     let (summary, event_count) = (&summaries[0], summaries[0].counts.events);
     let trial = ModelTrial { loaded: &loaded, request, summary, summaries: &summaries };
     let complaint = properties.iter().find_map(|property| {
-        let check = || match built_in(property.name).filter(|_| has_behavior) {
-            Some(check) => check(&trial),
-            None => trial.with_released(property.check),
+        let check = || match trial.with_released(property.check) {
+            Ok(checked) => checked,
+            Err(_) => built_in(property.name).map_or(Ok(()), |check| check(&trial)),
         };
         let message = caught(check).and_then(|checked| checked).err()?;
         Some(Complaint { property: property.name, message })
@@ -219,9 +220,8 @@ fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
     };
     let finishes_without_timeouts = || {
         let scenario = request.scenario;
-        let mut models = scenario.behavior.models.iter().flat_map(|models| &models.list);
-        let has_timeout = scenario.provider.as_ref().is_some_and(|config| config.mishaps.timeout.is_some())
-            || models.any(|model| model.timeout.is_some());
+        let all = scenario.step_model.iter().chain(&scenario.behavior.models);
+        let has_timeout = all.flat_map(|models| &models.list).any(|model| model.timeout.is_some());
         has_timeout && changed(&remove_timeouts).is_some_and(|run| !has_exhausted_budget(&run))
     };
     request.scenario.lasts_until_done()
@@ -231,10 +231,7 @@ fn is_slow_backlog(request: &RunRequest<'_>, budget: u64) -> bool {
 
 /// Removes the timeouts of all model calls, and the hangs that need them.
 fn remove_timeouts(scenario: &mut Model) {
-    if let Some(provider) = &mut scenario.provider {
-        (provider.mishaps.timeout, provider.mishaps.hang_ratio) = (None, 0.0);
-    }
-    if let Some(models) = &mut scenario.behavior.models {
+    for models in scenario.step_model.iter_mut().chain(&mut scenario.behavior.models) {
         models.list.iter_mut().for_each(|model| model.timeout = None);
         models.servers.iter_mut().for_each(|server| server.hang_ratio = 0.0);
     }

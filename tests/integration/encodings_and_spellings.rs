@@ -3,8 +3,8 @@
 
 use std::fs;
 
-use coordination_ceiling::scenario::document::{Mistakes, Sources};
-use coordination_ceiling::scenario::{Loaded, NoFiles};
+use ceiling_scenario::document::{Mistakes, Sources};
+use ceiling_scenario::{Loaded, NoFiles};
 
 /// A scenario like the one that `ceiling init` writes, with non-ASCII characters.
 const SCENARIO: &str = r#"question = "Combien d’agents un hub porte-t-il ?"   # naïve café

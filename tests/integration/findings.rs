@@ -12,8 +12,8 @@ mod excerpt;
 use std::collections::BTreeMap;
 use std::fs;
 
+use ceiling_core::metrics::MetricKey;
 use ceiling_testing::in_repository;
-use coordination_ceiling::metrics::MetricKey;
 
 const FILES: [&str; 3] =
     ["results/findings.md", "results/findings_coordination.md", "results/findings_elections.md"];

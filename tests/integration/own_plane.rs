@@ -1,6 +1,6 @@
 //! Runs the example that implements a custom coordination strategy outside the crate.
 
-use coordination_ceiling::metrics::Metric;
+use ceiling_core::metrics::Metric;
 
 #[expect(dead_code, reason = "the test does not call the `main` of the example")]
 #[path = "../../examples/own_plane.rs"]

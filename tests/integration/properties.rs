@@ -7,10 +7,10 @@ mod learning;
 mod metamorphic;
 mod schema_coverage;
 
+use ceiling_core::metrics::Metric::*;
+use ceiling_core::metrics::{Metric, RunStatus, RunSummary};
 use ceiling_testing::{sized, two_forms};
 use coordination_ceiling::fuzz::parts::{Hub, duration_or_none, hub};
-use coordination_ceiling::metrics::Metric::{self, *};
-use coordination_ceiling::metrics::{RunStatus, RunSummary};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 

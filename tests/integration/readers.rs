@@ -6,8 +6,8 @@
 mod reading;
 mod samples;
 
+use ceiling_core::random::{Address, ChaCha8Rng, Purpose};
 use ceiling_testing::{in_repository, record, sized, two_forms};
-use coordination_ceiling::random::{Address, ChaCha8Rng, Purpose};
 use rand::RngExt;
 
 /// Byte sequences that are significant to at least one reader.

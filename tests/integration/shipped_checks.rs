@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use ceiling_core::metrics::{Figures, MetricKey, RunCounts, RunStatus, RunSummary};
+use ceiling_report::report::{Judged, SweepStudy};
+use ceiling_scenario::document::Sources;
+use ceiling_scenario::{FilesIn, LoadedSweep, StatementKind};
+use ceiling_study::analysis::Verdict;
+use ceiling_study::experiment::{Cell, CellResult, RunResult};
 use ceiling_testing::in_repository;
-use coordination_ceiling::analysis::Verdict;
-use coordination_ceiling::experiment::{Cell, CellResult, RunResult};
-use coordination_ceiling::metrics::{Figures, MetricKey, RunCounts, RunStatus, RunSummary};
-use coordination_ceiling::report::{Judged, SweepStudy};
-use coordination_ceiling::scenario::document::Sources;
-use coordination_ceiling::scenario::{FilesIn, LoadedSweep, StatementKind};
 
 /// Synthetic substitutes for the real traces, which are not in the repository. A trace is needed only to load the
 /// scenario, and does not affect the verdicts.
@@ -83,7 +83,7 @@ fn results(name: &str, loaded: &LoadedSweep) -> Option<Vec<Vec<CellResult>>> {
         let mut values = loaded.axes().iter().zip(loaded.values(*combination));
         values.all(|(axis, value)| fields[axis.name().as_str()] == value.text())
     };
-    let topologies = &loaded.first().scenario.topologies;
+    let topologies = &loaded.base().scenario.topologies;
     let mut results: Vec<Vec<CellResult>> = vec![Vec::new(); loaded.combination_count()];
     for record in reader.records() {
         let record = record.expect("the row is valid CSV");
@@ -158,7 +158,7 @@ fn evaluate_all() -> Vec<Evaluation> {
 #[test]
 fn every_shipped_scenario_has_an_expectation() {
     let expects = |name: &String| {
-        load(name).first().statements.iter().any(|statement| statement.kind == StatementKind::Expectation)
+        load(name).base().statements.iter().any(|statement| statement.kind == StatementKind::Expectation)
     };
     let unchecked: Vec<String> = names().into_iter().filter(|name| !expects(name)).collect();
     assert_eq!(unchecked, [""; 0]);

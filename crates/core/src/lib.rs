@@ -1,7 +1,6 @@
 //! The parts of the simulator that do not depend on agents: virtual time and the event queue, values with units, random
 //! numbers, queueing stations and metrics.
 
-mod convert;
 pub mod kernel;
 pub mod metrics;
 pub mod quantities;
@@ -11,7 +10,6 @@ pub mod stations;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::convert::Convert;
     pub use crate::kernel::pool::Pool;
     pub use crate::metrics::model_use::{ByToken, Deadlock, ExhaustedQuota, ModelUse};
     pub use crate::quantities::respelled::respelled;

@@ -3,8 +3,6 @@
 pub mod page;
 #[doc(hidden)]
 pub mod plan;
-#[doc(hidden)]
-pub mod released;
 pub mod report;
 pub mod session;
 

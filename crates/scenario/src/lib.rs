@@ -9,19 +9,18 @@ mod defaults;
 pub mod document;
 mod file;
 mod files;
+mod horizon;
 mod limit;
 mod load;
 mod model;
 mod parameters;
 mod presets;
 mod recording;
-#[doc(hidden)]
-pub mod released;
 mod resolve;
-mod scenario;
 mod statement;
 mod steady;
 mod sweep;
+mod topology;
 mod topology_lines;
 mod varied_key;
 
@@ -52,17 +51,18 @@ pub use file::workload::{
 pub use file::{AgentClassFile, AgentFile, BudgetFile, RetryFile, ScenarioFile, TopologyFile, TransportFile};
 pub use files::{CallsFailed, FilesIn, TablesRead};
 pub use files::{NoFiles, ScenarioFiles, TraceOpener};
+pub use horizon::Horizon;
 pub use limit::{Limit, Limited, Relation};
 pub use load::Loaded;
 pub use model::Model;
 pub use parameters::{Parameter, VARIATION_RATIO, Variation};
-pub use scenario::{Horizon, Scenario, Topology};
 pub use statement::{Bound, Bounds, Measure, Sizes, Statement, StatementKind, Subject};
 pub use steady::Persistence;
 pub use sweep::axes::Axis;
 pub use sweep::keys::SweptKeys;
 pub use sweep::load::LoadedSweep;
 pub use sweep::value::SweptValue;
+pub use topology::Topology;
 pub use topology_lines::TopologyLines;
 pub use varied_key::{VariedKey, number_and_unit};
 

@@ -53,7 +53,8 @@ impl Relation {
         (">", Relation::Above),
     ];
 
-    pub(crate) fn holds(self, value: f64, level: f64) -> bool {
+    #[doc(hidden)]
+    pub fn holds(self, value: f64, level: f64) -> bool {
         match self {
             Relation::Below => value < level,
             Relation::AtMost => value <= level,

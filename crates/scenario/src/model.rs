@@ -1,33 +1,75 @@
-//! The validated scenario, including the fields added after version 0.1.0.
+//! The validated scenario.
 
 use std::borrow::Cow;
-use std::ops::{Deref, DerefMut};
 
-use ceiling_core::internal::Convert;
-
-use ceiling_model::internal::{Behavior, Feature, Features, Hosting, Models, Quota};
-use ceiling_model::swarm::Budget;
+use ceiling_model::internal::{Behavior, Configuration, Feature, Features, Hosting, Models, Quota};
+use ceiling_model::swarm::{AgentClass, Budget, Costs, FaultLaw, KnowledgeLaw, Role};
+use ceiling_model::workload::WorkloadPlan;
 
 use super::document::{Mistakes, Sources};
 use super::recording::Recording;
-use super::{CeilingQuestion, Loaded, NoFiles, Scenario};
+use super::{CeilingQuestion, Horizon, Loaded, NoFiles, Topology};
 
-/// A validated scenario, ready to simulate.
-///
-/// [`Scenario`] was released in version 0.1.0 and cannot gain fields. A model wraps it, dereferences to it, and holds
-/// the newer fields.
+/// A validated scenario, ready to simulate. New versions add fields.
 #[derive(Clone, Debug)]
 pub struct Model {
-    scenario: Scenario,
-    /// The limits of the ceiling. This field shadows `Scenario::ceiling`, which cannot refer to newer metrics.
+    /// The name of the scenario and of its results.
+    pub name: String,
+    /// A one-line description of the question that the scenario answers.
+    pub question: String,
+    /// The seed for all random draws.
+    pub seed: u64,
+    /// The number of independent runs of each cell.
+    pub replicate_count: u32,
+    /// The agent counts to simulate, in ascending order.
+    pub agent_counts: Vec<u32>,
+    /// The duration, warm-up and drain time of a run.
     #[doc(hidden)]
-    pub ceiling: CeilingQuestion,
+    pub horizon: Horizon,
+    /// The limits at which a run is stopped as unstable.
+    #[doc(hidden)]
+    pub budget: Budget,
+    /// The CPU costs of messages and steps.
+    #[doc(hidden)]
+    pub costs: Costs,
+    /// The CPU seconds that the cluster spends per second of a model call: 0 for a hosted model, 1 for a local one.
+    #[doc(hidden)]
+    pub mind_cpu_ratio: f64,
+    /// The classes of agents. If empty, all agents have the same speed.
+    #[doc(hidden)]
+    pub classes: Vec<AgentClass>,
+    /// The roles. There is at least one.
+    #[doc(hidden)]
+    pub roles: Vec<Role>,
+    /// The workload.
+    #[doc(hidden)]
+    pub workload: WorkloadPlan,
+    /// How agents store and reuse outcomes. `None` if tasks have no problems.
+    #[doc(hidden)]
+    pub knowledge: Option<KnowledgeLaw>,
+    /// The one model that `[provider]` stands for. Without named models, each step calls it for the step's own duration.
+    /// `None` if every such call is served immediately.
+    #[doc(hidden)]
+    pub step_model: Option<Models>,
     /// The named models, bodies, sessions and admission control.
     #[doc(hidden)]
     pub behavior: Behavior,
     /// The recorded requests that the scenario replays.
     #[doc(hidden)]
     pub recording: Option<Recording>,
+    /// The faults to inject.
+    #[doc(hidden)]
+    pub faults: Vec<FaultLaw>,
+    /// Whether this is the steady-load version of a scenario with faults. If so, one-time
+    /// outages also reduce the capacity of resources, and runs are not repeated without faults to measure availability.
+    #[doc(hidden)]
+    pub is_steady_load: bool,
+    /// The limits that define the ceiling, and the settings of the search.
+    #[doc(hidden)]
+    pub ceiling: CeilingQuestion,
+    /// The topologies to compare.
+    #[doc(hidden)]
+    pub topologies: Vec<Topology>,
 }
 
 impl Model {
@@ -40,19 +82,24 @@ impl Model {
         Ok(Loaded::from_sources(sources, "scenario", &mut NoFiles)?.scenario)
     }
 
-    pub(crate) fn new(
-        scenario: Scenario,
-        ceiling: CeilingQuestion,
-        behavior: Behavior,
-        recording: Option<Recording>,
-    ) -> Model {
-        Model { scenario, ceiling, behavior, recording }
-    }
-
-    /// The optional parts of the simulation that the model uses. This method shadows `Scenario::features`.
+    /// The optional parts of the model that the scenario uses.
     #[doc(hidden)]
     pub fn features(&self) -> Features {
-        self.scenario.features().with(Feature::Behavior, !self.behavior.is_empty())
+        let workload = &self.workload;
+        Features::of(Configuration {
+            blueprint: &workload.blueprint,
+            gates: &workload.gates,
+            kind_count: workload.kinds.0.len(),
+            held: &workload.held,
+            records: &workload.records,
+            knowledge: self.knowledge.as_ref(),
+            step_model: self.step_model.as_ref(),
+            faults: &self.faults,
+        })
+        .with(Feature::Backlog, workload.backlog.is_some())
+        .with(Feature::Phases, !workload.phases.is_empty())
+        .with(Feature::History, workload.history.is_some())
+        .with(Feature::Behavior, !self.behavior.is_empty())
     }
 
     /// Returns `true` if the load is constant and all work runs exactly once, as closed-form queueing results assume.
@@ -67,13 +114,6 @@ impl Model {
         self.behavior.models.iter().flat_map(Models::hosted).map(|(server, hosting)| (&*server.name, hosting))
     }
 
-    /// Sets the limits of the ceiling in both the model and the wrapped scenario.
-    #[doc(hidden)]
-    pub fn set_ceiling(&mut self, ceiling: CeilingQuestion) {
-        self.scenario.ceiling = ceiling.convert();
-        self.ceiling = ceiling;
-    }
-
     /// Returns a copy of the model with `change` applied.
     #[doc(hidden)]
     pub fn changed(&self, change: impl FnOnce(&mut Model)) -> Model {
@@ -86,10 +126,9 @@ impl Model {
     /// load.
     #[doc(hidden)]
     pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Model> {
-        match self.scenario.for_search(question) {
+        match self.with_steady_load(question) {
             Cow::Borrowed(_) => Cow::Borrowed(self),
-            Cow::Owned(scenario) => {
-                let mut model = Model { scenario, ..self.clone() };
+            Cow::Owned(mut model) => {
                 if model.peak_load().is_none() {
                     let quotas = model.behavior.models.iter_mut().flat_map(|models| &mut models.quotas);
                     quotas.for_each(|quota| quota.enlarge(1.0 / self.peak_ratio_of(&quota.name)));
@@ -114,44 +153,5 @@ impl Model {
     #[doc(hidden)]
     pub fn of_steady_work(&self) -> Option<Model> {
         self.ignores_backlog(&self.ceiling).then(|| self.as_searched(&self.ceiling).into_owned())
-    }
-}
-
-impl Deref for Model {
-    type Target = Scenario;
-
-    fn deref(&self) -> &Scenario {
-        &self.scenario
-    }
-}
-
-impl DerefMut for Model {
-    fn deref_mut(&mut self) -> &mut Scenario {
-        &mut self.scenario
-    }
-}
-
-impl From<Scenario> for Model {
-    fn from(scenario: Scenario) -> Model {
-        Model {
-            ceiling: scenario.ceiling.convert(),
-            scenario,
-            behavior: Behavior::default(),
-            recording: None,
-        }
-    }
-}
-
-impl Convert<Model> for Scenario {
-    fn convert(&self) -> Model {
-        Model::from(self.clone())
-    }
-}
-
-impl Convert<Scenario> for Model {
-    /// A `Scenario` cannot hold a behavior. Its runs then get no event, so that they are unstable and not wrong.
-    fn convert(&self) -> Scenario {
-        let budget = if self.behavior.is_empty() { self.budget } else { Budget { events: 0, ..self.budget } };
-        Scenario { ceiling: self.ceiling.convert(), budget, ..self.scenario.clone() }
     }
 }

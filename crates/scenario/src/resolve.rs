@@ -25,16 +25,15 @@ mod unrolling;
 mod workflow;
 mod workload;
 
-use ceiling_core::internal::Convert;
 use ceiling_core::kernel::SimTime;
-
+use ceiling_model::internal::Behavior;
 use ceiling_model::swarm::{AgentClass, Budget, Costs};
 use ceiling_model::workload::ArrivalPlan;
 
 use self::behavior::{Workload, behavior};
 use self::faults::faults;
 use self::knowledge::{check_learning, knowledge};
-use self::provider::provider;
+use self::provider::step_model;
 use self::roles::roles;
 use self::topologies::{check_names, topology};
 use self::workload::workload;
@@ -44,8 +43,7 @@ use super::file::ceiling::{AGENT_COUNT_MAX, question};
 use super::file::warm_up::WarmUp;
 use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
-use super::scenario::{Horizon, Scenario, Topology};
-use crate::Model;
+use crate::{Horizon, Model, Topology};
 
 /// The maximum length of a directory name on common file systems.
 const NAME_BYTES_MAX: usize = 255;
@@ -63,12 +61,12 @@ pub(super) fn resolve(
     check_horizon(file, findings);
     let roles = roles(file, findings);
     let (mut workload, step_indices) = workload(file, findings, files).unzip();
-    let provider = provider(file, workload.as_ref().filter(|_| !file.has_own_calls()), findings, files);
+    let step_model = step_model(file, workload.as_ref().filter(|_| !file.has_own_calls()), findings, files);
     let steps = workload
         .as_mut()
         .zip(step_indices.as_deref())
         .map(|(plan, step_indices)| Workload { plan, step_indices });
-    let behavior = behavior(file, provider.as_ref(), steps, findings, files);
+    let behavior = behavior(file, step_model.as_ref(), steps, findings, files);
     let knowledge =
         workload.as_ref().and_then(|workload| knowledge(&file.knowledge, workload, findings, files));
     if let Some(workload) = &workload {
@@ -82,7 +80,7 @@ pub(super) fn resolve(
     let topologies: Vec<Topology> =
         (0..file.topology.len()).map(|index| topology(file, index, findings, files)).collect();
     let faults = faults(file, &topologies, findings, files);
-    let scenario = Scenario {
+    let mut model = Model {
         name: file.name.clone().unwrap_or_else(|| default_name.to_owned()),
         question: file.question.clone(),
         seed: file.seed,
@@ -101,17 +99,19 @@ pub(super) fn resolve(
         roles,
         workload: workload?,
         knowledge,
-        provider,
+        step_model,
+        behavior: Behavior::default(),
+        recording: None,
         faults,
         is_steady_load: false,
-        ceiling: ceiling.convert(),
+        ceiling,
         topologies,
     };
-    check_cores(&scenario, findings);
-    check_trace_length(&scenario, findings);
-    check_clients(&scenario, findings);
-    let (behavior, recording) = behavior?;
-    findings.is_empty().then(|| Model::new(scenario, ceiling, behavior, recording))
+    check_cores(&model, findings);
+    check_trace_length(&model, findings);
+    check_clients(&model, findings);
+    (model.behavior, model.recording) = behavior?;
+    findings.is_empty().then_some(model)
 }
 
 fn costs(file: &ScenarioFile) -> Costs {
@@ -200,7 +200,7 @@ fn check_sweep(file: &ScenarioFile, findings: &mut Findings) {
 }
 
 /// Limits the number of closed-loop clients, because each always has a task in memory.
-fn check_clients(scenario: &Scenario, findings: &mut Findings) {
+fn check_clients(scenario: &Model, findings: &mut Findings) {
     let ArrivalPlan::Closed { clients_per_agent, .. } = scenario.workload.arrivals else { return };
     let largest = scenario.agent_counts.last().copied().unwrap_or(0);
     let client_count = u64::from(largest) * u64::from(clients_per_agent);
@@ -214,7 +214,7 @@ fn check_clients(scenario: &Scenario, findings: &mut Findings) {
 }
 
 /// If the trace sets the length of the run, it must outlast the warm-up at every agent count.
-fn check_trace_length(scenario: &Scenario, findings: &mut Findings) {
+fn check_trace_length(scenario: &Model, findings: &mut Findings) {
     let (None, Some(warm_up)) = (scenario.horizon.duration, scenario.horizon.warm_up) else { return };
     if !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) {
         return;
@@ -228,7 +228,7 @@ fn check_trace_length(scenario: &Scenario, findings: &mut Findings) {
 }
 
 /// Checks that cores × duration fits in 64 bits of nanoseconds.
-fn check_cores(scenario: &Scenario, findings: &mut Findings) {
+fn check_cores(scenario: &Model, findings: &mut Findings) {
     use ceiling_model::coordination::CoordinationVisitor;
     use ceiling_model::learning::LearningVisitor;
     use ceiling_model::swarm::{Coordination, Learning, StationShape};
@@ -258,7 +258,7 @@ fn check_cores(scenario: &Scenario, findings: &mut Findings) {
             findings.report(Mistake::new(message).at(at).help(help));
         }
     };
-    let provider = scenario.provider.as_ref().and_then(|provider| provider.concurrency);
+    let provider = scenario.step_model.as_ref().and_then(|model| model.servers[0].concurrency);
     check(provider.unwrap_or(0), "provider.concurrency".to_owned());
     for (index, topology) in scenario.topologies.iter().enumerate() {
         let planes = [

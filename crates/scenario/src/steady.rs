@@ -9,7 +9,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
 
-use super::{CeilingQuestion, Scenario};
+use super::{CeilingQuestion, Model};
 
 /// Outages are brief if their total duration is at most this fraction of a run.
 const BRIEF_RATIO_MAX: f64 = 0.1;
@@ -25,11 +25,12 @@ pub enum Persistence {
     Averaged,
 }
 
-impl Scenario {
+#[doc(hidden)]
+impl Model {
     /// Returns the scenario that a search for `question` simulates. If all limits are on utilization, the peak arrival
     /// rate and permanent faults apply throughout the run. Brief outages are removed, and so is a backlog if other work
     /// arrives.
-    pub(crate) fn for_search(&self, question: &CeilingQuestion) -> Cow<'_, Scenario> {
+    pub(crate) fn with_steady_load(&self, question: &CeilingQuestion) -> Cow<'_, Model> {
         let mut scenario = Cow::Borrowed(self);
         if self.ignores_backlog(question) {
             scenario.to_mut().workload.backlog = None;

@@ -30,8 +30,10 @@ impl VariedKey {
         self.key.starts_with("workload.arrivals.") && self.key.rsplit('.').next() == Some("rate")
     }
 
-    /// Like [`VariedKey::of`], in the current type of a scenario file.
-    #[doc(hidden)]
+    /// Looks up `key`, and returns `None` unless its value is a positive number.
+    ///
+    /// If the key passes through an array of tables without selecting one, the first table that has the key is used.
+    /// `workload.arrivals.rate` is an alias for the rate of the scenario's arrival process.
     pub fn in_file(file: &ScenarioFile, key: &str) -> Option<VariedKey> {
         let found = VariedKey::in_root(&Value::try_from(file).ok()?, key)?;
         // The load of a replay is stated per second, unless that is a tiny number.
@@ -41,14 +43,6 @@ impl VariedKey {
             Some(value) => VariedKey { value, unit: "/s".to_owned(), ..found },
             None => found,
         })
-    }
-
-    /// Looks up `key`, and returns `None` unless its value is a positive number.
-    ///
-    /// If the key passes through an array of tables without selecting one, the first table that has the key is used.
-    /// `workload.arrivals.rate` is an alias for the rate of the scenario's arrival process.
-    pub fn of(file: &crate::released::ScenarioFile, key: &str) -> Option<VariedKey> {
-        VariedKey::in_root(&Value::try_from(file).ok()?, key)
     }
 
     fn in_root(root: &Value, key: &str) -> Option<VariedKey> {

@@ -131,7 +131,7 @@ impl<'a> RunRequest<'a> {
             assignment: self.topology.assignment,
             context_flow: self.topology.context_flow,
             knowledge: self.scenario.knowledge.clone(),
-            provider: self.scenario.provider.clone(),
+            provider: None,
             held: self.scenario.workload.held.clone(),
             records: self.scenario.workload.records.clone(),
             faults: self.scenario.faults.clone(),
@@ -140,6 +140,7 @@ impl<'a> RunRequest<'a> {
                 .with_sessions(behavior.session_turns_mean()),
             recorder,
         };
-        Ok(Run::new(coordination.clone(), learning.clone(), Fabric::with_behavior(parts, behavior, settings)))
+        let fabric = Fabric::with_behavior(parts, self.scenario.step_model.clone(), behavior, settings);
+        Ok(Run::new(coordination.clone(), learning.clone(), fabric))
     }
 }

@@ -3,8 +3,6 @@
 pub mod analysis;
 #[cfg(feature = "experiment")]
 pub mod experiment;
-#[doc(hidden)]
-pub mod released;
 
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[cfg(feature = "experiment")]

@@ -10,13 +10,13 @@ mod document;
 mod fitting;
 mod template;
 
+use ceiling_core::random::mixed;
 use proptest::prelude::*;
 use toml::Table;
 
 use self::behavior::{BEHAVIOR, RECORDING};
 use self::catalogue::EXTRAS;
 use self::template::Dice;
-use crate::random::mixed;
 
 /// The maximum number of extras in a scenario. About half of them match no table.
 const COUNT_MAX: usize = 30;

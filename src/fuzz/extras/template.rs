@@ -10,7 +10,7 @@
 //!
 //! The mean is 1, 10, 100 or 1000, since `values.csv` has a column for each of these.
 
-use crate::random::mixed;
+use ceiling_core::random::mixed;
 
 /// The random number generator for one extra.
 pub(super) struct Dice {

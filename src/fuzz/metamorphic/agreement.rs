@@ -35,7 +35,7 @@ pub(in crate::fuzz) fn check(trial: &ModelTrial<'_>) -> Result<(), String> {
     }
     let mut scenario = trial.loaded.scenario.clone();
     let event_count = scenario.ceiling.event_count_max.min(RUN_COUNT_MAX * trial.summary.counts.events);
-    scenario.set_ceiling(CeilingQuestion { event_count_max: event_count, ..scenario.ceiling.clone() });
+    scenario.ceiling = CeilingQuestion { event_count_max: event_count, ..scenario.ceiling.clone() };
     let Some((first, size)) = disagreement(&scenario)? else { return Ok(()) };
     let is_repeated =
         |number| Ok(disagreement(&reseeded(&scenario, number))?.is_some_and(|(kind, _)| kind == first));

@@ -6,6 +6,8 @@ pub(super) mod renaming;
 pub(super) mod reordering;
 pub(super) mod wrapping;
 
+use ceiling_core::metrics::RunSummary;
+use ceiling_core::random::mixed;
 use ceiling_scenario::{Model, ScenarioFile};
 use ceiling_sim::{RunRequest, run};
 use ceiling_study::experiment::{CellResult, execute};
@@ -13,8 +15,6 @@ use ceiling_study::internal::{Sample, Support, judge};
 
 use super::files::load;
 use super::trial::{ModelTrial, ON_ONE_THREAD, plan_at};
-use crate::metrics::RunSummary;
-use crate::random::mixed;
 
 pub(super) const REORDERING: &str = "reordering does not change the distribution of results";
 pub(super) const WRAPPING: &str = "a one-step workflow has the status and verdict of its task";

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_scenario::ScenarioFile;
 use ceiling_scenario::internal::ActionFile;
 
 use super::{ModelTrial, file_of, resolved, run_like};
-use crate::metrics::{Figures, MetricKey};
 
 /// How renaming treats the entries of `choose`, which are evaluated in alphabetical order.
 #[derive(Clone, Copy, PartialEq, Eq)]

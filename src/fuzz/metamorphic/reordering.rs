@@ -4,14 +4,14 @@
 //! Random numbers are addressed by index, so single runs differ. One pair of runs selects the metric that differs most,
 //! and pairs with fresh, independent seeds confirm or dismiss that difference.
 
+use ceiling_core::metrics::{Metric, RunSummary};
+use ceiling_model::coordination::CoordinationChoice;
+use ceiling_model::swarm::{FaultTarget, Role};
 use ceiling_scenario::{ScenarioFile, StepFile};
 
 use super::confirmation::is_confirmed;
 use super::renaming::{Maps, has_choices, rename};
 use super::{ModelTrial, file_of, resolved, run_like};
-use crate::coordination::CoordinationChoice;
-use crate::metrics::{Metric, RunSummary};
-use crate::swarm::{FaultTarget, Role};
 
 const METRICS: [Metric; 4] =
     [Metric::TaskLatencyMean, Metric::Throughput, Metric::Messages, Metric::AgentsBusy];

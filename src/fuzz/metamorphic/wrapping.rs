@@ -4,6 +4,8 @@
 //! That can move a system across a limit. So the property applies only if both forms have nearly the same metrics, and
 //! requires that they are classified the same way.
 
+use ceiling_core::metrics::MetricKey;
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Limit, Model, ScenarioFile, StepFile, WorkflowFile};
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::Support;
@@ -11,8 +13,6 @@ use serde_json::json;
 
 use super::confirmation::is_confirmed;
 use super::{ModelTrial, cell_and_support, file_of, reseeded, resolved};
-use crate::metrics::MetricKey;
-use crate::workload::ArrivalPlan;
 
 /// The metrics that determine the status and verdict, in addition to those in the limits.
 const METRICS: [MetricKey; 10] = [

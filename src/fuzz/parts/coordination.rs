@@ -1,10 +1,10 @@
 //! Generates every registered coordination strategy, with random parameters or from its example.
 
+use ceiling_model::coordination::{CoordinationChoice, PlaneEntry};
 use proptest::prelude::*;
 use proptest::strategy::Union;
 
 use super::values::{duration, duration_or_none};
-use crate::coordination::{CoordinationChoice, PlaneEntry};
 
 /// A generated coordination strategy.
 #[derive(Clone, Debug)]

@@ -1,10 +1,10 @@
 //! Generates every registered learning strategy, with random parameters or from its example.
 
+use ceiling_model::learning::{LearningChoice, LearningEntry};
 use proptest::prelude::*;
 use proptest::strategy::Union;
 
 use super::values::duration_or_none;
-use crate::learning::{LearningChoice, LearningEntry};
 
 /// A generated learning strategy.
 #[derive(Clone, Debug)]

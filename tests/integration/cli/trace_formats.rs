@@ -5,7 +5,7 @@
 use std::io::Write;
 use std::process::Stdio;
 
-use coordination_ceiling::metrics::MetricKey;
+use ceiling_core::metrics::MetricKey;
 
 use super::Sandbox;
 use crate::sweep::Sweep;

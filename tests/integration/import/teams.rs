@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::io::Read;
 
+use ceiling_core::metrics::MetricKey::TaskLatencyMean;
 use ceiling_testing::in_repository;
 use coordination_ceiling::import::{Import, Imported};
-use coordination_ceiling::metrics::MetricKey::TaskLatencyMean;
 use flate2::read::MultiGzDecoder;
 
 use super::Files;

@@ -2,8 +2,8 @@
 //!
 //! The expected values need only the utilization law: utilization = arrival rate × mean demand ÷ number of servers.
 
+use ceiling_core::metrics::Metric;
 use ceiling_testing::record;
-use coordination_ceiling::metrics::Metric;
 
 use crate::sweep::Sweep;
 

@@ -1,7 +1,7 @@
 //! Compares `ceiling find` for a hub with closed-loop clients against the M/M/c//N queue.
 
+use ceiling_study::analysis::FiniteSource;
 use ceiling_testing::in_repository;
-use coordination_ceiling::analysis::FiniteSource;
 
 /// A row of `ceilings.csv`.
 struct Row {

@@ -3,13 +3,13 @@
 
 use std::num::NonZeroU64;
 
+use ceiling_model::coordination::CoordinationChoice;
+use ceiling_model::learning::LearningChoice;
+use ceiling_study::experiment::Observer;
 use ceiling_testing::{in_repository, record, sized, two_forms};
-use coordination_ceiling::coordination::CoordinationChoice;
-use coordination_ceiling::experiment::Observer;
 use coordination_ceiling::fuzz::{
     Extent, Finding, Fuzzed, Fuzzing, Property, Trial, complaint_about, drawn_scenario, fuzz,
 };
-use coordination_ceiling::learning::LearningChoice;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 

@@ -1,16 +1,15 @@
 //! Property tests: invariants that must hold for every knowledge model and learning strategy.
 
+use ceiling_core::metrics::Metric::*;
+use ceiling_core::metrics::{Manner, Metric, RunStatus, RunSummary};
+use ceiling_study::experiment::Execution;
 use ceiling_testing::two_forms;
-use coordination_ceiling::experiment::Execution;
 use coordination_ceiling::fuzz::parts::{
     broadcast, duration_or_none, gossip, hub_memory, knowledge, outcome_routing, problems, shared_store,
 };
-use coordination_ceiling::metrics::Metric::{self, *};
-use coordination_ceiling::metrics::{Manner, RunStatus, RunSummary};
 use proptest::prelude::*;
 
-use super::{Arrivals, WARM_UP_S, WINDOW_S};
-use super::{arrivals, config_of_form, metric_value};
+use super::{Arrivals, WARM_UP_S, WINDOW_S, arrivals, config_of_form, metric_value};
 use crate::sweep::{PLAINLY, Sweep, load};
 
 /// A scenario in which agents learn.

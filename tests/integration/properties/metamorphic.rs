@@ -3,13 +3,11 @@
 //! A property compares the trial's resolved scenario with a transformed version of its file. If the file describes a
 //! different scenario, the property sees the same symptom as a simulator bug that treats the two versions differently.
 
-use ceiling_core::internal::Convert;
+use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use coordination_ceiling::fuzz::{Property, Trial};
-use coordination_ceiling::kernel::{QueueKind, SimTime, TieOrder};
-use coordination_ceiling::scenario::Loaded;
+use coordination_ceiling::scenario::document::Sources;
+use coordination_ceiling::scenario::{Loaded, NoFiles};
 use coordination_ceiling::simulation::{RunRequest, run};
-
-use crate::sweep::load;
 
 const TASKS: &str = r#"
 agents = [8]
@@ -29,7 +27,11 @@ workload.workflow.step = [{ name = "write", role = "author" }, { name = "read", 
 /// Checks the property whose name starts with `name`. The trial's file is `text`, but its resolved scenario also has
 /// the `overrides` applied.
 fn checked(name: &str, text: &str, overrides: &[&str]) -> Result<(), String> {
-    let loaded = Loaded { scenario: load(text, overrides)?.scenario.convert(), ..load(text, &[])?.convert() };
+    let load = |overrides: &[&str]| {
+        let sources = Sources::from_text("scenario", text).with_overrides(overrides.iter().copied());
+        Loaded::from_sources(sources, "scenario", &mut NoFiles).map_err(|errors| errors.render(false))
+    };
+    let loaded = Loaded { scenario: load(overrides)?.scenario, ..load(&[])? };
     let scenario = &loaded.scenario;
     let request = RunRequest {
         scenario,

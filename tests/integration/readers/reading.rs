@@ -8,21 +8,20 @@ use std::io::Cursor;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
+use ceiling_core::random::ColumnReader;
 use ceiling_model::internal::RecordedRequests;
-use ceiling_scenario::ScenarioFile;
-use coordination_ceiling::analysis::{Comparison, Gate, RecordedStudy};
-use coordination_ceiling::experiment::{SweepPlan, decoded_run};
-use coordination_ceiling::import::Import;
-use coordination_ceiling::random::ColumnReader;
-use coordination_ceiling::report::{
+use ceiling_model::workload::column::{ColumnDefect, read_cells};
+use ceiling_model::workload::trace::{TraceFormat, TraceReader, TraceSummary};
+use ceiling_report::report::{
     Program, RunStore, comparison_annotations, comparison_json, comparison_junit, comparison_markdown,
     comparison_table, recorded_studies,
 };
-use coordination_ceiling::scenario::document::{Sources, decode};
-use coordination_ceiling::scenario::{AxisFile, Combine, LoadedSweep, ScenarioFiles, TraceOpener};
+use ceiling_scenario::document::{Sources, decode};
+use ceiling_scenario::{AxisFile, Combine, LoadedSweep, ScenarioFile, ScenarioFiles, TraceOpener};
+use ceiling_study::analysis::{Comparison, Gate, RecordedStudy};
+use ceiling_study::experiment::{SweepPlan, decoded_run};
+use coordination_ceiling::import::Import;
 use coordination_ceiling::session::Study;
-use coordination_ceiling::workload::column::{ColumnDefect, read_cells};
-use coordination_ceiling::workload::trace::{TraceFormat, TraceReader, TraceSummary};
 
 use super::samples;
 

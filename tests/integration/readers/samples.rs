@@ -5,14 +5,14 @@ use std::io::Write;
 use std::path::Path;
 use std::sync::Mutex;
 
-use coordination_ceiling::experiment::{
+use ceiling_core::kernel::TieOrder;
+use ceiling_model::workload::trace::TraceFormat;
+use ceiling_report::report::{Opening, Origin, OutputFile, RunStore, SweepStudy, with_manifest};
+use ceiling_scenario::document::Sources;
+use ceiling_scenario::{LoadedSweep, NoFiles};
+use ceiling_study::experiment::{
     CellResult, Execution, Keeping, Key, Observer, RunCache, SweepPlan, execute_sweep,
 };
-use coordination_ceiling::kernel::TieOrder;
-use coordination_ceiling::report::{Opening, Origin, OutputFile, RunStore, SweepStudy, with_manifest};
-use coordination_ceiling::scenario::document::Sources;
-use coordination_ceiling::scenario::{LoadedSweep, NoFiles};
-use coordination_ceiling::workload::trace::TraceFormat;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 

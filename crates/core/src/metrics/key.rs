@@ -6,7 +6,7 @@
 macro_rules! metrics {
     (
         released { $($old:ident $old_name:literal $old_unit:literal $old_text:literal;)* }
-        newer { $($new:ident nearest $nearest:ident $name:literal $unit:literal $text:literal;)* }
+        newer { $($new:ident $name:literal $unit:literal $text:literal;)* }
     ) => {
         /// Names a metric of a run. New versions add metrics.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -45,15 +45,6 @@ macro_rules! metrics {
             /// The description that `ceiling list metrics` prints.
             pub fn description(self) -> &'static str {
                 [$($old_text,)* $($text,)*][self as usize]
-            }
-
-            /// The metric itself if version 0.1.0 has it. Otherwise the one that stands in for it in that version's types.
-            #[doc(hidden)]
-            pub fn nearest_released(self) -> Metric {
-                match self {
-                    $(MetricKey::$new => Metric::$nearest,)*
-                    released => Metric::ALL[released as usize],
-                }
             }
         }
     };
@@ -190,37 +181,37 @@ metrics! {
         DoneAgain "done_again_ratio" "1" "Duplicate completions of a job by a second agent, per completed workflow.";
     }
     newer {
-        TaskLatencyP95 nearest TaskLatencyP99 "task_latency_s_p95" "s" "95th percentile of task latency.";
-        CoordinationLatencyP95 nearest CoordinationLatencyP99 "coordination_latency_s_p95" "s" "95th percentile of coordination latency.";
-        CostPerRequest nearest Cost "cost_per_request" "currency" "Cost of all billed tokens ÷ the requests that end in the window, including those that fail but not those that admission control rejects.";
-        CostPerDay nearest Cost "cost_per_day" "currency" "Cost of all billed tokens in the window, scaled to 24 hours.";
-        CacheExpiryCost nearest Cost "cache_expiry_cost_per_request" "currency" "The part of cost_per_request that is paid for input tokens whose entry in the prompt cache had expired.";
-        ModelCalls nearest Solves "model_calls_per_task" "1" "Answered model calls per completed task, including those of subagents.";
-        ToolCalls nearest Solves "tool_calls_per_task" "1" "Tool calls per completed task, including those of subagents.";
-        Subagents nearest Solves "subagents_per_task" "1" "Subagents started per completed task, at any depth.";
-        RefusedSubagents nearest Solves "refused_subagents_per_task" "1" "Subagents per completed task that were not started because of `max_running`.";
-        Compactions nearest Solves "compactions_per_task" "1" "Compactions of a context per completed task.";
-        CacheHits nearest Reuse "cache_hit_ratio" "1" "Fraction of the billed input tokens that are read from a prompt cache.";
-        CallsInService nearest HubLevelMean "calls_in_service_mean" "1" "Time-averaged number of calls that all models serve, including those whose client has left.";
-        Fallbacks nearest GivenUp "fallback_ratio" "1" "Fraction of the answered model calls that a fallback answers.";
-        OversizedCalls nearest CallFailures "oversized_calls_per_request" "1" "Attempts per request that a quota can never admit, because they are larger than the quota or because it is spent for good.";
-        Rejected nearest GivenUp "rejected_ratio" "1" "Fraction of the requests arriving in the window that admission control rejects. They also count in given_up_ratio.";
-        FirstTokenMean nearest TaskLatencyMean "time_to_first_token_s_mean" "s" "Mean time from sending a call to a self-hosted model until its first token arrives, including queueing.";
-        FirstTokenP50 nearest TaskLatencyP50 "time_to_first_token_s_p50" "s" "Median time to first token.";
-        FirstTokenP90 nearest TaskLatencyP99 "time_to_first_token_s_p90" "s" "90th percentile of the time to first token.";
-        FirstTokenP95 nearest TaskLatencyP99 "time_to_first_token_s_p95" "s" "95th percentile of the time to first token.";
-        FirstTokenP99 nearest TaskLatencyP99 "time_to_first_token_s_p99" "s" "99th percentile of the time to first token.";
-        OutputTokenMean nearest TaskLatencyMean "time_per_output_token_s_mean" "s" "Mean time per output token after the first, for the calls of self-hosted models.";
-        OutputTokenP50 nearest TaskLatencyP50 "time_per_output_token_s_p50" "s" "Median time per output token.";
-        OutputTokenP90 nearest TaskLatencyP99 "time_per_output_token_s_p90" "s" "90th percentile of the time per output token.";
-        OutputTokenP95 nearest TaskLatencyP99 "time_per_output_token_s_p95" "s" "95th percentile of the time per output token.";
-        OutputTokenP99 nearest TaskLatencyP99 "time_per_output_token_s_p99" "s" "99th percentile of the time per output token.";
-        OutputRate nearest Throughput "output_token_rate_hz" "1/s" "Output tokens per second of all self-hosted models.";
-        KvUse nearest ProviderBusy "kv_cache_use_ratio" "1" "Time-averaged fraction of the KV cache that running calls hold, at the self-hosted model where it is highest. Cached prefixes that no call uses do not count.";
-        Preemptions nearest ProviderRefusals "preemptions_per_call" "1" "Preemptions per call that a self-hosted model starts. A replica preempts its newest call when the running calls fill its KV cache.";
-        Evictions nearest InputTokens "evicted_tokens_per_call" "1" "Cached tokens that the KV caches evict, per call that a self-hosted model starts.";
-        MeasuredLoad nearest ProviderBusy "load_to_measured_ratio" "1" "Time-averaged calls in progress per replica ÷ `server.measured_calls`, at the self-hosted model where it is highest.";
-        AdmissionWaitMean nearest WaitForAgentMean "admission_wait_s_mean" "s" "With `admission.max_sessions`: the time that sessions wait for admission in the window ÷ the sessions admitted in it.";
+        TaskLatencyP95 "task_latency_s_p95" "s" "95th percentile of task latency.";
+        CoordinationLatencyP95 "coordination_latency_s_p95" "s" "95th percentile of coordination latency.";
+        CostPerRequest "cost_per_request" "currency" "Cost of all billed tokens ÷ the requests that end in the window, including those that fail but not those that admission control rejects.";
+        CostPerDay "cost_per_day" "currency" "Cost of all billed tokens in the window, scaled to 24 hours.";
+        CacheExpiryCost "cache_expiry_cost_per_request" "currency" "The part of cost_per_request that is paid for input tokens whose entry in the prompt cache had expired.";
+        ModelCalls "model_calls_per_task" "1" "Answered model calls per completed task, including those of subagents.";
+        ToolCalls "tool_calls_per_task" "1" "Tool calls per completed task, including those of subagents.";
+        Subagents "subagents_per_task" "1" "Subagents started per completed task, at any depth.";
+        RefusedSubagents "refused_subagents_per_task" "1" "Subagents per completed task that were not started because of `max_running`.";
+        Compactions "compactions_per_task" "1" "Compactions of a context per completed task.";
+        CacheHits "cache_hit_ratio" "1" "Fraction of the billed input tokens that are read from a prompt cache.";
+        CallsInService "calls_in_service_mean" "1" "Time-averaged number of calls that all models serve, including those whose client has left.";
+        Fallbacks "fallback_ratio" "1" "Fraction of the answered model calls that a fallback answers.";
+        OversizedCalls "oversized_calls_per_request" "1" "Attempts per request that a quota can never admit, because they are larger than the quota or because it is spent for good.";
+        Rejected "rejected_ratio" "1" "Fraction of the requests arriving in the window that admission control rejects. They also count in given_up_ratio.";
+        FirstTokenMean "time_to_first_token_s_mean" "s" "Mean time from sending a call to a self-hosted model until its first token arrives, including queueing.";
+        FirstTokenP50 "time_to_first_token_s_p50" "s" "Median time to first token.";
+        FirstTokenP90 "time_to_first_token_s_p90" "s" "90th percentile of the time to first token.";
+        FirstTokenP95 "time_to_first_token_s_p95" "s" "95th percentile of the time to first token.";
+        FirstTokenP99 "time_to_first_token_s_p99" "s" "99th percentile of the time to first token.";
+        OutputTokenMean "time_per_output_token_s_mean" "s" "Mean time per output token after the first, for the calls of self-hosted models.";
+        OutputTokenP50 "time_per_output_token_s_p50" "s" "Median time per output token.";
+        OutputTokenP90 "time_per_output_token_s_p90" "s" "90th percentile of the time per output token.";
+        OutputTokenP95 "time_per_output_token_s_p95" "s" "95th percentile of the time per output token.";
+        OutputTokenP99 "time_per_output_token_s_p99" "s" "99th percentile of the time per output token.";
+        OutputRate "output_token_rate_hz" "1/s" "Output tokens per second of all self-hosted models.";
+        KvUse "kv_cache_use_ratio" "1" "Time-averaged fraction of the KV cache that running calls hold, at the self-hosted model where it is highest. Cached prefixes that no call uses do not count.";
+        Preemptions "preemptions_per_call" "1" "Preemptions per call that a self-hosted model starts. A replica preempts its newest call when the running calls fill its KV cache.";
+        Evictions "evicted_tokens_per_call" "1" "Cached tokens that the KV caches evict, per call that a self-hosted model starts.";
+        MeasuredLoad "load_to_measured_ratio" "1" "Time-averaged calls in progress per replica ÷ `server.measured_calls`, at the self-hosted model where it is highest.";
+        AdmissionWaitMean "admission_wait_s_mean" "s" "With `admission.max_sessions`: the time that sessions wait for admission in the window ÷ the sessions admitted in it.";
     }
 }
 
@@ -277,10 +268,5 @@ mod tests {
         let names: std::collections::BTreeSet<&str> =
             MetricKey::ALL.iter().map(|metric| metric.name()).collect();
         assert_eq!(names.len(), MetricKey::ALL.len());
-    }
-
-    #[test]
-    fn a_stand_in_has_the_unit_of_its_metric() {
-        assert!(MetricKey::ALL.iter().all(|metric| metric.nearest_released().unit() == metric.unit()));
     }
 }

@@ -1,19 +1,6 @@
 //! The methods of version 0.1.0 that take a [`Metric`]. They forward to those that take a [`MetricKey`].
 
 use super::{Better, Figures, Metric, MetricKey, Observations, Percentiles};
-use crate::internal::Convert;
-
-impl Convert<MetricKey> for Metric {
-    fn convert(&self) -> MetricKey {
-        MetricKey::from(*self)
-    }
-}
-
-impl Convert<Metric> for MetricKey {
-    fn convert(&self) -> Metric {
-        self.nearest_released()
-    }
-}
 
 /// Declares methods of [`Metric`] that call the same method of [`MetricKey`].
 macro_rules! by_key {

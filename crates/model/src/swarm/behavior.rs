@@ -21,7 +21,7 @@ use self::replay::Replay;
 /// The optional configuration of models, bodies, sessions and admission control.
 #[derive(Clone, Debug, Default)]
 pub struct Behavior {
-    /// The models that agents call. With `None`, each step makes one call to the `[provider]`, if there is one.
+    /// The models that agents call. With `None`, each step makes one call to the scenario's step model, if it has one.
     pub models: Option<Models>,
     /// What agents do inside their steps.
     pub bodies: Option<Bodies>,

@@ -3,7 +3,8 @@
 //! [`Features`] determines which event loop runs, and whether the closed-form predictions apply. A new feature needs a
 //! variant of [`Feature`], and the compiler then requires an answer to both questions.
 
-use super::{Blueprint, FaultLaw, Gate, HeldResources, KnowledgeLaw, ProviderLaw, RecordLaw};
+use super::behavior::models::Models;
+use super::{Blueprint, FaultLaw, Gate, HeldResources, KnowledgeLaw, RecordLaw};
 
 /// An optional part of the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,8 +79,8 @@ pub struct Configuration<'a> {
     pub records: &'a [RecordLaw],
     /// How agents use outcomes.
     pub knowledge: Option<&'a KnowledgeLaw>,
-    /// The model provider.
-    pub provider: Option<&'a ProviderLaw>,
+    /// The model that a step without a body calls for its own duration.
+    pub step_model: Option<&'a Models>,
     /// The injected faults.
     pub faults: &'a [FaultLaw],
 }
@@ -91,7 +92,7 @@ pub struct Features(Vec<Feature>);
 impl Features {
     /// The features of a configuration. The caller adds those of the workload's arrivals with [`Features::with`].
     pub fn of(configuration: Configuration<'_>) -> Features {
-        let Configuration { blueprint, gates, kind_count, held, records, knowledge, provider, faults } =
+        let Configuration { blueprint, gates, kind_count, held, records, knowledge, step_model, faults } =
             configuration;
         let has_conflicts = records.iter().any(|record| record.notices_conflicts || record.cancels_waiting);
         Features::default()
@@ -103,8 +104,8 @@ impl Features {
             .with(Feature::Records, !records.is_empty())
             .with(Feature::RecordConflicts, has_conflicts)
             .with(Feature::Knowledge, knowledge.is_some())
-            .with(Feature::Provider, provider.is_some())
-            .with(Feature::CallFailures, provider.is_some_and(|provider| provider.mishaps.are_possible()))
+            .with(Feature::Provider, step_model.is_some())
+            .with(Feature::CallFailures, step_model.is_some_and(Models::have_failures))
             .with(Feature::Faults, !faults.is_empty())
     }
 

@@ -1,8 +1,15 @@
-//! The configuration of the model provider, and of the callers' timeouts and retries.
+//! The provider of version 0.1.0, which [`FabricParts`](super::FabricParts) still names, and the model that it stands
+//! for. The simulation knows only that model.
 
+use ceiling_core::internal::Renewal;
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
 use super::Retry;
+use super::behavior::models::{ModelConfig, Models, PROVIDER, ServerConfig};
+use super::behavior::quotas::{Accounting, Counted, Quota};
+use super::behavior::routes::{Balancing, Deployment, Route};
+use super::token_time::TokenLaw;
 
 /// The configuration of the model provider.
 #[derive(Clone, Debug)]
@@ -66,6 +73,66 @@ pub struct RateLimit {
 }
 
 impl ProviderLaw {
+    /// The one model that the provider stands for. Its calls take no time beyond that of their steps.
+    #[doc(hidden)]
+    pub fn to_models(&self) -> Models {
+        let quota = |counts, label: &str, limit: Option<RateLimit>| {
+            let (RateLimit { per_minute, burst }, period) = (limit?, SimDuration::from_ms(60_000));
+            Some(Quota {
+                name: format!("{PROVIDER} ({label})"),
+                key: format!("{PROVIDER}.{label}_per_minute"),
+                counts,
+                capacity: burst.into(),
+                renewal: Renewal::Continuous { amount: per_minute.into(), period },
+                allows_debt: true,
+            })
+        };
+        let tokens = quota(Counted::Tokens, "tokens", self.tokens);
+        let quotas: Vec<Quota> =
+            tokens.into_iter().chain(quota(Counted::Requests, "requests", self.requests)).collect();
+        let model = ModelConfig {
+            name: PROVIDER.to_owned(),
+            server: 0,
+            quotas: (0..quotas.len() as u16).collect(),
+            accounting: Accounting::PLAIN,
+            latency: TokenLaw { base_s: 0.0, per_output_s: 0.0, per_input_s: 0.0 },
+            latency_factor: None,
+            max_tokens: None,
+            prices: None,
+            cache: None,
+            breaker: None,
+            timeout: self.mishaps.timeout.clone(),
+            rejection_time: SimDuration::ZERO,
+            bills_failures: true,
+            finishes_abandoned: false,
+        };
+        let server = ServerConfig {
+            name: PROVIDER.to_owned(),
+            concurrency: self.concurrency,
+            slowdown: self.slowdown,
+            queue_capacity: self.queue_places,
+            retry_after: self.retry_after.clone(),
+            failure_ratio: self.mishaps.failure_ratio,
+            hang_ratio: self.mishaps.hang_ratio,
+            hosting: None,
+        };
+        let route = Route {
+            name: PROVIDER.to_owned(),
+            deployments: vec![Deployment { model: 0, weight: 1.0 }],
+            balancing: Balancing::Random,
+            retry: self.mishaps.retry.map(Into::into),
+            fallback: None,
+        };
+        Models {
+            list: vec![model],
+            servers: vec![server],
+            quotas,
+            routes: vec![route],
+            default_route: 0,
+            counts_offered_load: false,
+        }
+    }
+
     /// The number of calls at full speed that give the same throughput as a full batch.
     pub fn concurrency_at_full_speed(&self) -> Option<f64> {
         let calls = f64::from(self.concurrency?);

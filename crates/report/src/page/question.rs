@@ -82,8 +82,10 @@ impl Question {
                 Ok(json!({ "results": Shown::of_runs(&results), "digests": digests }))
             }
             Ask::Find => {
-                let found = study.find_ceilings().map_err(|error| error.to_string())?;
-                Ok(json!({ "results": Shown::from_search(&found.0) }))
+                let found = study
+                    .search_topologies(0..study.base().scenario.topologies.len(), &execution())
+                    .map_err(|error| error.to_string())?;
+                Ok(json!({ "results": Shown::from_search(&found) }))
             }
             Ask::Replay => replay(&study, self.topology),
             Ask::Plan => CapacityPlan::of(&study, &self.plan, &execution(), &|_| ())

@@ -38,7 +38,7 @@ pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
             tried.push(parameter.path.clone());
             let effect = parameter.variations.last().and_then(|variation| {
                 let headline_values = headline_values(
-                    &study.with_assignment(loaded, &variation.assignment)?,
+                    &study.with_assignment(loaded, &variation.assignment)?.scenario,
                     topology,
                     &mut event_count,
                 )?;

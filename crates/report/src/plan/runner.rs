@@ -163,7 +163,7 @@ impl<'a> Runner<'a> {
         } else if loaded.scenario.recording.is_some() && question.precision == default.precision.get() {
             question.precision = REPLAY_PRECISION;
         }
-        loaded.scenario.set_ceiling(question);
+        loaded.scenario.ceiling = question;
         let searched = self.axis.key.clone().map_or(Searched::Agents, Searched::Load);
         let row = self.study.search_with(find_ceiling, &loaded, self.topology, &searched, self.execution);
         Ok(row.map_err(StudyError::Search)?.found)

@@ -156,7 +156,8 @@ impl Dataset {
     }
 
     /// Parses CSV into a table of text columns.
-    pub(crate) fn of_csv(csv: &[u8]) -> Dataset {
+    #[doc(hidden)]
+    pub fn of_csv(csv: &[u8]) -> Dataset {
         let mut reader = csv::Reader::from_reader(csv);
         let names = reader.headers().cloned().unwrap_or_default();
         let rows = Rows::new(reader.records().flatten());

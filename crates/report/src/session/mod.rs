@@ -1,6 +1,5 @@
 //! Opens a scenario, runs it and returns typed results, for every front end. It prints nothing.
 
-mod ceilings;
 #[cfg(feature = "files")]
 mod files;
 #[cfg(feature = "files")]
@@ -10,7 +9,6 @@ mod search;
 mod study;
 pub(crate) mod variable;
 
-pub use ceilings::Ceilings;
 #[cfg(feature = "files")]
 pub use files::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 #[cfg(feature = "files")]

@@ -67,7 +67,7 @@ impl Study {
         let question = &question;
         let read = |key: &VariedKey, value: f64| {
             if self.loaded.combination_count() > 1 {
-                return self.with_assignment(loaded, &key.assignment(value));
+                return Some(self.with_assignment(loaded, &key.assignment(value))?.scenario);
             }
             let study =
                 self.with_sources(self.sources().clone().with_override(&key.assignment(value))).ok()?;

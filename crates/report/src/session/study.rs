@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use ceiling_core::kernel::TieOrder;
 use ceiling_scenario::document::{Mistakes, Sources};
-use ceiling_scenario::{ArrivalsFile, FilesIn, Loaded, LoadedSweep, Model};
+use ceiling_scenario::{ArrivalsFile, FilesIn, Loaded, LoadedSweep};
 use ceiling_study::experiment::{
     Execution, ExperimentError, FileHash, PlanError, SweepError, SweepPlan, Unobserved, execute_sweep,
 };
@@ -19,6 +20,7 @@ use super::Results;
 use crate::report::{CeilingStudy, Searched, TraceRecord};
 
 /// A loaded scenario that is ready to run.
+#[derive(Clone)]
 pub struct Study {
     /// The scenario's text and overrides.
     sources: Sources,
@@ -27,16 +29,12 @@ pub struct Study {
     /// Locates the files that the scenario refers to.
     input_files: FilesIn,
     /// The scenario at every combination of its sweep.
-    #[doc(hidden)]
-    pub loaded: LoadedSweep,
+    pub loaded: Arc<LoadedSweep>,
     /// The traces that the scenario replays, without duplicates. Only a sweep can have more than one.
-    #[doc(hidden)]
     pub traces: Vec<TraceRecord>,
     /// The hashes of all input files, over all combinations.
-    #[doc(hidden)]
     pub files: Vec<FileHash>,
     /// The number of failed calls in each trace that has any. Failed calls are skipped and create no tasks.
-    #[doc(hidden)]
     pub calls_failed: BTreeMap<String, u64>,
 }
 
@@ -106,13 +104,12 @@ impl Study {
     ///
     /// # Errors
     /// Fails if the scenario is invalid.
-    #[doc(hidden)]
     pub fn with_files(sources: Sources, path: &Path, files: FilesIn) -> Result<Study, StudyError> {
         let stem = path.file_stem().map_or_else(|| "scenario".into(), |stem| stem.to_string_lossy());
         let input_files = files.clone();
         let (tables, calls_failed) = (files.tables_read(), files.calls_failed());
         let loaded = LoadedSweep::from_sources(sources.clone(), &stem, files);
-        let loaded = loaded.map_err(StudyError::Mistakes)?;
+        let loaded = Arc::new(loaded.map_err(StudyError::Mistakes)?);
         let (mut traces, mut files) = (Vec::new(), Vec::new());
         files.extend(tables.hashes().into_iter().map(|(name, blake3)| FileHash { name, blake3 }));
         for file in loaded.traces() {
@@ -148,7 +145,6 @@ impl Study {
     ///
     /// # Errors
     /// If a run fails.
-    #[doc(hidden)]
     pub fn search_topologies(
         &self,
         topologies: impl IntoIterator<Item = usize>,
@@ -166,22 +162,19 @@ impl Study {
     ///
     /// # Errors
     /// Fails if an input file has changed since the study was loaded.
-    #[doc(hidden)]
     pub fn at(&self, combination: usize) -> Result<Study, StudyError> {
         let loaded = self.loaded.combination(combination);
         self.with_sources(self.resolved(&loaded).unwrap_or_else(|| self.sources.clone()))
     }
 
     /// Applies one more override to `loaded`, a combination of this study. Returns `None` if the result is invalid.
-    #[doc(hidden)]
-    pub fn with_assignment(&self, loaded: &Loaded, assignment: &str) -> Option<Model> {
+    pub fn with_assignment(&self, loaded: &Loaded, assignment: &str) -> Option<Loaded> {
         // Drop the checks, which may refer to agent counts and sweep values that this combination does not have.
         let mut without_checks = loaded.clone();
         without_checks.file.expect.clear();
         without_checks.file.claim.clear();
         let sources = self.resolved(&without_checks)?.with_override(assignment);
-        let varied = Loaded::from_sources(sources, &loaded.scenario.name, &mut self.input_files.clone());
-        varied.ok().map(|varied| varied.scenario)
+        Loaded::from_sources(sources, &loaded.scenario.name, &mut self.input_files.clone()).ok()
     }
 
     /// Serializes a resolved scenario. The resolved form names its trace without a directory, so this restores the
@@ -196,13 +189,11 @@ impl Study {
     }
 
     /// The scenario's text and overrides.
-    #[doc(hidden)]
     pub fn sources(&self) -> &Sources {
         &self.sources
     }
 
     /// The scenario's path, which is nominal if it was loaded from text.
-    #[doc(hidden)]
     pub fn path(&self) -> &Path {
         &self.path
     }
@@ -215,37 +206,31 @@ impl Study {
     }
 
     /// Resolves a file name in the scenario to a path.
-    #[doc(hidden)]
     pub fn place(&self, file: &str) -> PathBuf {
         self.input_files.place(file)
     }
 
     /// The scenario at every combination of its sweep.
-    #[doc(hidden)]
     pub fn loaded(&self) -> &LoadedSweep {
         &self.loaded
     }
 
     /// The scenario with the first value of each swept key.
-    #[doc(hidden)]
     pub fn base(&self) -> &Loaded {
         self.loaded.base()
     }
 
     /// The traces that the scenario replays.
-    #[doc(hidden)]
     pub fn traces(&self) -> &[TraceRecord] {
         &self.traces
     }
 
     /// The hashes of all input files.
-    #[doc(hidden)]
     pub fn files(&self) -> &[FileHash] {
         &self.files
     }
 
     /// The number of failed calls in each trace that has any.
-    #[doc(hidden)]
     pub fn calls_failed(&self) -> &BTreeMap<String, u64> {
         &self.calls_failed
     }

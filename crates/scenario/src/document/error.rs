@@ -121,7 +121,8 @@ impl Mistakes {
     }
 
     /// Sorts the errors and removes duplicates. Returns `None` if the list is empty.
-    pub(crate) fn sorted(sources: Sources, mut list: Vec<Mistake>) -> Option<Self> {
+    #[doc(hidden)]
+    pub fn sorted(sources: Sources, mut list: Vec<Mistake>) -> Option<Self> {
         list.sort_by_key(Mistake::order);
         let mut distinct: Vec<Mistake> = Vec::new();
         for error in list {

@@ -12,8 +12,7 @@ mod routes;
 mod sessions;
 mod steps;
 
-use ceiling_model::internal::Behavior;
-use ceiling_model::swarm::ProviderLaw;
+use ceiling_model::internal::{Behavior, Models};
 use ceiling_model::workload::WorkloadPlan;
 
 use crate::document::suggest::remedy;
@@ -42,7 +41,7 @@ pub(super) struct Workload<'a> {
 /// Builds the behavior, and adds the steps of subagents to the workload. Returns `None` if an error prevents that.
 pub(super) fn behavior(
     file: &ScenarioFile,
-    provider: Option<&ProviderLaw>,
+    provider: Option<&Models>,
     workload: Option<Workload<'_>>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,

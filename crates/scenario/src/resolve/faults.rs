@@ -7,13 +7,13 @@ use ceiling_model::coordination::CoordinationVisitor;
 use ceiling_model::swarm::{Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 
 use super::samplers::with_samplers;
+use crate::Topology;
 use crate::document::suggest::remedy;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::file::fault::FaultFile;
 use crate::file::model::ModelFile;
 use crate::files::ScenarioFiles;
-use crate::scenario::Topology;
 
 /// Validates the faults and returns the valid ones.
 pub(crate) fn faults(

@@ -4,6 +4,7 @@ use std::num::{NonZeroU16, NonZeroU32};
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
+use ceiling_model::internal::Models;
 use ceiling_model::swarm::{CallMishaps, CallRetry, ProviderLaw, RateLimit, Retry};
 use ceiling_model::workload::WorkloadPlan;
 
@@ -15,12 +16,12 @@ use crate::file::workload::ArrivalsFile;
 use crate::files::ScenarioFiles;
 
 /// Validates the provider. Returns `None` if the scenario has none.
-pub(crate) fn provider(
+pub(crate) fn step_model(
     scenario: &ScenarioFile,
     workload: Option<&WorkloadPlan>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
-) -> Option<ProviderLaw> {
+) -> Option<Models> {
     let file = scenario.provider.as_ref()?;
     let mut reject = |key: &str, message: &str, help: &str| {
         let at = if key.is_empty() { "provider".to_owned() } else { format!("provider.{key}") };
@@ -64,7 +65,7 @@ pub(crate) fn provider(
         let error = Mistake::new("`retry_after` must be above zero").at("provider.retry_after");
         findings.report(error.help("use a duration such as \"1 s\""));
     }
-    Some(ProviderLaw {
+    let provider = ProviderLaw {
         mishaps: mishaps(scenario, file, findings, files),
         concurrency: file.concurrency.map(NonZeroU32::get),
         slowdown: file.slowdown.get(),
@@ -72,7 +73,8 @@ pub(crate) fn provider(
         tokens: limit(file.tokens_per_minute, file.burst_tokens),
         requests: limit(file.requests_per_minute, file.burst_requests),
         retry_after,
-    })
+    };
+    Some(provider.to_models())
 }
 
 /// Validates the failure rates, the timeout and the retry policy of model calls.

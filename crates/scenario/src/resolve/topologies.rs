@@ -7,10 +7,10 @@ use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::swarm::{Assignment, ContextFlow, Retry, Transport};
 
 use super::samplers::with_samplers;
+use crate::Topology;
 use crate::document::{Findings, Mistake};
 use crate::file::{ScenarioFile, TopologyFile, TransportFile};
 use crate::files::ScenarioFiles;
-use crate::scenario::Topology;
 
 pub(super) fn check_names(topologies: &[TopologyFile], findings: &mut Findings) {
     if topologies.is_empty() && !findings.is_doubtful("topology") {

@@ -28,8 +28,6 @@ pub struct LoadedSweep {
     /// The files that the scenario refers to, and their cache.
     files: Mutex<(Box<dyn ScenarioFiles + Send>, FileCache)>,
     checked: Checked,
-    /// The first combination in the types of version 0.1.0, computed on first use.
-    pub(crate) released_first: std::sync::OnceLock<crate::released::Loaded>,
 }
 
 /// The result of validating a scenario with all its combinations.
@@ -63,13 +61,7 @@ impl LoadedSweep {
         let mut cached = CachedFiles { files: &mut files, cache: &mut cache };
         let checked = check_document(&document, default_name, &mut cached)?;
         let files: Mutex<(Box<dyn ScenarioFiles + Send>, FileCache)> = Mutex::new((Box::new(files), cache));
-        Ok(LoadedSweep {
-            document,
-            default_name: default_name.to_owned(),
-            files,
-            checked,
-            released_first: std::sync::OnceLock::new(),
-        })
+        Ok(LoadedSweep { document, default_name: default_name.to_owned(), files, checked })
     }
 
     /// Returns the `[sweep]` table as written, if the scenario has one.

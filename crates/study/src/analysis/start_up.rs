@@ -12,7 +12,7 @@ use std::f64::consts::PI;
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Scenario;
+use ceiling_scenario::Model;
 use libm::exp;
 
 /// The time constant with which a queue fills, in mean waits. This is about the value for M/M/1 at a load of 0.8.
@@ -36,7 +36,7 @@ pub fn start_up_bias(run: &RunSummary, closes_s: f64) -> Option<f64> {
 
 /// Returns the missing fraction of the work in progress between `opens_s` and `closes_s`, for the worst step or kind of
 /// work. It uses the scenario's distributions, whose tails are longer than a short run reveals.
-pub fn work_bias(scenario: &Scenario, opens_s: f64, closes_s: f64) -> f64 {
+pub fn work_bias(scenario: &Model, opens_s: f64, closes_s: f64) -> f64 {
     let missing = scenario.workload.decided().map(|config| {
         let tail_probabilities =
             std::iter::successors(Some(1.0), |above| Some(above * CLASS_RATIO)).take(CLASS_COUNT);
@@ -71,7 +71,7 @@ impl StartUp {
     }
 
     /// Returns the relative error of utilizations measured between `opens_s` and `closes_s` in a run of `scenario`.
-    pub fn bias(&self, scenario: &Scenario, opens_s: f64, closes_s: f64) -> f64 {
+    pub fn bias(&self, scenario: &Model, opens_s: f64, closes_s: f64) -> f64 {
         let further_s = match &scenario.workload.arrivals {
             ArrivalPlan::Closed { think, .. } => {
                 self.synchronization_error_s(think.mean(), think.cv(), opens_s)

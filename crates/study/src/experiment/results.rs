@@ -1,6 +1,6 @@
 //! The results of runs and cells, and estimates over their replicates.
 
-use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus, RunSummary};
+use ceiling_core::metrics::{Metric, MetricKey, ResourceLoad, RunStatus, RunSummary};
 
 use super::Cell;
 use crate::analysis::{Estimate, Part, Pooled};
@@ -23,6 +23,18 @@ pub struct CellResult {
     pub cell: Cell,
     /// Its runs, by replicate.
     pub runs: Vec<RunResult>,
+}
+
+/// The methods of version 0.1.0, which take a [`Metric`].
+#[doc(hidden)]
+impl CellResult {
+    pub fn estimate(&self, metric: Metric) -> Option<Estimate> {
+        self.estimate_of(metric.into())
+    }
+
+    pub fn figures(&self, metric: Metric) -> Vec<f64> {
+        self.values_of(metric.into())
+    }
 }
 
 impl CellResult {

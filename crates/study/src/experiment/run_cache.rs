@@ -113,7 +113,7 @@ impl CacheKeys {
                 model.question.clear();
                 model.agent_counts.clear();
                 model.replicate_count = 0;
-                model.set_ceiling(NO_QUESTION);
+                model.ceiling = NO_QUESTION;
                 model.topologies = vec![Topology { name: String::new(), ..topology.clone() }];
             });
             let mut hasher = Hasher::new();

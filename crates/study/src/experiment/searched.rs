@@ -19,6 +19,11 @@ use crate::analysis::{Estimate, Side};
 pub struct Searched(BTreeMap<(usize, usize), Evidence>);
 
 impl Searched {
+    /// All evidence, by the indices of its check and its combination.
+    pub fn all(&self) -> &BTreeMap<(usize, usize), Evidence> {
+        &self.0
+    }
+
     /// Runs the searches for all checks whose topologies are in `plan`.
     ///
     /// # Errors

@@ -28,7 +28,7 @@ impl Trial {
     ///
     /// # Errors
     /// Returns an error if a run fails.
-    pub(crate) fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Trial, RunError> {
+    pub fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Trial, RunError> {
         // A scenario that runs until done has no known duration, so it must be run in full.
         let mut ratio = if scenario.lasts_until_done() { 1.0 } else { RATIO_MIN };
         loop {

@@ -6,9 +6,9 @@ use ceiling_core::random::Sampler;
 use ceiling_serving::FleetConfig;
 
 use super::quotas::{Accounting, Counted, Quota};
-use super::routes::{Balancing, BreakerConfig, Deployment, Route};
+use super::routes::{BreakerConfig, Route};
 use crate::swarm::token_time::TokenLaw;
-use crate::swarm::{Discipline, ProviderLaw, RateLimit, StationShape};
+use crate::swarm::{Discipline, StationShape};
 
 /// The name of the model, server and route that `[provider]` stands for.
 pub const PROVIDER: &str = "provider";
@@ -105,62 +105,11 @@ pub struct CacheConfig {
 }
 
 impl Models {
-    /// The one model that `[provider]` stands for.
-    pub fn of_provider(provider: &ProviderLaw, latency: TokenLaw) -> Models {
-        let quota = |counts, label: &str, limit: Option<RateLimit>| {
-            let (RateLimit { per_minute, burst }, period) = (limit?, SimDuration::from_ms(60_000));
-            Some(Quota {
-                name: format!("{PROVIDER} ({label})"),
-                key: format!("{PROVIDER}.{label}_per_minute"),
-                counts,
-                capacity: burst.into(),
-                renewal: Renewal::Continuous { amount: per_minute.into(), period },
-                allows_debt: true,
-            })
-        };
-        let tokens = quota(Counted::Tokens, "tokens", provider.tokens);
-        let quotas: Vec<Quota> =
-            tokens.into_iter().chain(quota(Counted::Requests, "requests", provider.requests)).collect();
-        let model = ModelConfig {
-            name: PROVIDER.to_owned(),
-            server: 0,
-            quotas: (0..quotas.len() as u16).collect(),
-            accounting: Accounting::PLAIN,
-            latency,
-            latency_factor: None,
-            max_tokens: None,
-            prices: None,
-            cache: None,
-            breaker: None,
-            timeout: provider.mishaps.timeout.clone(),
-            rejection_time: SimDuration::ZERO,
-            bills_failures: true,
-            finishes_abandoned: false,
-        };
-        let server = ServerConfig {
-            name: PROVIDER.to_owned(),
-            concurrency: provider.concurrency,
-            slowdown: provider.slowdown,
-            queue_capacity: provider.queue_places,
-            retry_after: provider.retry_after.clone(),
-            failure_ratio: provider.mishaps.failure_ratio,
-            hang_ratio: provider.mishaps.hang_ratio,
-            hosting: None,
-        };
-        let route = Route {
-            name: PROVIDER.to_owned(),
-            deployments: vec![Deployment { model: 0, weight: 1.0 }],
-            balancing: Balancing::Random,
-            retry: provider.mishaps.retry.map(Into::into),
-            fallback: None,
-        };
-        Models {
-            list: vec![model],
-            servers: vec![server],
-            quotas,
-            routes: vec![route],
-            default_route: 0,
-            counts_offered_load: false,
+    /// The amount per minute that the first continuous quota on `counts` allows.
+    pub fn allowed_per_minute(&self, counts: Counted) -> Option<f64> {
+        match self.quotas.iter().find(|quota| quota.counts == counts)?.renewal {
+            Renewal::Continuous { amount, period } => Some(amount as f64 * (60.0 / period.as_s())),
+            Renewal::FixedWindow(_) | Renewal::Never => None,
         }
     }
 

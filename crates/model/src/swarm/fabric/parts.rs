@@ -27,7 +27,6 @@ use crate::swarm::state::conversations::Conversations;
 use crate::swarm::state::stations::Stations;
 use crate::swarm::state::workflow::Workflows;
 use crate::swarm::task::Tasks;
-use crate::swarm::token_time::TokenLaw;
 use crate::swarm::transport::Wire;
 use crate::swarm::{
     Assignment, Blueprint, ContextFlow, Costs, FaultEffect, FaultLaw, Gate, HeldResources, KnowledgeLaw,
@@ -77,7 +76,7 @@ pub struct FabricParts<P: Ports> {
 }
 
 impl<P: Ports> FabricParts<P> {
-    fn features(&self) -> Features {
+    fn features(&self, step_model: Option<&Models>) -> Features {
         Features::of(Configuration {
             blueprint: &self.blueprint,
             gates: &self.gates,
@@ -85,7 +84,7 @@ impl<P: Ports> FabricParts<P> {
             held: &self.held,
             records: &self.records,
             knowledge: self.knowledge.as_ref(),
-            provider: self.provider.as_ref(),
+            step_model,
             faults: &self.faults,
         })
     }
@@ -95,17 +94,23 @@ impl<P: Ports> Fabric<P> {
     /// A simulation at time zero, without any task.
     #[doc(hidden)]
     pub fn new(parts: FabricParts<P>, settings: RunSettings) -> Self {
-        Fabric::with_behavior(parts, Behavior::default(), settings)
+        let step_model = parts.provider.as_ref().map(ProviderLaw::to_models);
+        Fabric::with_behavior(parts, step_model, Behavior::default(), settings)
     }
 
-    /// Like [`Fabric::new`], with named models, bodies, sessions or admission control.
+    /// Like [`Fabric::new`], with named models, bodies, sessions or admission control. Without named models, each step
+    /// calls `step_model`, which replaces `parts.provider`.
     #[doc(hidden)]
-    pub fn with_behavior(parts: FabricParts<P>, behavior: Behavior, settings: RunSettings) -> Self {
-        let features = parts.features().with(Feature::Behavior, !behavior.is_empty());
+    pub fn with_behavior(
+        parts: FabricParts<P>,
+        step_model: Option<Models>,
+        behavior: Behavior,
+        settings: RunSettings,
+    ) -> Self {
+        let features = parts.features(step_model.as_ref()).with(Feature::Behavior, !behavior.is_empty());
         let Behavior { models, bodies, sessions, admission } = behavior;
         let plain_call = if models.is_some() { PlainCall::TimedByModel } else { PlainCall::TimedByStep };
-        let no_latency = TokenLaw { base_s: 0.0, per_output_s: 0.0, per_input_s: 0.0 };
-        let models = models.or_else(|| Some(Models::of_provider(parts.provider.as_ref()?, no_latency)));
+        let models = models.or(step_model);
         let conversations = Conversations::new(models.as_ref().map_or(0, cached_model_count));
         let body_list = bodies.as_ref().map_or(&[][..], |bodies| &bodies.list);
         let (body_count, has_sessions) =

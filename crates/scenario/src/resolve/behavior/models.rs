@@ -27,7 +27,7 @@ const CACHE_LIFETIME: SimDuration = SimDuration::from_ms(300_000);
 
 /// Builds the models. Returns `Some(None)` if the scenario needs none besides its `[provider]`, and `None` if an error
 /// prevents them.
-pub(super) fn models(context: &mut Context<'_>, provider: Option<&ProviderLaw>) -> Option<Option<Models>> {
+pub(super) fn models(context: &mut Context<'_>, provider: Option<&Models>) -> Option<Option<Models>> {
     let file = context.file;
     if !file.has_own_calls() && file.route.is_empty() && file.quota.is_empty() {
         return Some(None);
@@ -58,7 +58,7 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&ProviderLaw>) 
             model.server = models.servers.len() as u16;
             let mut own = server(context, &path, written, model.timeout.is_some());
             // In a recording, the provider's concurrency also limits each self-hosted model that has no limit of its own.
-            let of_provider = provider.and_then(|provider| provider.concurrency);
+            let of_provider = provider.and_then(|provider| provider.servers[0].concurrency);
             own.concurrency = own.concurrency.or(of_provider.filter(|_| written.is_capped_by_provider(file)));
             models.servers.push(own);
             // For a recording, the provider's quotas count the calls of all models.
@@ -97,7 +97,7 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&ProviderLaw>) 
 }
 
 /// The model that `[provider]` stands for. Without that table, it has no limits.
-fn shorthand(context: &mut Context<'_>, provider: Option<&ProviderLaw>) -> Models {
+fn shorthand(context: &mut Context<'_>, provider: Option<&Models>) -> Models {
     let unlimited = ProviderLaw {
         concurrency: None,
         slowdown: 0.0,
@@ -107,8 +107,8 @@ fn shorthand(context: &mut Context<'_>, provider: Option<&ProviderLaw>) -> Model
         retry_after: context.sampler(PROVIDER, "retry_after", &RETRY_AFTER),
         mishaps: CallMishaps::default(),
     };
-    let mut models =
-        Models::of_provider(provider.unwrap_or(&unlimited), token_law(&context.file.workload.tokens));
+    let mut models = provider.cloned().unwrap_or_else(|| unlimited.to_models());
+    models.list[0].latency = token_law(&context.file.workload.tokens);
     models.list[0].prices = prices(context, "workload.prices", default_prices(context.file), [None, None]);
     models
 }

@@ -15,7 +15,7 @@ mod slowdown;
 mod stations;
 
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{Scenario, Topology};
+use ceiling_scenario::{Model, Topology};
 
 pub(super) use self::client::Mix;
 pub use self::known_load::{KnownLoad, known_loads};
@@ -37,7 +37,7 @@ pub struct Prediction {
 
 /// Returns the prediction for `topology` at `agent_count` agents, or `None` if no closed form applies or there is no
 /// steady state.
-pub fn predict(scenario: &Scenario, topology: &Topology, agent_count: u32) -> Option<Prediction> {
+pub fn predict(scenario: &Model, topology: &Topology, agent_count: u32) -> Option<Prediction> {
     let Approximation { prediction, is_accurate } =
         approximation(scenario, topology, agent_count, Mix::Dealt(agent_count))?;
     is_accurate.then_some(prediction)
@@ -53,13 +53,13 @@ pub(super) struct Approximation {
 
 /// Returns the closed-form prediction, even if it is inaccurate.
 pub(super) fn approximation(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: &Topology,
     agent_count: u32,
     mix: Mix,
 ) -> Option<Approximation> {
     // Message loss with retries, and two stations in series, have no closed form here.
-    if !queues_only_at_stations(scenario, topology, agent_count) || scenario.provider.is_some() {
+    if !queues_only_at_stations(scenario, topology, agent_count) || scenario.step_model.is_some() {
         return None;
     }
     // Agents with correlated step durations reach a hub in bursts.

@@ -2,33 +2,33 @@
 
 use ceiling_model::coordination::{Bottleneck, CoordinationVisitor};
 use ceiling_model::swarm::Coordination;
-use ceiling_scenario::{Scenario, Topology};
+use ceiling_scenario::{Model, Topology};
 use ceiling_sim::replicate_seed;
 
 /// The stations of a plane in one run.
 pub(super) type RunStations = Vec<Bottleneck>;
 
 /// Returns `true` if tasks only queue at the plane's stations, and no message is lost or rejected.
-pub(super) fn queues_only_at_stations(scenario: &Scenario, topology: &Topology, agent_count: u32) -> bool {
+pub(super) fn queues_only_at_stations(scenario: &Model, topology: &Topology, agent_count: u32) -> bool {
     let can_reject = topology.coordination.accept(HasBoundedQueue { agent_count });
     has_only_simple_tasks(scenario) && topology.transport.loss_ratio <= 0.0 && !can_reject
 }
 
 /// Returns `true` if every workflow is a single step that is solved from scratch, in an undisturbed scenario. The
 /// closed forms do not cover multi-step workflows, or problems, whose duration depends on what agents know.
-pub(super) fn has_only_simple_tasks(scenario: &Scenario) -> bool {
+pub(super) fn has_only_simple_tasks(scenario: &Model) -> bool {
     scenario.knowledge.is_none() && scenario.workload.blueprint.is_a_task_alone() && is_undisturbed(scenario)
 }
 
 /// Returns `true` if the load is constant and all work runs exactly once. A scenario without an event budget was
 /// converted from a model whose behavior it cannot hold, so its load is unknown.
-pub(super) fn is_undisturbed(scenario: &Scenario) -> bool {
+pub(super) fn is_undisturbed(scenario: &Model) -> bool {
     scenario.is_undisturbed() && scenario.budget.events > 0
 }
 
 /// Returns the bottleneck station of each run, or a single entry if all runs have the same one.
 pub(super) fn bottlenecks(
-    scenario: &Scenario,
+    scenario: &Model,
     topology: &Topology,
     agent_count: u32,
 ) -> Option<Vec<Bottleneck>> {
@@ -38,11 +38,7 @@ pub(super) fn bottlenecks(
 }
 
 /// Returns the candidate bottleneck stations of each run.
-pub(super) fn stations(
-    scenario: &Scenario,
-    topology: &Topology,
-    agent_count: u32,
-) -> Option<Vec<RunStations>> {
+pub(super) fn stations(scenario: &Model, topology: &Topology, agent_count: u32) -> Option<Vec<RunStations>> {
     let source = scenario.workload.arrivals.source(agent_count);
     let for_seed = |seed| {
         let stations = topology.coordination.stations(&scenario.costs, source, agent_count, seed);
@@ -51,7 +47,7 @@ pub(super) fn stations(
     per_run(scenario, for_seed)
 }
 
-fn per_run<T: PartialEq>(scenario: &Scenario, for_seed: impl Fn(u64) -> Option<T>) -> Option<Vec<T>> {
+fn per_run<T: PartialEq>(scenario: &Model, for_seed: impl Fn(u64) -> Option<T>) -> Option<Vec<T>> {
     if !has_only_simple_tasks(scenario) {
         return None;
     }

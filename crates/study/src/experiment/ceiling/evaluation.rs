@@ -33,7 +33,7 @@ impl Evaluation {
 
     /// Returns the end of the measurement window in seconds. The search may have chosen a different one from the
     /// scenario's.
-    pub fn closes_s(&self, scenario: &ceiling_scenario::Scenario) -> f64 {
+    pub fn closes_s(&self, scenario: &ceiling_scenario::Model) -> f64 {
         let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
         chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
     }

@@ -333,7 +333,7 @@ impl LengthChoice<'_> {
             FaultSchedule::Once { .. } => 0.0,
         });
         let has_quotas = scenario.behavior.models.as_ref().is_some_and(|models| !models.quotas.is_empty());
-        let provider_s = (scenario.provider.is_some() || has_quotas).then_some(PROVIDER_WARM_UP_S);
+        let provider_s = (scenario.step_model.is_some() || has_quotas).then_some(PROVIDER_WARM_UP_S);
         let memory_s = scenario.knowledge.as_ref().and(scenario.horizon.warm_up).map(SimDuration::as_s);
         repairs_s.chain(provider_s).chain(memory_s).fold(CYCLE_COUNT_MIN * (latency_s + think_s), f64::max)
     }

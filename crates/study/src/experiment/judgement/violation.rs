@@ -154,7 +154,7 @@ fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     sample.missing_measurement().filter(|doubt| *doubt == Doubt::TooShort)?;
     let workload = &sample.scenario.workload;
     let workflow_s = think_s(sample) + workflow_s_max(sample);
-    let timeout = sample.scenario.provider.as_ref().and_then(|provider| provider.mishaps.timeout.as_ref());
+    let timeout = sample.scenario.step_model.as_ref().and_then(|model| model.list[0].timeout.as_ref());
     // With bodies or named models, a step is not one call to the provider.
     let timeout = timeout.filter(|_| sample.scenario.behavior.models.is_none());
     let timeout_s = timeout.map(Sampler::mean).filter(|timeout_s| *timeout_s <= workload.step_s_max());
@@ -179,8 +179,8 @@ fn think_s(sample: Sample<'_>) -> f64 {
 /// because waiting clients submit no more work and no queue grows.
 fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     let scenario = sample.scenario;
-    let calls_can_fail = scenario.provider.as_ref().is_some_and(|provider| provider.mishaps.are_possible())
-        || scenario.behavior.models.as_ref().is_some_and(Models::have_failures);
+    let calls_can_fail =
+        scenario.step_model.iter().chain(&scenario.behavior.models).any(Models::have_failures);
     let has_priorities = scenario.workload.kinds.0.iter().any(|kind| kind.priority != 0);
     // Without faults, call failures or priorities, slow work is just the tail of its distribution.
     if scenario.faults.is_empty() && !calls_can_fail && !has_priorities {

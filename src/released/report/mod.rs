@@ -1,23 +1,43 @@
 //! Tables, files and charts for the result types of version 0.1.0.
 
-use ceiling_core::internal::Convert;
-pub use ceiling_report::released::{
-    CeilingRow, CeilingStudy, CrossoverRow, DatasetOf, Judged, RecordsOf, Study, SweepStudy, TestedScenario,
+mod ceilings;
+mod study;
+
+pub use self::ceilings::{
+    CeilingRow, CeilingStudy, Coverage, CrossoverRow, Searched, Trial, coverage_csv, coverage_table,
 };
+pub use self::study::{CellList, DatasetOf, Judged, RecordsOf, Study, SweepStudy, TestedScenario};
 use ceiling_report::report as current;
 #[cfg(feature = "charts")]
 use ceiling_report::report::charts::ChartError;
-pub use ceiling_report::report::*;
+pub use ceiling_report::report::{
+    Annotation, CLAIMS_TITLE, Column, Dataset, Derived, ForeignFile, OpenedStore, Opening, Origin,
+    OutputError, OutputFile, OutputFolder, Program, ReadStore, ResultFolder, ResultsError, RunStore,
+    Severity, Sort, SpanNames, StoreError, Stranger, TraceRecord, Values, append_to_file, byte_count,
+    latency_part_names, new_file_in, perfetto_json, reason, recorded_studies, result_folders, spans_jsonl,
+    trace_entries, trace_table, with_combination, with_text, write_file,
+};
 use serde_json::Value;
 
+use super::Released;
 use super::analysis::{Comparison, Precision};
 use super::experiment::Sensitivity;
+
+#[cfg(feature = "charts")]
+pub mod charts {
+    pub use ceiling_report::report::charts::{
+        Arrangement, Axis, Bar, BarPanel, BarRow, Body, CellMark, Chart, ChartError, Colour, Guide, Heading,
+        Heights, IntervalBar, IntervalBars, Key, LineChart, MapCell, MapChart, MapPanel, Measure, Panel,
+        Part, Point, Reach, Reading, Region, Rgb, Sample, Scale, Series, Size, StackedBars, Stroke, Timeline,
+        Unit, lacking_letters, render_png, render_svg, worded,
+    };
+}
 
 /// Declares wrappers that convert their first argument, and those after the `;`.
 macro_rules! wrappers {
     ($first:ty { $(fn $name:ident($($same:ident: $same_type:ty),* $(; $other:ident: $other_type:ty)?) -> $result:ty;)* }) => {$(
         pub fn $name(study: &$first, $($same: $same_type,)* $($other: $other_type)?) -> $result {
-            study.with_current(|study| current::$name(study, $($same,)* $(&$other.convert())?))
+            study.with_current(|study| current::$name(study, $($same,)* $(&$other.to_vec().to_current())?))
         }
     )*};
 }
@@ -99,25 +119,25 @@ pub fn comparison_annotations(
     comparison: &Comparison,
     locate: impl Fn(&str, &str) -> Option<(String, usize)>,
 ) -> Vec<Annotation> {
-    current::comparison_annotations(&comparison.convert(), locate)
+    current::comparison_annotations(&comparison.to_current(), locate)
 }
 
 pub fn comparison_json(comparison: &Comparison) -> String {
-    current::comparison_json(&comparison.convert())
+    current::comparison_json(&comparison.to_current())
 }
 
 pub fn comparison_junit(comparison: &Comparison) -> String {
-    current::comparison_junit(&comparison.convert())
+    current::comparison_junit(&comparison.to_current())
 }
 
 pub fn comparison_lacking(comparison: &Comparison) -> String {
-    current::comparison_lacking(&comparison.convert())
+    current::comparison_lacking(&comparison.to_current())
 }
 
 pub fn comparison_markdown(comparison: &Comparison, bytes_max: usize) -> String {
-    current::comparison_markdown(&comparison.convert(), bytes_max)
+    current::comparison_markdown(&comparison.to_current(), bytes_max)
 }
 
 pub fn comparison_table(comparison: &Comparison) -> String {
-    current::comparison_table(&comparison.convert())
+    current::comparison_table(&comparison.to_current())
 }

@@ -1,17 +1,26 @@
 //! Replicated runs and searches of a `Scenario`.
 
+mod plan;
+mod search;
+
 use std::ops::{Range, RangeInclusive};
 
-use ceiling_core::internal::Convert;
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::Metric;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment as current;
-pub use ceiling_study::experiment::*;
-pub use ceiling_study::released::experiment::{
-    Criterion, FoundBeside, FoundCeiling, Plan, Sensitivity, Tried, VariedScenario,
+pub use ceiling_study::experiment::{
+    Cell, CellResult, Clock, Ending, Execution, ExperimentError, FileHash, FoundCrossover, Keeper, Keeping,
+    Key, MemoryCache, Observer, Piece, PlanError, RunCache, RunResult, SOURCES_BLAKE3, SizeVerdict,
+    SweepCell, SweepError, TIMELINE_COMBINATIONS_MAX, Unobserved, decoded_run, forecast_ns, fullest_resource,
 };
+pub use plan::{
+    Evidence, Plan, Portion, Searched, SweepPlan, Trial, Trials, execute_cell, execute_portion,
+    execute_sweep, missing_portions,
+};
+pub use search::{Criterion, Evaluation, FoundBeside, FoundCeiling, Sensitivity, Tried, VariedScenario};
 
+use super::Released;
 use super::scenario::{CeilingQuestion, Parameter, Scenario, Variation};
 
 type Outcome<T> = Result<T, ExperimentError>;
@@ -46,7 +55,7 @@ pub fn find_ceiling(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    Ok(current::find_ceiling(&scenario.convert(), topology, &question.convert(), execution)?.convert())
+    released(current::find_ceiling(&scenario.to_current(), topology, &question.to_current(), execution))
 }
 
 pub fn find_ceiling_and_law(
@@ -55,8 +64,12 @@ pub fn find_ceiling_and_law(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    Ok(current::find_ceiling_and_law(&scenario.convert(), topology, &question.convert(), execution)?
-        .convert())
+    released(current::find_ceiling_and_law(
+        &scenario.to_current(),
+        topology,
+        &question.to_current(),
+        execution,
+    ))
 }
 
 pub fn find_ceiling_beside(
@@ -66,14 +79,13 @@ pub fn find_ceiling_beside(
     known: &FoundCeiling,
     execution: &Execution<'_>,
 ) -> Outcome<FoundBeside> {
-    Ok(current::find_ceiling_beside(
-        &scenario.convert(),
+    released(current::find_ceiling_beside(
+        &scenario.to_current(),
         topology,
-        &question.convert(),
-        &known.convert(),
+        &question.to_current(),
+        &known.to_current(),
         execution,
-    )?
-    .convert())
+    ))
 }
 
 pub fn find_enough_agents(
@@ -83,8 +95,13 @@ pub fn find_enough_agents(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    Ok(current::find_enough_agents(&scenario.convert(), topology, ends, &question.convert(), execution)?
-        .convert())
+    released(current::find_enough_agents(
+        &scenario.to_current(),
+        topology,
+        ends,
+        &question.to_current(),
+        execution,
+    ))
 }
 
 pub fn find_load(
@@ -93,9 +110,9 @@ pub fn find_load(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    Ok(varied
-        .with_current(|varied| current::find_load(varied, start, &question.convert(), execution))?
-        .convert())
+    released(
+        varied.with_current(|varied| current::find_load(varied, start, &question.to_current(), execution)),
+    )
 }
 
 pub fn find_need(
@@ -104,9 +121,9 @@ pub fn find_need(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    Ok(varied
-        .with_current(|varied| current::find_need(varied, ends, &question.convert(), execution))?
-        .convert())
+    released(
+        varied.with_current(|varied| current::find_need(varied, ends, &question.to_current(), execution)),
+    )
 }
 
 pub fn find_crossover(
@@ -118,11 +135,11 @@ pub fn find_crossover(
     execution: &Execution<'_>,
 ) -> Outcome<FoundCrossover> {
     current::find_crossover(
-        &scenario.convert(),
+        &scenario.to_current(),
         topologies,
         metric.into(),
         sizes,
-        &question.convert(),
+        &question.to_current(),
         execution,
     )
 }
@@ -134,6 +151,10 @@ pub fn sensitivity(
     mut read: impl FnMut(&Variation) -> Option<Scenario>,
     execution: &Execution<'_>,
 ) -> Outcome<Sensitivity> {
-    let read = |variation: &Variation| read(variation).convert();
-    Ok(current::sensitivity(&scenario.convert(), topology, parameters, read, execution)?.convert())
+    let read = |variation: &Variation| read(variation).to_current();
+    released(current::sensitivity(&scenario.to_current(), topology, parameters, read, execution))
+}
+
+fn released<T: Released>(outcome: Outcome<T::Current>) -> Outcome<T> {
+    outcome.map(|found| T::from_current(&found))
 }

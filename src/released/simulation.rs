@@ -1,12 +1,13 @@
 //! Single runs of a `Scenario`.
 
-use ceiling_core::internal::Convert;
 use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_core::metrics::{LatencyBatches, RunSummary};
 use ceiling_model::swarm::{Coordination, Learning, TaskAddress};
-use ceiling_scenario::{Scenario, Topology};
 use ceiling_sim as current;
 pub use ceiling_sim::{Difference, RunError, Trace, replicate_seed};
+
+use super::Released;
+use super::scenario::{Scenario, Topology};
 
 #[derive(Clone, Copy, Debug)]
 pub struct RunRequest<'a> {
@@ -22,10 +23,10 @@ pub struct RunRequest<'a> {
 }
 
 impl RunRequest<'_> {
-    fn with_current<T>(&self, call: impl FnOnce(&current::RunRequest<'_>) -> T) -> T {
+    pub(crate) fn with_current<T>(&self, call: impl FnOnce(&current::RunRequest<'_>) -> T) -> T {
         call(&current::RunRequest {
-            scenario: &self.scenario.convert(),
-            topology: self.topology,
+            scenario: &self.scenario.to_current(),
+            topology: &self.topology.to_current(),
             agent_count: self.agent_count,
             replicate: self.replicate,
             opens_at: self.opens_at,

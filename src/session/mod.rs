@@ -34,12 +34,16 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod released;
+mod results;
+mod study;
+
 #[doc(inline)]
 pub use ceiling_core::metrics::MetricKey;
 #[doc(inline)]
 pub use ceiling_report::report::{Column, Dataset, Values};
 #[doc(inline)]
-pub use ceiling_report::session::{Ceilings, Results, Study, StudyError};
+pub use ceiling_report::session::StudyError;
 #[doc(inline)]
 pub use ceiling_scenario::document::{Mistakes, Sources};
 #[doc(inline)]
@@ -47,5 +51,10 @@ pub use ceiling_study::analysis::Estimate;
 #[doc(inline)]
 pub use ceiling_study::experiment::{Cell, CellResult};
 
+#[cfg(feature = "cli")]
 #[doc(hidden)]
-pub use crate::compat::session::*;
+pub use self::released::{NamedTable, STARTER, ceiling_tables, explanation_tables, run_tables, this_program};
+#[doc(hidden)]
+pub use self::released::{crossovers, execution};
+pub use self::results::{Ceilings, Results};
+pub use self::study::Study;

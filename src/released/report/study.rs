@@ -1,18 +1,13 @@
-//! The exhaustive types of version 0.1.0 that contain a `Loaded`, a `Statement` or a `FoundCeiling`, and the methods
-//! that take or return them. Each converts to the current type of the same name.
+//! The results of runs and checks in version 0.1.0.
 
-mod session;
-
-use ceiling_core::internal::Convert;
 use ceiling_core::metrics::Metric;
-use ceiling_core::released_struct;
-use ceiling_scenario::LoadedSweep;
-use ceiling_scenario::released::{Loaded, Statement};
+use ceiling_report::report::{self as current, Dataset, Derived};
 use ceiling_study::analysis::{Estimate, Judgement};
-use ceiling_study::experiment::{self, CellResult, FoundCrossover};
-use ceiling_study::released::experiment::FoundCeiling;
+use ceiling_study::experiment::CellResult;
 
-use crate::report::{self as current, Dataset, Derived, Searched, Trial};
+use crate::released::Released;
+use crate::released::experiment::{self, SweepPlan};
+use crate::released::scenario::{Loaded, LoadedSweep, Statement};
 
 #[derive(Clone, Copy, Debug)]
 pub struct Study<'a> {
@@ -25,8 +20,8 @@ pub struct Study<'a> {
     reason = "a method path is not generic over the lifetime"
 )]
 impl<'a> Study<'a> {
-    pub fn with_current<T>(&self, call: impl FnOnce(&current::Study<'_>) -> T) -> T {
-        call(&current::Study { loaded: &self.loaded.convert(), cells: self.cells })
+    pub(crate) fn with_current<T>(&self, call: impl FnOnce(&current::Study<'_>) -> T) -> T {
+        call(&current::Study { loaded: &self.loaded.to_current(), cells: self.cells })
     }
 
     pub fn topology_name(&self, cell: &CellResult) -> &'a str {
@@ -85,8 +80,9 @@ pub type DatasetOf<'t> = (&'static str, &'t dyn Fn(&Study<'_>) -> Option<Dataset
 pub type RecordsOf<'t> = (&'static str, &'t dyn Fn(&Study<'_>) -> Option<Vec<u8>>);
 
 impl<'a> SweepStudy<'a> {
-    pub fn with_current<T>(&self, call: impl FnOnce(&current::SweepStudy<'a>) -> T) -> T {
-        call(&current::SweepStudy { loaded: self.loaded, results: self.results, searched: self.searched })
+    pub(crate) fn with_current<T>(&self, call: impl FnOnce(&current::SweepStudy<'a>) -> T) -> T {
+        let searched = self.searched.map(|searched| &searched.current);
+        call(&current::SweepStudy { loaded: &self.loaded.current, results: self.results, searched })
     }
 
     pub fn first(&self) -> Study<'a> {
@@ -123,7 +119,7 @@ impl<'a> SweepStudy<'a> {
     }
 
     pub fn judged(&self) -> Vec<Judged<'a>> {
-        Judged::from_current(self.with_current(current::SweepStudy::judged), &self.loaded.first().statements)
+        Judged::paired(self.with_current(current::SweepStudy::judged), &self.loaded.first().statements)
     }
 
     pub fn is_swept(&self) -> bool {
@@ -152,7 +148,7 @@ impl<'a> SweepStudy<'a> {
 }
 
 fn as_released<T>(study: &current::Study<'_>, call: impl FnOnce(&Study<'_>) -> T) -> T {
-    call(&Study { loaded: &study.loaded.convert(), cells: study.cells })
+    call(&Study { loaded: &Loaded::from_current(study.loaded), cells: study.cells })
 }
 
 #[derive(Clone, Debug)]
@@ -166,26 +162,26 @@ pub struct Judged<'a> {
 
 impl<'a> Judged<'a> {
     pub fn recorded(statements: &'a [Statement], verdicts_csv: &[u8]) -> Option<Vec<Judged<'a>>> {
-        Some(Judged::from_current(
-            current::Judged::recorded(&statements.convert(), verdicts_csv)?,
+        Some(Judged::paired(
+            current::Judged::recorded(&statements.to_vec().to_current(), verdicts_csv)?,
             statements,
         ))
     }
 
     pub fn is_failure(&self) -> bool {
-        self.current(&self.statement.convert()).is_failure()
+        self.current(&self.statement.to_current()).is_failure()
     }
 
     pub fn deciding_count(&self) -> Option<u32> {
-        self.current(&self.statement.convert()).deciding_count()
+        self.current(&self.statement.to_current()).deciding_count()
     }
 
     pub fn sizes(&self) -> String {
-        self.current(&self.statement.convert()).sizes()
+        self.current(&self.statement.to_current()).sizes()
     }
 
-    pub fn with_current<T>(all: &[Judged<'_>], call: impl FnOnce(&[current::Judged<'_>]) -> T) -> T {
-        let statements: Vec<_> = all.iter().map(|judged| judged.statement.convert()).collect();
+    pub(crate) fn with_current<T>(all: &[Judged<'_>], call: impl FnOnce(&[current::Judged<'_>]) -> T) -> T {
+        let statements: Vec<_> = all.iter().map(|judged| judged.statement.to_current()).collect();
         call(
             &all.iter()
                 .zip(&statements)
@@ -200,7 +196,7 @@ impl<'a> Judged<'a> {
     }
 
     /// Converts current verdicts. `all` must have one verdict per entry of `statements`, in the same order.
-    fn from_current(all: Vec<current::Judged<'_>>, statements: &'a [Statement]) -> Vec<Judged<'a>> {
+    fn paired(all: Vec<current::Judged<'_>>, statements: &'a [Statement]) -> Vec<Judged<'a>> {
         let released = |(judged, statement)| {
             let current::Judged { judgement, agent_counts, combination, holds_at, .. } = judged;
             Judged { statement, judgement, agent_counts, combination, holds_at }
@@ -216,7 +212,7 @@ pub struct TestedScenario<'a> {
 }
 
 impl TestedScenario<'_> {
-    pub fn with_current<T>(
+    pub(crate) fn with_current<T>(
         all: &[TestedScenario<'_>],
         call: impl FnOnce(&[current::TestedScenario<'_>]) -> T,
     ) -> T {
@@ -232,38 +228,20 @@ impl TestedScenario<'_> {
     }
 }
 
-released_struct! {
-    #[derive(Clone, Debug)]
-    CeilingRow = current::CeilingRow { topology: usize; found: FoundCeiling }
+#[derive(Clone, Copy)]
+pub struct CellList<'a> {
+    pub loaded: &'a LoadedSweep,
+    pub plan: &'a SweepPlan,
 }
 
-released_struct! {
-    #[derive(Clone, Debug)]
-    CrossoverRow = current::CrossoverRow { topologies: (usize, usize), found: FoundCrossover; metric: Metric }
-}
-
-#[derive(Clone, Debug)]
-pub struct CeilingStudy<'a> {
-    pub loaded: &'a Loaded,
-    pub searched: Searched,
-    pub ceilings: Vec<CeilingRow>,
-    pub crossovers: Vec<CrossoverRow>,
-}
-
-impl CeilingStudy<'_> {
-    pub fn with_current<T>(&self, call: impl FnOnce(&current::CeilingStudy<'_>) -> T) -> T {
-        call(&current::CeilingStudy {
-            loaded: &self.loaded.convert(),
-            searched: self.searched.clone(),
-            ceilings: self.ceilings.convert(),
-            crossovers: self.crossovers.convert(),
-        })
+impl<'a> CellList<'a> {
+    fn to_current(self) -> current::CellList<'a> {
+        current::CellList { loaded: &self.loaded.current, plan: &self.plan.current }
     }
-}
 
-#[doc(hidden)]
-impl Trial {
-    pub fn of(found: &FoundCeiling) -> Trial {
-        Trial::from_search(&found.convert())
+    forward! {
+        fn table() -> String;
+        fn csv() -> Vec<u8>;
+        fn json() -> String;
     }
 }

@@ -1,13 +1,10 @@
 //! The released types of comparisons with a baseline.
 
-use ceiling_core::internal::Convert;
-use ceiling_core::metrics::{Metric, RunStatus};
-use ceiling_core::released_struct;
+use ceiling_core::metrics::{Metric, MetricKey, RunStatus};
+use ceiling_study::analysis as current;
+use ceiling_study::analysis::{CellKey, ComparisonVerdict, Estimate, Incomparable, Missing, Pair, Standing};
 
-use crate::analysis::{
-    self as current, CellKey, ComparisonVerdict, Estimate, Incomparable, Missing, Pair, RecordedStudy,
-    Standing,
-};
+use crate::released::Released;
 
 released_struct! {
     #[derive(Clone, Debug, Default, PartialEq)]
@@ -25,11 +22,11 @@ impl Gate {
     };
 
     pub fn usual_metrics() -> Vec<Metric> {
-        current::Gate::usual_metrics().convert()
+        current::Gate::usual_metrics().into_iter().filter_map(MetricKey::released).collect()
     }
 
     pub fn delta_min(&self, metric: Metric) -> f64 {
-        self.convert().delta_min(metric.into())
+        self.to_current().delta_min(metric.into())
     }
 }
 
@@ -95,7 +92,7 @@ released_struct! {
 impl Comparison {
     #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn of(pairs: &[Pair], gate: Gate) -> Comparison {
-        current::Comparison::of(pairs, gate.convert()).convert()
+        Comparison::from_current(&current::Comparison::of(pairs, gate.to_current()))
     }
 
     pub fn paired(&self) -> impl Iterator<Item = (&str, &PairedStudy)> {
@@ -108,12 +105,5 @@ impl Comparison {
 
     pub fn changes(&self) -> impl Iterator<Item = &Change> {
         self.cells().flat_map(|cell| &cell.changes)
-    }
-}
-
-#[doc(hidden)]
-impl RecordedStudy {
-    pub fn metric(&self, metric: Metric) -> Option<usize> {
-        self.column(metric.name())
     }
 }

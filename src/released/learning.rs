@@ -1,0 +1,129 @@
+//! The learning strategies of version 0.1.0.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::random::Samplers;
+use ceiling_model::learning as current;
+pub use ceiling_model::learning::{
+    Bands, Broadcast, BroadcastParameters, Contradiction, Delivery, Dht, Eviction, Forward, Gossip,
+    GossipParameters, HubMemory, HubMemoryParameters, LearningEntry, LearningParameters, LearningVisitor,
+    Mode, None, NoneParameters, OutcomeRouting, OutcomeRoutingParameters, Route, SharedStore,
+    SharedStoreParameters, StoreKind,
+};
+use ceiling_model::swarm::{
+    AgentId, Fabric, Learning, Message, Packet, Ports, Problem, Readiness, StationShape, TaskId, Timer,
+};
+
+use super::Released;
+
+released_enum! {
+    #[derive(Clone, Debug, PartialEq)]
+    LearningChoice = current::LearningChoice, "this learning strategy" {
+        ; None(NoneParameters), HubMemory(HubMemoryParameters), OutcomeRouting(OutcomeRoutingParameters),
+        SharedStore(SharedStoreParameters), Broadcast(BroadcastParameters), Gossip(GossipParameters);
+    }
+}
+
+forward_serde!(LearningChoice);
+forward_default!(LearningChoice);
+
+impl LearningChoice {
+    /// New strategies follow the released ones.
+    pub const PLANES: &'static [LearningEntry] = current::LearningChoice::PLANES.split_at(6).0;
+
+    forward! {
+        fn name() -> &'static str;
+        fn needs_problems() -> bool;
+        fn sits_in_coordinator() -> bool;
+        fn contradiction() -> Option<Contradiction>;
+    }
+
+    pub fn prepare(&self, samplers: &mut Samplers<'_>) -> LearningPlane {
+        Released::from_current(&self.to_current().prepare(samplers))
+    }
+}
+
+released_enum! {
+    #[derive(Clone, Debug)]
+    LearningPlane = current::LearningPlane, "this learning strategy" {
+        ; None(None), HubMemory(HubMemory), OutcomeRouting(OutcomeRouting), SharedStore(SharedStore),
+        Broadcast(Broadcast), Gossip(Gossip);
+    }
+}
+
+/// Evaluates `$call` with `$plane` as the plane inside a [`LearningPlane`].
+macro_rules! on_plane {
+    ($planes:expr, $plane:ident => $call:expr) => {
+        match $planes {
+            LearningPlane::None($plane) => $call,
+            LearningPlane::HubMemory($plane) => $call,
+            LearningPlane::OutcomeRouting($plane) => $call,
+            LearningPlane::SharedStore($plane) => $call,
+            LearningPlane::Broadcast($plane) => $call,
+            LearningPlane::Gossip($plane) => $call,
+        }
+    };
+}
+
+impl LearningPlane {
+    pub fn accept<V: LearningVisitor>(&self, visitor: V) -> V::Outcome {
+        on_plane!(self, plane => visitor.visit(plane))
+    }
+}
+
+impl Learning for LearningPlane {
+    const KINDS: &'static [&'static str] = &[];
+
+    fn kinds(&self) -> &'static [&'static str] {
+        on_plane!(self, plane => plane.kinds())
+    }
+
+    fn stores(&self, agent_count: u32) -> Vec<StationShape> {
+        on_plane!(self, plane => plane.stores(agent_count))
+    }
+
+    fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        on_plane!(self, plane => plane.start(fabric))
+    }
+
+    fn on_consult<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) -> Readiness {
+        on_plane!(self, plane => plane.on_consult(agent, task, fabric))
+    }
+
+    fn on_concluded<P: Ports>(
+        &mut self,
+        agent: AgentId,
+        problem: Problem,
+        packet: Option<Packet>,
+        fabric: &mut Fabric<P>,
+    ) {
+        on_plane!(self, plane => plane.on_concluded(agent, problem, packet, fabric))
+    }
+
+    fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
+        on_plane!(self, plane => plane.is_free(message, fabric))
+    }
+
+    fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
+        on_plane!(self, plane => plane.demand(message, fabric))
+    }
+
+    fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        on_plane!(self, plane => plane.on_handled(message, fabric))
+    }
+
+    fn on_served<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        on_plane!(self, plane => plane.on_served(message, fabric))
+    }
+
+    fn on_lost<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        on_plane!(self, plane => plane.on_lost(message, fabric))
+    }
+
+    fn synthesis_paths(&self, agent_count: u32) -> u64 {
+        on_plane!(self, plane => plane.synthesis_paths(agent_count))
+    }
+
+    fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
+        on_plane!(self, plane => plane.on_timer_fired(timer, fabric))
+    }
+}

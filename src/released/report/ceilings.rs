@@ -1,0 +1,91 @@
+//! The results of searches in version 0.1.0.
+
+use ceiling_core::metrics::Metric;
+use ceiling_report::report as current;
+use ceiling_study::analysis::Estimate;
+use ceiling_study::experiment::{Ending, FoundCrossover};
+
+use crate::released::experiment::FoundCeiling;
+use crate::released::scenario::{Loaded, VariedKey};
+use crate::released::{Released, TooNew};
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Searched {
+    Agents,
+    Load(VariedKey),
+    Need(VariedKey, (f64, f64)),
+}
+
+impl Released for Searched {
+    type Current = current::Searched;
+
+    fn to_current(&self) -> Self::Current {
+        match self {
+            Searched::Agents => current::Searched::Agents,
+            Searched::Load(key) => current::Searched::Load(key.to_current()),
+            Searched::Need(key, ends) => current::Searched::Need(key.to_current(), *ends),
+        }
+    }
+
+    fn try_from_current(current: &Self::Current) -> Result<Searched, TooNew> {
+        Ok(match current {
+            current::Searched::Agents => Searched::Agents,
+            current::Searched::Load(key) => Searched::Load(VariedKey::try_from_current(key)?),
+            current::Searched::Need(key, ends) => Searched::Need(VariedKey::try_from_current(key)?, *ends),
+        })
+    }
+}
+
+released_struct! {
+    #[derive(Clone, Debug)]
+    CeilingRow = current::CeilingRow { topology: usize; found: FoundCeiling }
+}
+
+released_struct! {
+    #[derive(Clone, Debug)]
+    CrossoverRow = current::CrossoverRow { topologies: (usize, usize), found: FoundCrossover; metric: Metric }
+}
+
+#[derive(Clone, Debug)]
+pub struct CeilingStudy<'a> {
+    pub loaded: &'a Loaded,
+    pub searched: Searched,
+    pub ceilings: Vec<CeilingRow>,
+    pub crossovers: Vec<CrossoverRow>,
+}
+
+impl CeilingStudy<'_> {
+    pub(crate) fn with_current<T>(&self, call: impl FnOnce(&current::CeilingStudy<'_>) -> T) -> T {
+        call(&current::CeilingStudy {
+            loaded: &self.loaded.to_current(),
+            searched: self.searched.to_current(),
+            ceilings: self.ceilings.to_current(),
+            crossovers: self.crossovers.to_current(),
+        })
+    }
+}
+
+released_struct! {
+    #[derive(Clone, Copy, Debug, PartialEq)]
+    Trial = current::Trial { estimate: Option<Estimate>, ending: Ending, event_count: u64; }
+    fn covers(truth: f64) -> bool;
+}
+
+impl Trial {
+    pub fn of(found: &FoundCeiling) -> Trial {
+        Trial::from_current(&current::Trial::from_search(&found.to_current()))
+    }
+}
+
+released_struct! {
+    #[derive(Clone, Debug)]
+    Coverage = current::Coverage { topology: String, truth: f64; trials: Vec<(u64, Trial)> }
+}
+
+pub fn coverage_csv(coverages: &[Coverage]) -> Vec<u8> {
+    current::coverage_csv(&coverages.to_vec().to_current())
+}
+
+pub fn coverage_table(coverages: &[Coverage]) -> String {
+    current::coverage_table(&coverages.to_vec().to_current())
+}

@@ -1,0 +1,35 @@
+//! The scenario of version 0.1.0, as written and as validated.
+
+mod checks;
+mod file;
+mod loaded;
+mod model;
+
+pub use ceiling_scenario::{
+    AgentClassFile, AgentFile, AggregateFile, Aggregation, ArrivalsFile, Axis, AxisFile, BacklogFile, Bound,
+    Bounds, BudgetFile, BurstsFile, CallRetryFile, CallsFailed, CeilingFile, ClosedFile, Combine,
+    CorrelationFile, DefinitionFile, EmitFile, EpochFile, FaultFile, FilesIn, GammaFile, GateFile,
+    HistoryFile, Horizon, LevelFile, MeetsFile, MisleadingFile, NetworkFile, NetworksFile, NoFiles, PaceFile,
+    Parameter, Persistence, PhaseFile, PoissonFile, PricesFile, ProviderFile, RangeFile, RangeScale,
+    ReadsFile, Relation, ResourceFile, RetryFile, ReworkFile, RoleFile, ScenarioFiles, SimilarityFile,
+    SizeRange, Sizes, StatedSizes, StatementFile, StatementKind, Subject, SweptKeys, SweptValue, TablesRead,
+    TaskFile, TokensFile, TopologyLines, TraceFile, TraceOpener, TransportFile, VARIATION_RATIO, Variation,
+    VerifyFile, WarmUp, WorkKindFile, number_and_unit,
+};
+pub use checks::{CeilingQuestion, Limit, Limited, Measure, Statement, SweepMap};
+pub use file::{
+    KnowledgeFile, OnConflict, ProblemsFile, RecordFile, ScenarioFile, StepFile, SweepFile, SweepMapFile,
+    TopologyFile, VariedKey, WorkflowFile, WorkloadFile,
+};
+pub use loaded::{Loaded, LoadedSweep};
+pub use model::{Scenario, Topology};
+
+pub mod document {
+    pub use ceiling_scenario::document::{
+        Document, Draft, Findings, Mistake, Mistakes, Place, Readings, Setting, SettingValue, Sources, decode,
+    };
+
+    pub mod suggest {
+        pub use ceiling_scenario::document::suggest::{looks_like, nearest, remedy};
+    }
+}

@@ -1,0 +1,61 @@
+//! The results of a study's runs and searches, as tables.
+
+use ceiling_report::report::{CeilingStudy, ceiling_table, ceilings};
+
+use super::{CellResult, Dataset};
+use crate::released::scenario::LoadedSweep;
+
+/// The finished cells of a study.
+pub struct Results<'a> {
+    pub(crate) current: ceiling_report::session::Results<'a>,
+    pub(super) loaded: &'a LoadedSweep,
+}
+
+impl Results<'_> {
+    /// The cells of each combination of a sweep. A scenario without a sweep has one combination.
+    pub fn cells(&self) -> &[Vec<CellResult>] {
+        self.current.cells()
+    }
+
+    /// One row for each cell and metric: the mean over the replicates, with its 95 % interval.
+    pub fn summary(&self) -> Dataset {
+        self.current.summary()
+    }
+
+    /// One row for each expectation and claim, or `None` if the scenario has none.
+    pub fn verdicts(&self) -> Option<Dataset> {
+        self.current.verdicts()
+    }
+
+    /// One row for each cell and model, with its calls, tokens and cost. `None` if the scenario has neither named
+    /// models, bodies nor prices.
+    pub fn models(&self) -> Option<Dataset> {
+        self.current.models()
+    }
+
+    /// The answer for each topology, as `ceiling run` prints it.
+    pub fn answer(&self) -> String {
+        self.current.answer()
+    }
+
+    /// One row for each run.
+    pub fn runs(&self) -> Dataset {
+        self.current.runs()
+    }
+}
+
+/// The result of [`Study::find_ceilings`](super::Study::find_ceilings).
+#[derive(Clone, Debug)]
+pub struct Ceilings<'a>(pub(super) CeilingStudy<'a>);
+
+impl Ceilings<'_> {
+    /// One row for each topology, with the columns of `ceilings.csv`.
+    pub fn table(&self) -> Dataset {
+        ceilings(&self.0)
+    }
+
+    /// The text that `ceiling find` prints.
+    pub fn answer(&self) -> String {
+        ceiling_table(&self.0)
+    }
+}

@@ -1,0 +1,81 @@
+//! A validated scenario, and the calls that run it.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use ceiling_report::session as current;
+use ceiling_scenario::document::Sources;
+
+use super::{Ceilings, Results, StudyError};
+use crate::released::scenario::LoadedSweep;
+
+/// A loaded scenario that is ready to run.
+pub struct Study {
+    pub(super) current: current::Study,
+    pub(super) loaded: LoadedSweep,
+}
+
+impl Study {
+    pub(crate) fn new(current: current::Study) -> Study {
+        Study { loaded: LoadedSweep::new(Arc::clone(&current.loaded)), current }
+    }
+
+    /// Opens the scenario at `path`.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read, or the scenario is invalid.
+    pub fn from_path(path: impl AsRef<Path>) -> Result<Study, StudyError> {
+        current::Study::from_path(path).map(Study::new)
+    }
+
+    /// Opens a scenario from its text. Relative paths in the scenario are resolved against `folder`.
+    ///
+    /// # Errors
+    /// Fails if the scenario is invalid.
+    pub fn from_text(text: &str, folder: impl AsRef<Path>) -> Result<Study, StudyError> {
+        current::Study::from_text(text, folder).map(Study::new)
+    }
+
+    /// Opens a scenario from `sources`, with their overrides, as if it were at `path`.
+    ///
+    /// # Errors
+    /// Fails if the scenario is invalid.
+    pub fn from_sources(sources: Sources, path: &Path) -> Result<Study, StudyError> {
+        current::Study::from_sources(sources, path).map(Study::new)
+    }
+
+    /// Reloads the study from different `sources`, for example with more overrides.
+    ///
+    /// # Errors
+    /// Fails if the scenario is invalid.
+    pub fn with_sources(&self, sources: Sources) -> Result<Study, StudyError> {
+        self.current.with_sources(sources).map(Study::new)
+    }
+
+    /// Runs every topology at every agent count, on all cores. The results do not depend on the number of cores.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run(&self) -> Result<Results<'_>, StudyError> {
+        self.run_topologies(&[])
+    }
+
+    /// Runs the topologies with these names, or all if `names` is empty.
+    ///
+    /// # Errors
+    /// Fails if there is no such topology, or a run fails.
+    pub fn run_topologies(&self, names: &[String]) -> Result<Results<'_>, StudyError> {
+        Ok(Results { current: self.current.run_topologies(names)?, loaded: &self.loaded })
+    }
+
+    /// Searches for the largest number of agents that each topology supports, as `ceiling find` does. For a sweep, it
+    /// searches only the first combination.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn find_ceilings(&self) -> Result<Ceilings<'_>, StudyError> {
+        let topologies = 0..self.current.base().scenario.topologies.len();
+        let found = self.current.search_topologies(topologies, &current::execution());
+        found.map(Ceilings).map_err(StudyError::Search)
+    }
+}
