@@ -1,4 +1,4 @@
-//! Tests an imported scenario against the holdout: recorded data that was not used to fit the scenario.
+//! The sixth stage: tests an imported scenario against the holdout, which was not used to fit it.
 
 pub(crate) mod hosted;
 mod load;

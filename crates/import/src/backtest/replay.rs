@@ -1,7 +1,6 @@
 //! Tests a replay on the end of its own recording.
 
-use super::Backtest;
-use crate::backtest;
+use super::{Backtest, backtest};
 use crate::error::ImportError;
 use crate::read::record::Record;
 use crate::requests::{HOLDOUT_WORKFLOWS_MIN, Recording, Requests};
@@ -43,6 +42,6 @@ impl EndTest<'_> {
         let deck = deck.with_all_names(self.deck, self.requests);
         let scenario =
             ImportedScenario { table: table::csv(self.requests, deck.sessions()), ..self.scenario.clone() };
-        backtest::backtest(self.system, &scenario, &[training], &[holdout], &record.names, table_name)
+        backtest(self.system, &scenario, &[training], &[holdout], &record.names, table_name)
     }
 }

@@ -8,6 +8,28 @@ mod privacy;
 pub(crate) mod record;
 pub(crate) mod vocabulary;
 
+use std::path::PathBuf;
+
 pub(crate) use self::clock::Clock;
+use self::formats::ReadOptions;
 pub use self::privacy::without_free_text;
 pub(crate) use self::privacy::{Naming, public_name, public_span_name};
+use self::record::{KnownServer, Record};
+use crate::error::ImportError;
+
+/// Reads `files`. The values of `known_server` take precedence over those in the files.
+pub(crate) fn record(
+    files: &[PathBuf],
+    options: &ReadOptions,
+    known_server: KnownServer,
+    is_anonymous: bool,
+) -> Result<Record, ImportError> {
+    let mut record = Record { is_anonymous, ..Record::default() };
+    input::read(files, options, &mut record)?;
+    record.known_server = known_server.or(record.known_server);
+    vocabulary::complete(&mut record);
+    if record.spans.is_empty() && record.loads.is_empty() {
+        return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
+    }
+    Ok(record)
+}

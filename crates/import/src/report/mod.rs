@@ -1,4 +1,4 @@
-//! Formats the result of an import as a text report and as JSON.
+//! The last stage: formats the result of an import as text, as JSON and as a chart.
 
 #[cfg(feature = "charts")]
 mod chart;

@@ -1,4 +1,4 @@
-//! Writes a fitted system as an editable TOML scenario, with a comment on the source of each number.
+//! The fifth stage: writes a [`System`] as an editable TOML scenario, with a comment on the source of each number.
 
 mod arrivals;
 mod hosted;

@@ -1,4 +1,4 @@
-//! The fitted model of a recorded system, from which the scenario is written.
+//! The fourth stage: a [`System`] is the fitted model of a recorded system, from which the scenario is written.
 
 pub(crate) mod jobs;
 pub(crate) mod load_tests;

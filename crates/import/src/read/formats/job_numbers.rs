@@ -160,7 +160,7 @@ mod tests {
         let all = |names: &[String]| is_header(names).then(|| (0..names.len()).collect());
         let table = Table::open(&mut lines, all).expect("it is a table");
         let mut record = Record::default();
-        let marks = decimal_marks(table, &mut lines, &crate::Import::default().options, &mut record);
+        let marks = decimal_marks(table, &mut lines, &ReadOptions::default(), &mut record);
         (marks.get(&JobColumn::Duration).copied(), record.warnings.len())
     }
 

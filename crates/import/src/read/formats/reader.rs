@@ -114,6 +114,13 @@ impl Reader {
     }
 }
 
+impl Default for ReadOptions {
+    fn default() -> Self {
+        let clock = Clock::in_zone("").expect("UTC is always available");
+        ReadOptions { reader: None, columns: Vec::new(), clock, decimal_marks: DecimalMarks::new() }
+    }
+}
+
 impl ReadOptions {
     /// The timestamp in the first of `names` that is present, in nanoseconds since 1970.
     pub(super) fn time(&self, object: &Value, names: &[&str]) -> Option<i64> {

@@ -16,7 +16,7 @@ use crate::common::Sample;
 use crate::limits::contention;
 use crate::read::Naming;
 use crate::read::record::{Name, Names};
-use crate::requests::load::{Arrivals, Schedule};
+use crate::requests::load::{Arrivals, Profile, Schedule};
 use crate::requests::{Gaps, Recording, Segment, Shape, runs};
 
 impl System {
@@ -91,6 +91,20 @@ impl System {
             (0..shape.steps.len()).max_by(|one, other| self.step_s(*one).total_cmp(&self.step_s(*other)))?;
         let largest = recordings.iter().max_by_key(|recording| recording.workflows.len())?;
         Epochs::of(largest, shape, longest)
+    }
+
+    /// Makes an open workload arrive in `batches`, or else in the phases of `profile`.
+    pub(crate) fn set_varying_load(
+        &mut self,
+        training: &[Recording],
+        profile: Option<Profile>,
+        batches: Option<Schedule>,
+    ) {
+        batches.into_iter().for_each(|batches| self.set_batches(batches));
+        if let Some(profile) = profile.filter(|_| self.is_open() && self.schedule.is_none()) {
+            self.arrivals = Arrivals::in_phases(training, &profile);
+            self.profile = Some(profile);
+        }
     }
 }
 

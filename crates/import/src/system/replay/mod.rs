@@ -1,6 +1,6 @@
-//! What an import finds in spans and transcripts: the requests that the scenario replays, their limits, and the caveats.
+//! Builds a [`System`] that replays the requests of spans and transcripts against their limits.
 
-pub(crate) mod caveats;
+mod caveats;
 mod deck;
 mod structure;
 pub(crate) mod table;
@@ -11,11 +11,18 @@ pub(crate) use self::caveats::Caveat;
 pub use self::caveats::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 pub(crate) use self::deck::Deck;
 pub(crate) use self::structure::{Part, Structure};
-use crate::limits::hosted::FittedServer;
+use super::jobs::NamedSample;
+use super::{System, WorkKind};
+use crate::limits::hosted::{self, FittedServer};
 use crate::limits::spans::{Limit, Subject};
+use crate::read::record::Record;
+use crate::requests::Workload;
 
 /// The value of `agents` that stands for as many agents as open arrivals need.
 pub(crate) const ASSUMED_AGENT_COUNT: u32 = 10_000;
+
+/// The most models to which a server is fitted.
+const HOSTED_COUNT_MAX: usize = 8;
 
 /// What an import has found in recorded requests.
 #[derive(Clone, Debug, PartialEq)]
@@ -32,6 +39,40 @@ pub(crate) struct Replayed {
     /// Whether the table has the think times of closed-loop users.
     pub(crate) has_think_times: bool,
     pub(crate) repetition: Option<RepetitionFile>,
+}
+
+/// Builds the system that replays `workload`, from which the waits for `limits` have been removed. Also returns the
+/// requests that it replays.
+pub(crate) fn fit(workload: &Workload, limits: Vec<Limit>, record: &mut Record) -> (System, Deck) {
+    let Workload { requests, recordings, load, repetition } = workload;
+    let deck = Deck::of(requests, recordings, load, &limits);
+    record.notes.extend(deck.sampled_from.map(|count| {
+        format!("the scenario replays a random sample of {} of the {count} requests", deck.cards.len())
+    }));
+    let structure = Structure::of(requests, &deck);
+    let unlimited =
+        structure.models().map(|model| model.label).filter(|label| !caveats::is_limited(*label, &limits));
+    let fitted = |label| Some((label, hosted::spans::fitted(requests, label, record.known_server)?));
+    let (hosted, servers): (Vec<_>, Vec<_>) = unlimited.take(HOSTED_COUNT_MAX).filter_map(fitted).unzip();
+    let replayed = Replayed {
+        caveats: caveats::of(requests, recordings, &deck, &limits, &structure, &hosted),
+        servers,
+        table: table::csv(requests, deck.sessions()),
+        has_think_times: load.has_named_users(),
+        repetition: repetition.clone(),
+        names: requests.labels.texts().to_vec(),
+        structure,
+        limits,
+    };
+    let system = System {
+        profile: load.profile.clone(),
+        work_count: replayed.structure.request_count,
+        round_s: Some(replayed.structure.latency.mean),
+        samples: vec![NamedSample { name: "request".into(), seconds: replayed.structure.latencies.clone() }],
+        replay: Some(Box::new(replayed)),
+        ..System::without_steps(WorkKind::Workflows, load.arrivals.clone())
+    };
+    (system, deck)
 }
 
 impl Replayed {
