@@ -166,7 +166,7 @@ impl Import {
         if record.spans.iter().any(|span| span.kind != SpanKind::Job) {
             self.import_spans(record, held_back, table_name)
         } else if record.spans.is_empty() {
-            self.of_load_tests(record, files, held_back, table_name)
+            self.import_load_tests(record, files, held_back, table_name)
         } else {
             self.import_jobs(record, held_back, table_name)
         }
@@ -185,13 +185,13 @@ impl Import {
         let (system, deck) = system::replay::fit(&workload, limits, &mut record);
         let scenario = ImportedScenario::of(&system, &record.source(), table_name);
         let backtest = if let Some(mut other) = separate {
-            let (_, holdout) = Requests::of(&mut other)?;
+            let (_, holdout) = Requests::from_spans(&mut other)?;
             record.notes.append(&mut other.notes);
             backtest::backtest(&system, &scenario, &[], &holdout, &other.names, table_name)?
         } else {
             let Workload { requests, mut recordings, load, .. } = workload;
             let test = EndTest { requests: &requests, deck: &deck, system: &system, scenario: &scenario };
-            test.run(recordings.swap_remove(load.busiest), self.holdout, &record, table_name)?
+            test.run(recordings.swap_remove(load.peak_index), self.holdout, &record, table_name)?
         };
         Ok(Imported { record, system, scenario, backtest })
     }
@@ -208,7 +208,7 @@ impl Import {
             return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
         }
         // Fit the load profile to all the data, because the peak may be in the holdout.
-        let (profile, batches) = (Profile::of(&all), Schedule::of_batches(&all));
+        let (profile, batches) = (Profile::fit(&all), Schedule::detect_batches(&all));
         let (training, holdout, holdout_names): (Vec<Recording>, Vec<Recording>, Names) = if held_back
             .is_empty()
         {
@@ -226,7 +226,7 @@ impl Import {
         if training.iter().all(|one| one.workflows.is_empty()) {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
-        let mut system = System::of(&training, &record.names, self.is_anonymous);
+        let mut system = System::from_jobs(&training, &record.names, self.is_anonymous);
         if system.times().all(|(_, seconds)| seconds.mean_s() == 0.0) {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
@@ -238,7 +238,7 @@ impl Import {
     }
 
     /// Imports load tests as requests of one call each to the tested server.
-    fn of_load_tests(
+    fn import_load_tests(
         &self,
         mut record: Record,
         files: &[PathBuf],
@@ -247,7 +247,7 @@ impl Import {
     ) -> Result<Imported, ImportError> {
         let mut tests = std::mem::take(&mut record.load_tests);
         let own_holdout = if held_back.is_empty() { self.holdout } else { 0.0 };
-        let Some(system) = system::load_tests::system(&mut tests, &mut record) else {
+        let Some(system) = system::load_tests::fit(&mut tests, &mut record) else {
             let help = "look for the cause in the output of the test, and run it again at a lower load";
             let (file, message) =
                 (files[0].display().to_string(), "all requests of the test failed".to_owned());
@@ -255,7 +255,7 @@ impl Import {
         };
         let scenario = ImportedScenario::of(&system, &record.source(), table_name);
         let holdout = if held_back.is_empty() { Vec::new() } else { self.record(held_back)?.load_tests };
-        let backtest = backtest::of_load_test(&system, &scenario, &holdout, table_name)?;
+        let backtest = backtest::against_load_tests(&system, &scenario, &holdout, table_name)?;
         let backtest = backtest
             .or_else(|| backtest::hosted::backtest(system.fitted_servers().next()?, &tests, own_holdout));
         if backtest.is_none() && !held_back.is_empty() {

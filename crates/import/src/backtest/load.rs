@@ -19,14 +19,18 @@ pub(crate) enum HoldoutLoad {
 
 impl HoldoutLoad {
     /// Returns `None` if the scenario's own arrivals are suitable.
-    pub(crate) fn of(system: &System, training: &[Recording], holdout: &Recording) -> Option<HoldoutLoad> {
+    pub(crate) fn choose(
+        system: &System,
+        training: &[Recording],
+        holdout: &Recording,
+    ) -> Option<HoldoutLoad> {
         if system.schedule.is_some() {
             return None;
         }
         let Arrivals::Open { rate_hz, .. } = &system.arrivals else { return None };
         if let Some(period_ns) = system.profile.as_ref().and_then(|profile| profile.period_ns)
             && let Some(profile) =
-                Profile::of(training).filter(|training| training.period_ns == Some(period_ns))
+                Profile::fit(training).filter(|training| training.period_ns == Some(period_ns))
         {
             return Some(HoldoutLoad::Forecast(profile));
         }

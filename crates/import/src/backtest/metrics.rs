@@ -42,8 +42,8 @@ pub(crate) fn measured(
         return None;
     }
     let refitted = match system.replay {
-        Some(_) => System::without_steps(system.kind, Arrivals::of(std::slice::from_ref(holdout), false)),
-        None => System::of(std::slice::from_ref(holdout), names, true),
+        Some(_) => System::without_steps(system.kind, Arrivals::infer(std::slice::from_ref(holdout), false)),
+        None => System::from_jobs(std::slice::from_ref(holdout), names, true),
     };
     let workflows = &holdout.workflows;
     let latency_ns = workflows.iter().map(|workflow| workflow.end_ns - workflow.start_ns).max()?;

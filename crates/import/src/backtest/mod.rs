@@ -140,14 +140,14 @@ pub(crate) fn backtest(
     let Some(holdout) = holdout.iter().max_by_key(|recording| recording.workflows.len()) else {
         return Ok(None);
     };
-    let load = HoldoutLoad::of(system, training, holdout);
+    let load = HoldoutLoad::choose(system, training, holdout);
     measured(system, holdout, names, load)
         .map(|measured| forecast(system, scenario, &measured, None, table_name))
         .transpose()
 }
 
 /// Runs the backtest on the highest load of the holdout that the scenario can state.
-pub(crate) fn of_load_test(
+pub(crate) fn against_load_tests(
     system: &System,
     scenario: &ImportedScenario,
     holdout: &[LoadTest],

@@ -15,12 +15,12 @@ pub(crate) struct Progress<'a> {
 
 /// The most intervals that are open at once.
 pub(crate) fn peak(intervals: impl Iterator<Item = (i64, i64)>) -> u32 {
-    Occupancy::of(intervals).peak()
+    Occupancy::new(intervals).peak()
 }
 
 impl Occupancy {
     /// An interval is open from its start until just before its end.
-    pub(crate) fn of(intervals: impl Iterator<Item = (i64, i64)>) -> Occupancy {
+    pub(crate) fn new(intervals: impl Iterator<Item = (i64, i64)>) -> Occupancy {
         let open = intervals.filter(|(from_ns, until_ns)| until_ns > from_ns);
         let mut changes: Vec<(i64, i32)> =
             open.flat_map(|(from_ns, until_ns)| [(from_ns, 1), (until_ns, -1)]).collect();
@@ -87,13 +87,13 @@ mod tests {
 
     #[test]
     fn adjacent_intervals_do_not_overlap() {
-        let occupancy = Occupancy::of([(0, 10), (10, 20), (5, 15), (15, 16), (3, 3)].into_iter());
+        let occupancy = Occupancy::new([(0, 10), (10, 20), (5, 15), (15, 16), (3, 3)].into_iter());
         assert_eq!((occupancy.peak(), [-1, 0, 10, 16, 20].map(|at| occupancy.at(at))), (2, [0, 1, 2, 1, 0]));
     }
 
     #[test]
     fn intervals_that_share_a_server_divide_its_time() {
-        let occupancy = Occupancy::of([(0, 10), (4, 14)].into_iter());
+        let occupancy = Occupancy::new([(0, 10), (4, 14)].into_iter());
         assert_eq!(occupancy.progress(|count| 1.0 / count).between(0, 10), 7.0);
     }
 }

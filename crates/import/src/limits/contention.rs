@@ -24,7 +24,7 @@ pub(crate) const SLOWDOWN_MIN: f64 = 1.1;
 pub(crate) type Timed = (i64, i64);
 
 /// Returns the largest factor by which any step is slower at high load than at low load, or `None` if no step is.
-pub(crate) fn of_steps(recordings: &[Recording], shape: &Shape) -> Option<f64> {
+pub(crate) fn step_slowdown(recordings: &[Recording], shape: &Shape) -> Option<f64> {
     let mut steps = vec![vec![Vec::new(); recordings.len()]; shape.steps.len()];
     for (index, recording) in recordings.iter().enumerate() {
         for segments in recording.settled().filter_map(|workflow| shape.segments(workflow)) {

@@ -5,7 +5,7 @@
 
 use ceiling_model::internal::RowKind;
 
-use super::token_fit::{Law, terms};
+use super::token_fit::{TokenFit, terms};
 use crate::common::{Occupancy, Sample};
 use crate::requests::{Label, Node, Outcome, Requests};
 
@@ -23,16 +23,16 @@ pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
         |node: &&Node| node.kind == RowKind::Model && node.label == model && node.outcome == Outcome::Done;
     let mut calls: Vec<&Node> = requests.nodes.iter().filter(is_own).collect();
     let point = |call: &&Node| (terms(call), call.own_ns as f64 / 1e9);
-    let excess_s = |law: &Law, call: &&Node| point(call).1 - law.seconds(terms(call));
-    // Fit the law to the half of the calls with the least excess, so that the delayed ones do not distort it.
-    let mut law = Law::default();
+    let excess_s = |token_fit: &TokenFit, call: &&Node| point(call).1 - token_fit.seconds(terms(call));
+    // Fit only the half of the calls with the least excess, so that the delayed ones do not distort it.
+    let mut token_fit = TokenFit::default();
     for _ in 0..4 {
-        calls.sort_by(|one, other| excess_s(&law, one).total_cmp(&excess_s(&law, other)));
-        law = Law::of(calls[..calls.len() / 2].iter().map(point));
+        calls.sort_by(|one, other| excess_s(&token_fit, one).total_cmp(&excess_s(&token_fit, other)));
+        token_fit = TokenFit::fit(calls[..calls.len() / 2].iter().map(point));
     }
-    let occupancy = Occupancy::of(calls.iter().map(|call| (call.start_ns, call.end_ns)));
+    let occupancy = Occupancy::new(calls.iter().map(|call| (call.start_ns, call.end_ns)));
     let levels = |is_selected: &dyn Fn(f64) -> bool| -> Sample {
-        let selected = calls.iter().filter(|call| is_selected(excess_s(&law, call)));
+        let selected = calls.iter().filter(|call| is_selected(excess_s(&token_fit, call)));
         selected.map(|call| occupancy.at(call.start_ns).into()).collect()
     };
     let usual = levels(&|excess_s| excess_s.abs() <= USUAL_S_MAX);

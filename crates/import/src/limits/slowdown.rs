@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::contention::{self, Timed};
-use super::token_fit::{Law, terms};
+use super::token_fit::{TokenFit, terms};
 use crate::common::Sample;
 use crate::requests::{Label, Outcome, Requests};
 
@@ -45,13 +45,13 @@ pub(crate) fn leaves_and_gaps(requests: &Requests) -> (BTreeMap<Label, Vec<u32>>
 /// By recording: the starts of the nodes, and the durations that they would have with the mean tokens.
 pub(crate) fn without_token_effects(requests: &Requests, nodes: &[u32]) -> Vec<Vec<Timed>> {
     let calls = nodes.iter().map(|node| requests.node(*node));
-    let law = Law::of(calls.clone().map(|call| (terms(call), call.own_ns as f64 / 1e9)));
+    let token_fit = TokenFit::fit(calls.clone().map(|call| (terms(call), call.own_ns as f64 / 1e9)));
     let mean_s = calls.map(|call| call.own_ns as f64 / 1e9).collect::<Sample>().mean_s();
     let mut times = vec![Vec::new(); requests.recording_count];
     for node in nodes {
         let (call, recording) = (requests.node(*node), requests.request_of(*node).recording.unwrap_or(0));
         times[usize::from(recording)]
-            .push((call.start_ns, (call.own_ns as f64 * mean_s / law.seconds(terms(call))) as i64));
+            .push((call.start_ns, (call.own_ns as f64 * mean_s / token_fit.seconds(terms(call))) as i64));
     }
     times
 }

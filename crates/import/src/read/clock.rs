@@ -76,7 +76,7 @@ impl Clock {
         if let Some(days) = text.parse::<f64>().ok().filter(|_| self.counts_days) {
             // Round to milliseconds, because a fractional day count is no more precise.
             let local_ms = ((days - DAYS_TO_1970) * 86_400_000.0).round() as i64;
-            return self.of_local(Timestamp::from_millisecond(local_ms).ok()?);
+            return self.resolve_local(Timestamp::from_millisecond(local_ms).ok()?);
         }
         if let Some(ns) = parse_unix_ns(&text) {
             return Some(Instant::exact(ns));
@@ -85,11 +85,11 @@ impl Clock {
         if date.has_offset {
             return i64::try_from(date.ns).ok().map(Instant::exact);
         }
-        self.of_local(Timestamp::from_nanosecond(date.ns).ok()?)
+        self.resolve_local(Timestamp::from_nanosecond(date.ns).ok()?)
     }
 
     /// Converts a wall-clock time in this clock's zone, given as if it were UTC.
-    fn of_local(&self, as_utc: Timestamp) -> Option<Instant> {
+    fn resolve_local(&self, as_utc: Timestamp) -> Option<Instant> {
         let instant = self.zone.to_ambiguous_timestamp(TimeZone::UTC.to_datetime(as_utc));
         let [ns, later_ns] = [instant.earlier(), instant.later()].map(|one| ns_of(one.ok()?));
         // In the hour that is skipped when daylight saving time starts, the two values may be in reverse order.

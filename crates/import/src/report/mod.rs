@@ -212,7 +212,7 @@ fn quantity(value: f64, reference: f64, unit: &str, rate_unit: RateUnit) -> Stri
 /// Returns the report of an import as JSON.
 pub fn told_to_programs(imported: &Imported) -> Value {
     let Imported { record, system, scenario, backtest } = imported;
-    let left_out: serde_json::Map<String, Value> =
+    let skipped: serde_json::Map<String, Value> =
         record.left_out.iter().map(|(reason, count)| (reason.words().to_owned(), json!(count))).collect();
     let parameters: Vec<Value> = scenario
         .parameters
@@ -241,7 +241,7 @@ pub fn told_to_programs(imported: &Imported) -> Value {
     });
     json!({
         "formats": record.formats, "read": record.read_count,
-        "used": record.used_count(), "left_out": left_out, "notes": record.notes, "input_warnings": input_warnings(imported),
+        "used": record.used_count(), "left_out": skipped, "notes": record.notes, "input_warnings": input_warnings(imported),
         "system": system.sentence(), "parameters": parameters, "assumed": assumed, "backtest": backtest,
         "load_test_failure_ratio": record.load_test_failure_ratio,
         "unexplained_failure_ratio": system.server.as_ref().map(|server| server.unexplained_failure_ratio),

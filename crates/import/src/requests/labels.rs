@@ -75,7 +75,7 @@ impl Labels {
     }
 
     /// The label of a name. Different nouns never share a label.
-    pub(crate) fn of(&mut self, noun: Noun, name: Name, names: &Names) -> Label {
+    pub(crate) fn intern(&mut self, noun: Noun, name: Name, names: &Names) -> Label {
         if let Some(label) = self.of_names.get(&(noun, name)) {
             return *label;
         }
@@ -91,12 +91,12 @@ impl Labels {
             None if is_numbered => format!("\0{text}"),
             None => noun.text().to_owned(),
         };
-        let label = self.of_key(noun, key, is_numbered);
+        let label = self.intern_key(noun, key, is_numbered);
         self.of_names.insert((noun, name), label);
         label
     }
 
-    fn of_key(&mut self, noun: Noun, key: String, is_numbered: bool) -> Label {
+    fn intern_key(&mut self, noun: Noun, key: String, is_numbered: bool) -> Label {
         let key = (noun, key);
         if let Some(label) = self.of_texts.get(&key) {
             return *label;

@@ -41,8 +41,8 @@ impl Workload {
     /// Takes the spans and the inputs of `record`.
     pub(crate) fn from_spans(record: &mut Record) -> Result<Workload, ImportError> {
         let repetition = std::mem::take(&mut record.inputs).repetition(&record.spans);
-        let (requests, recordings) = Requests::of(record)?;
-        let load = Load::of(&recordings);
+        let (requests, recordings) = Requests::from_spans(record)?;
+        let load = Load::measure(&recordings);
         Ok(Workload { requests, recordings, load, repetition })
     }
 }

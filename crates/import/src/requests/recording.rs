@@ -30,7 +30,7 @@ const END_WINDOW_DIVISOR: i64 = 1_000;
 
 impl Recording {
     /// Creates a recording that spans these workflows.
-    pub(crate) fn of(mut workflows: Vec<Workflow>) -> Recording {
+    pub(crate) fn new(mut workflows: Vec<Workflow>) -> Recording {
         workflows.sort_by_key(|workflow| (workflow.start_ns, workflow.end_ns));
         let from_ns = workflows.first().map_or(0, |workflow| workflow.start_ns);
         let until_ns = workflows.iter().map(|workflow| workflow.end_ns).max().unwrap_or(from_ns);
@@ -70,8 +70,8 @@ impl Recording {
         let Some(next) = longest.filter(|next| pause_ns(next) > (self.until_ns - self.from_ns) / 2) else {
             return vec![self];
         };
-        let later = Recording::of(self.workflows.split_off(next));
-        [Recording::of(self.workflows), later].into_iter().flat_map(Recording::split_at_pause).collect()
+        let later = Recording::new(self.workflows.split_off(next));
+        [Recording::new(self.workflows), later].into_iter().flat_map(Recording::split_at_pause).collect()
     }
 
     /// Returns the workflows that started early enough to finish within the recording even if they were slow. Later

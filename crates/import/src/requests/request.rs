@@ -101,7 +101,7 @@ impl Node {
 
 impl Requests {
     /// Takes the spans of `record`. Also returns the recordings, whose workflows refer to the requests.
-    pub(crate) fn of(record: &mut Record) -> Result<(Requests, Vec<Recording>), ImportError> {
+    pub(crate) fn from_spans(record: &mut Record) -> Result<(Requests, Vec<Recording>), ImportError> {
         super::users::join_conversations(record);
         let spans = workflow::prepared_spans(record);
         record.sort_details();

@@ -133,7 +133,7 @@ pub(crate) fn shapes<'w>(workflows: impl Iterator<Item = &'w Workflow> + Clone) 
     // Count each run twice, so that a kind still qualifies if up to half of its runs are in the holdout.
     let kinds = kinds.into_iter().map(|(steps, workflows)| (steps.len(), 2 * workflows.len(), workflows));
     let shape = |(.., workflows): (usize, usize, Vec<&Workflow>)| {
-        let mut shape = Shape::of(workflows.iter().copied());
+        let mut shape = Shape::infer(workflows.iter().copied());
         shape.fraction = workflows.len() as f64 / all_count as f64;
         shape
     };

@@ -43,7 +43,7 @@ pub(crate) struct Shape {
 
 impl Shape {
     /// Returns the most common shape of these workflows.
-    pub(crate) fn of<'w>(workflows: impl Iterator<Item = &'w Workflow> + Clone) -> Shape {
+    pub(crate) fn infer<'w>(workflows: impl Iterator<Item = &'w Workflow> + Clone) -> Shape {
         let mut counts: BTreeMap<Signature, usize> = BTreeMap::new();
         let mut all_count = 0_usize;
         for workflow in workflows.clone() {
@@ -219,7 +219,7 @@ mod tests {
         // A planning step, two parallel steps in varying order, and a join.
         let one = workflow(&[(1, 0, 10), (2, 11, 30), (3, 12, 20), (1, 31, 40)]);
         let other = workflow(&[(1, 0, 10), (3, 11, 50), (2, 13, 20), (1, 51, 60)]);
-        let shape = Shape::of([&one, &other].into_iter());
+        let shape = Shape::infer([&one, &other].into_iter());
         let after: Vec<&[u16]> = shape.steps.iter().map(|step| &step.after[..]).collect();
         assert_eq!(after, [&[][..], &[0], &[0], &[1, 2]]);
         assert_eq!((shape.fraction, shape.needs().values().sum::<u32>()), (1.0, 3));
@@ -233,7 +233,7 @@ mod tests {
             workflow(&[(1, 0, 10), (2, 11, 11 + search_ns), (3, 11, 20), (4, 21, 30), (5, 60, 70)])
         };
         let workflows = [long(5), long(40), long(15), long(45), long(9)];
-        let shape = Shape::of(workflows.iter());
+        let shape = Shape::infer(workflows.iter());
         let after = |agent: u32| -> Vec<u32> {
             let step = shape.steps.iter().find(|step| step.agent == Name(agent)).expect("it has a step");
             step.after.iter().map(|before| shape.steps[usize::from(*before)].agent.0).collect()
@@ -246,7 +246,7 @@ mod tests {
     #[test]
     fn workflows_without_common_steps_become_a_single_step() {
         let workflows: Vec<Workflow> = (1..6).map(|agent| workflow(&[(agent, 0, 10), (1, 20, 30)])).collect();
-        let shape = Shape::of(workflows.iter());
+        let shape = Shape::infer(workflows.iter());
         assert!(shape.is_whole);
         assert_eq!(
             shape.segments(&workflows[0]).map(|segments| (segments[0].start_ns, segments[0].end_ns)),

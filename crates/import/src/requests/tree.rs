@@ -114,7 +114,7 @@ impl<'a> TreeBuilder<'a> {
             children.retain(|child| !self.is_part_of_gap(child, span));
             end_streams(&mut children);
             let (mut span, mut detail, mut children) =
-                (**span, Detail::of(span, self.details), without_wrappers(children));
+                (**span, Detail::find(span, self.details), without_wrappers(children));
             if span.kind == SpanKind::Model && resolve_call(&mut span, &mut detail, &mut children) {
                 self.duplicate_count.set(self.duplicate_count.get() + 1);
             }
@@ -226,7 +226,7 @@ fn add_nodes(branch: &Branch, place: Place, names: &Names, requests: &mut Reques
         label,
         process: match only_waits || children.is_empty() {
             true => Label::NONE,
-            false => requests.labels.of(Noun::Service, span.service, names),
+            false => requests.labels.intern(Noun::Service, span.service, names),
         },
         kind,
         outcome: match (span.has_failed, detail.is_rate_limited) {
@@ -261,7 +261,7 @@ fn classify(
     requests: &mut Requests,
 ) -> (RowKind, Label, Label) {
     let Branch { span, detail, .. } = branch;
-    let mut label = |noun, name| requests.labels.of(noun, name, names);
+    let mut label = |noun, name| requests.labels.intern(noun, name, names);
     let or_own = |name: Name| if name == Name::NONE { span.name } else { name };
     let is_remote = span.service != place.service;
     // LangGraph calls the model node of every agent `agent`.

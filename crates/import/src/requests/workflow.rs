@@ -53,7 +53,7 @@ pub(crate) struct Workflow {
 /// Groups the jobs of a record into workflows, and the workflows into recordings.
 pub(crate) fn recordings_of_jobs(record: &mut Record) -> Vec<Recording> {
     let spans = prepared_spans(record);
-    let workflows = by_recording(&spans, record, of_jobs);
+    let workflows = by_recording(&spans, record, job_workflow);
     // Free the spans early, to reduce the peak memory use for large inputs.
     drop(spans);
     recordings_of(workflows, record)
@@ -115,7 +115,7 @@ pub(crate) fn by_recording(
 pub(crate) fn recordings_of(mut workflows: Vec<Vec<Workflow>>, record: &mut Record) -> Vec<Recording> {
     workflows.iter_mut().for_each(|workflows| super::stragglers::filter_out(workflows, record));
     let workflows = workflows.into_iter().filter(|workflows| !workflows.is_empty());
-    let mut recordings: Vec<Recording> = workflows.map(Recording::of).collect();
+    let mut recordings: Vec<Recording> = workflows.map(Recording::new).collect();
     let truncated: Vec<Workflow> = recordings.iter_mut().flat_map(Recording::remove_truncated).collect();
     let truncated_count = truncated.len();
     if truncated_count > 0 {
@@ -147,7 +147,7 @@ pub(crate) fn parent_of<'t>(trace: &'t [Span], span: &Span) -> Option<&'t Span> 
     Some(&trace[index]).filter(|parent| parent.id != span.id)
 }
 
-fn of_jobs(jobs: &[Span]) -> Workflow {
+fn job_workflow(jobs: &[Span]) -> Workflow {
     let segment = |job: &Span| Segment {
         tie_breaker: mixed(job.trace, job.id),
         agent: job.agent,

@@ -149,13 +149,13 @@ impl Writer<'_> {
                 .models()
                 .filter(|model| model.label == label)
                 .for_each(|model| self.prices(model));
-            if let Some(Response::Fallback { law, cv, .. }) = replayed
+            if let Some(Response::Fallback { token_fit, cv, .. }) = replayed
                 .limits
                 .iter()
                 .find(|limit| fallback(limit) == Some(label))
                 .map(|limit| limit.response)
             {
-                let [base, input, output] = law.coefficients.map(|seconds| quoted(&duration(seconds)));
+                let [base, input, output] = token_fit.coefficients.map(|seconds| quoted(&duration(seconds)));
                 self.line(format!(
                     "# The duration of the calls that it answers as a fallback.\ntime_to_first_token = {base}"
                 ));

@@ -4,7 +4,7 @@ use ceiling_study::analysis::Estimate;
 
 use super::jobs::NamedSample;
 use super::{System, WorkKind};
-use crate::limits::hosted::{FittedServer, TestFit, of_load_tests};
+use crate::limits::hosted::{FittedServer, TestFit, fit_server};
 use crate::limits::load_tests::{Limit, Point, Points, limit};
 use crate::read::record::{FAILURE_RATIO_MIN, LOAD_MAX, Load, LoadTest, Pacing, Record};
 use crate::requests::load::Arrivals;
@@ -35,11 +35,11 @@ impl TestedServer {
 }
 
 /// Fits a system to the load tests. Returns `None` if no request succeeded.
-pub(crate) fn system(tests: &mut [LoadTest], record: &mut Record) -> Option<System> {
+pub(crate) fn fit(tests: &mut [LoadTest], record: &mut Record) -> Option<System> {
     tests.iter_mut().for_each(|test| test.explain_failures(&record.load_failures));
     tests.iter().for_each(|test| report(test, record));
-    let points = Points::of(tests)?;
-    let hosted = of_load_tests(tests, record);
+    let points = Points::new(tests)?;
+    let hosted = fit_server(tests, record);
     let is_hosted = matches!(hosted, TestFit::Fitted(..));
     let finding = if is_hosted { limit::Finding::default() } else { limit::find(&points) };
     let unanswered = tests.iter().flat_map(LoadTest::loads).filter(|load| load.answers.count == 0);

@@ -43,7 +43,7 @@ pub(crate) enum TestFit {
 }
 
 /// Fits a server to all of `tests`.
-pub(crate) fn of_load_tests(tests: &[LoadTest], record: &mut Record) -> TestFit {
+pub(crate) fn fit_server(tests: &[LoadTest], record: &mut Record) -> TestFit {
     let all: Option<Vec<Test<'_>>> =
         tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect();
     let mut tests = all.unwrap_or_default();
@@ -118,7 +118,7 @@ fn rows(test: &Generation) -> Vec<Lengths> {
 
 impl FittedServer {
     /// Fits the server of the model `name` to the calls in spans.
-    pub(crate) fn of_calls(
+    pub(crate) fn from_calls(
         name: &str,
         evidence: &Evidence,
         calls: &[GeneratedCall],

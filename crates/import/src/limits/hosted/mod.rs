@@ -8,7 +8,7 @@ mod summary;
 use ceiling_serving::fit::Fit;
 
 pub(crate) use self::evidence::{Evidence, window};
-pub(crate) use self::load_tests::{CALL_COUNT_MIN, REPLAYED_COUNT_MAX, TestFit, of_load_tests};
+pub(crate) use self::load_tests::{CALL_COUNT_MIN, REPLAYED_COUNT_MAX, TestFit, fit_server};
 use crate::read::record::{KnownServer, Lengths, Tool};
 
 /// A server that was fitted to measurements.

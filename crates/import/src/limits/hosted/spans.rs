@@ -3,7 +3,7 @@
 use super::FittedServer;
 use super::evidence::{Evidence, window};
 use crate::limits::slowdown::slowdown_of_calls;
-use crate::limits::token_fit::{Law, terms};
+use crate::limits::token_fit::{TokenFit, terms};
 use crate::read::record::{GeneratedCall, KnownServer, Lengths, levels};
 use crate::requests::{Label, Node, Outcome, Requests};
 
@@ -51,10 +51,10 @@ pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> O
     let level = levels(&recordings[0], 0.5).quantile(0.9);
     (level >= LEVEL_MIN).then_some(())?;
     let server =
-        FittedServer::of_calls(requests.labels.text(label), &evidence, &recordings.concat(), level, known)?;
+        FittedServer::from_calls(requests.labels.text(label), &evidence, &recordings.concat(), level, known)?;
     let points = || nodes().map(|(_, node)| (terms(node), node.recorded_ns().max(1) as f64 / 1e9));
-    let law = Law::of(points());
-    let errors = points().map(|(terms, seconds)| libm::log(law.seconds(terms) / seconds));
+    let token_fit = TokenFit::fit(points());
+    let errors = points().map(|(terms, seconds)| libm::log(token_fit.seconds(terms) / seconds));
     let plain_error_ratio = (errors.map(|error| error * error).sum::<f64>() / points().count() as f64).sqrt();
     Some(server).filter(|server| {
         server.fit.error_ratio <= ERROR_RATIO_MAX.min(RELATIVE_ERROR_MAX * plain_error_ratio)

@@ -26,7 +26,7 @@ pub(crate) struct Points<'t> {
 }
 
 impl<'t> Points<'t> {
-    pub(crate) fn of(tests: &'t [LoadTest]) -> Option<Self> {
+    pub(crate) fn new(tests: &'t [LoadTest]) -> Option<Self> {
         let points = tests.iter().flat_map(|test| test.loads().iter().map(move |load| Point { test, load }));
         let mut all: Vec<Point<'t>> = points.filter(|point| point.load.answers.count > 0).collect();
         all.sort_by(|one, other| one.load.pressure().total_cmp(&other.load.pressure()));

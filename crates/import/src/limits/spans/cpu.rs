@@ -128,7 +128,7 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
     if holds.len() < SPAN_COUNT_MIN {
         return None;
     }
-    if let Some(plateau) = Plateau::of(&holds, requests.tick_ns) {
+    if let Some(plateau) = Plateau::find(&holds, requests.tick_ns) {
         return Some(limit(plateau.units * plateau.lane_count, plateau.handover_count, Evidence::Plateau));
     }
     holds.retain(|hold| hold.until_ns - hold.from_ns >= QUEUE_GAP_NS_MIN);
@@ -149,7 +149,7 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
 /// rate limiter also queues, but it is zero whenever a unit is free.
 fn are_work(holds: &[Hold]) -> bool {
     let lane = lanes(holds).max_by_key(|lane| lane.len()).unwrap_or_default();
-    let occupancy = Occupancy::of(lane.iter().map(|hold| (hold.from_ns, hold.until_ns)));
+    let occupancy = Occupancy::new(lane.iter().map(|hold| (hold.from_ns, hold.until_ns)));
     let alone = lane.iter().filter(|hold| occupancy.at(hold.from_ns - 1) == 0);
     let alone: Sample = alone.map(|hold| (hold.until_ns - hold.from_ns) as f64 / 1e9).collect();
     alone.count() < SPAN_COUNT_MIN
@@ -160,7 +160,7 @@ fn are_work(holds: &[Hold]) -> bool {
 fn remove_waits(requests: &mut Requests, mut pieces: Vec<Piece>) {
     pieces.sort_by_key(|piece| piece.hold.lane);
     for lane in pieces.chunk_by(|one, other| one.hold.lane == other.hold.lane) {
-        let occupancy = Occupancy::of(lane.iter().map(|piece| (piece.hold.from_ns, piece.hold.until_ns)));
+        let occupancy = Occupancy::new(lane.iter().map(|piece| (piece.hold.from_ns, piece.hold.until_ns)));
         let progress = occupancy.progress(|count| 1.0 / count);
         for Piece { hold, is_tail } in lane {
             let node = requests.node_mut(hold.node);

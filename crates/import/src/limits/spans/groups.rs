@@ -51,7 +51,7 @@ impl Group {
 }
 
 impl Groups {
-    pub(super) fn of(requests: &Requests) -> Groups {
+    pub(super) fn new(requests: &Requests) -> Groups {
         let mut nodes = vec![Vec::new(); requests.labels.texts().len()];
         for (index, node) in (0..).zip(&requests.nodes) {
             let own: &mut Vec<u32> = &mut nodes[node.label.index()];

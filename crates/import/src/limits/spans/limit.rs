@@ -4,7 +4,7 @@ use ceiling_model::internal::{Counted, PROVIDER, RowKind};
 
 use super::retries::Backoff;
 use crate::common::quoted;
-use crate::limits::token_fit::Law;
+use crate::limits::token_fit::TokenFit;
 use crate::requests::load::Load;
 use crate::requests::{Label, Node, Requests};
 
@@ -76,11 +76,11 @@ pub(crate) enum Evidence {
 pub(crate) enum Response {
     Wait,
     Retry(Backoff),
-    /// After its attempts it calls `model`, whose durations vary by `cv` around `law`.
+    /// After its attempts it calls `model`, whose durations vary by `cv` around `token_fit`.
     Fallback {
         backoff: Backoff,
         model: Label,
-        law: Law,
+        token_fit: TokenFit,
         cv: f64,
     },
 }

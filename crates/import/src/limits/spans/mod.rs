@@ -72,7 +72,7 @@ struct Finder<'a> {
 
 /// Returns the limits, and removes their waits from `requests`.
 pub(crate) fn find(requests: &mut Requests, load: &Load, given: GivenLimits) -> Vec<Limit> {
-    let mut finder = Finder { groups: Groups::of(requests), requests, load, limits: Vec::new() };
+    let mut finder = Finder { groups: Groups::new(requests), requests, load, limits: Vec::new() };
     finder.find_rejections();
     finder.find_plateaus();
     finder.find_queues();

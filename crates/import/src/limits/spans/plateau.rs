@@ -104,13 +104,13 @@ impl Finder<'_> {
         {
             return None;
         }
-        let plateau = Plateau::of(&holds, self.requests.tick_ns)?;
+        let plateau = Plateau::find(&holds, self.requests.tick_ns)?;
         let total = plateau.units * plateau.lane_count;
         // Closed-loop users are a maximum of their own.
         if self.load.user_counts[recording].is_some_and(|users| users == 1 || users == total) {
             return None;
         }
-        let all = Occupancy::of(holds.iter().map(|hold| (hold.from_ns, hold.until_ns)));
+        let all = Occupancy::new(holds.iter().map(|hold| (hold.from_ns, hold.until_ns)));
         let handovers = plateau.handovers(&holds).filter(|(_, is_handover)| *is_handover);
         let beside_free_count = handovers.filter(|(hold, _)| all.at(hold.from_ns) < total).count();
         let detail = Found { plateau, shape, is_sticky: 2 * beside_free_count > plateau.handover_count };
@@ -210,7 +210,7 @@ pub(super) fn lane_count(holds: &[Hold]) -> u32 {
 
 impl Plateau {
     /// Tests `holds`, which are sorted by lane and start, for a plateau.
-    pub(super) fn of(holds: &[Hold], tick_ns: i64) -> Option<Plateau> {
+    pub(super) fn find(holds: &[Hold], tick_ns: i64) -> Option<Plateau> {
         let mean_ns =
             holds.iter().map(|hold| (hold.until_ns - hold.from_ns) as f64).sum::<f64>() / holds.len() as f64;
         let delays = WINDOWS_NS
@@ -222,10 +222,10 @@ impl Plateau {
             std::iter::once(Window { after_ns, before_ns: 0 }).chain(early)
         });
         // The windows with the same `before_ns` have the same occupancy, and most spans fail its test.
-        let plain = Level::of(holds, 0);
+        let plain = Level::measure(holds, 0);
         let tested = windows.filter_map(|window| match window.before_ns {
             0 => plain.as_ref()?.test(holds, window, mean_ns, tick_ns),
-            before_ns => Level::of(holds, before_ns)?.test(holds, window, mean_ns, tick_ns),
+            before_ns => Level::measure(holds, before_ns)?.test(holds, window, mean_ns, tick_ns),
         });
         tested.max_by(|one, other| one.score.total_cmp(&other.score))
     }
@@ -234,7 +234,7 @@ impl Plateau {
     fn handovers<'h>(&self, holds: &'h [Hold]) -> impl Iterator<Item = (&'h Hold, bool)> {
         let Plateau { units, window, .. } = *self;
         lanes(holds).flat_map(move |lane| {
-            let (occupancy, ends) = (occupancy(lane, window.before_ns), Ends::of(lane));
+            let (occupancy, ends) = (occupancy(lane, window.before_ns), Ends::new(lane));
             let is_handover = move |hold: &Hold| {
                 is_high(occupancy.at(hold.from_ns + window.after_ns), units) && ends.precede(hold, window)
             };
@@ -244,7 +244,7 @@ impl Plateau {
 }
 
 fn occupancy(lane: &[Hold], shortened_ns: i64) -> Occupancy {
-    Occupancy::of(lane.iter().map(|hold| (hold.from_ns, hold.until_ns - shortened_ns)))
+    Occupancy::new(lane.iter().map(|hold| (hold.from_ns, hold.until_ns - shortened_ns)))
 }
 
 fn is_high(level: u32, units: u32) -> bool {
@@ -258,7 +258,7 @@ struct Level {
 }
 
 impl Level {
-    fn of(holds: &[Hold], shortened_ns: i64) -> Option<Level> {
+    fn measure(holds: &[Hold], shortened_ns: i64) -> Option<Level> {
         let all: Vec<Occupancy> = lanes(holds).map(|lane| occupancy(lane, shortened_ns)).collect();
         let units = all.iter().map(Occupancy::peak).max().filter(|units| *units > 0)?;
         let blocked = |(lane, occupancy): (&[Hold], &Occupancy)| {
@@ -273,7 +273,7 @@ impl Level {
         let width_ns = window.after_ns + window.before_ns + tick_ns;
         let (mut count, mut handover_count, mut mirrored_count, mut expected) = (0_usize, 0, 0, 0.0);
         for (lane, occupancy) in lanes(holds).zip(&self.lanes) {
-            let ends = Ends::of(lane);
+            let ends = Ends::new(lane);
             let ends_per_ns = (lane.len() as f64 / 1e9 / occupancy.seconds_from(0))
                 .max(f64::from(self.units - 1) / mean_ns);
             for hold in lane.iter().filter(|hold| is_high(occupancy.at(hold.from_ns), self.units)) {
@@ -301,7 +301,7 @@ impl Ends {
     /// The most ends that are looked at for one start.
     const COUNT_MAX: usize = 64;
 
-    fn of(lane: &[Hold]) -> Ends {
+    fn new(lane: &[Hold]) -> Ends {
         let mut ends: Vec<(i64, u64)> = lane.iter().map(|hold| (hold.until_ns, hold.owner)).collect();
         ends.sort_unstable();
         Ends(ends)

@@ -2,7 +2,7 @@
 //!
 //! With c slots in FIFO order, the service of a call begins when fewer than c earlier calls remain. Each c therefore
 //! gives a service time for every call. The right c is the one whose service times are most likely under a lognormal
-//! distribution around their [`Law`] and a moving level.
+//! distribution around their [`TokenFit`] and a moving level.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
@@ -14,7 +14,7 @@ use super::groups::Group;
 use super::limit::{Evidence, Limit, Supply};
 use super::{Finder, Finding, GAIN_MIN, SPAN_COUNT_MIN, step};
 use crate::common::{Occupancy, Sample};
-use crate::limits::token_fit::{Law, Terms, terms};
+use crate::limits::token_fit::{Terms, TokenFit, terms};
 use crate::requests::{Label, Outcome, Requests};
 
 /// The most consecutive calls that are tested. More add little information.
@@ -79,7 +79,7 @@ impl Finder<'_> {
     pub(super) fn find_queues(&mut self) {
         let all = self.test(self.groups_of_calls(), |group, nodes, _| {
             let finding =
-                Calls::busiest(self.requests, nodes).find_server(group.is_of_models, 1..=u32::MAX)?;
+                Calls::peak_period(self.requests, nodes).find_server(group.is_of_models, 1..=u32::MAX)?;
             if finding.score < LAGGING_GAIN_MIN && is_lagging(self.requests, nodes) {
                 return None;
             }
@@ -97,13 +97,13 @@ impl Finder<'_> {
     pub(super) fn remove_given_waits(&mut self, group: &Group, slots: u32) -> Option<f64> {
         let members = self.groups.members(self.requests, group);
         let largest = members.iter().max_by_key(|nodes| nodes.len()).map_or(&[][..], Vec::as_slice);
-        let calls = Calls::busiest(self.requests, largest);
+        let calls = Calls::peak_period(self.requests, largest);
         let is_fitted = calls.list.len() >= SPAN_COUNT_MIN && calls.is_feasible(slots);
         let server =
             if is_fitted { calls.with_best_slowdown(slots).0 } else { Server { slots, slowdown: 0.0 } };
         let mut has_applied = true;
         for nodes in &members {
-            match Calls::of(self.requests, nodes).is_feasible(slots) {
+            match Calls::collect(self.requests, nodes).is_feasible(slots) {
                 true => remove_waits(self.requests, nodes, server),
                 false => has_applied &= step::remove_waits(self.requests, nodes, slots),
             }
@@ -113,7 +113,7 @@ impl Finder<'_> {
 }
 
 fn remove_waits(requests: &mut Requests, nodes: &[u32], server: Server) {
-    let calls = Calls::of(requests, nodes);
+    let calls = Calls::collect(requests, nodes);
     let progress = calls.occupancy.progress(|count| server.speed(count));
     for (node, begins_ns) in nodes.iter().zip(calls.service_starts(server.slots)) {
         requests.remove_start(*node, begins_ns);
@@ -132,7 +132,7 @@ impl Server {
 }
 
 impl Calls {
-    pub(super) fn of(requests: &Requests, nodes: &[u32]) -> Calls {
+    pub(super) fn collect(requests: &Requests, nodes: &[u32]) -> Calls {
         let call = |index: &u32| {
             let node = requests.node(*index);
             let is_scored = node.outcome == Outcome::Done && requests.request_of(*index).is_inner;
@@ -144,17 +144,17 @@ impl Calls {
     }
 
     pub(super) fn new(list: Vec<Call>) -> Calls {
-        Calls { occupancy: Occupancy::of(list.iter().map(|call| (call.start_ns, call.end_ns))), list }
+        Calls { occupancy: Occupancy::new(list.iter().map(|call| (call.start_ns, call.end_ns))), list }
     }
 
     /// The consecutive calls with the most time, if there are too many.
-    pub(super) fn busiest(requests: &Requests, nodes: &[u32]) -> Calls {
+    pub(super) fn peak_period(requests: &Requests, nodes: &[u32]) -> Calls {
         let total_ns = |chunk: &&[u32]| -> i128 {
             chunk.iter().map(|node| i128::from(requests.node(*node).recorded_ns())).sum()
         };
         let chunks = nodes.chunks(nodes.len().div_ceil(nodes.len().div_ceil(CALL_COUNT_MAX).max(1)).max(1));
         let chunk = chunks.max_by_key(total_ns).unwrap_or_default();
-        let mut calls = Calls::of(requests, chunk);
+        let mut calls = Calls::collect(requests, chunk);
         if chunk.len() < nodes.len() {
             // The first calls have waited for calls of the previous chunk.
             let count = (4 * calls.occupancy.peak() as usize).min(chunk.len() / 2);
@@ -258,9 +258,9 @@ impl Calls {
     /// The log-likelihood of the recorded ends.
     fn score(&self, server: Server) -> f64 {
         let services = self.services(server);
-        let laws = laws(services.iter().map(|(call, _, work_s)| (*call, *work_s)));
+        let token_fits = token_fits(services.iter().map(|(call, _, work_s)| (*call, *work_s)));
         let log_ratio = |(call, _, work_s): &(&Call, bool, f64)| {
-            libm::log(work_s / laws[&call.label].seconds(call.terms))
+            libm::log(work_s / token_fits[&call.label].seconds(call.terms))
         };
         let logs = without_level(services.iter().map(log_ratio).collect());
         let finite = || logs.iter().filter(|log| log.is_finite());
@@ -288,10 +288,10 @@ impl Calls {
     /// The number of calls that have waited, unless they are few, or served for a shorter time than the others.
     fn waited_count(&self, server: Server) -> Option<usize> {
         let services = self.services(server);
-        let laws = laws(services.iter().map(|(call, _, work_s)| (*call, *work_s)));
+        let token_fits = token_fits(services.iter().map(|(call, _, work_s)| (*call, *work_s)));
         let [direct, waited]: [Sample; 2] = [false, true].map(|has_waited| {
             let selected = services.iter().filter(|service| service.1 == has_waited);
-            selected.map(|(call, _, work_s)| work_s / laws[&call.label].seconds(call.terms)).collect()
+            selected.map(|(call, _, work_s)| work_s / token_fits[&call.label].seconds(call.terms)).collect()
         });
         let is_alike = |ratio| waited.quantile(ratio) >= SERVICE_RATIO_MIN * direct.quantile(ratio);
         // Calls of a constant duration end in order, and so fit any queue.
@@ -325,11 +325,11 @@ fn without_level(mut logs: Vec<f64>) -> Vec<f64> {
     logs
 }
 
-/// The law of each name, from calls with their seconds.
-pub(super) fn laws<'c>(calls: impl Iterator<Item = (&'c Call, f64)>) -> BTreeMap<Label, Law> {
+/// The token fit of each name, from calls with their seconds.
+pub(super) fn token_fits<'c>(calls: impl Iterator<Item = (&'c Call, f64)>) -> BTreeMap<Label, TokenFit> {
     let mut points: BTreeMap<Label, Vec<(Terms, f64)>> = BTreeMap::new();
     calls.for_each(|(call, seconds)| {
         points.entry(call.label).or_default().push((call.terms, seconds.max(0.0)));
     });
-    points.into_iter().map(|(label, points)| (label, Law::of(points.into_iter()))).collect()
+    points.into_iter().map(|(label, points)| (label, TokenFit::fit(points.into_iter()))).collect()
 }

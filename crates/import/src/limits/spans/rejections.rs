@@ -33,7 +33,7 @@ impl Finder<'_> {
         let mut groups = self.groups.candidates();
         groups.retain(|group| group.is_of_models);
         let all = self.test(groups, |group, nodes, _| {
-            let attempts = Attempts::of(self.requests, nodes)?;
+            let attempts = Attempts::collect(self.requests, nodes)?;
             let supply = attempts.slots().map(|slots| (Supply::Slots(slots), 0.0));
             let (supply, spread) = supply.or_else(|| attempts.quota(group.labels.len() == 1))?;
             let count = attempts.rejected_ns.len();
@@ -62,7 +62,7 @@ fn is_rejected(call: &Node, quick_ns: i64) -> bool {
 
 impl<'a> Attempts<'a> {
     /// Returns `None` if there are too few rejections.
-    fn of(requests: &'a Requests, nodes: &[u32]) -> Option<Self> {
+    fn collect(requests: &'a Requests, nodes: &[u32]) -> Option<Self> {
         let calls = || nodes.iter().map(|node| requests.node(*node));
         let answered: Sample = calls()
             .filter(|call| call.outcome == Outcome::Done)
@@ -84,7 +84,7 @@ impl<'a> Attempts<'a> {
 
     /// The number of open calls at which calls are rejected, and above which hardly any is accepted.
     fn slots(&self) -> Option<u32> {
-        let occupancy = Occupancy::of(self.accepted.iter().map(|call| (call.start_ns, call.end_ns)));
+        let occupancy = Occupancy::new(self.accepted.iter().map(|call| (call.start_ns, call.end_ns)));
         let at_rejections: Sample =
             self.rejected_ns.iter().map(|at_ns| occupancy.at(*at_ns).into()).collect();
         let slots = at_rejections.quantile(0.5).round();

@@ -6,7 +6,7 @@ use ceiling_model::internal::RowKind;
 
 use super::limit::{Evidence, Limit, Response, Subject};
 use crate::common::Sample;
-use crate::limits::token_fit::{Law, terms};
+use crate::limits::token_fit::{TokenFit, terms};
 use crate::requests::{Label, Node, Outcome, Requests};
 
 /// The fewest observations of a delay or of a fallback that are used.
@@ -125,21 +125,26 @@ impl Observed {
             },
         };
         let Some((model, calls)) = fallback else { return Response::Retry(backoff) };
-        let ((own, _), (law, cv)) = (law_of(requests, asked), law_of(requests, *model));
+        let ((own, _), (token_fit, cv)) =
+            (token_fit_and_cv(requests, asked), token_fit_and_cv(requests, *model));
         // The request has asked for the first model, so the replay offers the call to it.
         for index in calls {
             let call = requests.node_mut(*index);
-            call.own_ns = (call.own_ns as f64 * own.seconds(terms(call)) / law.seconds(terms(call))) as i64;
+            call.own_ns =
+                (call.own_ns as f64 * own.seconds(terms(call)) / token_fit.seconds(terms(call))) as i64;
             (call.label, call.cost) = (asked, 0.0);
         }
-        Response::Fallback { backoff, model: *model, law, cv }
+        Response::Fallback { backoff, model: *model, token_fit, cv }
     }
 }
 
-/// The law of a model's answers, and the coefficient of variation around it.
-fn law_of(requests: &Requests, model: Label) -> (Law, f64) {
+/// The token fit of a model's answers, and the coefficient of variation around it.
+fn token_fit_and_cv(requests: &Requests, model: Label) -> (TokenFit, f64) {
     let calls = requests.nodes.iter().filter(|node| node.label == model && node.outcome == Outcome::Done);
     let point = |call: &Node| (terms(call), call.own_ns as f64 / 1e9);
-    let law = Law::of(calls.clone().map(point));
-    (law, calls.map(point).map(|(terms, seconds)| seconds / law.seconds(terms)).collect::<Sample>().cv())
+    let token_fit = TokenFit::fit(calls.clone().map(point));
+    (
+        token_fit,
+        calls.map(point).map(|(terms, seconds)| seconds / token_fit.seconds(terms)).collect::<Sample>().cv(),
+    )
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::cpu::is_lagging;
 use super::limit::{Evidence, Limit, Supply};
-use super::queue::{Calls, laws};
+use super::queue::{Calls, token_fits};
 use super::{Finder, Finding};
 use crate::common::Occupancy;
 use crate::requests::{Outcome, Requests};
@@ -37,17 +37,17 @@ impl Finder<'_> {
 /// For each node, the number of other calls that were open at its start. Calls that were rejected in the end count too.
 fn levels(requests: &Requests, nodes: &[u32]) -> Vec<u32> {
     let times = || nodes.iter().map(|node| (requests.node(*node).start_ns, requests.node(*node).end_ns));
-    let occupancy = Occupancy::of(times());
+    let occupancy = Occupancy::new(times());
     times().map(|(start_ns, _)| occupancy.at(start_ns).saturating_sub(1)).collect()
 }
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
-    let calls = Calls::of(requests, nodes);
+    let calls = Calls::collect(requests, nodes);
     let scored = || calls.list.iter().zip(levels(requests, nodes)).filter(|(call, _)| call.is_scored);
-    let laws = laws(scored().map(|(call, _)| (call, (call.end_ns - call.start_ns) as f64 / 1e9)));
+    let token_fits = token_fits(scored().map(|(call, _)| (call, (call.end_ns - call.start_ns) as f64 / 1e9)));
     let mut by_level: BTreeMap<u32, [f64; 3]> = BTreeMap::new();
     for (call, level) in scored() {
-        let ratio = (call.end_ns - call.start_ns) as f64 / 1e9 / laws[&call.label].seconds(call.terms);
+        let ratio = (call.end_ns - call.start_ns) as f64 / 1e9 / token_fits[&call.label].seconds(call.terms);
         let (log, [count, sum, squares]) = (libm::log(ratio.max(1e-3)), by_level.entry(level).or_default());
         (*count, *sum, *squares) = (*count + 1.0, *sum + log, *squares + log * log);
     }
@@ -83,7 +83,7 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
 /// Shortens the calls that found all slots taken, so that on average they take as long as the others. Returns
 /// `false`, and changes nothing, if they were not longer, or if the slots could not have served them.
 pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) -> bool {
-    let (calls, levels) = (Calls::of(requests, nodes), levels(requests, nodes));
+    let (calls, levels) = (Calls::collect(requests, nodes), levels(requests, nodes));
     let is_done = |node: &u32| requests.node(*node).outcome == Outcome::Done;
     let of_side = |is_full: bool| {
         let selected = nodes
@@ -93,9 +93,9 @@ pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) -
             .filter(move |((node, _), level)| (**level >= slots) == is_full && is_done(node));
         selected.map(|((node, call), _)| (*node, call, (call.end_ns - call.start_ns) as f64 / 1e9))
     };
-    let laws = laws(of_side(false).map(|(_, call, seconds)| (call, seconds)));
-    let waited = || of_side(true).filter(|(_, call, _)| laws.contains_key(&call.label));
-    let expected_s: f64 = waited().map(|(_, call, _)| laws[&call.label].seconds(call.terms)).sum();
+    let token_fits = token_fits(of_side(false).map(|(_, call, seconds)| (call, seconds)));
+    let waited = || of_side(true).filter(|(_, call, _)| token_fits.contains_key(&call.label));
+    let expected_s: f64 = waited().map(|(_, call, _)| token_fits[&call.label].seconds(call.terms)).sum();
     let factor = (expected_s / waited().map(|(.., seconds)| seconds).sum::<f64>()).min(1.0);
     let work_s = factor * calls.occupancy.total_s();
     let is_possible = work_s <= (1.0 + JUMP_RATIO_MIN) * f64::from(slots) * calls.occupancy.seconds_from(0);

@@ -41,7 +41,7 @@ impl Parser for AiPerf {
         };
         let calls = self.calls.get_or_insert_default();
         if field(document, &["error"]).is_some() || is_true(document, &["metadata.was_cancelled"]) {
-            return calls.add_failure(Outcome::of_http(
+            return calls.add_failure(Outcome::from_http(
                 &text(document, &["error.code"]).unwrap_or_default(),
                 Some(false),
             ));
@@ -99,7 +99,7 @@ fn summary(document: &Value) -> LoadTest {
     };
     let mut whole = totals.with_answers(times).with_users(users.map(|users| users.min(count)));
     let rejected = list(document, &["error_summary"]).unwrap_or_default().iter().filter_map(|error| {
-        let outcome = Outcome::of_http(&text(error, &["error_details.code"])?, Some(false));
+        let outcome = Outcome::from_http(&text(error, &["error_details.code"])?, Some(false));
         number(error, &["count"]).filter(|_| outcome == Outcome::Rejected)
     });
     (whole.rejected_count, whole.failure_s) = (rejected.sum::<f64>() as u64, 0.0);
@@ -116,7 +116,7 @@ fn summary(document: &Value) -> LoadTest {
         offered_hz: rate_hz.unwrap_or(0.0),
         timed_think_s: (pacing == Pacing::Closed).then_some(0.0),
         whole,
-        generation: Generation::of_means(
+        generation: Generation::from_means(
             Tool::AiPerf,
             lengths(mean, number(document, &prefixes)),
             first_token_s,

@@ -23,7 +23,7 @@ impl Parser for Atif {
         self.count += 1;
         let own = format!("{} {}", self.file, self.count);
         let session = text(trajectory, &["session_id"]).unwrap_or(own.into());
-        add(trajectory, &session, Transcript::of(&session), options, record);
+        add(trajectory, &session, Transcript::new(&session), options, record);
     }
 }
 
@@ -40,7 +40,7 @@ fn add(
         list(trajectory, &["subagent_trajectories"]).unwrap_or_default().iter().enumerate()
     {
         let own = format!("{session} {index}");
-        add(subagent, &own, Transcript::of(&own).of_subagent(session, ""), options, record);
+        add(subagent, &own, Transcript::new(&own).for_subagent(session, ""), options, record);
         returns_ns
             .extend(list(subagent, &["steps"]).and_then(|steps| options.time(steps.last()?, &["timestamp"])));
     }

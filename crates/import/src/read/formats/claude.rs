@@ -45,10 +45,10 @@ impl Parser for Claude {
             });
         };
         let transcript = match is_true(line, &["isSidechain"]) {
-            true => self.0.of(&format!("{session} {agent}"), |new| {
-                new.with_unique_responses().of_subagent(&session, &agent).in_family_of_caller()
+            true => self.0.get_or_insert(&format!("{session} {agent}"), |new| {
+                new.with_unique_responses().for_subagent(&session, &agent).in_family_of_caller()
             }),
-            false => self.0.of(&session, Transcript::with_unique_responses),
+            false => self.0.get_or_insert(&session, Transcript::with_unique_responses),
         };
         match &*kind {
             "assistant" => on_response(line, ns, transcript, record),

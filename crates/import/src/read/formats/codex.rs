@@ -11,7 +11,7 @@ pub(super) const READER: &Reader = &Reader::new(
     "codex",
     "Codex transcripts",
     &[&["timestamp", "type=session_meta|type=event_msg|type=response_item|type=turn_context", "payload"]],
-    |name| Box::new(Codex { transcript: Transcript::of(name), ..Codex::default() }),
+    |name| Box::new(Codex { transcript: Transcript::new(name), ..Codex::default() }),
 );
 
 /// The lines of a copied history get new timestamps, at most this far apart.
@@ -106,7 +106,7 @@ impl Codex {
         *self = Codex {
             transcript: parent
                 .into_iter()
-                .fold(Transcript::of(&id), |own, parent| own.of_subagent(&parent, &id)),
+                .fold(Transcript::new(&id), |own, parent| own.for_subagent(&parent, &id)),
             own_from: number(meta, &["subagent_history_start_ordinal"]),
             copied_ns: field(meta, &["forked_from_id"]).map(|_| ns),
             ..Codex::default()

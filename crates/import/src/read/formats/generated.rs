@@ -64,7 +64,7 @@ impl Calls {
         LoadTest {
             resolution: Resolution::Requests,
             whole,
-            generation: Generation::of_calls(tool, self.list),
+            generation: Generation::from_calls(tool, self.list),
             ..LoadTest::default()
         }
     }

@@ -134,7 +134,7 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
     let requests = |status: &str| list(benchmark, &[&format!("requests.{status}")]).unwrap_or_default();
     let is_rejected = |one: &&Value| {
         text(one, &["info.error", "error"])
-            .is_some_and(|error| Outcome::of_error(&error) == Outcome::Rejected)
+            .is_some_and(|error| Outcome::from_error(&error) == Outcome::Rejected)
     };
     (whole.rejected_count, whole.failure_s) =
         (requests("errored").iter().filter(is_rejected).count() as u64, 0.0);
@@ -145,7 +145,7 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
     let lengths =
         Lengths::new(metric("prompt_token_count", "mean"), cached, metric("output_token_count", "mean"));
     let first_token_s = metric("time_to_first_token_ms", "mean").map(|ms| ms / 1e3);
-    let generation = Generation::of_means(Tool::GuideLlm, lengths, first_token_s).map(|means| {
+    let generation = Generation::from_means(Tool::GuideLlm, lengths, first_token_s).map(|means| {
         let answered = requests("successful").iter().filter_map(|one| answered_call(one, means.lengths));
         let cut_off = requests("incomplete").iter().filter_map(|one| {
             Some(GeneratedCall {

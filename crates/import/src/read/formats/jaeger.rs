@@ -30,16 +30,17 @@ fn read(document: &Value, _: &ReadOptions, record: &mut Record) {
 
 fn add(span: &Value, trace: &Value, record: &mut Record) {
     let process = field(span, &["process"]).or_else(|| trace["processes"].get(&*text(span, &["processID"])?));
-    let (process, tags) = (process.unwrap_or(&Value::Null), Attributes::of(field(span, &["tags"])));
+    let (process, tags) = (process.unwrap_or(&Value::Null), Attributes::read(field(span, &["tags"])));
     let [service, scope] =
         [text(process, &["serviceName"]), tags.text(&["otel.scope.name", "otel.library.name"])];
-    let resource = Attributes::of(field(process, &["tags"]));
-    let origin = Origin::of(&resource, &service.unwrap_or_default(), &scope.unwrap_or_default(), record);
-    let mut facts = Facts::of(tags.clone());
+    let resource = Attributes::read(field(process, &["tags"]));
+    let origin =
+        Origin::from_resource(&resource, &service.unwrap_or_default(), &scope.unwrap_or_default(), record);
+    let mut facts = Facts::from_attributes(tags.clone());
     facts.set(Field::Error, tags.text(&["error"]).filter(|error| error != "false"));
     facts.add_message(tags.text(&["otel.status_description"]));
     for log in list(span, &["logs"]).unwrap_or_default() {
-        facts.add_event(&Attributes::of(field(log, &["fields"])));
+        facts.add_event(&Attributes::read(field(log, &["fields"])));
     }
     // A link to another trace is a reference too, but no parent.
     let references = list(span, &["references"]).unwrap_or_default().iter();

@@ -177,8 +177,11 @@ impl Results {
             );
         }
         let end_ns = start_ns.saturating_add((ms * 1e6) as i64);
-        let request =
-            Request { end_ns, seconds: (ms / 1e3) as f32, outcome: Outcome::of_http(status, truth(success)) };
+        let request = Request {
+            end_ns,
+            seconds: (ms / 1e3) as f32,
+            outcome: Outcome::from_http(status, truth(success)),
+        };
         if self.requests.is_over_at(start_ns) {
             self.end_test(record);
         }

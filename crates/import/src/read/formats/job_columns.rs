@@ -41,7 +41,7 @@ pub(super) struct Columns {
 impl Columns {
     /// Finds the columns in a header. Returns `None` if a mapped column is missing, or if start and end times cannot be
     /// derived.
-    pub(super) fn of(names: &[String], named: &[NamedColumn]) -> Option<Columns> {
+    pub(super) fn find(names: &[String], named: &[NamedColumn]) -> Option<Columns> {
         let mut columns = Columns::default();
         let headers: Vec<(String, Option<i64>)> = names.iter().map(|name| without_unit(name)).collect();
         let mut add = |column: JobColumn, index: usize| {
@@ -248,7 +248,7 @@ mod tests {
     #[test]
     fn an_explicitly_mapped_column_is_not_also_matched_by_name() {
         let names = ["created_at", "finished_at"].map(str::to_owned);
-        let columns = Columns::of(&names, &[(JobColumn::Started, "created_at".to_owned())]);
+        let columns = Columns::find(&names, &[(JobColumn::Started, "created_at".to_owned())]);
         let indices = columns.expect("it is a log").indices;
         assert_eq!(indices.keys().collect::<Vec<_>>(), [&JobColumn::Started, &JobColumn::Ended]);
     }

@@ -40,7 +40,7 @@ pub(crate) fn decimal_marks(
     record: &mut Record,
 ) -> DecimalMarks {
     let ReadOptions { columns: named, clock, .. } = options;
-    let Some(columns) = Columns::of(table.names(), named) else { return DecimalMarks::new() };
+    let Some(columns) = Columns::find(table.names(), named) else { return DecimalMarks::new() };
     let mut by_column: BTreeMap<JobColumn, MarkEvidence> = BTreeMap::new();
     let duration_columns =
         [JobColumn::Wait, JobColumn::Duration].into_iter().filter(|column| columns.has(*column));

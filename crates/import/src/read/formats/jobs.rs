@@ -147,7 +147,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
 
 /// Returns `true` if a table with these column names is a job log.
 pub(crate) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {
-    Columns::of(names, named).is_some()
+    Columns::find(names, named).is_some()
 }
 
 /// The order of day and month in a table's dates with slashes.
@@ -172,7 +172,8 @@ pub(crate) fn read_jobs(
     record: &mut Record,
 ) -> Result<Dates, TableDefect> {
     let mut dates = Dates::AsRead;
-    let columns = Columns::of(table.names(), named).expect("the header was already recognized as a job log");
+    let columns =
+        Columns::find(table.names(), named).expect("the header was already recognized as a job log");
     let columns = columns.with_decimal_marks(marks);
     note(columns.sentence(table.names()), record);
     // Slurm lists the steps of a job as extra rows, with a dot in the ID.
@@ -185,7 +186,7 @@ pub(crate) fn read_jobs(
         let (rows, clock) = rows.get_or_insert_with(|| {
             report_guesses(&columns, &table, named, record);
             let clock = if columns.counts_days(&table) { clock.clone().in_days() } else { clock.clone() };
-            (Rows::of(&table, &columns, named), clock)
+            (Rows::new(&table, &columns, named), clock)
         });
         let mut at = |column: JobColumn| {
             dates = match slash_date_prefix(&columns.stamp(&table, column)).filter(|_| !clock.is_day_first) {
@@ -294,8 +295,8 @@ enum Rows {
 }
 
 impl Rows {
-    fn of(table: &Table, columns: &Columns, named: &[NamedColumn]) -> Rows {
-        match Lifecycle::of(table).filter(|_| named.is_empty()) {
+    fn new(table: &Table, columns: &Columns, named: &[NamedColumn]) -> Rows {
+        match Lifecycle::recognize(table).filter(|_| named.is_empty()) {
             _ if !columns.are_events() => Rows::Jobs,
             Some(lifecycle) => Rows::Changes(lifecycle),
             None => Rows::Events(EventLog::default()),

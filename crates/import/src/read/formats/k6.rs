@@ -180,7 +180,7 @@ impl K6 {
                 self.timeline.second(end_ns, record).users = Some(value);
                 return;
             }
-            ("http_req_duration", _) => Outcome::of_http(status, is_expected),
+            ("http_req_duration", _) => Outcome::from_http(status, is_expected),
             (_, "" | "0") => Outcome::Answered,
             // gRPC's RESOURCE_EXHAUSTED.
             (_, "8") => Outcome::Rejected,

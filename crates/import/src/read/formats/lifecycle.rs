@@ -35,7 +35,7 @@ pub(super) struct Lifecycle {
 
 impl Lifecycle {
     /// Recognizes a state-change log by its columns and its first row, whose state must be queued or started.
-    pub(super) fn of(table: &Table) -> Option<Lifecycle> {
+    pub(super) fn recognize(table: &Table) -> Option<Lifecycle> {
         let folded: Vec<String> =
             table.names().iter().map(|name| name.trim().to_lowercase().replace([' ', '-'], "_")).collect();
         let index =

@@ -29,7 +29,7 @@ pub(super) enum Outcome {
 impl Outcome {
     /// The outcome of a request with this HTTP status. An overloaded or broken server gives no answer, even if the
     /// test expects that status.
-    pub(super) fn of_http(status: &str, is_expected: Option<bool>) -> Outcome {
+    pub(super) fn from_http(status: &str, is_expected: Option<bool>) -> Outcome {
         match (status.parse::<u16>(), is_expected) {
             (Ok(429 | 503 | 529), _) => Outcome::Rejected,
             (Ok(500..600), _) | (_, Some(false)) | (Ok(0 | 400..500), None) => Outcome::Failed,
@@ -38,7 +38,7 @@ impl Outcome {
     }
 
     /// The outcome of a request that has failed with this message.
-    pub(super) fn of_error(message: &str) -> Outcome {
+    pub(super) fn from_error(message: &str) -> Outcome {
         let is_rejected = is_rate_limit(message) || message.to_lowercase().contains("service unavailable");
         if is_rejected { Outcome::Rejected } else { Outcome::Failed }
     }

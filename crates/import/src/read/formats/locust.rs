@@ -45,7 +45,7 @@ fn read_table(
     let names = table.names().to_vec();
     let index = |wanted: &[&str]| column(&names, wanted).unwrap_or(usize::MAX);
     let [name, method, stamp, users] = ["name", "type", "timestamp", "usercount"].map(|name| index(&[name]));
-    let Some(columns) = Columns::of(&names) else { return read_failures(table, lines, record) };
+    let Some(columns) = Columns::find(&names) else { return read_failures(table, lines, record) };
     let (mut history, mut total, mut parts) = (History::default(), None, Totals::default());
     while advance(&mut table, lines, record)? {
         record.read_count += 1;
@@ -90,7 +90,7 @@ fn read_failures(mut table: Table, lines: &mut Lines<'_>, record: &mut Record) -
             continue;
         };
         failures.count += count;
-        if Outcome::of_error(table.field(error)) == Outcome::Rejected {
+        if Outcome::from_error(table.field(error)) == Outcome::Rejected {
             failures.rejected_count += count;
         }
     }
@@ -109,7 +109,7 @@ struct Columns {
 }
 
 impl Columns {
-    fn of(names: &[String]) -> Option<Columns> {
+    fn find(names: &[String]) -> Option<Columns> {
         let quantile = |(index, name): (usize, &String)| {
             let percent: f64 = name.strip_suffix('%')?.trim().replace(',', ".").parse().ok()?;
             Some((percent / 100.0, index))

@@ -94,7 +94,7 @@ impl Parser for OpenHands {
 
     fn finish(&mut self, record: &mut Record) {
         self.conversation_count += 1;
-        let mut transcript = Transcript::of(&format!("{} {}", self.file, self.conversation_count));
+        let mut transcript = Transcript::new(&format!("{} {}", self.file, self.conversation_count));
         let (mut before, mut is_delegating) = ([0.0; 4], false);
         for ((ns, _, own_id), event) in std::mem::take(&mut self.events) {
             match event {

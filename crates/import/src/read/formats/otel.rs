@@ -59,8 +59,8 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
 }
 
 pub(crate) fn otlp_origin(resource: &Value, scope: &Value, record: &mut Record) -> Origin {
-    Origin::of(
-        &Attributes::of(resource.get("attributes")),
+    Origin::from_resource(
+        &Attributes::read(resource.get("attributes")),
         "",
         &text(scope, &["name"]).unwrap_or_default(),
         record,
@@ -68,25 +68,26 @@ pub(crate) fn otlp_origin(resource: &Value, scope: &Value, record: &mut Record) 
 }
 
 pub(crate) fn add_otlp_span(span: &Value, origin: Origin, options: &ReadOptions, record: &mut Record) {
-    SourceSpan { origin, ..span_of(span, Attributes::of(span.get("attributes")), options) }.add_entry(record);
+    SourceSpan { origin, ..span_of(span, Attributes::read(span.get("attributes")), options) }
+        .add_entry(record);
 }
 
 /// A span that contains its own resource. In a table, each attribute may have a column.
 pub(super) fn plain_span<'v>(value: &'v Value, options: &ReadOptions, record: &mut Record) -> SourceSpan<'v> {
-    let resource = Attributes::of(field(value, &["resource_attributes", "resource.attributes"]))
+    let resource = Attributes::read(field(value, &["resource_attributes", "resource.attributes"]))
         .with_columns(value, "resource.attributes.");
     let [service, scope] =
         [&["service_name"][..], &["instrumentation_scope.name", "scope.name", "scope_name"]]
             .map(|names| text(value, names).unwrap_or_default());
     let attributes =
-        Attributes::of(field(value, &["attributes", "span_attributes"])).with_columns(value, "attributes.");
+        Attributes::read(field(value, &["attributes", "span_attributes"])).with_columns(value, "attributes.");
     let mut span = span_of(value, attributes, options);
     span.facts.add_all("", field(value, &["metadata"]));
     span.facts
         .set(Field::Kind, text(value, &["span_kind", "span_type"]).filter(|kind| !is_transport_kind(kind)));
     span.facts.set(Field::Session, text(value, &["session_id"]));
     span.facts.set(Field::User, text(value, &["user_id"]));
-    let origin = Origin::of(&resource, &service, &scope, record);
+    let origin = Origin::from_resource(&resource, &service, &scope, record);
     SourceSpan { origin, input: field(value, &["input", "inputs"]), ..span }
 }
 
@@ -100,11 +101,11 @@ fn span_of<'v>(value: &'v Value, attributes: Attributes<'v>, options: &ReadOptio
         Some(ns) => parse_in_unit(&ns, 1).or_else(|| options.time(value, &[in_ns])),
         None => options.time(value, dated),
     };
-    let mut facts = Facts::of(attributes);
+    let mut facts = Facts::from_attributes(attributes);
     facts.set(Field::Status, text(value, &["status.code", "status.status_code", "status_code", "status"]));
     facts.add_message(text(value, &["status.message", "status.description", "status_message"]));
     for event in list(value, &["events"]).unwrap_or_default() {
-        facts.add_event(&Attributes::of(event.get("attributes")));
+        facts.add_event(&Attributes::read(event.get("attributes")));
     }
     let kind = text(value, &["kind", "span_kind"]).unwrap_or_default();
     SourceSpan {

@@ -52,7 +52,7 @@ impl Parser for Records {
         if let Some(error) =
             text(document, &["error"]).filter(|error| !NO_ERROR.contains(&&*error.trim().to_lowercase()))
         {
-            return self.calls.add_failure(Outcome::of_error(&error));
+            return self.calls.add_failure(Outcome::from_error(&error));
         }
         let names = |names: &'static str| names.split('|').collect::<Vec<&str>>();
         let time_ns = |columns| options.time(document, &names(columns));

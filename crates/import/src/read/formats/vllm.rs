@@ -78,12 +78,12 @@ fn generation(document: &Value, requests: &[Request], answer_count: f64) -> Opti
             latency_s: Some(request.seconds.into()),
         })
     };
-    Generation::of_calls(Tool::Vllm, requests.iter().enumerate().filter_map(call).collect()).or_else(|| {
+    Generation::from_calls(Tool::Vllm, requests.iter().enumerate().filter_map(call).collect()).or_else(|| {
         let [input, output] = ["total_input_tokens", "total_output_tokens"]
             .map(|key| Some(number(document, &[key])? / answer_count));
         let first_token_s =
             number(document, &["mean_ttft_ms"]).filter(|_| !is_ramp(document)).map(|ms| ms / 1e3);
-        Generation::of_means(Tool::Vllm, Lengths::new(input, None, output), first_token_s)
+        Generation::from_means(Tool::Vllm, Lengths::new(input, None, output), first_token_s)
     })
 }
 
@@ -124,7 +124,7 @@ fn requests(document: &Value) -> Vec<Request> {
             value(latencies).unwrap_or_else(|| value(first_tokens).unwrap_or(0.0) + gaps.sum::<f64>());
         let outcome = match errors.get(index).and_then(Value::as_str).unwrap_or_default() {
             "" if seconds > 0.0 && (value(lengths) != Some(0.0) || !errors.is_empty()) => Outcome::Answered,
-            error => Outcome::of_error(error),
+            error => Outcome::from_error(error),
         };
         let end_ns = ((value(starts).unwrap_or(0.0) + seconds) * 1e9) as i64;
         Request { end_ns, seconds: seconds.max(0.0) as f32, outcome }

@@ -50,7 +50,7 @@ impl Parser for Weka {
         };
         let block_tokens = number(document, &["block_size"]).unwrap_or(64.0);
         let mut session = Session { start_ns: self.next_ns, block_tokens, blocks: BTreeSet::new() };
-        let mut lead = Transcript::of(USER);
+        let mut lead = Transcript::new(USER);
         record.session_starts_ns.push(self.next_ns);
         let end_ns = self.add(requests, self.next_ns, None, &mut lead, &mut session, record);
         let pause_s = if self.pauses.count() == 0 { 0.0 } else { self.pauses.mean_s() };
@@ -169,7 +169,7 @@ impl Weka {
             requests,
             zero_ns,
             Some(&id),
-            &mut Transcript::of(&id).of_subagent(caller, &id),
+            &mut Transcript::new(&id).for_subagent(caller, &id),
             session,
             record,
         );

@@ -36,10 +36,11 @@ fn server_id(id: u64) -> u64 {
 impl Parser for Zipkin {
     fn read(&mut self, span: &Value, _: &ReadOptions, record: &mut Record) {
         self.first.get_or_insert(record.spans.len());
-        let tags = Attributes::of(field(span, &["tags"]));
+        let tags = Attributes::read(field(span, &["tags"]));
         let [service, scope] = [text(span, &["localEndpoint.serviceName"]), tags.text(&["otel.scope.name"])];
-        let origin = Origin::of(&tags, &service.unwrap_or_default(), &scope.unwrap_or_default(), record);
-        let mut facts = Facts::of(tags.clone());
+        let origin =
+            Origin::from_resource(&tags, &service.unwrap_or_default(), &scope.unwrap_or_default(), record);
+        let mut facts = Facts::from_attributes(tags.clone());
         // The tag marks a failure even if it is empty.
         facts.set(
             Field::Error,

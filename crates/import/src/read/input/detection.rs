@@ -28,7 +28,7 @@ pub(super) enum Syntax {
 }
 
 /// Detects the format of a content. JSON and tables may follow other lines, such as a title or a program's messages.
-pub(super) fn of_content(
+pub(super) fn content_format(
     content: &mut dyn Content,
     options: &ReadOptions,
 ) -> Result<(Syntax, &'static Reader), FileError> {
@@ -46,14 +46,14 @@ pub(super) fn of_content(
         return Ok(found);
     }
     let of_table =
-        if first_byte == b'{' { None } else { Some(of_table(Lines::new(content.open()?), options)) };
+        if first_byte == b'{' { None } else { Some(table_format(Lines::new(content.open()?), options)) };
     let of_json = match of_table {
         Some(Ok(reader)) => return Ok((Syntax::Table, reader)),
-        Some(Err(error)) if first_byte != b'[' => of_documents(Lines::new(content.open()?), options)
+        Some(Err(error)) if first_byte != b'[' => document_format(Lines::new(content.open()?), options)
             .ok()
             .filter(|_| error.is_skippable)
             .ok_or(error),
-        _ => of_documents(Lines::new(content.open()?), options),
+        _ => document_format(Lines::new(content.open()?), options),
     };
     Ok((Syntax::Json, of_json?))
 }
@@ -69,7 +69,7 @@ fn first_byte(mut lines: Lines<'_>) -> Result<u8, FileError> {
 }
 
 /// The format of the first JSON document that fits any.
-fn of_documents(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Reader, FileError> {
+fn document_format(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Reader, FileError> {
     let mut documents = Documents::new(lines);
     let (mut unknown, mut broken): (Option<FileError>, Option<Broken>) = (None, None);
     for _ in 0..ATTEMPT_COUNT_MAX {
@@ -110,7 +110,7 @@ fn of_documents(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Read
 }
 
 /// The format of the first row that is the header of any.
-fn of_table(mut lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Reader, FileError> {
+fn table_format(mut lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Reader, FileError> {
     let mut headers = Table::headers(&mut lines);
     for (line, names) in &headers {
         if let Some(reader) = only(|reader| is_header(reader, names, options), *line, options)? {

@@ -40,7 +40,7 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
             files.map_err(|(path, error)| FileError::from(SourceError::from(error)).at(path.display()))?;
         for file in &files {
             containers::each_content(file, &mut |name, content, is_member| {
-                match detection::of_content(content, options) {
+                match detection::content_format(content, options) {
                     Err(error) if error.is_skippable && (is_member || file != path) => {
                         skipped.push((name.to_owned(), error));
                     }

@@ -57,7 +57,7 @@ impl Lengths {
 
 impl Generation {
     /// Returns `None` unless the test has tokens and a time to first token.
-    pub(crate) fn of_means(
+    pub(crate) fn from_means(
         tool: Tool,
         lengths: Option<Lengths>,
         first_token_s: Option<f64>,
@@ -66,8 +66,8 @@ impl Generation {
         Some(Generation { tool, lengths: lengths?, first_token_s, calls: Vec::new() })
     }
 
-    /// Like [`Generation::of_means`], for single calls.
-    pub(crate) fn of_calls(tool: Tool, calls: Vec<GeneratedCall>) -> Option<Generation> {
+    /// Like [`Generation::from_means`], for single calls.
+    pub(crate) fn from_calls(tool: Tool, calls: Vec<GeneratedCall>) -> Option<Generation> {
         let mean = |value: fn(&GeneratedCall) -> Option<f64>| {
             Some(
                 calls
@@ -84,8 +84,11 @@ impl Generation {
             mean(|call| Some(call.lengths.cached)),
             mean(|call| Some(call.lengths.output)),
         ];
-        let means =
-            Generation::of_means(tool, Lengths::new(input, cached, output), mean(|call| call.first_token_s))?;
+        let means = Generation::from_means(
+            tool,
+            Lengths::new(input, cached, output),
+            mean(|call| call.first_token_s),
+        )?;
         Some(means.with_calls(calls))
     }
 

@@ -127,7 +127,7 @@ pub(crate) struct Detail {
 
 impl Detail {
     /// The detail of `span` among `all`, which are sorted by trace and ID.
-    pub(crate) fn of(span: &Span, all: &[Detail]) -> Detail {
+    pub(crate) fn find(span: &Span, all: &[Detail]) -> Detail {
         let found = all.binary_search_by_key(&(span.trace, span.id), |detail| (detail.trace, detail.id));
         found.map_or_else(|_| Detail::default(), |index| all[index])
     }
@@ -292,7 +292,7 @@ impl Record {
     }
 
     pub(crate) fn detail(&self, span: &Span) -> Detail {
-        Detail::of(span, &self.details)
+        Detail::find(span, &self.details)
     }
 
     /// Moves the spans of some traces to others. `targets` has the new trace and its session, by the old trace.

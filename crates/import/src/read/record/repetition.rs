@@ -154,7 +154,7 @@ fn works(spans: &[Span]) -> BTreeMap<u64, Work> {
 
 impl Problem {
     /// Returns `None` for a text without letters or digits.
-    pub(crate) fn of_text(text: &str) -> Option<Problem> {
+    pub(crate) fn from_text(text: &str) -> Option<Problem> {
         let text = Some(text.trim()).filter(|text| text.contains(char::is_alphanumeric))?;
         let signature = match text.len() > 2 * END_BYTES {
             true => {

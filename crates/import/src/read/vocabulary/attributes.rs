@@ -12,7 +12,7 @@ pub(crate) struct Attributes<'v>(Vec<(&'v str, &'v Value)>);
 
 impl<'v> Attributes<'v> {
     /// Reads an object, or a list of keys and values as OTLP and Jaeger write it.
-    pub(crate) fn of(container: Option<&'v Value>) -> Self {
+    pub(crate) fn read(container: Option<&'v Value>) -> Self {
         let pair = |pair: &'v Value| match pair.as_array().map(Vec::as_slice) {
             Some([key, value]) => Some((key.as_str()?, value)),
             _ => Some((at(pair, "key")?.as_str()?, untyped(at(pair, "value")?)?)),

@@ -20,13 +20,13 @@ pub(crate) struct Facts<'v> {
 }
 
 impl<'v> Facts<'v> {
-    pub(crate) fn of(attributes: Attributes<'v>) -> Self {
+    pub(crate) fn from_attributes(attributes: Attributes<'v>) -> Self {
         let mut facts = Facts::default();
         attributes.pairs().for_each(|(name, value)| facts.add(name, value));
         Facts { attributes, ..facts }
     }
 
-    pub(super) fn of_kind(kind: &str) -> Self {
+    pub(super) fn with_kind(kind: &str) -> Self {
         let mut facts = Facts::default();
         facts.set(Field::Kind, Some(kind));
         facts

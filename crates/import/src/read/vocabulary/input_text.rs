@@ -49,15 +49,15 @@ const IGNORED_KEYS: [&str; 20] = [
 const STRUCTURED: [&str; 6] = ["{\"", "{'", "[{", "[[", "[\"", "['"];
 
 /// The text of a span's input, if it has one.
-pub(super) fn of_span(own: Option<&Value>, attributes: &Attributes<'_>) -> Option<String> {
+pub(super) fn span_text(own: Option<&Value>, attributes: &Attributes<'_>) -> Option<String> {
     match attributes.get(&ATTRIBUTES) {
-        Some(input) => of_value(&input),
-        None => own.and_then(of_value).or_else(|| numbered(attributes)),
+        Some(input) => value_text(&input),
+        None => own.and_then(value_text).or_else(|| numbered(attributes)),
     }
 }
 
 /// The text of the last message from the user in `input`, or else all its text.
-pub(super) fn of_value(input: &Value) -> Option<String> {
+pub(super) fn value_text(input: &Value) -> Option<String> {
     let encoded = input.as_str().filter(|text| text.starts_with(['[', '{']));
     let parsed: Option<Value> = encoded.and_then(|text| serde_json::from_str(text).ok());
     if parsed.is_none() && encoded.is_some_and(|text| STRUCTURED.iter().any(|start| text.starts_with(start)))
@@ -74,7 +74,7 @@ fn numbered(attributes: &Attributes<'_>) -> Option<String> {
     let of_user = |(prefix, infix): &(&str, &str)| {
         let part = |index: usize, key: &str| attributes.get(&[&format!("{prefix}.{index}{infix}.{key}")]);
         let roles = (0..).map_while(|index| Some((index, part(index, "role")?)));
-        of_value(&*part(roles.filter(|(_, role)| is_user(role)).last()?.0, "content")?)
+        value_text(&*part(roles.filter(|(_, role)| is_user(role)).last()?.0, "content")?)
     };
     attributes.has_prefix(&NUMBERED.map(|(prefix, _)| prefix)).then(|| NUMBERED.iter().find_map(of_user))?
 }
@@ -126,7 +126,7 @@ mod tests {
     use super::*;
 
     fn text(attributes: &Value) -> Option<String> {
-        of_span(None, &Attributes::of(Some(attributes))).map(|text| text.trim().to_owned())
+        span_text(None, &Attributes::read(Some(attributes))).map(|text| text.trim().to_owned())
     }
 
     #[test]

@@ -38,7 +38,12 @@ pub(crate) struct Origin {
 
 impl Origin {
     /// `service` applies if `resource` names none, and `scope` is the name of the instrumentation.
-    pub(crate) fn of(resource: &Attributes<'_>, service: &str, scope: &str, record: &mut Record) -> Origin {
+    pub(crate) fn from_resource(
+        resource: &Attributes<'_>,
+        service: &str,
+        scope: &str,
+        record: &mut Record,
+    ) -> Origin {
         let service = resource.text(&[SERVICE]).unwrap_or(service.into());
         // An unnamed service is reported as `unknown_service:PATH`. Keep only the file name.
         let service = match service.strip_prefix("unknown_service:") {
@@ -163,23 +168,25 @@ impl SourceSpan<'_> {
     fn problem(&self) -> Option<Problem> {
         match self.facts.text(Field::Signature) {
             Some(signature) => Problem::parse(signature),
-            None => Problem::of_text(&input_text::of_span(self.input, self.facts.attributes())?),
+            None => Problem::from_text(&input_text::span_text(self.input, self.facts.attributes())?),
         }
     }
 }
 
 /// The value of [`SIGNATURE_ATTRIBUTE`](super::SIGNATURE_ATTRIBUTE) for a span of OTLP JSON, if the span has an input.
 pub fn input_signature(span: &Value) -> Option<String> {
-    Some(of_otlp(span).problem()?.to_string())
+    Some(otlp_source_span(span).problem()?.to_string())
 }
 
 /// Returns `true` if a span of OTLP JSON is a model call.
 pub fn is_model_call(span: &Value) -> bool {
-    of_otlp(span).kind() == SpanKind::Model
+    otlp_source_span(span).kind() == SpanKind::Model
 }
 
-fn of_otlp(span: &Value) -> SourceSpan<'_> {
-    let (name, facts) =
-        (text(span, &["name"]).unwrap_or_default(), Facts::of(Attributes::of(span.get("attributes"))));
+fn otlp_source_span(span: &Value) -> SourceSpan<'_> {
+    let (name, facts) = (
+        text(span, &["name"]).unwrap_or_default(),
+        Facts::from_attributes(Attributes::read(span.get("attributes"))),
+    );
     SourceSpan { name, facts, ..SourceSpan::default() }
 }

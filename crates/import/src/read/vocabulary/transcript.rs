@@ -21,12 +21,12 @@ pub(crate) struct Transcripts(BTreeMap<String, Transcript>);
 
 impl Transcripts {
     /// The transcript with this `session`, which `new` creates if there is none yet.
-    pub(crate) fn of(
+    pub(crate) fn get_or_insert(
         &mut self,
         session: &str,
         new: impl FnOnce(Transcript) -> Transcript,
     ) -> &mut Transcript {
-        self.0.entry(session.to_owned()).or_insert_with(|| new(Transcript::of(session)))
+        self.0.entry(session.to_owned()).or_insert_with(|| new(Transcript::new(session)))
     }
 
     /// Ends all open turns.
@@ -77,7 +77,7 @@ impl Turn {
 }
 
 impl Transcript {
-    pub(crate) fn of(session: &str) -> Transcript {
+    pub(crate) fn new(session: &str) -> Transcript {
         Transcript {
             session: session.to_owned(),
             family: id_of(&format!("={session}")),
@@ -86,8 +86,8 @@ impl Transcript {
     }
 
     /// Makes this the transcript of the subagent `agent`, which the session `caller` has started.
-    pub(crate) fn of_subagent(self, caller: &str, agent: &str) -> Transcript {
-        Transcript { caller: Some((Transcript::of(caller).family, id_of(agent))), ..self }
+    pub(crate) fn for_subagent(self, caller: &str, agent: &str) -> Transcript {
+        Transcript { caller: Some((Transcript::new(caller).family, id_of(agent))), ..self }
     }
 
     /// Makes the subagents of this subagent refer to its caller, as they do if all share one session ID.
@@ -108,8 +108,8 @@ impl Transcript {
     /// A prompt from the user or from the calling agent.
     pub(crate) fn prompt(&mut self, ns: i64, message: Option<&Value>, record: &mut Record) {
         self.end_turn(record);
-        let text = message.filter(|_| !self.has_answered).and_then(input_text::of_value);
-        let problem = text.and_then(|text| Problem::of_text(&text));
+        let text = message.filter(|_| !self.has_answered).and_then(input_text::value_text);
+        let problem = text.and_then(|text| Problem::from_text(&text));
         self.turn = Some(Turn { start_ns: ns, end_ns: ns, problem, ..Turn::default() });
         self.input_ns = ns;
     }
@@ -147,7 +147,7 @@ impl Transcript {
             }
             last => {
                 let last_ns = last.and_then(|(_, index)| turn.spans[index].end_ns).unwrap_or(i64::MIN);
-                turn.push(self.input_ns.max(last_ns).min(ns), None, Facts::of_kind("chat"))
+                turn.push(self.input_ns.max(last_ns).min(ns), None, Facts::with_kind("chat"))
             }
         };
         turn.responses.insert(index, response);
@@ -172,7 +172,7 @@ impl Transcript {
         else {
             return;
         };
-        let mut facts = Facts::of_kind(if is_agent { "agent" } else { "tool" });
+        let mut facts = Facts::with_kind(if is_agent { "agent" } else { "tool" });
         facts.set(if is_agent { Field::Agent } else { Field::Tool }, Some(name));
         let index = turn.push(ns, None, facts);
         turn.tools.insert(id.to_owned(), index);
@@ -208,7 +208,7 @@ impl Transcript {
         let owner = if self.has_unique_responses && self.caller.is_none() { 0 } else { id_of(&self.session) };
         let trace = mixed(mixed(owner, start_ns as u64), first_response).max(1);
         let link = Link { family: self.family, start_ns, end_ns, agent: 0, trace, id: trace };
-        let mut facts = Facts::of_kind(if self.caller.is_some() { "turn" } else { "workflow" });
+        let mut facts = Facts::with_kind(if self.caller.is_some() { "turn" } else { "workflow" });
         facts.set(Field::Agent, Some(if self.caller.is_some() { "subagent" } else { "lead" }));
         facts.set(Field::Session, Some(&self.session));
         let (start, end, count) = (Some(start_ns), Some(end_ns), record.spans.len());

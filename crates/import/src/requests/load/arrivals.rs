@@ -56,7 +56,7 @@ const INTERVAL_COUNT: usize = 20;
 
 impl Arrivals {
     /// Infers the arrival process of these recordings. A job queue (`is_queue`) is never tested for clients.
-    pub(crate) fn of(recordings: &[Recording], is_queue: bool) -> Arrivals {
+    pub(crate) fn infer(recordings: &[Recording], is_queue: bool) -> Arrivals {
         let settled = recordings.iter().map(|recording| recording.settled().collect());
         let recordings: Vec<Vec<&Workflow>> =
             settled.filter(|workflows: &Vec<&Workflow>| workflows.len() > 1).collect();

@@ -16,30 +16,30 @@ pub(crate) struct Load {
     pub(crate) arrivals: Arrivals,
     pub(crate) profile: Option<Profile>,
     /// The index of the recording with the highest load.
-    pub(crate) busiest: usize,
+    pub(crate) peak_index: usize,
     /// By recording: the number of users, if the workload is closed.
     pub(crate) user_counts: Vec<Option<u32>>,
     has_sessions: bool,
 }
 
 impl Load {
-    pub(crate) fn of(recordings: &[Recording]) -> Load {
-        let mut arrivals = Arrivals::of(recordings, false);
+    pub(crate) fn measure(recordings: &[Recording]) -> Load {
+        let mut arrivals = Arrivals::infer(recordings, false);
         let is_open = matches!(arrivals, Arrivals::Open { .. });
-        let user_count = |one: &Recording| match Arrivals::of(std::slice::from_ref(one), false) {
+        let user_count = |one: &Recording| match Arrivals::infer(std::slice::from_ref(one), false) {
             Arrivals::Closed { client_counts, .. } if !is_open => client_counts.last().copied(),
             _ => None,
         };
         let user_counts: Vec<Option<u32>> = recordings.iter().map(user_count).collect();
         let is_long = |index: usize| recordings[index].workflows.len() >= HOLDOUT_WORKFLOWS_MIN;
         let rank = |index: usize| (is_long(index), user_counts[index], recordings[index].rate_hz().to_bits());
-        let busiest = (0..recordings.len()).max_by_key(|index| rank(*index)).unwrap_or(0);
-        let measured = if is_long(busiest) { &recordings[busiest..=busiest] } else { recordings };
-        let profile = Profile::of(measured).filter(|_| is_open);
+        let peak_index = (0..recordings.len()).max_by_key(|index| rank(*index)).unwrap_or(0);
+        let measured = if is_long(peak_index) { &recordings[peak_index..=peak_index] } else { recordings };
+        let profile = Profile::fit(measured).filter(|_| is_open);
         if let Some(profile) = &profile {
             arrivals = Arrivals::in_phases(measured, profile);
         } else if is_open {
-            arrivals = Arrivals::of(measured, true);
+            arrivals = Arrivals::infer(measured, true);
         }
         if let (Arrivals::Open { gap_cv, .. }, Some(of_sessions)) =
             (&mut arrivals, session_gap_cv(measured, profile.as_ref()))
@@ -48,7 +48,7 @@ impl Load {
         }
         let has_sessions =
             recordings.iter().flat_map(|one| &one.workflows).any(|workflow| workflow.session != 0);
-        Load { arrivals, profile, busiest, user_counts, has_sessions }
+        Load { arrivals, profile, peak_index, user_counts, has_sessions }
     }
 
     pub(crate) fn is_closed(&self) -> bool {
@@ -69,13 +69,14 @@ fn session_gap_cv(recordings: &[Recording], profile: Option<&Profile>) -> Option
             .workflows
             .iter()
             .filter(|workflow| workflow.session == 0 || seen.insert(workflow.session));
-        Recording::of(first.cloned().collect())
+        Recording::new(first.cloned().collect())
     };
     let starts: Vec<Recording> = recordings.iter().map(first_requests).collect();
     if starts.iter().zip(recordings).all(|(first, all)| first.workflows.len() == all.workflows.len()) {
         return None;
     }
-    match profile.map_or_else(|| Arrivals::of(&starts, true), |profile| Arrivals::in_phases(&starts, profile))
+    match profile
+        .map_or_else(|| Arrivals::infer(&starts, true), |profile| Arrivals::in_phases(&starts, profile))
     {
         Arrivals::Open { gap_cv, .. }
             if starts.iter().any(|one| one.workflows.len() >= HOLDOUT_WORKFLOWS_MIN) =>

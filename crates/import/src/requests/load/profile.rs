@@ -77,7 +77,7 @@ pub(crate) struct Profile {
 
 impl Profile {
     /// Fits the best profile to these recordings. Returns `None` if their load is constant.
-    pub(crate) fn of(recordings: &[Recording]) -> Option<Profile> {
+    pub(crate) fn fit(recordings: &[Recording]) -> Option<Profile> {
         let starts: Vec<Vec<i64>> =
             recordings.iter().map(starts_ns).filter(|times| times.len() > 1).collect();
         let along = recordings.iter().filter_map(Profile::along).filter(Profile::is_uneven);

@@ -31,7 +31,7 @@ pub(crate) struct Schedule {
 impl Schedule {
     /// Returns the schedule that at least 90 % of the bursts follow. Returns `None` unless there is exactly one
     /// recording.
-    pub(crate) fn of(recordings: &[Recording]) -> Option<Schedule> {
+    pub(crate) fn detect(recordings: &[Recording]) -> Option<Schedule> {
         let [recording] = recordings else { return None };
         let starts_s: Vec<f64> = recording.settled().map(|workflow| workflow.start_ns as f64 / 1e9).collect();
         let gap_s = (starts_s.last()? - starts_s[0]) / starts_s.len() as f64;
@@ -59,7 +59,7 @@ impl Schedule {
     /// Approximates irregular batches by their mean size and interval. This applies if at least 90 % of the jobs of a
     /// single log arrive in batches that follow no exact schedule. A batch arrives much faster than it is processed,
     /// and finishes before the next batch arrives.
-    pub(crate) fn of_batches(recordings: &[Recording]) -> Option<Schedule> {
+    pub(crate) fn detect_batches(recordings: &[Recording]) -> Option<Schedule> {
         let [recording @ Recording { workflows, .. }] = recordings else { return None };
         let gap_ns = (workflows.last()?.start_ns - recording.from_ns) / workflows.len() as i64;
         let groups = workflows.chunk_by(|one, next| next.start_ns - one.start_ns <= gap_ns);
@@ -70,7 +70,7 @@ impl Schedule {
         if burst_count < 2
             || !are_apart
             || sizes().sum::<usize>() * 10 < workflows.len() * 9
-            || Schedule::of(recordings).is_some()
+            || Schedule::detect(recordings).is_some()
         {
             return None;
         }

@@ -59,7 +59,7 @@ impl Epochs {
     ///
     /// The covariance of two log durations that start τ apart is variance × (1 − τ ÷ length). Adjacent steps therefore
     /// give the variance, and the lag at which the covariance halves is half the epoch length.
-    pub(crate) fn of(recording: &Recording, shape: &Shape, step: usize) -> Option<Epochs> {
+    pub(crate) fn fit(recording: &Recording, shape: &Shape, step: usize) -> Option<Epochs> {
         let segments = recording.settled().filter_map(|workflow| Some(shape.segments(workflow)?[step]));
         let segments = segments.filter(|segment| segment.work_ns() > 0);
         let mut times: Vec<_> =

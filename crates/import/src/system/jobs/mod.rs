@@ -21,7 +21,7 @@ use crate::requests::{Gaps, Recording, Segment, Shape, runs};
 
 impl System {
     /// Fits a system to the recordings.
-    pub(crate) fn of(recordings: &[Recording], names: &Names, is_anonymous: bool) -> System {
+    pub(crate) fn from_jobs(recordings: &[Recording], names: &Names, is_anonymous: bool) -> System {
         let are_runs = recordings.iter().all(|recording| recording.has_runs);
         let shapes = shapes(recordings, are_runs);
         let shape = &shapes[0];
@@ -29,7 +29,7 @@ impl System {
         let workflows = || recordings.iter().flat_map(|recording| &recording.workflows);
         let segments = || workflows().flat_map(|workflow| &workflow.segments);
         let has_queue_times = segments().any(|segment| segment.queued_ns.is_some());
-        let arrivals = Arrivals::of(recordings, has_queue_times || are_runs);
+        let arrivals = Arrivals::infer(recordings, has_queue_times || are_runs);
         // Jobs with open arrivals come from a queue, even if the log has no queue times.
         let are_jobs = are_runs || workflows().all(|workflow| workflow.segments.len() == 1);
         let is_queue = has_queue_times || are_jobs && matches!(arrivals, Arrivals::Open { .. });
@@ -37,7 +37,7 @@ impl System {
             has_queue_times,
             roles: shape.needs().iter().map(|(agent, count)| (roles[agent].clone(), *count)).collect(),
             busy_agent_count: recordings.iter().map(agent_count).max().unwrap_or(1),
-            schedule: is_queue.then(|| Schedule::of(recordings)).flatten(),
+            schedule: is_queue.then(|| Schedule::detect(recordings)).flatten(),
             run_gaps: are_runs.then(Gaps::default),
             modeled_fraction: shapes.iter().map(|shape| shape.fraction).sum(),
             is_whole: shape.is_whole,
@@ -50,8 +50,10 @@ impl System {
             system.add_kind(recordings, shape, &roles, Naming { names, is_anonymous });
         }
         system.epochs = system.find_epochs(recordings, shape);
-        system.slowdown =
-            shapes.iter().filter_map(|shape| contention::of_steps(recordings, shape)).max_by(f64::total_cmp);
+        system.slowdown = shapes
+            .iter()
+            .filter_map(|shape| contention::step_slowdown(recordings, shape))
+            .max_by(f64::total_cmp);
         system
     }
 
@@ -90,7 +92,7 @@ impl System {
         let longest =
             (0..shape.steps.len()).max_by(|one, other| self.step_s(*one).total_cmp(&self.step_s(*other)))?;
         let largest = recordings.iter().max_by_key(|recording| recording.workflows.len())?;
-        Epochs::of(largest, shape, longest)
+        Epochs::fit(largest, shape, longest)
     }
 
     /// Makes an open workload arrive in `batches`, or else in the phases of `profile`.
@@ -113,7 +115,7 @@ fn shapes(recordings: &[Recording], are_runs: bool) -> Vec<Shape> {
     let of_runs =
         if are_runs { runs::shapes(recordings.iter().flat_map(Recording::settled)) } else { Vec::new() };
     if of_runs.is_empty() {
-        vec![Shape::of(recordings.iter().flat_map(|recording| &recording.workflows))]
+        vec![Shape::infer(recordings.iter().flat_map(|recording| &recording.workflows))]
     } else {
         of_runs
     }

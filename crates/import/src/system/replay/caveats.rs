@@ -52,7 +52,7 @@ impl Caveat {
     }
 }
 
-pub(crate) fn of(
+pub(crate) fn collect(
     requests: &Requests,
     recordings: &[Recording],
     deck: &Deck,

@@ -66,10 +66,15 @@ pub(crate) struct Strain {
 }
 
 impl Deck {
-    pub(crate) fn of(requests: &Requests, recordings: &[Recording], load: &Load, limits: &[Limit]) -> Deck {
+    pub(crate) fn choose(
+        requests: &Requests,
+        recordings: &[Recording],
+        load: &Load,
+        limits: &[Limit],
+    ) -> Deck {
         let lengths_ns = requests.lengths_ns();
         let strains: Vec<Strain> =
-            recordings.iter().map(|one| Strain::of(requests, &lengths_ns, one, load, limits)).collect();
+            recordings.iter().map(|one| Strain::measure(requests, &lengths_ns, one, load, limits)).collect();
         let is_usable = |index: usize| !strains[index].is_overloaded;
         let usable_count: usize = (0..recordings.len())
             .filter(|index| is_usable(*index))
@@ -77,9 +82,9 @@ impl Deck {
             .sum();
         let is_of_overload =
             usable_count < REQUEST_COUNT_MIN && strains.iter().any(|strain| strain.is_overloaded);
-        let fall = fall(requests, recordings, load, limits).filter(|_| is_usable(load.busiest));
+        let fall = fall(requests, recordings, load, limits).filter(|_| is_usable(load.peak_index));
         let is_chosen = |index: &usize| {
-            if fall.is_some() { *index == load.busiest } else { is_of_overload || is_usable(*index) }
+            if fall.is_some() { *index == load.peak_index } else { is_of_overload || is_usable(*index) }
         };
         let chosen = (0..recordings.len()).filter(is_chosen);
         let mut cards: Vec<Card> = chosen
@@ -147,7 +152,7 @@ impl Deck {
 
 impl Strain {
     /// `lengths_ns` has the duration of each node without waits.
-    fn of(
+    fn measure(
         requests: &Requests,
         lengths_ns: &[i64],
         recording: &Recording,
@@ -195,19 +200,18 @@ fn has_growing_latency(recording: &Recording) -> bool {
         && medians[medians.len() - 1] >= 3.0 * medians[0]
 }
 
-/// The limit whose demand per request is significantly lower in the busiest recording than in the lighter ones.
+/// The limit whose demand per request is significantly lower at the highest load than in the lighter recordings.
 fn fall(
     requests: &Requests,
     recordings: &[Recording],
     load: &Load,
     limits: &[Limit],
 ) -> Option<(usize, f64)> {
-    let busiest = &recordings[load.busiest];
-    let is_lighter = |one: &&Recording| {
-        one.workflows.len() >= REQUEST_COUNT_MIN && 1.5 * one.rate_hz() <= busiest.rate_hz()
-    };
+    let peak = &recordings[load.peak_index];
+    let is_lighter =
+        |one: &&Recording| one.workflows.len() >= REQUEST_COUNT_MIN && 1.5 * one.rate_hz() <= peak.rate_hz();
     let of_limit = |(index, limit): (usize, &Limit)| {
-        let high = demand(requests, busiest, limit)?;
+        let high = demand(requests, peak, limit)?;
         let fall = |low: Estimate| {
             let is_significant = low.mean - high.mean > 1.5 * libm::hypot(low.half_width?, high.half_width?);
             Some(1.0 - high.mean / low.mean).filter(|ratio| is_significant && *ratio >= FALL_RATIO_MIN)

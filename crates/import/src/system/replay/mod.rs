@@ -45,17 +45,17 @@ pub(crate) struct Replayed {
 /// requests that it replays.
 pub(crate) fn fit(workload: &Workload, limits: Vec<Limit>, record: &mut Record) -> (System, Deck) {
     let Workload { requests, recordings, load, repetition } = workload;
-    let deck = Deck::of(requests, recordings, load, &limits);
+    let deck = Deck::choose(requests, recordings, load, &limits);
     record.notes.extend(deck.sampled_from.map(|count| {
         format!("the scenario replays a random sample of {} of the {count} requests", deck.cards.len())
     }));
-    let structure = Structure::of(requests, &deck);
+    let structure = Structure::summarize(requests, &deck);
     let unlimited =
         structure.models().map(|model| model.label).filter(|label| !caveats::is_limited(*label, &limits));
     let fitted = |label| Some((label, hosted::spans::fitted(requests, label, record.known_server)?));
     let (hosted, servers): (Vec<_>, Vec<_>) = unlimited.take(HOSTED_COUNT_MAX).filter_map(fitted).unzip();
     let replayed = Replayed {
-        caveats: caveats::of(requests, recordings, &deck, &limits, &structure, &hosted),
+        caveats: caveats::collect(requests, recordings, &deck, &limits, &structure, &hosted),
         servers,
         table: table::csv(requests, deck.sessions()),
         has_think_times: load.has_named_users(),

@@ -51,7 +51,7 @@ pub(crate) struct Part {
 }
 
 impl Structure {
-    pub(crate) fn of(requests: &Requests, deck: &Deck) -> Structure {
+    pub(crate) fn summarize(requests: &Requests, deck: &Deck) -> Structure {
         let lengths_ns = requests.lengths_ns();
         let latency_s = |request: u32| lengths_ns[requests.nodes_of(request).start as usize] as f64 / 1e9;
         let latencies: Sample = deck.cards.iter().map(|card| latency_s(card.request)).collect();
