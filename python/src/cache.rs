@@ -1,6 +1,6 @@
 //! An in-memory run cache whose entries can be sent between processes.
 
-use ceiling_report::session::this_program;
+use ceiling_report::outputs::this_program;
 use ceiling_study::experiment::{Key, MemoryCache, RunCache};
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ceiling_report::plan::{CapacityPlan, ImportReport, PlanRequest, Target};
-use ceiling_report::session;
+use ceiling_study::session;
 use pyo3::prelude::*;
 
 use crate::background::run_in_background;

@@ -3,15 +3,15 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ceiling_report::outputs::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 use ceiling_report::report::{
-    self, CeilingRow, CeilingStudy, CrossoverRow, OutputFile, OutputFolder, SweepStudy, ceiling_table,
-    explanation_json, explanation_table, run_answers, sensitivity_table,
+    CeilingStudy, OutputFile, OutputFolder, SweepStudy, ceiling_table, explanation_json, explanation_table,
+    run_answers, sensitivity_table,
 };
-use ceiling_report::session::{
-    NamedTable, Study, StudyError, ceiling_tables, explanation_tables, run_tables,
-};
+use ceiling_report::{outputs, report};
 use ceiling_study::analysis::Precision;
 use ceiling_study::experiment::{CellResult, Searched, Sensitivity};
+use ceiling_study::session::{CeilingRow, CrossoverRow, Study, StudyError};
 use coordination_ceiling::cli::memory_bytes_max;
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
 use pyo3::prelude::*;
@@ -69,11 +69,11 @@ impl Results {
         match &self.found {
             Found::Runs { cells, searched, precision } => {
                 let runs = self.runs(cells, searched);
-                Ok(self.study.files_of_runs(&runs, precision.as_ref(), memory_bytes_max())?.0)
+                Ok(outputs::run_files(&self.study, &runs, precision.as_ref(), memory_bytes_max())?.0)
             }
-            Found::Ceilings(rows) => self.study.files_of_search(&self.ceilings(rows)),
+            Found::Ceilings(rows) => outputs::ceiling_files(&self.study, &self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
-                self.study.files_of_explanation(&self.cells(cells), sensitivities.as_deref())
+                outputs::explanation_files(&self.study, &self.cells(cells), sensitivities.as_deref())
             }
         }
     }

@@ -4,8 +4,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use ceiling_core::quantities::did_you_mean;
-use ceiling_report::internal::{RequestError, metric_named};
-use ceiling_report::session::{self, StudyError, execution};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_study::analysis::Precision;
@@ -14,6 +12,8 @@ use ceiling_study::experiment::{
     execute_sweep, missing_portions, sensitivity,
 };
 use ceiling_study::internal::search_each;
+use ceiling_study::session;
+use ceiling_study::session::{RequestError, StudyError, execution, metric_named};
 use coordination_ceiling::cli::wall_ns;
 use pyo3::exceptions::{PyFileNotFoundError, PyOSError, PyRuntimeError, PyValueError};
 use pyo3::prelude::*;

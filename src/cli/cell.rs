@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use ceiling_core::kernel::TieOrder;
 use ceiling_numbers::counted_ungrouped;
-use ceiling_report::report::{Opening, Origin, RunStore};
+use ceiling_study::cache::{Opening, Origin, RunStore};
 use ceiling_study::experiment::{Execution, Keeping, SweepCell};
 use clap::Args;
 

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use ceiling_report::session::execution;
 use ceiling_study::experiment::{
     Execution, Keeping, Key, Observer, Portion, SweepPlan, decoded_run, missing_portions,
 };
+use ceiling_study::session::execution;
 
 use super::exit::{Failure, Outcome};
 use super::input::Input;

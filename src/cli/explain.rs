@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use ceiling_core::kernel::TieOrder;
+use ceiling_report::outputs;
 use ceiling_report::report::{
     OutputFolder, Study, explanation_csv, explanation_json, explanation_table, sensitivity_json,
     sensitivity_table,
@@ -112,7 +113,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         found
     };
     let shown = (!options.no_sensitivity).then_some(&sensitivities[..]);
-    let files = input.files_of_explanation(&study, shown).map_err(Failure::internal)?;
+    let files = outputs::explanation_files(input, &study, shown).map_err(Failure::internal)?;
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     print(&printed_text(&study, &sensitivities, options))?;
     if let Some(store) = &store {

@@ -1,11 +1,10 @@
 //! Maps library errors to exit codes and hints.
 
 use ceiling_core::quantities::did_you_mean;
-use ceiling_report::internal::RequestError;
 use ceiling_report::report::OutputError;
-use ceiling_report::session::StudyError;
 use ceiling_sim::RunError;
 use ceiling_study::experiment::{ExperimentError, PlanError};
+use ceiling_study::session::{RequestError, StudyError};
 
 use super::exit::Failure;
 

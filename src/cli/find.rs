@@ -13,13 +13,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use ceiling_core::kernel::TieOrder;
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::internal::PROVIDER;
-use ceiling_report::internal::metric_named;
-use ceiling_report::report::{CeilingStudy, OutputFolder, Searched};
-use ceiling_report::session::crossovers;
+use ceiling_report::report::{CeilingStudy, OutputFolder};
 use ceiling_scenario::{Loaded, Model};
 use ceiling_study::experiment::{Execution, Keeping, Plan};
-use ceiling_study::internal::search_each;
-use ceiling_study::internal::{is_of_cost, may_deadlock};
+use ceiling_study::internal::{is_of_cost, may_deadlock, search_each};
+use ceiling_study::session::{Searched, crossovers, metric_named};
 use clap::Args;
 
 use self::files::write_results;

@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
 use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
 use ceiling_report::plan::companion_path;
-use ceiling_report::report::{OutputFile, reason};
+use ceiling_report::report::OutputFile;
+use ceiling_tables::internal::reason;
 use clap::Args;
 
 use super::exit::{Failure, Outcome};

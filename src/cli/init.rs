@@ -1,10 +1,12 @@
 //! `ceiling init`: writes a commented starter scenario, or a bundled example.
 
-use std::io::{self, ErrorKind, Write};
+use std::io;
+use std::io::{ErrorKind, Write};
 use std::path::Path;
 
-use ceiling_report::report::{new_file_in, reason, write_file};
-use ceiling_report::session::STARTER;
+use ceiling_report::outputs::STARTER;
+use ceiling_report::report::{new_file_in, write_file};
+use ceiling_tables::internal::reason;
 
 use super::examples::{is_named, listed, named};
 use super::exit::{Failure, Outcome};

@@ -3,8 +3,8 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use ceiling_report::session::Study;
 use ceiling_scenario::document::{Mistakes, Sources};
+use ceiling_study::session::Study;
 
 use super::arguments::Changes;
 use super::exit::{Failure, Outcome};

@@ -5,8 +5,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_core::kernel::TieOrder;
-use ceiling_report::report::{ForeignFile, Origin, OutputFolder, Program, RunStore};
+use ceiling_report::report::OutputFolder;
 use ceiling_scenario::document::Sources;
+use ceiling_study::cache::{ForeignFile, Origin, Program, RunStore};
 use ceiling_study::experiment::{Execution, FileHash, Keeping, Key, RunCache, SweepPlan};
 use clap::Args;
 
@@ -23,8 +24,7 @@ use super::memory::check_results_of;
 use super::output::eprint;
 use super::progress::Progress;
 use super::results::{Finished, Target, write_results};
-use super::run_cache;
-use super::shell_quote;
+use super::{run_cache, shell_quote};
 
 pub(super) const EXAMPLE: &str = "Example:\n  ceiling merge parts --out results/hub_ceiling\nWrites the same files as `ceiling run`, byte for byte, except for timing.csv.";
 

@@ -2,10 +2,12 @@
 
 use std::borrow::Cow;
 use std::fmt::Display;
-use std::io::{self, Write};
+use std::io;
+use std::io::Write;
 use std::path::Path;
 
-use ceiling_report::report::{Annotation, reason, write_file};
+use ceiling_report::report::{Annotation, write_file};
+use ceiling_tables::internal::reason;
 use unicode_width::UnicodeWidthChar;
 
 use super::exit::{Failure, Outcome};

@@ -9,8 +9,9 @@ use std::sync::Arc;
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
 use ceiling_report::plan::{CapacityPlan, ImportReport, PlanRequest, Target, Verdict};
-use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity, reason};
+use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity};
 use ceiling_scenario::Limit;
+use ceiling_tables::internal::reason;
 use clap::{Args, ValueEnum};
 
 use self::system::System;

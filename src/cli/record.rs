@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use ceiling_numbers::{counted, counted_as};
-use ceiling_report::report::reason;
+use ceiling_tables::internal::reason;
 use clap::Args;
 
 use self::application::{Application, Interrupts};

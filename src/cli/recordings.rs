@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use ceiling_import::{Import, ImportError};
-use ceiling_report::report::reason;
 use ceiling_tables::files_below;
+use ceiling_tables::internal::reason;
 use clap::Args;
 
 use super::exit::Failure;

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use ceiling_report::internal::{FolderScan, scan_result_folders};
+use ceiling_report::outputs::STARTER;
 use ceiling_report::page::{Page, Shown};
 use ceiling_report::report::ResultsError;
-use ceiling_report::session::STARTER;
 use clap::Args;
 
 use super::exit::{Failure, Outcome};

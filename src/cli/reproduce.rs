@@ -12,12 +12,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_report::report::{
-    CLAIMS_TITLE, Judged, OutputFolder, TestedScenario, claims_markdown, reason, write_file,
+    CLAIMS_TITLE, Judged, OutputFolder, TestedScenario, claims_markdown, write_file,
 };
 use ceiling_study::experiment::{Execution, Keeping};
-use check::Checked;
+use ceiling_tables::internal::reason;
 use clap::Args;
-use saved::{Kind, SavedResults, find_saved};
 
 use super::arguments::{Changes, job_count};
 use super::exit::{Failure, Outcome};
@@ -28,8 +27,9 @@ use super::input::{Input, load};
 use super::interrupt::Interrupt;
 use super::output::{eprint, print};
 use super::progress::Progress;
-use super::run_cache;
-use super::shell_quote;
+use super::{run_cache, shell_quote};
+use check::Checked;
+use saved::{Kind, SavedResults, find_saved};
 
 /// Options of `reproduce`.
 #[derive(Args, Debug)]

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use ceiling_report::internal::overview;
+use ceiling_report::outputs;
 use ceiling_report::report::{OutputFolder, SweepStudy, run_answers, summary};
 use ceiling_study::analysis::Precision;
 use ceiling_study::experiment::{CellResult, Searched};
@@ -52,7 +53,7 @@ pub(super) fn write_results(
     let Target { path, folder, interrupt, format, is_quiet, is_verbose, next } = target;
     let Finished { results, searched, precision } = *finished;
     let study = SweepStudy { loaded: &input.loaded, results, searched: Some(searched) };
-    let files = input.files_of_runs(&study, precision, memory_bytes_max());
+    let files = outputs::run_files(input, &study, precision, memory_bytes_max());
     let (files, note) = files.map_err(Failure::internal)?;
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     print(&match *format {

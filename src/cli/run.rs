@@ -4,13 +4,14 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_core::kernel::TieOrder;
-use ceiling_report::report::{CellList, OutputFolder, RunStore};
+use ceiling_report::report::{CellList, OutputFolder};
+use ceiling_study::cache::RunStore;
 use ceiling_study::experiment::{Execution, Keeping, MemoryCache, RunCache};
 
 use super::arguments::{Format, RunOptions};
 use super::cells::{execute, plan, search};
 use super::clock::{default_job_count, wall_ns};
-use super::cluster::{self, Cluster, Remote};
+use super::cluster::{Cluster, Remote};
 use super::dry_run::dry_run;
 use super::exit::{Failure, Outcome};
 use super::expectations::Expectations;
@@ -24,8 +25,7 @@ use super::overwrite::check_folder;
 use super::progress::Progress;
 use super::replacement_warning::warn_of_replacement;
 use super::results::{Finished, Target, write_results};
-use super::run_cache;
-use super::shell_quote;
+use super::{cluster, run_cache, shell_quote};
 
 /// Runs every scenario. All are validated before the first starts.
 pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use ceiling_report::report::{OpenedStore, Opening, Program, RunStore, StoreError};
-use ceiling_report::session;
+use ceiling_report::outputs::this_program;
+use ceiling_study::cache::{OpenedStore, Opening, Program, RunStore, StoreError};
 
 use super::exit::Failure;
 use super::output::eprint;
@@ -68,7 +68,7 @@ pub(super) fn failure(error: &StoreError) -> Failure {
 
 /// Identifies this program version and this machine's arithmetic. Cached runs are reused only if both match.
 pub(super) fn this_program() -> Result<Program, Failure> {
-    session::this_program().map_err(Failure::internal)
+    this_program().map_err(Failure::internal)
 }
 
 #[cfg(test)]

@@ -3,23 +3,25 @@
 //! The server listens only on the loopback interface and checks the `Host` header, so other sites that are open in the
 //! browser cannot read the page.
 
-use std::io::{self, BufRead, Write};
+use std::io::{BufRead, Write};
 use std::net::TcpListener;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::thread;
 use std::time::Duration;
+use std::{io, thread};
 
+use ceiling_report::outputs::Results;
 use ceiling_report::page::{Page, Shown};
-use ceiling_report::report::reason;
-use ceiling_report::session::Study;
 use ceiling_scenario::document::Sources;
+use ceiling_study::session::Study;
+use ceiling_tables::internal::reason;
 use clap::Args;
 use serde_json::{Value, json};
 
 use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
-use super::http::{self, Head, ReadError, Response};
+use super::http;
+use super::http::{Head, ReadError, Response};
 use super::input::{overrides, read};
 use super::output::eprint;
 
@@ -103,7 +105,7 @@ fn results(options: &WatchOptions, sources: Sources) -> Result<Value, String> {
     let changes = overrides(&options.changes).map_err(|failure| failure.message().to_owned())?;
     let sources = changes.iter().fold(sources, |sources, (flag, text)| sources.with_flag(flag, text));
     let study = Study::from_sources(sources, &options.scenario).map_err(|error| error.to_string())?;
-    let results = study.run().map_err(|error| error.to_string())?;
+    let results = Results::run(&study, &[]).map_err(|error| error.to_string())?;
     Ok(json!({ "results": Shown::of_runs(&results) }))
 }
 

@@ -43,13 +43,13 @@ pub use ceiling_core::metrics::MetricKey;
 #[doc(inline)]
 pub use ceiling_report::report::{Column, Dataset, Values};
 #[doc(inline)]
-pub use ceiling_report::session::StudyError;
-#[doc(inline)]
 pub use ceiling_scenario::document::{Mistakes, Sources};
 #[doc(inline)]
 pub use ceiling_study::analysis::Estimate;
 #[doc(inline)]
 pub use ceiling_study::experiment::{Cell, CellResult};
+#[doc(inline)]
+pub use ceiling_study::session::StudyError;
 
 #[cfg(feature = "cli")]
 #[doc(hidden)]

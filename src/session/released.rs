@@ -6,19 +6,25 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use ceiling_core::metrics::Metric;
-use ceiling_report::session as current;
-pub use ceiling_report::session::execution;
 #[cfg(feature = "cli")]
-pub use ceiling_report::session::{NamedTable, STARTER, this_program};
+use ceiling_report::outputs;
+#[cfg(feature = "cli")]
+pub use ceiling_report::outputs::{NamedTable, STARTER, this_program};
 use ceiling_scenario::FilesIn;
+use ceiling_study::session as current;
+pub use ceiling_study::session::execution;
 
 use super::{Results, Sources, Study, StudyError};
-use crate::released::Released;
-use crate::released::experiment::{Execution, ExperimentError, FileHash};
-use crate::released::report::{self, CeilingRow, CeilingStudy, CrossoverRow, Searched, TraceRecord};
-use crate::released::scenario::{Loaded, LoadedSweep, Scenario};
 #[cfg(feature = "cli")]
-use crate::released::{analysis::Precision, experiment::Sensitivity, report::OutputFile};
+use crate::released::analysis::Precision;
+#[cfg(feature = "cli")]
+use crate::released::experiment::Sensitivity;
+use crate::released::experiment::{Execution, ExperimentError, FileHash};
+#[cfg(feature = "cli")]
+use crate::released::report::OutputFile;
+use crate::released::report::{CeilingRow, CeilingStudy, CrossoverRow, Searched, TraceRecord};
+use crate::released::scenario::{Loaded, LoadedSweep, Scenario};
+use crate::released::{Released, report};
 
 #[doc(hidden)]
 impl Study {
@@ -74,9 +80,8 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<CeilingStudy<'_>, ExperimentError> {
         let loaded = self.first();
-        let found = self.current.search_topologies(topologies, execution)?;
-        let (searched, ceilings) =
-            (Searched::from_current(&found.searched), Released::from_current(&found.ceilings));
+        let ceilings = Vec::from_current(&self.current.search_topologies(topologies, execution)?);
+        let searched = Searched::from_current(&current::Searched::load_of(self.current.base()));
         Ok(CeilingStudy { loaded, searched, ceilings, crossovers: Vec::new() })
     }
 
@@ -112,11 +117,11 @@ impl Study {
         precision: Option<&Precision>,
         memory_bytes: Option<u64>,
     ) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
-        runs.with_current(|runs| self.current.files_of_runs(runs, precision, memory_bytes))
+        runs.with_current(|runs| outputs::run_files(&self.current, runs, precision, memory_bytes))
     }
 
     pub fn ceiling_files(&self, found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyError> {
-        found.with_current(|found| self.current.files_of_search(found))
+        found.with_current(|found| outputs::ceiling_files(&self.current, found))
     }
 
     pub fn explanation_files(
@@ -125,7 +130,7 @@ impl Study {
         sensitivities: Option<&[Sensitivity]>,
     ) -> Result<Vec<OutputFile>, StudyError> {
         let sensitivities = sensitivities.map(<[_]>::to_vec).to_current();
-        cells.with_current(|cells| self.current.files_of_explanation(cells, sensitivities.as_deref()))
+        cells.with_current(|cells| outputs::explanation_files(&self.current, cells, sensitivities.as_deref()))
     }
 }
 
@@ -148,12 +153,12 @@ pub fn crossovers(
 
 #[cfg(feature = "cli")]
 pub fn run_tables(study: &report::SweepStudy<'_>, memory_bytes: Option<u64>) -> Vec<NamedTable> {
-    study.with_current(|study| current::run_tables(study, memory_bytes))
+    study.with_current(|study| outputs::run_tables(study, memory_bytes))
 }
 
 #[cfg(feature = "cli")]
 pub fn ceiling_tables(found: &CeilingStudy<'_>) -> Vec<NamedTable> {
-    found.with_current(current::ceiling_tables)
+    found.with_current(outputs::ceiling_tables)
 }
 
 #[cfg(feature = "cli")]
@@ -162,5 +167,5 @@ pub fn explanation_tables(
     sensitivities: Option<&[Sensitivity]>,
 ) -> Vec<NamedTable> {
     let sensitivities = sensitivities.map(<[_]>::to_vec).to_current();
-    cells.with_current(|cells| current::explanation_tables(cells, sensitivities.as_deref()))
+    cells.with_current(|cells| outputs::explanation_tables(cells, sensitivities.as_deref()))
 }

@@ -7,7 +7,7 @@ use crate::released::scenario::LoadedSweep;
 
 /// The finished cells of a study.
 pub struct Results<'a> {
-    pub(crate) current: ceiling_report::session::Results<'a>,
+    pub(crate) current: ceiling_report::outputs::Results<'a>,
     pub(super) loaded: &'a LoadedSweep,
 }
 

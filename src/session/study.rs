@@ -3,8 +3,10 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use ceiling_report::session as current;
+use ceiling_report::outputs;
+use ceiling_report::report::CeilingStudy;
 use ceiling_scenario::document::Sources;
+use ceiling_study::session as current;
 
 use super::{Ceilings, Results, StudyError};
 use crate::released::scenario::LoadedSweep;
@@ -65,7 +67,7 @@ impl Study {
     /// # Errors
     /// Fails if there is no such topology, or a run fails.
     pub fn run_topologies(&self, names: &[String]) -> Result<Results<'_>, StudyError> {
-        Ok(Results { current: self.current.run_topologies(names)?, loaded: &self.loaded })
+        Ok(Results { current: outputs::Results::run(&self.current, names)?, loaded: &self.loaded })
     }
 
     /// Searches for the largest number of agents that each topology supports, as `ceiling find` does. For a sweep, it
@@ -75,7 +77,7 @@ impl Study {
     /// Fails if a run fails.
     pub fn find_ceilings(&self) -> Result<Ceilings<'_>, StudyError> {
         let topologies = 0..self.current.base().scenario.topologies.len();
-        let found = self.current.search_topologies(topologies, &current::execution());
-        found.map(Ceilings).map_err(StudyError::Search)
+        let rows = self.current.search_topologies(topologies, &current::execution());
+        Ok(Ceilings(CeilingStudy::new(self.current.base(), rows.map_err(StudyError::Search)?)))
     }
 }

@@ -1,10 +1,10 @@
 //! Presents the results of a study as answers, tables, result directories, charts and an HTML page.
 
+pub mod outputs;
 pub mod page;
 #[doc(hidden)]
 pub mod plan;
 pub mod report;
-pub mod session;
 
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
@@ -18,6 +18,4 @@ pub mod internal {
     pub use crate::report::recorded::is_hash_of;
     pub use crate::report::remedies::{against_deadlock, deadlock_of_run};
     pub use crate::report::result_folder::{FolderScan, scan_result_folders};
-    pub use crate::report::table::aligned;
-    pub use crate::session::variable::{RequestError, knob_range, metric_named};
 }

@@ -1,8 +1,13 @@
-//! Runs and analyzes sets of simulations: replicates, ceiling searches, confidence intervals and closed forms.
+//! Runs and analyzes sets of simulations: replicates, ceiling searches, confidence intervals and closed forms. A session
+//! does that for a scenario file, and the run cache keeps the finished runs.
 
 pub mod analysis;
 #[cfg(feature = "experiment")]
+pub mod cache;
+#[cfg(feature = "experiment")]
 pub mod experiment;
+#[cfg(feature = "experiment")]
+pub mod session;
 
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[cfg(feature = "experiment")]

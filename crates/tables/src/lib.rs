@@ -6,6 +6,7 @@ mod date;
 mod directory;
 mod excerpt;
 mod gzip;
+mod io_error;
 mod lines;
 mod mutation;
 mod pipe_cache;
@@ -21,6 +22,7 @@ pub use table::NumberDoubt;
 pub mod internal {
     pub use crate::date::Date;
     pub use crate::excerpt::{excerpt, fields};
+    pub use crate::io_error::reason;
     pub use crate::lines::{LINE_BYTES_MAX, LineError, Lines};
     pub use crate::mutation::mutations;
     pub use crate::pipe_cache::{Seekable, reopen, reopen_seekable};

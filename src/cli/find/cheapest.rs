@@ -2,9 +2,10 @@
 
 use std::path::PathBuf;
 
-use ceiling_report::internal::{aligned, knob_range};
 use ceiling_scenario::{Loaded, VariedKey};
 use ceiling_study::experiment::FoundCeiling;
+use ceiling_study::session::knob_range;
+use ceiling_wording::columns::aligned;
 
 use super::super::arguments::Format;
 use super::super::exit::{Failure, Outcome};

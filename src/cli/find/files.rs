@@ -1,6 +1,7 @@
 //! Writes and prints the results of a search.
 
 use ceiling_report::internal::verbose_ceiling_table;
+use ceiling_report::outputs;
 use ceiling_report::report::{
     CeilingStudy, OutputFolder, ceiling_table, ceilings_csv, ceilings_json, with_combination,
 };
@@ -46,7 +47,8 @@ pub(super) fn write_files(
     combination: &str,
     interrupt: &Interrupt,
 ) -> Result<usize, Failure> {
-    let files = with_combination(input.files_of_search(study).map_err(Failure::internal)?, combination);
+    let files =
+        with_combination(outputs::ceiling_files(input, study).map_err(Failure::internal)?, combination);
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     Ok(files.len())
 }

@@ -1,7 +1,7 @@
 //! Keeps a search within the machine's memory.
 
-use ceiling_report::report::Searched;
 use ceiling_scenario::{Loaded, VariedKey};
+use ceiling_study::session::Searched;
 
 use super::super::exit::Failure;
 use super::super::input::Input;

@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use ceiling_import::told_to_programs;
 use ceiling_report::plan::ImportReport;
 use ceiling_report::report::OutputFile;
-use ceiling_report::session::Study;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
+use ceiling_study::session::Study;
 
 use super::PlanOptions;
 use crate::cli::arguments::Changes;

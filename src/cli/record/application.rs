@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 use std::os::unix::process::ExitStatusExt;
 use std::process::Command;
 
-use ceiling_report::report::reason;
+use ceiling_tables::internal::reason;
 use shared_child::SharedChild;
 use shared_child::unix::SharedChildExt;
 use signal_hook::consts::{SIGINT, SIGTERM, SIGXFSZ};

@@ -1,20 +1,21 @@
 //! The OTLP/HTTP server. An export is acknowledged only after it is on disk.
 
-use std::io::{self, BufRead, Write};
+use std::io::{BufRead, Write};
 use std::net::TcpListener;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::thread;
 use std::time::Duration;
+use std::{io, thread};
 
-use ceiling_report::report::reason;
+use ceiling_tables::internal::reason;
 
-use super::POLL_INTERVAL;
-use super::otlp::{self, Encoding};
+use super::otlp::Encoding;
 use super::redaction::{Privacy, redact};
 use super::tally::Tally;
 use super::trace_file::{Batch, TraceFile};
-use crate::cli::http::{self, Head, ReadError, Rejection, Response};
+use super::{POLL_INTERVAL, otlp};
+use crate::cli::http;
+use crate::cli::http::{Head, ReadError, Rejection, Response};
 
 /// How long the end of a recording waits for the requests that have begun.
 const GRACE: Duration = Duration::from_secs(2);

@@ -1,12 +1,12 @@
 //! The output file: one line of OTLP JSON for each export, appended so that the file is valid after every write.
 
-use std::fs::{self, File, OpenOptions, TryLockError};
-use std::io::{self, ErrorKind, Seek, SeekFrom, Write};
+use std::fs::{File, OpenOptions, TryLockError};
+use std::io::{ErrorKind, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use ceiling_import::internal::is_model_call;
-use ceiling_report::report::reason;
-use ceiling_tables::internal::LINE_BYTES_MAX;
+use ceiling_tables::internal::{LINE_BYTES_MAX, reason};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use opentelemetry_proto::tonic::trace::v1::ResourceSpans;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_report::report::{SweepStudy, ceilings_csv, coverage_csv};
+use ceiling_report::report::{CeilingStudy, SweepStudy, ceilings_csv, coverage_csv};
 use ceiling_study::experiment::{Execution, SweepPlan};
 
 use super::regenerate::{files, is_compared};
@@ -187,7 +187,8 @@ fn ceilings(input: &Input, before: &Table, execution: &Execution<'_>) -> Result<
         .min_by_key(|index| before.row(*index).map(|row| events(Kind::Ceilings, row)))
         .filter(|_| before.rows().len() == input.base().scenario.topologies.len());
     let Some(index) = quickest else { return Ok(None) };
-    let study = input.search_topologies([index], execution).map_err(|error| failed(&error, ""))?;
+    let rows = input.search_topologies([index], execution).map_err(|error| failed(&error, ""))?;
+    let study = CeilingStudy::new(input.base(), rows);
     Ok(table(&ceilings_csv(&study)).map(|table| (table, vec![index])))
 }
 

@@ -1,7 +1,8 @@
 //! Regenerates the files of a result directory, including the printed table if the directory has a copy of it.
 
 use ceiling_report::internal::overview;
-use ceiling_report::report::{OutputFile, SweepStudy, ceiling_table, coverage_table};
+use ceiling_report::outputs;
+use ceiling_report::report::{CeilingStudy, OutputFile, SweepStudy, ceiling_table, coverage_table};
 use ceiling_study::experiment::Execution;
 
 use super::saved::{Kind, SavedResults};
@@ -34,14 +35,16 @@ pub(super) fn files(
             let results = execute(&input.loaded, &plan, execution, None)?;
             let searched = search(&input.loaded, &plan, execution)?;
             let study = SweepStudy { loaded: &input.loaded, results: &results, searched: Some(&searched) };
-            let files = input.files_of_runs(&study, None, memory_bytes_max()).map_err(Failure::internal)?;
+            let files =
+                outputs::run_files(input, &study, None, memory_bytes_max()).map_err(Failure::internal)?;
             let overview = overview(&study).map(|overview| overview + "\n");
             (files.0, overview.unwrap_or_default() + &study.table())
         }
         Kind::Ceilings => {
             let topologies = 0..input.base().scenario.topologies.len();
-            let study = input.search_topologies(topologies, execution).map_err(|error| failed(&error, ""))?;
-            (input.files_of_search(&study).map_err(Failure::internal)?, ceiling_table(&study))
+            let rows = input.search_topologies(topologies, execution).map_err(|error| failed(&error, ""))?;
+            let study = CeilingStudy::new(input.base(), rows);
+            (outputs::ceiling_files(input, &study).map_err(Failure::internal)?, ceiling_table(&study))
         }
         Kind::Coverage => {
             let before = super::table::Table::read(&saved.folder.join(saved.kind.table()))?;

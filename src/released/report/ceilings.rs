@@ -4,6 +4,7 @@ use ceiling_core::metrics::Metric;
 use ceiling_report::report as current;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{Ending, FoundCrossover};
+use ceiling_study::session;
 
 use crate::released::experiment::FoundCeiling;
 use crate::released::scenario::{Loaded, VariedKey};
@@ -17,33 +18,33 @@ pub enum Searched {
 }
 
 impl Released for Searched {
-    type Current = current::Searched;
+    type Current = session::Searched;
 
     fn to_current(&self) -> Self::Current {
         match self {
-            Searched::Agents => current::Searched::Agents,
-            Searched::Load(key) => current::Searched::Load(key.to_current()),
-            Searched::Need(key, ends) => current::Searched::Need(key.to_current(), *ends),
+            Searched::Agents => session::Searched::Agents,
+            Searched::Load(key) => session::Searched::Load(key.to_current()),
+            Searched::Need(key, ends) => session::Searched::Need(key.to_current(), *ends),
         }
     }
 
     fn try_from_current(current: &Self::Current) -> Result<Searched, TooNew> {
         Ok(match current {
-            current::Searched::Agents => Searched::Agents,
-            current::Searched::Load(key) => Searched::Load(VariedKey::try_from_current(key)?),
-            current::Searched::Need(key, ends) => Searched::Need(VariedKey::try_from_current(key)?, *ends),
+            session::Searched::Agents => Searched::Agents,
+            session::Searched::Load(key) => Searched::Load(VariedKey::try_from_current(key)?),
+            session::Searched::Need(key, ends) => Searched::Need(VariedKey::try_from_current(key)?, *ends),
         })
     }
 }
 
 released_struct! {
     #[derive(Clone, Debug)]
-    CeilingRow = current::CeilingRow { topology: usize; found: FoundCeiling }
+    CeilingRow = session::CeilingRow { topology: usize; found: FoundCeiling }
 }
 
 released_struct! {
     #[derive(Clone, Debug)]
-    CrossoverRow = current::CrossoverRow { topologies: (usize, usize), found: FoundCrossover; metric: Metric }
+    CrossoverRow = session::CrossoverRow { topologies: (usize, usize), found: FoundCrossover; metric: Metric }
 }
 
 #[derive(Clone, Debug)]

@@ -3,22 +3,26 @@
 mod ceilings;
 mod study;
 
-pub use self::ceilings::{
-    CeilingRow, CeilingStudy, Coverage, CrossoverRow, Searched, Trial, coverage_csv, coverage_table,
-};
-pub use self::study::{CellList, DatasetOf, Judged, RecordsOf, Study, SweepStudy, TestedScenario};
 use ceiling_report::report as current;
 #[cfg(feature = "charts")]
 use ceiling_report::report::charts::ChartError;
 pub use ceiling_report::report::{
-    Annotation, CLAIMS_TITLE, Column, Dataset, Derived, ForeignFile, OpenedStore, Opening, Origin,
-    OutputError, OutputFile, OutputFolder, Program, ReadStore, ResultFolder, ResultsError, RunStore,
-    Severity, Sort, SpanNames, StoreError, Stranger, TraceRecord, Values, append_to_file, byte_count,
-    latency_part_names, new_file_in, perfetto_json, reason, recorded_studies, result_folders, spans_jsonl,
-    trace_entries, trace_table, with_combination, with_text, write_file,
+    Annotation, CLAIMS_TITLE, Column, Dataset, Derived, OutputError, OutputFile, OutputFolder, ResultFolder,
+    ResultsError, Severity, Sort, SpanNames, Values, append_to_file, byte_count, latency_part_names,
+    new_file_in, perfetto_json, recorded_studies, result_folders, spans_jsonl, trace_entries, trace_table,
+    with_combination, with_text, write_file,
 };
+pub use ceiling_study::cache::{
+    ForeignFile, OpenedStore, Opening, Origin, Program, ReadStore, RunStore, StoreError,
+};
+pub use ceiling_study::session::TraceRecord;
+pub use ceiling_tables::internal::reason;
 use serde_json::Value;
 
+pub use self::ceilings::{
+    CeilingRow, CeilingStudy, Coverage, CrossoverRow, Searched, Trial, coverage_csv, coverage_table,
+};
+pub use self::study::{CellList, DatasetOf, Judged, RecordsOf, Study, SweepStudy, TestedScenario};
 use super::Released;
 use super::analysis::{Comparison, Precision};
 use super::experiment::Sensitivity;
@@ -32,6 +36,9 @@ pub mod charts {
         Unit, lacking_letters, render_png, render_svg, worded,
     };
 }
+
+#[deprecated(note = "renamed to `ForeignFile`")]
+pub type Stranger = ForeignFile;
 
 /// Declares wrappers that convert their first argument, and those after the `;`.
 macro_rules! wrappers {

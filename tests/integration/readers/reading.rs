@@ -13,12 +13,13 @@ use ceiling_model::internal::RecordedRequests;
 use ceiling_model::workload::column::{ColumnDefect, read_cells};
 use ceiling_model::workload::trace::{TraceFormat, TraceReader, TraceSummary};
 use ceiling_report::report::{
-    Program, RunStore, comparison_annotations, comparison_json, comparison_junit, comparison_markdown,
-    comparison_table, recorded_studies,
+    comparison_annotations, comparison_json, comparison_junit, comparison_markdown, comparison_table,
+    recorded_studies,
 };
 use ceiling_scenario::document::{Sources, decode};
 use ceiling_scenario::{AxisFile, Combine, LoadedSweep, ScenarioFile, ScenarioFiles, TraceOpener};
 use ceiling_study::analysis::{Comparison, Gate, RecordedStudy};
+use ceiling_study::cache::{Program, RunStore};
 use ceiling_study::experiment::{SweepPlan, decoded_run};
 use coordination_ceiling::import::Import;
 use coordination_ceiling::session::Study;

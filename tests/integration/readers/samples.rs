@@ -7,9 +7,10 @@ use std::sync::Mutex;
 
 use ceiling_core::kernel::TieOrder;
 use ceiling_model::workload::trace::TraceFormat;
-use ceiling_report::report::{Opening, Origin, OutputFile, RunStore, SweepStudy, with_manifest};
+use ceiling_report::report::{OutputFile, SweepStudy, with_manifest};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, NoFiles};
+use ceiling_study::cache::{Opening, Origin, RunStore};
 use ceiling_study::experiment::{
     CellResult, Execution, Keeping, Key, Observer, RunCache, SweepPlan, execute_sweep,
 };

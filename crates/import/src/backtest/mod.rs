@@ -8,12 +8,12 @@ mod replay;
 use std::path::Path;
 
 use ceiling_core::metrics::{MetricKey, Observations};
-use ceiling_report::session::{Study, StudyError};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_serving::fit::forecast_factor;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
+use ceiling_study::session::{Study, StudyError};
 
 use self::load::HoldoutLoad;
 use self::metrics::{HoldoutMetrics, QUANTILES, measured};
@@ -212,8 +212,8 @@ fn forecast(
     let failed = |error: StudyError| ImportError::Scenario(error.to_string());
     let files = FilesIn::new("").with_table(table_name, scenario.table.as_bytes());
     let study = Study::with_files(sources, Path::new("scenario.toml"), files).map_err(failed)?;
-    let results = study.run_topologies(&["recorded".to_owned()]).map_err(failed)?;
-    let comparisons = comparisons_for(measured, &results.cells()[0][0], system);
+    let cells = study.run(&["recorded".to_owned()]).map_err(failed)?;
+    let comparisons = comparisons_for(measured, &cells[0][0], system);
     let (agent_count, work_count, length_s) = (measured.agent_count, measured.work_count, measured.length_s);
     let likely_cause = likely_cause(&comparisons, system);
     let is_load_given = measured.is_load_given();

@@ -5,7 +5,7 @@ mod chart;
 mod imported;
 
 use ceiling_numbers::RateUnit;
-use ceiling_report::internal::aligned;
+use ceiling_wording::columns::aligned;
 use serde_json::{Value, json};
 
 #[cfg(feature = "charts")]

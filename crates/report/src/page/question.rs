@@ -9,14 +9,16 @@ use std::path::Path;
 
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
+use ceiling_study::session::{Study, execution};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::Shown;
 use super::replay::replay;
 use super::sliders::slider_parameters;
+use crate::outputs::Results;
 use crate::plan::{CapacityPlan, PlanRequest};
-use crate::session::{Study, execution};
+use crate::report::CeilingStudy;
 
 /// A request about a scenario.
 #[derive(Deserialize)]
@@ -76,15 +78,14 @@ impl Question {
             Ask::Check => Ok(contents(&study)),
             Ask::Numbers => Ok(json!({ "numbers": slider_parameters(&study) })),
             Ask::Run => {
-                let results = study.run().map_err(|error| error.to_string())?;
+                let results = Results::run(&study, &[]).map_err(|error| error.to_string())?;
                 let runs = results.cells().iter().flatten().flat_map(|cell| &cell.runs);
                 let digests: Vec<String> = runs.map(|run| format!("{:016x}", run.summary.digest)).collect();
                 Ok(json!({ "results": Shown::of_runs(&results), "digests": digests }))
             }
             Ask::Find => {
-                let found = study
-                    .search_topologies(0..study.base().scenario.topologies.len(), &execution())
-                    .map_err(|error| error.to_string())?;
+                let rows = study.search_topologies(0..study.base().scenario.topologies.len(), &execution());
+                let found = CeilingStudy::new(study.base(), rows.map_err(|error| error.to_string())?);
                 Ok(json!({ "results": Shown::from_search(&found) }))
             }
             Ask::Replay => replay(&study, self.topology),

@@ -5,9 +5,8 @@ use std::collections::BTreeMap;
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_model::swarm::{Kind, Occupation, ServedJob, StationId};
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
+use ceiling_study::session::Study;
 use serde_json::{Value, json};
-
-use crate::session::Study;
 
 /// The maximum number of jobs in a replay.
 const JOB_COUNT_MAX: usize = 6_000;

@@ -6,10 +6,10 @@ use serde::Serialize;
 use serde_json::Value;
 use toml::Table;
 
+use crate::outputs::Results;
 use crate::report::models::MODELS;
 use crate::report::rate_unit::manifest_value;
 use crate::report::{CeilingStudy, ResultFolder, Study, ceilings_csv, evaluations_csv, manifest, timeline};
-use crate::session::Results;
 
 /// The manifest and the tables of a scenario's results.
 #[derive(Clone, Debug, PartialEq, Serialize)]

@@ -4,9 +4,8 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::internal::Spelling;
 use ceiling_scenario::{Model, Parameter};
 use ceiling_study::experiment::{Cell, Plan, execute};
+use ceiling_study::session::{Study, execution};
 use serde_json::{Value, json};
-
-use crate::session::{Study, execution};
 
 /// The number of sliders.
 const COUNT: usize = 6;

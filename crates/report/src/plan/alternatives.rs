@@ -3,13 +3,13 @@
 use ceiling_core::metrics::ResourceKind;
 use ceiling_model::swarm::Assignment;
 use ceiling_scenario::internal::{ActionFile, RouterFile};
+use ceiling_study::session::StudyError;
 
 use super::changes::{Change, Trial};
 use super::runner::Variant;
 use super::sharing::Sharing;
 use super::survey::Survey;
 use super::verdict::Verdict;
-use crate::session::StudyError;
 
 const SUBAGENT_CAPS: [u32; 9] = [64, 32, 16, 8, 6, 4, 3, 2, 1];
 const LIFETIMES_MIN: [u32; 5] = [10, 15, 30, 60, 1_440];

@@ -2,6 +2,8 @@
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_study::internal::{Doubt, Standing};
+use ceiling_study::session::StudyError;
+use ceiling_wording::phrases;
 use serde::Serialize;
 
 use super::headroom::LimitRow;
@@ -10,9 +12,8 @@ use super::performance::Performance;
 use super::runner::{Pace, Point, Variant};
 use super::setting::Setting;
 use super::survey::Survey;
-use super::verdict::{self, Verdict};
-use crate::report::phrases;
-use crate::session::StudyError;
+use super::verdict;
+use super::verdict::Verdict;
 
 /// The most replicates of a run that confirms a change.
 const REPLICATE_COUNT_MAX: u32 = 5;

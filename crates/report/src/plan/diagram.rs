@@ -3,11 +3,11 @@
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::internal::{Activity, ReplayOp};
 use ceiling_scenario::Model;
+use ceiling_wording::replay::amount;
 use serde::Serialize;
 
 use super::headroom::LimitRow;
 use super::survey::Survey;
-use crate::report::replayed::amount;
 
 /// The most models, and the most tools, that are shown.
 const CALLEE_COUNT_MAX: usize = 4;

@@ -1,11 +1,13 @@
 //! Formats a plan for the terminal, as JSON, as Markdown and as JUnit XML.
 
+use ceiling_wording::columns::aligned;
+
 use super::CapacityPlan;
 use super::thresholds::Threshold;
 use super::verdict::Verdict;
-use crate::report::junit::{self, Case, CaseOutcome, Suite};
+use crate::report::junit;
+use crate::report::junit::{Case, CaseOutcome, Suite};
 use crate::report::markdown_text::escaped;
-use crate::report::table::aligned;
 
 impl CapacityPlan {
     /// The text that `ceiling plan` prints.

@@ -5,13 +5,13 @@ use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::RunResult;
 use ceiling_study::internal::SamplingError;
+use ceiling_wording::phrases;
 use serde::Serialize;
 
 use super::performance::Interval;
 use super::runner::Point;
 use super::setting::Setting;
 use super::survey::Survey;
-use crate::report::phrases;
 
 /// A utilization that grows by less than this fraction of the throughput's growth does not depend on the load.
 const GROWTH_RATIO_MIN: f64 = 0.1;

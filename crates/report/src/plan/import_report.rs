@@ -2,11 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use ceiling_study::session::Study;
 use ceiling_tables::internal::reopen;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-
-use crate::session::Study;
 
 /// What an import has measured, assumed and tested.
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -3,13 +3,13 @@
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::counted;
 use ceiling_scenario::{Loaded, VariedKey};
+use ceiling_study::session::RequestError;
+use ceiling_wording::phrases::integer;
+use ceiling_wording::replay::amount;
 use serde::{Deserialize, Serialize};
 
 use super::ImportReport;
 use super::performance::Interval;
-use crate::report::phrases::integer;
-use crate::report::replayed::amount;
-use crate::session::variable::RequestError;
 
 /// The largest target, in any unit.
 const LOAD_MAX: f64 = 1e9;

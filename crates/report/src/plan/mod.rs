@@ -23,6 +23,8 @@ mod view;
 mod waterfall;
 
 use ceiling_study::experiment::Execution;
+use ceiling_study::session::{RequestError, Study};
+use ceiling_wording::phrases::limit_label;
 use serde::{Deserialize, Serialize};
 
 use self::changes::Change;
@@ -39,9 +41,6 @@ use self::thresholds::Threshold;
 use self::unknowns::Unknown;
 pub use self::verdict::Verdict;
 use self::waterfall::Waterfall;
-use crate::report::phrases::limit_label;
-use crate::session::Study;
-use crate::session::variable::RequestError;
 
 /// What a plan is asked.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -139,7 +138,7 @@ impl CapacityPlan {
             limited_by: survey.found.broke_first.as_ref().map(|criterion| limit_label(criterion.text())),
             capacity: survey.capacity(),
             peak: survey.peak(),
-            bottleneck: survey.bottleneck().map(crate::report::phrases::resource),
+            bottleneck: survey.bottleneck().map(ceiling_wording::phrases::resource),
             cost_per_request: at_target.cost_per_request,
             thresholds: thresholds::at_target(&survey),
             unknowns: unknowns::of(&survey, &at_target),

@@ -13,13 +13,11 @@ use ceiling_study::experiment::{
 use ceiling_study::internal::{
     Extrapolation, Judgement, LongQuotas, Sample, SamplingError, judge, mean_resources,
 };
+use ceiling_study::session::{RequestError, Searched, Study, StudyError};
 
 use super::PlanRequest;
 use super::load::LoadAxis;
 use super::survey::FAILURE_RATIO_MAX;
-use crate::report::Searched;
-use crate::session::variable::RequestError;
-use crate::session::{Study, StudyError};
 
 /// The requests that one run measures, if its length can be chosen.
 const REQUEST_COUNT: f64 = 2_000.0;

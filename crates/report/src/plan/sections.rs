@@ -2,6 +2,9 @@
 
 use ceiling_numbers::rough_percent;
 use ceiling_study::analysis::Estimate;
+use ceiling_wording::notation::{Notation, money};
+use ceiling_wording::phrases::integer;
+use ceiling_wording::replay::amount;
 use serde::Serialize;
 
 use super::CapacityPlan;
@@ -12,9 +15,6 @@ use super::load::{Unit, times};
 use super::performance::{Interval, Performance};
 use super::sharing::Saving;
 use super::verdict::{Verdict, sentence_case};
-use crate::report::phrases::integer;
-use crate::report::replayed::amount;
-use crate::report::table::{Notation, money};
 
 const MISSING: &str = "–";
 

@@ -4,9 +4,9 @@ use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_model::internal::PROVIDER;
 use ceiling_scenario::Parameter;
 use ceiling_scenario::internal::Spelling;
+use ceiling_wording::phrases::integer;
 
 use super::runner::Runner;
-use crate::report::phrases::integer;
 
 /// A key with its value.
 #[derive(Clone, Debug, PartialEq)]

@@ -8,11 +8,11 @@ use ceiling_core::quantities::Number;
 use ceiling_model::internal::ReplayOp;
 use ceiling_model::learning::LearningPlane;
 use ceiling_scenario::internal::RepetitionFile;
+use ceiling_study::session::StudyError;
 use serde::Serialize;
 
 use super::runner::{Point, Variant};
 use super::survey::Survey;
-use crate::session::StudyError;
 
 /// Below this fraction of identical requests, nothing is simulated.
 const IDENTICAL_RATIO_MIN: f64 = 0.01;

@@ -2,13 +2,12 @@
 
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_study::experiment::FoundCeiling;
+use ceiling_study::session::{RequestError, StudyError};
 
 use super::headroom::Demand;
 use super::performance::{Interval, Performance};
 use super::runner::{Pace, Point, Runner, Variant, peak_to_mean};
 use super::{ImportReport, PlanRequest};
-use crate::session::StudyError;
-use crate::session::variable::RequestError;
 
 /// Up to this utilization, requests hardly wait.
 const LIGHT_RATIO: f64 = 0.35;

@@ -5,14 +5,14 @@ use ceiling_numbers::rough_percent;
 use ceiling_scenario::{Limit, Model};
 use ceiling_study::experiment::Criterion;
 use ceiling_study::internal::Violation;
+use ceiling_wording::metrics::{unit_written_in, value};
+use ceiling_wording::phrases;
+use ceiling_wording::phrases::limit_label;
 use serde::Serialize;
 
 use super::performance::Interval;
 use super::survey::Survey;
 use super::verdict::Verdict;
-use crate::report::metric_labels::value;
-use crate::report::phrases::{self, limit_label};
-use crate::report::rate_unit::unit_written_in;
 
 /// One condition, and what the target does to it.
 #[derive(Clone, Debug, Serialize)]

@@ -2,6 +2,9 @@
 
 use ceiling_numbers::counted;
 use ceiling_scenario::internal::CaveatFile;
+use ceiling_wording::hosting::Doubt;
+use ceiling_wording::phrases::integer;
+use ceiling_wording::replay::{applies, exceeds_recorded_calls, unpriced_cache};
 use serde::Serialize;
 
 use super::ImportReport;
@@ -11,9 +14,6 @@ use super::load::times;
 use super::performance::Performance;
 use super::survey::Survey;
 use super::verdict::{Verdict, is_recorded, recorded_load, sentence_case, untested};
-use crate::report::hosting::Doubt;
-use crate::report::phrases::integer;
-use crate::report::replayed::{applies, exceeds_recorded_calls, unpriced_cache};
 
 const SET_LIMITS: &str = "look up the provider's limits, and pass them with `--set provider.concurrency=N`, \
     `provider.requests_per_minute` or `provider.tokens_per_minute`";

@@ -4,14 +4,15 @@ use ceiling_core::quantities::Positive;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rough_percent;
 use ceiling_study::internal::{Doubt, Support};
+use ceiling_wording::hosting::collapse;
+use ceiling_wording::notation::Notation;
+use ceiling_wording::phrases::limit_label;
+use ceiling_wording::replay::{exceeds_recorded_calls, no_limit};
+use ceiling_wording::{hosting, phrases};
 use serde::Serialize;
 
 use super::performance::Interval;
 use super::survey::{FAILURE_RATIO_MAX, Survey};
-use crate::report::hosting::{self, collapse};
-use crate::report::phrases::{self, limit_label};
-use crate::report::replayed::{exceeds_recorded_calls, no_limit};
-use crate::report::table::Notation;
 
 /// Whether the system, or one of its limits, holds at the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -5,10 +5,10 @@ use ceiling_model::internal::LOCAL_CPU;
 use ceiling_model::swarm::{CompletedTask, Fate, Part};
 use ceiling_numbers::upper_quantile;
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
+use ceiling_wording::metrics::component_label;
 use serde::Serialize;
 
 use super::survey::Survey;
-use crate::report::latency_components::label;
 
 /// The most rows of a waterfall. The shortest are omitted.
 const ROW_COUNT_MAX: usize = 30;
@@ -84,7 +84,7 @@ impl Waterfall {
                 Some("provider") => "model call",
                 Some(name) if name.starts_with("mind ") => "agent",
                 Some(name) => name.strip_prefix("tool ").unwrap_or(name),
-                None => label(entry.part),
+                None => component_label(entry.part),
             };
             if rows.last().is_none_or(|last| last.name != name || last.work_s > 0.0) {
                 rows.push(Row { name: name.to_owned(), start_s, wait_s: 0.0, work_s: 0.0 });

@@ -8,8 +8,7 @@ use ceiling_scenario::{Model, Persistence};
 use ceiling_study::analysis::{start_up_bias, work_bias};
 use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
 use ceiling_study::internal::{LongQuotas, SessionStart, may_deadlock};
-
-use super::table::Notation;
+use ceiling_wording::notation::Notation;
 
 /// Start-up bias is reported from this fraction of the load upward.
 const BIAS_MIN: f64 = 0.03;

@@ -2,10 +2,10 @@
 
 use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
 use ceiling_study::experiment::{SweepCell, SweepPlan};
+use ceiling_wording::columns::width;
 use serde_json::{Map, Value, json};
 
 use super::dataset::Rows;
-use super::table::width;
 
 /// The cells that a scenario would run.
 #[derive(Clone, Copy)]

@@ -2,8 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_study::experiment::{RunResult, pooled_estimate};
-
-use super::table::{Notation, money};
+use ceiling_wording::notation::{Notation, money};
 
 /// Failed requests below this fraction hardly change a cost.
 const FAILED_RATIO_MIN: f64 = 0.01;

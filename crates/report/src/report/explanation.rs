@@ -2,17 +2,18 @@
 
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::SupportedSizes;
+use ceiling_wording::notation::Notation;
+use ceiling_wording::phrases::verdict;
 use serde_json::{Value, json};
 
 use super::Study;
 use super::dataset::Dataset;
 use super::latency_components::{LatencyPart, latency_components, sentence};
 use super::models::with_models;
-use super::phrases::verdict;
 use super::records::of_cells;
 use super::remedies::{Answer, with_remedies};
 use super::run_answer::of_replay;
-use super::table::{Notation, cost, grouped};
+use super::table::{cost, grouped};
 
 /// Formats the verdict on each topology, a table of its latency components with their 95 % intervals, a summary
 /// sentence, and the cost by model.

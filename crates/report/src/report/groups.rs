@@ -3,9 +3,10 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::notation::Notation;
 
 use super::dataset::Dataset;
-use super::table::{Notation, grouped};
+use super::table::grouped;
 use super::{Study, summary};
 
 /// The columns of the terminal table, after throughput.

@@ -2,10 +2,11 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limited, Loaded};
+use ceiling_wording::metrics::phrase;
 
 use super::charts::{Axis, Guide, Unit};
 use super::headline_metric::HeadlineMetric;
-use super::metric_labels::{phrase, unit};
+use super::metric_labels::unit;
 
 /// The reference line in a utilization chart if the scenario sets no limit.
 const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;

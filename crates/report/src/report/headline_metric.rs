@@ -4,8 +4,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limited, Loaded};
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::busiest_limit;
-
-use super::metric_labels::phrase;
+use ceiling_wording::metrics::phrase;
 
 /// The metric of the first chart, with its limits.
 #[derive(Clone, Debug, PartialEq)]

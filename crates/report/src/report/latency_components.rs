@@ -5,24 +5,11 @@ use ceiling_model::swarm::Part;
 use ceiling_numbers::percent;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{CellResult, fullest_resource};
+use ceiling_wording::metrics::{PARTS, component_label};
+use ceiling_wording::phrases::resource;
 
 use super::Study;
-use super::phrases::resource;
 use super::remedies::deadlock;
-
-/// The components and their labels, in display order.
-pub(super) const PARTS: [(MetricKey, &str); 10] = [
-    (MetricKey::DecideMean, "execution"),
-    (MetricKey::WaitForAgentMean, "wait for an agent"),
-    (MetricKey::StationWaitMean, "station wait"),
-    (MetricKey::StationServiceMean, "station service"),
-    (MetricKey::WireMean, "network"),
-    (MetricKey::RetryMean, "retry"),
-    (MetricKey::ReplicationMean, "replication"),
-    (MetricKey::PollGapMean, "poll gap"),
-    (MetricKey::HumanMean, "human"),
-    (MetricKey::ProviderMean, "provider"),
-];
 
 /// Returns the metric name and the label of each latency component, in display order.
 pub fn latency_part_names() -> Vec<(&'static str, &'static str)> {
@@ -38,18 +25,12 @@ pub(super) fn labeled_parts(study: &Study<'_>) -> [(MetricKey, &'static str); 10
     })
 }
 
-/// The label of a component in tables and charts.
-pub(crate) fn label(part: Part) -> &'static str {
-    let metric = MetricKey::PARTS[part as usize];
-    PARTS.iter().find(|(of, _)| *of == metric).map_or("", |(_, label)| label)
-}
-
 /// The name of a component in CSV, JSON and trace files. Unlike the labels, these names are stable.
 pub(super) fn stable_name(part: Part) -> &'static str {
     match MetricKey::PARTS[part as usize] {
         MetricKey::DecideMean => "decide",
         MetricKey::WireMean => "wire",
-        _ => label(part),
+        _ => component_label(part),
     }
 }
 

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use ceiling_study::analysis::Precision;
+use ceiling_study::session::TraceRecord;
 use serde_json::{Map, Value, json};
 
 use super::{OutputFile, Study};
@@ -30,15 +31,6 @@ const TIMING: &str = "timing.csv";
 
 /// Text in the footer of every chart, by which generated charts are recognized.
 const CHART_FOOTER: &str = "coordination-ceiling ";
-
-/// A trace that was replayed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TraceRecord {
-    /// The file name, without the directory.
-    pub file: String,
-    /// The BLAKE3 hash of the file.
-    pub blake3: String,
-}
 
 /// Returns the contents of `manifest.json`: the version, the resolved scenario and its hash, the seed, and the hashes
 /// of `files`. If a sweep uses several traces, all are listed.

@@ -1,15 +1,10 @@
-//! Formats the labels, values and units of metrics for sentences and charts.
+//! The labels and units of metrics in charts.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::RateUnit;
 
-#[cfg(feature = "charts")]
 use super::charts::Unit;
-use super::rate_unit::is_event_rate;
-use super::table::{Notation, count};
 
 /// The label of a metric on an axis: `coordination latency, mean`.
-#[cfg(feature = "charts")]
 pub(super) fn label(metric: MetricKey) -> String {
     match metric.words() {
         (label, Some(qualifier)) => format!("{label}, {qualifier}"),
@@ -17,29 +12,7 @@ pub(super) fn label(metric: MetricKey) -> String {
     }
 }
 
-/// The label of a metric in a sentence: `coordination latency (mean)`.
-pub(super) fn phrase(metric: MetricKey) -> String {
-    match metric.words() {
-        (label, Some(qualifier)) => format!("{label} ({qualifier})"),
-        (label, None) => label,
-    }
-}
-
-/// Formats a value of `metric` with its unit. Rates are converted to `rate_unit`.
-pub(crate) fn value(metric: MetricKey, value: f64, rate_unit: RateUnit) -> String {
-    match metric.unit() {
-        "s" => Notation::Seconds.number(value, 3),
-        _ if is_event_rate(metric) => {
-            format!("{} {}", count(value * rate_unit.seconds()), rate_unit.symbol())
-        }
-        "1" if metric.name().contains("_ratio") => Notation::Percent.number(value, 3),
-        "B" => format!("{} B", count(value)),
-        _ => count(value),
-    }
-}
-
 /// The chart unit of a metric.
-#[cfg(feature = "charts")]
 pub(super) fn unit(metric: MetricKey) -> Unit {
     match metric.unit() {
         "s" => Unit::Seconds,
@@ -54,7 +27,7 @@ pub(super) fn unit(metric: MetricKey) -> Unit {
     }
 }
 
-#[cfg(all(test, feature = "charts"))]
+#[cfg(test)]
 mod tests {
     use super::*;
 
@@ -75,7 +48,7 @@ mod tests {
             "state bytes, max",
         ];
         assert_eq!(metrics.map(label), expected);
-        assert_eq!(phrase(MetricKey::TaskLatencyP99), "task latency (p99)");
+        assert_eq!(ceiling_wording::metrics::phrase(MetricKey::TaskLatencyP99), "task latency (p99)");
     }
 
     #[test]

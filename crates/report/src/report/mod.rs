@@ -18,32 +18,30 @@ mod groups;
 #[cfg(feature = "charts")]
 mod headline_chart;
 mod headline_metric;
-pub(crate) mod hosting;
+mod hosting;
 pub(crate) mod junit;
 pub(crate) mod latency_components;
 pub(crate) mod manifest;
 pub(crate) mod markdown_text;
-pub(crate) mod metric_labels;
+#[cfg(feature = "charts")]
+mod metric_labels;
 pub(crate) mod models;
 mod output_folder;
 #[cfg(feature = "files")]
 pub(crate) mod overview;
 #[cfg(feature = "charts")]
 mod panel_bars;
-pub(crate) mod phrases;
 #[cfg(feature = "charts")]
 pub(crate) mod pictures;
 pub(crate) mod rate_unit;
 pub(crate) mod recorded;
 mod records;
 pub(crate) mod remedies;
-pub(crate) mod replayed;
 #[cfg(feature = "charts")]
 mod replicates;
 mod resource_types;
 pub(crate) mod result_folder;
 mod run_answer;
-mod run_cache;
 #[cfg(test)]
 mod samples;
 mod sensitivity;
@@ -68,9 +66,8 @@ pub use annotation::{Annotation, Severity};
 #[cfg(feature = "charts")]
 pub use ceilings::ceiling_pictures;
 pub use ceilings::{
-    CeilingRow, CeilingStudy, Coverage, CrossoverRow, Searched, Trial, ceiling_table, ceilings, ceilings_csv,
-    ceilings_json, coverage_csv, coverage_table, crossings, crossings_csv, crossovers, crossovers_csv,
-    evaluations, evaluations_csv,
+    CeilingStudy, Coverage, Trial, ceiling_table, ceilings, ceilings_csv, ceilings_json, coverage_csv,
+    coverage_table, crossings, crossings_csv, crossovers, crossovers_csv, evaluations, evaluations_csv,
 };
 pub use cell_list::CellList;
 pub use claims::{CLAIMS_TITLE, TestedScenario, claims_markdown};
@@ -84,8 +81,8 @@ pub use explanation::{explanation, explanation_csv, explanation_json, explanatio
 pub use file::{append_to_file, byte_count, write_file};
 pub use groups::groups;
 pub use latency_components::latency_part_names;
-pub use manifest::{TraceRecord, manifest, with_combination, with_manifest, with_text};
-pub use output_folder::{OutputError, OutputFile, OutputFolder, new_file_in, reason};
+pub use manifest::{manifest, with_combination, with_manifest, with_text};
+pub use output_folder::{OutputError, OutputFile, OutputFolder, new_file_in};
 #[cfg(feature = "charts")]
 pub(crate) use pictures::ceiling_svg;
 #[cfg(feature = "charts")]
@@ -97,7 +94,6 @@ pub use records::{
 };
 pub use result_folder::{ResultFolder, result_folders};
 pub use run_answer::run_answers;
-pub use run_cache::{ForeignFile, OpenedStore, Opening, Origin, Program, ReadStore, RunStore, StoreError};
 pub use sensitivity::{sensitivity, sensitivity_csv, sensitivity_json, sensitivity_table};
 pub use study::{Derived, Study};
 #[cfg(feature = "charts")]
@@ -106,7 +102,3 @@ pub use sweep_study::{DatasetOf, SweepStudy};
 pub use table::table;
 pub use trace::{SpanNames, TraceLabels, perfetto_json, spans_jsonl, trace_entries, trace_table};
 pub use verdicts::{Judged, verdicts, verdicts_csv};
-
-/// The former name of [`ForeignFile`].
-#[deprecated(note = "renamed to `ForeignFile`")]
-pub type Stranger = ForeignFile;

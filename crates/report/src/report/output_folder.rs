@@ -4,11 +4,13 @@
 //! itself is never replaced, because it may be a mount point or be watched by a server. Callers defer interrupts during
 //! the write.
 
-use std::fs::{self, File};
-use std::io::{self, Write};
+use std::fs::File;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use std::{fs, io};
 
+use ceiling_tables::internal::reason;
 use tempfile::NamedTempFile;
 
 use super::manifest::{MANIFEST, displaced_manifest, stale_files};
@@ -60,13 +62,6 @@ pub fn new_file_in(folder: Option<&Path>) -> io::Result<NamedTempFile> {
 /// Whether `path` exists, even as a broken link.
 fn entry_exists(path: &Path) -> bool {
     path.symlink_metadata().is_ok()
-}
-
-/// The operating system's message for an error, in lowercase and without the error number.
-pub fn reason(error: &io::Error) -> String {
-    let text = error.to_string();
-    let message = text.split(" (os error").next().unwrap_or(&text);
-    message.to_lowercase()
 }
 
 impl OutputError {

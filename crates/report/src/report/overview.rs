@@ -4,8 +4,10 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::Support;
+use ceiling_wording::columns::aligned;
+use ceiling_wording::notation::{Notation, count};
 
-use super::table::{Notation, aligned, cost, count};
+use super::table::cost;
 use super::{Study, SweepStudy, run_answers};
 
 /// The size limits of the summary table.

@@ -6,18 +6,13 @@
 #[cfg(feature = "charts")]
 use ceiling_charts::{Axis as ChartAxis, Body, Chart, Guide, Panel, Reading, Unit, worded};
 use ceiling_core::metrics::MetricKey;
-use ceiling_core::quantities::{Kind, Rate};
+use ceiling_core::quantities::Kind;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Axis, Loaded};
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::metrics::{is_event_rate, unit_written_in};
 
 use super::{CeilingStudy, Study, SweepStudy};
-
-/// Returns `true` if the metric counts events per unit of simulated time.
-pub(super) fn is_event_rate(metric: MetricKey) -> bool {
-    // Correct answers per agent second has its unit in its label, and tokens are always counted per second.
-    metric.unit() == "1/s" && !matches!(metric, MetricKey::RightPerMind | MetricKey::OutputRate)
-}
 
 impl Study<'_> {
     pub(super) fn rate_unit(&self) -> RateUnit {
@@ -57,13 +52,6 @@ fn unit_of_limits(loaded: &Loaded) -> Option<RateUnit> {
 pub(super) fn unit_of_axis(axis: &Axis) -> Option<RateUnit> {
     axis.numbers().filter(|(_, kind)| *kind == Kind::Rate)?;
     unit_written_in(&axis.values.first()?.text())
-}
-
-/// The unit at the end of `text`, such as `throughput >= 30 /min`.
-pub(crate) fn unit_written_in(text: &str) -> Option<RateUnit> {
-    let unit = text.rsplit(|character: char| character.is_ascii_digit()).next()?;
-    let one_hz = format!("1{unit}").parse::<Rate>().ok()?.as_hz();
-    RateUnit::ALL.into_iter().find(|unit| (one_hz * unit.seconds() - 1.0).abs() < 1e-9)
 }
 
 /// The `rate_unit` of the manifest, which the page reads. `None` for the default, which is not written.

@@ -1,18 +1,16 @@
 //! Reads the results of `ceiling run` back from disk.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
-use ceiling_tables::internal::text_of;
+use ceiling_tables::internal::{reason, text_of};
 use csv::{Reader, StringRecord};
 use serde::Deserialize;
 
 use super::manifest::{MANIFEST, RUNS, RUNS_MANIFEST};
-use super::reason;
 use super::spreadsheet_text;
 
 /// An error while reading saved results.

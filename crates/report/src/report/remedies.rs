@@ -8,11 +8,12 @@ use ceiling_numbers::percent;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{DeadlockedRuns, SizeJudgement, Violation};
+use ceiling_wording::notation::Notation;
+use ceiling_wording::phrases;
+use ceiling_wording::phrases::agents;
 
 use super::Study;
 use super::models::ModelSummary;
-use super::phrases::{self, agents};
-use super::table::Notation;
 
 /// The text of an answer, with the violations that it states.
 pub(super) struct Answer {

@@ -11,15 +11,17 @@ use ceiling_numbers::percent;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{SizeJudgement, Support, SupportedSizes, Violation};
+use ceiling_wording::hosting::of_parameters;
+use ceiling_wording::notation::Notation;
+use ceiling_wording::phrases::{agents, agents_are, defaults, integer, reason, resource, verdict};
+use ceiling_wording::replay;
 
 use super::caveats::{caveats, exhausted_quota, hidden_deadlock};
 use super::cost_note::cost_line;
 use super::headline_metric::HeadlineMetric;
-use super::hosting::{notes_of_run, of_parameters};
-use super::phrases::{agents, agents_are, defaults, integer, reason, resource, verdict};
+use super::hosting::notes_of_run;
 use super::remedies::{Answer, needs_remedy, with_remedies};
-use super::table::Notation;
-use super::{Study, SweepStudy, replayed};
+use super::{Study, SweepStudy};
 
 /// The default utilization limit. An answer mentions the limit only if it differs.
 const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;
@@ -39,7 +41,7 @@ pub fn run_answers(study: &SweepStudy<'_>) -> String {
             true => replay_answer(&first, topology)?,
             false => {
                 with_first_remedies(answer(study, &first, topology)?, study, topology)
-                    + &replayed::caveats(scenario, None)
+                    + &replay::caveats(scenario, None)
             }
         };
         let of_servers =
@@ -74,13 +76,13 @@ pub(super) fn of_replay(
 ) -> String {
     let (topology, agent_count) = (size.cell.cell.topology, size.agent_count());
     let clause =
-        |size: &SizeJudgement<'_>| replayed::verdict(scenario, topology, &size.judgement, size.agent_count());
+        |size: &SizeJudgement<'_>| replay::verdict(scenario, topology, &size.judgement, size.agent_count());
     let beyond = beyond.map(|size| format!("; {}", clause(size))).unwrap_or_default();
     let notes = match scenario.replays_without_limit(&scenario.topologies[topology]) {
-        true => replayed::needs_without_limit(scenario, agent_count),
+        true => replay::needs_without_limit(scenario, agent_count),
         false => {
             caveats(scenario, scenario.closes_at(agent_count).as_s(), &size.cell.runs)
-                + &replayed::notes(scenario, &replayed::load(scenario, agent_count), &size.cell.runs, 1.0)
+                + &replay::notes(scenario, &replay::load(scenario, agent_count), &size.cell.runs, 1.0)
         }
     };
     format!("{}{beyond}.{notes}", clause(size))
@@ -105,7 +107,7 @@ fn cost(study: &Study<'_>, topology: usize) -> Option<String> {
     let sizes = study.supported_sizes(topology);
     let size = if scenario.grows_with_agents() { sizes.largest() } else { sizes.smallest() }?;
     let count = size.agent_count();
-    let setting = if scenario.recording.is_some() { replayed::load(scenario, count) } else { agents(count) };
+    let setting = if scenario.recording.is_some() { replay::load(scenario, count) } else { agents(count) };
     cost_line(&setting, &size.cell.runs, study.has_daily_cost())
 }
 

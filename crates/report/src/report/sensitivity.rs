@@ -4,13 +4,14 @@ use ceiling_scenario::Variation;
 use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::{Estimate, could_be_zero, elasticity, relative_change};
 use ceiling_study::experiment::{Ending, FoundBeside, FoundCeiling, Sensitivity, Tried};
+use ceiling_wording::notation::ceiling_estimate;
+use ceiling_wording::phrases::{agents, failing, limit_label, violations};
 use serde_json::{Value, json};
 
 use super::Study;
 use super::ceilings::{bottleneck, in_agents};
 use super::dataset::{Dataset, Rows};
-use super::phrases::{agents, failing, limit_label, violations};
-use super::table::{ceiling_estimate, grouped};
+use super::table::grouped;
 
 /// From this relative change of a parameter, the elasticity differs noticeably from that of a small change.
 const LARGE_CHANGE: f64 = 0.25;
@@ -245,7 +246,7 @@ fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
         return format!(
             "with {}, {}, so no parameter was varied.",
             agents(count),
-            super::phrases::deadlock(&deadlocked)
+            ceiling_wording::phrases::deadlock(&deadlocked)
         );
     }
     match (base.estimate, base.ending) {

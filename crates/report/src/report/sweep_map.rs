@@ -61,7 +61,7 @@ pub(super) fn sweep_map(
 
 /// The question that the map answers.
 fn title(axis: &SweptAxis, map: &SweepMapFile, metric: MetricKey) -> String {
-    let label = metric_labels::phrase(metric);
+    let label = ceiling_wording::metrics::phrase(metric);
     let levels = map.contours.iter().map(LevelFile::text);
     let levels: Vec<String> = levels.collect();
     let levels: Vec<&str> = levels.iter().map(String::as_str).collect();

@@ -8,6 +8,7 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Axis as SweptAxis, Loaded};
 use ceiling_study::analysis::Estimate;
+use ceiling_wording::phrases::agents;
 
 use super::charts::{
     Axis, Body, Chart, ChartError, Colour, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
@@ -15,7 +16,6 @@ use super::charts::{
 };
 use super::headline_metric::HeadlineMetric;
 use super::panel_bars::sweep_bars;
-use super::phrases::agents;
 use super::pictures::{marked, rendered, unsettled_key, with_question_as_title};
 use super::rate_unit::{convert_map, convert_panel};
 use super::replicates::replicates;

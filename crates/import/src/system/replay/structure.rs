@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use ceiling_core::internal::ByToken;
 use ceiling_model::internal::RowKind;
 use ceiling_numbers::{dot, nonnegative_least_squares, significant};
-use ceiling_report::internal::aligned;
 use ceiling_study::analysis::Estimate;
+use ceiling_wording::columns::aligned;
 use serde_json::{Value, json};
 
 use super::deck::Deck;

@@ -6,17 +6,18 @@ use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::Limit;
 use ceiling_study::experiment::{Criterion, Ending, FoundCeiling, SizeVerdict, fullest_resource};
 use ceiling_study::internal::{Doubt, Violation, is_of_cost};
+use ceiling_study::session::{CeilingRow, Searched};
+use ceiling_wording::notation::{Notation, ceiling_estimate};
+use ceiling_wording::phrases::{
+    agents, agents_are, deadlock, defaults, doubt, failing, integer, limit_label, resource, violations,
+};
 
-use super::super::table::{Notation, ceiling_estimate};
 use super::deadlock::remedy;
-use super::{CeilingRow, CeilingStudy, Searched, exact, hosted, in_agents, replayed};
+use super::{CeilingStudy, exact, hosted, in_agents, replayed};
 use crate::report::caveats::{
     assumptions, behavior_caveats, exhausted_quota, hidden_deadlock, utilization_caveats,
 };
 use crate::report::cost_note::cost_line;
-use crate::report::phrases::{
-    agents, agents_are, deadlock, defaults, doubt, failing, integer, limit_label, resource, violations,
-};
 
 /// Agents that are not a bottleneck are mentioned if their utilization reaches this value.
 const UTILIZATION_MIN: f64 = 0.8;

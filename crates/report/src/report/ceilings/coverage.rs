@@ -2,9 +2,10 @@
 
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{Ending, FoundCeiling};
+use ceiling_wording::columns::aligned;
+use ceiling_wording::notation::Notation;
 
 use super::super::dataset::{Dataset, Rows};
-use super::super::table::{Notation, aligned};
 
 /// The ceilings of one topology, found with different seeds.
 #[derive(Clone, Debug)]

@@ -2,9 +2,9 @@
 
 use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::internal::{Remedy, Slots, Violation};
+use ceiling_wording::phrases::{agents, deadlock, integer};
 
 use super::CeilingStudy;
-use crate::report::phrases::{agents, deadlock, integer};
 
 /// States where the scenario deadlocks as written, and how many slots are enough. Each sentence starts with a space.
 pub(super) fn remedy(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {

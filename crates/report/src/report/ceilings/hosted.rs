@@ -6,10 +6,11 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::{FoundCeiling, RunResult, pooled_estimate};
 use ceiling_study::internal::Level;
+use ceiling_study::session::Searched;
+use ceiling_wording::hosting::{Doubt, collapse};
+use ceiling_wording::phrases::agents;
 
-use super::{CeilingStudy, Searched, exact};
-use crate::report::hosting::{Doubt, collapse};
-use crate::report::phrases::agents;
+use super::{CeilingStudy, exact};
 
 /// Indented lines on the peak of the throughput, and on what the servers leave unknown.
 pub(super) fn notes(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {

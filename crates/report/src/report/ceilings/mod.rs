@@ -12,12 +12,14 @@ mod table;
 
 use std::borrow::Cow;
 
-pub(super) use answer::bottleneck;
-use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::with_separators;
-use ceiling_scenario::{Loaded, Model, VariedKey};
+use ceiling_scenario::{Loaded, Model};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
-use ceiling_study::experiment::{FoundCeiling, FoundCrossover};
+use ceiling_study::experiment::FoundCeiling;
+use ceiling_study::session::{CeilingRow, CrossoverRow, Searched};
+use ceiling_wording::notation::{Notation, ceiling_estimate};
+
+pub(super) use answer::bottleneck;
 pub use coverage::{Coverage, Trial, coverage_csv, coverage_table};
 #[cfg(feature = "charts")]
 pub use pictures::ceiling_pictures;
@@ -26,19 +28,6 @@ pub use records::{
     evaluations_csv,
 };
 pub use table::{ceiling_table, verbose_ceiling_table};
-
-use super::table::{Notation, ceiling_estimate};
-
-/// The variable of a search.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Searched {
-    /// The number of agents that a topology supports or needs.
-    Agents,
-    /// The highest (or lowest) value of a key that meets the limits at a fixed agent count (`--over`).
-    Load(VariedKey),
-    /// The value of a key, within a range, that is needed to meet the limits (`--knob`).
-    Need(VariedKey, (f64, f64)),
-}
 
 /// A scenario, and the ceilings of its topologies.
 #[derive(Clone, Debug)]
@@ -53,40 +42,12 @@ pub struct CeilingStudy<'a> {
     pub crossovers: Vec<CrossoverRow>,
 }
 
-/// The ceiling of a topology.
-#[derive(Clone, Debug)]
-pub struct CeilingRow {
-    /// Index of the topology.
-    pub topology: usize,
-    /// The result of the search.
-    pub found: FoundCeiling,
-}
-
-/// The agent count at which two topologies swap rank in a metric.
-#[derive(Clone, Debug)]
-pub struct CrossoverRow {
-    /// Indices of the topologies.
-    pub topologies: (usize, usize),
-    /// The metric that is compared.
-    pub metric: MetricKey,
-    /// The result of the search.
-    pub found: FoundCrossover,
-}
-
-impl Searched {
-    /// What a search varies by default: the arrival rate of a replay with open arrivals, and otherwise the agent count.
-    #[doc(hidden)]
-    pub fn load_of(loaded: &Loaded) -> Searched {
-        let rate = loaded
-            .scenario
-            .recording
-            .as_ref()
-            .and_then(|_| VariedKey::in_file(&loaded.file, "workload.arrivals.rate"));
-        rate.filter(VariedKey::is_total_rate).map_or(Searched::Agents, Searched::Load)
+impl<'a> CeilingStudy<'a> {
+    /// The `ceilings` of a scenario's default search variable, without crossovers.
+    pub fn new(loaded: &'a Loaded, ceilings: Vec<CeilingRow>) -> Self {
+        CeilingStudy { loaded, searched: Searched::load_of(loaded), ceilings, crossovers: Vec::new() }
     }
-}
 
-impl CeilingStudy<'_> {
     /// The answer for a topology if the work does not succeed at the reported value.
     #[cfg(feature = "files")]
     pub fn failure(&self, row: &CeilingRow) -> Option<String> {

@@ -1,6 +1,8 @@
 //! Charts of a search: the ceilings as bars with intervals, and throughput with the fitted scalability law.
 
 use ceiling_study::experiment::Ending;
+use ceiling_study::session::{CeilingRow, Searched};
+use ceiling_wording::phrases::limit_label;
 
 use super::super::OutputFile;
 use super::super::charts::{
@@ -8,8 +10,7 @@ use super::super::charts::{
     Series, Stroke, Unit,
 };
 use super::super::pictures::{heading_of_search, rendered, with_question_as_title};
-use super::{CeilingRow, CeilingStudy, Searched, exact};
-use crate::report::phrases::limit_label;
+use super::{CeilingStudy, exact};
 use crate::report::rate_unit::convert_panel;
 
 /// If the largest ceiling exceeds the smallest by this factor, they are drawn as dots on a log axis.

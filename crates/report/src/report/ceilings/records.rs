@@ -3,11 +3,12 @@
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::{Fitted, ScalabilityLaw};
 use ceiling_study::experiment::{Evaluation, pooled_estimate};
+use ceiling_study::session::{CeilingRow, Searched};
 use serde_json::json;
 
 use super::super::dataset::{Dataset, Rows};
+use super::CeilingStudy;
 use super::answer::{answer, violation};
-use super::{CeilingRow, CeilingStudy, Searched};
 
 /// Returns a row per topology, with its ceiling, the predictions of theory and the fitted scalability law.
 pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {

@@ -2,10 +2,11 @@
 
 use ceiling_numbers::counted;
 use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
+use ceiling_study::session::Searched;
+use ceiling_wording::replay::{load, needs_without_limit, no_limit, notes, with_workers};
 
 use super::answer::cause;
-use super::{CeilingStudy, Searched, exact};
-use crate::report::replayed::{load, needs_without_limit, no_limit, notes, with_workers};
+use super::{CeilingStudy, exact};
 
 impl CeilingStudy<'_> {
     /// Whether the search is over the load of a replay: its users, or its arrival rate.

@@ -4,11 +4,13 @@ use ceiling_numbers::with_separators;
 use ceiling_study::analysis::{Fitted, ScalabilityLaw};
 use ceiling_study::experiment::Ending;
 use ceiling_study::internal::is_of_cost;
+use ceiling_study::session::{CeilingRow, CrossoverRow, Searched};
+use ceiling_wording::columns::aligned;
+use ceiling_wording::notation::ceiling_estimate;
+use ceiling_wording::phrases::limit_label;
 
 use super::answer::{answers, bottleneck};
-use super::{CeilingRow, CeilingStudy, CrossoverRow, Searched, exact};
-use crate::report::phrases::limit_label;
-use crate::report::table::{aligned, ceiling_estimate};
+use super::{CeilingStudy, exact};
 
 /// Formats the answer and a table row for each topology, followed by any crossovers and notes.
 pub fn ceiling_table(study: &CeilingStudy<'_>) -> String {

@@ -7,9 +7,9 @@ use ceiling_numbers::{fixed, price};
 use ceiling_study::analysis::{
     CellComparison, Change, Comparison, ComparisonVerdict, OneSided, PairedStudy, Standing,
 };
+use ceiling_wording::notation::Notation;
 
 use super::sentences::cell_label;
-use crate::report::table::numbers::Notation;
 
 /// A change in a cell.
 pub(super) struct Row<'a> {

@@ -5,8 +5,7 @@ use ceiling_numbers::{counted, counted_as, exact_percent};
 use ceiling_study::analysis::{
     CellKey, Comparison, ComparisonVerdict, Gate, Incomparable, PairedStudy, Standing,
 };
-
-use crate::report::phrases::agents;
+use ceiling_wording::phrases::agents;
 
 /// The verdict in one line.
 pub(super) fn verdict(comparison: &Comparison) -> String {

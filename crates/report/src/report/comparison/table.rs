@@ -1,10 +1,10 @@
 //! Formats a comparison for the terminal, with the verdict first.
 
 use ceiling_study::analysis::Comparison;
+use ceiling_wording::columns::aligned;
 
 use super::rows::{Row, rows};
 use super::sentences::{lacking, notes, verdict};
-use crate::report::table::aligned;
 
 /// Further changes are counted instead of listed.
 const ROWS_MAX: usize = 20;

@@ -4,11 +4,11 @@ use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Unit};
 use ceiling_core::metrics::{MetricKey, Observations};
 use ceiling_numbers::with_separators;
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::phrases::agents;
 
 use super::by_agent_count::{lines_over, marked};
 use super::heading;
 use crate::report::Study;
-use crate::report::phrases::agents;
 
 /// The number of points per line.
 const POINT_COUNT: u32 = 80;

@@ -3,6 +3,7 @@
 
 use ceiling_charts::{Axis, Chart, Colour, Guide, Heading, Panel, Point, Series, Size, Unit};
 use ceiling_core::metrics::MetricKey;
+use ceiling_wording::phrases::limit_label;
 
 use super::by_agent_count::{
     clamp_fractions, lines_over, point, points, run_keys, topology_series, without_reasons,
@@ -12,7 +13,6 @@ use super::supported::Finding;
 use crate::report::Study;
 use crate::report::headline_chart::limits;
 use crate::report::overview::peak_cpu;
-use crate::report::phrases::limit_label;
 
 /// With more topologies than this, ceilings beyond the axis get no arrows.
 const ARROW_COUNT_MAX: usize = 4;

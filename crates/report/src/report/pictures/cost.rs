@@ -3,11 +3,11 @@
 use ceiling_charts::{Bar, BarPanel, Chart, Colour, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::phrases::agents;
 
 use super::{heading, short_count};
 use crate::report::Study;
 use crate::report::models::{Cost, ModelSummary, TOKEN_LABELS};
-use crate::report::phrases::agents;
 use crate::report::remedies::status_label;
 
 /// The index of the color of each kind of token.

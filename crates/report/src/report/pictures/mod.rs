@@ -150,8 +150,8 @@ fn charts(study: &Study<'_>) -> Vec<(&'static str, Chart)> {
 /// An agent count as text, or the load that it stands for in a replay.
 fn size(study: &Study<'_>, agent_count: u32) -> String {
     match study.loaded.scenario.recording {
-        Some(_) => super::replayed::load(&study.loaded.scenario, agent_count),
-        None => super::phrases::agents(agent_count),
+        Some(_) => ceiling_wording::replay::load(&study.loaded.scenario, agent_count),
+        None => ceiling_wording::phrases::agents(agent_count),
     }
 }
 

@@ -49,7 +49,7 @@ pub(super) fn propagation(study: &Study<'_>) -> Option<Chart> {
 fn chart_heading(study: &Study<'_>, agent_count: u32) -> Heading {
     let title = format!(
         "Time for an outcome to reach interested agents, {}",
-        crate::report::phrases::agents(agent_count)
+        ceiling_wording::phrases::agents(agent_count)
     );
     let heading = heading(study, &title);
     let is_unstable =

@@ -7,11 +7,11 @@ use ceiling_scenario::Variation;
 use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::Sensitivity;
+use ceiling_wording::notation::ceiling_estimate;
 
 use super::{heading_of_search, rendered};
 use crate::report::ceilings::in_agents;
 use crate::report::sensitivity::{Effect, Row, Sorted, changed};
-use crate::report::table::ceiling_estimate;
 use crate::report::{OutputFile, Study};
 
 /// The most parameters in a chart. The table lists all of them.

@@ -2,10 +2,10 @@
 
 use ceiling_charts::{Axis, BarRow, Chart, Colour, IntervalBar, IntervalBars, Key, Sample, Unit};
 use ceiling_study::internal::{SizeJudgement, Support};
+use ceiling_wording::phrases::{integer, limit_label, resource};
 
 use super::heading;
 use crate::report::Study;
-use crate::report::phrases::{integer, limit_label, resource};
 
 /// The ceiling of one topology, as charts show it.
 pub(super) struct Finding {

@@ -40,7 +40,7 @@ pub(super) fn timeline(study: &Study<'_>) -> Option<Chart> {
         sets_apart: false,
     };
     Some(Chart::timeline(
-        heading(study, &format!("Timeline with {}", crate::report::phrases::agents(largest))),
+        heading(study, &format!("Timeline with {}", ceiling_wording::phrases::agents(largest))),
         timeline,
     ))
 }

@@ -4,10 +4,10 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_numbers::{RateUnit, percent};
 use ceiling_scenario::{Limit, Loaded};
 use ceiling_study::internal::{SizeJudgement, SupportedSizes};
+use ceiling_wording::metrics::value;
+use ceiling_wording::phrases::{agents, agents_are, resource, verdict};
 
 use crate::report::Study;
-use crate::report::metric_labels::value;
-use crate::report::phrases::{agents, agents_are, resource, verdict};
 use crate::report::remedies::Answer;
 
 /// A resource counts as saturated from this utilization upward.

@@ -2,10 +2,10 @@
 
 use ceiling_numbers::RateUnit;
 use ceiling_study::internal::{SizeJudgement, Violation};
+use ceiling_wording::metrics::{phrase, value};
+use ceiling_wording::phrases::{agents, failing, stated, violations};
 
 use crate::report::headline_metric::HeadlineMetric;
-use crate::report::metric_labels::{phrase, value};
-use crate::report::phrases::{agents, failing, stated, violations};
 use crate::report::remedies::Answer;
 use crate::report::{Study, SweepStudy};
 

@@ -1,8 +1,9 @@
 //! The tables of model calls, tool calls and subagents, and of self-hosted models.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_wording::notation::Notation;
 
-use super::{MetricColumn, Notation, metric_table};
+use super::{MetricColumn, metric_table};
 use crate::report::Study;
 
 const COLUMNS: [MetricColumn; 7] = [

@@ -3,8 +3,8 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{RateUnit, price};
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::notation::{Notation, count};
 
-use super::numbers::{Notation, count};
 use crate::report::Study;
 
 /// Formats a cell's value in a column. Returns `None` without data.

@@ -3,8 +3,9 @@
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
 use ceiling_numbers::price;
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::notation::{Notation, count, money};
 
-use super::{Notation, count, grouped, money};
+use super::grouped;
 use crate::report::Study;
 use crate::report::cost_note::failed_requests;
 use crate::report::models::{MODELS, ModelSummary, TOKEN_LABELS};

@@ -1,8 +1,9 @@
 //! The table of failures and wasted work, which is shown only if any occurred.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_wording::notation::Notation;
 
-use super::{MetricColumn, Notation, metric_table};
+use super::{MetricColumn, metric_table};
 use crate::report::Study;
 
 /// The metrics and their headings. A column is shown only if some value is not zero.

@@ -4,26 +4,24 @@ mod activity;
 mod columns;
 mod cost;
 mod losses;
-pub(super) mod numbers;
 mod utilization;
 mod verdicts;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_numbers::RateUnit;
 use ceiling_study::experiment::CellResult;
-
-use activity::{activity, hosted};
-use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};
-pub(super) use cost::cost;
-use losses::losses;
-pub(crate) use numbers::{Notation, ceiling_estimate, count, money};
-use unicode_width::UnicodeWidthStr;
-use utilization::utilization;
-pub(super) use verdicts::{VerdictFields, verdicts};
+use ceiling_wording::columns::aligned;
+use ceiling_wording::notation::Notation;
 
 use super::Study;
 use super::groups::groups_table;
 use super::remedies::{deadlock, status_label};
+use activity::{activity, hosted};
+use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};
+pub(super) use cost::cost;
+use losses::losses;
+use utilization::utilization;
+pub(super) use verdicts::{VerdictFields, verdicts};
 
 /// The status of a cell without arrivals.
 const NO_ARRIVALS: &str = "no arrivals";
@@ -91,29 +89,6 @@ fn metric_table(study: &Study<'_>, title: &str, columns: &[MetricColumn]) -> Str
     });
     let rows: Vec<Vec<String>> = std::iter::once(heading).chain(rows).collect();
     grouped(&rows, &[true])
-}
-
-/// The width of `text` in terminal columns. A CJK character takes two.
-pub(crate) fn width(text: &str) -> usize {
-    UnicodeWidthStr::width(text)
-}
-
-/// Aligns rows of fields in columns. `is_left` marks the left-aligned columns, and may be shorter than a row. The last
-/// column is always left-aligned.
-pub fn aligned(rows: &[Vec<String>], is_left: &[bool]) -> String {
-    // A newline in a name would break the row.
-    let on_one_line = |text: &String| text.replace(char::is_control, " ");
-    let rows: Vec<Vec<String>> = rows.iter().map(|row| row.iter().map(on_one_line).collect()).collect();
-    let widest = |column: usize| rows.iter().map(|row| width(&row[column])).max().unwrap_or(0);
-    let column_count = rows.first().map_or(0, Vec::len);
-    let widths: Vec<usize> = (0..column_count).map(widest).collect();
-    let field = |(column, text): (usize, &String)| {
-        let padding = " ".repeat(widths[column] - width(text));
-        let is_left = column + 1 == column_count || is_left.get(column) == Some(&true);
-        if is_left { format!("{text}{padding}") } else { format!("{padding}{text}") }
-    };
-    let line = |row: &Vec<String>| row.iter().enumerate().map(field).collect::<Vec<String>>().join("  ");
-    rows.iter().map(|row| format!("{}\n", line(row).trim_end())).collect()
 }
 
 /// Like [`aligned`] for a table with a header, but with a blank line wherever the first field changes.

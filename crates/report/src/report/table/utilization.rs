@@ -2,8 +2,10 @@
 //! pools or the model provider.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_wording::columns::width;
+use ceiling_wording::notation::Notation;
 
-use super::{Notation, grouped, width};
+use super::grouped;
 use crate::report::Study;
 use crate::report::resource_types::resource_types;
 

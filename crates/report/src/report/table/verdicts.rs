@@ -4,12 +4,12 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Measure, Statement, StatementKind, Subject};
 use ceiling_study::analysis::{Judgement, Side, Verdict};
+use ceiling_wording::columns::aligned;
+use ceiling_wording::metrics::is_event_rate;
+use ceiling_wording::notation::{Notation, ceiling_estimate};
+use ceiling_wording::phrases::{agents, integer};
 
-use super::aligned;
-use super::numbers::{Notation, ceiling_estimate};
 use crate::report::Judged;
-use crate::report::phrases::{agents, integer};
-use crate::report::rate_unit::is_event_rate;
 
 /// The indent of the quote and the source below a row.
 const INDENT: &str = "   ";

@@ -4,10 +4,12 @@ use ceiling_core::kernel::SimTime;
 use ceiling_model::internal::Incident;
 use ceiling_model::swarm::{Fate, Occupation, Part, StationId, TraceEntry};
 use ceiling_sim::Trace;
+use ceiling_wording::columns::aligned;
+use ceiling_wording::metrics::component_label;
+use ceiling_wording::notation::Notation;
 
 use super::super::dataset::{Dataset, Rows};
-use super::super::latency_components::{label, stable_name};
-use super::super::table::{Notation, aligned};
+use super::super::latency_components::stable_name;
 use super::labels::{ADMISSION_WAIT, incident_label, incident_place};
 use super::{TraceLabels, address, latency_s, parts};
 
@@ -104,7 +106,7 @@ impl TraceLabels {
             self.has_calls && entry.part == Part::WaitForAgent && entry.occupation == Some(Occupation::Call);
         let at = entry.station.filter(|_| !is_before_call);
         Row {
-            component: label(entry.part),
+            component: component_label(entry.part),
             step: self.step(entry.step).unwrap_or_default().to_owned(),
             station: at.map(station).unwrap_or_default(),
             job: at.zip(entry.occupation).map(job).unwrap_or_default(),

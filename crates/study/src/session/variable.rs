@@ -4,8 +4,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::closest;
 use ceiling_scenario::{ArrivalsFile, ScenarioFile, VariedKey, number_and_unit};
 
-use super::{Study, StudyError};
-use crate::report::Searched;
+use super::{Searched, Study, StudyError};
 
 /// A request that the scenario cannot answer.
 #[derive(Debug, thiserror::Error)]
@@ -24,7 +23,8 @@ pub enum RequestError {
 }
 
 impl RequestError {
-    pub(crate) fn usage(message: impl Into<String>, help: impl Into<String>) -> RequestError {
+    /// An invalid request, with a hint.
+    pub fn usage(message: impl Into<String>, help: impl Into<String>) -> RequestError {
         RequestError::Usage { message: message.into(), help: help.into() }
     }
 }
@@ -34,7 +34,6 @@ impl Study {
     ///
     /// # Errors
     /// Fails if the key or the range is invalid, or if the scenario does not suit the search.
-    #[doc(hidden)]
     pub fn search_variable(
         &self,
         over: Option<&str>,
@@ -90,7 +89,7 @@ impl Study {
     }
 
     /// The error for a request that needs a single combination of the sweep.
-    pub(crate) fn sweep_error(&self, message: &str) -> RequestError {
+    pub fn sweep_error(&self, message: &str) -> RequestError {
         let axes = self.loaded.axes().iter().enumerate();
         let settings = axes
             .map(|(index, axis)| format!("--set 'sweep.axis[{index}].values=[{}]'", axis.values[0].toml()));

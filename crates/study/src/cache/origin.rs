@@ -3,12 +3,12 @@
 //! `ceiling merge` also reads these records from the cache files of other versions. A change to the fields of
 //! [`Origin`] or [`FileHash`] therefore needs a reader for the previous layout.
 
-use ceiling_study::experiment::{FileHash, Key, RunCache};
-use ceiling_study::internal::{decoded, encoded};
 use serde::{Deserialize, Serialize};
 
 use super::legacy;
 use super::store::RunStore;
+use crate::experiment::{FileHash, Key, RunCache};
+use crate::internal::{decoded, encoded};
 
 /// The key prefix of an origin. The first bytes of the plan's hash follow.
 const ORIGIN: &[u8; 8] = b"plan\0\0\0\0";
@@ -96,7 +96,7 @@ fn key(kind: &[u8; 8], rest: &[u8]) -> Key {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::report::{Opening, Program};
+    use crate::cache::{Opening, Program};
 
     #[test]
     fn file_hashes_are_stored_per_plan() {

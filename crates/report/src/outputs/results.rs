@@ -2,6 +2,7 @@
 
 use ceiling_scenario::LoadedSweep;
 use ceiling_study::experiment::CellResult;
+use ceiling_study::session::{Study, StudyError};
 
 use crate::report::models::{MODELS, models};
 use crate::report::{Dataset, SweepStudy, run_answers, runs, summary, verdicts};
@@ -13,8 +14,12 @@ pub struct Results<'a> {
 }
 
 impl<'a> Results<'a> {
-    pub(super) fn new(loaded: &'a LoadedSweep, cells: Vec<Vec<CellResult>>) -> Self {
-        Results { loaded, cells }
+    /// Runs the topologies of `study` with these names, or all if `names` is empty.
+    ///
+    /// # Errors
+    /// Fails if there is no such topology, or a run fails.
+    pub fn run(study: &'a Study, names: &[String]) -> Result<Self, StudyError> {
+        Ok(Results { loaded: &study.loaded, cells: study.run(names)? })
     }
 
     /// The cells of each combination of a sweep. A scenario without a sweep has one combination.

@@ -2,10 +2,12 @@
 
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, NoFiles};
+use ceiling_study::cache::Program;
 use ceiling_study::experiment::{Execution, Plan, SOURCES_BLAKE3, execute};
+use ceiling_study::session::execution;
 
-use super::{STARTER, execution};
-use crate::report::{Program, SweepStudy};
+use super::STARTER;
+use crate::report::SweepStudy;
 
 /// Identifies this program on this machine.
 ///

@@ -5,36 +5,36 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::swarm::FaultTarget;
 use ceiling_numbers::{counted, percent, with_separators};
 use ceiling_scenario::internal::DefaultValue;
-use ceiling_study::internal::{DeadlockedRuns, FailedWork};
-use ceiling_study::internal::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
+use ceiling_study::internal::{
+    DeadlockedRuns, Doubt, FailedWork, Judgement, LimitCheck, Standing, Support, Violation,
+};
 
-use super::metric_labels::{phrase, value};
-use super::rate_unit::unit_written_in;
-use super::table::Notation;
+use crate::metrics::{phrase, unit_written_in, value};
+use crate::notation::Notation;
 
 /// Formats a number of agents: `1 agent`, `100,000 agents`.
-pub(super) fn agents(count: impl Into<f64>) -> String {
+pub fn agents(count: impl Into<f64>) -> String {
     counted(count.into(), "agent")
 }
 
 /// Formats an integer with thousands separators.
-pub(crate) fn integer(count: impl Into<f64>) -> String {
+pub fn integer(count: impl Into<f64>) -> String {
     with_separators(&count.into().to_string())
 }
 
 /// The text of a limit for readers. The default limit is stored under the metric's old name, which CSV files contain.
-pub(crate) fn limit_label(text: &str) -> String {
+pub fn limit_label(text: &str) -> String {
     text.replace("busiest resource", "peak utilization")
 }
 
 /// Formats a number of agents with its verb: `1 agent is`, `2 agents are`.
-pub(super) fn agents_are(count: impl Into<f64>) -> String {
+pub fn agents_are(count: impl Into<f64>) -> String {
     let count = count.into();
     format!("{} {}", agents(count), if count == 1.0 { "is" } else { "are" })
 }
 
 /// The name of a resource: `hub CPU`, `provider (tokens)`.
-pub(crate) fn resource(load: &ResourceLoad) -> String {
+pub fn resource(load: &ResourceLoad) -> String {
     match load.kind {
         ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox => format!("{} CPU", load.name),
         _ => load.name.clone(),
@@ -42,7 +42,7 @@ pub(crate) fn resource(load: &ResourceLoad) -> String {
 }
 
 /// States how much work failed, and how: `12 % of the work is abandoned`.
-pub(super) fn failure(failed: FailedWork) -> String {
+pub fn failure(failed: FailedWork) -> String {
     let ways = [
         (failed.lost_ratio, "lost"),
         (failed.given_up_ratio, "abandoned"),
@@ -57,7 +57,7 @@ pub(super) fn failure(failed: FailedWork) -> String {
 }
 
 /// States how many runs deadlock, and why.
-pub(super) fn deadlock(deadlocked: &DeadlockedRuns) -> String {
+pub fn deadlock(deadlocked: &DeadlockedRuns) -> String {
     let runs = match (deadlocked.count, deadlocked.run_count) {
         (count, run_count) if count == run_count => "every run deadlocks".to_owned(),
         (1, run_count) => format!("1 of {run_count} runs deadlocks"),
@@ -67,7 +67,7 @@ pub(super) fn deadlock(deadlocked: &DeadlockedRuns) -> String {
 }
 
 /// States which work holds what, as a clause.
-pub(super) fn cause_of_deadlock(deadlock: &Deadlock) -> String {
+pub fn cause_of_deadlock(deadlock: &Deadlock) -> String {
     match &deadlock.resource {
         Some(name) => {
             format!("all units of `{name}` ({}) are held by work that waits", integer(deadlock.unit_count))
@@ -77,12 +77,12 @@ pub(super) fn cause_of_deadlock(deadlock: &Deadlock) -> String {
 }
 
 /// Joins the violations into one clause.
-pub(crate) fn violations(all: &[Violation]) -> String {
+pub fn violations(all: &[Violation]) -> String {
     stated(all).map(violation).collect::<Vec<_>>().join("; ")
 }
 
 /// The violations that [`violations`] states.
-pub(super) fn stated(all: &[Violation]) -> impl Iterator<Item = &Violation> {
+pub fn stated(all: &[Violation]) -> impl Iterator<Item = &Violation> {
     // Work that never finishes is also late and overloads its queue, so report only the root cause.
     let is_root_cause = |one: &&Violation| {
         matches!(
@@ -172,7 +172,7 @@ fn component_is(target: &FaultTarget) -> String {
 }
 
 /// States the value of a limited metric: `hub CPU at 96.2 % utilization`, `task latency (p99) of 31.0 s`.
-pub(super) fn measured(check: &LimitCheck) -> String {
+pub fn measured(check: &LimitCheck) -> String {
     match (&check.resource, check.limit.figure()) {
         (Some(load), _) => format!("{} at {} utilization", resource(load), percent(check.value.mean)),
         (None, Some(metric)) => {
@@ -184,7 +184,7 @@ pub(super) fn measured(check: &LimitCheck) -> String {
 }
 
 /// The reason for a verdict, as a clause.
-pub(crate) fn reason(judgement: &Judgement) -> String {
+pub fn reason(judgement: &Judgement) -> String {
     let bottleneck = judgement.bottleneck.as_ref();
     let peak =
         bottleneck.map(|load| format!("{} at {} utilization", resource(load), percent(load.busy_ratio)));
@@ -214,7 +214,7 @@ pub(crate) fn reason(judgement: &Judgement) -> String {
 }
 
 /// States why the runs cannot decide, as a clause.
-pub(crate) fn doubt(doubt: Doubt) -> String {
+pub fn doubt(doubt: Doubt) -> String {
     match doubt {
         Doubt::OverBudget => "a run needs more events or messages than `[budget]` allows".to_owned(),
         Doubt::SearchBudgetSpent => {
@@ -252,7 +252,7 @@ pub(crate) fn doubt(doubt: Doubt) -> String {
 
 /// States the verdict on one agent count as a clause: `supports 10 agents (hub CPU at 4.0 % utilization)`. `grows` is
 /// `true` if the load grows with the agent count.
-pub(super) fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> String {
+pub fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> String {
     let (size, reason) = (agents(agent_count), reason(judgement));
     let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
     match (judgement.support(), judgement.doubt) {
@@ -267,12 +267,12 @@ pub(super) fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> S
 }
 
 /// States that the work fails at an agent count or a setting, and why.
-pub(super) fn failing(setting: &str, violations: &str) -> String {
+pub fn failing(setting: &str, violations: &str) -> String {
     format!("the work fails with {setting}: {violations}")
 }
 
 /// A sentence that lists the defaults on which a result depends, preceded by `separator`. Empty if there are none.
-pub(super) fn defaults(separator: &str, defaults: &[DefaultValue]) -> String {
+pub fn defaults(separator: &str, defaults: &[DefaultValue]) -> String {
     if defaults.is_empty() {
         return String::new();
     }

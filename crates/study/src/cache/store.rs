@@ -1,16 +1,15 @@
 //! A key-value store on a directory of cache files.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File};
-use std::io;
+use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-
-use ceiling_study::experiment::{Key, RunCache};
+use std::{fs, io};
 
 use super::StoreError;
 use super::cache_file::{CacheFile, Contents, PayloadLocation, payload, remove_unused};
 use super::format::Program;
+use crate::experiment::{Key, RunCache};
 
 /// The extension of cache files.
 const EXTENSION: &str = "segment";

@@ -2,14 +2,13 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{CeilingQuestion, Limit, Loaded, Model, VariedKey};
-use ceiling_study::experiment::{
+
+use super::{CeilingRow, CrossoverRow, Searched, Study};
+use crate::experiment::{
     Execution, ExperimentError, FoundCeiling, VariedScenario, find_ceiling_and_law, find_crossover,
     find_enough_agents, find_load, find_need, fullest_resource, pooled_estimate,
 };
-use ceiling_study::internal::{SamplingError, is_of_cost, may_deadlock};
-
-use super::Study;
-use crate::report::{CeilingRow, CrossoverRow, Searched};
+use crate::internal::{SamplingError, is_of_cost, may_deadlock};
 
 impl Study {
     /// Searches one topology for the value at which a limit is reached. `loaded` must be a combination of this study.
@@ -19,7 +18,6 @@ impl Study {
     ///
     /// # Panics
     /// Panics if the topology does not exist.
-    #[doc(hidden)]
     pub fn search_topology(
         &self,
         loaded: &Loaded,
@@ -31,7 +29,7 @@ impl Study {
     }
 
     /// Like [`Study::search_topology`], with `find_agents` as the search over the agent count.
-    pub(crate) fn search_with(
+    pub fn search_with(
         &self,
         find_agents: impl Fn(
             &Model,

@@ -1,12 +1,12 @@
 //! Reads and appends to one cache file. Only the process that created a file appends to it.
 
-use std::fs::{self, File, OpenOptions, TryLockError};
-use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
+use std::fs::{File, OpenOptions, TryLockError};
+use std::io::{BufReader, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
-
-use ceiling_study::experiment::Key;
+use std::{fs, io};
 
 use super::format::{HEADER_BYTES, Next, Program, extent, next, record};
+use crate::experiment::Key;
 
 /// The position of a record's payload in its file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

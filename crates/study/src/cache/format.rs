@@ -6,9 +6,10 @@
 //! ```
 //! Numbers are little-endian.
 
-use std::io::{self, ErrorKind, Read};
+use std::io;
+use std::io::{ErrorKind, Read};
 
-use ceiling_study::experiment::Key;
+use crate::experiment::Key;
 
 /// The first bytes of every cache file in this format.
 const MAGIC: &[u8; 16] = b"ceiling-cells 1\n";

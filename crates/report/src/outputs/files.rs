@@ -1,12 +1,12 @@
-//! Builds the files that each command writes to a result directory. All front ends get identical bytes.
+//! Builds the files that each command writes to a result directory.
 
 #[cfg(feature = "charts")]
 use ceiling_charts::ChartError;
 use ceiling_scenario::Loaded;
 use ceiling_study::analysis::Precision;
 use ceiling_study::experiment::Sensitivity;
+use ceiling_study::session::{Study, StudyError};
 
-use super::{Study, StudyError};
 use crate::report::models::{MODELS, models};
 use crate::report::rate_unit::manifest_value;
 use crate::report::{
@@ -20,67 +20,62 @@ use crate::report::{ceiling_pictures, pictures, sensitivity_pictures, sweep_pict
 /// A table and the name of its file.
 pub type NamedTable = (&'static str, Dataset);
 
-impl Study {
-    /// Builds the files of `ceiling run`, with a note if charts were skipped. `memory_bytes` is the peak memory of the
-    /// process, if known.
-    ///
-    /// # Errors
-    /// Fails if a chart cannot be drawn.
-    #[doc(hidden)]
-    pub fn files_of_runs(
-        &self,
-        runs: &SweepStudy<'_>,
-        precision: Option<&Precision>,
-        memory_bytes: Option<u64>,
-    ) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
-        let mut files = written(run_tables(runs, memory_bytes));
-        let (charts, note) = run_charts(runs, &self.for_charts(runs.loaded.base()))?;
-        files.extend(charts);
-        let files = with_manifest(&runs.first(), &self.traces, precision, files);
-        let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());
-        Ok((self.with_overrides(with_text(files, "answer", run_answers(runs).trim_end())), note))
-    }
+/// Builds the files of `ceiling run`, with a note if charts were skipped. `memory_bytes` is the peak memory of the
+/// process, if known.
+///
+/// # Errors
+/// Fails if a chart cannot be drawn.
+pub fn run_files(
+    study: &Study,
+    runs: &SweepStudy<'_>,
+    precision: Option<&Precision>,
+    memory_bytes: Option<u64>,
+) -> Result<(Vec<OutputFile>, Option<String>), StudyError> {
+    let mut files = written(run_tables(runs, memory_bytes));
+    let (charts, note) = run_charts(runs, &for_charts(study, runs.loaded.base()))?;
+    files.extend(charts);
+    let files = with_manifest(&runs.first(), &study.traces, precision, files);
+    let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());
+    Ok((with_overrides(study, with_text(files, "answer", run_answers(runs).trim_end())), note))
+}
 
-    /// The files of `ceiling find`.
-    ///
-    /// # Errors
-    /// If a chart cannot be drawn.
-    #[doc(hidden)]
-    pub fn files_of_search(&self, found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyError> {
-        let mut files = written(ceiling_tables(found));
-        let loaded = &self.for_charts(found.loaded);
-        files.extend(ceiling_charts(&CeilingStudy { loaded, ..found.clone() })?);
-        let without_cells = Cells { loaded: found.loaded, cells: &[] };
-        Ok(self.with_overrides(with_manifest(&without_cells, &self.traces, None, files)))
-    }
+/// The files of `ceiling find`.
+///
+/// # Errors
+/// If a chart cannot be drawn.
+pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyError> {
+    let mut files = written(ceiling_tables(found));
+    let loaded = &for_charts(study, found.loaded);
+    files.extend(ceiling_charts(&CeilingStudy { loaded, ..found.clone() })?);
+    let without_cells = Cells { loaded: found.loaded, cells: &[] };
+    Ok(with_overrides(study, with_manifest(&without_cells, &study.traces, None, files)))
+}
 
-    /// Builds the files of `ceiling explain`. Without `sensitivities`, only the latency breakdown is included.
-    ///
-    /// # Errors
-    /// Fails if a chart cannot be drawn.
-    #[doc(hidden)]
-    pub fn files_of_explanation(
-        &self,
-        cells: &Cells<'_>,
-        sensitivities: Option<&[Sensitivity]>,
-    ) -> Result<Vec<OutputFile>, StudyError> {
-        let mut files = written(explanation_tables(cells, sensitivities));
-        let named = Cells { loaded: &self.for_charts(cells.loaded), ..*cells };
-        files.extend(explanation_charts(&named, sensitivities.unwrap_or_default())?);
-        Ok(self.with_overrides(with_manifest(cells, &self.traces, None, files)))
-    }
+/// Builds the files of `ceiling explain`. Without `sensitivities`, only the latency breakdown is included.
+///
+/// # Errors
+/// Fails if a chart cannot be drawn.
+pub fn explanation_files(
+    study: &Study,
+    cells: &Cells<'_>,
+    sensitivities: Option<&[Sensitivity]>,
+) -> Result<Vec<OutputFile>, StudyError> {
+    let mut files = written(explanation_tables(cells, sensitivities));
+    let named = Cells { loaded: &for_charts(study, cells.loaded), ..*cells };
+    files.extend(explanation_charts(&named, sensitivities.unwrap_or_default())?);
+    Ok(with_overrides(study, with_manifest(cells, &study.traces, None, files)))
+}
 
-    /// Records the `--set` overrides in the manifest among `files`, so that the page can show them.
-    fn with_overrides(&self, files: Vec<OutputFile>) -> Vec<OutputFile> {
-        with_text(files, "overrides", &self.loaded.overrides().join("\n"))
-    }
+/// Records the `--set` overrides in the manifest among `files`, so that the page can show them.
+fn with_overrides(study: &Study, files: Vec<OutputFile>) -> Vec<OutputFile> {
+    with_text(files, "overrides", &study.loaded.overrides().join("\n"))
+}
 
-    /// A copy of the scenario with the overrides appended to its name, for chart footers.
-    pub(crate) fn for_charts(&self, loaded: &Loaded) -> Loaded {
-        let mut named = loaded.clone();
-        named.scenario.name = self.loaded.name_with_overrides();
-        named
-    }
+/// A copy of the scenario with the overrides appended to its name, for chart footers.
+fn for_charts(study: &Study, loaded: &Loaded) -> Loaded {
+    let mut named = loaded.clone();
+    named.scenario.name = study.loaded.name_with_overrides();
+    named
 }
 
 fn written(tables: Vec<NamedTable>) -> Vec<OutputFile> {

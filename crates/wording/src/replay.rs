@@ -10,11 +10,11 @@ use ceiling_scenario::internal::CaveatFile;
 use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
 use ceiling_study::internal::{Judgement, Support};
 
-use super::phrases::reason;
-use super::table::Notation;
+use crate::notation::Notation;
+use crate::phrases::reason;
 
 /// The load of a replay: `6 users`, `1.20 requests/s`, or `1.20 requests/s with 16 workers`.
-pub(super) fn load(scenario: &Model, agent_count: u32) -> String {
+pub fn load(scenario: &Model, agent_count: u32) -> String {
     if scenario.counts_users() {
         return counted(agent_count, "user");
     }
@@ -25,7 +25,7 @@ pub(super) fn load(scenario: &Model, agent_count: u32) -> String {
 }
 
 /// Such as ` with 16 workers`. It is empty if the agent count is only assumed.
-pub(super) fn with_workers(scenario: &Model, agent_count: u32) -> String {
+pub fn with_workers(scenario: &Model, agent_count: u32) -> String {
     match scenario.assumes_agents(agent_count) {
         true => String::new(),
         false => format!(" with {}", counted(agent_count, "worker")),
@@ -37,12 +37,13 @@ fn rate(rate_hz: f64) -> String {
     format!("{} requests/{symbol}", amount(rate_hz * unit_s))
 }
 
-pub(crate) fn amount(value: f64) -> String {
+/// Three significant digits, with thousands separators.
+pub fn amount(value: f64) -> String {
     with_separators(&Notation::Plain.number(ceiling_numbers::rounded(value, 3), 3))
 }
 
 /// States the verdict on the load at one agent count as a clause.
-pub(super) fn verdict(scenario: &Model, topology: usize, judgement: &Judgement, agent_count: u32) -> String {
+pub fn verdict(scenario: &Model, topology: usize, judgement: &Judgement, agent_count: u32) -> String {
     let (load, reason) = (load(scenario, agent_count), reason(judgement));
     match judgement.support() {
         Support::Unsupported => format!("does not support {load}: {reason}"),
@@ -53,7 +54,7 @@ pub(super) fn verdict(scenario: &Model, topology: usize, judgement: &Judgement, 
 }
 
 /// States as a clause that the capacity is unknown.
-pub(crate) fn no_limit(scenario: &Model) -> String {
+pub fn no_limit(scenario: &Model) -> String {
     match scenario.recording.as_ref().map_or(0, |recording| recording.peak_call_count) {
         0 => "no limit seen; capacity unknown".to_owned(),
         count => format!("no limit seen up to {} at once; capacity unknown", counted(count, "call")),
@@ -61,7 +62,7 @@ pub(crate) fn no_limit(scenario: &Model) -> String {
 }
 
 /// Indented lines on what the scenario's load at `agent_count` needs if nothing waits, and on the keys that set limits.
-pub(super) fn needs_without_limit(scenario: &Model, agent_count: u32) -> String {
+pub fn needs_without_limit(scenario: &Model, agent_count: u32) -> String {
     let Some(recording) = &scenario.recording else { return String::new() };
     let rate_hz = match &scenario.workload.arrivals {
         ArrivalPlan::Closed { think, .. } => {
@@ -85,7 +86,7 @@ pub(super) fn needs_without_limit(scenario: &Model, agent_count: u32) -> String 
 
 /// Indented lines that follow an answer: what the models must provide at `load`, and the caveats that apply. The
 /// throughput at `load` is `factor` times that of `runs`.
-pub(super) fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f64) -> String {
+pub fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f64) -> String {
     let Some(recording) = &scenario.recording else { return String::new() };
     let rate_hz = pooled_estimate(runs, MetricKey::Throughput).map_or(0.0, |rate_hz| factor * rate_hz.mean);
     let mut text = needs(scenario, &recording.replay, load, rate_hz);
@@ -124,7 +125,7 @@ fn needs(scenario: &Model, replay: &Replay, load: &str, rate_hz: f64) -> String 
 }
 
 /// An indented line if recorded cache hits are billed like new input.
-pub(crate) fn unpriced_cache(scenario: &Model, replay: &Replay) -> String {
+pub fn unpriced_cache(scenario: &Model, replay: &Replay) -> String {
     let Some(models) = &scenario.behavior.models else { return String::new() };
     let model = replay.ops.iter().find_map(|op| match op {
         ReplayOp::Call { route, tokens, .. } if tokens.cache_read > 0 => Some(models.first_of(*route))
@@ -143,7 +144,7 @@ pub(crate) fn unpriced_cache(scenario: &Model, replay: &Replay) -> String {
 }
 
 /// Whether a caveat is a warning, or an assumption about `bottleneck`.
-pub(crate) fn applies(caveat: &CaveatFile, bottleneck: Option<&ResourceLoad>) -> bool {
+pub fn applies(caveat: &CaveatFile, bottleneck: Option<&ResourceLoad>) -> bool {
     caveat.about.as_ref().is_none_or(|about| {
         let rest = bottleneck.and_then(|load| load.name.strip_prefix(about));
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(" ("))
@@ -151,7 +152,7 @@ pub(crate) fn applies(caveat: &CaveatFile, bottleneck: Option<&ResourceLoad>) ->
 }
 
 /// Whether `rate_hz` requests per second need more calls at once of the models without a limit than were recorded.
-pub(crate) fn exceeds_recorded_calls(scenario: &Model, rate_hz: f64) -> bool {
+pub fn exceeds_recorded_calls(scenario: &Model, rate_hz: f64) -> bool {
     let Some(recording) = &scenario.recording else { return false };
     let unlimited_s = recording.replay.mean_total(|op| match op {
         ReplayOp::Call { route, time, .. } if !scenario.is_route_limited(*route) => time.as_s(),
@@ -161,7 +162,7 @@ pub(crate) fn exceeds_recorded_calls(scenario: &Model, rate_hz: f64) -> bool {
 }
 
 /// The import's warnings, and its assumptions about `bottleneck`, as indented lines.
-pub(super) fn caveats(scenario: &Model, bottleneck: Option<&ResourceLoad>) -> String {
+pub fn caveats(scenario: &Model, bottleneck: Option<&ResourceLoad>) -> String {
     let all = scenario.recording.iter().flat_map(|recording| &recording.caveats);
     let relevant = all.filter(|caveat| applies(caveat, bottleneck));
     relevant.map(|caveat| format!("\n  {}", caveat.text.replace(char::is_control, " "))).collect()

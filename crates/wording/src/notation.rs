@@ -5,13 +5,16 @@ use ceiling_study::analysis::Estimate;
 
 /// How a number is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Notation {
+pub enum Notation {
+    /// A number without a unit.
     Plain,
     /// A rate, followed by its unit.
     Rate(RateUnit),
     /// A rate without its unit, for a column whose heading has the unit.
     BareRate(RateUnit),
+    /// A fraction, as a percentage.
     Percent,
+    /// A duration, in the unit that suits it.
     Seconds,
 }
 
@@ -40,26 +43,26 @@ impl Notation {
     }
 
     /// Formats a value with `digits` significant digits and a suitable unit.
-    pub(crate) fn number(self, value: f64, digits: usize) -> String {
+    pub fn number(self, value: f64, digits: usize) -> String {
         let (factor, symbol) = self.unit(value);
         format!("{}{symbol}", significant(value * factor, digits))
     }
 
     /// Formats the level of a limit or bound, without trailing zeros.
-    pub(in crate::report) fn level(self, value: f64) -> String {
+    pub fn level(self, value: f64) -> String {
         let (factor, symbol) = self.unit(value);
         format!("{}{symbol}", trimmed(value * factor, 4))
     }
 
     /// Formats a difference with an explicit sign.
-    pub(super) fn signed(self, value: f64) -> String {
+    pub fn signed(self, value: f64) -> String {
         let sign = if value < 0.0 { "−" } else { "+" };
         format!("{sign}{}", self.number(value.abs(), HALF_WIDTH_DIGITS))
     }
 
     /// Formats a mean and its half-width with a shared unit: `8.48 ± 0.32 s`. A half-width that rounds to zero is
     /// omitted.
-    pub(in crate::report) fn short_estimate(self, estimate: Estimate) -> String {
+    pub fn short_estimate(self, estimate: Estimate) -> String {
         let (factor, symbol) = self.unit(estimate.mean);
         let mean = significant(estimate.mean * factor, MEAN_DIGITS);
         let half_width =
@@ -72,7 +75,7 @@ impl Notation {
 }
 
 /// Formats a ceiling, with its half-width rounded to the same decimals but never to zero: `119 ± 1`, `27.8 ± 0.3`.
-pub(crate) fn ceiling_estimate(estimate: Estimate) -> String {
+pub fn ceiling_estimate(estimate: Estimate) -> String {
     let mean = significant(estimate.mean, MEAN_DIGITS);
     let Some(half_width) = estimate.half_width.filter(|half_width| *half_width > 0.0) else {
         return with_separators(&mean);
@@ -84,7 +87,7 @@ pub(crate) fn ceiling_estimate(estimate: Estimate) -> String {
 }
 
 /// Formats an amount of money, with its half-width rounded to the same decimals: `0.0630 ± 0.0012`, `1,544 ± 31`.
-pub(crate) fn money(estimate: Estimate) -> String {
+pub fn money(estimate: Estimate) -> String {
     let mean = if estimate.mean < 100.0 { price(estimate.mean) } else { format!("{:.0}", estimate.mean) };
     let decimals = mean.split_once('.').map_or(0, |(_, fraction)| fraction.len());
     let half_width = estimate.half_width.map(|half_width| format!("{half_width:.decimals$}"));
@@ -99,7 +102,7 @@ fn is_nonzero(number: &str) -> bool {
 }
 
 /// Abbreviates a count to three digits: 63,493 becomes `63.5k`.
-pub(crate) fn count(value: f64) -> String {
+pub fn count(value: f64) -> String {
     let units = [(1e9, "G"), (1e6, "M"), (1e3, "k")];
     match units.into_iter().find(|(size, _)| value >= *size) {
         Some((size, symbol)) => format!("{}{symbol}", significant(value / size, MEAN_DIGITS)),

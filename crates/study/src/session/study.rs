@@ -8,16 +8,16 @@ use std::sync::Arc;
 use ceiling_core::kernel::TieOrder;
 use ceiling_scenario::document::{Mistakes, Sources};
 use ceiling_scenario::{ArrivalsFile, FilesIn, Loaded, LoadedSweep};
-use ceiling_study::experiment::{
-    Execution, ExperimentError, FileHash, PlanError, SweepError, SweepPlan, Unobserved, execute_sweep,
-};
-use ceiling_study::internal::search_each;
 use ceiling_tables::internal::reopen;
 use ceiling_tables::source::SourceError;
 use thiserror::Error;
 
-use super::Results;
-use crate::report::{CeilingStudy, Searched, TraceRecord};
+use super::{CeilingRow, Searched};
+use crate::experiment::{
+    CellResult, Execution, ExperimentError, FileHash, PlanError, SweepError, SweepPlan, Unobserved,
+    execute_sweep,
+};
+use crate::internal::search_each;
 
 /// A loaded scenario that is ready to run.
 #[derive(Clone)]
@@ -36,6 +36,15 @@ pub struct Study {
     pub files: Vec<FileHash>,
     /// The number of failed calls in each trace that has any. Failed calls are skipped and create no tasks.
     pub calls_failed: BTreeMap<String, u64>,
+}
+
+/// A trace that was replayed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TraceRecord {
+    /// The file name, without the directory.
+    pub file: String,
+    /// The BLAKE3 hash of the file.
+    pub blake3: String,
 }
 
 /// An error while loading or running a study.
@@ -123,25 +132,16 @@ impl Study {
         Ok(Study { sources, path, input_files, loaded, traces, files, calls_failed: calls_failed.counts() })
     }
 
-    /// Runs every topology at every agent count, on all cores. The results do not depend on the number of cores.
-    ///
-    /// # Errors
-    /// Fails if a run fails.
-    pub fn run(&self) -> Result<Results<'_>, StudyError> {
-        self.run_topologies(&[])
-    }
-
-    /// Runs the topologies with these names, or all if `names` is empty.
+    /// Runs the topologies with these names, or all if `names` is empty. Returns the cells of each combination.
     ///
     /// # Errors
     /// If there is no such topology, or a run fails.
-    pub fn run_topologies(&self, names: &[String]) -> Result<Results<'_>, StudyError> {
+    pub fn run(&self, names: &[String]) -> Result<Vec<Vec<CellResult>>, StudyError> {
         let plan = SweepPlan::new(&self.loaded, names)?;
-        let cells = execute_sweep(&self.loaded, &plan, &execution(), None).map_err(StudyError::Run)?;
-        Ok(Results::new(&self.loaded, cells))
+        execute_sweep(&self.loaded, &plan, &execution(), None).map_err(StudyError::Run)
     }
 
-    /// Searches for the ceilings of some topologies.
+    /// Searches for the ceilings of some topologies, over the variable of [`Searched::load_of`].
     ///
     /// # Errors
     /// If a run fails.
@@ -149,13 +149,12 @@ impl Study {
         &self,
         topologies: impl IntoIterator<Item = usize>,
         execution: &Execution<'_>,
-    ) -> Result<CeilingStudy<'_>, ExperimentError> {
+    ) -> Result<Vec<CeilingRow>, ExperimentError> {
         let loaded = self.loaded.base();
         let searched = Searched::load_of(loaded);
         let topologies: Vec<usize> = topologies.into_iter().collect();
         let ceiling = |index: usize| self.search_topology(loaded, topologies[index], &searched, execution);
-        let ceilings = search_each(execution, topologies.len(), ceiling)?;
-        Ok(CeilingStudy { loaded, searched, ceilings, crossovers: Vec::new() })
+        search_each(execution, topologies.len(), ceiling)
     }
 
     /// Returns the study for one combination of the sweep.
@@ -199,8 +198,7 @@ impl Study {
     }
 
     /// The text of a table that the scenario reads, or `None` if it is not UTF-8.
-    #[cfg(feature = "files")]
-    pub(crate) fn table_text(&self, file: &str) -> Option<String> {
+    pub fn table_text(&self, file: &str) -> Option<String> {
         let source = ceiling_tables::source::decompressed(self.input_files.open(file).ok()?).ok()?;
         std::io::read_to_string(source).ok()
     }

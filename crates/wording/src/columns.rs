@@ -1,0 +1,26 @@
+//! Aligns text in columns for the terminal.
+
+use unicode_width::UnicodeWidthStr;
+
+/// Aligns rows of fields in columns. `is_left` marks the left-aligned columns, and may be shorter than a row. The last
+/// column is always left-aligned.
+pub fn aligned(rows: &[Vec<String>], is_left: &[bool]) -> String {
+    // A newline in a name would break the row.
+    let on_one_line = |text: &String| text.replace(char::is_control, " ");
+    let rows: Vec<Vec<String>> = rows.iter().map(|row| row.iter().map(on_one_line).collect()).collect();
+    let widest = |column: usize| rows.iter().map(|row| width(&row[column])).max().unwrap_or(0);
+    let column_count = rows.first().map_or(0, Vec::len);
+    let widths: Vec<usize> = (0..column_count).map(widest).collect();
+    let field = |(column, text): (usize, &String)| {
+        let padding = " ".repeat(widths[column] - width(text));
+        let is_left = column + 1 == column_count || is_left.get(column) == Some(&true);
+        if is_left { format!("{text}{padding}") } else { format!("{padding}{text}") }
+    };
+    let line = |row: &Vec<String>| row.iter().enumerate().map(field).collect::<Vec<String>>().join("  ");
+    rows.iter().map(|row| format!("{}\n", line(row).trim_end())).collect()
+}
+
+/// The width of `text` in terminal columns. A CJK character takes two.
+pub fn width(text: &str) -> usize {
+    UnicodeWidthStr::width(text)
+}

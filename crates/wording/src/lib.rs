@@ -1,0 +1,10 @@
+//! The phrases and number formats that the import, the plan and the reports share, so that they word a result alike.
+//!
+//! This crate is internal to the workspace and may change in any release.
+
+pub mod columns;
+pub mod hosting;
+pub mod metrics;
+pub mod notation;
+pub mod phrases;
+pub mod replay;
