@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use ceiling_report::plan::{CapacityPlan, ImportReport, PlanRequest, Target};
+use ceiling_plan::{CapacityPlan, ImportReport, PlanRequest, Target};
+use ceiling_report::page::plan_html;
+use ceiling_report::report::{plan_json, plan_junit, plan_markdown, plan_text};
 use ceiling_study::session;
 use pyo3::prelude::*;
 
@@ -44,22 +46,22 @@ impl Plan {
     }
 
     fn text(&self) -> String {
-        self.plan.text()
+        plan_text(&self.plan)
     }
 
     fn json(&self) -> String {
-        self.plan.json()
+        plan_json(&self.plan)
     }
 
     fn markdown(&self) -> String {
-        self.plan.markdown()
+        plan_markdown(&self.plan)
     }
 
     fn junit(&self) -> String {
-        self.plan.junit()
+        plan_junit(&self.plan)
     }
 
     fn html(&self) -> String {
-        self.plan.html(&self.study)
+        plan_html(&self.plan, &self.study)
     }
 }

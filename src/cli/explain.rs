@@ -113,7 +113,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         found
     };
     let shown = (!options.no_sensitivity).then_some(&sensitivities[..]);
-    let files = outputs::explanation_files(input, &study, shown).map_err(Failure::internal)?;
+    let files = outputs::explanation_files(&input, &study, shown).map_err(Failure::internal)?;
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     print(&printed_text(&study, &sensitivities, options))?;
     if let Some(store) = &store {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
 use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
-use ceiling_report::plan::companion_path;
+use ceiling_plan::companion_path;
 use ceiling_report::report::OutputFile;
 use ceiling_tables::internal::reason;
 use clap::Args;

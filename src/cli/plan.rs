@@ -8,8 +8,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
-use ceiling_report::plan::{CapacityPlan, ImportReport, PlanRequest, Target, Verdict};
-use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity};
+use ceiling_plan::{CapacityPlan, ImportReport, PlanRequest, Target, Verdict};
+use ceiling_report::page::plan_html;
+use ceiling_report::report::{
+    Annotation, OutputFile, OutputFolder, Severity, plan_json, plan_junit, plan_markdown, plan_text,
+};
 use ceiling_scenario::Limit;
 use ceiling_tables::internal::reason;
 use clap::{Args, ValueEnum};
@@ -153,17 +156,17 @@ pub(super) fn plan(options: &PlanOptions) -> Outcome {
     progress.finish();
     let (system, plan) = planned?;
     let page = system.folder.join("plan.html");
-    let json = OutputFile { name: "plan.json".to_owned(), bytes: plan.json().into_bytes() };
-    let (files, html) = ([&system.files[..], &[json]].concat(), plan.html(&system.study));
+    let json = OutputFile { name: "plan.json".to_owned(), bytes: plan_json(&plan).into_bytes() };
+    let (files, html) = ([&system.files[..], &[json]].concat(), plan_html(&plan, &system.study));
     interrupt.while_writing(|| write(&files, &page, &html))?;
     print(&match options.printed {
         PlanFormat::Table => {
             let of_input = system.report.as_ref().map(ImportReport::input_lines).unwrap_or_default();
-            plan.text().replacen('\n', &format!("\n{of_input}"), 1)
+            plan_text(&plan).replacen('\n', &format!("\n{of_input}"), 1)
         }
-        PlanFormat::Json => plan.json(),
-        PlanFormat::Markdown => plan.markdown(),
-        PlanFormat::Junit => plan.junit(),
+        PlanFormat::Json => plan_json(&plan),
+        PlanFormat::Markdown => plan_markdown(&plan),
+        PlanFormat::Junit => plan_junit(&plan),
     })?;
     deliver(&plan, options)?;
     if !options.quiet {
@@ -217,13 +220,13 @@ fn write(files: &[OutputFile], page: &Path, html: &str) -> Outcome {
 /// Writes the `--markdown` and `--junit` files and, under GitHub Actions, the step summary and an annotation.
 fn deliver(plan: &CapacityPlan, options: &PlanOptions) -> Outcome {
     if let Some(path) = &options.markdown {
-        write_to(path, &plan.markdown(), FileType::Markdown, "--markdown")?;
+        write_to(path, &plan_markdown(&plan), FileType::Markdown, "--markdown")?;
     }
     if let Some(path) = &options.junit {
-        write_to(path, &plan.junit(), FileType::Junit, "--junit")?;
+        write_to(path, &plan_junit(&plan), FileType::Junit, "--junit")?;
     }
     github::add_to_summary(|free_bytes| {
-        Some(plan.markdown()).filter(|text| text.len() <= free_bytes).unwrap_or_default()
+        Some(plan_markdown(&plan)).filter(|text| text.len() <= free_bytes).unwrap_or_default()
     })?;
     if github::is_active() && plan.verdict() != Verdict::Yes {
         let (title, message) = ("ceiling plan".to_owned(), plan.answer().to_owned());

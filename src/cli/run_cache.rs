@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use ceiling_report::outputs::this_program;
+use ceiling_report::outputs;
 use ceiling_study::cache::{OpenedStore, Opening, Program, RunStore, StoreError};
 
 use super::exit::Failure;
@@ -68,7 +68,7 @@ pub(super) fn failure(error: &StoreError) -> Failure {
 
 /// Identifies this program version and this machine's arithmetic. Cached runs are reused only if both match.
 pub(super) fn this_program() -> Result<Program, Failure> {
-    this_program().map_err(Failure::internal)
+    outputs::this_program().map_err(Failure::internal)
 }
 
 #[cfg(test)]

@@ -2,8 +2,6 @@
 
 pub mod outputs;
 pub mod page;
-#[doc(hidden)]
-pub mod plan;
 pub mod report;
 
 /// For the other crates of the workspace. These items are not public API and may change in any release.

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_import::told_to_programs;
-use ceiling_report::plan::ImportReport;
+use ceiling_plan::ImportReport;
 use ceiling_report::report::OutputFile;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;

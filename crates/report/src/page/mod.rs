@@ -14,5 +14,7 @@ mod sliders;
 
 #[cfg(feature = "files")]
 pub use html::Page;
+#[cfg(feature = "files")]
+pub use plan::plan_html;
 pub use question::answer;
 pub use shown::Shown;

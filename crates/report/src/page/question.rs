@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use ceiling_plan::{CapacityPlan, PlanRequest};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_study::session::{Study, execution};
@@ -17,7 +18,6 @@ use super::Shown;
 use super::replay::replay;
 use super::sliders::slider_parameters;
 use crate::outputs::Results;
-use crate::plan::{CapacityPlan, PlanRequest};
 use crate::report::CeilingStudy;
 
 /// A request about a scenario.

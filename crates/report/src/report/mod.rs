@@ -19,10 +19,10 @@ mod groups;
 mod headline_chart;
 mod headline_metric;
 mod hosting;
-pub(crate) mod junit;
+mod junit;
 pub(crate) mod latency_components;
 pub(crate) mod manifest;
-pub(crate) mod markdown_text;
+mod markdown_text;
 #[cfg(feature = "charts")]
 mod metric_labels;
 pub(crate) mod models;
@@ -33,6 +33,7 @@ pub(crate) mod overview;
 mod panel_bars;
 #[cfg(feature = "charts")]
 pub(crate) mod pictures;
+mod plan;
 pub(crate) mod rate_unit;
 pub(crate) mod recorded;
 mod records;
@@ -87,6 +88,7 @@ pub use output_folder::{OutputError, OutputFile, OutputFolder, new_file_in};
 pub(crate) use pictures::ceiling_svg;
 #[cfg(feature = "charts")]
 pub use pictures::{pictures, sensitivity_pictures, time_parts_pictures};
+pub use plan::{plan_json, plan_junit, plan_markdown, plan_text};
 pub use recorded::{ResultsError, recorded_studies};
 pub use records::{
     propagation, propagation_csv, runs, runs_csv, summary, summary_csv, summary_json, synthesis_paths,

@@ -6,15 +6,15 @@ use ceiling_scenario::Model;
 use ceiling_wording::replay::amount;
 use serde::Serialize;
 
-use super::headroom::LimitRow;
-use super::survey::Survey;
+use crate::headroom::LimitRow;
+use crate::survey::Survey;
 
 /// The most models, and the most tools, that are shown.
 const CALLEE_COUNT_MAX: usize = 4;
 
 /// One component.
 #[derive(Clone, Debug, Default, Serialize)]
-pub(super) struct Node {
+pub(crate) struct Node {
     name: String,
     detail: String,
     /// The components are drawn in layers, from the load to the limits behind the models and tools.
@@ -26,7 +26,7 @@ pub(super) struct Node {
     is_bottleneck: bool,
 }
 
-pub(super) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
+pub(crate) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
     let scenario = survey.runner.scenario();
     let limits = || survey.demands.iter().map(|demand| &demand.resource).zip(rows);
     let limit = |(resource, row): (&ResourceLoad, &LimitRow), layer, from| Node {

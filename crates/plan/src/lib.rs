@@ -1,12 +1,11 @@
 //! Answers whether a system holds at a target load, what breaks first, what to change, and what it will cost.
 //!
 //! A search finds the ceiling, which decides the verdict. Runs at a few loads give the headroom, the latency and the
-//! cost, and further runs confirm each change. These items are not public API and may change in any release.
+//! cost, and further runs confirm each change. This crate is internal to the workspace and may change in any release.
 
 mod alternatives;
 mod changes;
 mod diagram;
-mod formats;
 mod headroom;
 mod import_report;
 mod load;
@@ -35,9 +34,10 @@ pub use self::load::Target;
 use self::load::Unit;
 use self::performance::{Interval, Performance};
 use self::runner::Runner;
+pub use self::sections::Section;
 use self::sharing::Sharing;
 use self::survey::Survey;
-use self::thresholds::Threshold;
+pub use self::thresholds::Threshold;
 use self::unknowns::Unknown;
 pub use self::verdict::Verdict;
 use self::waterfall::Waterfall;
@@ -161,6 +161,16 @@ impl CapacityPlan {
     pub fn first_change(&self) -> Option<&[String]> {
         let mut confirmed = self.changes.iter().filter(|change| change.reaches_target == Verdict::Yes);
         Some(&confirmed.next()?.settings[..]).filter(|settings| !settings.is_empty())
+    }
+
+    /// The names of the scenario and of its topology.
+    pub fn subject(&self) -> (&str, &str) {
+        (&self.scenario, &self.topology)
+    }
+
+    /// The verdict on each limit at the target.
+    pub fn thresholds(&self) -> &[Threshold] {
+        &self.thresholds
     }
 
     /// What the plan was asked.

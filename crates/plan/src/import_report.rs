@@ -11,40 +11,40 @@ use serde_json::Value;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ImportReport {
     /// The recorded number of agents or users.
-    pub(super) agents: Option<u32>,
-    pub(super) load_test_failure_ratio: Option<f64>,
+    pub(crate) agents: Option<u32>,
+    pub(crate) load_test_failure_ratio: Option<f64>,
     /// The part of those failures that no limit of the scenario explains. Older reports do not have it.
-    pub(super) unexplained_failure_ratio: Option<f64>,
-    pub(super) warning: Option<String>,
+    pub(crate) unexplained_failure_ratio: Option<f64>,
+    pub(crate) warning: Option<String>,
     /// The failures, losses and guesses in the input, as clauses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) input_warnings: Vec<String>,
-    pub(super) assumed: Vec<Assumed>,
-    pub(super) backtest: Option<Backtest>,
+    pub(crate) input_warnings: Vec<String>,
+    pub(crate) assumed: Vec<Assumed>,
+    pub(crate) backtest: Option<Backtest>,
     parameters: Vec<Parameter>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Assumed {
-    pub(super) what: String,
-    pub(super) measure: String,
+pub(crate) struct Assumed {
+    pub(crate) what: String,
+    pub(crate) measure: String,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Backtest {
-    pub(super) workflows: u64,
-    pub(super) compared: Vec<Compared>,
-    pub(super) likely_cause: Option<String>,
+pub(crate) struct Backtest {
+    pub(crate) workflows: u64,
+    pub(crate) compared: Vec<Compared>,
+    pub(crate) likely_cause: Option<String>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Compared {
-    pub(super) what: String,
-    pub(super) unit: String,
-    pub(super) measured: Option<f64>,
-    pub(super) forecast: Option<f64>,
-    pub(super) error: Option<f64>,
-    pub(super) is_covered: bool,
+pub(crate) struct Compared {
+    pub(crate) what: String,
+    pub(crate) unit: String,
+    pub(crate) measured: Option<f64>,
+    pub(crate) forecast: Option<f64>,
+    pub(crate) error: Option<f64>,
+    pub(crate) is_covered: bool,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -76,7 +76,7 @@ impl ImportReport {
     }
 
     /// Whether the import has found that `key` has this value.
-    pub(super) fn has_measured(&self, key: &str, value: f64) -> bool {
+    pub(crate) fn has_measured(&self, key: &str, value: f64) -> bool {
         let plain = |key: &str| key.replace('"', "");
         let is_match = |one: &Parameter| plain(&one.key) == plain(key) && one.mean == Some(value);
         self.parameters.iter().any(|one| one.observed > 0 && is_match(one))

@@ -7,22 +7,22 @@ use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::{applies, exceeds_recorded_calls, unpriced_cache};
 use serde::Serialize;
 
-use super::ImportReport;
-use super::headroom::defaults;
-use super::import_report::Compared;
-use super::load::times;
-use super::performance::Performance;
-use super::survey::Survey;
-use super::verdict::{Verdict, is_recorded, recorded_load, sentence_case, untested};
+use crate::ImportReport;
+use crate::headroom::defaults;
+use crate::import_report::Compared;
+use crate::load::times;
+use crate::performance::Performance;
+use crate::survey::Survey;
+use crate::verdict::{Verdict, is_recorded, recorded_load, sentence_case, untested};
 
 const SET_LIMITS: &str = "look up the provider's limits, and pass them with `--set provider.concurrency=N`, \
     `provider.requests_per_minute` or `provider.tokens_per_minute`";
 
 /// Something that is not known, and the measurement that would settle it. Both are sentences.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Unknown {
-    pub(super) what: String,
-    pub(super) measure: String,
+pub(crate) struct Unknown {
+    pub(crate) what: String,
+    pub(crate) measure: String,
 }
 
 impl Unknown {
@@ -34,7 +34,7 @@ impl Unknown {
     }
 
     /// The sentence that recommends the measurement.
-    pub(super) fn recommendation(&self) -> String {
+    pub(crate) fn recommendation(&self) -> String {
         let mut rest = self.measure.chars();
         let first: String = rest.next().into_iter().flat_map(char::to_lowercase).collect();
         format!("What would help most: {first}{}", rest.as_str())
@@ -49,7 +49,7 @@ impl Unknown {
     }
 }
 
-pub(super) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
+pub(crate) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
     let (scenario, report) = (survey.runner.scenario(), survey.report);
     let caveats = |is_wanted: fn(&CaveatFile) -> bool| {
         let all = scenario.recording.iter().flat_map(|recording| &recording.caveats);

@@ -4,25 +4,25 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_study::analysis::Estimate;
 use serde::Serialize;
 
-use super::runner::{Point, peak_to_mean};
-use super::survey::Survey;
+use crate::runner::{Point, peak_to_mean};
+use crate::survey::Survey;
 
 const DAY_S: f64 = 86_400.0;
 
 /// A value with its 95 % interval.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub(super) struct Interval {
-    pub(super) value: f64,
-    pub(super) lower: f64,
-    pub(super) upper: f64,
+pub(crate) struct Interval {
+    pub(crate) value: f64,
+    pub(crate) lower: f64,
+    pub(crate) upper: f64,
 }
 
 impl Interval {
-    pub(super) fn around(value: f64, half_width: f64) -> Interval {
+    pub(crate) fn around(value: f64, half_width: f64) -> Interval {
         Interval { value, lower: (value - half_width).max(0.0), upper: value + half_width }
     }
 
-    pub(super) fn of(estimate: Estimate) -> Interval {
+    pub(crate) fn of(estimate: Estimate) -> Interval {
         Interval::around(estimate.mean, estimate.half_width.unwrap_or(0.0))
     }
 }
@@ -30,23 +30,23 @@ impl Interval {
 /// The performance of the system at one load. If it is overloaded or too large to simulate, the rates and the costs are
 /// those that the load would need, and latencies and failures are missing.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Performance {
-    pub(super) load: f64,
-    pub(super) is_overloaded: bool,
-    pub(super) throughput_hz: f64,
-    pub(super) p50_s: Option<Interval>,
-    pub(super) p95_s: Option<Interval>,
-    pub(super) failure_ratio: Option<f64>,
-    pub(super) calls_at_once: Option<f64>,
-    pub(super) calls_per_minute: Option<f64>,
-    pub(super) tokens_per_minute: Option<f64>,
-    pub(super) cost_per_request: Option<f64>,
-    pub(super) cost_per_day: Option<f64>,
+pub(crate) struct Performance {
+    pub(crate) load: f64,
+    pub(crate) is_overloaded: bool,
+    pub(crate) throughput_hz: f64,
+    pub(crate) p50_s: Option<Interval>,
+    pub(crate) p95_s: Option<Interval>,
+    pub(crate) failure_ratio: Option<f64>,
+    pub(crate) calls_at_once: Option<f64>,
+    pub(crate) calls_per_minute: Option<f64>,
+    pub(crate) tokens_per_minute: Option<f64>,
+    pub(crate) cost_per_request: Option<f64>,
+    pub(crate) cost_per_day: Option<f64>,
 }
 
 impl Performance {
     /// `point` has the runs at `load`, if they are steady.
-    pub(super) fn of(survey: &Survey<'_>, load: f64, point: Option<&Point>) -> Performance {
+    pub(crate) fn of(survey: &Survey<'_>, load: f64, point: Option<&Point>) -> Performance {
         let (offered_hz, source) = (load * survey.pace.hz_per_load, point.unwrap_or(survey.reference()));
         let throughput_hz = match (point, survey.runner.is_closed()) {
             (Some(point), true) => point.throughput_hz,

@@ -8,10 +8,10 @@ use ceiling_study::internal::SamplingError;
 use ceiling_wording::phrases;
 use serde::Serialize;
 
-use super::performance::Interval;
-use super::runner::Point;
-use super::setting::Setting;
-use super::survey::Survey;
+use crate::performance::Interval;
+use crate::runner::Point;
+use crate::setting::Setting;
+use crate::survey::Survey;
 
 /// A utilization that grows by less than this fraction of the throughput's growth does not depend on the load.
 const GROWTH_RATIO_MIN: f64 = 0.1;
@@ -23,20 +23,20 @@ const BATCHED_RATIO: f64 = 0.8;
 
 /// The utilization of a resource as a function of the throughput.
 #[derive(Clone, Debug)]
-pub(super) struct Demand {
+pub(crate) struct Demand {
     /// The resource, with its utilization at `throughput_hz`.
-    pub(super) resource: ResourceLoad,
+    pub(crate) resource: ResourceLoad,
     throughput_hz: f64,
     /// The utilization that each further request per second adds.
     slope_s: f64,
     /// The load at which the utilization is 100 %, unless it does not grow.
-    pub(super) saturation: Option<Interval>,
+    pub(crate) saturation: Option<Interval>,
     /// Whether `u / (1 - u)` is linear in the load up to `BATCHED_RATIO`, and not the utilization `u` itself.
     is_batched: bool,
 }
 
 impl Demand {
-    pub(super) fn of(resource: &ResourceLoad, light: &Point, reference: &Point, hz_per_load: f64) -> Demand {
+    pub(crate) fn of(resource: &ResourceLoad, light: &Point, reference: &Point, hz_per_load: f64) -> Demand {
         let offered_hz = |point: &Point| point.throughput_hz / (1.0 - point.failure_ratio()).max(0.01);
         let throughput_hz = offered_hz(reference);
         let proportional_s = resource.busy_ratio / throughput_hz;
@@ -52,7 +52,7 @@ impl Demand {
     }
 
     /// A demand whose utilization is the load as a fraction of `capacity`.
-    pub(super) fn with_capacity(resource: &ResourceLoad, capacity: Interval, hz_per_load: f64) -> Demand {
+    pub(crate) fn with_capacity(resource: &ResourceLoad, capacity: Interval, hz_per_load: f64) -> Demand {
         let (resource, throughput_hz) =
             (ResourceLoad { busy_ratio: 1.0, ..resource.clone() }, capacity.value * hz_per_load);
         let (slope_s, saturation) = (1.0 / throughput_hz, Some(capacity));
@@ -61,7 +61,7 @@ impl Demand {
 
     /// The demand of closed-loop clients on a self-hosted model. They slow down long before it saturates, so their pace at
     /// a light load says nothing about its capacity.
-    pub(super) fn of_clients(resource: &ResourceLoad, reference: &Point, hz_per_load: f64) -> Demand {
+    pub(crate) fn of_clients(resource: &ResourceLoad, reference: &Point, hz_per_load: f64) -> Demand {
         let is_batched = resource.name.ends_with(ResourceLoad::COMPUTE);
         let ratio = match is_batched {
             true => BATCHED_RATIO * odds(resource.busy_ratio.min(0.999)) / odds(BATCHED_RATIO),
@@ -72,7 +72,7 @@ impl Demand {
         Demand { is_batched, ..Demand::with_capacity(resource, capacity, hz_per_load) }
     }
 
-    pub(super) fn at(&self, throughput_hz: f64) -> f64 {
+    pub(crate) fn at(&self, throughput_hz: f64) -> f64 {
         let ratio = (self.resource.busy_ratio + self.slope_s * (throughput_hz - self.throughput_hz)).max(0.0);
         if !self.is_batched || ratio >= BATCHED_RATIO {
             return ratio;
@@ -103,7 +103,7 @@ fn error_ratio(resource: &ResourceLoad, point: &Point) -> f64 {
 /// How the size of a resource is known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Source {
+pub(crate) enum Source {
     /// An import has found it.
     Measured,
     /// The scenario or the command line sets it.
@@ -114,20 +114,20 @@ pub(super) enum Source {
 
 /// One limited resource.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct LimitRow {
-    pub(super) name: String,
-    pub(super) key: Option<String>,
-    pub(super) value: Option<f64>,
-    pub(super) source: Source,
-    pub(super) utilization_today: f64,
-    pub(super) utilization_at_target: f64,
-    pub(super) saturates_at: Option<Interval>,
+pub(crate) struct LimitRow {
+    pub(crate) name: String,
+    pub(crate) key: Option<String>,
+    pub(crate) value: Option<f64>,
+    pub(crate) source: Source,
+    pub(crate) utilization_today: f64,
+    pub(crate) utilization_at_target: f64,
+    pub(crate) saturates_at: Option<Interval>,
     #[serde(skip)]
-    pub(super) setting: Option<Setting>,
+    pub(crate) setting: Option<Setting>,
 }
 
 /// A row for each of the survey's demands.
-pub(super) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
+pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
     let row = |demand: &Demand| {
         let setting = Setting::of(survey.runner, &demand.resource);
         let last = |key: &str| key.rsplit('.').next().map(str::to_owned);
@@ -153,7 +153,7 @@ pub(super) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
 }
 
 /// The default values that determine the utilization of a resource.
-pub(super) fn defaults(survey: &Survey<'_>, resource: &ResourceLoad) -> Vec<DefaultValue> {
+pub(crate) fn defaults(survey: &Survey<'_>, resource: &ResourceLoad) -> Vec<DefaultValue> {
     let (study, cpu_s) = (&survey.runner.study, survey.reference().mean(MetricKey::CoordinationCpu));
     study.loaded.defaults(study.base(), survey.runner.topology, resource, cpu_s.unwrap_or(0.0))
 }

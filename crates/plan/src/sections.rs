@@ -7,25 +7,28 @@ use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::amount;
 use serde::Serialize;
 
-use super::CapacityPlan;
-use super::changes::Change;
-use super::headroom::{LimitRow, Source};
-use super::import_report::Compared;
-use super::load::{Unit, times};
-use super::performance::{Interval, Performance};
-use super::sharing::Saving;
-use super::verdict::{Verdict, sentence_case};
+use crate::CapacityPlan;
+use crate::changes::Change;
+use crate::headroom::{LimitRow, Source};
+use crate::import_report::Compared;
+use crate::load::{Unit, times};
+use crate::performance::{Interval, Performance};
+use crate::sharing::Saving;
+use crate::verdict::{Verdict, sentence_case};
 
 const MISSING: &str = "–";
 
 /// A part of a plan. The first row of its table is the header.
 #[derive(Clone, Debug, Default, Serialize)]
-pub(super) struct Section {
-    pub(super) title: &'static str,
-    pub(super) table: Vec<Vec<String>>,
+pub struct Section {
+    /// The heading.
+    pub title: &'static str,
+    /// The rows of fields.
+    pub table: Vec<Vec<String>>,
     /// The number of columns at the left that hold text. The others hold numbers.
-    pub(super) text_column_count: usize,
-    pub(super) sentences: Vec<String>,
+    pub text_column_count: usize,
+    /// The sentences below the table.
+    pub sentences: Vec<String>,
 }
 
 impl Section {
@@ -49,7 +52,7 @@ fn cost(value: f64) -> String {
 
 impl CapacityPlan {
     /// Today's load, the target, the ceiling and the capacity: each with its name, its value and a remark.
-    pub(super) fn loads(&self) -> [[String; 3]; 4] {
+    pub fn loads(&self) -> [[String; 3]; 4] {
         let estimate = |name: &str, load: Option<Interval>, cause: Option<String>| match load {
             Some(load) => {
                 let interval = self.unit.range(load);
@@ -83,7 +86,7 @@ impl CapacityPlan {
     }
 
     /// The sections that follow the verdict.
-    pub(super) fn sections(&self) -> [Section; 5] {
+    pub fn sections(&self) -> [Section; 5] {
         [
             self.headroom(),
             self.comparison(),
@@ -93,7 +96,7 @@ impl CapacityPlan {
         ]
     }
 
-    pub(super) fn headroom(&self) -> Section {
+    pub(crate) fn headroom(&self) -> Section {
         let row = |limit: &LimitRow| {
             let source = match limit.source {
                 Source::Measured => "measured",
@@ -125,7 +128,7 @@ impl CapacityPlan {
         Section::new("Limits, by headroom", &header, self.limits.iter().map(row).collect(), sentences)
     }
 
-    pub(super) fn comparison(&self) -> Section {
+    pub(crate) fn comparison(&self) -> Section {
         let changed = self.changes.iter().find_map(|change| change.at_target.as_ref());
         let columns: Vec<&Performance> =
             [&self.at_today, &self.at_target].into_iter().chain(changed).collect();
@@ -168,7 +171,7 @@ impl CapacityPlan {
         Section::new("Today and the target", header, rows.into_iter().flatten().collect(), sentences)
     }
 
-    pub(super) fn what_to_change(&self) -> Section {
+    pub(crate) fn what_to_change(&self) -> Section {
         let sentence = |change: &Change| {
             let outcome = match change.reaches_target {
                 Verdict::Yes => " A run confirms that this reaches the target.",
@@ -211,7 +214,7 @@ impl CapacityPlan {
         ))
     }
 
-    pub(super) fn sharing_outcomes(&self) -> Section {
+    pub(crate) fn sharing_outcomes(&self) -> Section {
         const TITLE: &str = "Would sharing outcomes pay?";
         let Some(sharing) = &self.sharing else {
             return Section::of_sentences(
@@ -248,7 +251,7 @@ impl CapacityPlan {
         Section::new(TITLE, &header, sharing.savings.iter().map(row).collect(), sentences)
     }
 
-    pub(super) fn what_is_unknown(&self) -> Section {
+    pub(crate) fn what_is_unknown(&self) -> Section {
         let mut sentences: Vec<String> = self.unknowns.iter().map(|unknown| unknown.what.clone()).collect();
         sentences.push(match self.unknowns.first() {
             Some(first) => first.recommendation(),
@@ -261,7 +264,7 @@ impl CapacityPlan {
     }
 
     /// The backtest of the import, if there was one.
-    pub(super) fn backtest(&self) -> Option<Section> {
+    pub(crate) fn backtest(&self) -> Option<Section> {
         let backtest = self.request.report.as_ref()?.backtest.as_ref()?;
         let row = |compared: &Compared| {
             let value = |value: f64| match compared.unit.as_str() {
@@ -288,7 +291,7 @@ impl CapacityPlan {
     }
 
     /// Everything that is unknown or assumed, with the way to check it.
-    pub(super) fn assumptions(&self) -> Section {
+    pub(crate) fn assumptions(&self) -> Section {
         let unknowns =
             self.unknowns.iter().map(|unknown| vec![unknown.what.clone(), unknown.measure.clone()]);
         let assumed = self.request.report.iter().flat_map(|report| &report.assumed);

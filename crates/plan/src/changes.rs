@@ -6,14 +6,14 @@ use ceiling_study::session::StudyError;
 use ceiling_wording::phrases;
 use serde::Serialize;
 
-use super::headroom::LimitRow;
-use super::load::{Unit, times};
-use super::performance::Performance;
-use super::runner::{Pace, Point, Variant};
-use super::setting::Setting;
-use super::survey::Survey;
-use super::verdict;
-use super::verdict::Verdict;
+use crate::headroom::LimitRow;
+use crate::load::{Unit, times};
+use crate::performance::Performance;
+use crate::runner::{Pace, Point, Variant};
+use crate::setting::Setting;
+use crate::survey::Survey;
+use crate::verdict;
+use crate::verdict::Verdict;
 
 /// The most replicates of a run that confirms a change.
 const REPLICATE_COUNT_MAX: u32 = 5;
@@ -32,34 +32,34 @@ const RELEVANT_RATIO_MIN: f64 = 0.05;
 
 /// One way to reach the target.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Change {
+pub(crate) struct Change {
     /// What to do, as a clause.
-    pub(super) what: String,
+    pub(crate) what: String,
     /// The overrides, in the syntax of `--set`.
-    pub(super) settings: Vec<String>,
-    pub(super) topology: Option<String>,
+    pub(crate) settings: Vec<String>,
+    pub(crate) topology: Option<String>,
     /// What a run has shown. It is unknown if the target is too large to simulate.
-    pub(super) reaches_target: Verdict,
+    pub(crate) reaches_target: Verdict,
     /// What follows, as a sentence.
-    pub(super) remark: Option<String>,
-    pub(super) at_target: Option<Performance>,
+    pub(crate) remark: Option<String>,
+    pub(crate) at_target: Option<Performance>,
 }
 
 /// Whether the known limits fail at the target, or may.
-pub(super) fn are_needed(survey: &Survey<'_>) -> bool {
+pub(crate) fn are_needed(survey: &Survey<'_>) -> bool {
     let is_below_ceiling = survey.ceiling().is_some_and(|ceiling| survey.target <= ceiling.lower);
     let can_help = !survey.has_no_limit() && survey.runner.unreachable_limit().is_none();
     can_help && !is_below_ceiling && verdict::decided(survey).0 != Verdict::Yes
 }
 
 /// Runs variants a little above the target, so that a change also holds within the margin of error.
-pub(super) struct Trial<'a> {
+pub(crate) struct Trial<'a> {
     survey: &'a Survey<'a>,
     load: f64,
 }
 
 impl<'a> Trial<'a> {
-    pub(super) fn of(survey: &'a Survey<'a>) -> Self {
+    pub(crate) fn of(survey: &'a Survey<'a>) -> Self {
         let intervals = survey.ceiling().into_iter().chain(survey.capacity()).filter(|load| load.value > 0.0);
         let error_ratio = intervals.map(|load| 1.0 - load.lower / load.value).fold(0.0, f64::max);
         let load = survey.target / (1.0 - error_ratio.min(ERROR_RATIO_MAX) - SEARCH_ERROR_RATIO);
@@ -76,7 +76,7 @@ impl<'a> Trial<'a> {
         Pace { capacity_hz: f64::INFINITY, ..self.survey.pace }
     }
 
-    pub(super) fn passes(&self, variant: &Variant) -> Result<Option<bool>, StudyError> {
+    pub(crate) fn passes(&self, variant: &Variant) -> Result<Option<bool>, StudyError> {
         // An overloaded run is expensive, and one is enough to reject a variant.
         let first = self.survey.runner.run(variant, self.load, Some(self.pace()), 1)?;
         if first.is_some_and(|point| {
@@ -118,7 +118,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Describes a variant, with its performance at the target itself if it reaches that.
-    pub(super) fn change(
+    pub(crate) fn change(
         &self,
         what: String,
         variant: Variant,
@@ -151,7 +151,7 @@ struct Raise<'a> {
 struct Raises<'a>(Vec<Option<Raise<'a>>>);
 
 /// Raises the limits that the target exceeds. Returns `None` if no key sets any of them.
-pub(super) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Option<Change>, StudyError> {
+pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Option<Change>, StudyError> {
     let trial = Trial::of(survey);
     let mut raises = Raises::estimated(&trial, rows);
     let (reaches_target, obstacle) = raises.raise_until_enough(&trial, rows)?;
@@ -190,7 +190,7 @@ impl<'a> Raises<'a> {
     /// Sizes each limit so that its utilization is just allowed.
     fn estimated(trial: &Trial<'_>, rows: &'a [LimitRow]) -> Self {
         let (survey, level) = (trial.survey, trial.survey.runner.utilization_max());
-        let raise = |(row, demand): (&'a LimitRow, &super::headroom::Demand)| {
+        let raise = |(row, demand): (&'a LimitRow, &crate::headroom::Demand)| {
             let written = row.setting.as_ref()?;
             let needed =
                 written.value * demand.at(trial.load * survey.pace.hz_per_load) / level.unwrap_or(0.95);

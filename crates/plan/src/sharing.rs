@@ -11,8 +11,8 @@ use ceiling_scenario::internal::RepetitionFile;
 use ceiling_study::session::StudyError;
 use serde::Serialize;
 
-use super::runner::{Point, Variant};
-use super::survey::Survey;
+use crate::runner::{Point, Variant};
+use crate::survey::Survey;
 
 /// Below this fraction of identical requests, nothing is simulated.
 const IDENTICAL_RATIO_MIN: f64 = 0.01;
@@ -32,15 +32,15 @@ const REPLICATE_COUNT_MAX: u32 = 5;
 
 /// The repetition of the requests, and what sharing their outcomes would save.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Sharing {
+pub(crate) struct Sharing {
     /// The number of requests that were compared.
-    pub(super) requests: u32,
-    pub(super) identical_ratio: f64,
+    pub(crate) requests: u32,
+    pub(crate) identical_ratio: f64,
     /// The fraction of the requests that only have similar words. No saving includes them.
-    pub(super) similar_ratio: f64,
-    pub(super) savings: Vec<Saving>,
+    pub(crate) similar_ratio: f64,
+    pub(crate) savings: Vec<Saving>,
     /// What the savings assume, or why there are none.
-    pub(super) remark: &'static str,
+    pub(crate) remark: &'static str,
     /// The calls and the tokens that a reuse avoids in an identical request, relative to the average request. The error
     /// says why they cannot scale the savings.
     #[serde(skip)]
@@ -49,15 +49,15 @@ pub(super) struct Sharing {
 
 /// What one way to share outcomes saves.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Saving {
-    pub(super) strategy: &'static str,
+pub(crate) struct Saving {
+    pub(crate) strategy: &'static str,
     /// The fraction of the requests that reuse an outcome.
-    pub(super) reuse_ratio: f64,
+    pub(crate) reuse_ratio: f64,
     /// The fraction of the attempts to reuse that succeed. It follows from the assumptions in `[knowledge]`.
-    pub(super) success_ratio: Option<f64>,
-    pub(super) calls_saved_ratio: Option<f64>,
-    pub(super) cost_saved_ratio: Option<f64>,
-    pub(super) saved_per_day_at_target: Option<f64>,
+    pub(crate) success_ratio: Option<f64>,
+    pub(crate) calls_saved_ratio: Option<f64>,
+    pub(crate) cost_saved_ratio: Option<f64>,
+    pub(crate) saved_per_day_at_target: Option<f64>,
     #[serde(skip)]
     variant: Variant,
 }
@@ -108,7 +108,7 @@ fn relative_work(counts: &RepetitionFile) -> Result<[f64; 2], &'static str> {
 
 impl Sharing {
     /// Returns `None` if the repetition was not measured.
-    pub(super) fn of(survey: &Survey<'_>, on_stage: &dyn Fn(&str)) -> Result<Option<Sharing>, StudyError> {
+    pub(crate) fn of(survey: &Survey<'_>, on_stage: &dyn Fn(&str)) -> Result<Option<Sharing>, StudyError> {
         let (runner, loaded) = (survey.runner, survey.runner.study.base());
         let Some(counts) = loaded.file.recording.as_ref().and_then(|recording| recording.repetition) else {
             return Ok(None);
@@ -169,12 +169,12 @@ impl Sharing {
     }
 
     /// Whether the identical requests are larger than those of the simulation, which then understates the savings.
-    pub(super) fn is_understated(&self) -> bool {
+    pub(crate) fn is_understated(&self) -> bool {
         self.relative_work.is_ok_and(|work| work.iter().any(|ratio| *ratio * RELATIVE_WORK_MIN > 1.0))
     }
 
     /// The scenario with a shared cache, if requests repeat.
-    pub(super) fn cache(&self) -> Option<&Variant> {
+    pub(crate) fn cache(&self) -> Option<&Variant> {
         let is_average = self.relative_work.ok()?.iter().all(|ratio| *ratio >= RELATIVE_WORK_MIN);
         self.savings
             .iter()

@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 
-use super::CapacityPlan;
+use crate::CapacityPlan;
 
 impl CapacityPlan {
     /// The numbers for the charts, and the tables and sentences as the terminal has them.
-    pub(crate) fn view(&self) -> Value {
+    pub fn view(&self) -> Value {
         json!({
             "plan": self,
             "loads": self.loads(),

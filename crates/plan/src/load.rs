@@ -8,8 +8,8 @@ use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::amount;
 use serde::{Deserialize, Serialize};
 
-use super::ImportReport;
-use super::performance::Interval;
+use crate::ImportReport;
+use crate::performance::Interval;
 
 /// The largest target, in any unit.
 const LOAD_MAX: f64 = 1e9;
@@ -31,7 +31,7 @@ pub enum Target {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Unit {
+pub(crate) enum Unit {
     Users,
     Agents,
     #[serde(rename = "requests/s")]
@@ -40,18 +40,18 @@ pub(super) enum Unit {
 
 /// How a scenario's load is varied. With phases, a rate is that of the peak.
 #[derive(Clone, Debug)]
-pub(super) struct LoadAxis {
-    pub(super) unit: Unit,
-    pub(super) today: f64,
+pub(crate) struct LoadAxis {
+    pub(crate) unit: Unit,
+    pub(crate) today: f64,
     /// Today's number of agents.
-    pub(super) agent_count: u32,
+    pub(crate) agent_count: u32,
     /// The key to which the rate is proportional. Without one, the load is the number of agents.
-    pub(super) key: Option<VariedKey>,
+    pub(crate) key: Option<VariedKey>,
 }
 
 impl Unit {
     /// Formats a load: `6 users`, `5.84 users`, `1.20 requests/s`.
-    pub(super) fn format(self, load: f64) -> String {
+    pub(crate) fn format(self, load: f64) -> String {
         let noun = if self == Unit::Users { "user" } else { "agent" };
         match self {
             Unit::Rate => {
@@ -64,13 +64,13 @@ impl Unit {
     }
 
     /// Formats the ends of an interval, in the unit of its value: `5.56 to 6.12`.
-    pub(super) fn range(self, load: Interval) -> String {
+    pub(crate) fn range(self, load: Interval) -> String {
         let factor = if self == Unit::Rate { rate_unit(load.value).0 } else { 1.0 };
         format!("{} to {}", amount(factor * load.lower), amount(factor * load.upper))
     }
 
     /// The nearest load that can be simulated.
-    pub(super) fn nearest(self, load: f64) -> f64 {
+    pub(crate) fn nearest(self, load: f64) -> f64 {
         if self == Unit::Rate { ceiling_numbers::rounded(load, 6) } else { load.round().max(1.0) }
     }
 }
@@ -81,7 +81,7 @@ fn rate_unit(rate_hz: f64) -> (f64, &'static str) {
 }
 
 impl LoadAxis {
-    pub(super) fn of(loaded: &Loaded, report: Option<&ImportReport>) -> Result<LoadAxis, RequestError> {
+    pub(crate) fn of(loaded: &Loaded, report: Option<&ImportReport>) -> Result<LoadAxis, RequestError> {
         let scenario = &loaded.scenario;
         let recorded = loaded.file.recording.as_ref().and_then(|recording| recording.load);
         let recorded = recorded.filter(|_| scenario.counts_users()).map(|users| users.get() as u32);
@@ -118,7 +118,7 @@ impl LoadAxis {
     }
 
     /// The load that `target` stands for.
-    pub(super) fn load(&self, target: Target) -> Result<f64, RequestError> {
+    pub(crate) fn load(&self, target: Target) -> Result<f64, RequestError> {
         let today = self.unit.format(self.today);
         let load = match (target, self.unit) {
             (Target::Today, _) => self.today,
@@ -147,12 +147,12 @@ impl LoadAxis {
     }
 
     /// The load at a value of the searched variable.
-    pub(super) fn of_searched(&self, value: f64) -> f64 {
+    pub(crate) fn of_searched(&self, value: f64) -> f64 {
         self.key.as_ref().map_or(value, |key| value / key.value * self.today)
     }
 
     /// The override that sets a rate.
-    pub(super) fn assignment(&self, load: f64) -> Option<String> {
+    pub(crate) fn assignment(&self, load: f64) -> Option<String> {
         let key = self.key.as_ref()?;
         let value = key.value * load / self.today;
         Some(key.assignment(if key.is_whole {
@@ -163,7 +163,7 @@ impl LoadAxis {
     }
 
     /// Formats a load with its ratio to today's: `60 users (10 × today)`.
-    pub(super) fn with_scale(&self, load: f64) -> String {
+    pub(crate) fn with_scale(&self, load: f64) -> String {
         match load == self.today {
             true => format!("today's {}", self.unit.format(load)),
             false => format!("{} ({} today)", self.unit.format(load), times(load / self.today)),
@@ -172,6 +172,6 @@ impl LoadAxis {
 }
 
 /// Formats a factor: `1.2 ×`.
-pub(super) fn times(factor: f64) -> String {
+pub(crate) fn times(factor: f64) -> String {
     format!("{} ×", integer(ceiling_numbers::rounded(factor, 3)))
 }

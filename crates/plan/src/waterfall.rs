@@ -8,7 +8,7 @@ use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_wording::metrics::component_label;
 use serde::Serialize;
 
-use super::survey::Survey;
+use crate::survey::Survey;
 
 /// The most rows of a waterfall. The shortest are omitted.
 const ROW_COUNT_MAX: usize = 30;
@@ -18,7 +18,7 @@ const JOB_COUNT_MAX: usize = 20_000;
 
 /// The critical path of one request.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Waterfall {
+pub(crate) struct Waterfall {
     title: String,
     latency_s: f64,
     /// The total time that the request has waited.
@@ -37,7 +37,7 @@ struct Row {
 
 /// The requests with the median and the 95th percentile of the latency: at the target, or else at today's load, or
 /// else at the reference load.
-pub(super) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
+pub(crate) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
     let point = survey.steady(survey.target).or(survey.steady(survey.today)).unwrap_or(survey.reference());
     let (scenario, agent_count) = (&point.model, point.cell.agent_count);
     let opens_at = SimTime::ZERO + SimDuration::from_s(point.runs[0].summary.warm_up_s);

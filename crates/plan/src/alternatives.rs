@@ -5,11 +5,11 @@ use ceiling_model::swarm::Assignment;
 use ceiling_scenario::internal::{ActionFile, RouterFile};
 use ceiling_study::session::StudyError;
 
-use super::changes::{Change, Trial};
-use super::runner::Variant;
-use super::sharing::Sharing;
-use super::survey::Survey;
-use super::verdict::Verdict;
+use crate::changes::{Change, Trial};
+use crate::runner::Variant;
+use crate::sharing::Sharing;
+use crate::survey::Survey;
+use crate::verdict::Verdict;
 
 const SUBAGENT_CAPS: [u32; 9] = [64, 32, 16, 8, 6, 4, 3, 2, 1];
 const LIFETIMES_MIN: [u32; 5] = [10, 15, 30, 60, 1_440];
@@ -22,7 +22,7 @@ type Ladder = Vec<(String, Variant)>;
 const CACHE: &str = "share outcomes through a cache";
 
 /// For each change that applies: its smallest step that reaches the target, or else its largest.
-pub(super) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Vec<Change>, StudyError> {
+pub(crate) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Vec<Change>, StudyError> {
     let shared_cache = sharing.and_then(Sharing::cache).map(|variant| (CACHE.to_owned(), variant.clone()));
     let singles = affinity(survey)
         .into_iter()

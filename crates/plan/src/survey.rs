@@ -4,10 +4,10 @@ use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::session::{RequestError, StudyError};
 
-use super::headroom::Demand;
-use super::performance::{Interval, Performance};
-use super::runner::{Pace, Point, Runner, Variant, peak_to_mean};
-use super::{ImportReport, PlanRequest};
+use crate::headroom::Demand;
+use crate::performance::{Interval, Performance};
+use crate::runner::{Pace, Point, Runner, Variant, peak_to_mean};
+use crate::{ImportReport, PlanRequest};
 
 /// Up to this utilization, requests hardly wait.
 const LIGHT_RATIO: f64 = 0.35;
@@ -15,7 +15,7 @@ const LIGHT_RATIO: f64 = 0.35;
 const LOWERING_COUNT_MAX: usize = 6;
 /// Demands are measured at the highest load with at most this utilization, and at most this fraction of failures.
 const REFERENCE_RATIO_MAX: f64 = 0.82;
-pub(super) const FAILURE_RATIO_MAX: f64 = 0.01;
+pub(crate) const FAILURE_RATIO_MAX: f64 = 0.01;
 /// The loads of the curve, as fractions of the capacity. Only closed-loop clients have a steady state above 1.
 const CURVE_RATIOS: [f64; 9] = [0.1, 0.3, 0.55, 0.75, 0.87, 0.95, 1.1, 1.4, 2.0];
 /// From this multiple of the capacity upward, a load gets only two runs.
@@ -25,23 +25,23 @@ const CURVE_REPLICATE_COUNT: u32 = 3;
 const CURVE_EVENT_COUNT_MAX: f64 = 2e6;
 
 /// The measurements of the unchanged system.
-pub(super) struct Survey<'a> {
-    pub(super) runner: &'a Runner<'a>,
-    pub(super) report: Option<&'a ImportReport>,
-    pub(super) today: f64,
-    pub(super) target: f64,
-    pub(super) found: FoundCeiling,
-    pub(super) pace: Pace,
+pub(crate) struct Survey<'a> {
+    pub(crate) runner: &'a Runner<'a>,
+    pub(crate) report: Option<&'a ImportReport>,
+    pub(crate) today: f64,
+    pub(crate) target: f64,
+    pub(crate) found: FoundCeiling,
+    pub(crate) pace: Pace,
     /// The simulated loads, in ascending order.
-    pub(super) points: Vec<Point>,
+    pub(crate) points: Vec<Point>,
     /// The index of the point at which the demands were measured.
     reference: usize,
     /// The demand on each resource. The first saturates first.
-    pub(super) demands: Vec<Demand>,
+    pub(crate) demands: Vec<Demand>,
 }
 
 impl<'a> Survey<'a> {
-    pub(super) fn of(
+    pub(crate) fn of(
         runner: &'a Runner<'a>,
         request: &'a PlanRequest,
         on_stage: &dyn Fn(&str),
@@ -169,34 +169,34 @@ impl<'a> Survey<'a> {
             self.capacity().map_or(f64::INFINITY, |load| load.value * self.pace.hz_per_load);
     }
 
-    pub(super) fn at(&self, load: f64) -> Option<&Point> {
+    pub(crate) fn at(&self, load: f64) -> Option<&Point> {
         self.points.iter().find(|point| point.load == load)
     }
 
     /// The highest simulated load at which the system works normally.
-    pub(super) fn reference(&self) -> &Point {
+    pub(crate) fn reference(&self) -> &Point {
         &self.points[self.reference]
     }
 
     /// The runs at a load, if they show a state that can last.
-    pub(super) fn steady(&self, load: f64) -> Option<&Point> {
+    pub(crate) fn steady(&self, load: f64) -> Option<&Point> {
         self.at(load).filter(|_| !self.is_overloaded(load))
     }
 
     /// The load that the bottleneck must sustain. If the runs have phases, a queue can drain after the peak.
-    pub(super) fn sustained(&self, load: f64) -> f64 {
+    pub(crate) fn sustained(&self, load: f64) -> f64 {
         let model = &self.reference().model;
         load / (peak_to_mean(model)
             * self.bottleneck().map_or(1.0, |resource| model.peak_ratio_of(&resource.name)))
     }
 
     /// Whether the scenario comes from a real system, and has none of that system's limits.
-    pub(super) fn has_no_limit(&self) -> bool {
+    pub(crate) fn has_no_limit(&self) -> bool {
         self.found.is_unknown()
     }
 
     /// Whether queues grow without bound. The allowance of a quota can hide that for a whole run.
-    pub(super) fn is_overloaded(&self, load: f64) -> bool {
+    pub(crate) fn is_overloaded(&self, load: f64) -> bool {
         let exceeds_capacity = !self.runner.is_closed()
             && self.capacity().is_some_and(|capacity| self.sustained(load) >= capacity.value);
         match self.at(load) {
@@ -208,7 +208,7 @@ impl<'a> Survey<'a> {
     }
 
     /// The largest load within all limits, if the search has found it. It is 0 if no load meets them.
-    pub(super) fn ceiling(&self) -> Option<Interval> {
+    pub(crate) fn ceiling(&self) -> Option<Interval> {
         let (found, load) = (&self.found, |value| self.runner.axis.of_searched(value));
         let interval = match (found.estimate, found.holds_at, found.breaks_at) {
             (_, Some(holds_at), Some(breaks_at)) if breaks_at < holds_at => return None,
@@ -228,22 +228,22 @@ impl<'a> Survey<'a> {
     }
 
     /// The load at which throughput peaks, if a KV cache collapses beyond it.
-    pub(super) fn peak(&self) -> Option<Interval> {
+    pub(crate) fn peak(&self) -> Option<Interval> {
         let (peak, load) = (self.found.peak()?, |value| self.runner.axis.of_searched(value));
         Some(Interval::around(load(peak.top.value), load(peak.half_width)))
     }
 
     /// The load at which the bottleneck saturates.
-    pub(super) fn capacity(&self) -> Option<Interval> {
+    pub(crate) fn capacity(&self) -> Option<Interval> {
         self.demands.first()?.saturation
     }
 
-    pub(super) fn bottleneck(&self) -> Option<&ResourceLoad> {
+    pub(crate) fn bottleneck(&self) -> Option<&ResourceLoad> {
         self.demands.first().filter(|demand| demand.saturation.is_some()).map(|demand| &demand.resource)
     }
 
     /// The utilization of a resource at a load. From the capacity upward, it is what the load would need.
-    pub(super) fn utilization(&self, demand: &Demand, load: f64) -> f64 {
+    pub(crate) fn utilization(&self, demand: &Demand, load: f64) -> f64 {
         let is_served = self.capacity().is_none_or(|capacity| load < capacity.value);
         let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.name == demand.resource.name);
         let measured = self.at(load).filter(|_| is_served && !is_of_peak && self.runner.is_closed());
@@ -253,7 +253,7 @@ impl<'a> Survey<'a> {
         )
     }
 
-    pub(super) fn performance(&self, load: f64) -> Performance {
+    pub(crate) fn performance(&self, load: f64) -> Performance {
         Performance::of(self, load, self.steady(load))
     }
 }

@@ -11,8 +11,8 @@ use ceiling_wording::replay::{exceeds_recorded_calls, no_limit};
 use ceiling_wording::{hosting, phrases};
 use serde::Serialize;
 
-use super::performance::Interval;
-use super::survey::{FAILURE_RATIO_MAX, Survey};
+use crate::performance::Interval;
+use crate::survey::{FAILURE_RATIO_MAX, Survey};
 
 /// Whether the system, or one of its limits, holds at the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -28,7 +28,7 @@ pub enum Verdict {
 
 impl Verdict {
     /// The verdict on a load, given the interval of the ceiling.
-    pub(super) fn of_load(load: f64, ceiling: Interval) -> Verdict {
+    pub(crate) fn of_load(load: f64, ceiling: Interval) -> Verdict {
         match () {
             () if load <= ceiling.lower => Verdict::Yes,
             () if load > ceiling.upper => Verdict::No,
@@ -38,7 +38,7 @@ impl Verdict {
 }
 
 /// The verdict, and the sentences that state it.
-pub(super) fn of(survey: &Survey<'_>) -> (Verdict, String) {
+pub(crate) fn of(survey: &Survey<'_>) -> (Verdict, String) {
     let (verdict, reason) = match decided(survey) {
         (Verdict::Yes, reason) => {
             blind_spot(survey).map_or((Verdict::Yes, reason), |why| (Verdict::Unknown, why))
@@ -71,7 +71,7 @@ pub(super) fn of(survey: &Survey<'_>) -> (Verdict, String) {
 }
 
 /// The verdict of the scenario as it is, with a clause that gives the reason.
-pub(super) fn decided(survey: &Survey<'_>) -> (Verdict, String) {
+pub(crate) fn decided(survey: &Survey<'_>) -> (Verdict, String) {
     let unit = survey.runner.axis.unit;
     let Some(ceiling) = survey.ceiling() else { return by_runs(survey) };
     let mut stated = format!("the ceiling is {}", unit.format(ceiling.value));
@@ -147,18 +147,18 @@ fn by_runs(survey: &Survey<'_>) -> (Verdict, String) {
 }
 
 /// The recorded load, if the scenario was imported.
-pub(super) fn recorded_load(survey: &Survey<'_>) -> Option<f64> {
+pub(crate) fn recorded_load(survey: &Survey<'_>) -> Option<f64> {
     let recording = survey.runner.study.base().file.recording.as_ref();
     recording.and_then(|recording| recording.load).map(Positive::get).or(survey.report.map(|_| survey.today))
 }
 
 /// Whether the target is at most the recorded load.
-pub(super) fn is_recorded(survey: &Survey<'_>) -> bool {
+pub(crate) fn is_recorded(survey: &Survey<'_>) -> bool {
     recorded_load(survey).is_some_and(|load| survey.target <= 1.001 * load)
 }
 
 /// Why the limits can hold in the scenario, although the target fails in the real system. Also returns what to do.
-pub(super) fn untested(survey: &Survey<'_>) -> Option<(String, &'static str)> {
+pub(crate) fn untested(survey: &Survey<'_>) -> Option<(String, &'static str)> {
     let scenario = survey.runner.scenario();
     if let Some(ratio) = survey
         .report
@@ -198,7 +198,7 @@ fn blind_spot(survey: &Survey<'_>) -> Option<String> {
 }
 
 /// Starts a clause with a capital letter, unless it starts with a name such as `p95`.
-pub(super) fn sentence_case(clause: &str) -> String {
+pub(crate) fn sentence_case(clause: &str) -> String {
     let first = clause.split(' ').next().unwrap_or_default();
     match !first.is_empty() && first.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'\'') {
         true => clause[..1].to_ascii_uppercase() + &clause[1..],

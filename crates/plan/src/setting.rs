@@ -6,20 +6,20 @@ use ceiling_scenario::Parameter;
 use ceiling_scenario::internal::Spelling;
 use ceiling_wording::phrases::integer;
 
-use super::runner::Runner;
+use crate::runner::Runner;
 
 /// A key with its value.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Setting {
+pub(crate) struct Setting {
     /// The key, in the form that `--set` accepts.
-    pub(super) key: String,
-    pub(super) value: f64,
+    pub(crate) key: String,
+    pub(crate) value: f64,
     /// Whether the key takes only whole numbers. Otherwise it is an amount of money.
     is_whole: bool,
 }
 
 impl Setting {
-    pub(super) fn of(runner: &Runner<'_>, resource: &ResourceLoad) -> Option<Setting> {
+    pub(crate) fn of(runner: &Runner<'_>, resource: &ResourceLoad) -> Option<Setting> {
         let loaded = runner.study.base();
         if resource.kind == ResourceKind::Agents && resource.name != ResourceLoad::ADMISSION {
             let is_free = runner.axis.key.is_some();
@@ -79,22 +79,22 @@ impl Setting {
     }
 
     /// The setting with the least round value that is at least `value`. Round values have two significant digits.
-    pub(super) fn at_least(&self, value: f64) -> Setting {
+    pub(crate) fn at_least(&self, value: f64) -> Setting {
         let step = libm::pow(10.0, libm::log10(value).floor() - 1.0);
         let step = if self.is_whole { step.max(1.0) } else { step };
         Setting { value: ceiling_numbers::rounded((value / step - 1e-9).ceil() * step, 6), ..self.clone() }
     }
 
     /// The amount that makes [`Setting::at_least`] round a midpoint down.
-    pub(super) fn half_step(&self) -> f64 {
+    pub(crate) fn half_step(&self) -> f64 {
         if self.is_whole { 0.5 } else { 0.0 }
     }
 
-    pub(super) fn assignment(&self) -> String {
+    pub(crate) fn assignment(&self) -> String {
         format!("{}={}", self.key, self.value)
     }
 
-    pub(super) fn amount(&self) -> String {
+    pub(crate) fn amount(&self) -> String {
         integer(self.value)
     }
 }

@@ -10,22 +10,24 @@ use ceiling_wording::phrases;
 use ceiling_wording::phrases::limit_label;
 use serde::Serialize;
 
-use super::performance::Interval;
-use super::survey::Survey;
-use super::verdict::Verdict;
+use crate::performance::Interval;
+use crate::survey::Survey;
+use crate::verdict::Verdict;
 
 /// One condition, and what the target does to it.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Threshold {
-    pub(super) limit: String,
-    pub(super) holds: Verdict,
+pub struct Threshold {
+    /// The condition, in words.
+    pub limit: String,
+    /// Whether it holds at the target.
+    pub holds: Verdict,
     /// The value at the target, in words.
-    pub(super) observed: String,
+    pub observed: String,
 }
 
 const NOT_SIMULATED: &str = "too large to simulate";
 
-pub(super) fn at_target(survey: &Survey<'_>) -> Vec<Threshold> {
+pub(crate) fn at_target(survey: &Survey<'_>) -> Vec<Threshold> {
     let question = &survey.runner.scenario().ceiling;
     let mut limits: Vec<&Limit> = question.limits.iter().collect();
     // A search may add a limit on failures.
@@ -51,7 +53,7 @@ pub(super) fn at_target(survey: &Survey<'_>) -> Vec<Threshold> {
 }
 
 /// The text and the level of each limit on the percentiles of latency that a plan shows.
-pub(super) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
+pub(crate) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
     let is_shown = |limit: &&Limit| {
         matches!(limit.figure(), Some(MetricKey::TaskLatencyP50 | MetricKey::TaskLatencyP95))
     };

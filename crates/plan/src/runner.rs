@@ -15,9 +15,9 @@ use ceiling_study::internal::{
 };
 use ceiling_study::session::{RequestError, Searched, Study, StudyError};
 
-use super::PlanRequest;
-use super::load::LoadAxis;
-use super::survey::FAILURE_RATIO_MAX;
+use crate::PlanRequest;
+use crate::load::LoadAxis;
+use crate::survey::FAILURE_RATIO_MAX;
 
 /// The requests that one run measures, if its length can be chosen.
 const REQUEST_COUNT: f64 = 2_000.0;
@@ -36,53 +36,53 @@ const QUICK_WINDOW_RATIO: f64 = 0.25;
 const SEARCH_WINDOW_RATIO: f64 = 0.5;
 
 /// Runs a scenario and its variants.
-pub(super) struct Runner<'a> {
+pub(crate) struct Runner<'a> {
     /// The scenario at today's load, without its checks.
-    pub(super) study: Study,
-    pub(super) axis: LoadAxis,
-    pub(super) topology: usize,
-    pub(super) replicate_count: u32,
+    pub(crate) study: Study,
+    pub(crate) axis: LoadAxis,
+    pub(crate) topology: usize,
+    pub(crate) replicate_count: u32,
     /// Whether the scenario lists other agent counts than today's.
-    pub(super) has_several_counts: bool,
+    pub(crate) has_several_counts: bool,
     is_quick: bool,
     execution: &'a Execution<'a>,
 }
 
 /// A change to the scenario.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Variant {
+pub(crate) struct Variant {
     /// Overrides in the syntax of `--set`.
-    pub(super) settings: Vec<String>,
+    pub(crate) settings: Vec<String>,
     /// Another topology.
-    pub(super) topology: Option<usize>,
+    pub(crate) topology: Option<usize>,
     /// The fewest requests that the warm-up needs.
-    pub(super) warm_up_count: f64,
+    pub(crate) warm_up_count: f64,
 }
 
 /// What a run at a light load has shown, from which the length and the cost of other runs follow.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Pace {
+pub(crate) struct Pace {
     /// The requests per second that one unit of load offers if nothing waits.
-    pub(super) hz_per_load: f64,
+    pub(crate) hz_per_load: f64,
     /// The highest throughput.
-    pub(super) capacity_hz: f64,
-    pub(super) events_per_request: f64,
+    pub(crate) capacity_hz: f64,
+    pub(crate) events_per_request: f64,
 }
 
 /// The runs at one load.
-pub(super) struct Point {
-    pub(super) load: f64,
-    pub(super) model: Model,
-    pub(super) cell: Cell,
-    pub(super) runs: Vec<RunResult>,
-    pub(super) judgement: Judgement,
+pub(crate) struct Point {
+    pub(crate) load: f64,
+    pub(crate) model: Model,
+    pub(crate) cell: Cell,
+    pub(crate) runs: Vec<RunResult>,
+    pub(crate) judgement: Judgement,
     /// The utilizations and the throughput in the peak phase.
-    pub(super) resources: Vec<ResourceLoad>,
-    pub(super) throughput_hz: f64,
+    pub(crate) resources: Vec<ResourceLoad>,
+    pub(crate) throughput_hz: f64,
 }
 
 impl<'a> Runner<'a> {
-    pub(super) fn new(
+    pub(crate) fn new(
         study: &Study,
         request: &PlanRequest,
         execution: &'a Execution<'a>,
@@ -124,16 +124,16 @@ impl<'a> Runner<'a> {
         })
     }
 
-    pub(super) fn scenario(&self) -> &Model {
+    pub(crate) fn scenario(&self) -> &Model {
         &self.study.base().scenario
     }
 
-    pub(super) fn is_closed(&self) -> bool {
+    pub(crate) fn is_closed(&self) -> bool {
         matches!(self.scenario().workload.arrivals, ArrivalPlan::Closed { .. })
     }
 
     /// The highest utilization that the limits allow any resource.
-    pub(super) fn utilization_max(&self) -> Option<f64> {
+    pub(crate) fn utilization_max(&self) -> Option<f64> {
         let limits = self.scenario().ceiling.limits.iter();
         let of_all = limits
             .filter(|limit| limit.figure() == Some(MetricKey::BusiestResource) && limit.relation.is_upper());
@@ -141,7 +141,7 @@ impl<'a> Runner<'a> {
     }
 
     /// Searches for the ceiling, as `ceiling find` does.
-    pub(super) fn search(&self) -> Result<FoundCeiling, StudyError> {
+    pub(crate) fn search(&self) -> Result<FoundCeiling, StudyError> {
         if let Some((limit, _)) = self.unreachable_limit() {
             let broke_first = Some(Criterion::Limit(limit.clone()));
             return Ok(FoundCeiling {
@@ -168,7 +168,7 @@ impl<'a> Runner<'a> {
     }
 
     /// Runs a variant at a load. Returns `None` if the variant or the load is invalid, or would take too long.
-    pub(super) fn run(
+    pub(crate) fn run(
         &self,
         variant: &Variant,
         load: f64,
@@ -193,12 +193,12 @@ impl<'a> Runner<'a> {
     }
 
     /// The expected events of one run of the unchanged scenario.
-    pub(super) fn event_count(&self, load: f64, pace: Pace) -> f64 {
+    pub(crate) fn event_count(&self, load: f64, pace: Pace) -> f64 {
         self.resize(&mut self.scenario().clone(), &Variant::default(), load, pace)
     }
 
     /// The first limit that the recorded requests violate even if nothing waits, with their latency in seconds.
-    pub(super) fn unreachable_limit(&self) -> Option<(&Limit, f64)> {
+    pub(crate) fn unreachable_limit(&self) -> Option<(&Limit, f64)> {
         let recorded = SamplingError::of(self.scenario())?;
         let mut upper = self.scenario().ceiling.limits.iter().filter(|limit| limit.relation.is_upper());
         upper.find_map(|limit| {
@@ -268,7 +268,7 @@ fn is_stationary(scenario: &Model) -> bool {
 }
 
 /// The load of the peak phase as a multiple of the mean load.
-pub(super) fn peak_to_mean(scenario: &Model) -> f64 {
+pub(crate) fn peak_to_mean(scenario: &Model) -> f64 {
     let Some(peak) = scenario.peak_load() else { return 1.0 };
     peak / scenario.workload.phases.mean_load(SimTime::ZERO, SimTime::MAX)
 }
@@ -287,18 +287,18 @@ impl Point {
         Point { load, model, cell, runs, judgement, resources, throughput_hz }
     }
 
-    pub(super) fn mean(&self, metric: MetricKey) -> Option<f64> {
+    pub(crate) fn mean(&self, metric: MetricKey) -> Option<f64> {
         let values: Option<Vec<f64>> =
             self.runs.iter().map(|run| run.summary.figures.value(metric)).collect();
         Some(Estimate::of(&values?)?.mean)
     }
 
     /// The estimate of a metric, with the errors of a recording and of a fitted server.
-    pub(super) fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
+    pub(crate) fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
         Some(self.widened(metric, pooled_estimate(&self.runs, metric)?))
     }
 
-    pub(super) fn widened(&self, metric: MetricKey, estimate: Estimate) -> Estimate {
+    pub(crate) fn widened(&self, metric: MetricKey, estimate: Estimate) -> Estimate {
         let error =
             SamplingError::of(&self.model).map(|one| one.of_metric(metric, estimate.mean, self.busiest()));
         let of_server = self.extrapolation().map(|one| one.of_metric(metric, estimate.mean));
@@ -306,24 +306,24 @@ impl Point {
     }
 
     /// The error of a fitted server at this load.
-    pub(super) fn extrapolation(&self) -> Option<Extrapolation> {
+    pub(crate) fn extrapolation(&self) -> Option<Extrapolation> {
         Extrapolation::of(&self.runs)
     }
 
-    pub(super) fn busiest(&self) -> Option<&ResourceLoad> {
+    pub(crate) fn busiest(&self) -> Option<&ResourceLoad> {
         ResourceLoad::fullest(&self.resources)
     }
 
-    pub(super) fn peak_utilization(&self) -> f64 {
+    pub(crate) fn peak_utilization(&self) -> f64 {
         self.busiest().map_or(0.0, |resource| resource.busy_ratio)
     }
 
-    pub(super) fn utilization(&self, resource: &ResourceLoad) -> f64 {
+    pub(crate) fn utilization(&self, resource: &ResourceLoad) -> f64 {
         self.resources.iter().find(|own| own.sort() == resource.sort()).map_or(0.0, |own| own.busy_ratio)
     }
 
     /// The fraction of the requests that are lost, abandoned or rejected.
-    pub(super) fn failure_ratio(&self) -> f64 {
+    pub(crate) fn failure_ratio(&self) -> f64 {
         [MetricKey::GivenUp, MetricKey::Lost]
             .into_iter()
             .filter_map(|metric| self.mean(metric))
@@ -331,13 +331,13 @@ impl Point {
     }
 
     /// Whether failures or a fallback take load off the bottleneck, so that more than its capacity can be offered.
-    pub(super) fn sheds_load(&self) -> bool {
+    pub(crate) fn sheds_load(&self) -> bool {
         self.failure_ratio() >= FAILURE_RATIO_MAX
             || self.mean(MetricKey::Fallbacks).is_some_and(|ratio| ratio > 0.0)
     }
 
     /// Whether work completes, and the queues do not grow.
-    pub(super) fn is_steady(&self) -> bool {
+    pub(crate) fn is_steady(&self) -> bool {
         let growing_count = self.runs.iter().filter(|run| run.summary.is_growing).count();
         self.throughput_hz > 0.0 && 2 * growing_count <= self.runs.len()
     }

@@ -1,0 +1,91 @@
+//! Formats a plan for the terminal, as JSON, as Markdown and as JUnit XML.
+
+use ceiling_plan::{CapacityPlan, Threshold, Verdict};
+use ceiling_wording::columns::aligned;
+
+use super::junit;
+use super::junit::{Case, CaseOutcome, Suite};
+use super::markdown_text::escaped;
+
+/// The text that `ceiling plan` prints.
+pub fn plan_text(plan: &CapacityPlan) -> String {
+    let indented = |text: &str| text.lines().map(|line| format!("  {line}\n")).collect::<String>();
+    let threshold = |one: &Threshold| {
+        let holds = match one.holds {
+            Verdict::Yes => "holds",
+            Verdict::No => "fails",
+            Verdict::Unknown => "unknown",
+        };
+        vec![holds.to_owned(), one.limit.clone(), one.observed.clone()]
+    };
+    let rows: Vec<Vec<String>> =
+        plan.loads().map(Vec::from).into_iter().chain(plan.thresholds().iter().map(threshold)).collect();
+    let mut text = format!("{}\n{}", plan.answer(), indented(&aligned(&rows, &[true, true])));
+    for section in plan.sections() {
+        // The last column is aligned to the left, so an empty one follows the numbers.
+        let table: Vec<Vec<String>> =
+            section.table.iter().map(|row| [&row[..], &[String::new()]].concat()).collect();
+        let body = aligned(&table, &[true]) + &section.sentences.join("\n");
+        text += &format!("\n{}\n{}", section.title, indented(&body));
+    }
+    text
+}
+
+/// The plan for programs.
+pub fn plan_json(plan: &CapacityPlan) -> String {
+    serde_json::to_string_pretty(plan).expect("a plan has only text and numbers") + "\n"
+}
+
+/// The plan as GitHub-flavored Markdown.
+pub fn plan_markdown(plan: &CapacityPlan) -> String {
+    let mark = |verdict| match verdict {
+        Verdict::Yes => "✅",
+        Verdict::No => "❌",
+        Verdict::Unknown => "⚠️",
+    };
+    let mut text = format!("### {} ceiling: {}\n", mark(plan.verdict()), escaped(plan.answer()));
+    let header = ["", "load", "95 % interval and cause"].map(str::to_owned);
+    text += &table(&[header].into_iter().chain(plan.loads()).map(Vec::from).collect::<Vec<_>>(), 3);
+    text += "\n";
+    for one in plan.thresholds() {
+        text += &format!("- {} {}: {}\n", mark(one.holds), escaped(&one.limit), escaped(&one.observed));
+    }
+    for section in plan.sections() {
+        text += &format!("\n#### {}\n{}", section.title, table(&section.table, section.text_column_count));
+        text.extend(section.sentences.iter().map(|sentence| format!("\n{}\n", escaped(sentence))));
+    }
+    text
+}
+
+/// A JUnit report with a test case for the verdict and for each threshold. Only the verdict fails if it is unknown.
+pub fn plan_junit(plan: &CapacityPlan) -> String {
+    let outcome = match plan.verdict() {
+        Verdict::Yes => CaseOutcome::Passed,
+        Verdict::No => CaseOutcome::Failed("no", vec![plan.answer().to_owned()]),
+        Verdict::Unknown => CaseOutcome::Failed("unknown", vec![plan.answer().to_owned()]),
+    };
+    let of_threshold = |one: &Threshold| {
+        let outcome = match one.holds {
+            Verdict::Yes => CaseOutcome::Passed,
+            Verdict::No => CaseOutcome::Failed("limit", vec![one.observed.clone()]),
+            Verdict::Unknown => CaseOutcome::Skipped(format!("unknown: {}", one.observed)),
+        };
+        Case { name: one.limit.clone(), outcome }
+    };
+    let verdict = Case { name: "supports the target".to_owned(), outcome };
+    let cases = [verdict].into_iter().chain(plan.thresholds().iter().map(of_threshold)).collect();
+    let (scenario, topology) = plan.subject();
+    junit::report("ceiling plan", &[Suite { name: format!("{scenario}: {topology}"), cases }])
+}
+
+/// A Markdown table after an empty line, or nothing without rows.
+fn table(rows: &[Vec<String>], text_column_count: usize) -> String {
+    let Some((header, body)) = rows.split_first() else { return String::new() };
+    let line = |row: &Vec<String>| {
+        row.iter().map(|cell| format!("| {} ", escaped(cell))).collect::<String>() + "|\n"
+    };
+    let rule: String = (0..header.len())
+        .map(|column| if column < text_column_count { "| --- " } else { "| ---: " })
+        .collect();
+    format!("\n{}{rule}|\n{}", line(header), body.iter().map(line).collect::<String>())
+}
