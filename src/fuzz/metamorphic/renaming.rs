@@ -62,7 +62,7 @@ pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
     let ScenarioFile { role, resource, workload, body, recording, .. } = file;
     let roles = Names::replace("role", role.iter_mut().map(|role| &mut role.name), false);
     let resources = Names::replace("resource", resource.iter_mut().map(|one| &mut one.name), false);
-    // A body is linked to a step or a kind by its name.
+    // A body can be linked to a step or a kind by its name.
     let kinds = workload.kind.iter_mut().map(|kind| &mut kind.name);
     let steps =
         workload.workflow.iter_mut().flat_map(|workflow| &mut workflow.step).map(|step| &mut step.name);
@@ -89,6 +89,7 @@ pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
     for step in &mut workflow.step {
         roles.update(&mut step.role);
         work.update(step.after.iter_mut().chain(step.rework.as_mut().map(|rework| &mut rework.to)));
+        work.update(&mut step.body);
         work.update_keys(&mut step.choose);
         resources.update(&mut step.holds);
         resources.update_keys(&mut step.holds_for);

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Body")]
 pub struct BodyFile {
-    /// The name of the step, kind of work or subagent that runs the body.
+    /// The name that a step's `body` and `spawn` refer to. A step or kind of work with this name runs the body too.
     pub name: String,
     /// The role whose agents run the body as a subagent, or as the only step. Required for those if the scenario has
     /// several roles.

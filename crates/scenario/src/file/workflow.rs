@@ -93,6 +93,10 @@ pub struct StepFile {
     /// The human gate that handles this step, instead of a role. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gate: Option<String>,
+    /// The `[[body]]` that this step runs. Several steps can name one body. Default: the body with the name of the step,
+    /// or else of its kind of work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub body: Option<String>,
     /// The steps that directly precede this one. Default: none, so the client's request starts the step.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub after: Vec<String>,

@@ -54,6 +54,7 @@ pub(super) fn behavior(
         }
         None => bodies::bodies(context, models.as_ref()),
     };
+    let bodies = steps::check_named_bodies(context).and(bodies);
     let Workload { plan, step_indices } = workload?;
     let (sessions, admission) = (sessions::sessions(context), sessions::admission(context, plan));
     sessions::check_continued(context);

@@ -52,6 +52,7 @@ pub(super) fn role_or_gate(
     let Some(gate) = &step.gate else { return role_of(file, step, index, findings) };
     let agent_keys = [
         ("role", step.role.is_some()),
+        ("body", step.body.is_some()),
         ("solve", step.solve.is_some()),
         ("input", step.input.is_some()),
         ("output", step.output.is_some()),

@@ -16,6 +16,28 @@ const ACTION_COUNT_MAX: f64 = 1e7;
 /// The longest duration of a body that is assumed for the length of runs: 30 days.
 const DURATION_S_MAX: f64 = 2_592_000.0;
 
+/// Checks that the body of each step exists.
+pub(super) fn check_named_bodies(context: &mut Context<'_>) -> Option<()> {
+    let file = context.file;
+    let names: Vec<&str> = file.body.iter().map(|body| body.name.as_str()).collect();
+    let mut are_known = true;
+    for (index, step) in file.workload.workflow.iter().flat_map(|workflow| &workflow.step).enumerate() {
+        let Some(name) = step.body.as_ref().filter(|_| step.gate.is_none()) else { continue };
+        let at = format!("{STEP}[{index}].body");
+        if file.recording.is_some() {
+            context.reject(
+                at,
+                "`body` has no effect: the recorded requests determine the work",
+                "remove the key",
+            );
+            are_known = false;
+        } else {
+            are_known &= context.index_of("body", &names, name, &at).is_some();
+        }
+    }
+    are_known.then_some(())
+}
+
 /// Sets the body of each step. Each such step gets the estimated duration of its body, from which searches choose the
 /// length of their runs. Returns `None` if an error prevents that.
 pub(super) fn attach(
@@ -81,7 +103,9 @@ fn body_of(file: &ScenarioFile, kind: usize, step: Option<usize>) -> Option<u16>
     }
     let kinds = &file.workload.kind;
     let is_first_free = steps.len() <= 1 && kinds.iter().all(|kind| named(&kind.name) != Some(0));
-    let own = step.and_then(|step| named(&step.name)).or_else(|| named(&kinds.get(kind)?.name));
+    let own = step
+        .and_then(|step| named(step.body.as_ref().unwrap_or(&step.name)))
+        .or_else(|| named(&kinds.get(kind)?.name));
     own.or(is_first_free.then_some(0)).map(|index| index as u16)
 }
 
@@ -159,7 +183,7 @@ fn check_use(context: &mut Context<'_>, bodies: &Bodies, models: &Models) -> Opt
         }
     }
     for (index, body) in (0..).zip(&bodies.list).filter(|(index, _)| !used.contains(index)) {
-        let help = "give it the name of a step or of a kind of work, start it with `spawn`, or remove it";
+        let help = "name it in a step's `body`, give it the name of a kind of work, start it with `spawn`, or remove it";
         context.reject(format!("body[{index}].name"), format!("nothing runs the body `{}`", body.name), help);
     }
     is_bounded.then_some(())

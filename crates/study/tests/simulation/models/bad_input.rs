@@ -193,3 +193,11 @@ fn familiar_words_lead_to_the_right_key() {
             ["unknown metric", "'err", "abandoned"]),
     ]);
 }
+
+#[test]
+fn a_step_can_only_name_a_body_that_exists() {
+    let step = "workload.workflow.step = [{ name = 'draft', body = 'agnet' }]";
+    let expected = Refusal { message: "there is no body `agnet`", place: "'agnet'", help: "agent" };
+    assert_refused(&scenario(&["first"], &format!("{step}\n{ONE_CALL}")), &[], expected);
+    assert_refused(&scenario(&["first"], step), &[], Refusal { help: "add one", ..expected });
+}

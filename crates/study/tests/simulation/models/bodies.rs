@@ -84,3 +84,21 @@ fn parallel_branches_share_one_compaction() {
                 do = [{ count = 10, parallel = [{ call = 'first', output = 1 }] }] }]";
     assert_metrics(&with_one_model(body, &[]), &[(Compactions, 1.0), (ModelCalls, 11.0)]);
 }
+
+/// Three steps in a chain, and bodies of 10 s and 3 s.
+const CHAIN: &str = "workload.workflow.step = [{ name = 'draft', body = 'long' }, \
+    { name = 'review', after = ['draft'], body = 'long' }, { name = 'short', after = ['review'] }]
+    body = [{ name = 'long', do = [{ call = 'first', time = '10 s' }] }, \
+    { name = 'short', do = [{ call = 'first', time = '3 s' }] }]";
+
+#[test]
+fn two_steps_share_the_body_that_they_name() {
+    assert_metrics(&with_one_model(CHAIN, &[]), &[(TaskLatencyMax, 23.0), (ModelCalls, 3.0)]);
+}
+
+#[test]
+fn the_key_body_takes_priority_over_the_name_of_the_step() {
+    let swapped = ["workload.workflow.step.short.body=long", "workload.workflow.step.draft.body=short"];
+    assert_metrics(&with_one_model(CHAIN, &swapped), &[(TaskLatencyMax, 23.0)]);
+    assert_metrics(&with_one_model(CHAIN, &swapped[1..]), &[(TaskLatencyMax, 16.0)]);
+}
