@@ -6,7 +6,9 @@
 //! that it wrote in `stored`. Add files there as needed, but never change one to make a test pass.
 
 mod commands;
+mod conversions;
 mod expectations;
+mod reachable;
 
 #[path = "../released/programs/before_release.rs"]
 mod before_release;

@@ -96,12 +96,18 @@ fn p95_is_compared_unless_the_baseline_is_older_than_the_metric() {
     let options = ["--max-increase", "1%", "--metric", "p95 coordination latency"];
     assert_eq!(compare(&sandbox, "slower", &options).code, Some(98));
 
-    // Version 0.1.0 wrote the same columns without the last two.
+    // Version 0.1.0 wrote the columns before the first p95.
     let runs = fs::read_to_string(sandbox.path("base/runs.csv")).expect("the result file exists");
     let header = runs.lines().next().expect("a header");
-    assert!(header.ends_with(",task_latency_s_p95,coordination_latency_s_p95"), "{header}");
-    let older =
-        runs.lines().map(|line| format!("{}\n", line.rsplitn(3, ',').last().expect("the row has columns")));
+    let (_, newer) = header.split_once(",task_latency_s_p95").expect("the table has the column");
+    let piece_count = newer.matches(',').count() + 2;
+    let older = runs.lines().map(|line| {
+        format!(
+            "{}
+",
+            line.rsplitn(piece_count, ',').last().expect("the row has columns")
+        )
+    });
     replace_runs(&sandbox, "base", &older.collect::<String>());
     let output = compare(&sandbox, "slower", &options);
     assert_eq!(output.code, Some(97), "{}", output.stderr);
