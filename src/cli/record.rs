@@ -1,4 +1,6 @@
 //! `ceiling record`: receives the spans of an application over OTLP/HTTP, and writes them to a file.
+//!
+//! The recorder keeps text by an allowlist that the import owns, and acknowledges an export only after it is synced.
 
 mod application;
 mod otlp;

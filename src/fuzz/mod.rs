@@ -6,6 +6,9 @@
 //!
 //! Scenarios are generated as text, so that they pass through the normal parser and validation, and a finding can be
 //! run with `ceiling run`. proptest does the generation and shrinking.
+//!
+//! A scenario consists of independent parts, so proptest can shrink it by dropping one. A test compares the generated
+//! keys with the JSON Schema. A sequential test with fresh seeds confirms each metamorphic finding.
 
 mod extras;
 mod files;

@@ -1,4 +1,4 @@
-//! Presents the results of a study as answers, tables, result directories, charts and an HTML page.
+//! Presents the results of a study or a plan as answers, tables, result directories, charts and an HTML page.
 
 pub mod outputs;
 pub mod page;

@@ -3,6 +3,19 @@
 //! ```text
 //! text ──▶ ScenarioFile (as written) ──▶ Model (valid by construction)
 //! ```
+//!
+//! # Design
+//!
+//! - **Enums are tables** (`[topology.coordination.hub]`, never `kind = "hub"`), so a mistyped key is reported on its
+//!   own line.
+//! - **All errors are reported at once.** The deserializer in `document/` skips an invalid value, continues, and
+//!   suppresses follow-on errors.
+//! - **Presets are data**, with a source and a date. They fill unset keys before validation, and have rules but no
+//!   quotas or prices.
+//! - **A body's estimated duration is never a result.** It sizes runs, and tells an agent whether a reuse is worth
+//!   trying.
+//! - **Sweep combinations are loaded on demand**, so a sweep can exceed memory. All are validated before anything runs.
+//!   Cells are numbered by combination, topology and agent count.
 
 mod assumed;
 mod defaults;

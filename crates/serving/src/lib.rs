@@ -10,6 +10,17 @@
 //! events, whatever its length. The crate has no event queue: a [`Fleet`] tells its caller when to wake it.
 //!
 //! These items are not public API, and may change in any release.
+//!
+//! # Design
+//!
+//! - **The crate has no event queue.** A `Fleet` asks its owner for wake-ups, so the simulator and the fit run the same
+//!   replicas.
+//! - **No event is per token.** A replica counts decode steps, and keeps a heap of the counts at which calls end. The
+//!   time of any number of steps has a closed form, so a call takes about three events.
+//! - **The cache has one entry per shared prompt and per context**, not one per block. It trims entries instead of
+//!   evicting them whole, as a cache of blocks does.
+//! - **A fit replays the measurements with a fixed seed**, and minimizes the log errors by Nelder–Mead. One curve at
+//!   fixed lengths needs no replay.
 
 mod batch;
 mod call;

@@ -72,7 +72,7 @@ fn a_provider_gives_the_same_run_on_the_way_through_a_frozen_type() {
         [provider]
         concurrency = 3
         slowdown = "10 %"
-        max_queue = 1
+        queue_capacity = 1
         tokens_per_minute = 31_000
         requests_per_minute = 37
         failures = "10 %"

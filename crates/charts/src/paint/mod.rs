@@ -1,4 +1,7 @@
 //! Encodes a scene as SVG or PNG.
+//!
+//! SVG uses plotters. PNG uses a custom rasterizer, because the plotters backend does not anti-alias filled shapes, and
+//! takes over half of a short run's time.
 
 mod coverage;
 mod painter;

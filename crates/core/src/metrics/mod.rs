@@ -1,5 +1,12 @@
 //! Statistics of runs: percentiles, time averages, counts of communicating pairs, warm-up detection, intraclass
 //! correlation, and the summary of a finished run.
+//!
+//! # Design
+//!
+//! - **Percentiles use a custom histogram**, exact for small runs and to three digits otherwise. Tests compare it with
+//!   `hdrhistogram`. Runs retain their histograms, so that replicates can be pooled.
+//! - **Per-agent sets are bounded.** Coverage and propagation observe the first 256 agents. Links and synthesis paths
+//!   are exact up to 4 million pairs, and HyperLogLog estimates beyond.
 
 mod better;
 mod decision_record;

@@ -5,6 +5,16 @@
 //! number to **one** value through its quantile function, so that draws can be correlated (by a copula) and compared
 //! pairwise. Elementary functions come from `libm`, never from the platform. This module uses no files, clock or
 //! threads.
+//!
+//! # Design
+//!
+//! - **No agent has a generator.** One ChaCha8 block at (seed, purpose, entity, index) supplies a task, step or
+//!   arrival. ChaCha costs only 2.4 ns more per draw than xoshiro, but 320 bytes of generator state per agent would
+//!   cost 40 % of the speed at 100,000 agents.
+//! - **A custom block function** computes one block, whereas `rand_chacha` refills four. `ChaCha8Rng` is available at
+//!   the same address for sequences, and tests check that both agree.
+//! - **Sub-streams** under a task's key have disjoint counter ranges, listed in `stream.rs`.
+//! - **Network jitter and loss** use a cheap counter-based hash, with one key per sender.
 
 mod address;
 mod chacha;

@@ -1,6 +1,11 @@
 //! Queueing stations, with exact accounting of their use.
 //!
 //! A station tracks when jobs arrive, start service and depart. It does not know what the jobs represent.
+//!
+//! # Design
+//!
+//! - **Starting a job takes no event.** One job's departure starts the next, and its demand is computed then. The core
+//!   stays taken until the plane has responded, so no job overtakes the queue. Jobs without CPU cost skip the queue.
 
 pub(crate) mod allowance;
 mod integrals;

@@ -2,6 +2,15 @@
 //!
 //! Each plane has one module, and one line in `registry.rs`. Registering a plane adds it to the scenario schema,
 //! `ceiling list`, error messages and the conformance tests.
+//!
+//! # Design
+//!
+//! - **`hub`, `sharded_hub` and `hierarchy` share `hubs.rs`**, and each supplies a `Layout`.
+//! - **The event spine asserts its order.** An out-of-order delivery panics.
+//! - **A hub's memory is an archive in the runtime**, so hubs do not depend on learning planes. A shared store is a
+//!   station that can be the bottleneck, but is not a coordinator.
+//! - **A plane declares its bottleneck**, and how its stations divide the agents. The closed forms are derived from
+//!   that.
 
 mod bottleneck;
 mod dispatcher;

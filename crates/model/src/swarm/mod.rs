@@ -6,6 +6,32 @@
 //!
 //! Four traits vary from scenario to scenario: [`Coordination`], [`Learning`], [`Workload`] and [`Recorder`]. An
 //! implementation of the first two is called a *plane*. A plane accesses a run only through the [`Fabric`].
+//!
+//! # Design
+//!
+//! - **A packet is encoded once**, to get its size. The simulator then copies a 40-byte descriptor.
+//! - **Memories and buckets refer to shared packets** (`packet_queues.rs`), because learning runs wait for memory. A
+//!   reference takes 4 bytes, and its fingerprints for searches take 6. Garbage collection replaces reference counts,
+//!   which would cost a cache miss per push.
+//! - **Events at agents' inboxes have a loop of their own** (`event_loop/inbox.rs`), unless a run has faults, serial
+//!   locks or a trace log. A test checks that a traced run has the same digest.
+//! - **Latency follows the critical path.** Each step continues the latency account of its predecessor. Joins and
+//!   parallel requests continue the account that finished last. A poll is charged only once its reply reports a
+//!   finished step.
+//! - **A human gate is addressed like an agent**, so planes need no code for gates.
+//! - **A model call is a job at its model's station**, while the step's job holds the agent. (`runtime/calls.rs`).
+//! - **A body is compiled to a flat program**, which pooled frames interpret (`runtime/bodies.rs`). A loop therefore
+//!   needs no workflow steps, and planes see only the step. Draws are addressed by the path to the action.
+//! - **A subagent is a workflow of one step**, whose client is its parent. Every plane assigns it without code for
+//!   subagents.
+//! - **Deadlocks are found once, at the end of a run**, from a graph of waits. They never resolve, so the event loop
+//!   need not look for them.
+//! - **Tokens and money are integers**, in a ledger per model that the conservation checks balance.
+//! - **The utilization of named models and admission control counts offered load.** Otherwise a search would take shed
+//!   load for capacity.
+//! - **A failed workflow is marked as aborted.** Its remaining steps run as no-ops until the client is notified, so
+//!   planes need no failure handling.
+//! - **A canceled job leaves a tombstone** in its slot (`Engine::withdraw`), so queues are never searched.
 
 mod agent;
 mod answer;

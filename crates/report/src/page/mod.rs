@@ -2,6 +2,9 @@
 //!
 //! The page receives the result tables as CSV text. The embedded simulator is this library compiled to WebAssembly, and
 //! [`answer`] is its entry point.
+//!
+//! Stored and new results are the same tables, which a test compares byte by byte. The assets are committed, so
+//! installing needs neither npm nor a WebAssembly toolchain. `web/build` rebuilds them.
 
 #[cfg(feature = "files")]
 mod html;

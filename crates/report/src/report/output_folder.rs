@@ -3,6 +3,9 @@
 //! The files are written to a hidden staging directory inside the target, and then renamed one by one. The target
 //! itself is never replaced, because it may be a mount point or be watched by a server. Callers defer interrupts during
 //! the write.
+//!
+//! If the process is killed during the renames, the files do not match `manifest.json`, and `ceiling compare` rejects
+//! them.
 
 use std::fs::File;
 use std::io::Write;

@@ -1,4 +1,14 @@
 //! Pure functions that interpret results. This module runs no simulations and does no file I/O.
+//!
+//! # Design
+//!
+//! - **A verdict needs the whole interval** on one side of the bound. A censored latency can only prove that a bound is
+//!   exceeded. Expectations do not affect the simulation, so a test evaluates the shipped ones on the committed
+//!   results.
+//! - **A regression must be significant.** Runs are paired by seed and replicate, and Holm's procedure corrects for all
+//!   cells and metrics.
+//! - **Comparisons between topologies**, such as the wait due to early binding, are computed here and not in a run. A
+//!   study has message columns only for its own planes, so adding a plane changes no existing result.
 
 mod binding;
 mod closed_form;

@@ -1,4 +1,18 @@
 //! Executes sets of runs, searches for ceilings, and decides whether an agent count is supported.
+//!
+//! # Design
+//!
+//! - **A run's cache key hashes its inputs**: the sources that determine results (`source_hash`), the relevant scenario
+//!   values, the files read, the agent count, the replicate and the start of the window. Editing a help text keeps the
+//!   cache valid. Merging cells is a run with a full cache.
+//! - **A search** finds a ceiling, a load, a required value or a crossover. With only utilization limits it uses the
+//!   steady load (`steady.rs` in `scenario`), and chooses its run length (`ceiling/length.rs`). Sensitivity searches
+//!   start from the known ceiling, and are skipped if the events are identical.
+//! - **A scan for a peak of the throughput** (`ceiling/peak.rs`) precedes that search if a KV cache can fill, and
+//!   narrows its range.
+//! - **Precision is checked after whole blocks of replicates**, so thread timing cannot affect it.
+//! - **The searches of several topologies share one pool.** A search executes runs early if it can foresee them, and
+//!   uses only those that it then requests.
 
 pub(crate) mod ceiling;
 mod cell_status;
