@@ -1,5 +1,8 @@
 //! Checks the project's source conventions that the compiler and Clippy cannot enforce.
 
+mod layers;
+mod paths;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -15,17 +18,9 @@ struct SourceFile {
 }
 
 impl SourceFile {
-    /// Returns the file's layer, as listed in ARCHITECTURE.md: its directory under `src/` if the crate has several
-    /// layers, and otherwise its crate.
-    fn layer(&self) -> Option<&str> {
-        let (package, path) = self.name.split_once("src/")?;
-        let package = package.strip_prefix("crates/").map(|name| name.trim_end_matches('/'));
-        let directory = path.split_once('/').map(|(directory, _)| directory);
-        if package.is_none_or(|name| ["core", "model", "study", "report"].contains(&name)) {
-            directory
-        } else {
-            package
-        }
+    /// Returns `true` if the file is below one of `directories`.
+    fn is_in(&self, directories: &[&str]) -> bool {
+        directories.iter().any(|directory| self.name.starts_with(directory))
     }
 
     /// Returns the lines that are not comments, with line numbers that start at 1.
@@ -39,60 +34,6 @@ impl SourceFile {
         let text = self.text.split("\n#[cfg(test)]\nmod tests {\n").next().unwrap_or_default();
         text.lines().count()
     }
-
-    /// Returns the line number and first path segment of every `crate::` path, including the members of `crate::{…}`.
-    fn uses(&self) -> Vec<(usize, String)> {
-        let mut uses = Vec::new();
-        // The brace depth within `crate::{…}`, or zero outside such a group.
-        let mut depth = 0_usize;
-        for (number, line) in self.code() {
-            let mut rest = line;
-            loop {
-                if depth > 0 {
-                    let (names, left) = members(rest, &mut depth);
-                    uses.extend(names.into_iter().map(|name| (number, name)));
-                    rest = left;
-                }
-                let Some(at) = rest.find("crate::").filter(|_| depth == 0) else { break };
-                let is_keyword =
-                    !rest[..at].ends_with(|character: char| character.is_alphanumeric() || character == '_');
-                rest = &rest[at + "crate::".len()..];
-                match rest.strip_prefix('{') {
-                    Some(group) if is_keyword => (depth, rest) = (1, group),
-                    None if is_keyword => uses.push((number, leading_identifier(rest))),
-                    _ => (),
-                }
-            }
-        }
-        uses
-    }
-}
-
-/// Parses a `crate::{…}` group up to its end or the end of `text`. Returns the first path segment of each member, and
-/// the text after the group.
-fn members<'text>(text: &'text str, depth: &mut usize) -> (Vec<String>, &'text str) {
-    let mut names = Vec::new();
-    let mut is_expected = *depth == 1;
-    for (at, character) in text.char_indices() {
-        match character {
-            '{' => *depth += 1,
-            '}' => *depth -= 1,
-            ',' if *depth == 1 => is_expected = true,
-            _ if is_expected && character.is_alphabetic() => {
-                names.push(leading_identifier(&text[at..]));
-                is_expected = false;
-            }
-            _ => (),
-        }
-        if *depth == 0 {
-            return (names, &text[at + 1..]);
-        }
-    }
-    (names, "")
-}
-
-fn leading_identifier(text: &str) -> String {
-    text.chars().take_while(|character| character.is_alphanumeric() || *character == '_').collect()
 }
 
 /// Returns every Rust file under the given directories, sorted by path.
@@ -121,18 +62,10 @@ fn rust_files(directory: &Path) -> Vec<PathBuf> {
         .collect()
 }
 
-/// Returns the layers in the order in which ARCHITECTURE.md lists them.
-fn layers() -> Vec<String> {
-    let text = fs::read_to_string(in_repository("ARCHITECTURE.md")).expect("ARCHITECTURE.md exists");
-    let list = text.lines().skip_while(|line| *line != "crates/").skip(1).take_while(|line| *line != "```");
-    let names = list.filter(|line| line.starts_with("  ")).filter_map(|line| line.split_whitespace().next());
-    names.filter_map(|name| Some(name.strip_suffix('/')?.to_owned())).collect()
-}
-
 /// Returns the source files of the libraries and the command, excluding the helper crates of build scripts and tests.
 fn sources() -> Vec<SourceFile> {
     let is_source = |file: &SourceFile| {
-        file.name.contains("src/") && !matches!(file.layer(), Some("source_hash" | "testing"))
+        file.name.contains("src/") && !file.is_in(&["crates/source_hash/", "crates/testing/"])
     };
     files(&["src", "crates"]).into_iter().filter(is_source).collect()
 }
@@ -155,41 +88,6 @@ fn lines_where(is_wrong: impl Fn(&SourceFile, &str) -> bool) -> Vec<String> {
 /// Returns every line of source code that contains one of `patterns`, except in files for which `is_exempt` is true.
 fn lines_with(patterns: &[&str], is_exempt: impl Fn(&SourceFile) -> bool) -> Vec<String> {
     lines_where(|file, line| !is_exempt(file) && patterns.iter().any(|pattern| line.contains(pattern)))
-}
-
-#[test]
-fn architecture_md_lists_every_layer() {
-    let layers = layers();
-    assert!(layers.len() > 12, "ARCHITECTURE.md lists too few layers: {layers:?}");
-    let is_listed = |file: &SourceFile| file.layer().is_none_or(|layer| layers.iter().any(|f| f == layer));
-    assert_none(sources().into_iter().filter(|file| !is_listed(file)).map(|file| file.name));
-}
-
-#[test]
-fn a_layer_imports_only_layers_listed_before_it() {
-    let layers = layers();
-    // The compiler enforces the order of the crates. This test enforces the order of the layers within a crate.
-    let position = |name: &str| layers.iter().position(|layer| layer == name);
-    let mut violations = Vec::new();
-    for file in sources() {
-        let is_directory = |name: &&str| file.name.contains(&format!("src/{name}/"));
-        let Some(own_position) = file.layer().filter(is_directory).and_then(position) else { continue };
-        let below = file
-            .uses()
-            .into_iter()
-            .filter(|(_, used)| position(used).is_some_and(|used| used > own_position));
-        violations.extend(below.map(|(number, used)| format!("{}:{number} uses {used}", file.name)));
-    }
-    assert_none(violations);
-}
-
-#[test]
-fn crate_paths_are_found_in_groups_and_signatures_but_not_in_comments() {
-    let text = "use crate::a;\nuse crate::{b::{B, c}, d,\n    e::E}; use crate::f;\n\
-                fn f(x: &crate::g::G, y: mycrate::h) {}\n// crate::i";
-    let uses = SourceFile { name: String::new(), text: text.to_owned() }.uses();
-    let uses: Vec<(usize, &str)> = uses.iter().map(|(number, name)| (*number, name.as_str())).collect();
-    assert_eq!(uses, [(1, "a"), (2, "b"), (2, "d"), (3, "e"), (3, "f"), (4, "g")]);
 }
 
 #[test]
@@ -228,14 +126,14 @@ fn only_the_prefetch_hint_uses_unsafe() {
 #[test]
 fn only_the_cli_reads_the_wall_clock() {
     let patterns = ["Instant::now", "SystemTime", "UNIX_EPOCH"];
-    assert_none(lines_with(&patterns, |file| file.layer() == Some("cli")));
+    assert_none(lines_with(&patterns, |file| file.is_in(&["src/cli/"])));
 }
 
 #[test]
 fn only_the_allowed_layers_access_files() {
-    let allowed = ["tables", "scenario", "charts", "report", "cli"];
+    let allowed = ["crates/tables/", "crates/scenario/", "crates/charts/", "crates/report/src/report/", "src/cli/"];
     let patterns = ["std::fs", "fs::", "File::open", "File::create", "OpenOptions"];
-    assert_none(lines_with(&patterns, |file| file.layer().is_some_and(|layer| allowed.contains(&layer))));
+    assert_none(lines_with(&patterns, |file| file.is_in(&allowed)));
 }
 
 /// The iteration order of a hash map differs between runs, which would break determinism.
@@ -247,9 +145,7 @@ fn no_source_file_uses_a_hash_map_or_hash_set() {
 /// The test profile in `Cargo.toml` turns debug assertions off for most other crates.
 #[test]
 fn only_core_and_model_have_debug_assertions() {
-    let is_enabled =
-        |file: &SourceFile| ["crates/core/", "crates/model/"].iter().any(|at| file.name.starts_with(at));
-    assert_none(lines_with(&["debug_assert"], is_enabled));
+    assert_none(lines_with(&["debug_assert"], |file| file.is_in(&["crates/core/", "crates/model/"])));
 }
 
 /// Searching a crate for examples takes `cargo test` a second, so the crates without any set `doctest = false`.
