@@ -38,6 +38,9 @@ pub mod cli;
 pub mod fuzz;
 #[cfg(feature = "cli")]
 pub mod import;
+#[cfg(feature = "search")]
+#[doc(hidden)]
+pub mod page;
 pub mod plane;
 #[doc(hidden)]
 mod released;
@@ -53,4 +56,4 @@ pub use released::{
 };
 #[cfg(feature = "search")]
 #[doc(hidden)]
-pub use released::{experiment, page, report};
+pub use released::{experiment, report};

@@ -92,7 +92,7 @@ class Plan:
         users: int | None,
         rate: float | None,
         topology: str | None,
-        report: str | None,
+        imported: Imported | None,
         jobs: int | None,
         progress: Progress | None,
     ) -> Plan: ...

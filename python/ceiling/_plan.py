@@ -133,7 +133,7 @@ def plan(
     elif not isinstance(system, Study | Imported):
         given = {key: overrides[key] for key in _PROVIDER_KEYS if isinstance(overrides.get(key), int)}
         system = import_traces(system, limits=given)
-    report = json.dumps(system.report) if isinstance(system, Imported) else None
+    imported = system._imported if isinstance(system, Imported) else None  # noqa: SLF001
     study = (system.study if isinstance(system, Imported) else system).changed(overrides)
     native = study._study  # noqa: SLF001
-    return Plan(_native.Plan(native, scale, users, rate, topology, report, _threads(jobs), progress), study)
+    return Plan(_native.Plan(native, scale, users, rate, topology, imported, _threads(jobs), progress), study)

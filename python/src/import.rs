@@ -3,7 +3,8 @@
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 
-use ceiling_import::{HOLDOUT_MAX, Import, ImportError, backtest_picture, told, told_to_programs};
+use ceiling_import::{HOLDOUT_MAX, Import, ImportError, told, told_to_programs};
+use ceiling_report::report::backtest_picture;
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
@@ -12,7 +13,7 @@ use crate::background::run_in_background;
 
 /// The result of an import.
 #[pyclass(frozen, module = "ceiling._native")]
-pub(crate) struct Imported(ceiling_import::Imported);
+pub(crate) struct Imported(pub(crate) ceiling_import::Imported);
 
 #[pymethods]
 impl Imported {

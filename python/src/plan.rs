@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
-use ceiling_plan::{CapacityPlan, ImportReport, PlanRequest, Target};
+use ceiling_import::summary::ImportSummary;
+use ceiling_plan::{CapacityPlan, PlanRequest, Target};
 use ceiling_report::page::plan_html;
 use ceiling_report::report::{plan_json, plan_junit, plan_markdown, plan_text};
 use ceiling_study::session;
 use pyo3::prelude::*;
 
 use crate::background::run_in_background;
+use crate::import::Imported;
 use crate::study::{Study, request_error, watched_execution};
 
 /// A plan, in the formats of `ceiling plan`.
@@ -20,7 +22,7 @@ pub(crate) struct Plan {
 
 #[pymethods]
 impl Plan {
-    /// Plans `study` for the target that is given. `report` is the JSON report of the import that made the study.
+    /// Plans `study` for the target that is given. `imported` is the import that made the study.
     #[new]
     fn new(
         py: Python<'_>,
@@ -29,14 +31,14 @@ impl Plan {
         users: Option<u64>,
         rate: Option<f64>,
         topology: Option<String>,
-        report: Option<&str>,
+        imported: Option<&Imported>,
         jobs: Option<usize>,
         progress: Option<Bound<'_, PyAny>>,
     ) -> PyResult<Plan> {
         let study = Arc::clone(&study.0);
         let target = scale.map(Target::Scale).or(users.map(Target::Users)).or(rate.map(Target::Rate));
-        let report = report.and_then(|json| ImportReport::of(serde_json::from_str(json).ok()?));
-        let report = report.or_else(|| ImportReport::beside(&study));
+        let report = imported.map(|imported| ImportSummary::from(&imported.0));
+        let report = report.or_else(|| ImportSummary::saved_beside(&study));
         let request = PlanRequest { target: target.unwrap_or_default(), topology, report, is_quick: false };
         let planned = run_in_background(py, progress.as_ref(), move |watch| {
             let plan = CapacityPlan::of(&study, &request, &watched_execution(watch, jobs), &|_| ())?;

@@ -10,4 +10,4 @@ ROOT = Path(__file__).parents[2]
 @pytest.fixture
 def starter() -> Path:
     """Return the path of the scenario that `ceiling init` writes."""
-    return ROOT / "crates/report/src/session/starter.toml"
+    return ROOT / "crates/report/src/outputs/starter.toml"

@@ -5,8 +5,8 @@ use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
+use ceiling_import::summary::companion_path;
 use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
-use ceiling_plan::companion_path;
 use ceiling_report::report::OutputFile;
 use ceiling_tables::internal::reason;
 use clap::Args;
@@ -147,7 +147,7 @@ fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome 
 fn chart(options: &ImportOptions, imported: &Imported) -> Result<Vec<(String, Vec<u8>)>, Failure> {
     let Some(backtest) = &imported.backtest else { return Ok(Vec::new()) };
     let name = options.out.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
-    let files = ceiling_import::backtest_picture(backtest, &name)
+    let files = ceiling_report::report::backtest_picture(backtest, &name)
         .map_err(|error| Failure::internal(format!("cannot draw the chart: {error}")))?;
     Ok(files.into_iter().map(|file| (file.name, file.bytes)).collect())
 }

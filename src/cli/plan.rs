@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
-use ceiling_plan::{CapacityPlan, ImportReport, PlanRequest, Target, Verdict};
+use ceiling_import::summary::ImportSummary;
+use ceiling_plan::{CapacityPlan, PlanRequest, Target, Verdict};
 use ceiling_report::page::plan_html;
 use ceiling_report::report::{
     Annotation, OutputFile, OutputFolder, Severity, plan_json, plan_junit, plan_markdown, plan_text,
@@ -161,7 +162,7 @@ pub(super) fn plan(options: &PlanOptions) -> Outcome {
     interrupt.while_writing(|| write(&files, &page, &html))?;
     print(&match options.printed {
         PlanFormat::Table => {
-            let of_input = system.report.as_ref().map(ImportReport::input_lines).unwrap_or_default();
+            let of_input = system.report.as_ref().map(ImportSummary::input_lines).unwrap_or_default();
             plan_text(&plan).replacen('\n', &format!("\n{of_input}"), 1)
         }
         PlanFormat::Json => plan_json(&plan),

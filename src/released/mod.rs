@@ -18,8 +18,6 @@ pub mod coordination;
 pub mod experiment;
 pub mod learning;
 #[cfg(feature = "search")]
-pub mod page;
-#[cfg(feature = "search")]
 pub mod report;
 pub mod scenario;
 pub mod simulation;

@@ -27,7 +27,7 @@ fn documented_tables_match_the_committed_results() {
 
 #[test]
 fn the_reference_shows_the_scenario_that_init_writes() {
-    let starter = text("crates/report/src/session/starter.toml");
+    let starter = text("crates/report/src/outputs/starter.toml");
     let shown = starter.split_once("\n\n").expect("a blank line follows the header comment").1;
     assert!(text("docs/reference/scenarios.md").contains(shown));
 }

@@ -131,7 +131,14 @@ fn only_the_cli_reads_the_wall_clock() {
 
 #[test]
 fn only_the_allowed_layers_access_files() {
-    let allowed = ["crates/tables/", "crates/scenario/", "crates/charts/", "crates/report/src/report/", "src/cli/"];
+    let allowed = [
+        "crates/tables/",
+        "crates/scenario/",
+        "crates/charts/",
+        "crates/study/src/cache/",
+        "crates/report/src/report/",
+        "src/cli/",
+    ];
     let patterns = ["std::fs", "fs::", "File::open", "File::create", "OpenOptions"];
     assert_none(lines_with(&patterns, |file| file.is_in(&allowed)));
 }

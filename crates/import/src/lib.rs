@@ -10,39 +10,61 @@
 //! | `system` | a [`System`] |
 //! | `scenario` | an [`ImportedScenario`] |
 //! | `backtest` | a [`Backtest`] |
-//! | `report` | the text, the JSON and the chart of an [`Imported`] |
+//! | `report` | the text, the JSON and the summary of an [`Imported`] |
 //!
 //! The scenario and the report contain only times, token counts and the names of agents, models, tools, spans,
 //! services and jobs. They contain no prompts, responses, paths or hosts.
 //!
 //! A [`Record`] holds all the input. It has one or more *recordings*, each a continuous period of observation. The
 //! *holdout* is the data that is reserved to test the scenario's forecast, and the rest is the *training data*.
+//!
+//! Without the feature `pipeline`, the crate has only [`summary`].
 
+#[cfg(feature = "pipeline")]
 mod backtest;
+#[cfg(feature = "pipeline")]
 mod common;
+#[cfg(feature = "pipeline")]
 mod error;
+#[cfg(feature = "pipeline")]
 mod import;
+#[cfg(feature = "pipeline")]
 mod limits;
+#[cfg(feature = "pipeline")]
 mod read;
+#[cfg(feature = "pipeline")]
 mod report;
+#[cfg(feature = "pipeline")]
 mod requests;
+#[cfg(feature = "pipeline")]
 mod scenario;
+pub mod summary;
+#[cfg(feature = "pipeline")]
 mod system;
 
+#[cfg(feature = "pipeline")]
 pub use self::backtest::{Backtest, Comparison};
+#[cfg(feature = "pipeline")]
 pub use self::common::Sample;
+#[cfg(feature = "pipeline")]
 pub use self::error::ImportError;
+#[cfg(feature = "pipeline")]
 pub use self::import::{HOLDOUT_MAX, Import};
+#[cfg(feature = "pipeline")]
 pub use self::read::formats::Format;
+#[cfg(feature = "pipeline")]
 pub use self::read::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind};
-#[cfg(feature = "charts")]
-pub use self::report::backtest_picture;
+#[cfg(feature = "pipeline")]
 pub use self::report::{Imported, told, told_to_programs};
+#[cfg(feature = "pipeline")]
 pub use self::requests::load::Arrivals;
+#[cfg(feature = "pipeline")]
 pub use self::scenario::{Assumption, ImportedScenario, Parameter};
+#[cfg(feature = "pipeline")]
 pub use self::system::System;
 
 /// For the other crates of the workspace. These items are not public API and may change in any release.
+#[cfg(feature = "pipeline")]
 #[doc(hidden)]
 pub mod internal {
     pub use crate::read::input::{BoundedError, decode_bounded, has_more_values};

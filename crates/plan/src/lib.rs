@@ -7,7 +7,6 @@ mod alternatives;
 mod changes;
 mod diagram;
 mod headroom;
-mod import_report;
 mod load;
 mod performance;
 mod runner;
@@ -21,6 +20,7 @@ mod verdict;
 mod view;
 mod waterfall;
 
+use ceiling_import::summary::ImportSummary;
 use ceiling_study::experiment::Execution;
 use ceiling_study::session::{RequestError, Study};
 use ceiling_wording::phrases::limit_label;
@@ -29,7 +29,6 @@ use serde::{Deserialize, Serialize};
 use self::changes::Change;
 use self::diagram::Node;
 use self::headroom::LimitRow;
-pub use self::import_report::{ImportReport, companion_path};
 pub use self::load::Target;
 use self::load::Unit;
 use self::performance::{Interval, Performance};
@@ -50,7 +49,7 @@ pub struct PlanRequest {
     /// The name of the topology in use. The default is the scenario's first.
     pub topology: Option<String>,
     /// What the import that wrote the scenario has reported.
-    pub report: Option<ImportReport>,
+    pub report: Option<ImportSummary>,
     /// Whether to make fewer runs, and omit the changes and the sharing of outcomes.
     pub is_quick: bool,
 }

@@ -1,5 +1,6 @@
 //! The load of a scenario in the user's unit, and the key that sets it.
 
+use ceiling_import::summary::ImportSummary;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::counted;
 use ceiling_scenario::{Loaded, VariedKey};
@@ -8,7 +9,6 @@ use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::amount;
 use serde::{Deserialize, Serialize};
 
-use crate::ImportReport;
 use crate::performance::Interval;
 
 /// The largest target, in any unit.
@@ -81,7 +81,7 @@ fn rate_unit(rate_hz: f64) -> (f64, &'static str) {
 }
 
 impl LoadAxis {
-    pub(crate) fn of(loaded: &Loaded, report: Option<&ImportReport>) -> Result<LoadAxis, RequestError> {
+    pub(crate) fn of(loaded: &Loaded, report: Option<&ImportSummary>) -> Result<LoadAxis, RequestError> {
         let scenario = &loaded.scenario;
         let recorded = loaded.file.recording.as_ref().and_then(|recording| recording.load);
         let recorded = recorded.filter(|_| scenario.counts_users()).map(|users| users.get() as u32);

@@ -1,5 +1,6 @@
 //! Words a plan as titled tables and sentences, which the terminal, Markdown and the page share.
 
+use ceiling_import::summary::Compared;
 use ceiling_numbers::rough_percent;
 use ceiling_study::analysis::Estimate;
 use ceiling_wording::notation::{Notation, money};
@@ -10,7 +11,6 @@ use serde::Serialize;
 use crate::CapacityPlan;
 use crate::changes::Change;
 use crate::headroom::{LimitRow, Source};
-use crate::import_report::Compared;
 use crate::load::{Unit, times};
 use crate::performance::{Interval, Performance};
 use crate::sharing::Saving;

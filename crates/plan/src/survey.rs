@@ -1,13 +1,14 @@
 //! Measures the system as it is: its ceiling, the demand on each resource, and its behavior at a range of loads.
 
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_import::summary::ImportSummary;
 use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::session::{RequestError, StudyError};
 
+use crate::PlanRequest;
 use crate::headroom::Demand;
 use crate::performance::{Interval, Performance};
 use crate::runner::{Pace, Point, Runner, Variant, peak_to_mean};
-use crate::{ImportReport, PlanRequest};
 
 /// Up to this utilization, requests hardly wait.
 const LIGHT_RATIO: f64 = 0.35;
@@ -27,7 +28,7 @@ const CURVE_EVENT_COUNT_MAX: f64 = 2e6;
 /// The measurements of the unchanged system.
 pub(crate) struct Survey<'a> {
     pub(crate) runner: &'a Runner<'a>,
-    pub(crate) report: Option<&'a ImportReport>,
+    pub(crate) report: Option<&'a ImportSummary>,
     pub(crate) today: f64,
     pub(crate) target: f64,
     pub(crate) found: FoundCeiling,

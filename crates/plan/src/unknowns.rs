@@ -1,5 +1,6 @@
 //! Lists what a plan does not know, with the most decisive first.
 
+use ceiling_import::summary::{Compared, ImportSummary};
 use ceiling_numbers::counted;
 use ceiling_scenario::internal::CaveatFile;
 use ceiling_wording::hosting::Doubt;
@@ -7,9 +8,7 @@ use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::{applies, exceeds_recorded_calls, unpriced_cache};
 use serde::Serialize;
 
-use crate::ImportReport;
 use crate::headroom::defaults;
-use crate::import_report::Compared;
 use crate::load::times;
 use crate::performance::Performance;
 use crate::survey::Survey;
@@ -130,7 +129,7 @@ fn too_close(survey: &Survey<'_>) -> Option<Unknown> {
     })
 }
 
-fn missed_backtest(report: &ImportReport) -> Option<Unknown> {
+fn missed_backtest(report: &ImportSummary) -> Option<Unknown> {
     let backtest = report.backtest.as_ref()?;
     let describe = |one: &Compared| format!("{} by {:+.0} %", one.what, 100.0 * one.error.unwrap_or(0.0));
     let missed: Vec<String> = backtest.compared.iter().filter(|one| !one.is_covered).map(describe).collect();

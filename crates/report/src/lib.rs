@@ -11,8 +11,6 @@ pub mod internal {
     pub use crate::report::manifest::{file_hashes, with_version};
     #[cfg(feature = "files")]
     pub use crate::report::overview::overview;
-    #[cfg(feature = "charts")]
-    pub use crate::report::pictures::rendered;
     pub use crate::report::recorded::is_hash_of;
     pub use crate::report::remedies::{against_deadlock, deadlock_of_run};
     pub use crate::report::result_folder::{FolderScan, scan_result_folders};

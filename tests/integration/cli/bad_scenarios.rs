@@ -336,7 +336,7 @@ fn errors_in_all_files_are_reported_at_once() {
 
 #[test]
 fn a_truncated_scenario_never_causes_a_panic() {
-    let starter = include_str!("../../../crates/report/src/session/starter.toml");
+    let starter = include_str!("../../../crates/report/src/outputs/starter.toml");
     for cut in (0..starter.len()).step_by(41).filter(|cut| starter.is_char_boundary(*cut)) {
         let output = Sandbox::with(&starter[..cut]).ceiling(&["check", "scenario.toml"]);
         let is_accepted = output.code == Some(0) && output.stderr.is_empty();

@@ -1,4 +1,4 @@
-/** The data of a plan, as `crates/report/src/plan/view.rs` writes it. The page computes no verdicts of its own. */
+/** The data of a plan, as `crates/plan/src/view.rs` writes it. The page computes no verdicts of its own. */
 
 export type Verdict = "yes" | "no" | "unknown";
 

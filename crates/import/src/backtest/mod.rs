@@ -55,7 +55,8 @@ const NEGLIGIBLE_RATIO: f64 = 0.01;
 
 impl Comparison {
     /// Returns the name of the metric for the text report and the chart. `what` is a stable value in the JSON report.
-    pub(crate) fn label(&self) -> &'static str {
+    #[doc(hidden)]
+    pub fn label(&self) -> &'static str {
         match self.what {
             "latency, mean" => "mean latency",
             "latency, median" => "median latency",

@@ -1,15 +1,12 @@
-//! The last stage: formats the result of an import as text, as JSON and as a chart.
+//! The last stage: formats the result of an import as text and as JSON, and summarizes it for a plan.
 
-#[cfg(feature = "charts")]
-mod chart;
 mod imported;
+mod summary;
 
 use ceiling_numbers::RateUnit;
 use ceiling_wording::columns::aligned;
 use serde_json::{Value, json};
 
-#[cfg(feature = "charts")]
-pub use self::chart::backtest_picture;
 pub use self::imported::Imported;
 use crate::backtest::{Backtest, Comparison};
 use crate::limits::hosted::FittedServer;

@@ -2,6 +2,8 @@
 //! module runs no simulations.
 
 mod annotation;
+#[cfg(feature = "charts")]
+mod backtest_chart;
 mod caveats;
 pub(crate) mod ceilings;
 mod cell_list;
@@ -64,6 +66,8 @@ mod turnover;
 mod verdicts;
 
 pub use annotation::{Annotation, Severity};
+#[cfg(feature = "charts")]
+pub use backtest_chart::backtest_picture;
 #[cfg(feature = "charts")]
 pub use ceilings::ceiling_pictures;
 pub use ceilings::{

@@ -59,7 +59,7 @@ pub(crate) fn fit(workload: &Workload, limits: Vec<Limit>, record: &mut Record) 
         servers,
         table: table::csv(requests, deck.sessions()),
         has_think_times: load.has_named_users(),
-        repetition: repetition.clone(),
+        repetition: *repetition,
         names: requests.labels.texts().to_vec(),
         structure,
         limits,

@@ -3,10 +3,10 @@
 use ceiling_charts::{
     Axis, BarRow, Chart, ChartError, Colour, Heading, IntervalBar, IntervalBars, Key, Sample, Unit,
 };
-use ceiling_report::internal::rendered;
-use ceiling_report::report::OutputFile;
+use ceiling_import::{Backtest, Comparison};
 
-use crate::backtest::{Backtest, Comparison};
+use super::OutputFile;
+use super::pictures::rendered;
 
 /// Renders the chart of a backtest as SVG and PNG. Returns no files if nothing was compared.
 ///

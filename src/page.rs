@@ -4,7 +4,7 @@ use ceiling_report::page as current;
 pub use ceiling_report::page::answer;
 use serde::Serialize;
 
-use super::report::{CeilingStudy, ResultFolder};
+use crate::released::report::{CeilingStudy, ResultFolder};
 use crate::session::Results;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
