@@ -31,7 +31,7 @@ pub(crate) enum Found {
 
 /// The results of `find`.
 pub(crate) struct Searches {
-    pub(crate) searched: report::Searched,
+    pub(crate) searched: ceiling_study::session::Searched,
     pub(crate) ceilings: Vec<CeilingRow>,
     pub(crate) crossovers: Vec<CrossoverRow>,
 }

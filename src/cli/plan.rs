@@ -221,13 +221,13 @@ fn write(files: &[OutputFile], page: &Path, html: &str) -> Outcome {
 /// Writes the `--markdown` and `--junit` files and, under GitHub Actions, the step summary and an annotation.
 fn deliver(plan: &CapacityPlan, options: &PlanOptions) -> Outcome {
     if let Some(path) = &options.markdown {
-        write_to(path, &plan_markdown(&plan), FileType::Markdown, "--markdown")?;
+        write_to(path, &plan_markdown(plan), FileType::Markdown, "--markdown")?;
     }
     if let Some(path) = &options.junit {
-        write_to(path, &plan_junit(&plan), FileType::Junit, "--junit")?;
+        write_to(path, &plan_junit(plan), FileType::Junit, "--junit")?;
     }
     github::add_to_summary(|free_bytes| {
-        Some(plan_markdown(&plan)).filter(|text| text.len() <= free_bytes).unwrap_or_default()
+        Some(plan_markdown(plan)).filter(|text| text.len() <= free_bytes).unwrap_or_default()
     })?;
     if github::is_active() && plan.verdict() != Verdict::Yes {
         let (title, message) = ("ceiling plan".to_owned(), plan.answer().to_owned());

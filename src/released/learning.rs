@@ -82,7 +82,7 @@ impl Learning for LearningPlane {
     }
 
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
-        on_plane!(self, plane => plane.start(fabric))
+        on_plane!(self, plane => plane.start(fabric));
     }
 
     fn on_consult<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) -> Readiness {
@@ -96,7 +96,7 @@ impl Learning for LearningPlane {
         packet: Option<Packet>,
         fabric: &mut Fabric<P>,
     ) {
-        on_plane!(self, plane => plane.on_concluded(agent, problem, packet, fabric))
+        on_plane!(self, plane => plane.on_concluded(agent, problem, packet, fabric));
     }
 
     fn is_free<P: Ports>(&self, message: &Message, fabric: &Fabric<P>) -> bool {
@@ -108,15 +108,15 @@ impl Learning for LearningPlane {
     }
 
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        on_plane!(self, plane => plane.on_handled(message, fabric))
+        on_plane!(self, plane => plane.on_handled(message, fabric));
     }
 
     fn on_served<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        on_plane!(self, plane => plane.on_served(message, fabric))
+        on_plane!(self, plane => plane.on_served(message, fabric));
     }
 
     fn on_lost<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        on_plane!(self, plane => plane.on_lost(message, fabric))
+        on_plane!(self, plane => plane.on_lost(message, fabric));
     }
 
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
@@ -124,6 +124,6 @@ impl Learning for LearningPlane {
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
-        on_plane!(self, plane => plane.on_timer_fired(timer, fabric))
+        on_plane!(self, plane => plane.on_timer_fired(timer, fabric));
     }
 }
