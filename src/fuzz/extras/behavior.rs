@@ -137,7 +137,6 @@ pub(super) const BEHAVIOR: &[Extra] = &[
     extra("", "3/4 !step !body", &[body!(r#"name = "main""#)]),
     extra("", "3/4 step", &[body!(r#"name = "@step""#)]),
     extra("", "1/2 step body", &[body!(r#"name = "@step""#)]),
-    extra("step", "1/3 body !.gate", &[r#"body = "@body""#]),
     extra("body", "1/2 !trace", &[counted!(r#"do += { spawn = "helper", result = $(number 100), "#, " }")]),
     extra("", "spawn !role", &[body!(r#"name = "helper""#)]),
     extra("", "spawn role", &[body!(r#"name = "helper", role = "@role""#)]),

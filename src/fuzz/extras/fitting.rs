@@ -5,7 +5,7 @@
 //! | --- | --- |
 //! | `@leaf` | the keys of a model call, a tool call or a computation |
 //! | `@callee` | the name of a model or route, or else `provider` |
-//! | `@model`, `@role`, `@resource`, `@kind`, `@body` | the name of such a table |
+//! | `@model`, `@role`, `@resource`, `@kind` | the name of such a table |
 //! | `@every_model`, `@weights` | the quoted name of each model, or a weight for each, separated by commas |
 //! | `@step` | the name of a step that agents execute |
 
@@ -47,7 +47,6 @@ pub(super) fn with_names(template: &str, root: &Table) -> String {
         ("@role", names(root, "role")),
         ("@resource", names(root, "resource")),
         ("@kind", names(root, "workload.kind")),
-        ("@body", names(root, "body")),
         ("@step", names(root, STEPS)),
     ];
     choices.into_iter().fold(text, |text, (placeholder, names)| match names[..] {
@@ -87,20 +86,18 @@ pub(super) fn remove_replaced_keys(root: &mut Table) {
         });
         let has_body = |name: &str| bodies.iter().any(|body| body == name);
         paths.extend(["workload.kind.solve", "workload.kind.input", "workload.kind.output"]);
-        let mut all_have_bodies = true;
-        visit(root, "workflow.step", &mut |step| {
-            // The body with the name of the step would not run.
-            let has_own = step["name"].as_str().is_some_and(has_body);
-            step.retain(|key, _| !has_own || key != "body");
-            if has_own || step.contains_key("body") {
-                step.retain(|key, _| !["solve", "input", "output", "reads"].contains(&key));
-            } else {
-                all_have_bodies &= step.contains_key("gate");
-            }
-        });
-        if all_have_bodies {
+        if names(root, STEPS).into_iter().all(has_body) {
             paths.extend(OF_WORK);
         }
+        visit(root, "workflow.step", &mut |step| {
+            if step["name"].as_str().is_some_and(has_body) {
+                step.retain(|key, _| !["solve", "input", "output", "reads"].contains(&key));
+                // A step after another one names its body, and the first relies on the equal name.
+                if step.contains_key("after") {
+                    step.insert("body".to_owned(), step["name"].clone());
+                }
+            }
+        });
     }
     if !root.contains_key("session") && !has(root, "workload.workflow") && !has(root, "spawn") {
         paths.push("body.continues_session");
