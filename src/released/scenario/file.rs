@@ -161,9 +161,9 @@ released_table! {
 }
 
 impl SweepMapFile {
-    /// Returns `None` if the metric or a level is invalid, or version 0.1.0 does not know the metric.
+    /// Returns `None` if the metric or a level is invalid. Panics if version 0.1.0 does not know the metric.
     pub fn resolved(&self) -> Option<SweepMap> {
-        SweepMap::try_from_current(&self.to_current().resolve()?).ok()
+        Released::from_current(&self.to_current().resolve())
     }
 }
 

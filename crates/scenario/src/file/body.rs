@@ -8,9 +8,9 @@ use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What an agent does inside a step: model calls, tool calls, loops and subagents. A step runs the body that has its
-/// name, or else the body that has the name of its kind of work. A workflow with at most one step runs the first body,
-/// unless a kind of work has that name.
+/// What an agent does inside a step: model calls, tool calls, loops and subagents. A step runs the body that its
+/// key `body` names, or else the one with the name of the step or of its kind of work. A workflow with at most one step
+/// runs the first body, unless a kind of work has that name.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Body")]
