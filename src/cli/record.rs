@@ -11,13 +11,11 @@ mod tally;
 mod trace_file;
 
 use std::ffi::OsString;
-use std::io::ErrorKind;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use ceiling_numbers::{counted, counted_as};
-use ceiling_tables::internal::reason;
 use clap::Args;
 
 use self::application::{Application, Interrupts};
@@ -78,7 +76,7 @@ impl RecordOptions {
 
 pub(super) fn record(options: &RecordOptions) -> Outcome {
     let (listener, address) =
-        listen(options.port.unwrap_or(if options.command.is_empty() { OTLP_PORT } else { 0 }))?;
+        super::http::listen(options.port.unwrap_or(if options.command.is_empty() { OTLP_PORT } else { 0 }))?;
     let mut interrupts = Interrupts::listen()?;
     let file = TraceFile::open(&options.out, options.force)?;
     let receiver = Receiver::start(listener, file, options.privacy());
@@ -98,20 +96,6 @@ pub(super) fn record(options: &RecordOptions) -> Outcome {
         Ok(()) => Err(Failure::of_command(code)),
         Err(failure) => Err(failure.with_code(code)),
     }
-}
-
-fn listen(port: u16) -> Result<(TcpListener, SocketAddr), Failure> {
-    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port));
-    let listening = listener.and_then(|listener| listener.local_addr().map(|address| (listener, address)));
-    listening.map_err(|error| {
-        let help = match error.kind() {
-            ErrorKind::AddrInUse => {
-                "stop the collector that uses the port, or choose another with `--port PORT`"
-            }
-            _ => "choose another port with `--port PORT`",
-        };
-        Failure::input_output(format!("cannot listen on 127.0.0.1:{port}: {}", reason(&error))).help(help)
-    })
 }
 
 fn announce(options: &RecordOptions, address: SocketAddr) {

@@ -4,7 +4,6 @@
 //! browser cannot read the page.
 
 use std::io::{BufRead, Write};
-use std::net::TcpListener;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -19,7 +18,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::arguments::Changes;
-use super::exit::{Failure, Outcome};
+use super::exit::Outcome;
 use super::http;
 use super::http::{Head, ReadError, Response};
 use super::input::{overrides, read};
@@ -57,9 +56,8 @@ type LatestUpdate = Arc<Mutex<(u64, Value)>>;
 /// Serves the page until the process is stopped.
 pub(super) fn watch(options: &WatchOptions) -> Outcome {
     let first = read(&options.scenario)?;
-    let listener = TcpListener::bind(("127.0.0.1", options.port))
-        .map_err(|error| Failure::input_output(format!("127.0.0.1:{}: {error}", options.port)))?;
-    let port = listener.local_addr().map_or(options.port, |address| address.port());
+    let (listener, address) = http::listen(options.port)?;
+    let port = address.port();
     let address = format!("http://127.0.0.1:{port}/");
     eprint(format_args!("{address} shows {}; press Ctrl-C to stop", options.scenario.display()));
     if options.open && open::that_detached(&address).is_err() {

@@ -4,9 +4,11 @@
 //! library `tiny_http` has no timeouts, and allocates the declared length of a body that it discards.
 
 mod connections;
+mod listener;
 mod request;
 mod response;
 
 pub(super) use self::connections::serve;
+pub(super) use self::listener::listen;
 pub(super) use self::request::{BODY_BYTES_MAX, Head, ReadError, Rejection};
 pub(super) use self::response::Response;

@@ -122,7 +122,7 @@ fn a_recording_that_cannot_start_changes_no_file() {
       = help: check the name and PATH; pass each argument as its own word after `--`
     exit code: 74
     error: cannot listen on 127.0.0.1:[PORT]: address already in use
-      = help: stop the collector that uses the port, or choose another with `--port PORT`
+      = help: stop the program that uses the port, or choose another with `--port PORT`
     exit code: 126
     error: cannot start `./scenario.toml`: permission denied
       = help: check that the file is executable, or name its interpreter, as in `-- python app.py`
