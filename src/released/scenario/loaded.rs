@@ -6,7 +6,7 @@ use ceiling_scenario as current;
 use ceiling_scenario::document::{Mistake, Mistakes, Sources};
 use ceiling_scenario::{Axis, ScenarioFiles, SweptValue};
 
-use super::{Scenario, ScenarioFile, Statement, SweepFile};
+use super::{Scenario, ScenarioFile, Statement, SweepFile, SweepMap};
 use crate::released::{Released, TooNew};
 
 released_struct! {
@@ -22,7 +22,14 @@ impl Loaded {
         files: &mut dyn ScenarioFiles,
     ) -> Result<Loaded, Mistakes> {
         let loaded = current::Loaded::from_sources(sources.clone(), default_name, files)?;
-        Loaded::try_from_current(&loaded).map_err(|error| error.in_sources(sources))
+        Loaded::whole(&loaded).map_err(|error| error.in_sources(sources))
+    }
+
+    /// Converts `loaded`, and checks the metric of its sweep map, which the file holds only as text.
+    fn whole(loaded: &current::Loaded) -> Result<Loaded, TooNew> {
+        let map = loaded.file.sweep.as_ref().and_then(|sweep| sweep.map.as_ref()?.resolve());
+        Option::<SweepMap>::try_from_current(&map)?;
+        Loaded::try_from_current(loaded)
     }
 }
 
@@ -62,7 +69,7 @@ impl LoadedSweep {
 
     pub(crate) fn try_first(&self) -> Result<&Loaded, TooNew> {
         if self.first.get().is_none() {
-            let first = Loaded::try_from_current(self.current.base())?;
+            let first = Loaded::whole(self.current.base())?;
             self.first.get_or_init(|| first);
         }
         Ok(self.first())

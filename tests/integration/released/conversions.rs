@@ -34,6 +34,11 @@ fn a_newer_key_or_metric_is_an_error_that_names_it() {
             "expect = [{ metric = 'p95 task latency', topology = 'hub', below = '9 s' }]",
             "`task_latency_s_p95`",
         ),
+        (
+            "sweep.axis = [{ key = 'seed', values = [1, 2] }, { key = 'drain', values = ['1 s', '2 s'] }]\n\
+             sweep.map = { metric = 'task_latency_s_p95' }",
+            "`task_latency_s_p95`",
+        ),
     ];
     for (keys, expected) in cases {
         let error = load(keys).expect_err(keys);
