@@ -112,13 +112,16 @@ fn body_of(file: &ScenarioFile, kind: usize, step: Option<usize>) -> Option<u16>
 /// Reports the settings that a body replaces.
 fn check_settings(context: &mut Context<'_>, bodies: &Bodies, steps: &[Option<usize>]) {
     let has_body = |position: usize| bodies.of_steps.iter().all(|of_steps| of_steps[position].is_some());
-    let mut replaced: Vec<String> = Vec::new();
-    let mut add = |path: &str, keys: &[&str]| replaced.extend(keys.iter().map(|key| format!("{path}.{key}")));
-    for (_, step) in steps.iter().enumerate().filter(|(position, _)| has_body(*position)) {
-        step.inspect(|index| add(&format!("{STEP}[{index}]"), &["solve", "input", "output", "reads"]));
+    let mut replaced: Vec<(String, Option<u16>)> = Vec::new();
+    let mut add = |path: &str, keys: &[&str], body: Option<u16>| {
+        replaced.extend(keys.iter().map(|key| (format!("{path}.{key}"), body)));
+    };
+    for (position, step) in steps.iter().enumerate().filter(|(position, _)| has_body(*position)) {
+        let body = bodies.of_steps[0][position];
+        step.inspect(|index| add(&format!("{STEP}[{index}]"), &["solve", "input", "output", "reads"], body));
     }
-    for (kind, _) in bodies.of_steps.iter().enumerate().filter(|(_, all)| all.iter().all(Option::is_some)) {
-        add(&format!("workload.kind[{kind}]"), &["solve", "input", "output"]);
+    for (kind, all) in bodies.of_steps.iter().enumerate().filter(|(_, all)| all.iter().all(Option::is_some)) {
+        add(&format!("workload.kind[{kind}]"), &["solve", "input", "output"], all.first().copied().flatten());
     }
     if (0..steps.len()).all(has_body) {
         let keys = [
@@ -129,15 +132,19 @@ fn check_settings(context: &mut Context<'_>, bodies: &Bodies, steps: &[Option<us
             "correlation.round",
             "correlation.workflow",
         ];
-        add("workload", &keys);
+        add("workload", &keys, bodies.of_steps[0].first().copied().flatten());
     }
     replaced.sort_unstable();
     replaced.dedup();
-    for path in replaced {
+    for (path, body) in replaced {
         if context.findings.is_written(&path) {
             let (cause, help) = match bodies.replay() {
-                Some(_) => ("the recorded requests determine", "remove the key"),
-                None => ("a body determines", "remove the key, and set the value in the body's actions"),
+                Some(_) => ("the recorded requests determine".to_owned(), "remove the key"),
+                None => {
+                    let name = &bodies.list[usize::from(body.unwrap_or(0))].name;
+                    let help = "remove the key, and set the value in the body's actions";
+                    (format!("the body `{name}` determines"), help)
+                }
             };
             let message =
                 format!("`{}` has no effect: {cause} the work", path.rsplit('.').next().unwrap_or(&path));
@@ -183,7 +190,14 @@ fn check_use(context: &mut Context<'_>, bodies: &Bodies, models: &Models) -> Opt
         }
     }
     for (index, body) in (0..).zip(&bodies.list).filter(|(index, _)| !used.contains(index)) {
-        let help = "name it in a step's `body`, give it the name of a kind of work, start it with `spawn`, or remove it";
+        let steps = context.file.workload.workflow.iter().flat_map(|workflow| &workflow.step);
+        let other = steps.filter(|step| step.name == body.name).find_map(|step| step.body.as_ref());
+        let help = match other {
+            Some(other) => format!("the step of this name sets `body = \"{other}\"`; remove that key, or this body"),
+            None => "name it in a step's `body`, give it the name of a step or a kind of work, start it with `spawn`, \
+                     or remove it"
+                .to_owned(),
+        };
         context.reject(format!("body[{index}].name"), format!("nothing runs the body `{}`", body.name), help);
     }
     is_bounded.then_some(())
