@@ -58,7 +58,8 @@ pub struct AdmissionConfig {
 impl Behavior {
     /// Whether nothing is configured.
     pub fn is_empty(&self) -> bool {
-        self.models.is_none() && self.bodies.is_none() && self.sessions.is_none() && self.admission.is_none()
+        let Behavior { models, bodies, sessions, admission } = self;
+        models.is_none() && bodies.is_none() && sessions.is_none() && admission.is_none()
     }
 
     /// The mean number of requests in a session.
