@@ -35,7 +35,7 @@ fn a_newer_key_or_metric_is_an_error_that_names_it() {
             "`task_latency_s_p95`",
         ),
         (
-            "sweep.axis = [{ key = 'agent.send', values = ['1 us', '2 us'] }, { key = 'drain', values = ['1 s', '2 s'] }]\n\
+            "sweep.axis = [{ key = 'agent.send', values = ['1 us', '2 us', '3 us'] }]\n\
              sweep.map = { metric = 'task_latency_s_p95' }",
             "`task_latency_s_p95`",
         ),
