@@ -49,6 +49,12 @@ class Plan:
         return str(self.report["answer"])
 
     @property
+    def answers(self) -> list[dict[str, Any]]:
+        """The one answer of the plan, in the form of `Results.answers`."""
+        answers: list[dict[str, Any]] = self.report["answers"]
+        return answers
+
+    @property
     def unit(self) -> str:
         """The unit of all loads: "users", "agents" or "requests/s"."""
         return str(self.report["unit"])

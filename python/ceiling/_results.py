@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import json
 from functools import cached_property
 from html import escape
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from ceiling._table import Table
 
@@ -36,6 +37,12 @@ class Results:
     def answer(self) -> str:
         """The answer, with one sentence per topology."""
         return self._results.answer().rstrip("\n")
+
+    @cached_property
+    def answers(self) -> list[dict[str, Any]]:
+        """The verdict, ceiling, bottleneck, checks and caveats of each topology, as in the command's JSON."""
+        answers: list[dict[str, Any]] = json.loads(self._results.answers())
+        return answers
 
     @cached_property
     def tables(self) -> dict[str, Table]:

@@ -113,6 +113,20 @@ impl Results {
         }
     }
 
+    /// The `answers` of the command's JSON. A sweep has those of each combination, in order.
+    fn answers(&self) -> String {
+        let answers = match &self.found {
+            Found::Runs { cells, searched, .. } => {
+                let mut answers = Vec::new();
+                self.runs(cells, searched).visit(|_, study| answers.extend(study.answers()));
+                answers
+            }
+            Found::Ceilings(rows) => self.ceilings(rows).answers(),
+            Found::Explanation { cells, .. } => self.cells(cells).answers(),
+        };
+        serde_json::json!(answers).to_string()
+    }
+
     /// The text that the corresponding command prints.
     fn text(&self) -> String {
         match &self.found {

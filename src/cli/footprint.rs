@@ -39,6 +39,8 @@ const BYTES_PER_MEMORY_SLOT: f64 = 11.0;
 const ADDRESS_RATIO: f64 = 1.3;
 /// Address space that is reserved for the task of an idle client.
 const BYTES_PER_IDLE_CLIENT: f64 = 300.0;
+/// Address space that the event queue reserves for the event of a task when it rebuilds its buckets.
+const BYTES_PER_REBUILT_EVENT: f64 = 170.0;
 
 /// The peak memory of one run, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,8 +74,10 @@ impl Footprint {
         let slots = agents.max(active + waiting);
         let spare_slots = (slots as u64).next_power_of_two() as f64 - slots;
         let idle_clients = (agents - active - waiting).max(0.0);
-        let address_space =
-            resident * ADDRESS_RATIO + idle_clients * BYTES_PER_IDLE_CLIENT + spare_slots * per_spare_slot;
+        let address_space = resident * ADDRESS_RATIO
+            + idle_clients * BYTES_PER_IDLE_CLIENT
+            + spare_slots * per_spare_slot
+            + active.min(agents) * BYTES_PER_REBUILT_EVENT;
         Footprint { resident: resident as u64, address_space: address_space as u64 }
     }
 }

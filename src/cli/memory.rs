@@ -6,9 +6,10 @@ use ceiling_scenario::Loaded;
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::internal::SweepSize;
 use ceiling_study::experiment::{Cell, SweepPlan, TIMELINE_COMBINATIONS_MAX};
+use ceiling_study::internal::{address_space_bytes_max, physical_memory_bytes};
 use indicatif::HumanBytes;
 
-use super::clock::{address_space_bytes_max, default_job_count, physical_memory_bytes};
+use super::clock::default_job_count;
 use super::exit::{Failure, Outcome};
 use super::footprint::Footprint;
 use super::input::Input;

@@ -66,7 +66,7 @@ fn report_missing_files(folder: &Path, scan: &FolderScan) -> Outcome {
     if let Some(first) = scan.missing_summaries.first() {
         let (message, incomplete) = match scan.missing_summaries.len() {
             1 => (format!("{} is missing", first.display()), first.parent().unwrap_or(folder)),
-            count => (format!("{count} directories lack summary.csv, such as {}", first.display()), folder),
+            count => (format!("{count} directories lack a table, such as {}", first.display()), folder),
         };
         if scan.folders.is_empty() {
             return Err(Failure::input_output(message).help(hint(incomplete)));

@@ -68,7 +68,9 @@ const LONG_DRAIN_MIN: SimDuration = SimDuration::from_ms(1_000_000);
 const ROUNDING: f64 = 1e-9;
 
 /// Ratio metrics that may be above 1 or below 0.
-const UNBOUNDED_RATIOS: [MetricKey; 9] = [
+const UNBOUNDED_RATIOS: [MetricKey; 10] = [
+    // A server can get more calls than it was measured with.
+    MetricKey::MeasuredLoad,
     // A job can be repeated more than once.
     MetricKey::DoneAgain,
     MetricKey::LoadImbalance,

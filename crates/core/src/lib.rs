@@ -12,6 +12,7 @@ pub mod stations;
 pub mod internal {
     pub use crate::kernel::pool::Pool;
     pub use crate::metrics::model_use::{ByToken, Deadlock, ExhaustedQuota, ModelUse};
+    pub use crate::metrics::queue_use::{Exhausted, Period, PeriodUse, QueueReport, QueueUse};
     pub use crate::quantities::respelled::respelled;
     pub use crate::quantities::share::proportion;
     pub use crate::random::stream::{Stream, timer_entity};

@@ -32,8 +32,10 @@ pub mod internal {
     pub use crate::swarm::runtime::calls::hosted::HostedTotals;
     pub use crate::swarm::runtime::calls::ledger::{CallTotals, ModelTotals, ServerTotals};
     pub use crate::swarm::runtime::calls::quotas::QuotaUse;
+    pub use crate::swarm::runtime::meter::layout::Metered;
+    pub use crate::swarm::runtime::meter::time_axis::{Cumulative, TimeAxis};
+    pub use crate::swarm::runtime::meter::{Meter, MeteredQueue};
     pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;
     pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
-    pub use crate::workload::phases::PhaseOverload;
     pub use crate::workload::recorded::{NameUse, RECORDED_COLUMNS, RecordedRequests, RowKind};
 }

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_model::swarm::Assignment;
-use ceiling_scenario::internal::{ActionFile, RouterFile};
+use ceiling_scenario::internal::RouterFile;
 use ceiling_study::session::StudyError;
 
 use crate::changes::{Change, Trial};
@@ -53,32 +53,15 @@ fn with(settings: Vec<String>) -> Variant {
 }
 
 fn subagent_caps(survey: &Survey<'_>) -> Ladder {
-    let mut spawns = Vec::new();
-    for (index, body) in survey.runner.study.base().file.body.iter().enumerate() {
-        find_spawns(&format!("body[{index}].do"), &body.actions, &mut spawns);
-    }
+    let spawns = survey.runner.study.base().file.spawns();
     let step = |cap: u32| {
-        let above = spawns.iter().filter(|(_, written)| *written > cap);
+        let above =
+            spawns.iter().filter(|(_, spawn)| spawn.max_running.is_none_or(|written| written.get() > cap));
         let settings: Vec<String> = above.map(|(path, _)| format!("{path}.max_running={cap}")).collect();
         let what = format!("cap the subagents of a step at {cap}, which skips the work of the others");
         (!settings.is_empty()).then(|| (what, with(settings)))
     };
     SUBAGENT_CAPS.into_iter().filter_map(step).collect()
-}
-
-/// Adds the path and the cap of each action that starts subagents.
-fn find_spawns(path: &str, actions: &[ActionFile], spawns: &mut Vec<(String, u32)>) {
-    for (index, action) in actions.iter().enumerate() {
-        let path = format!("{path}[{index}]");
-        let ActionFile { repeated, one_of, parallel, sequence, .. } = action;
-        for (key, inner) in [("loop", repeated), ("one_of", one_of), ("parallel", parallel), ("do", sequence)]
-        {
-            find_spawns(&format!("{path}.{key}"), inner.as_deref().unwrap_or_default(), spawns);
-        }
-        if action.spawn.is_some() {
-            spawns.push((path, action.max_running.map_or(u32::MAX, std::num::NonZeroU32::get)));
-        }
-    }
 }
 
 /// A replay has the recorded cache hits at any lifetime.

@@ -1,7 +1,7 @@
 //! Finds the smallest limits with which the system reaches the target.
 
 use ceiling_core::metrics::ResourceKind;
-use ceiling_study::internal::{Doubt, Standing};
+use ceiling_study::internal::{Answer, Doubt, Judgement, Support};
 use ceiling_study::session::StudyError;
 use ceiling_wording::phrases;
 use serde::Serialize;
@@ -12,7 +12,6 @@ use crate::performance::Performance;
 use crate::runner::{Pace, Point, Variant};
 use crate::setting::Setting;
 use crate::survey::Survey;
-use crate::verdict;
 use crate::verdict::Verdict;
 
 /// The most replicates of a run that confirms a change.
@@ -46,10 +45,19 @@ pub(crate) struct Change {
 }
 
 /// Whether the known limits fail at the target, or may.
-pub(crate) fn are_needed(survey: &Survey<'_>) -> bool {
+pub(crate) fn are_needed(survey: &Survey<'_>, answer: &Answer) -> bool {
     let is_below_ceiling = survey.ceiling().is_some_and(|ceiling| survey.target <= ceiling.lower);
     let can_help = !survey.has_no_limit() && survey.runner.unreachable_limit().is_none();
-    can_help && !is_below_ceiling && verdict::decided(survey).0 != Verdict::Yes
+    let holds =
+        answer.judgement.as_ref().is_some_and(Judgement::holds_in_simulation) && survey.peak().is_none();
+    let is_undecidable = answer
+        .judgement
+        .as_ref()
+        .is_some_and(|one| matches!(one.doubt, Some(Doubt::OverBudget(_))) && one.violations.is_empty());
+    can_help
+        && !is_undecidable
+        && (answer.verdict == Support::Unsupported
+            || (answer.verdict == Support::Unknown && !is_below_ceiling && !holds))
 }
 
 /// Runs variants a little above the target, so that a change also holds within the margin of error.
@@ -85,7 +93,13 @@ impl<'a> Trial<'a> {
             return Ok(Some(false));
         }
         let Some(point) = self.run_at(variant, self.load)? else { return Ok(None) };
-        Ok(Some(self.holds(&point) && self.is_before_peak(variant)?))
+        Ok(Some(self.holds(&point) && self.is_before_peak(variant)? && self.is_confirmed(variant)?))
+    }
+
+    /// Whether a plan of the variant would find no limit exceeded at the target, also within the margin of error.
+    fn is_confirmed(&self, variant: &Variant) -> Result<bool, StudyError> {
+        let point = self.survey.runner.run_as_written(variant, self.survey.target, self.pace())?;
+        Ok(point.is_none_or(|point| point.judgement.exceeded().is_none()))
     }
 
     /// Whether throughput still rises at the load of which a limit on utilization allows this one.
@@ -100,21 +114,14 @@ impl<'a> Trial<'a> {
         Ok(points.is_none_or(|(lower, upper)| upper.throughput_hz >= lower.throughput_hz))
     }
 
+    /// Whether the limits hold on average at the load of a trial. Its distance from the target is the margin of error.
     fn holds(&self, point: &Point) -> bool {
         let judgement = &point.judgement;
-        let is_decided = matches!(judgement.doubt, None | Some(Doubt::MeanOnly | Doubt::NoSmallestSwarm));
-        // The allowance of a quota can hide an overload, and phases can hide the utilization at the peak.
-        let most =
-            self.survey.runner.utilization_max().unwrap_or(
-                if self.survey.runner.is_closed() || point.sheds_load() { f64::MAX } else { 0.98 },
-            );
+        let is_decided =
+            judgement.doubt.is_none_or(|doubt| doubt.is_of_scenario() || doubt == Doubt::NoSmallestSwarm);
         is_decided
             && judgement.violations.is_empty()
-            && [Standing::Broken, Standing::Borderline]
-                .into_iter()
-                .all(|standing| judgement.first(standing).is_none())
-            && point.is_steady()
-            && point.peak_utilization() <= most
+            && judgement.checks.iter().all(|check| check.limit.holds(check.value.mean))
     }
 
     /// Describes a variant, with its performance at the target itself if it reaches that.
@@ -125,7 +132,14 @@ impl<'a> Trial<'a> {
         reaches_target: Verdict,
     ) -> Result<Change, StudyError> {
         let target = self.survey.target;
-        let point = if reaches_target == Verdict::Yes { self.run_at(&variant, target)? } else { None };
+        let mut point = None;
+        if reaches_target == Verdict::Yes {
+            let written = self.survey.runner.run_as_written(&variant, target, self.pace())?;
+            point = if written.is_some() { written } else { self.run_at(&variant, target)? };
+        }
+        // The trials may have used a stand-in.
+        let fails = point.as_ref().is_some_and(|point| point.judgement.support() == Support::Unsupported);
+        let (reaches_target, point) = if fails { (Verdict::No, None) } else { (reaches_target, point) };
         let topologies = &self.survey.runner.scenario().topologies;
         Ok(Change {
             what,
@@ -239,7 +253,7 @@ impl<'a> Raises<'a> {
         for round in 0.. {
             let Some(point) = trial.run_at(&self.variant(), trial.load)? else { break };
             let holds = trial.holds(&point);
-            if holds && trial.is_before_peak(&self.variant())? {
+            if holds && trial.is_before_peak(&self.variant())? && trial.is_confirmed(&self.variant())? {
                 return Ok((Verdict::Yes, None));
             }
             let cache = trial.survey.found.peak().filter(|_| holds).map(|peak| &peak.cache);

@@ -3,7 +3,6 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::RunResult;
 use ceiling_study::internal::SamplingError;
 use ceiling_wording::phrases;
 use serde::Serialize;
@@ -88,12 +87,9 @@ fn odds(ratio: f64) -> f64 {
 
 /// The relative error of a resource's demand per request, due to the simulation and to the recording.
 fn error_ratio(resource: &ResourceLoad, point: &Point) -> f64 {
-    let pair = |run: &RunResult| {
-        let metrics = &run.summary.figures;
-        let own = metrics.resources().iter().find(|own| own.sort() == resource.sort())?;
-        Some((own.busy_ratio, metrics.value(MetricKey::Throughput)?))
-    };
-    let demand = Estimate::of_ratio(&point.runs.iter().filter_map(pair).collect::<Vec<_>>());
+    let loads = point.queue(resource).map_or(&[][..], |queue| queue.values());
+    let throughputs = point.runs.iter().filter_map(|run| run.summary.figures.value(MetricKey::Throughput));
+    let demand = Estimate::of_ratio(&loads.iter().copied().zip(throughputs).collect::<Vec<_>>());
     let of_runs = demand.and_then(|demand| Some(demand.half_width? / demand.mean)).unwrap_or(0.0);
     let of_recording = SamplingError::of(&point.model).map_or(0.0, |error| error.of_utilization(resource));
     let of_server = point.extrapolation().map_or(0.0, |error| error.of_utilization(resource));

@@ -1,6 +1,6 @@
 //! Answers whether a system holds at a target load, what breaks first, what to change, and what it will cost.
 //!
-//! A search finds the ceiling, which decides the verdict. Runs at a few loads give the headroom, the latency and the
+//! The runs at the target give the verdict, as in `ceiling run`, and a search the ceiling. Runs at a few loads give the headroom, the latency and the
 //! cost, and further runs confirm each change. This crate is internal to the workspace and may change in any release.
 
 mod alternatives;
@@ -23,6 +23,7 @@ mod waterfall;
 use ceiling_import::summary::ImportSummary;
 use ceiling_study::experiment::Execution;
 use ceiling_study::session::{RequestError, Study};
+use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::phrases::limit_label;
 use serde::{Deserialize, Serialize};
 
@@ -83,15 +84,17 @@ pub struct CapacityPlan {
     unknowns: Vec<Unknown>,
     /// The performance at each simulated load.
     curve: Vec<Performance>,
+    /// The answer in the form that `run` and `find` have too.
+    answers: [AnswerRecord; 1],
     /// The highest utilization that the limits allow.
     #[serde(skip)]
     utilization_max: Option<f64>,
     /// The limits on latency, each with its level in seconds.
     #[serde(skip)]
     latency_limits: Vec<(String, f64)>,
-    /// Whether the runs have several phases, whose latencies are measured together.
+    /// Whether the runs have several periods.
     #[serde(skip)]
-    has_pooled_phases: bool,
+    has_periods: bool,
     #[serde(skip)]
     diagram: Vec<Node>,
     #[serde(skip)]
@@ -114,11 +117,11 @@ impl CapacityPlan {
         let runner = Runner::new(study, request, execution)?;
         let survey = Survey::of(&runner, request, on_stage)?;
         let limits = headroom::rows(&survey);
-        let (verdict, answer) = verdict::of(&survey);
+        let answer = survey.answer();
         let (mut changes, mut sharing) = (Vec::new(), None);
         if !request.is_quick {
             sharing = Sharing::of(&survey, on_stage)?;
-            if changes::are_needed(&survey) {
+            if changes::are_needed(&survey, &answer) {
                 on_stage("confirming changes");
                 changes.extend(changes::raised_limits(&survey, &limits)?);
                 changes.extend(alternatives::tried(&survey, sharing.as_ref())?);
@@ -126,8 +129,8 @@ impl CapacityPlan {
         }
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
         Ok(CapacityPlan {
-            verdict,
-            answer,
+            verdict: answer.verdict.into(),
+            answer: ceiling_wording::phrases::in_own_noun(runner.scenario(), verdict::text(&survey, &answer)),
             scenario: runner.scenario().name.clone(),
             topology: runner.scenario().topologies[runner.topology].name.clone(),
             unit: runner.axis.unit,
@@ -139,12 +142,18 @@ impl CapacityPlan {
             peak: survey.peak(),
             bottleneck: survey.bottleneck().map(ceiling_wording::phrases::resource),
             cost_per_request: at_target.cost_per_request,
-            thresholds: thresholds::at_target(&survey),
-            unknowns: unknowns::of(&survey, &at_target),
+            thresholds: thresholds::at_target(&survey, &answer),
+            unknowns: unknowns::of(&survey, &answer, &at_target),
             curve: survey.points.iter().map(|point| survey.performance(point.load)).collect(),
+            answers: [AnswerRecord::of(&runner.scenario().topologies[runner.topology].name, &answer)],
             utilization_max: runner.utilization_max(),
             latency_limits: thresholds::on_latency(runner.scenario()),
-            has_pooled_phases: survey.reference().model.peak_load().is_some(),
+            has_periods: !survey.at(survey.target).unwrap_or(survey.reference()).runs[0]
+                .summary
+                .figures
+                .queues()
+                .latencies
+                .is_empty(),
             diagram: diagram::nodes(&survey, &limits),
             waterfalls: waterfall::typical_and_slow(&survey),
             request: request.clone(),
@@ -180,6 +189,11 @@ impl CapacityPlan {
     /// Whether the system holds at the target.
     pub fn verdict(&self) -> Verdict {
         self.verdict
+    }
+
+    /// The answer in the form that `run` and `find` have too.
+    pub fn record(&self) -> &AnswerRecord {
+        &self.answers[0]
     }
 
     /// The verdict and its reason, as sentences.

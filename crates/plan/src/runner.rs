@@ -2,16 +2,17 @@
 
 use std::num::NonZeroU32;
 
+use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{CeilingFile, Limit, Model};
+use ceiling_scenario::{CeilingFile, Horizon, Limit, Model};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{
     Cell, Criterion, Ending, Execution, FoundCeiling, Plan, RunResult, execute, find_ceiling, pooled_estimate,
 };
 use ceiling_study::internal::{
-    Extrapolation, Judgement, LongQuotas, Sample, SamplingError, judge, mean_resources,
+    Doubt, Extrapolation, Judgement, LongQuotas, QueueLoad, Sample, SamplingError, judge, queue_loads,
 };
 use ceiling_study::session::{RequestError, Searched, Study, StudyError};
 
@@ -25,6 +26,8 @@ const REQUEST_COUNT: f64 = 2_000.0;
 const WINDOW_S_MIN: f64 = 300.0;
 /// A load is not simulated if two runs would take more events.
 const EVENT_COUNT_MAX: f64 = 40e6;
+/// The scenario runs as written if all its replicates take at most this many events, or a tenth of them in a quick plan.
+const WRITTEN_EVENT_COUNT_MAX: f64 = 30e6;
 /// The search for the ceiling has this many events, unless the scenario sets them.
 const SEARCH_EVENT_COUNT: u64 = 100_000_000;
 /// The precision of that search for a replay, whose sampling error is larger anyway, and for a quick plan.
@@ -44,6 +47,8 @@ pub(crate) struct Runner<'a> {
     pub(crate) replicate_count: u32,
     /// Whether the scenario lists other agent counts than today's.
     pub(crate) has_several_counts: bool,
+    /// The timing of the runs as the scenario has it.
+    horizon: Horizon,
     is_quick: bool,
     execution: &'a Execution<'a>,
 }
@@ -76,7 +81,10 @@ pub(crate) struct Point {
     pub(crate) cell: Cell,
     pub(crate) runs: Vec<RunResult>,
     pub(crate) judgement: Judgement,
-    /// The utilizations and the throughput in the peak phase.
+    /// Whether the runs have exceeded the plan's own budget, which shows nothing about the scenario.
+    pub(crate) is_cut_off: bool,
+    pub(crate) queues: Vec<QueueLoad>,
+    /// The utilization of each queue in its worst period, and the throughput in the peak phase.
     pub(crate) resources: Vec<ResourceLoad>,
     pub(crate) throughput_hz: f64,
 }
@@ -112,13 +120,14 @@ impl<'a> Runner<'a> {
         let replicate_count =
             if request.is_quick { QUICK_REPLICATE_COUNT } else { scenario.replicate_count.max(2) };
         let (study, topology) = (study.with_sources(sources)?, selected.cells[0].topology);
-        let has_several_counts = scenario.agent_counts.len() > 1;
+        let (has_several_counts, horizon) = (scenario.agent_counts.len() > 1, scenario.horizon);
         Ok(Runner {
             study,
             axis,
             topology,
             replicate_count,
             has_several_counts,
+            horizon,
             is_quick: request.is_quick,
             execution,
         })
@@ -175,21 +184,57 @@ impl<'a> Runner<'a> {
         pace: Option<Pace>,
         replicate_count: u32,
     ) -> Result<Option<Point>, StudyError> {
-        let Some((mut model, agent_count)) = self.model(variant, load) else { return Ok(None) };
+        let Some((model, agent_count)) = self.model(variant, load) else { return Ok(None) };
+        let mut model = model.as_searched(&model.ceiling).into_owned();
         let event_count = pace.map(|pace| self.resize(&mut model, variant, load, pace));
         let affordable_count = event_count.map_or(f64::MAX, |count| EVENT_COUNT_MAX / count);
         if affordable_count < 2.0 {
             return Ok(None);
         }
         model.replicate_count = replicate_count.min(affordable_count as u32);
+        self.execute(model, variant, load, agent_count, event_count).map(Some)
+    }
+
+    /// Runs the scenario at a load as `ceiling run` does. Returns `None` if that would take too long.
+    pub(crate) fn run_as_written(
+        &self,
+        variant: &Variant,
+        load: f64,
+        pace: Pace,
+    ) -> Result<Option<Point>, StudyError> {
+        let Some((mut model, agent_count)) = self.model(variant, load) else { return Ok(None) };
+        model.horizon = self.horizon;
+        let offered_hz = load * pace.hz_per_load / peak_to_mean(&model);
+        let hz = if self.is_closed() { offered_hz.min(pace.capacity_hz) } else { offered_hz };
+        let event_count =
+            (hz * model.closes_at(agent_count).as_s() + f64::from(agent_count)) * pace.events_per_request;
+        let event_count_max = WRITTEN_EVENT_COUNT_MAX * if self.is_quick { 0.1 } else { 1.0 };
+        let is_affordable = event_count * f64::from(model.replicate_count) <= event_count_max;
+        is_affordable.then(|| self.execute(model, variant, load, agent_count, Some(event_count))).transpose()
+    }
+
+    fn execute(
+        &self,
+        mut model: Model,
+        variant: &Variant,
+        load: f64,
+        agent_count: u32,
+        event_count: Option<f64>,
+    ) -> Result<Point, StudyError> {
         // An overloaded run may retry calls without end.
         let event_count_max =
-            event_count.map_or(EVENT_COUNT_MAX, |count| 20.0 * count + 2e6).min(EVENT_COUNT_MAX);
-        model.budget.events = model.budget.events.min(event_count_max as u64);
+            event_count.map_or(EVENT_COUNT_MAX, |count| 20.0 * count + 2e6).min(EVENT_COUNT_MAX) as u64;
+        let has_own_budget = event_count_max < model.budget.events;
+        model.budget.events = model.budget.events.min(event_count_max);
         let cell = Cell { topology: variant.topology.unwrap_or(self.topology), agent_count };
         let cells = execute(&Plan { scenario: &model, cells: vec![cell] }, self.execution)
             .map_err(StudyError::Search)?;
-        Ok(Some(Point::of(load, model, cell, cells.into_iter().flat_map(|cell| cell.runs).collect())))
+        let point = Point::of(load, model, cell, cells.into_iter().flat_map(|cell| cell.runs).collect());
+        let is_over_budget = point.judgement.doubt == Some(Doubt::OverBudget(Exhausted::Events));
+        Ok(Point {
+            is_cut_off: has_own_budget && is_over_budget && point.judgement.violations.is_empty(),
+            ..point
+        })
     }
 
     /// The expected events of one run of the unchanged scenario.
@@ -207,7 +252,7 @@ impl<'a> Runner<'a> {
         })
     }
 
-    /// The scenario that a search simulates at a load, and its number of agents.
+    /// The scenario at a load, and its number of agents.
     fn model(&self, variant: &Variant, load: f64) -> Option<(Model, u32)> {
         let settings: Vec<String> =
             variant.settings.iter().cloned().chain(self.axis.assignment(load)).collect();
@@ -219,9 +264,7 @@ impl<'a> Runner<'a> {
         } else {
             NonZeroU32::new(load as u32)?.get()
         };
-        scenario
-            .can_hold(agent_count)
-            .then(|| (scenario.as_searched(&scenario.ceiling).into_owned(), agent_count))
+        scenario.can_hold(agent_count).then(|| (scenario.clone(), agent_count))
     }
 
     /// Fits the length of a run to the load, and returns the expected number of its events.
@@ -278,13 +321,14 @@ impl Point {
         let Cell { topology, agent_count } = cell;
         let judgement =
             judge(Sample { scenario: &model, topology, agent_count, runs: &runs, solo_throughput_hz: None });
-        let (mut resources, factor) = (mean_resources(&runs), peak_to_mean(&model));
-        resources.retain(|resource| resource.is_limit() && resource.busy_ratio > 0.0);
-        resources
-            .iter_mut()
-            .for_each(|resource| resource.busy_ratio *= factor * model.peak_ratio_of(&resource.name));
+        let (queues, factor) = (queue_loads(&runs), peak_to_mean(&model));
+        let resources = queues
+            .iter()
+            .map(|queue| queue.resource.clone())
+            .filter(|one| one.is_limit() && one.busy_ratio > 0.0)
+            .collect();
         let throughput_hz = pooled_estimate(&runs, MetricKey::Throughput).map_or(0.0, |hz| factor * hz.mean);
-        Point { load, model, cell, runs, judgement, resources, throughput_hz }
+        Point { load, model, cell, runs, judgement, is_cut_off: false, queues, resources, throughput_hz }
     }
 
     pub(crate) fn mean(&self, metric: MetricKey) -> Option<f64> {
@@ -293,16 +337,21 @@ impl Point {
         Some(Estimate::of(&values?)?.mean)
     }
 
-    /// The estimate of a metric, with the errors of a recording and of a fitted server.
+    /// The estimate of a metric in its worst period, with the errors of a recording and of a fitted server.
     pub(crate) fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
-        Some(self.widened(metric, pooled_estimate(&self.runs, metric)?))
+        let Cell { topology, agent_count } = self.cell;
+        let sample = Sample {
+            scenario: &self.model,
+            topology,
+            agent_count,
+            runs: &self.runs,
+            solo_throughput_hz: None,
+        };
+        Some(sample.worst_estimate(metric)?.0)
     }
 
-    pub(crate) fn widened(&self, metric: MetricKey, estimate: Estimate) -> Estimate {
-        let error =
-            SamplingError::of(&self.model).map(|one| one.of_metric(metric, estimate.mean, self.busiest()));
-        let of_server = self.extrapolation().map(|one| one.of_metric(metric, estimate.mean));
-        SamplingError::widened(estimate, libm::hypot(error.unwrap_or(0.0), of_server.unwrap_or(0.0)))
+    pub(crate) fn queue(&self, resource: &ResourceLoad) -> Option<&QueueLoad> {
+        self.queues.iter().find(|queue| queue.resource.sort() == resource.sort())
     }
 
     /// The error of a fitted server at this load.

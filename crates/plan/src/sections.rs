@@ -164,9 +164,9 @@ impl CapacityPlan {
         };
         let saturated = (is_saturated && self.unit != Unit::Rate && !self.at_target.is_overloaded)
             .then_some("At the target, the saturated bottleneck holds the rates and the cost per day down.");
-        let pooled = self
-            .has_pooled_phases
-            .then_some("Latencies and failures are those of all phases together. The peak alone is worse.");
+        let pooled = self.has_periods.then_some(
+            "Latencies are those of the worst phase or fault. Failures are those of the whole run.",
+        );
         let sentences = [remark, saturated, pooled].into_iter().flatten().map(str::to_owned).collect();
         Section::new("Today and the target", header, rows.into_iter().flatten().collect(), sentences)
     }

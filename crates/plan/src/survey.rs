@@ -3,12 +3,14 @@
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_import::summary::ImportSummary;
 use ceiling_study::experiment::FoundCeiling;
+use ceiling_study::internal::{Answer, Doubt};
 use ceiling_study::session::{RequestError, StudyError};
+use ceiling_wording::phrases;
 
 use crate::PlanRequest;
 use crate::headroom::Demand;
 use crate::performance::{Interval, Performance};
-use crate::runner::{Pace, Point, Runner, Variant, peak_to_mean};
+use crate::runner::{Pace, Point, Runner, Variant};
 
 /// Up to this utilization, requests hardly wait.
 const LIGHT_RATIO: f64 = 0.35;
@@ -21,6 +23,8 @@ pub(crate) const FAILURE_RATIO_MAX: f64 = 0.01;
 const CURVE_RATIOS: [f64; 9] = [0.1, 0.3, 0.55, 0.75, 0.87, 0.95, 1.1, 1.4, 2.0];
 /// From this multiple of the capacity upward, a load gets only two runs.
 const HOPELESS_RATIO: f64 = 1.3;
+/// Such a load still runs as written if one run takes at most this many events.
+const HOPELESS_EVENT_COUNT_MAX: f64 = 200_000.0;
 const CURVE_REPLICATE_COUNT: u32 = 3;
 /// The curve omits a load at which one run takes more events.
 const CURVE_EVENT_COUNT_MAX: f64 = 2e6;
@@ -87,12 +91,9 @@ impl<'a> Survey<'a> {
         };
         survey.measure_demands();
         survey.add_curve(request.is_quick)?;
-        for load in [today, target] {
-            // Far beyond the capacity, calls may be retried very often, and two runs suffice to show the overload.
-            let is_hopeless = !runner.is_closed()
-                && survey.sustained(load) * survey.pace.hz_per_load
-                    > HOPELESS_RATIO * survey.pace.capacity_hz;
-            survey.add(load, if is_hopeless { 2 } else { runner.replicate_count })?;
+        survey.add_as_written(target)?;
+        if today != target {
+            survey.add_as_written(today)?;
         }
         survey.measure_demands();
         Ok(survey)
@@ -113,14 +114,99 @@ impl<'a> Survey<'a> {
         Ok(())
     }
 
+    /// Simulates the scenario as written at a load, or else a shorter one.
+    fn add_as_written(&mut self, load: f64) -> Result<(), StudyError> {
+        let runner = self.runner;
+        // Far beyond the capacity, calls may be retried very often, and two runs suffice to show the overload.
+        let is_hopeless = !runner.is_closed()
+            && self.sustained(load) * self.pace.hz_per_load > HOPELESS_RATIO * self.pace.capacity_hz;
+        let is_cheap = !is_hopeless
+            || runner.event_count(load, self.pace) <= HOPELESS_EVENT_COUNT_MAX
+                && runner.scenario().behavior.models.is_none();
+        match is_cheap
+            .then(|| runner.run_as_written(&Variant::default(), load, self.pace))
+            .transpose()?
+            .flatten()
+        {
+            Some(point) => self.insert(point),
+            None => self.add(load, if is_hopeless { 2 } else { runner.replicate_count })?,
+        }
+        Ok(())
+    }
+
+    fn insert(&mut self, point: Point) {
+        self.points.retain(|known| known.load != point.load);
+        self.points.insert(self.points.partition_point(|known| known.load < point.load), point);
+    }
+
+    /// The answer at the target.
+    pub(crate) fn answer(&self) -> Answer {
+        let mut judgement =
+            self.at(self.target).filter(|point| !point.is_cut_off).map(|point| point.judgement.clone());
+        if let Some(judgement) = &mut judgement {
+            judgement.doubt = judgement.doubt.or(self.doubt_of_report());
+        }
+        let axis = &self.runner.axis;
+        self.found.answer_at(self.target / axis.of_searched(1.0), judgement).scaled(axis.of_searched(1.0))
+    }
+
+    /// The doubt that only the report of an import has. The imports of version 0.2.0 do not write it into the scenario.
+    fn doubt_of_report(&self) -> Option<Doubt> {
+        let (scenario, report) = (self.runner.scenario(), self.report?);
+        let is_fitted = scenario.recording.is_none();
+        match () {
+            () if is_fitted
+                && self.has_no_limit()
+                && (!self.is_recorded() || self.runner.utilization_max().is_some()) =>
+            {
+                Some(Doubt::NoLimitKnown)
+            }
+            () if self.unexplained_failures().is_some() => Some(Doubt::SignsOfLimit),
+            () => {
+                (is_fitted && report.warning.is_some() && !self.is_recorded()).then_some(Doubt::SignsOfLimit)
+            }
+        }
+    }
+
+    /// The fraction of a load test's requests that failed without a cause in the scenario, if it matters.
+    pub(crate) fn unexplained_failures(&self) -> Option<f64> {
+        let ratio = self
+            .report
+            .and_then(|report| report.unexplained_failure_ratio.or(report.load_test_failure_ratio));
+        ratio.filter(|ratio| *ratio >= FAILURE_RATIO_MAX)
+    }
+
+    /// The recorded load, if the scenario was imported.
+    pub(crate) fn recorded_load(&self) -> Option<f64> {
+        self.runner.scenario().origin.load.or(self.report.map(|_| self.today))
+    }
+
+    /// Whether the target is at most the recorded load.
+    pub(crate) fn is_recorded(&self) -> bool {
+        self.recorded_load().is_some_and(|load| self.target <= 1.001 * load)
+    }
+
+    /// Names the fullest queue of a resource, with its worst period.
+    pub(crate) fn label(&self, resource: &ResourceLoad) -> String {
+        let points =
+            [self.target, self.today].into_iter().filter_map(|load| self.at(load)).chain([self.reference()]);
+        let queue = points
+            .filter_map(|point| point.queue(resource))
+            .find(|queue| queue.period.is_some() || queue.members.is_some());
+        queue.map_or_else(|| phrases::resource(resource), phrases::bottleneck)
+    }
+
+    pub(crate) fn bottleneck_label(&self) -> Option<String> {
+        self.bottleneck().map(|resource| self.label(resource))
+    }
+
     /// Simulates a load, unless it has enough runs.
     fn add(&mut self, load: f64, replicate_count: u32) -> Result<(), StudyError> {
         if self.at(load).is_some_and(|point| point.runs.len() >= replicate_count as usize) {
             return Ok(());
         }
         if let Some(point) = self.runner.run(&Variant::default(), load, Some(self.pace), replicate_count)? {
-            self.points.retain(|known| known.load != load);
-            self.points.insert(self.points.partition_point(|known| known.load < load), point);
+            self.insert(point);
         }
         Ok(())
     }
@@ -186,9 +272,10 @@ impl<'a> Survey<'a> {
 
     /// The load that the bottleneck must sustain. If the runs have phases, a queue can drain after the peak.
     pub(crate) fn sustained(&self, load: f64) -> f64 {
-        let model = &self.reference().model;
-        load / (peak_to_mean(model)
-            * self.bottleneck().map_or(1.0, |resource| model.peak_ratio_of(&resource.name)))
+        let queue = self.bottleneck().and_then(|resource| self.reference().queue(resource));
+        let ratio =
+            queue.map(|queue| queue.lasting_ratio() / queue.resource.busy_ratio).filter(|ratio| *ratio > 0.0);
+        load * ratio.unwrap_or(1.0).min(1.0)
     }
 
     /// Whether the scenario comes from a real system, and has none of that system's limits.

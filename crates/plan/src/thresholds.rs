@@ -1,16 +1,15 @@
-//! Checks each limit of the ceiling at the target.
+//! Lists the outcome of each check at the target.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::rough_percent;
 use ceiling_scenario::{Limit, Model};
 use ceiling_study::experiment::Criterion;
-use ceiling_study::internal::Violation;
+use ceiling_study::internal::{Answer, Doubt, LimitCheck, Support, Violation};
 use ceiling_wording::metrics::{unit_written_in, value};
 use ceiling_wording::phrases;
 use ceiling_wording::phrases::limit_label;
 use serde::Serialize;
 
-use crate::performance::Interval;
 use crate::survey::Survey;
 use crate::verdict::Verdict;
 
@@ -25,32 +24,10 @@ pub struct Threshold {
     pub observed: String,
 }
 
-const NOT_SIMULATED: &str = "too large to simulate";
+/// From this utilization upward, a run may show less than the load needs.
+const SATURATED_RATIO: f64 = 0.97;
 
-pub(crate) fn at_target(survey: &Survey<'_>) -> Vec<Threshold> {
-    let question = &survey.runner.scenario().ceiling;
-    let mut limits: Vec<&Limit> = question.limits.iter().collect();
-    // A search may add a limit on failures.
-    if let Some(Criterion::Limit(first)) = &survey.found.broke_first
-        && limits.iter().all(|limit| limit.text != first.text)
-    {
-        limits.push(first);
-    }
-    let of_limit = |limit: &Limit| {
-        let (holds, observed) = observe(survey, limit);
-        let is_first = survey.found.broke_first.as_ref().is_some_and(|first| first.text() == limit.text);
-        let by_search =
-            survey.ceiling().filter(|_| is_first).map(|ceiling| Verdict::of_load(survey.target, ceiling));
-        let is_contradicted = holds == Verdict::No && by_search == Some(Verdict::Yes);
-        let holds = if is_contradicted { Verdict::Unknown } else { by_search.unwrap_or(holds) };
-        Threshold { limit: limit_label(&limit.text), holds, observed }
-    };
-    let of_limits = limits.iter().copied().map(of_limit);
-    // Closed-loop clients wait for their responses, so their queues cannot grow.
-    let is_asked =
-        question.is_stability_asked && (!survey.runner.is_closed() || survey.is_overloaded(survey.target));
-    of_limits.chain(is_asked.then(|| stability(survey))).chain(failures(survey, &limits)).collect()
-}
+const NOT_SIMULATED: &str = "too large to simulate";
 
 /// The text and the level of each limit on the percentiles of latency that a plan shows.
 pub(crate) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
@@ -60,57 +37,91 @@ pub(crate) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
     scenario.ceiling.limits.iter().filter(is_shown).map(|limit| (limit.text.clone(), limit.level)).collect()
 }
 
-fn observe(survey: &Survey<'_>, limit: &Limit) -> (Verdict, String) {
-    let standing = |interval: Interval| match (limit.holds(interval.lower), limit.holds(interval.upper)) {
-        (true, true) => Verdict::Yes,
-        (false, false) => Verdict::No,
-        _ => Verdict::Unknown,
+pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Vec<Threshold> {
+    let question = &survey.runner.scenario().ceiling;
+    let of_limits = question.limits.iter().map(|limit| {
+        let (holds, observed) = observe(survey, answer, limit);
+        Threshold { limit: limit_label(&limit.text), holds, observed }
+    });
+    // Closed-loop clients wait for their responses, so their queues cannot grow.
+    let is_asked =
+        question.is_stability_asked && (!survey.runner.is_closed() || survey.is_overloaded(survey.target));
+    of_limits.chain(is_asked.then(|| stability(survey, answer))).chain(failures(answer)).collect()
+}
+
+fn observe(survey: &Survey<'_>, answer: &Answer, limit: &Limit) -> (Verdict, String) {
+    let check = answer.judgement.as_ref().and_then(|judgement| judgement.check_of(limit));
+    // Where the search has decided, it has decided about the limit that breaks first.
+    let is_searched = answer.judgement.as_ref().is_none_or(|judgement| judgement.support() != answer.verdict)
+        && survey.found.broke_first.as_ref().is_some_and(|first| first.text() == limit.text);
+    let holds = match check {
+        _ if is_searched => answer.verdict.into(),
+        Some(check) => check.standing.into(),
+        None if answer.verdict == Support::Supported => Verdict::Yes,
+        None => Verdict::Unknown,
     };
     if limit.figure() == Some(MetricKey::BusiestResource) {
-        let all = survey.demands.iter().map(|demand| (survey.utilization(demand, survey.target), demand));
-        let Some((ratio, demand)) = all.max_by(|one, other| one.0.total_cmp(&other.0)) else {
-            let is_unknown = survey.has_no_limit();
-            return if is_unknown {
-                (Verdict::Unknown, "no limit is known".to_owned())
-            } else {
-                (Verdict::Yes, "0 %".to_owned())
-            };
-        };
-        let error_ratio = demand.saturation.map_or(0.0, |load| load.upper / load.value - 1.0);
-        let observed = format!("{} of {}", rough_percent(ratio), phrases::resource(&demand.resource));
-        return (standing(Interval::around(ratio, ratio * error_ratio)), observed);
+        return peak_utilization(survey, check.filter(|_| !is_searched)).map_or_else(
+            || {
+                if survey.has_no_limit() {
+                    (Verdict::Unknown, "no limit is known".to_owned())
+                } else {
+                    (holds, "0 %".to_owned())
+                }
+            },
+            |observed| (holds, observed),
+        );
     }
     if survey.is_overloaded(survey.target) && limit.limited.is_of_latency() {
         return (Verdict::No, "grows without bound".to_owned());
     }
-    let Some(point) = survey.at(survey.target) else { return (Verdict::Unknown, NOT_SIMULATED.to_owned()) };
-    let Some(metric) = limit.figure() else { return (Verdict::Unknown, "not measured".to_owned()) };
-    let checked = point.judgement.check_of(limit).map(|check| point.widened(metric, check.value));
-    let Some(estimate) = checked.or_else(|| point.estimate(metric)) else {
-        return (Verdict::Unknown, "not measured".to_owned());
-    };
     let rate_unit = unit_written_in(&limit.text).unwrap_or_default();
-    (standing(Interval::of(estimate)), value(metric, estimate.mean, rate_unit))
+    let observed = check.zip(limit.figure()).map(|(check, metric)| {
+        value(metric, check.value.mean, rate_unit) + &phrases::period(check.period.as_ref())
+    });
+    (
+        holds,
+        observed.unwrap_or_else(|| {
+            if answer.judgement.is_some() { "not measured" } else { NOT_SIMULATED }.to_owned()
+        }),
+    )
 }
 
-fn stability(survey: &Survey<'_>) -> Threshold {
-    let by_capacity =
-        survey.capacity().map(|capacity| Verdict::of_load(survey.sustained(survey.target), capacity));
-    let (holds, observed) = match (survey.is_overloaded(survey.target), by_capacity) {
-        (_, Some(Verdict::Unknown)) => (Verdict::Unknown, "the target is about the capacity"),
-        (true, _) => (Verdict::No, "queues grow without bound"),
-        (false, None) if survey.has_no_limit() => (Verdict::Unknown, "no limit is known"),
-        (false, _) => (Verdict::Yes, "queues do not grow"),
+/// The measured utilization, unless a queue is saturated. It is then what the load would need.
+fn peak_utilization(survey: &Survey<'_>, check: Option<&LimitCheck>) -> Option<String> {
+    let measured = check
+        .filter(|check| check.value.mean < SATURATED_RATIO)
+        .and_then(|check| Some((check.value.mean, phrases::bottleneck(check.queue.as_ref()?))));
+    let needed = survey
+        .demands
+        .iter()
+        .map(|demand| (survey.utilization(demand, survey.target), survey.label(&demand.resource)));
+    let (ratio, queue) = measured.or_else(|| needed.max_by(|one, other| one.0.total_cmp(&other.0)))?;
+    Some(format!("{} of {queue}", rough_percent(ratio)))
+}
+
+fn stability(survey: &Survey<'_>, answer: &Answer) -> Threshold {
+    let judgement = answer.judgement.as_ref();
+    let is_growing =
+        |one: &Violation| matches!(one, Violation::NoSteadyState | Violation::LastingOverload(_));
+    let (holds, observed) = match judgement.map(|one| (one.violations.iter().any(is_growing), one.doubt)) {
+        Some((true, _)) => (Verdict::No, "queues grow without bound"),
+        None if survey.is_overloaded(survey.target) => (Verdict::No, "queues grow without bound"),
+        _ if survey.has_no_limit() => (Verdict::Unknown, "no limit is known"),
+        Some((_, Some(Doubt::NearSaturation))) => (Verdict::Unknown, "the target is about the capacity"),
+        Some((
+            _,
+            Some(Doubt::NoSteadyState | Doubt::OverBudget(_) | Doubt::TooShort | Doubt::Unmeasured),
+        )) => (Verdict::Unknown, "not measured"),
+        _ => (Verdict::Yes, "queues do not grow"),
     };
     Threshold { limit: Criterion::Stability.text().to_owned(), holds, observed: observed.to_owned() }
 }
 
-/// The work that fails at the target in a way that none of `limits` covers.
-fn failures(survey: &Survey<'_>, limits: &[&Limit]) -> Option<Threshold> {
-    let is_covered = |metric| limits.iter().any(|limit| limit.figure() == Some(metric));
-    let all = survey.steady(survey.target)?.judgement.violations.iter();
-    let others: Vec<Violation> =
-        all.filter(|one| !one.is_overload() && !one.metric().is_some_and(is_covered)).cloned().collect();
+/// The work that fails at the target in a way that no limit covers.
+fn failures(answer: &Answer) -> Option<Threshold> {
+    let all = answer.judgement.as_ref()?.violations.iter();
+    let others: Vec<Violation> = all.filter(|one| !one.is_overload()).cloned().collect();
     let observed = phrases::violations(&others);
     (!others.is_empty()).then(|| Threshold {
         limit: "work succeeds".to_owned(),

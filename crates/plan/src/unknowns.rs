@@ -3,16 +3,17 @@
 use ceiling_import::summary::{Compared, ImportSummary};
 use ceiling_numbers::counted;
 use ceiling_scenario::internal::CaveatFile;
-use ceiling_wording::hosting::Doubt;
+use ceiling_study::internal::{Answer, Doubt, Support};
+use ceiling_wording::hosting;
 use ceiling_wording::phrases::integer;
-use ceiling_wording::replay::{applies, exceeds_recorded_calls, unpriced_cache};
+use ceiling_wording::replay::unpriced_cache;
 use serde::Serialize;
 
 use crate::headroom::defaults;
 use crate::load::times;
 use crate::performance::Performance;
 use crate::survey::Survey;
-use crate::verdict::{Verdict, is_recorded, recorded_load, sentence_case, untested};
+use crate::verdict::{failures_of_test, sentence_case};
 
 const SET_LIMITS: &str = "look up the provider's limits, and pass them with `--set provider.concurrency=N`, \
     `provider.requests_per_minute` or `provider.tokens_per_minute`";
@@ -48,15 +49,16 @@ impl Unknown {
     }
 }
 
-pub(crate) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
+pub(crate) fn of(survey: &Survey<'_>, answer: &Answer, at_target: &Performance) -> Vec<Unknown> {
     let (scenario, report) = (survey.runner.scenario(), survey.report);
     let caveats = |is_wanted: fn(&CaveatFile) -> bool| {
-        let all = scenario.recording.iter().flat_map(|recording| &recording.caveats);
-        let relevant = all.filter(move |caveat| is_wanted(caveat) && applies(caveat, survey.bottleneck()));
+        let all = scenario.origin.caveats.iter();
+        let relevant = all.filter(move |caveat| is_wanted(caveat) && caveat.applies(survey.bottleneck()));
         relevant.map(|caveat| Unknown::of_warning(&caveat.text))
     };
-    let of_job_log =
-        report.and_then(|report| report.warning.as_deref()).filter(|_| scenario.recording.is_none());
+    let of_job_log = report
+        .and_then(|report| report.warning.as_deref())
+        .filter(|_| scenario.recording.is_none() && scenario.origin.caveats.is_empty());
     let cache = scenario.recording.as_ref().map(|recording| unpriced_cache(scenario, &recording.replay));
     let of_input = report.into_iter().flat_map(|report| &report.input_warnings);
     // Failed requests have their own warning.
@@ -70,14 +72,23 @@ pub(crate) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
                 &format!("look up your prices, and {prices}"),
             )
         });
-    let untested = untested(survey).map(|(what, measure)| Unknown::new(&what, measure));
-    untested
+    let failures = survey.unexplained_failures().filter(|_| scenario.origin.caveats.is_empty());
+    let failures = failures.map(|ratio| {
+        Unknown::new(&failures_of_test(ratio), "repeat the load test at a load at which the requests succeed")
+    });
+    let has_batches = answer.judgement.as_ref().is_some_and(|one| one.doubt == Some(Doubt::Batches));
+    let batches = has_batches.then(|| {
+        let what = "the work arrives in batches, and the mean utilization does not show how long they take";
+        Unknown::new(what, "set a limit on the latency, such as `--limit \"p99 latency < 1 h\"`")
+    });
+    failures
         .into_iter()
+        .chain(batches)
         .chain(first_count(survey))
         .chain(of_servers(survey))
         .chain(caveats(|caveat| caveat.overestimates))
         .chain(missing_limit(survey))
-        .chain(too_close(survey))
+        .chain(too_close(survey, answer))
         .chain(caveats(|caveat| !caveat.overestimates))
         .chain(of_job_log.map(Unknown::of_warning))
         .chain(report.and_then(missed_backtest))
@@ -92,9 +103,10 @@ pub(crate) fn of(survey: &Survey<'_>, at_target: &Performance) -> Vec<Unknown> {
 /// What the self-hosted models leave unknown.
 fn of_servers(survey: &Survey<'_>) -> Vec<Unknown> {
     let scenario = survey.runner.scenario();
-    let of_peak = survey.found.peak().map(|_| Doubt::of_peak());
-    let at_target = survey.steady(survey.target).and_then(|point| Doubt::of_extrapolation(&point.runs));
-    let all = Doubt::of_parameters(scenario).chain(of_peak).chain(at_target);
+    let of_peak = survey.found.peak().map(|_| hosting::Doubt::of_peak());
+    let at_target =
+        survey.steady(survey.target).and_then(|point| hosting::Doubt::of_extrapolation(&point.runs));
+    let all = hosting::Doubt::of_parameters(scenario).chain(of_peak).chain(at_target);
     all.map(|doubt| Unknown::new(&doubt.what, doubt.measure)).collect()
 }
 
@@ -104,14 +116,14 @@ fn missing_limit(survey: &Survey<'_>) -> Option<Unknown> {
     if survey.has_no_limit() && peak == 0 {
         return Some(Unknown::new("the recording shows no limit", "record the system at a higher load"));
     }
-    let is_missing = survey.found.is_unknown()
-        || exceeds_recorded_calls(scenario, survey.target * survey.pace.hz_per_load);
+    let is_missing =
+        survey.found.is_unknown() || scenario.exceeds_recorded_calls(survey.target * survey.pace.hz_per_load);
     let what =
         format!("no limit of the models is known; the recording has up to {} at once", counted(peak, "call"));
     is_missing.then(|| Unknown::new(&what, SET_LIMITS))
 }
 
-fn too_close(survey: &Survey<'_>) -> Option<Unknown> {
+fn too_close(survey: &Survey<'_>, answer: &Answer) -> Option<Unknown> {
     let measure = match &survey.runner.scenario().recording {
         _ if survey.bottleneck().is_some_and(|resource| resource.hosting_server().is_some()) => {
             "run a load test at the target".to_owned()
@@ -122,9 +134,13 @@ fn too_close(survey: &Survey<'_>) -> Option<Unknown> {
                 integer(4.0 * recording.replay.requests.len() as f64)
             )
         }
-        None => "narrow the margin with `--set ceiling.precision=0.3%`".to_owned(),
+        None => "narrow the margin with a longer `duration` or more `replicates`".to_owned(),
     };
-    (Verdict::of_load(survey.target, survey.ceiling()?) == Verdict::Unknown).then(|| {
+    let is_close = answer
+        .judgement
+        .as_ref()
+        .map_or(survey.ceiling().is_some(), |one| one.exceeded().is_some() || survey.peak().is_some());
+    (answer.verdict == Support::Unknown && is_close).then(|| {
         Unknown::new("the target is so close to the ceiling that it may be on either side", &measure)
     })
 }
@@ -146,7 +162,7 @@ fn assumed_values(survey: &Survey<'_>) -> Option<Unknown> {
 }
 
 fn unreached_limits(survey: &Survey<'_>) -> Option<Unknown> {
-    let recorded = recorded_load(survey).filter(|_| !is_recorded(survey))?;
+    let recorded = survey.recorded_load().filter(|_| !survey.is_recorded())?;
     let what = format!(
         "the target is {} the recorded load, and a limit that the recording did not reach is not visible",
         times(survey.target / recorded)

@@ -44,7 +44,7 @@ use self::knowledge::KnowledgeFile;
 use self::model::{ModelFile, QuotaFile};
 use self::provider::ProviderFile;
 use self::record::RecordFile;
-use self::recording::RecordingFile;
+use self::recording::{OriginFile, RecordingFile};
 use self::resource::ResourceFile;
 use self::route::RouteFile;
 use self::session::{AdmissionFile, SessionFile};
@@ -124,6 +124,9 @@ pub struct ScenarioFile {
     /// Recorded requests that are replayed in place of bodies. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recording: Option<RecordingFile>,
+    /// The warnings of the import of a job log or a load test, which every answer repeats. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<OriginFile>,
     /// Sessions of several requests. Default: each request is its own session.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub session: Option<SessionFile>,

@@ -26,6 +26,7 @@ mod horizon;
 mod limit;
 mod load;
 mod model;
+mod origin;
 mod parameters;
 mod presets;
 mod recording;

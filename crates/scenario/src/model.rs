@@ -1,12 +1,11 @@
 //! The validated scenario.
 
-use std::borrow::Cow;
-
-use ceiling_model::internal::{Behavior, Configuration, Feature, Features, Hosting, Models, Quota};
+use ceiling_model::internal::{Behavior, Configuration, Feature, Features, Hosting, ModelConfig, Models};
 use ceiling_model::swarm::{AgentClass, Budget, Costs, FaultLaw, KnowledgeLaw, Role};
 use ceiling_model::workload::WorkloadPlan;
 
 use super::document::{Mistakes, Sources};
+use super::origin::Origin;
 use super::recording::Recording;
 use super::{CeilingQuestion, Horizon, Loaded, NoFiles, Topology};
 
@@ -57,6 +56,9 @@ pub struct Model {
     /// The recorded requests that the scenario replays.
     #[doc(hidden)]
     pub recording: Option<Recording>,
+    /// What is known about the system from which the scenario was imported.
+    #[doc(hidden)]
+    pub origin: Origin,
     /// The faults to inject.
     #[doc(hidden)]
     pub faults: Vec<FaultLaw>,
@@ -114,39 +116,25 @@ impl Model {
         self.behavior.models.iter().flat_map(Models::hosted).map(|(server, hosting)| (&*server.name, hosting))
     }
 
+    /// The names of the models to which a limit of `[provider]` does not apply, because they have their own.
+    #[doc(hidden)]
+    pub fn models_with_own_limits(&self) -> impl Iterator<Item = &str> {
+        self.step_model.iter().zip(&self.behavior.models).flat_map(|(provider, models)| {
+            let lacks_limit = |model: &&ModelConfig| {
+                let has_own_server = model.server != 0 && models.hosting(model).is_none();
+                (has_own_server && provider.servers[0].concurrency.is_some())
+                    || provider.list[0].quotas.iter().any(|quota| !model.quotas.contains(quota))
+            };
+            models.list.iter().filter(lacks_limit).map(|model| model.name.as_str())
+        })
+    }
+
     /// Returns a copy of the model with `change` applied.
     #[doc(hidden)]
     pub fn changed(&self, change: impl FnOnce(&mut Model)) -> Model {
         let mut model = self.clone();
         change(&mut model);
         model
-    }
-
-    /// Returns the model that a search for `question` simulates. If all limits are on utilization, it has a steady peak
-    /// load.
-    #[doc(hidden)]
-    pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Model> {
-        match self.with_steady_load(question) {
-            Cow::Borrowed(_) => Cow::Borrowed(self),
-            Cow::Owned(mut model) => {
-                if model.peak_load().is_none() {
-                    let quotas = model.behavior.models.iter_mut().flat_map(|models| &mut models.quotas);
-                    quotas.for_each(|quota| quota.enlarge(1.0 / self.peak_ratio_of(&quota.name)));
-                }
-                Cow::Owned(model)
-            }
-        }
-    }
-
-    /// The highest load that the resource with this name must sustain, as a fraction of the peak load. It is below 1 for
-    /// a long quota, whose period averages the peak with the phases around it.
-    #[doc(hidden)]
-    pub fn peak_ratio_of(&self, resource: &str) -> f64 {
-        let mut quotas = self.behavior.models.iter().flat_map(|models| &models.quotas);
-        let period = quotas.find(|quota| quota.name == resource).and_then(Quota::long_period);
-        let sustained =
-            period.and_then(|period| self.workload.phases.load_max(period)).filter(|load| *load > 0.0);
-        sustained.zip(self.peak_load()).map_or(1.0, |(sustained, peak)| (sustained / peak).min(1.0))
     }
 
     /// Returns the model that a search with its own limits simulates, or `None` unless that search ignores a backlog.

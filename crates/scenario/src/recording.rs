@@ -8,7 +8,6 @@ use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 
-use crate::file::recording::CaveatFile;
 use crate::{Model, Topology};
 
 /// A run has this multiple of the agents that are busy on average if nothing waits.
@@ -27,8 +26,6 @@ pub struct Recording {
     pub replay: Arc<Replay>,
     /// The most model calls that were in progress at once.
     pub peak_call_count: u32,
-    /// The warnings and assumptions of the import.
-    pub caveats: Vec<CaveatFile>,
     /// Whether this is the model of a single run, which has been given spare agents.
     pub has_spare_agents: bool,
     pub(crate) assumed_agent_count: Option<u32>,
@@ -68,6 +65,25 @@ impl Model {
             && self.behavior.admission.is_none()
             && self.workload.held.laws.is_empty()
             && !recording.replay.has(is_limit)
+    }
+
+    /// Whether `rate_hz` requests per second need more calls at once of the models without a limit than were recorded.
+    #[doc(hidden)]
+    pub fn exceeds_recorded_calls(&self, rate_hz: f64) -> bool {
+        let Some(recording) = &self.recording else { return false };
+        let unlimited_s = recording.replay.mean_total(|op| match op {
+            ReplayOp::Call { route, time, .. } if !self.is_route_limited(*route) => time.as_s(),
+            _ => 0.0,
+        });
+        rate_hz * unlimited_s > recording.peak_call_count.into()
+    }
+
+    /// Whether the agent count is a number of users: each has one agent, and either was recorded or pauses between the
+    /// requests that a body serves.
+    #[doc(hidden)]
+    pub fn agents_are_users(&self) -> bool {
+        let pauses = matches!(&self.workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, think } if think.mean() > 0.0);
+        self.counts_users() || (pauses && self.behavior.bodies.is_some())
     }
 
     /// Whether the first model of a route has a limit on its concurrency, a quota, or replicas.

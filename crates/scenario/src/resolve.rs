@@ -103,6 +103,7 @@ pub(super) fn resolve(
         behavior: Behavior::default(),
         recording: None,
         faults,
+        origin: crate::origin::Origin::of(file),
         is_steady_load: false,
         ceiling,
         topologies,

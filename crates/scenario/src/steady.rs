@@ -1,7 +1,7 @@
-//! Derives the steady peak load, which a search simulates when all limits are on utilization.
+//! Derives the steady load, a cheaper stand-in with which a search finds its candidate if all limits are on utilization.
 //!
-//! Utilization averaged over day and night, or over the time before and after a permanent fault, could meet a limit
-//! even though the system is overloaded for hours.
+//! The stand-in sustains the peak phase and the lasting faults throughout a run. It is only used where that gives each
+//! queue the load of its worst period.
 
 use std::borrow::Cow;
 
@@ -14,6 +14,12 @@ use super::{CeilingQuestion, Model};
 /// Outages are brief if their total duration is at most this fraction of a run.
 const BRIEF_RATIO_MAX: f64 = 0.1;
 
+/// A peak phase that lasts this many workflows loads each queue within about 5 % of its steady load.
+const PEAK_WORKFLOW_COUNT_MIN: f64 = 10.0;
+
+/// The duration of a body is only estimated, and may be longer by this factor.
+const BODY_MARGIN: f64 = 3.0;
+
 /// How the steady load treats a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Persistence {
@@ -21,16 +27,15 @@ pub enum Persistence {
     Brief,
     /// A fault that reduces capacity until the end of the run. It applies from the start instead.
     Lasting,
-    /// Any other fault. Utilization is averaged over the times with and without it.
+    /// Any other fault. It stays as it is.
     Averaged,
 }
 
 #[doc(hidden)]
 impl Model {
-    /// Returns the scenario that a search for `question` simulates. If all limits are on utilization, the peak arrival
-    /// rate and permanent faults apply throughout the run. Brief outages are removed, and so is a backlog if other work
-    /// arrives.
-    pub(crate) fn with_steady_load(&self, question: &CeilingQuestion) -> Cow<'_, Model> {
+    /// Returns the scenario that a search for `question` simulates. If all limits are on utilization, a long peak phase
+    /// and lasting faults apply throughout the run. Brief outages are removed, and so is a backlog if other work arrives.
+    pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Model> {
         let mut scenario = Cow::Borrowed(self);
         if self.ignores_backlog(question) {
             scenario.to_mut().workload.backlog = None;
@@ -38,7 +43,7 @@ impl Model {
         if !question.is_of_busy_shares() || self.lasts_until_done() {
             return scenario;
         }
-        if let Some(load) = self.peak_load()
+        if let Some(load) = self.peak_load().filter(|_| self.has_steady_peak())
             && let ArrivalPlan::Open { rate, .. } = &mut scenario.to_mut().workload.arrivals
         {
             let (OpenRate::Total(hz) | OpenRate::PerAgent(hz)) = rate;
@@ -53,10 +58,28 @@ impl Model {
         scenario
     }
 
-    /// Returns the highest load factor of the phases, or `None` without phases. A spike that is shorter than the
-    /// shortest step is averaged over that step's duration, because that average bounds the work in progress.
+    /// Returns the highest load factor of the phases, or `None` without phases.
     pub fn peak_load(&self) -> Option<f64> {
-        self.workload.phases.load_max(SimDuration::from_s(self.workload.step_s_min()))
+        self.workload.phases.peak().map(|(phase, _)| phase.load)
+    }
+
+    /// Whether every queue reaches a steady state in the peak phase, and no fault depends on the time of that phase.
+    fn has_steady_peak(&self) -> bool {
+        let quotas = self.behavior.models.iter().chain(&self.step_model).flat_map(|models| &models.quotas);
+        let quota_s = quotas.map(|quota| quota.capacity as f64 / quota.allowed_in(1.0)).fold(0.0, f64::max);
+        let is_timed = |fault: &FaultLaw| match &fault.schedule {
+            FaultSchedule::Once { at, lasts } => !at.is_zero() || lasts.is_some(),
+            FaultSchedule::Repeated { .. } => false,
+        };
+        let least_s = (PEAK_WORKFLOW_COUNT_MIN * self.workflow_s_max()).max(quota_s);
+        self.workload.phases.peak().is_some_and(|(phase, _)| phase.lasts.as_s() >= least_s)
+            && !self.faults.iter().any(is_timed)
+    }
+
+    /// An upper bound on the mean duration of a workflow without waits, in seconds.
+    pub fn workflow_s_max(&self) -> f64 {
+        let margin = if self.behavior.bodies.is_some() { BODY_MARGIN } else { 1.0 };
+        margin * self.workload.workflow_s_max()
     }
 
     /// Returns how the steady load treats `fault`.
@@ -73,7 +96,12 @@ impl Model {
         };
         match lasts {
             _ if matches!(fault.effect, FaultEffect::NewForm(_)) => Persistence::Brief,
-            Some(_) if is_outage && self.single_outages_s() <= BRIEF_RATIO_MAX * duration.as_s() => {
+            // The other agents get the work of those that are down.
+            Some(_)
+                if is_outage
+                    && !takes_capacity
+                    && self.single_outages_s() <= BRIEF_RATIO_MAX * duration.as_s() =>
+            {
                 Persistence::Brief
             }
             Some(lasts) if at.as_s() + lasts.mean() < duration.as_s() => Persistence::Averaged,

@@ -95,6 +95,11 @@ impl Fleet {
         self.shared.notices.pop_front()
     }
 
+    /// The usage of each replica up to its last change.
+    pub fn usages(&self) -> impl Iterator<Item = &Usage> {
+        self.replicas.iter().map(Replica::usage)
+    }
+
     /// Returns the usage of each replica up to `now`.
     ///
     /// # Panics

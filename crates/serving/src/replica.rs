@@ -165,6 +165,10 @@ impl Replica {
         self.cache.trim(0);
     }
 
+    pub(crate) fn usage(&self) -> &Usage {
+        &self.usage
+    }
+
     /// Returns the usage up to `now`.
     ///
     /// # Panics

@@ -20,3 +20,10 @@ pub struct Usage {
     /// The preemptions.
     pub preemption_count: u64,
 }
+
+impl Usage {
+    /// The use of the compute, of the slots and of the KV cache, each as an amount times seconds.
+    pub fn amounts_s(&self) -> [f64; 3] {
+        [self.prefill_s + self.context_s, self.running_call_s, self.claimed_token_s]
+    }
+}

@@ -47,10 +47,7 @@ impl Measurements<'_, '_> {
         let mut loads = Vec::new();
         for (server, totals) in calls.config.servers.iter().zip(&calls.servers) {
             let Some(hosting) = server.hosting else { continue };
-            let amounts = totals
-                .replicas
-                .iter()
-                .map(|one| [one.prefill_s + one.context_s, one.running_call_s, one.claimed_token_s]);
+            let amounts = totals.replicas.iter().map(Usage::amounts_s);
             let highest = amounts
                 .fold([0.0_f64; 3], |all, one| std::array::from_fn(|index| all[index].max(one[index])));
             let capacities = [

@@ -24,8 +24,10 @@ mod latency_record;
 mod learning_recorder;
 mod measurements;
 mod model_metrics;
+mod period_latencies;
 mod pilot;
 mod planes;
+mod queue_loads;
 mod record_updates;
 mod recorder;
 mod request;
@@ -34,6 +36,7 @@ mod simulation;
 mod start_record;
 mod summarize;
 mod trace;
+mod unshared;
 mod until_done;
 
 pub use difference::{Difference, first_difference};
@@ -46,5 +49,6 @@ pub use trace::{Trace, TraceRequest, trace};
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::pilot::pilot_with_end;
     pub use crate::until_done::is_stuck;
 }

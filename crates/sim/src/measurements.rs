@@ -1,17 +1,17 @@
 //! Computes the metrics of a finished run from its raw measurements.
 
+use ceiling_core::internal::QueueReport;
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{Figures, KindTraffic, MetricKey};
 use ceiling_core::stations::Window;
 use ceiling_model::coordination::CoordinationPlane;
-use ceiling_model::internal::BusyStation;
-use ceiling_model::internal::Growth;
-use ceiling_model::internal::{Models, RunTotals};
+use ceiling_model::internal::{BusyStation, Growth, Models, RunTotals};
 use ceiling_model::swarm::{FaultEffect, FaultLaw, Kind};
 
 use super::latency_record::LatencyRecord;
 use super::recorder::StandardRecorder;
 use super::request::RunRequest;
+use super::unshared::unshared_resources;
 
 /// The raw measurements of a finished run.
 pub(super) struct Measurements<'r, 'a> {
@@ -37,6 +37,17 @@ impl Measurements<'_, '_> {
         self.hosted_models(&mut metrics);
         self.bodies(&mut metrics);
         self.utilizations(&mut metrics);
+        let latencies = self
+            .remains
+            .recorder
+            .periods
+            .take()
+            .map(|periods| periods.metrics(self.request.scenario, self.window));
+        metrics.set_queues(QueueReport {
+            queues: self.queue_uses(metrics.resources()),
+            latencies: latencies.unwrap_or_default(),
+            unshared: unshared_resources(self.request.scenario, self.request.agent_count),
+        });
         self.tokens_and_cost(&mut metrics);
         self.messages(&mut metrics);
         self.knowledge(&mut metrics);

@@ -1,6 +1,7 @@
 //! Pilot runs, which record only latencies and are used to detect the end of the warm-up.
 
 use ceiling_core::metrics::LatencyBatches;
+use ceiling_model::internal::End;
 use ceiling_model::swarm::{Coordination, Learning, RunSettings};
 
 use super::planes::{PlanesVisitor, with_fastest_loop};
@@ -13,6 +14,14 @@ use super::request::{RunError, RunRequest};
 /// # Errors
 /// Returns an error if the workload cannot be read.
 pub fn run_pilot(request: &RunRequest<'_>) -> Result<LatencyBatches, RunError> {
+    Ok(pilot_with_end(request)?.0)
+}
+
+/// Like [`run_pilot`], and also returns whether the run has exceeded its budget.
+///
+/// # Errors
+/// Returns an error if the workload cannot be read.
+pub fn pilot_with_end(request: &RunRequest<'_>) -> Result<(LatencyBatches, bool), RunError> {
     request.with_spare_agents(|request| with_fastest_loop(request, Start { request }))
 }
 
@@ -21,7 +30,7 @@ struct Start<'r, 'a> {
 }
 
 impl PlanesVisitor for Start<'_, '_> {
-    type Outcome = Result<LatencyBatches, RunError>;
+    type Outcome = Result<(LatencyBatches, bool), RunError>;
 
     fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
         self,
@@ -32,7 +41,7 @@ impl PlanesVisitor for Start<'_, '_> {
         let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
         let recorder = StandardRecorder::for_pilot(settings.window);
         let mut run = self.request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
-        run.finish()?;
-        Ok(run.into_recorder().pilot.unwrap_or_default())
+        let is_over_budget = run.finish()? == End::OverBudget;
+        Ok((run.into_recorder().pilot.unwrap_or_default(), is_over_budget))
     }
 }

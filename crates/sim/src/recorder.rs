@@ -12,6 +12,7 @@ use super::backlog_record::BacklogRecord;
 use super::counters::{Calls, Fetches, GateVisits, Losses, Visits};
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
+use super::period_latencies::PeriodLatencies;
 use super::record_updates::{ContextAges, RecordUpdates};
 
 /// Collects the raw measurements from which the metrics of a run are computed.
@@ -21,6 +22,8 @@ pub(super) struct StandardRecorder {
     pub(super) whole: LatencyRecord,
     /// The latencies by kind of work, followed by the latencies by arrival phase.
     pub(super) groups: Vec<LatencyRecord>,
+    /// The latencies by period, if the run has several.
+    pub(super) periods: Option<PeriodLatencies>,
     pub(super) kind_count: usize,
     pub(super) phases: Phases,
     /// The total barrier wait at joins, over the completed workflows that arrived in the window.
@@ -72,6 +75,7 @@ impl StandardRecorder {
             window,
             whole: LatencyRecord::new(None),
             groups: Vec::new(),
+            periods: None,
             kind_count: 0,
             phases: Phases::default(),
             barrier_ns: 0,
@@ -128,6 +132,8 @@ impl StandardRecorder {
             self.groups_of(task, task.released_at)
                 .for_each(|group| group.record_latency(latency, task, deadline));
         }
+        let period = self.periods.as_mut().map(|periods| periods.at(task.released_at));
+        period.into_iter().for_each(|period| period.record_latency(latency, task, deadline));
         if let Some(rounds) = &mut self.rounds {
             rounds.record(task.work.round as usize, task.work.solve.as_s());
         }
@@ -302,6 +308,7 @@ impl Recorder for StandardRecorder {
             let wait = now - task.released_at;
             self.whole.note_start(wait);
             self.groups_of(task, task.released_at).for_each(|group| group.note_start(wait));
+            self.periods.iter_mut().for_each(|periods| periods.at(task.released_at).note_start(wait));
         }
     }
 

@@ -3,10 +3,14 @@
 use ceiling_core::internal::Renewal;
 use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::internal::{CallTotals, Counted, StationOwner};
-use ceiling_model::swarm::{Assignment, FaultTarget, Gate, Headcount, Role, Source};
+use ceiling_model::swarm::{Assignment, FaultTarget, Gate, Headcount, RecordLaw, Role, Source};
+use ceiling_scenario::Model;
 
 use super::counters::GateVisits;
 use super::measurements::Measurements;
+
+/// The name of a hub's serial section.
+pub(super) const SERIAL_PART: &str = "hub (serial part)";
 
 impl Measurements<'_, '_> {
     /// Returns the load of each resource: the most utilized station of each name, the roles, the gates, the locks and
@@ -102,11 +106,7 @@ impl Measurements<'_, '_> {
                     busy_ns as f64 / available_ns(agent_count.max(1))
                 }
             };
-            let name = match scenario.roles.len() {
-                1 => "agents".to_owned(),
-                _ => format!("agents ({})", role.name),
-            };
-            ResourceLoad { kind: kind(role), name, busy_ratio, wait_s: None }
+            ResourceLoad { kind: kind(role), name: agents_name(scenario, role), busy_ratio, wait_s: None }
         };
         scenario.roles.iter().enumerate().map(role_load).collect()
     }
@@ -137,7 +137,7 @@ impl Measurements<'_, '_> {
     fn serial_part(&self) -> Option<ResourceLoad> {
         Some(ResourceLoad {
             kind: ResourceKind::Held,
-            name: "hub (serial part)".to_owned(),
+            name: SERIAL_PART.to_owned(),
             busy_ratio: (self.remains.serial_ns? as f64 / self.window.length().as_ns() as f64).min(1.0),
             wait_s: None,
         })
@@ -149,7 +149,7 @@ impl Measurements<'_, '_> {
         let kinds = self.request.scenario.workload.records.iter().zip(&self.remains.updating_ns);
         kinds.filter(|(config, _)| config.notices_conflicts).map(|(config, updating_ns)| ResourceLoad {
             kind: ResourceKind::Held,
-            name: format!("record ({})", config.name),
+            name: record_name(config),
             busy_ratio: *updating_ns as f64 / f64::from(config.count) / self.window.length().as_ns() as f64,
             wait_s: None,
         })
@@ -256,6 +256,14 @@ fn rescaled(load: ResourceLoad, up_ratio: f64) -> ResourceLoad {
     ResourceLoad { busy_ratio: (load.busy_ratio / up_ratio).min(1.0).max(load.busy_ratio), ..load }
 }
 
-fn gate_name(gate: &Gate) -> String {
+pub(super) fn agents_name(scenario: &Model, role: &Role) -> String {
+    if scenario.roles.len() == 1 { "agents".to_owned() } else { format!("agents ({})", role.name) }
+}
+
+pub(super) fn record_name(config: &RecordLaw) -> String {
+    format!("record ({})", config.name)
+}
+
+pub(super) fn gate_name(gate: &Gate) -> String {
     format!("gate ({})", gate.name)
 }

@@ -3,18 +3,20 @@
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{ErrorTrails, Figures, Mastery, RunStatus, RunSummary, Timeline};
 use ceiling_model::internal::{End, Growth};
-use ceiling_model::swarm::{Coordination, Learning, RunSettings, Source};
+use ceiling_model::swarm::{Assignment, Coordination, Learning, RunSettings, Source};
+use ceiling_scenario::Model;
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
 use super::measurements::Measurements;
+use super::period_latencies::PeriodLatencies;
 use super::planes::{PlanesVisitor, with_fastest_loop};
 use super::record_updates::RecordUpdates;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
-use super::until_done::{Stuck, until_done};
+use super::until_done::{Unfinished, exhausted, until_done};
 
 /// The largest backlog growth, as a fraction of arrivals, that still counts as steady state in an open system. Larger
 /// growth must also be statistically significant to count. The same threshold applies to polls in flight, as a fraction
@@ -56,22 +58,18 @@ impl PlanesVisitor for Start<'_, '_> {
     ) -> Self::Outcome {
         let request = self.request;
         if request.scenario.lasts_until_done() {
-            let (scenario, stuck) = until_done::<C, L, IS_PLAIN>(request, coordination, learning)?;
-            // The runs of a cell differ in length, so their timelines could not be combined.
-            let request = RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request };
-            let summary = Start { request: &request }.visit::<C, L, IS_PLAIN>(coordination, learning)?;
-            let Some(Stuck { counts, deadlock }) = stuck else { return Ok(summary) };
-            return Ok(RunSummary {
-                counts,
-                figures: deadlock.map_or(summary.figures.clone(), Figures::of_deadlock),
-                ..summary
-            });
+            return summary_until_done::<C, L, IS_PLAIN>(request, coordination, learning);
         }
         let settings = request.settings();
         let shapes = coordination.coordinators(request.agent_count);
         let cores_count = shapes.iter().map(|shape| shape.cores).sum();
         let recorder = standard_recorder(request, shapes.len());
         let mut run = request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
+        if needs_meter(request.scenario, shapes.len()) {
+            let workload = &request.scenario.workload;
+            let axis = run.start_meter(&workload.phases, request.topology.assignment != Assignment::AnyIdle);
+            run.recorder().periods = PeriodLatencies::new(axis, &workload.phases, workload.start_within);
+        }
         let has_problems = request.scenario.knowledge.is_some();
         let paths_potential = has_problems.then(|| learning.synthesis_paths(request.agent_count));
         if paths_potential.is_some_and(|count| count > 0) {
@@ -112,6 +110,36 @@ impl PlanesVisitor for Start<'_, '_> {
             groups: if status == RunStatus::Unstable { Vec::new() } else { measurements.groups() },
         })
     }
+}
+
+/// Runs a scenario that lasts until its backlog is done.
+fn summary_until_done<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
+    request: &RunRequest<'_>,
+    coordination: &C,
+    learning: &L,
+) -> Result<RunSummary, RunError> {
+    let (scenario, unfinished) = until_done::<C, L, IS_PLAIN>(request, coordination, learning)?;
+    // The runs of a cell differ in length, so their timelines could not be combined.
+    let request = RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request };
+    let summary = Start { request: &request }.visit::<C, L, IS_PLAIN>(coordination, learning)?;
+    Ok(match unfinished {
+        None => summary,
+        Some(Unfinished::OverBudget(budget)) => {
+            RunSummary { figures: Figures::of_exhausted(budget), ..summary }
+        }
+        Some(Unfinished::Stuck(counts, deadlock)) => RunSummary {
+            counts,
+            figures: deadlock.map_or_else(Figures::default, Figures::of_deadlock),
+            ..summary
+        },
+    })
+}
+
+/// Whether the queues of a run can differ over time or among the agents of a role.
+fn needs_meter(scenario: &Model, coordinator_count: usize) -> bool {
+    !scenario.workload.phases.is_empty()
+        || !scenario.faults.is_empty()
+        || (scenario.roles.len() > 1 && coordinator_count > 1)
 }
 
 /// Repeats the run without faults, and returns its completion times.
@@ -176,7 +204,8 @@ fn metrics_and_status(end: End, measurements: &mut Measurements<'_, '_>) -> (Fig
         return (Figures::of_deadlock(deadlock), RunStatus::Unstable);
     }
     if end == End::OverBudget {
-        return (Figures::default(), RunStatus::Unstable);
+        let budget = exhausted(measurements.request.scenario, &measurements.remains.counts);
+        return (Figures::of_exhausted(budget), RunStatus::Unstable);
     }
     let figures = measurements.metrics();
     let is_behind = measurements.remains.recorder.backlog.as_ref().is_some_and(BacklogRecord::is_behind);

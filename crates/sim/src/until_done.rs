@@ -1,6 +1,6 @@
 //! Uses a preliminary run to find the duration of a scenario that runs until its initial backlog is done.
 
-use ceiling_core::internal::Deadlock;
+use ceiling_core::internal::{Deadlock, Exhausted};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{RunCounts, RunStatus, RunSummary};
 use ceiling_model::internal::End;
@@ -10,21 +10,22 @@ use ceiling_scenario::Model;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 
-/// A run whose work can never finish.
-pub(super) struct Stuck {
-    pub(super) counts: RunCounts,
-    pub(super) deadlock: Option<Deadlock>,
+/// Why the work of a run is not done.
+pub(super) enum Unfinished {
+    /// It can never finish.
+    Stuck(RunCounts, Option<Deadlock>),
+    OverBudget(Exhausted),
 }
 
-/// Returns a copy of the scenario whose duration is the time needed to finish all work, and the counts of the run if
-/// the work is stuck.
+/// Returns a copy of the scenario whose duration is the time needed to finish all work, and the reason if that work
+/// does not finish.
 ///
 /// If the work does not finish, the copy has an event budget of zero, so that its run is reported as unstable.
 pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
     request: &RunRequest<'_>,
     coordination: &C,
     learning: &L,
-) -> Result<(Model, Option<Stuck>), RunError> {
+) -> Result<(Model, Option<Unfinished>), RunError> {
     let settings = request.settings();
     let mut run = request.begin::<C, L, _, IS_PLAIN>(
         coordination,
@@ -42,15 +43,19 @@ pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_
     scenario.horizon.duration = Some(duration);
     scenario.budget = Budget { events, ..scenario.budget };
     let totals = if end == End::Finished { None } else { Some(run.close()?) };
-    let totals = totals.filter(|totals| end == End::Stuck || totals.deadlock.is_some());
-    Ok((scenario, totals.map(|totals| Stuck { counts: totals.counts, deadlock: totals.deadlock })))
+    let unfinished = totals.map(|totals| match end == End::Stuck || totals.deadlock.is_some() {
+        true => Unfinished::Stuck(totals.counts, totals.deadlock),
+        false => Unfinished::OverBudget(exhausted(request.scenario, &totals.counts)),
+    });
+    Ok((scenario, unfinished))
+}
+
+/// The budget that has stopped a run with these counts.
+pub(super) fn exhausted(scenario: &Model, counts: &RunCounts) -> Exhausted {
+    if counts.events > scenario.budget.events { Exhausted::Events } else { Exhausted::InFlight }
 }
 
 /// Returns `true` if a run is unstable because its work can never finish, rather than because it exceeded its budget.
-///
-/// The event count distinguishes the two cases: `until_done` cuts an over-budget run off after one event, but keeps the
-/// real counts of a stuck run.
-pub fn is_stuck(scenario: &Model, run: &RunSummary) -> bool {
-    run.figures.deadlock().is_some()
-        || (run.status == RunStatus::Unstable && scenario.lasts_until_done() && run.counts.events > 1)
+pub fn is_stuck(run: &RunSummary) -> bool {
+    run.status == RunStatus::Unstable && run.figures.exhausted().is_none()
 }

@@ -14,6 +14,7 @@ pub mod session;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::analysis::sampling::SamplingError;
+    pub use crate::experiment::answer::{Answer, Bounds};
     pub use crate::experiment::ceiling::collapse::Level;
     pub use crate::experiment::ceiling::peak::Peak;
     pub use crate::experiment::ceiling::remedy::{Remedy, Slots};
@@ -23,8 +24,9 @@ pub mod internal {
     pub use crate::experiment::failed_work::FailedWork;
     pub use crate::experiment::judgement::*;
     pub use crate::experiment::long_quotas::LongQuotas;
+    pub use crate::experiment::machine::{address_space_bytes_max, kib_field_bytes, physical_memory_bytes};
     pub use crate::experiment::pool::search_each;
-    pub use crate::experiment::results::mean_resources;
+    pub use crate::experiment::queues::{QueueLoad, covers, queue_loads, utilizations, worst_period};
     pub use crate::experiment::session_start::SessionStart;
     pub use crate::experiment::threads::each_on_threads;
 }

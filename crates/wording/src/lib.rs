@@ -2,6 +2,8 @@
 //!
 //! This crate is internal to the workspace and may change in any release.
 
+pub mod answer;
+pub mod caveats;
 pub mod columns;
 pub mod hosting;
 pub mod metrics;

@@ -1,12 +1,12 @@
 //! The phrases from which the answers of `run`, `find` and `explain` are assembled.
 
-use ceiling_core::internal::Deadlock;
+use ceiling_core::internal::{Deadlock, Exhausted, Period};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::swarm::FaultTarget;
 use ceiling_numbers::{counted, percent, with_separators};
+use ceiling_scenario::Model;
 use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::internal::{
-    DeadlockedRuns, Doubt, FailedWork, Judgement, LimitCheck, Standing, Support, Violation,
+    DeadlockedRuns, Doubt, FailedWork, Judgement, LimitCheck, QueueLoad, Standing, Support, Violation,
 };
 
 use crate::metrics::{phrase, unit_written_in, value};
@@ -39,6 +39,50 @@ pub fn resource(load: &ResourceLoad) -> String {
         ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox => format!("{} CPU", load.name),
         _ => load.name.clone(),
     }
+}
+
+/// The name of a queue: that of its resource, or of the members that a fault sets apart.
+pub fn queue(load: &QueueLoad) -> String {
+    let name = load.members.clone().unwrap_or_else(|| load.resource.name.clone());
+    resource(&ResourceLoad { name, ..load.resource.clone() })
+}
+
+/// Names a period after a space, such as `` in phase `rush` while agent 3 is slow``. Empty for the whole window.
+pub fn period(period: Option<&Period>) -> String {
+    let Some(Period { phase, faults }) = period else { return String::new() };
+    let faults: Vec<&str> = faults.iter().map(|(_, clause)| clause.as_str()).collect();
+    let phase = phase.as_ref().map(|name| format!(" in phase `{name}`")).unwrap_or_default();
+    if faults.is_empty() { phase } else { format!("{phase} while {}", faults.join(" and ")) }
+}
+
+/// A queue with its period: `` hub CPU in phase `rush` ``.
+pub fn bottleneck(load: &QueueLoad) -> String {
+    queue(load) + &period(load.period.as_ref())
+}
+
+fn utilization(load: &QueueLoad, ratio: f64) -> String {
+    format!("{} at {} utilization{}", queue(load), percent(ratio), period(load.period.as_ref()))
+}
+
+/// States that a queue gets more work than it can serve in its worst period.
+pub(crate) fn overload(load: &QueueLoad) -> String {
+    let ratio = Notation::Percent.number(load.resource.busy_ratio, 3);
+    let (name, period) = (queue(load), period(load.period.as_ref()));
+    let (verb, owner) = if name.contains("agents") { ("are", "their") } else { ("is", "its") };
+    format!("{name} {verb} overloaded{period} (offered {ratio} of {owner} capacity)")
+}
+
+/// Replaces `agents` after each number in `text`, if the scenario's agent count is a number of users.
+pub fn in_own_noun(scenario: &Model, text: String) -> String {
+    if !scenario.agents_are_users() || scenario.recording.is_some() {
+        return text;
+    }
+    let mut parts = text.split(" agent");
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |done, part| {
+        let noun = if done.ends_with(|last: char| last.is_ascii_digit()) { " user" } else { " agent" };
+        done + noun + part
+    })
 }
 
 /// States how much work failed, and how: `12 % of the work is abandoned`.
@@ -104,16 +148,19 @@ fn violation(violation: &Violation) -> String {
             let stopped = stopped_ratio.map(|ratio| format!(", and {} of the work stops", brief(ratio)));
             format!(
                 "{} {} from {} onward{}",
-                component_is(target),
+                target.subject(),
                 if *is_down { "down" } else { "faulty" },
                 duration(from.as_s()),
                 stopped.unwrap_or_default()
             )
         }
         Violation::Deadlock(deadlocked) => deadlock(deadlocked),
-        Violation::Overdrawn(load) => {
-            format!("{} is used faster than it is restored, so this load cannot last", load.name)
-        }
+        Violation::LastingOverload(load) => match load.resource.kind {
+            ResourceKind::ProviderTokens | ResourceKind::ProviderRequests => {
+                format!("{} is used faster than it is restored, so this load cannot last", load.resource.name)
+            }
+            _ => format!("{}, and its queue grows without bound", overload(load)),
+        },
         Violation::Stuck { left_count } => {
             format!("work is stuck, and {left_count} of the jobs can never finish")
         }
@@ -136,18 +183,13 @@ fn violation(violation: &Violation) -> String {
         }
         Violation::LostUpdates(ratio) => format!("{} of the updates are lost", brief(*ratio)),
         Violation::NoSteadyState => "the system is overloaded and has no steady state".to_owned(),
-        Violation::Overload(overload) => {
-            let drain = match overload.drain_s {
-                Some(drain_s) => format!("drains about {} after the phase ends", duration(drain_s)),
-                None => "never drains".to_owned(),
-            };
-            format!("the system is overloaded in phase `{}`, and the backlog {drain}", overload.phase)
-        }
+        Violation::Overload(load) => overload(load),
+        Violation::Limit(check) => broken(check),
     }
 }
 
 /// Formats a duration with two significant digits, in seconds, minutes or hours.
-fn duration(seconds: f64) -> String {
+pub(crate) fn duration(seconds: f64) -> String {
     let (unit_s, symbol) = match seconds {
         ..0.1 if seconds > 0.0 => return Notation::Seconds.number(seconds, 2),
         ..540.0 => (1.0, "s"),
@@ -157,44 +199,41 @@ fn duration(seconds: f64) -> String {
     format!("{} {symbol}", Notation::Plain.number(seconds / unit_s, 2).trim_end_matches(".0"))
 }
 
-fn component_is(target: &FaultTarget) -> String {
-    match target {
-        FaultTarget::Coordinator(None) => "the coordinator is".to_owned(),
-        FaultTarget::Coordinator(Some(name)) if target.is_model() => format!("{name} is"),
-        FaultTarget::Coordinator(Some(name)) => format!("the coordinator ({name}) is"),
-        FaultTarget::Store => "the store is".to_owned(),
-        FaultTarget::Provider => "the provider is".to_owned(),
-        FaultTarget::Gate(_) => "the human gate is".to_owned(),
-        FaultTarget::Agent(number) => format!("agent {number} is"),
-        FaultTarget::Agents(ratio) => format!("{} of the agents are", Notation::Percent.level(*ratio)),
-        FaultTarget::Wire => "the network is".to_owned(),
-    }
-}
-
 /// States the value of a limited metric: `hub CPU at 96.2 % utilization`, `task latency (p99) of 31.0 s`.
 pub fn measured(check: &LimitCheck) -> String {
-    match (&check.resource, check.limit.figure()) {
-        (Some(load), _) => format!("{} at {} utilization", resource(load), percent(check.value.mean)),
+    match (&check.queue, check.limit.figure()) {
+        (Some(load), _) => utilization(load, check.value.mean),
         (None, Some(metric)) => {
             let rate_unit = unit_written_in(&check.limit.text).unwrap_or_default();
-            format!("{} of {}", phrase(metric), value(metric, check.value.mean, rate_unit))
+            format!(
+                "{} of {}{}",
+                phrase(metric),
+                value(metric, check.value.mean, rate_unit),
+                period(check.period.as_ref())
+            )
         }
         (None, None) => format!("efficiency of {}", percent(check.value.mean)),
     }
 }
 
+fn broken(check: &LimitCheck) -> String {
+    format!("{} violates the limit \"{}\"", measured(check), limit_label(&check.limit.text))
+}
+
 /// The reason for a verdict, as a clause.
 pub fn reason(judgement: &Judgement) -> String {
-    let bottleneck = judgement.bottleneck.as_ref();
-    let peak =
-        bottleneck.map(|load| format!("{} at {} utilization", resource(load), percent(load.busy_ratio)));
+    let peak = judgement.bottleneck.as_ref().map(|load| utilization(load, load.resource.busy_ratio));
     if let Some(first) = judgement.violations.first() {
-        let cause = peak.filter(|_| first.is_overload()).map(|peak| format!(" ({peak})"));
+        let cause =
+            peak.filter(|_| matches!(first, Violation::NoSteadyState)).map(|peak| format!(" ({peak})"));
         return violations(&judgement.violations) + &cause.unwrap_or_default();
     }
-    match (judgement.first(Standing::Broken), judgement.doubt, judgement.first(Standing::Borderline)) {
-        (Some(check), ..) => {
-            format!("{} violates the limit \"{}\"", measured(check), limit_label(&check.limit.text))
+    let borderline = judgement.first(Standing::Borderline);
+    let doubted = judgement.doubt.filter(|doubt| borderline.is_none() || !doubt.is_of_scenario());
+    match (judgement.first(Standing::Broken), doubted, borderline) {
+        (Some(check), ..) => broken(check),
+        (None, Some(Doubt::NearSaturation), _) => {
+            format!("{} ({})", doubt(Doubt::NearSaturation), peak.unwrap_or_default())
         }
         (None, Some(cause), _) => doubt(cause),
         (None, None, Some(check)) => {
@@ -202,8 +241,7 @@ pub fn reason(judgement: &Judgement) -> String {
             format!("{} is within the margin of error of the limit \"{limit}\"", measured(check))
         }
         (None, None, None) => {
-            let is_used =
-                |check: &&LimitCheck| check.resource.is_some() || !check.limit.limited.is_busy_share();
+            let is_used = |check: &&LimitCheck| check.queue.is_some() || !check.limit.limited.is_busy_share();
             let values: Vec<String> = judgement.checks.iter().filter(is_used).map(measured).collect();
             match values.is_empty() {
                 true => peak.unwrap_or_else(|| "no shared resource is in use".to_owned()),
@@ -216,7 +254,9 @@ pub fn reason(judgement: &Judgement) -> String {
 /// States why the runs cannot decide, as a clause.
 pub fn doubt(doubt: Doubt) -> String {
     match doubt {
-        Doubt::OverBudget => "a run needs more events or messages than `[budget]` allows".to_owned(),
+        Doubt::OverBudget(Exhausted::Events) => "a run needs more events than `budget.events` allows".to_owned(),
+        Doubt::OverBudget(Exhausted::InFlight) => "a run has more work in flight than `budget.in_flight` allows".to_owned(),
+        Doubt::OverBudget(Exhausted::Memory) => "a run has more work in flight than fits into memory, as happens in an overload".to_owned(),
         Doubt::SearchBudgetSpent => {
             "the search used up `--events-max` before it could run the scenario as written".to_owned()
         }
@@ -235,11 +275,15 @@ pub fn doubt(doubt: Doubt) -> String {
             "an efficiency limit needs the smallest possible agent count in `agents` as its baseline"
                 .to_owned()
         }
-        Doubt::MeanOnly => {
-            "these runs measure only mean utilization; use `ceiling find` to simulate the peak load \
-                 and the period after a fault"
-                .to_owned()
-        }
+        Doubt::Unmeasured => "a run ended without any metrics".to_owned(),
+        Doubt::NoSteadyState => "the runs show no steady state; increase `duration`, or set `warm_up`".to_owned(),
+        Doubt::NearSaturation => "a queue is so near saturation that it may grow without bound".to_owned(),
+        Doubt::PeakNotReached => "the runs do not include the phase with the highest load; increase `duration`".to_owned(),
+        Doubt::Batches => "the work arrives in batches, and the mean utilization does not show how long they take; set a limit on the latency".to_owned(),
+        Doubt::NoLimitKnown => "no limit seen; capacity unknown".to_owned(),
+        Doubt::SignsOfLimit => "the known limits hold, but the recording shows signs of another".to_owned(),
+        Doubt::MoreCallsThanRecorded => "the known limits hold, but a model without a known limit gets more calls at once than were recorded".to_owned(),
+        Doubt::CollapseUnknown => "the known limits hold, but it is unknown where the throughput of a self-hosted model collapses".to_owned(),
         Doubt::YoungSessions => {
             "the sessions do not reach their steady load within the warm-up; increase `duration` and `warm_up`".to_owned()
         }

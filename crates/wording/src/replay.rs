@@ -6,9 +6,8 @@ use ceiling_model::internal::{Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::{counted, with_separators};
 use ceiling_scenario::Model;
-use ceiling_scenario::internal::CaveatFile;
 use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
-use ceiling_study::internal::{Judgement, Support};
+use ceiling_study::internal::{Doubt, Judgement, Support};
 
 use crate::notation::Notation;
 use crate::phrases::reason;
@@ -43,11 +42,11 @@ pub fn amount(value: f64) -> String {
 }
 
 /// States the verdict on the load at one agent count as a clause.
-pub fn verdict(scenario: &Model, topology: usize, judgement: &Judgement, agent_count: u32) -> String {
+pub fn verdict(scenario: &Model, judgement: &Judgement, agent_count: u32) -> String {
     let (load, reason) = (load(scenario, agent_count), reason(judgement));
     match judgement.support() {
         Support::Unsupported => format!("does not support {load}: {reason}"),
-        _ if scenario.replays_without_limit(&scenario.topologies[topology]) => no_limit(scenario),
+        Support::Unknown if judgement.doubt == Some(Doubt::NoLimitKnown) => no_limit(scenario),
         Support::Supported => format!("supports {load} ({reason})"),
         Support::Unknown => format!("undecided for {load}: {reason}"),
     }
@@ -87,10 +86,10 @@ pub fn needs_without_limit(scenario: &Model, agent_count: u32) -> String {
 /// Indented lines that follow an answer: what the models must provide at `load`, and the caveats that apply. The
 /// throughput at `load` is `factor` times that of `runs`.
 pub fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f64) -> String {
-    let Some(recording) = &scenario.recording else { return String::new() };
+    let Some(recording) = &scenario.recording else { return caveats(scenario, None) };
     let rate_hz = pooled_estimate(runs, MetricKey::Throughput).map_or(0.0, |rate_hz| factor * rate_hz.mean);
     let mut text = needs(scenario, &recording.replay, load, rate_hz);
-    if exceeds_recorded_calls(scenario, rate_hz) {
+    if scenario.exceeds_recorded_calls(rate_hz) {
         text += &format!(
             "\n  Warning: this assumes that the models have no limit, which the recording shows only up to {} at \
              once. Set `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`.",
@@ -143,27 +142,8 @@ pub fn unpriced_cache(scenario: &Model, replay: &Replay) -> String {
     })
 }
 
-/// Whether a caveat is a warning, or an assumption about `bottleneck`.
-pub fn applies(caveat: &CaveatFile, bottleneck: Option<&ResourceLoad>) -> bool {
-    caveat.about.as_ref().is_none_or(|about| {
-        let rest = bottleneck.and_then(|load| load.name.strip_prefix(about));
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(" ("))
-    })
-}
-
-/// Whether `rate_hz` requests per second need more calls at once of the models without a limit than were recorded.
-pub fn exceeds_recorded_calls(scenario: &Model, rate_hz: f64) -> bool {
-    let Some(recording) = &scenario.recording else { return false };
-    let unlimited_s = recording.replay.mean_total(|op| match op {
-        ReplayOp::Call { route, time, .. } if !scenario.is_route_limited(*route) => time.as_s(),
-        _ => 0.0,
-    });
-    rate_hz * unlimited_s > recording.peak_call_count.into()
-}
-
 /// The import's warnings, and its assumptions about `bottleneck`, as indented lines.
 pub fn caveats(scenario: &Model, bottleneck: Option<&ResourceLoad>) -> String {
-    let all = scenario.recording.iter().flat_map(|recording| &recording.caveats);
-    let relevant = all.filter(|caveat| applies(caveat, bottleneck));
+    let relevant = scenario.origin.caveats.iter().filter(|caveat| caveat.applies(bottleneck));
     relevant.map(|caveat| format!("\n  {}", caveat.text.replace(char::is_control, " "))).collect()
 }

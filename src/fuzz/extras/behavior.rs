@@ -195,6 +195,9 @@ pub(super) const RECORDING: &[Extra] = &[
         "load = $(1..40)",
         "repetition = { requests = 100, identical = $(0..50), similar = $(0..50), similarity = 0.9, relative_calls = 1, relative_tokens = 0.5 }",
     ]),
+    extra("", "1/2 !recording", &[
+        r#"origin = { $(agents = $(1..40)|rate = "$(1..9) /s"), caveat = [{ text = "Warning: it is drawn." }] }"#,
+    ]),
     extra("", "2/3 recording", &[
         r#"resource += { name = "slots", units = $(1..12) }"#, r#"recording.$(holds.search|holds.helper|opens.connect|cpu.app) = "slots""#,
     ]),

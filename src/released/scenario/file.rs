@@ -39,7 +39,7 @@ macro_rules! released_table {
                 let released =
                     $name { $($same: current.$same.clone(),)* $($other: Released::try_from_current(&current.$other)?,)* };
                 let kept = released.to_current();
-                if kept == *current { Ok(released) } else { Err(lost_key(current, &kept)) }
+                (kept != *current).then(|| lost_key(current, &kept)).flatten().map_or(Ok(released), Err)
             }
         }
 
@@ -47,12 +47,15 @@ macro_rules! released_table {
     };
 }
 
-/// Names the first key of `whole` that differs in `kept`.
-fn lost_key(whole: &impl Serialize, kept: &impl Serialize) -> TooNew {
+/// Names the first key of `whole` that differs in `kept`. The warnings in `origin` affect no run, and the imports that
+/// version 0.1.0 could load have them, so they are dropped.
+fn lost_key(whole: &impl Serialize, kept: &impl Serialize) -> Option<TooNew> {
     let [whole, kept] =
         [toml::Table::try_from(whole), toml::Table::try_from(kept)].map(Result::unwrap_or_default);
-    let lost = whole.iter().find(|(key, value)| kept.get(*key) != Some(value));
-    TooNew(lost.map_or_else(|| "a newer key".to_owned(), |(key, _)| format!("the key `{key}`")))
+    match whole.iter().find(|(key, value)| *key != "origin" && kept.get(*key) != Some(value)) {
+        Some((key, _)) => Some(TooNew(format!("the key `{key}`"))),
+        None => (!whole.contains_key("origin")).then(|| TooNew("a newer key".to_owned())),
+    }
 }
 
 released_table! {

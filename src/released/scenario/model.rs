@@ -47,12 +47,13 @@ macro_rules! scenario {
                     topologies: self.topologies.to_current(),
                     behavior: Behavior::default(),
                     recording: None,
+                    origin: Default::default(),
                 }
             }
 
             fn try_from_current(model: &Model) -> Result<Scenario, TooNew> {
                 // The pattern names every field, so a new one cannot be dropped unnoticed.
-                let Model { $($same,)* step_model, ceiling, topologies, behavior, recording } = model;
+                let Model { $($same,)* step_model, ceiling, topologies, behavior, recording, origin: _ } = model;
                 if !behavior.is_empty() || recording.is_some() {
                     return Err(TooNew("models, bodies, recordings, sessions or admission control".to_owned()));
                 }

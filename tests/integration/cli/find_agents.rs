@@ -72,7 +72,10 @@ fn a_search_for_a_ceiling_starts_above_the_agent_counts_that_deadlock() {
 #[test]
 fn more_agents_are_no_remedy_if_each_brings_a_parent() {
     let answer = find(PARENTS, &["--agents-max", "40"]);
-    assert!(answer.contains("found no number of agents or units that avoids the deadlock"), "{answer}");
+    assert!(
+        answer.contains("With `in_process = true` in every `spawn`") && !answer.contains("`agents = "),
+        "{answer}"
+    );
 }
 
 #[test]
@@ -189,12 +192,15 @@ fn a_search_by_cost_stops_where_the_work_fails() {
 }
 
 #[test]
-fn an_answer_says_if_deadlocks_cannot_be_detected() {
+fn an_answer_states_the_time_without_a_possible_deadlock() {
     let scenario = PARENTS.replace("hub = { result = \"1 ms\" }", "work_queue.batch = 2")
         + "workload.arrivals.poisson.rate = '1 /min'";
     let answer = Sandbox::with(&scenario)
         .ceiling(&["run", "scenario.toml", "--quiet", "--agents", "20"])
         .data()
         .to_owned();
-    assert!(answer.contains("the runs may miss a deadlock"), "{answer}");
+    assert!(
+        answer.contains("A deadlock is possible") && answer.contains("None occurred in 25 min"),
+        "{answer}"
+    );
 }

@@ -2,6 +2,7 @@
 //!
 //! Snapshots pin the error messages, because users depend on them to fix their input.
 
+mod answers;
 mod bad_axes;
 mod bad_expectations;
 mod bad_files;

@@ -148,7 +148,7 @@ fn a_load_test_confirms_neither_an_unseen_load_nor_failed_requests() {
 #[test]
 fn a_cap_a_lifetime_and_a_fallback_are_proposed_where_they_help() {
     two_forms!();
-    let head = "agents = [200]\nreplicates = 2\nduration = \"2 h\"\nwarm_up = \"20 min\"\n\
+    let head = "agents = [200]\nreplicates = 5\nduration = \"2 h\"\nwarm_up = \"20 min\"\n\
         workload.arrivals.poisson.rate = \"0.1 /s\"\n\
         topology = [{ name = \"plain\", coordination.hub.result = \"1 ms\" }]\n";
     let cap = r#"model = [{ name = "m", concurrency = 8 }]

@@ -137,8 +137,8 @@ fn overload_has_no_steady_state_whatever_the_work_waits_for() {
 #[test]
 fn overload_in_a_phase_is_not_averaged_away() {
     let answer = answer(&sandbox("answers/peak_overload"), "run", &[]);
-    assert!(answer.contains("not enough: the system is overloaded in phase `test`"), "{answer}");
-    assert!(answer.contains("drains about 10 min after the phase ends"), "{answer}");
+    assert!(answer.contains("not enough: agents are overloaded in phase `test`"), "{answer}");
+    assert!(answer.contains("offered 199 % of their capacity"), "{answer}");
 }
 
 #[test]
@@ -202,17 +202,6 @@ fn work_that_completes_after_the_measurement_window_counts_as_done() {
 }
 
 #[test]
-fn the_verdict_is_undecided_if_peak_utilization_cannot_be_derived_from_the_mean() {
-    for case in ["peak_with_heartbeats", "spike_before_long_step", "calls_fail_late"] {
-        let answer = answer(&sandbox(&format!("troubled/{case}")), "run", &[]);
-        assert!(
-            answer.contains(": undecided for") && answer.contains("only mean utilization"),
-            "{case}: {answer}"
-        );
-    }
-}
-
-#[test]
 fn the_serial_part_of_a_hub_is_a_bottleneck_although_cores_are_idle() {
     let sandbox = sandbox("troubled/serial_part_saturates");
     let answer = answer(&sandbox, "run", &[]);
@@ -258,5 +247,18 @@ fn no_percentile_is_above_the_maximum() {
     for family in ["backlog_done_s", "task_latency_s", "coordination_latency_s"] {
         let values = ["p50", "p90", "p99", "max"].map(|end| mean(&sandbox, &format!("{family}_{end}")));
         assert!(values.windows(2).all(|pair| pair[0] <= pair[1] * (1.0 + 1e-9)), "{family}: {values:?}");
+    }
+}
+
+/// The comment in each file derives its utilization.
+#[test]
+fn each_period_is_measured_where_no_scaling_of_the_mean_is_valid() {
+    for (case, expected) in [
+        ("peak_with_heartbeats", ["100 agents are enough (hub CPU at 68.", "in phase `peak`"]),
+        ("spike_before_long_step", ["60 agents are enough", "in phase `spike`"]),
+        ("calls_fail_late", ["20 agents are not enough", "while the provider is faulty"]),
+    ] {
+        let answer = answer(&sandbox(&format!("troubled/{case}")), "run", &[]);
+        assert!(expected.iter().all(|part| answer.contains(part)), "{case}: {answer}");
     }
 }

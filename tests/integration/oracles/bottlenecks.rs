@@ -272,8 +272,7 @@ const NIGHT_AND_DAY: &str = r#"
 fn the_search_sizes_for_the_peak_phase() {
     let answer = answer(NIGHT_AND_DAY, &[]);
     assert_bottleneck(&answer, "hub", 80.0 / 1.2);
-    let assumption = "The search assumes that the load of the peak phase is sustained.";
-    assert!(answer.sentence.ends_with(assumption), "{}", answer.sentence);
+    assert!(answer.sentence.contains("hub CPU in phase `day`"), "{}", answer.sentence);
 }
 
 #[test]

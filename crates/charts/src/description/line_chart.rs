@@ -67,7 +67,7 @@ pub enum Guide {
         /// [`Colour::Guide`], or the color of the topology that the line refers to.
         colour: Colour,
     },
-    /// A horizontal line at a limit. The chart marks the x value at which each series first crosses it.
+    /// A horizontal line at a limit.
     Limit {
         /// The y value.
         at: f64,

@@ -166,13 +166,8 @@ fn draw_panels(
         };
         guides::draw_regions(scene, &chart.regions, &frame);
         frame.draw(scene, display);
-        let obstacles = panel::draw(
-            scene,
-            plan.panel,
-            &plan.rows,
-            &frame,
-            PanelContext { index, naming, x_unit: &chart.x.unit, hidden },
-        );
+        let obstacles =
+            panel::draw(scene, plan.panel, &plan.rows, &frame, PanelContext { index, naming, hidden });
         drawn.push((frame, obstacles));
     }
     guides::label_regions(scene, &chart.regions, &drawn);

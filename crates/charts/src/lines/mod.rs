@@ -1,7 +1,6 @@
 //! Layout of line charts and timelines.
 
 mod absent_rows;
-mod crossings;
 mod end_labels;
 mod grid;
 mod guides;

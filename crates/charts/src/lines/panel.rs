@@ -6,9 +6,8 @@ use crate::canvas::placement::Obstacles;
 use crate::canvas::scene::{Anchor, Position, Scene, Text};
 use crate::canvas::theme::SOURCE;
 use crate::canvas::typography::{Weight, width_px};
-use crate::description::{Panel, Series, Stroke, Unit};
+use crate::description::{Panel, Series, Stroke};
 use crate::lines::absent_rows::AbsentRows;
-use crate::lines::crossings;
 use crate::lines::end_labels::{self, EndLabel};
 use crate::lines::guides;
 use crate::lines::hidden::{self, Hidden};
@@ -40,7 +39,6 @@ impl Naming {
 pub(crate) struct PanelContext<'a> {
     pub(crate) index: usize,
     pub(crate) naming: Naming,
-    pub(crate) x_unit: &'a Unit,
     pub(crate) hidden: &'a Hidden<'a>,
 }
 
@@ -65,10 +63,6 @@ pub(crate) fn draw(
         Naming::AtEnds { .. } => end_labels::draw(scene, labels, frame, &mut obstacles),
         Naming::InLegend => Vec::new(),
     };
-    let visible =
-        lines.iter().enumerate().filter(|(index, _)| !context.hidden.is_hidden(context.index, *index));
-    let visible = visible.map(|(_, line)| line).filter(|(series, _)| !series.label.is_empty());
-    crossings::draw(scene, panel, &visible, frame, context.x_unit, &mut obstacles);
     rows.draw(scene, &panel.series, frame, &mut obstacles);
     guides::label(scene, &panel.guides, frame, &mut obstacles);
     end_labels::draw_early(scene, &early, &frame.plot, &mut obstacles);

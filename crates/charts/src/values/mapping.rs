@@ -27,14 +27,6 @@ impl Mapping {
         position.is_finite().then_some(position)
     }
 
-    /// Returns the value at a position.
-    pub(crate) fn value(&self, position: f64) -> f64 {
-        match self.scale {
-            Scale::Linear => self.lower + (self.upper - self.lower) * position,
-            Scale::Log => self.lower * libm::pow(self.upper / self.lower, position),
-        }
-    }
-
     /// Returns `true` if the value is within the range, allowing for rounding errors.
     pub(crate) fn contains(&self, value: f64) -> bool {
         self.position(value).is_some_and(|position| (-1e-9..=1.0 + 1e-9).contains(&position))
@@ -67,7 +59,6 @@ mod tests {
     fn equal_ratios_are_equally_long_on_a_log_axis() {
         let axis = Mapping { scale: Scale::Log, lower: 10.0, upper: 1000.0 };
         assert_eq!(axis.position(100.0), Some(0.5));
-        assert!((axis.value(0.5) - 100.0).abs() < 1e-9);
     }
 
     #[test]

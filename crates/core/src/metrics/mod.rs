@@ -25,6 +25,7 @@ mod pair_set;
 mod pairs;
 mod percentiles;
 mod propagation;
+pub(crate) mod queue_use;
 mod released;
 mod resource;
 mod solved_problems;

@@ -100,6 +100,12 @@ impl ResourceLoad {
         self.kind == ResourceKind::ProviderCalls && self.name.ends_with(Self::KV_CACHE)
     }
 
+    /// Whether the resource is the agents of a role. Admission control has the same kind.
+    #[doc(hidden)]
+    pub fn is_of_agents(&self) -> bool {
+        self.kind == ResourceKind::Agents && self.name != Self::ADMISSION
+    }
+
     /// Whether the resource can limit the number of agents.
     pub fn is_limit(&self) -> bool {
         self.kind != ResourceKind::AgentsBroughtAlong
@@ -117,9 +123,13 @@ impl ResourceLoad {
     /// the highest utilization, it is the one that the others wait for.
     pub fn fullest(loads: &[ResourceLoad]) -> Option<&ResourceLoad> {
         let limits = || loads.iter().filter(|load| load.is_limit());
-        let busiest = limits().map(|load| load.busy_ratio).fold(0.0, f64::max);
+        // Agents stay occupied while they wait for another resource, so their overload may be that resource's.
+        let own_ratio = |load: &ResourceLoad| {
+            if load.is_of_agents() { load.busy_ratio.min(1.0) } else { load.busy_ratio }
+        };
+        let busiest = limits().map(own_ratio).fold(0.0, f64::max);
         let rank = |load: &&ResourceLoad| ResourceKind::ALL.iter().position(|kind| *kind == load.kind);
-        let is_near_peak = |load: &&ResourceLoad| load.busy_ratio > 0.0 && load.busy_ratio >= busiest - 0.01;
+        let is_near_peak = |load: &&ResourceLoad| load.busy_ratio > 0.0 && own_ratio(load) >= busiest - 0.01;
         let by_rank_and_ratio = |one: &&ResourceLoad, other: &&ResourceLoad| {
             rank(one).cmp(&rank(other)).then(one.busy_ratio.total_cmp(&other.busy_ratio))
         };

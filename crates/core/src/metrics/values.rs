@@ -3,6 +3,7 @@
 use serde::{Deserialize, Deserializer, Serialize, de};
 
 use super::model_use::{Deadlock, ExhaustedQuota, ModelUse};
+use super::queue_use::{Exhausted, QueueReport};
 use super::{Metric, MetricKey, Observations, ResourceLoad};
 
 /// The values of all metrics of a run, the utilization of each resource, and the distributions for pooling runs.
@@ -14,6 +15,8 @@ pub struct Figures {
     models: Vec<ModelUse>,
     exhausted_quotas: Vec<ExhaustedQuota>,
     deadlock: Option<Deadlock>,
+    exhausted: Option<Exhausted>,
+    queues: QueueReport,
     pub(super) observations: [Option<Observations>; Metric::PERCENTILES.len()],
     /// The distributions that version 0.1.0 does not have.
     pub(super) newer_observations: [Option<Observations>; 2],
@@ -28,6 +31,8 @@ impl Default for Figures {
             models: Vec::new(),
             exhausted_quotas: Vec::new(),
             deadlock: None,
+            exhausted: None,
+            queues: QueueReport::default(),
             observations: Default::default(),
             newer_observations: Default::default(),
         }
@@ -94,6 +99,30 @@ impl Figures {
     #[doc(hidden)]
     pub fn deadlock(&self) -> Option<&Deadlock> {
         self.deadlock.as_ref()
+    }
+
+    /// The result of a run that exceeded a budget. It has no metric values.
+    #[doc(hidden)]
+    pub fn of_exhausted(budget: Exhausted) -> Figures {
+        Figures { exhausted: Some(budget), ..Figures::default() }
+    }
+
+    /// The budget that the run exceeded, if any.
+    #[doc(hidden)]
+    pub fn exhausted(&self) -> Option<Exhausted> {
+        self.exhausted
+    }
+
+    /// The measurements by queue and by period.
+    #[doc(hidden)]
+    pub fn queues(&self) -> &QueueReport {
+        &self.queues
+    }
+
+    /// Sets the measurements by queue and by period.
+    #[doc(hidden)]
+    pub fn set_queues(&mut self, queues: QueueReport) {
+        self.queues = queues;
     }
 
     /// Sets the values of several metrics.

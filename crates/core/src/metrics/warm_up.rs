@@ -12,6 +12,10 @@ const BATCH: u32 = 5;
 const BATCH_COUNT_MAX: usize = 65_536;
 /// Smallest number of batches after the cut.
 const BATCH_COUNT_LEFT_MIN: usize = 5;
+/// Latencies are constant if their batches differ by at most this fraction of their mean.
+const CONSTANT_RATIO_MAX: f64 = 0.02;
+/// A slope counts as a trend from this many standard errors upward.
+const TREND_ERRORS_MIN: f64 = 3.0;
 
 /// Latencies in the order of their completion, in batches.
 #[derive(Clone, Debug)]
@@ -20,6 +24,8 @@ pub struct LatencyBatches {
     batches: Vec<(u128, SimTime)>,
     /// Observations in a full batch: five, doubled each time that neighbours are joined.
     batch: u32,
+    /// The shortest and the longest latency.
+    range_ns: (u64, u64),
     open_sum_ns: u128,
     open_count: u32,
 }
@@ -29,7 +35,7 @@ pub struct LatencyBatches {
 pub enum Truncation {
     /// Everything before this instant is warm-up.
     At(SimTime),
-    /// The best cut is after half of the run: no steady state was found.
+    /// The latencies still change after half of the run, or are too few: no steady state was found.
     NoSteadyState,
 }
 
@@ -38,6 +44,7 @@ impl Default for LatencyBatches {
         LatencyBatches {
             batches: Vec::with_capacity(BATCH_COUNT_MAX),
             batch: BATCH,
+            range_ns: (u64::MAX, 0),
             open_sum_ns: 0,
             open_count: 0,
         }
@@ -49,6 +56,7 @@ impl LatencyBatches {
     pub fn record(&mut self, now: SimTime, latency_ns: u64) {
         self.open_sum_ns += u128::from(latency_ns);
         self.open_count += 1;
+        self.range_ns = (self.range_ns.0.min(latency_ns), self.range_ns.1.max(latency_ns));
         if self.open_count == self.batch {
             self.batches.push((self.open_sum_ns, now));
             (self.open_sum_ns, self.open_count) = (0, 0);
@@ -71,7 +79,7 @@ impl LatencyBatches {
 
 /// MSER-5 on the latencies of all replicates of a cell, pooled: the mean over replicates of each
 /// batch is taken, and the cut is the latest instant at which any replicate has left the batches
-/// that are cut. With too few completions, no steady state is found.
+/// that are cut. With too few completions, no steady state is found, unless their latency is constant.
 pub fn truncation_by_mser5(mut replicates: Vec<LatencyBatches>) -> Truncation {
     let batch = replicates.iter().map(|replicate| replicate.batch).max().unwrap_or(BATCH);
     for replicate in &mut replicates {
@@ -83,7 +91,11 @@ pub fn truncation_by_mser5(mut replicates: Vec<LatencyBatches>) -> Truncation {
     let pooled: Vec<f64> = (0..count)
         .map(|index| replicates.iter().map(|replicate| replicate.batches[index].0 as f64).sum())
         .collect();
-    match cut(&pooled) {
+    let ends = replicates.iter().flat_map(|one| {
+        [one.range_ns.0, one.range_ns.1].into_iter().filter(|_| one.range_ns.0 <= one.range_ns.1)
+    });
+    let ends: Vec<f64> = ends.map(|ns| ns as f64).collect();
+    match cut(&pooled).or_else(|| is_constant(&ends).then_some(0)) {
         None => Truncation::NoSteadyState,
         Some(0) => Truncation::At(SimTime::ZERO),
         Some(cut) => {
@@ -93,11 +105,44 @@ pub fn truncation_by_mser5(mut replicates: Vec<LatencyBatches>) -> Truncation {
     }
 }
 
-/// The number of leading values to cut; `None` if it is more than half of them.
+/// The number of leading values to cut, which is at most half of them; `None` if they do not settle.
+///
+/// The best cut of a steady series is often near its end by chance, so a late cut only counts if there is a trend.
 fn cut(values: &[f64]) -> Option<usize> {
+    let half = values.len() / 2;
     if values.len() < 2 * BATCH_COUNT_LEFT_MIN {
         return None;
     }
+    Some(best_cut(values, values.len())).filter(|cut| *cut <= half).or_else(|| match is_constant(values) {
+        true => Some(0),
+        false => Some(best_cut(values, half)).filter(|cut| !has_trend(&values[*cut..])),
+    })
+}
+
+fn is_constant(values: &[f64]) -> bool {
+    let (lowest, highest) =
+        values.iter().fold((f64::MAX, 0.0_f64), |ends, one| (ends.0.min(*one), ends.1.max(*one)));
+    !values.is_empty() && highest - lowest <= CONSTANT_RATIO_MAX * highest
+}
+
+/// Whether the least-squares slope of the values is significant.
+fn has_trend(values: &[f64]) -> bool {
+    let count = values.len() as f64;
+    let mean = values.iter().sum::<f64>() / count;
+    let (mut products, mut index_squares, mut squares) = (0.0, 0.0, 0.0);
+    for (index, value) in values.iter().enumerate() {
+        let (index, value) = (index as f64 - (count - 1.0) / 2.0, value - mean);
+        products += index * value;
+        index_squares += index * index;
+        squares += value * value;
+    }
+    let explained = products * products / index_squares;
+    explained * (count - 2.0) > TREND_ERRORS_MIN * TREND_ERRORS_MIN * (squares - explained)
+        && !is_constant(values)
+}
+
+/// The cut of at most `cut_max` values that gives the rest the smallest standard error.
+fn best_cut(values: &[f64], cut_max: usize) -> usize {
     // Values are centred first, so that the sums of squares do not cancel.
     let centre = values.iter().sum::<f64>() / values.len() as f64;
     let (mut sum, mut sum_of_squares) = (0.0, 0.0);
@@ -109,11 +154,11 @@ fn cut(values: &[f64]) -> Option<usize> {
         let left = values.len() - index;
         let count = left as f64;
         let statistic = (sum_of_squares - sum * sum / count).max(0.0) / (count * count);
-        if left >= BATCH_COUNT_LEFT_MIN && statistic <= best.0 {
+        if left >= BATCH_COUNT_LEFT_MIN && index <= cut_max && statistic <= best.0 {
             best = (statistic, index);
         }
     }
-    (best.1 <= values.len() / 2).then_some(best.1)
+    best.1
 }
 
 #[cfg(test)]

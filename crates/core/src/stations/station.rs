@@ -49,6 +49,12 @@ impl Station {
         }
     }
 
+    /// The number of servers.
+    #[doc(hidden)]
+    pub fn cores(&self) -> u32 {
+        self.cores
+    }
+
     /// The number of jobs present, waiting or in service.
     #[inline]
     pub fn level(&self) -> u32 {

@@ -91,6 +91,7 @@ impl ImportedScenario {
             writer.work();
             writer.correlation();
             writer.topology();
+            writer.origin();
             writer.job_assumptions();
             csv(&writer.columns)
         };
@@ -162,9 +163,6 @@ impl Writer<'_> {
             "# Comments explain how each value was estimated. Values that the input does not determine \
              are marked *assumed*.",
         );
-        if let Some(warning) = self.system.warning() {
-            self.line(format!("#\n# {}", warning.replace('\n', "\n# ")));
-        }
         self.line("");
         let question = if self.system.is_queue() {
             "How many workers does this queue need?"
@@ -211,6 +209,20 @@ impl Writer<'_> {
         let idle = 1.0 - self.system.load()?.min(0.98).sqrt();
         let workers = f64::from(self.system.busy_agent_count);
         Some((latency_s / workers / (idle * idle), JOB_COUNT / rate_hz.mean.max(1e-6)))
+    }
+
+    /// Writes the import's warning, with the load up to which the recording shows that it does not matter.
+    fn origin(&mut self) {
+        let Some(warning) = self.system.warning() else { return };
+        self.line("\n[origin]");
+        let rate = self.parameters.iter().find(|one| one.key == "workload.arrivals.rate");
+        if let Some(rate_hz) = rate.map(|rate| rate.mean.max(1e-6)) {
+            self.line(format!("rate = {}", quoted(&self.system.rate_unit(rate_hz).format(rate_hz))));
+        } else if let Some(count) = self.system.agent_counts().last() {
+            self.line(format!("agents = {count}"));
+        }
+        let text = quoted(&warning.replace('\n', " "));
+        self.line(format!("\n[[origin.caveat]]\ntext = {text}\noverestimates = true"));
     }
 
     fn topology(&mut self) {

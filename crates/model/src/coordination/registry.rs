@@ -185,12 +185,6 @@ macro_rules! coordination_planes {
                 matches!(self, CoordinationPlane::WorkQueue(queue) if queue.is_asked_by_idle_agents())
             }
 
-            /// Whether a run may not detect a deadlock among the agents.
-            #[doc(hidden)]
-            pub fn hides_deadlocks(&self) -> bool {
-                matches!(self, CoordinationPlane::WorkQueue(queue) if queue.hides_deadlocks())
-            }
-
             /// Whether the plane's demands or active agents depend on past work, as with a supervisor's history or
             /// autoscaling.
             pub fn has_history(&self) -> bool {

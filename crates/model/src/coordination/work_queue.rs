@@ -168,11 +168,6 @@ impl WorkQueue {
         self.parameters.fetch != Fetch::Notified
     }
 
-    /// Whether steps can wait while agents are inactive or hold a batch, which the wait graph does not represent.
-    pub(super) fn hides_deadlocks(&self) -> bool {
-        self.parameters.scaling.is_some() || self.parameters.batch.get() > 1
-    }
-
     /// The queue's CPU time to handle a message.
     fn handle(&self, costs: &Costs, bytes: u32) -> SimDuration {
         costs.handling(self.parameters.handle.unwrap_or(costs.handle), bytes)
@@ -295,6 +290,13 @@ impl Coordination for WorkQueue {
         if worker.unfinished_count == 0 {
             self.request_work(agent, fabric);
         }
+    }
+
+    fn running_agents_max<P: Ports>(&self, role: u16, fabric: &Fabric<P>) -> Option<u32> {
+        let scaling = self.scaling.as_ref()?;
+        // The age of a job that waits keeps growing, so scaling by age starts all agents in the end.
+        Some(self.desired_agents(role, fabric.now()).max(scaling.running_of(role)))
+            .filter(|_| !scaling.is_by_age())
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {

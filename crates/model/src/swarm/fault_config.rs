@@ -58,6 +58,22 @@ pub enum FaultEffect {
 }
 
 impl FaultTarget {
+    /// The start of a clause about the target, such as `agent 3 is`.
+    #[doc(hidden)]
+    pub fn subject(&self) -> String {
+        match self {
+            FaultTarget::Coordinator(None) => "the coordinator is".to_owned(),
+            FaultTarget::Coordinator(Some(name)) if self.is_model() => format!("{name} is"),
+            FaultTarget::Coordinator(Some(name)) => format!("the coordinator ({name}) is"),
+            FaultTarget::Store => "the store is".to_owned(),
+            FaultTarget::Provider => "the provider is".to_owned(),
+            FaultTarget::Gate(_) => "the human gate is".to_owned(),
+            FaultTarget::Agent(number) => format!("agent {number} is"),
+            FaultTarget::Agents(ratio) => format!("{} % of the agents are", (ratio * 1e4).round() / 100.0),
+            FaultTarget::Wire => "the network is".to_owned(),
+        }
+    }
+
     /// Whether the target is the server of a model, or those of all.
     pub fn is_model(&self) -> bool {
         matches!(self, FaultTarget::Coordinator(Some(name)) if name.starts_with("model "))

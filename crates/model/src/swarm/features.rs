@@ -46,9 +46,9 @@ impl Feature {
     fn fits_plain_loop(self) -> bool {
         use Feature::*;
         match self {
-            Backlog | Phases | History => true,
+            Backlog | History => true,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Knowledge
-            | Provider | CallFailures | Faults | Behavior => false,
+            | Provider | CallFailures | Faults | Phases | Behavior => false,
         }
     }
 

@@ -49,6 +49,7 @@ mod networks;
 mod outcome_storage;
 mod packet;
 pub(crate) mod packet_queues;
+pub(crate) mod phases;
 mod ports;
 mod problem;
 mod provider_config;

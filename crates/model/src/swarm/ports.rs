@@ -81,6 +81,12 @@ pub trait Coordination {
         0
     }
 
+    /// The most agents of a role that will run unless more work arrives, if the plane does not run all of them.
+    #[doc(hidden)]
+    fn running_agents_max<P: Ports>(&self, _role: u16, _fabric: &Fabric<P>) -> Option<u32> {
+        None
+    }
+
     /// Called when a timer from [`Fabric::set_timer`] expires.
     fn on_timer_fired<P: Ports>(&mut self, _timer: Timer, _fabric: &mut Fabric<P>) {}
 }

@@ -27,6 +27,7 @@ pub(super) mod execution;
 pub(super) mod faults;
 pub(super) mod knowledge;
 pub(super) mod messaging;
+pub(crate) mod meter;
 mod optional;
 pub(super) mod resources;
 pub(crate) mod workflows;

@@ -5,13 +5,13 @@ mod correlation;
 mod generator;
 mod interests;
 mod kinds;
-pub(crate) mod phases;
 mod plan;
 mod prompt_context;
 pub(crate) mod recorded;
 mod task_distributions;
 pub mod trace;
 
+pub use crate::swarm::phases::{Phase, Phases};
 pub use catalogue::{Catalogue, ENTRIES_MAX, Pace};
 #[doc(hidden)]
 pub use ceiling_tables::{NumberDoubt, column, source};
@@ -19,7 +19,6 @@ pub use correlation::{Correlation, Epoch, Round};
 pub use generator::Generator;
 pub use interests::Interests;
 pub use kinds::{WorkKind, WorkKinds};
-pub use phases::{Phase, Phases};
 pub use plan::{ArrivalPlan, Backlog, OpenRate, TracePlan, WorkloadPlan};
 pub use prompt_context::{History, Reading};
 pub use task_distributions::{Prices, Solve, TaskLaw};

@@ -2,8 +2,11 @@
 
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::SupportedSizes;
+use ceiling_wording::answer::AnswerRecord;
+use ceiling_wording::caveats::sentences;
 use ceiling_wording::notation::Notation;
-use ceiling_wording::phrases::verdict;
+use ceiling_wording::phrases::{in_own_noun, verdict};
+use ceiling_wording::replay::caveats;
 use serde_json::{Value, json};
 
 use super::Study;
@@ -26,13 +29,13 @@ pub fn explanation_table(study: &Study<'_>) -> String {
     for cell in study.cells {
         rows.extend(latency_components(study, cell).iter().map(|line| row(study, cell, line)));
     }
-    let sentences = study.cells.iter().map(|cell| format!("{}\n", sentence(study, cell)));
+    let summaries = study.cells.iter().map(|cell| format!("{}\n", sentence(study, cell)));
     let verdicts = study.cells.iter().map(|cell| format!("{}\n", verdict_of(study, cell)));
     format!(
         "{}\n{}\n{}{}",
         verdicts.collect::<String>(),
         grouped(&rows, &[true]),
-        sentences.collect::<String>(),
+        summaries.collect::<String>(),
         cost(study).map(|table| format!("\n{table}")).unwrap_or_default()
     )
 }
@@ -45,8 +48,10 @@ fn verdict_of(study: &Study<'_>, cell: &CellResult) -> String {
         return format!("{}: {}", study.topology_name(cell), of_replay(scenario, &sizes.all[0], None));
     }
     let clause = verdict(&sizes.all[0].judgement, cell.cell.agent_count, scenario.grows_with_agents());
-    let answer = Answer::about(format!("{}: {clause}.", study.topology_name(cell)), &sizes.all);
-    with_remedies(answer, study, cell.cell.topology, "")
+    let answer =
+        Answer::about(format!("{clause}.{}", sentences(&sizes.all[0].judgement.caveats)), &sizes.all);
+    let text = with_remedies(answer, study, cell.cell.topology, "") + &caveats(scenario, None);
+    format!("{}: {}", study.topology_name(cell), in_own_noun(scenario, text))
 }
 
 fn row(study: &Study<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> {
@@ -100,6 +105,7 @@ pub fn explanation_json(study: &Study<'_>) -> Value {
             "sentence": sentence(study, cell),
             "parts": latency_components(study, cell).into_iter().map(part).collect::<Vec<Value>>(),
             "verdict": verdict_of(study, cell),
+            "answer": SupportedSizes::of(&study.loaded.scenario, [cell]).answer().map(|answer| AnswerRecord::of(study.topology_name(cell), &answer)),
         });
         with_models(object, study, cell)
     };

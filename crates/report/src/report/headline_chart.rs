@@ -8,8 +8,6 @@ use super::charts::{Axis, Guide, Unit};
 use super::headline_metric::HeadlineMetric;
 use super::metric_labels::unit;
 
-/// The reference line in a utilization chart if the scenario sets no limit.
-const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;
 /// Values that span a larger ratio than this get a log axis.
 const LINEAR_SPAN_MAX: f64 = 30.0;
 
@@ -50,7 +48,7 @@ impl HeadlineMetric {
     /// A y axis for the metric that suits `values`.
     pub(super) fn axis(&self, values: impl Iterator<Item = f64>) -> Axis {
         let unit = unit(self.metric);
-        if UTILIZATION_METRICS.contains(&self.metric) {
+        if Limited::Metric(self.metric).is_busy_share() {
             return Axis::linear(phrase(self.metric), unit).covering(0.0, 1.0);
         }
         let ends = |(lowest, highest): (f64, f64), value: f64| (lowest.min(value), highest.max(value));
@@ -62,32 +60,17 @@ impl HeadlineMetric {
     }
 }
 
-/// Lines for the metric's limits in `[ceiling]`. A utilization without a limit gets a line at 80 %.
+/// Lines for the metric's limits in `[ceiling]`. A utilization without one of its own gets that on peak utilization.
 pub(super) fn limits(loaded: &Loaded, metric: MetricKey) -> Vec<Guide> {
-    let format_level = |level: f64| super::charts::worded(level, &unit(metric));
-    let written = loaded.scenario.ceiling.limits.iter();
-    let written = written.filter(|limit| limit.limited == Limited::Metric(metric));
-    let limits: Vec<Guide> = written
-        .map(|limit| Guide::limit(limit.level, format!("limit {}", format_level(limit.level))))
-        .collect();
-    if !limits.is_empty() {
-        return limits;
+    let lines = |metric: MetricKey| {
+        let written = loaded.scenario.ceiling.limits.iter().filter(|limit| limit.figure() == Some(metric));
+        let line = |level: f64| {
+            Guide::limit(level, format!("limit {}", super::charts::worded(level, &unit(metric))))
+        };
+        written.map(|limit| line(limit.level)).collect::<Vec<Guide>>()
+    };
+    match lines(metric) {
+        own if own.is_empty() && Limited::Metric(metric).is_busy_share() => lines(MetricKey::BusiestResource),
+        own => own,
     }
-    UTILIZATION_METRICS
-        .contains(&metric)
-        .then(|| Guide::limit(DEFAULT_UTILIZATION_LIMIT, format_level(DEFAULT_UTILIZATION_LIMIT)))
-        .into_iter()
-        .collect()
 }
-
-/// The utilization metrics.
-const UTILIZATION_METRICS: [MetricKey; 8] = [
-    MetricKey::BusiestResource,
-    MetricKey::HubCpu,
-    MetricKey::HottestStation,
-    MetricKey::GateBusy,
-    MetricKey::ProviderBusy,
-    MetricKey::ProviderTokens,
-    MetricKey::ProviderRequests,
-    MetricKey::AgentsBusy,
-];

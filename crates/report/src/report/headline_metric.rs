@@ -3,7 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limited, Loaded};
 use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::busiest_limit;
+use ceiling_study::internal::{utilizations, worst_period};
 use ceiling_wording::metrics::phrase;
 
 /// The metric of the first chart, with its limits.
@@ -12,6 +12,8 @@ pub(super) struct HeadlineMetric {
     pub(super) metric: MetricKey,
     /// The index of the kind of work or phase to report, or `None` for all work.
     pub(super) group: Option<usize>,
+    /// Whether `[ceiling]` limits the metric.
+    pub(super) is_limited: bool,
     #[cfg(feature = "charts")]
     pub(super) limits: Vec<super::charts::Guide>,
 }
@@ -45,23 +47,30 @@ impl HeadlineMetric {
         Some(Self {
             metric,
             group,
+            is_limited,
             #[cfg(feature = "charts")]
             limits: super::headline_chart::limits(loaded, metric),
         })
     }
 
-    /// Restricts `cells` to the headline's kind of work or phase. As in verdicts, peak utilization excludes agents that
-    /// are equally busy at any agent count.
+    /// Restricts `cells` to the headline's kind of work or phase. As in verdicts, a utilization or a limited latency is
+    /// that of the worst queue and period.
     pub(super) fn cells(&self, cells: &[CellResult]) -> Vec<CellResult> {
-        let of_group =
-            |cell: &CellResult| self.group.map_or_else(|| cell.clone(), |group| cell.of_group(group));
-        let mut cells: Vec<CellResult> = cells.iter().map(of_group).collect();
-        for run in cells.iter_mut().flat_map(|cell| &mut cell.runs) {
-            if let Some(utilization) = busiest_limit(run) {
-                run.summary.figures.set(MetricKey::BusiestResource, utilization);
+        let as_judged = |cell: &CellResult| {
+            let mut cell = self.group.map_or_else(|| cell.clone(), |group| cell.of_group(group));
+            if Limited::Metric(self.metric).is_busy_share() {
+                let values =
+                    utilizations(&cell.runs, self.metric).map_or_else(Vec::new, |(values, _)| values);
+                cell.runs
+                    .iter_mut()
+                    .zip(values)
+                    .for_each(|(run, value)| run.summary.figures.set(self.metric, value));
+            } else if let Some(worst) = worst_period(&cell.runs, self.metric).filter(|_| self.is_limited) {
+                cell.runs = worst.runs;
             }
-        }
-        cells
+            cell
+        };
+        cells.iter().map(as_judged).collect()
     }
 
     /// The metric's label, for the start of a sentence.

@@ -20,7 +20,7 @@ pub(super) fn notes_of_run(study: &Study<'_>, topology: usize) -> String {
         .filter_map(|cell| Level::of(cell.cell.agent_count.into(), &cell.runs, !is_closed));
     let mut levels: Vec<Level> = levels.collect();
     levels.sort_by(|one, other| one.value.total_cmp(&other.value));
-    let load = |count: f64| counted(count, if scenario.counts_users() { "user" } else { "agent" });
+    let load = |count: f64| counted(count, if scenario.agents_are_users() { "user" } else { "agent" });
     let mut text = of_parameters(scenario);
     if text.is_empty() && !levels.is_empty() {
         text = match Level::collapse(&levels) {

@@ -190,6 +190,7 @@ pub fn summary_json(study: &Study<'_>, judged: &[Judged<'_>]) -> String {
         .collect();
     let scenario = &study.loaded.scenario;
     let mut document = json!({ "scenario": scenario.name, "seed": scenario.seed, "cells": cells });
+    document["answers"] = json!(study.answers());
     if !judged.is_empty() {
         document["statements"] = verdicts_json(judged, &study.topology_names());
     }

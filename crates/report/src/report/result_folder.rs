@@ -12,8 +12,11 @@ use super::manifest::{CHARTS, HASHED, MANIFEST, OTHERS};
 use super::models::MODELS;
 use super::recorded::{DAMAGED, MISSING, is_hash_of, text};
 
-/// The summary table. It is large, so a repository may not commit it.
+/// The summary of a run.
 const SUMMARY: &str = "summary.csv";
+
+/// The tables that the page needs, but that a repository may not commit.
+const UNCOMMITTED_TABLES: [&str; 2] = [SUMMARY, MODELS];
 
 /// The tables that the page shows.
 const TABLES: [&str; 4] = [SUMMARY, "ceilings.csv", "verdicts.csv", MODELS];
@@ -41,7 +44,7 @@ pub struct ResultFolder {
 pub struct FolderScan {
     /// The directories that have all their tables.
     pub folders: Vec<ResultFolder>,
-    /// The path of each missing `summary.csv`. These directories are not in `folders`.
+    /// The path of each missing `summary.csv` or `models.csv`. These directories are not in `folders`.
     pub missing_summaries: Vec<PathBuf>,
     /// The path of each missing `ceiling.svg`. These directories are still in `folders`.
     pub missing_figures: Vec<PathBuf>,
@@ -96,14 +99,16 @@ impl FolderScan {
         let path = folder.join(MANIFEST);
         let manifest: Value = serde_json::from_str(&text(&path)?)
             .map_err(|error| ResultsError::Invalid { path, what: error.to_string() })?;
-        let lacks_summary = manifest[HASHED][SUMMARY].is_string() && !folder.join(SUMMARY).exists();
+        let is_missing = |name: &&str| manifest[HASHED][name].is_string() && !folder.join(name).exists();
+        let missing = UNCOMMITTED_TABLES.into_iter().find(is_missing);
         let mut tables = BTreeMap::new();
-        for name in TABLES.into_iter().filter(|name| !(lacks_summary && *name == SUMMARY)) {
+        for name in TABLES.into_iter().filter(|name| !(UNCOMMITTED_TABLES.contains(name) && is_missing(name)))
+        {
             let Some(hash) = manifest[HASHED][name].as_str() else { continue };
             tables.insert(name.to_owned(), verified_text(folder.join(name), Some(hash))?);
         }
-        if lacks_summary {
-            self.missing_summaries.push(folder.join(SUMMARY));
+        if let Some(name) = missing {
+            self.missing_summaries.push(folder.join(name));
             return Ok(());
         }
         // `explain` writes the table of models too, but the page cannot show its results.

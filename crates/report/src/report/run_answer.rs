@@ -6,17 +6,21 @@
 mod backlog;
 mod headline;
 
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::percent;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{SizeJudgement, Support, SupportedSizes, Violation};
+use ceiling_study::internal::{QueueLoad, SizeJudgement, Support, SupportedSizes, Violation};
+use ceiling_wording::answer::AnswerRecord;
+use ceiling_wording::caveats::sentences;
 use ceiling_wording::hosting::of_parameters;
 use ceiling_wording::notation::Notation;
-use ceiling_wording::phrases::{agents, agents_are, defaults, integer, reason, resource, verdict};
+use ceiling_wording::phrases::{
+    agents, agents_are, bottleneck, defaults, in_own_noun, integer, reason, verdict,
+};
 use ceiling_wording::replay;
 
-use super::caveats::{caveats, exhausted_quota, hidden_deadlock};
+use super::caveats::exhausted_quota;
 use super::cost_note::cost_line;
 use super::headline_metric::HeadlineMetric;
 use super::hosting::notes_of_run;
@@ -46,12 +50,23 @@ pub fn run_answers(study: &SweepStudy<'_>) -> String {
         };
         let of_servers =
             if study.is_swept() { of_parameters(scenario) } else { notes_of_run(&first, topology) };
-        Some(format!("{name}: {answer}{of_servers}{cost}\n"))
+        Some(format!("{name}: {}\n", in_own_noun(scenario, format!("{answer}{of_servers}{cost}"))))
     };
     first.topologies().into_iter().filter_map(line).collect()
 }
 
 impl Study<'_> {
+    /// The typed answer for each topology.
+    pub fn answers(&self) -> Vec<AnswerRecord> {
+        let record = |topology: usize| {
+            Some(AnswerRecord::of(
+                &self.loaded.scenario.topologies[topology].name,
+                &self.supported_sizes(topology).answer()?,
+            ))
+        };
+        self.topologies().into_iter().filter_map(record).collect()
+    }
+
     /// Judges each agent count of a topology against the limits.
     pub(super) fn supported_sizes(&self, topology: usize) -> SupportedSizes<'_> {
         SupportedSizes::of(&self.loaded.scenario, self.of_topology(topology))
@@ -61,11 +76,7 @@ impl Study<'_> {
 /// States the largest simulated load that a replay supports, and the next that it does not.
 fn replay_answer(study: &Study<'_>, topology: usize) -> Option<String> {
     let (scenario, sizes) = (&study.loaded.scenario, study.supported_sizes(topology));
-    let grows = scenario.grows_with_agents();
-    let (supported, beyond) =
-        if grows { (sizes.largest(), sizes.above()) } else { (sizes.smallest(), sizes.below()) };
-    let reported = supported.or(if grows { sizes.all.first() } else { sizes.all.last() })?;
-    Some(of_replay(scenario, reported, beyond.filter(|_| supported.is_some())))
+    Some(of_replay(scenario, sizes.reported()?, sizes.beyond()))
 }
 
 /// The answer for a replay at one size, and at the size `beyond` it that is not supported.
@@ -75,13 +86,12 @@ pub(super) fn of_replay(
     beyond: Option<&SizeJudgement<'_>>,
 ) -> String {
     let (topology, agent_count) = (size.cell.cell.topology, size.agent_count());
-    let clause =
-        |size: &SizeJudgement<'_>| replay::verdict(scenario, topology, &size.judgement, size.agent_count());
+    let clause = |size: &SizeJudgement<'_>| replay::verdict(scenario, &size.judgement, size.agent_count());
     let beyond = beyond.map(|size| format!("; {}", clause(size))).unwrap_or_default();
     let notes = match scenario.replays_without_limit(&scenario.topologies[topology]) {
         true => replay::needs_without_limit(scenario, agent_count),
         false => {
-            caveats(scenario, scenario.closes_at(agent_count).as_s(), &size.cell.runs)
+            sentences(&size.judgement.caveats)
                 + &replay::notes(scenario, &replay::load(scenario, agent_count), &size.cell.runs, 1.0)
         }
     };
@@ -105,7 +115,7 @@ fn cost(study: &Study<'_>, topology: usize) -> Option<String> {
     let scenario = &study.loaded.scenario;
     scenario.behavior.models.as_ref()?;
     let sizes = study.supported_sizes(topology);
-    let size = if scenario.grows_with_agents() { sizes.largest() } else { sizes.smallest() }?;
+    let size = sizes.reported().filter(|size| size.judgement.holds_in_simulation())?;
     let count = size.agent_count();
     let setting = if scenario.recording.is_some() { replay::load(scenario, count) } else { agents(count) };
     cost_line(&setting, &size.cell.runs, study.has_daily_cost())
@@ -148,9 +158,7 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
 /// States how many agents are supported or needed, with caveats and the defaults that the result depends on.
 fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Answer> {
     let loaded = swept.loaded.base();
-    let grows = loaded.scenario.grows_with_agents();
-    let supported = if grows { sizes.largest() } else { sizes.smallest() };
-    let reported = supported.or(if grows { sizes.all.first() } else { sizes.all.last() })?;
+    let (grows, supported, reported) = (sizes.grows, sizes.last(), sizes.reported()?);
     let clause = |size: &SizeJudgement<'_>| verdict(&size.judgement, size.agent_count(), grows);
     let (boundary, opposite) =
         if grows { (sizes.above(), sizes.below()) } else { (sizes.below(), sizes.above()) };
@@ -171,27 +179,25 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Answe
         let count = if grows { "few" } else { "many" };
         text += &format!(" {} too {count}: {}.", agents_are(size.agent_count()), reason(&size.judgement));
     }
-    if supported.is_some()
-        && reported.judgement.checks.iter().any(|check| check.limit.limited.is_busy_share())
-    {
-        let closes_s = loaded.scenario.closes_at(reported.agent_count()).as_s();
-        text += &caveats(&loaded.scenario, closes_s, &reported.cell.runs);
+    // A caveat qualifies a count that may be supported.
+    if reported.judgement.support() != Support::Unsupported {
+        text += &sentences(&reported.judgement.caveats);
     }
     let failing = boundary.unwrap_or(reported);
     if !failing.judgement.violations.iter().all(Violation::is_overload) {
         text += &exhausted_quota(&format!("With {}", agents(failing.agent_count())), &failing.cell.runs);
     }
-    if supported.is_some() {
-        text += hidden_deadlock(&loaded.scenario, reported.cell.cell.topology);
-    }
     let deciding = boundary.filter(|size| size.judgement.bottleneck.is_some()).unwrap_or(reported);
-    let decides =
-        |load: &&ResourceLoad| load.kind != ResourceKind::Inbox || load.busy_ratio >= INBOX_UTILIZATION_MIN;
+    let decides = |load: &&QueueLoad| {
+        load.resource.kind != ResourceKind::Inbox || load.resource.busy_ratio >= INBOX_UTILIZATION_MIN
+    };
     let is_overload = deciding.judgement.violations.iter().all(Violation::is_overload);
     if let Some(bottleneck) = deciding.judgement.bottleneck.as_ref().filter(decides).filter(|_| is_overload) {
         let cpu_s = reported.cell.estimate_of(MetricKey::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
-        text +=
-            &defaults("\n  ", &swept.loaded.defaults(loaded, reported.cell.cell.topology, bottleneck, cpu_s));
+        text += &defaults(
+            "\n  ",
+            &swept.loaded.defaults(loaded, reported.cell.cell.topology, &bottleneck.resource, cpu_s),
+        );
     }
     // An estimated ceiling names only the bottleneck.
     let boundary = boundary.filter(|_| !grows || sizes.ceiling().is_none());
@@ -202,13 +208,13 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Answe
 fn ceiling(sizes: &SupportedSizes<'_>, largest: &SizeJudgement<'_>, above: &SizeJudgement<'_>) -> String {
     let (lower, upper) = (largest.agent_count(), integer(above.agent_count()));
     let exceeded = above.judgement.exceeded();
-    let bottleneck = exceeded
-        .and_then(|check| Some((check.resource.as_ref()?, largest.judgement.check_of(&check.limit)?, check)));
-    match (sizes.ceiling(), bottleneck, above.judgement.support()) {
+    let limited = exceeded
+        .and_then(|check| Some((check.queue.as_ref()?, largest.judgement.check_of(&check.limit)?, check)));
+    match (sizes.ceiling(), limited, above.judgement.support()) {
         (Some(ceiling), Some((load, low, high)), _) => format!(
             "supports about {}. Bottleneck: {} ({} utilization at {}, {} at {upper}{}).",
             agents(ceiling),
-            resource(load),
+            bottleneck(load),
             percent(low.value.mean),
             agents(lower),
             percent(high.value.mean),
@@ -225,7 +231,7 @@ fn ceiling(sizes: &SupportedSizes<'_>, largest: &SizeJudgement<'_>, above: &Size
             format!(
                 "supports {}, but not {upper}. Bottleneck: {} ({} utilization at {}).",
                 agents(lower),
-                resource(load),
+                bottleneck(load),
                 percent(high.value.mean),
                 agents(above.agent_count())
             )

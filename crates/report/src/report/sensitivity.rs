@@ -236,8 +236,8 @@ fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
     let limit = base.broke_first.as_ref().map(|first| format!(" Limit: {}.", limit_label(first.text())));
     let limit = limit.unwrap_or_default();
     let bottleneck = bottleneck(base).map(|name| format!(" Bottleneck: {name}.")).unwrap_or_default();
-    if let Some(check) = base.check().filter(|check| !check.violations.is_empty()) {
-        let failure = failing(&agents(check.value), &violations(&check.violations));
+    if let Some(check) = base.check().filter(|check| !check.judgement.violations.is_empty()) {
+        let failure = failing(&agents(check.value), &violations(&check.judgement.violations));
         return format!("{failure}. The changes in the ceiling consider only the limits.");
     }
     if let Some((deadlocked, count)) =

@@ -20,7 +20,7 @@ pub struct Study<'a> {
 
 /// What the agent count of a scenario counts: `agents` or `users`.
 pub(super) fn size_noun(scenario: &Model) -> &'static str {
-    if scenario.counts_users() { "users" } else { "agents" }
+    if scenario.agents_are_users() { "users" } else { "agents" }
 }
 
 /// A metric of a cell that is derived by comparison with another cell.

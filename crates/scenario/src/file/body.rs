@@ -143,3 +143,28 @@ impl ActionFile {
         self.spawn.as_deref().filter(|_| self.in_process != Some(true))
     }
 }
+
+impl super::ScenarioFile {
+    /// Each action that starts subagents, with its path in the syntax of `--set`.
+    pub fn spawns(&self) -> Vec<(String, &ActionFile)> {
+        let mut spawns = Vec::new();
+        for (index, body) in self.body.iter().enumerate() {
+            find_spawns(&format!("body[{index}].do"), &body.actions, &mut spawns);
+        }
+        spawns
+    }
+}
+
+fn find_spawns<'a>(path: &str, actions: &'a [ActionFile], spawns: &mut Vec<(String, &'a ActionFile)>) {
+    for (index, action) in actions.iter().enumerate() {
+        let path = format!("{path}[{index}]");
+        let ActionFile { repeated, one_of, parallel, sequence, .. } = action;
+        for (key, inner) in [("loop", repeated), ("one_of", one_of), ("parallel", parallel), ("do", sequence)]
+        {
+            find_spawns(&format!("{path}.{key}"), inner.as_deref().unwrap_or_default(), spawns);
+        }
+        if action.spawn.is_some() {
+            spawns.push((path, action));
+        }
+    }
+}

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
-use ceiling_core::quantities::{Number, Positive, Share};
+use ceiling_core::quantities::{Number, Positive, Rate, Share};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -79,6 +79,22 @@ pub struct CaveatFile {
     /// above the recorded one. Default: false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub overestimates: bool,
+}
+
+/// What the import of a job log or a load test has left unknown. It does not affect any run.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+#[schemars(rename = "Origin")]
+pub struct OriginFile {
+    /// The recorded number of agents or users, if the load grows with it. Default: unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub agents: Option<NonZeroU32>,
+    /// The recorded value of the arrival rate, which the phases multiply. Default: unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rate: Option<Rate>,
+    /// The warnings that every answer repeats. Default: none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub caveat: Vec<CaveatFile>,
 }
 
 impl RecordingFile {

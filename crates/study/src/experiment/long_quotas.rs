@@ -8,9 +8,6 @@ use ceiling_core::metrics::{MetricKey, ResourceLoad, RunSummary};
 use ceiling_model::internal::Quota;
 use ceiling_scenario::Model;
 
-/// A quota that throttles its callers has a utilization of about 1. Above this value, they use up its allowance.
-pub(crate) const OVERDRAWN_RATIO: f64 = 1.02;
-
 /// Above this number of attempts per request that no quota can admit, a budget counts as spent.
 const SPENT_ATTEMPT_COUNT: f64 = 0.01;
 
@@ -40,12 +37,6 @@ impl LongQuotas {
     /// Whether there is no long quota.
     pub fn is_empty(&self) -> bool {
         self.restored.is_empty() && self.never_restored.is_empty()
-    }
-
-    /// The most utilized of `loads` that is a restored long quota.
-    pub(crate) fn fullest<'l>(&self, loads: &'l [ResourceLoad]) -> Option<&'l ResourceLoad> {
-        let own = loads.iter().filter(|load| self.restored.contains(&load.name));
-        own.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))
     }
 
     /// Returns `true` if a quota was used up. If that happens during the warm-up, its utilization in the window is 0.

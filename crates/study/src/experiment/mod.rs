@@ -5,8 +5,8 @@
 //! - **A run's cache key hashes its inputs**: the sources that determine results (`source_hash`), the relevant scenario
 //!   values, the files read, the agent count, the replicate and the start of the window. Editing a help text keeps the
 //!   cache valid. Merging cells is a run with a full cache.
-//! - **A search** finds a ceiling, a load, a required value or a crossover. With only utilization limits it uses the
-//!   steady load (`steady.rs` in `scenario`), and chooses its run length (`ceiling/length.rs`). Sensitivity searches
+//! - **A search** finds a ceiling, a load, a required value or a crossover. With only utilization limits it may use
+//!   the steady load (`steady.rs` in `scenario`), and chooses its run length (`ceiling/length.rs`). Sensitivity searches
 //!   start from the known ceiling, and are skipped if the events are identical.
 //! - **A scan for a peak of the throughput** (`ceiling/peak.rs`) precedes that search if a KV cache can fill, and
 //!   narrows its range.
@@ -14,6 +14,7 @@
 //! - **The searches of several topologies share one pool.** A search executes runs early if it can foresee them, and
 //!   uses only those that it then requests.
 
+pub(crate) mod answer;
 pub(crate) mod ceiling;
 mod cell_status;
 pub(crate) mod deadlock;
@@ -25,11 +26,14 @@ pub(crate) mod extrapolation;
 pub(crate) mod failed_work;
 pub(crate) mod judgement;
 pub(crate) mod long_quotas;
+pub(crate) mod machine;
+mod memory;
 mod memory_cache;
 mod plan;
 pub(crate) mod pool;
 mod portion;
 mod precise;
+pub(crate) mod queues;
 pub(crate) mod results;
 mod run_cache;
 mod searched;
@@ -57,7 +61,8 @@ pub(crate) use failed_work::FailedWork;
 pub use memory_cache::MemoryCache;
 pub use plan::{Cell, Piece, Plan, PlanError};
 pub use portion::{Portion, execute_portion, missing_portions};
-pub use results::{CellResult, RunResult, fullest_resource, pooled_estimate, pooled_values};
+pub use queues::fullest_resource;
+pub use results::{CellResult, RunResult, pooled_estimate, pooled_values};
 /// An alias of [`RunCache`], for compatibility.
 pub use run_cache::RunCache as Keeper;
 pub use run_cache::{FileHash, Keeping, Key, RunCache, SOURCES_BLAKE3};

@@ -71,11 +71,14 @@ impl CellResult {
         figures(&self.runs, metric)
     }
 
-    /// Returns the peak utilization among resources of type `sort`, with its 95 % interval. Returns `None` if the cell
+    /// Returns the load on the fullest queue of type `sort` in its worst period, with its 95 % interval. Returns `None` if the cell
     /// is unstable or any run lacks such a resource.
     #[doc(hidden)]
     pub fn busy_share(&self, sort: &str) -> Option<Estimate> {
-        self.estimate_of_resource(sort, |load| Some(load.busy_ratio))
+        let whole = self.estimate_of_resource(sort, |load| Some(load.busy_ratio))?;
+        let worst =
+            super::queues::queue_loads(&self.runs).into_iter().find(|load| load.resource.sort() == sort);
+        Some(worst.and_then(|load| load.estimate()).unwrap_or(whole))
     }
 
     /// Returns the mean wait to acquire a lock or pool unit of type `sort`, in seconds, with its 95 % interval.
@@ -97,28 +100,6 @@ impl CellResult {
         let ratios = self.runs.iter().map(run_value).collect::<Option<Vec<f64>>>();
         ratios.filter(|_| is_stable).and_then(|ratios| Estimate::of(&ratios))
     }
-}
-
-/// Returns the bottleneck: the resource with the highest mean utilization. It is labeled by its name if all runs agree,
-/// and otherwise by its type.
-pub fn fullest_resource(runs: &[RunResult]) -> Option<ResourceLoad> {
-    ResourceLoad::fullest(&mean_resources(runs)).cloned()
-}
-
-/// The mean utilization of each resource over the runs.
-pub fn mean_resources(runs: &[RunResult]) -> Vec<ResourceLoad> {
-    let mean = |first: &ResourceLoad| {
-        let loads = runs.iter().flat_map(|run| run.summary.figures.resources());
-        let same: Vec<&ResourceLoad> = loads.filter(|load| load.sort() == first.sort()).collect();
-        let is_one = same.iter().all(|load| load.name == first.name);
-        ResourceLoad {
-            kind: first.kind,
-            name: if is_one { first.name.clone() } else { first.sort().to_owned() },
-            busy_ratio: same.iter().map(|load| load.busy_ratio).sum::<f64>() / same.len() as f64,
-            wait_s: None,
-        }
-    };
-    runs.iter().take(1).flat_map(|run| run.summary.figures.resources()).map(mean).collect()
 }
 
 /// Estimates a metric over replicates, with its 95 % interval. Duration percentiles pool the observations of all runs,

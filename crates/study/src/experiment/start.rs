@@ -2,10 +2,13 @@
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{LatencyBatches, RunStatus, RunSummary, Truncation, truncation_by_mser5};
-use ceiling_sim::run_pilot;
+use ceiling_model::swarm::FaultSchedule;
+use ceiling_scenario::Model;
+use ceiling_sim::internal::pilot_with_end;
 use serde::{Deserialize, Serialize};
 
 use super::execute::Execution;
+use super::memory::within_memory;
 use super::work::{Failed, Work, in_parallel};
 
 /// The start of a cell's measurement window, and whether the cell reaches a steady state.
@@ -27,14 +30,31 @@ impl Start {
     }
 
     /// Detects the warm-up from a cell's pilot runs with MSER-5. If it would discard more than half of the run, the
-    /// cell has no steady state.
+    /// cell has no steady state. A phase or a fault changes the latencies too, but is no part of the warm-up.
     fn found(work: &Work<'_>, latencies: Vec<LatencyBatches>) -> Start {
-        let half = SimTime::from_ns(work.scenario.closes_at(work.cell.agent_count).as_ns() / 2);
-        match truncation_by_mser5(latencies) {
+        let closes_at = work.scenario.closes_at(work.cell.agent_count);
+        let half = SimTime::from_ns(closes_at.as_ns() / 2);
+        let start = match truncation_by_mser5(latencies) {
             Truncation::At(opens_at) if opens_at <= half => Start { opens_at, is_steady: true },
             _ => Start { opens_at: half, is_steady: false },
-        }
+        };
+        latest_start(work.scenario, closes_at)
+            .map_or(start, |latest| Start { opens_at: start.opens_at.min(latest), is_steady: true })
     }
+}
+
+/// The latest start of a window that still has each fault that begins or ends, and a whole peak phase. `None` if the
+/// scenario declares no change.
+fn latest_start(scenario: &Model, closes_at: SimTime) -> Option<SimTime> {
+    let faults = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
+        FaultSchedule::Once { at, lasts } if !at.is_zero() || lasts.is_some() => Some(SimTime::ZERO + *at),
+        _ => None,
+    });
+    let phases = &scenario.workload.phases;
+    let last_peak = phases.peak().zip(phases.spans_ns().last()).map(|((_, peak), (_, last))| {
+        SimTime::from_ns(peak.start + closes_at.as_ns().saturating_sub(peak.end) / last.end * last.end)
+    });
+    faults.chain(last_peak).filter(|at| *at < closes_at).min()
 }
 
 /// Returns the start of each cell, executing pilot runs where needed.
@@ -45,7 +65,9 @@ pub(super) fn starts(work: &[Work<'_>], execution: &Execution<'_>) -> Result<Vec
     let pilots = in_parallel(work, pieces.collect(), execution, |index, replicate| {
         execution.observer.on_piece_started(work[index].cell.piece(true));
         let began_ns = (execution.clock)();
-        let latencies = run_pilot(&work[index].request(execution, replicate, SimTime::ZERO))?;
+        let request = work[index].request(execution, replicate, SimTime::ZERO);
+        let ((latencies, _), _) =
+            within_memory(&request, execution.job_count, pilot_with_end, |pilot| pilot.1)?;
         let wall_ns = (execution.clock)() - began_ns;
         execution.observer.on_piece_done(work[index].cell.piece(true), wall_ns, 0);
         Ok(latencies)

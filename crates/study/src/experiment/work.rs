@@ -1,11 +1,14 @@
 //! Flattens the cells of one or more plans into a work list, and executes their runs in parallel.
 
+use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{QueueKind, SimTime};
+use ceiling_core::metrics::{Figures, RunSummary};
 use ceiling_scenario::Model;
 use ceiling_sim::{RunError, RunRequest, run};
 use rayon::prelude::*;
 
 use super::execute::{Execution, Timelines};
+use super::memory::within_memory;
 use super::run_cache::{CacheKeys, Key};
 use super::start::Start;
 use super::{Cell, ExperimentError, Plan, RunResult};
@@ -71,10 +74,18 @@ impl<'a> Work<'a> {
         let request = self.request(execution, replicate, start.opens_at);
         execution.observer.on_piece_started(self.cell.piece(false));
         let began_ns = (execution.clock)();
-        let summary = start.with_own_status(run(&request)?);
+        let is_stopped = |run: &RunSummary| run.figures.exhausted() == Some(Exhausted::InFlight);
+        let (mut summary, lacks_memory) = within_memory(&request, execution.job_count, run, is_stopped)?;
+        if lacks_memory {
+            summary.figures = Figures::of_exhausted(Exhausted::Memory);
+        }
+        let summary = start.with_own_status(summary);
         let wall_ns = (execution.clock)() - began_ns;
         let result = RunResult { replicate, summary, wall_ns };
-        if let (Some(keeping), Some(key)) = (execution.keeping, self.run_key(&request, start)) {
+        // Another machine may have enough memory.
+        if let (Some(keeping), Some(key), false) =
+            (execution.keeping, self.run_key(&request, start), lacks_memory)
+        {
             keeping.keeper.keep(&key, &encoded_run(&result));
         }
         execution.observer.on_piece_done(self.cell.piece(false), wall_ns, result.summary.counts.events);

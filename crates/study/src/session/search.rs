@@ -5,8 +5,8 @@ use ceiling_scenario::{CeilingQuestion, Limit, Loaded, Model, VariedKey};
 
 use super::{CeilingRow, CrossoverRow, Searched, Study};
 use crate::experiment::{
-    Execution, ExperimentError, FoundCeiling, VariedScenario, find_ceiling_and_law, find_crossover,
-    find_enough_agents, find_load, find_need, fullest_resource, pooled_estimate,
+    Cell, Execution, ExperimentError, FoundCeiling, VariedScenario, find_ceiling, find_ceiling_and_law,
+    find_crossover, find_enough_agents, find_load, find_need, fullest_resource, pooled_estimate,
 };
 use crate::internal::{SamplingError, is_of_cost, may_deadlock};
 
@@ -25,7 +25,44 @@ impl Study {
         searched: &Searched,
         execution: &Execution<'_>,
     ) -> Result<CeilingRow, ExperimentError> {
-        self.search_with(find_ceiling_and_law, loaded, topology, searched, execution)
+        let mut row = self.search_with(find_ceiling_and_law, loaded, topology, searched, execution)?;
+        let own_load = match (searched, &loaded.scenario.agent_counts[..]) {
+            (Searched::Agents, [agent_count]) => Some(f64::from(*agent_count)),
+            (Searched::Load(key), [_]) if *searched == Searched::load_of(loaded) => Some(key.value),
+            _ => None,
+        };
+        if let Some(value) = own_load {
+            let cell = Cell { topology, agent_count: loaded.scenario.agent_counts[0] };
+            row.found.judge_own_load(&loaded.scenario, cell, value, execution)?;
+        }
+        let remedy = row.found.check_mut().and_then(|check| check.remedy.as_mut());
+        if let Some(remedy) =
+            remedy.filter(|remedy| remedy.enough.is_empty() && remedy.deadlocked.is_of_agents())
+        {
+            remedy.in_process = self.search_in_process(loaded, topology, execution)?.map(Box::new);
+        }
+        Ok(row)
+    }
+
+    /// Searches the agent count with all subagents in their parent's process. Returns `None` unless the work then succeeds.
+    fn search_in_process(
+        &self,
+        loaded: &Loaded,
+        topology: usize,
+        execution: &Execution<'_>,
+    ) -> Result<Option<FoundCeiling>, ExperimentError> {
+        let settings: Vec<String> =
+            loaded.file.spawns().into_iter().map(|(path, _)| format!("{path}.in_process=true")).collect();
+        let sources = self.sources().clone().with_overrides(settings.iter().map(String::as_str));
+        let Some(changed) = self.with_sources(sources).ok().filter(|_| self.loaded.combination_count() == 1)
+        else {
+            return Ok(None);
+        };
+        let mut loaded_anew = changed.base().clone();
+        loaded_anew.scenario.ceiling = loaded.scenario.ceiling.clone();
+        let found =
+            changed.search_with(find_ceiling, &loaded_anew, topology, &Searched::Agents, execution)?.found;
+        Ok((found.holds_at.is_some() && found.violation().is_none()).then_some(found))
     }
 
     /// Like [`Study::search_topology`], with `find_agents` as the search over the agent count.

@@ -137,6 +137,14 @@ impl Scaling {
         scaling
     }
 
+    pub(super) fn running_of(&self, role: u16) -> u32 {
+        self.pools[usize::from(role)].running
+    }
+
+    pub(super) fn is_by_age(&self) -> bool {
+        self.parameters.oldest.is_some()
+    }
+
     fn running<P: Ports>(&self, fabric: &Fabric<P>) -> u32 {
         let pools = self.pools.iter().filter(|pool| !fabric.is_gate(AgentId(pool.first)));
         pools.map(|pool| pool.running).sum()
@@ -177,23 +185,33 @@ impl WorkQueue {
         }
     }
 
-    /// Computes the desired number of agents for `role`, and starts or stops agents to match.
+    /// The number of agents that the autoscaler wants for `role`.
+    pub(super) fn desired_agents(&self, role: u16, now: SimTime) -> u32 {
+        let queue = &self.queues[usize::from(role)];
+        let Scaling { parameters, pools, .. } =
+            self.scaling.as_ref().expect("only an autoscaler wants agents");
+        let pool = &pools[usize::from(role)];
+        let taken = |agent: u32| {
+            let worker = self.workers.get(AgentId(agent));
+            worker.unfinished_count + worker.batch.len() as u32
+        };
+        let taken_count: u32 = if parameters.counts_running {
+            (pool.first..pool.first + pool.count).map(taken).sum()
+        } else {
+            0
+        };
+        parameters
+            .desired(pool.running, queue.waiting.len() as u32 + taken_count, queue.age(now))
+            .clamp(parameters.least.min(pool.count), pool.count)
+    }
+
+    /// Starts or stops agents of `role` to match the desired number.
     pub(super) fn scale<P: Ports>(&mut self, role: u16, fabric: &mut Fabric<P>) {
         let now = fabric.now();
-        let queue = &self.queues[usize::from(role)];
-        let (waiting, age) = (queue.waiting.len() as u32, queue.age(now));
+        let desired = self.desired_agents(role, now);
         let scaling = self.scaling.as_mut().expect("only the autoscaler sets this timer");
         let (parameters, pool) = (scaling.parameters, &mut scaling.pools[usize::from(role)]);
         let agents = (pool.first..pool.first + pool.count).map(AgentId);
-        let taken = |agent: AgentId| {
-            let worker = self.workers.get(agent);
-            worker.unfinished_count + worker.batch.len() as u32
-        };
-        let taken_count: u32 = if parameters.counts_running { agents.clone().map(taken).sum() } else { 0 };
-        let maximum = pool.count;
-        let desired = parameters
-            .desired(pool.running, waiting + taken_count, age)
-            .clamp(parameters.least.min(maximum), maximum);
         pool.desired.push_back((now, desired));
         while pool.desired.front().is_some_and(|(since, _)| now - *since > parameters.stop_after) {
             pool.desired.pop_front();

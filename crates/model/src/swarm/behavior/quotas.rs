@@ -137,15 +137,6 @@ impl Quota {
         (period_s > LONG_PERIOD_S_MIN).then(|| SimDuration::from_s(period_s.min(1e9)))
     }
 
-    /// Multiplies the amounts by `factor`.
-    pub fn enlarge(&mut self, factor: f64) {
-        let enlarged = |amount: u128| amount + (amount as f64 * (factor - 1.0)) as u128;
-        self.capacity = enlarged(self.capacity);
-        if let Renewal::Continuous { amount, .. } = &mut self.renewal {
-            *amount = enlarged(*amount);
-        }
-    }
-
     /// The amount that the quota allows in `seconds` in the long run. It is 0 if the quota is never restored.
     pub fn allowed_in(&self, seconds: f64) -> f64 {
         match self.renewal {

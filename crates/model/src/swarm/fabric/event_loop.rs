@@ -15,10 +15,16 @@ use self::inbox::InboxEvent;
 use self::stall::StallDetector;
 use self::totals::RunTotals;
 use super::Fabric;
-use crate::swarm::runtime::accounting::trace_log::{self, TraceLog, TraceOrder};
+use crate::swarm::phases::Phases;
+use crate::swarm::runtime::accounting::trace_log;
+use crate::swarm::runtime::accounting::trace_log::{TraceLog, TraceOrder};
 use crate::swarm::runtime::bodies::BodyRunner;
 use crate::swarm::runtime::calls::CallClient;
 use crate::swarm::runtime::deadlock;
+use crate::swarm::runtime::engine::Optional;
+use crate::swarm::runtime::meter::Meter;
+use crate::swarm::runtime::meter::layout::Division;
+use crate::swarm::runtime::meter::time_axis::TimeAxis;
 use crate::swarm::{BooksError, Coordination, Event, Learning, Ports, Recorder, StationId, WorkloadError};
 
 /// A simulation in progress.
@@ -154,6 +160,23 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         self.fabric.engine.latency.start_trace(order);
     }
 
+    /// Measures the work that is offered to each queue from now on. Returns the periods of the run.
+    pub fn start_meter(&mut self, phases: &Phases, binds_early: bool) -> TimeAxis {
+        let Fabric { engine, faults, teams, .. } = &mut self.fabric;
+        let division =
+            Division { teams, pool_of: &|agent| self.coordination.pool_of_agent(agent), binds_early };
+        let meter = Meter::new(engine, faults.get(), division, phases);
+        let axis = meter.axis.clone();
+        engine.simple_inbox_count = 0;
+        engine.meter = Optional::new(Some(Box::new(meter)));
+        axis
+    }
+
+    /// The recorder of the run.
+    pub fn recorder(&mut self) -> &mut P::Recorder {
+        &mut self.fabric.engine.recorder
+    }
+
     /// Takes the trace log.
     pub fn take_trace(&mut self) -> Option<TraceLog> {
         self.fabric.engine.latency.take_trace()
@@ -174,6 +197,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             teams: &fabric.teams,
             of_agent: &|agent| plane.pool_of_agent(agent),
             of_task: &|task| plane.pool_of_task(task, fabric),
+            running_max: &|role| plane.running_agents_max(role, fabric),
         };
         let deadlock = deadlock::find(&fabric.engine, &fabric.executor, pools);
         totals::close(self.fabric, deadlock)

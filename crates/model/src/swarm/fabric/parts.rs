@@ -154,6 +154,7 @@ impl<P: Ports> Fabric<P> {
             counters: Counters::new(settings.window),
             simple_inbox_count: if parts.faults.is_empty() { parts.agent_count } else { 0 },
             locks: None,
+            meter: Optional::new(None),
             outages: Optional::new(Outages::new(&parts.faults, stations.member_count())),
             changes: Optional::new(Changes::new(parts.blueprint.changes_hz)),
             workflows: Workflows::new(parts.blueprint),

@@ -81,6 +81,12 @@ impl<P: Ports> Fabric<P> {
     /// agent during that time, if the plane has called [`Fabric::keep_activities`].
     pub fn assign_waiting(&mut self, task: TaskId, agent: AgentId) {
         steps::assign(&mut self.engine, task, agent);
+        if let Some(meter) = self.engine.meter.get_mut() {
+            meter.note_assigned(
+                agent,
+                self.engine.calendar.now().since(self.engine.tasks.get(task).accounted_until()),
+            );
+        }
         self.engine.latency.charge_wait_for(&mut self.engine.tasks, task, agent, self.engine.calendar.now());
     }
 

@@ -66,6 +66,8 @@ pub(in crate::swarm) struct Pools<'a> {
     pub(in crate::swarm) teams: &'a [Team],
     pub(in crate::swarm) of_agent: &'a dyn Fn(AgentId) -> usize,
     pub(in crate::swarm) of_task: &'a dyn Fn(TaskId) -> usize,
+    /// The most agents of a role that will run, if an autoscaler limits them.
+    pub(in crate::swarm) running_max: &'a dyn Fn(u16) -> Option<u32>,
 }
 
 /// Returns the deadlock that a run has ended in, if any.
@@ -101,7 +103,9 @@ pub(in crate::swarm) fn find<P: Ports>(
         sizes.insert(Supply::Role(role, ALL_POOLS), team.count);
     }
     let capacity = |supply| match supply {
-        Supply::Role(..) => sizes.get(&supply).copied().unwrap_or(u32::MAX),
+        Supply::Role(role, _) => {
+            (pools.running_max)(role).or(sizes.get(&supply).copied()).unwrap_or(u32::MAX)
+        }
         Supply::Agent(_) => 1,
         Supply::Resource(index) => engine.stations.cores(engine.stations.resource(index)),
     };

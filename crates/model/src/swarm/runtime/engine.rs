@@ -13,6 +13,7 @@ use ceiling_core::stations::JobId;
 use self::locks::SerialLocks;
 use self::outages::Outages;
 use super::accounting::{Counters, LatencyAccounts};
+use super::meter::Meter;
 pub(in crate::swarm) use super::optional::Optional;
 use super::workflows::admission::Admission;
 use super::workflows::changes::Changes;
@@ -37,10 +38,12 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) workflows: Workflows,
     pub(in crate::swarm) latency: LatencyAccounts<P>,
     pub(in crate::swarm) counters: Counters,
-    /// The number of agents, or 0 if the run has faults, serial locks or a trace log: see [`Engine::is_simple_inbox`].
+    /// The number of agents, or 0 if the run has faults, serial locks, a meter or a trace log: see [`Engine::is_simple_inbox`].
     pub(in crate::swarm) simple_inbox_count: u32,
     /// Exists once a plane has asked for serial work.
     pub(in crate::swarm) locks: Option<Box<SerialLocks>>,
+    /// Exists if the run measures its queues by period.
+    pub(in crate::swarm) meter: Optional<P, Box<Meter>>,
     pub(in crate::swarm) outages: Optional<P, Outages>,
     pub(in crate::swarm) changes: Optional<P, Changes>,
     pub(in crate::swarm) conversations: Conversations,

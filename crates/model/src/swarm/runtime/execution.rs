@@ -24,7 +24,7 @@ use super::knowledge::Knowledge;
 use super::resources::Resources;
 use super::resources::records::Records;
 use crate::swarm::state::job::Stage;
-use crate::swarm::{Event, Message, Part, Ports, Recorder, StationId, Tag, TaskId, Workload};
+use crate::swarm::{AgentId, Event, Message, Part, Ports, Recorder, StationId, Tag, TaskId, Workload};
 
 /// The subsystems that take part in an execution. Each keeps its own fields private.
 pub(in crate::swarm) struct Executor<P> {
@@ -93,6 +93,10 @@ impl<P: Ports> Executor<P> {
         let Message { task, to: model_slot, .. } = engine.message(execution);
         let is_human = engine.is_at_gate(model_slot);
         engine.charge(task, if is_human { Part::Human } else { Part::WaitForAgent });
+        if let Some(meter) = engine.meter.get_mut() {
+            let wait = engine.calendar.now() - engine.stations.jobs.visit(execution).arrived_at;
+            meter.note_started(AgentId(model_slot.0 / 2), wait);
+        }
         let demand =
             match self.priorities.get_mut().and_then(|priorities| priorities.begin(engine, execution)) {
                 Some(remaining) => remaining,
@@ -182,7 +186,7 @@ impl<P: Ports> Executor<P> {
             false => self.plan_work(engine, task).begin(engine, task),
         };
         let (now, demand) = (engine.now(), engine.at_current_speed(model_slot, execution, demand));
-        engine.stations.interrupt(now, model_slot, execution);
+        engine.interrupt(model_slot, execution);
         let ends_at = engine.stations.resume(now, model_slot, execution, demand);
         engine.calendar.schedule(ends_at, Event::Served { station: model_slot, job: execution });
     }

@@ -10,8 +10,9 @@
 mod stops;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{Address, Purpose};
 
 use self::stops::Stops;
@@ -19,7 +20,6 @@ use super::engine::Engine;
 use super::execution::Executor;
 use super::messaging::Messaging;
 use super::workflows::admission::Admission;
-
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
     AgentId, Event, Fate, FaultEffect, FaultLaw, FaultSchedule, FaultTarget, Message, Party, Ports, Recorder,
@@ -87,21 +87,64 @@ impl Faults {
         let FaultId { config_index, entity } = fault;
         let toggle_count = self.toggle_counts.entry(fault).or_default();
         let index = std::mem::replace(toggle_count, *toggle_count + 1);
+        if let Some(delay) = self.delay(engine, fault, index) {
+            engine.calendar.schedule(engine.now() + delay, Event::FaultTurned { law: config_index, entity });
+        }
+    }
+
+    /// The time until the beginning or end with this `index` of a fault, since the one before.
+    fn delay<P: Ports>(&self, engine: &Engine<P>, fault: FaultId, index: u64) -> Option<SimDuration> {
+        let config = &self.configs[usize::from(fault.config_index)];
         // A fault of all model servers hits them at the same time.
-        let is_provider = self.configs[usize::from(config_index)].target == FaultTarget::Provider;
-        let drawn_for = if is_provider { engine.stations.model_server(0).0 } else { entity };
-        let key = u64::from(config_index) << 32 | u64::from(drawn_for);
+        let drawn_for = if config.target == FaultTarget::Provider {
+            engine.stations.model_server(0).0
+        } else {
+            fault.entity
+        };
+        let key = u64::from(fault.config_index) << 32 | u64::from(drawn_for);
         let draw = Address { seed: engine.settings.seed, purpose: Purpose::Fault, entity: key, index }
             .block()
             .draw(0);
-        let delay = match &self.configs[usize::from(config_index)].schedule {
+        Some(match &config.schedule {
             FaultSchedule::Once { at, .. } if index == 0 => *at,
             FaultSchedule::Once { lasts: Some(lasts), .. } if index == 1 => lasts.duration(draw),
-            FaultSchedule::Once { .. } => return,
+            FaultSchedule::Once { .. } => return None,
             FaultSchedule::Repeated { between, .. } if index.is_multiple_of(2) => between.duration(draw),
             FaultSchedule::Repeated { lasts, .. } => lasts.duration(draw),
+        })
+    }
+
+    /// The index of each one-time fault, and the time during which it affects at least half of its targets.
+    pub(in crate::swarm) fn single_spans<P: Ports>(&self, engine: &Engine<P>) -> Vec<(u16, Range<SimTime>)> {
+        let span = |(config_index, config): (u16, &FaultLaw)| {
+            let FaultSchedule::Once { at, .. } = config.schedule else { return None };
+            let end = |entity| {
+                self.delay(engine, FaultId { config_index, entity }, 1)
+                    .map_or(SimTime::MAX, |lasts| SimTime::ZERO + at + lasts)
+            };
+            let mut ends: Vec<SimTime> = entities(engine, &config.target).into_iter().map(end).collect();
+            ends.sort_unstable();
+            Some((config_index, SimTime::ZERO + at..*ends.get(ends.len() / 2)?))
         };
-        engine.calendar.schedule(engine.now() + delay, Event::FaultTurned { law: config_index, entity });
+        (0..)
+            .zip(&self.configs)
+            .filter(|(_, config)| !matches!(config.effect, FaultEffect::NewForm(_)))
+            .filter_map(span)
+            .collect()
+    }
+
+    /// The indices of the faults that affect each station.
+    pub(in crate::swarm) fn by_station<P: Ports>(&self, engine: &Engine<P>) -> BTreeMap<StationId, Vec<u16>> {
+        let mut faults: BTreeMap<StationId, Vec<u16>> = BTreeMap::new();
+        for (index, config) in
+            (0..).zip(&self.configs).filter(|(_, config)| config.target != FaultTarget::Wire)
+        {
+            let all = entities(engine, &config.target)
+                .into_iter()
+                .flat_map(|entity| stations_of(&config.target, entity));
+            all.for_each(|station| faults.entry(station).or_default().push(index));
+        }
+        faults
     }
 
     /// Begins or ends a fault. Afterwards the caller must use the cores from [`Faults::take_freed_core`].
@@ -116,7 +159,17 @@ impl Faults {
         let FaultLaw { target, effect, .. } = &self.configs[usize::from(fault.config_index)];
         let agent =
             matches!(target, FaultTarget::Agent(_) | FaultTarget::Agents(_)).then_some(AgentId(fault.entity));
-        let stations = agent.map_or(vec![StationId(fault.entity)], |agent| vec![agent.inbox(), agent.mind()]);
+        let stations = stations_of(target, fault.entity);
+        if let Some(meter) = run.engine.meter.get_mut().filter(|_| effect.is_outage()) {
+            for station in &stations {
+                meter.note_outage(
+                    run.engine.calendar.now(),
+                    *station,
+                    run.engine.stations.staff(*station),
+                    begins,
+                );
+            }
+        }
         let calls = run.executor.calls.get_mut();
         match *effect {
             FaultEffect::Crash { keeps_work } if begins => {
@@ -188,6 +241,16 @@ impl Faults {
         let agent = AgentId(sender.0 / 2);
         let is_new = sender == agent.inbox() && self.new_schemas.contains_key(&agent);
         (is_new && !self.adapted.contains(&(message.to, agent))).then_some(agent)
+    }
+}
+
+/// The stations of one of the [`entities`] of a fault.
+fn stations_of(target: &FaultTarget, entity: u32) -> Vec<StationId> {
+    match target {
+        FaultTarget::Agent(_) | FaultTarget::Agents(_) => {
+            vec![AgentId(entity).inbox(), AgentId(entity).mind()]
+        }
+        _ => vec![StationId(entity)],
     }
 }
 

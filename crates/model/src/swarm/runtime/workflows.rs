@@ -14,6 +14,7 @@ use super::engine::Engine;
 use super::execution::Executor;
 use crate::swarm::runtime::accounting::trace::Incident;
 use crate::swarm::runtime::accounting::trace_log::log_incident;
+use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
     CompletedTask, Event, Fate, Message, Part, Ports, Recorder, Source, StationId, Tag, Task, TaskAddress,
@@ -94,6 +95,7 @@ pub(in crate::swarm) fn release<P: Ports>(
     }
     let window = engine.settings.window;
     let is_admitted = is_of_capped_sessions(engine, |sessions| sessions.is_admitted(task));
+    meter_admission(engine);
     let admission = engine.admission.get_mut().filter(|_| !is_admitted);
     match admission.map_or(Verdict::Admitted, |admission| admission.arrive(now, window, task)) {
         Verdict::Admitted => return admit(engine, executor, task),
@@ -172,6 +174,7 @@ pub(in crate::swarm) fn complete<P: Ports>(
     }
     let (now, window) = (engine.now(), engine.settings.window);
     let stays_admitted = is_of_capped_sessions(engine, |sessions| sessions.continues(task));
+    meter_admission(engine);
     let admission = engine.admission.get_mut().filter(|_| !stays_admitted);
     if let Some(next) = admission.and_then(|admission| admission.depart(now, window)) {
         engine.charge(next, Part::WaitForAgent);
@@ -269,4 +272,12 @@ fn join_session<P: Ports>(engine: &mut Engine<P>, task: TaskId, session: Option<
         return 0;
     }
     sessions.begin(&mut engine.conversations, task, engine.tasks.get(task).work.key)
+}
+
+/// Measures the admitted requests up to now. Call this before their number changes.
+#[inline]
+fn meter_admission<P: Ports>(engine: &mut Engine<P>) {
+    if let Some((meter, admission)) = engine.meter.get_mut().zip(engine.admission.get()) {
+        meter.read_level(Metered::Admission, engine.calendar.now(), admission.admitted_now() as f64);
+    }
 }

@@ -1,5 +1,7 @@
 //! The table of all stations of a run, and the jobs at them.
 
+mod names;
+
 use ceiling_core::kernel::{SimDuration, SimTime, prefetch_read};
 use ceiling_core::stations::{Admission, JobId, ProcessorSharing, Station, Window};
 
@@ -162,6 +164,11 @@ impl Stations {
     #[inline]
     pub(in crate::swarm) fn cores(&self, station: StationId) -> u32 {
         self.service_index(station).map_or(1, |index| self.services[index].shape.cores)
+    }
+
+    /// Like [`Stations::cores`], but a gate has one for each of its people.
+    pub(in crate::swarm) fn staff(&self, station: StationId) -> u32 {
+        self.members.get(station.index()).map_or_else(|| self.cores(station), Station::cores)
     }
 
     /// The station of the resource at `index`.
@@ -336,34 +343,6 @@ impl Stations {
             (ServerMut::Shared(server), _) => Self::next_departure_event(server, station),
             (ServerMut::Fifo(_), _) => None,
         }
-    }
-
-    /// The name of a station in reports.
-    pub(in crate::swarm) fn name(&self, station: StationId) -> String {
-        if let Some(index) = station.index().checked_sub(self.model_server(0).index()) {
-            return self.names[index].clone();
-        }
-        match self.service_index(station) {
-            Some(index) => self.service_name(index),
-            None if self.is_at_gate(station) => format!("gate {}", station.0 / 2 - self.agent_count),
-            None if self.is_inbox(station) => format!("inbox {}", station.0 / 2),
-            None => format!("mind {}", station.0 / 2),
-        }
-    }
-
-    /// The name of the service at `index`, without its number.
-    pub(super) fn base_name(&self, index: usize) -> &'static str {
-        self.services[index].shape.name
-    }
-
-    /// The name of the service at `index`. Services with the same name are numbered from zero.
-    fn service_name(&self, index: usize) -> String {
-        let name = self.services[index].shape.name;
-        let has_same_name = |other: &&Service| other.shape.name == name;
-        if self.services.iter().filter(has_same_name).count() == 1 {
-            return name.to_owned();
-        }
-        format!("{name} {}", self.services[..index].iter().filter(has_same_name).count())
     }
 
     /// Whether the station of an agent or gate is its inbox, and not its model slot.

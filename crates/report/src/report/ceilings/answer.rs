@@ -2,21 +2,22 @@
 
 use std::borrow::Cow;
 
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Limit;
-use ceiling_study::experiment::{Criterion, Ending, FoundCeiling, SizeVerdict, fullest_resource};
-use ceiling_study::internal::{Doubt, Violation, is_of_cost};
+use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
+use ceiling_study::internal::{Doubt, QueueLoad, Support, Violation, is_of_cost, queue_loads};
 use ceiling_study::session::{CeilingRow, Searched};
+use ceiling_wording::caveats::sentences;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
+use ceiling_wording::phrases;
 use ceiling_wording::phrases::{
-    agents, agents_are, deadlock, defaults, doubt, failing, integer, limit_label, resource, violations,
+    agents, agents_are, deadlock, defaults, doubt, failing, in_own_noun, integer, limit_label, reason,
+    violations,
 };
 
 use super::deadlock::remedy;
 use super::{CeilingStudy, exact, hosted, in_agents, replayed};
-use crate::report::caveats::{
-    assumptions, behavior_caveats, exhausted_quota, hidden_deadlock, utilization_caveats,
-};
+use crate::report::caveats::{assumptions, exhausted_quota};
 use crate::report::cost_note::cost_line;
 
 /// Agents that are not a bottleneck are mentioned if their utilization reaches this value.
@@ -34,7 +35,11 @@ pub(super) fn answers(study: &CeilingStudy<'_>) -> String {
     study
         .ceilings
         .iter()
-        .map(|row| answer(study, row) + &cost(study, &row.found).unwrap_or_default() + "\n")
+        .map(|row| {
+            answer(study, row)
+                + &in_own_noun(&study.loaded.scenario, cost(study, &row.found).unwrap_or_default())
+                + "\n"
+        })
         .collect()
 }
 
@@ -61,7 +66,10 @@ fn cost(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
 
 /// The answer for one topology.
 pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
-    verdict(study, row) + &hosted::notes(study, &row.found) + &replayed::notes_at_ceiling(study, &row.found)
+    let text = verdict(study, row)
+        + &hosted::notes(study, &row.found)
+        + &replayed::notes_at_ceiling(study, &row.found);
+    in_own_noun(&study.loaded.scenario, text)
 }
 
 fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
@@ -77,33 +85,52 @@ fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     }
     let answer = match &study.searched {
         _ if study.is_of_replayed_load() => replayed::supported(study, found),
-        Searched::Agents if found.is_need => needed(found) + &own_size(study, found),
-        Searched::Agents => supported(study, found) + &own_size(study, found) + &constant_utilization(found),
+        Searched::Agents if found.is_need => needed(found) + &own_size(found),
+        Searched::Agents => supported(study, found) + &own_size(found) + &constant_utilization(found),
         Searched::Load(key) => supported_load(study, &key.key, found),
         Searched::Need(key, _) => enough(study, &key.key, found),
     };
-    let is_cut_off = found.ending == Ending::BudgetSpent && found.estimate.is_none();
-    let doubt = found.check().and_then(|check| check.doubt).map(doubt);
-    let doubt = doubt.map(|doubt| {
+    let judgement = found.check().map(|check| &check.judgement);
+    let unconfirmed = judgement
+        .and_then(|one| one.doubt)
+        .filter(|doubt| !doubt.is_of_scenario() || *doubt == Doubt::Batches)
+        .map(doubt);
+    let unconfirmed = unconfirmed.map(|doubt| {
         format!("it is unknown whether the work succeeds: {doubt}. Judged only by the limits: ")
     });
-    format!("{name}: {}{answer}", doubt.unwrap_or_default())
+    let is_of_failures = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.figure() == Some(MetricKey::GivenUp));
+    let nearest = found.nearest_evaluation().filter(|_| found.holds_at.is_some() && is_of_failures);
+    format!("{name}: {}{answer}", unconfirmed.unwrap_or_default())
         + &found.check().map(|check| defaults(" ", &check.defaults)).unwrap_or_default()
         + &remedy(study, found)
-        + hidden_deadlock(&study.loaded.scenario, row.topology)
-        + &assumptions(&study.loaded.scenario)
-        + &caveats_at_ceiling(study, found)
-        + if is_cut_off { BUDGET_EXHAUSTED } else { "" }
+        + assumptions(&study.loaded.scenario)
+        + &nearest.map(|one| exhausted_quota("Near that value", &one.runs)).unwrap_or_default()
+        + &judgement
+            .filter(|_| found.holds_at.is_some())
+            .map(|one| sentences(&one.caveats))
+            .unwrap_or_default()
+        + &cut_off(found)
+}
+
+/// A sentence on the budget that kept the search from a result. It is empty if there is none.
+fn cut_off(found: &FoundCeiling) -> String {
+    match found.exhausted() {
+        Some(budget) => format!(" Nothing more is known, because {}.", doubt(Doubt::OverBudget(budget))),
+        None if found.ending == Ending::BudgetSpent && found.estimate.is_none() => {
+            BUDGET_EXHAUSTED.to_owned()
+        }
+        None => String::new(),
+    }
 }
 
 /// The violations at the reported value as a clause; empty if the work succeeds there.
 pub(super) fn violation(found: &FoundCeiling) -> String {
-    found.check().map(|check| violations(&check.violations)).unwrap_or_default()
+    found.check().map(|check| violations(&check.judgement.violations)).unwrap_or_default()
 }
 
 /// The answer if the work fails at the reported value, with a limit that would make the search account for the failure.
 pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
-    let check = found.check().filter(|check| !check.violations.is_empty())?;
+    let check = found.check().filter(|check| !check.judgement.violations.is_empty())?;
     let setting = match &study.searched {
         _ if study.is_of_replayed_load() => study.replayed_load(check.value),
         Searched::Agents => agents(check.value),
@@ -111,10 +138,10 @@ pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<
             format!("{} = {}{}", key.key, exact(check.value), study.unit())
         }
     };
-    let is_deadlock = matches!(check.violations[0], Violation::Deadlock(_));
+    let is_deadlock = matches!(check.judgement.violations[0], Violation::Deadlock(_));
     let origin = match (&found.broke_first, found.holds_at) {
         _ if is_deadlock && found.remedy().is_some() => String::new(),
-        _ if found.ending == Ending::BudgetSpent && found.estimate.is_none() => BUDGET_EXHAUSTED.to_owned(),
+        _ if found.ending == Ending::BudgetSpent && found.estimate.is_none() => cut_off(found),
         (_, None) => " No value meets the limits.".to_owned(),
         (Some(criterion), _) => format!(
             " The search chose that value based only on the limit \"{}\".",
@@ -122,29 +149,13 @@ pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<
         ),
         (None, _) => " The search ended at that value without violating any limit.".to_owned(),
     };
-    let metric = check.violations.first().and_then(Violation::metric).filter(|_| found.holds_at.is_some());
+    let metric =
+        check.judgement.violations.first().and_then(Violation::metric).filter(|_| found.holds_at.is_some());
     let advice = metric.map(|metric| {
         format!(" To make the search avoid this, add the limit \"{} <= 1 %\".", metric.words().0)
     });
     let advice = advice.unwrap_or_default() + &remedy(study, found);
     Some(format!("{}.{origin}{advice}", failing(&setting, &violation(found))))
-}
-
-/// The caveats for the value with the most replicates, which is the closest to the ceiling.
-fn caveats_at_ceiling(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
-    let scenario = &*study.scenario();
-    let limits_utilization = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
-    let most = found.evaluations.iter().max_by_key(|one| one.runs.len());
-    let most = if found.is_set_by_peak() { found.nearest_evaluation() } else { most };
-    let most = most.filter(|one| limits_utilization && found.holds_at.is_some() && one.runs.len() > 1);
-    let nearest = found.nearest_evaluation().filter(|_| found.holds_at.is_some());
-    let is_of_failures = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.figure() == Some(MetricKey::GivenUp));
-    let cause = nearest.filter(|_| is_of_failures).map(|one| exhausted_quota("Near that value", &one.runs));
-    cause.unwrap_or_default()
-        + &most
-            .map_or_else(String::new, |one| utilization_caveats(scenario, one.closes_s(scenario), &one.runs))
-        + &nearest
-            .map_or_else(String::new, |one| behavior_caveats(scenario, one.closes_s(scenario), &one.runs))
 }
 
 /// The verdict of a search in which no limit was violated.
@@ -169,29 +180,31 @@ fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
             format!("{} up to the search limit of {}.", all_holds(study), agents(holds_at))
         }
         (None, Some(holds_at), Some(breaks_at)) => {
-            let next = if is_over_budget(found) { "; undecided for" } else { ", but not" };
-            format!("supports {}{next} {}. {cause}", agents(holds_at), integer(breaks_at))
-        }
-        (None, None, Some(breaks_at)) if is_over_budget(found) => {
-            format!("undecided for {}. {cause}", agents(breaks_at))
+            format!("supports {}, but not {}. {cause}", agents(holds_at), integer(breaks_at))
         }
         (None, None, Some(breaks_at)) => format!("does not support {}. {cause}", agents(breaks_at)),
-        (None, None, None) => "the search ran no simulations.".to_owned(),
+        (None, None, None) => "undecided.".to_owned(),
     }
 }
 
 /// The verdict on the scenario's agent count, if it has only one, as with `--agents 200`.
-fn own_size(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
-    let [size] = study.loaded.scenario.agent_counts[..] else { return String::new() };
-    let verdict = match found.verdict_on(size) {
-        _ if is_over_budget(found) || found.holds_at.is_none() || found.remedy().is_some() => {
-            return String::new();
+fn own_size(found: &FoundCeiling) -> String {
+    let answer = found.answer();
+    let is_own = found.check().is_some_and(|check| check.own.is_some())
+        && found.holds_at.is_some()
+        && found.remedy().is_none();
+    let Some(size) = answer.load.filter(|_| is_own) else { return String::new() };
+    let is_few = found.is_need
+        && found.too_many.as_ref().is_none_or(|upper| upper.holds_at.is_none_or(|holds_at| size <= holds_at));
+    let verdict = match (answer.verdict, &answer.judgement) {
+        (Support::Supported, _) => "within the limits".to_owned(),
+        (Support::Unsupported, Some(one)) if !one.violations.iter().all(Violation::is_overload) => {
+            format!("not supported: {}", reason(one))
         }
-        SizeVerdict::Holds => "within the limits",
-        SizeVerdict::TooSmall => "too few",
-        SizeVerdict::TooLarge => "too many",
-        SizeVerdict::WithinError => "within the margin of error",
-        SizeVerdict::NotTried => "outside the range searched",
+        (Support::Unsupported, _) => if is_few { "too few" } else { "too many" }.to_owned(),
+        (Support::Unknown, Some(one)) if one.doubt.is_some() => format!("undecided: {}", reason(one)),
+        (Support::Unknown, Some(_)) => "within the margin of error".to_owned(),
+        (Support::Unknown, None) => "undecided".to_owned(),
     };
     format!(" {} {verdict}.", agents_are(size))
 }
@@ -227,7 +240,6 @@ fn needed(found: &FoundCeiling) -> String {
         (None, Some(holds_at), Some(breaks_at)) => {
             format!("needs between {} and {}.", integer(breaks_at), agents(holds_at))
         }
-        (None, None, _) if is_over_budget(found) => format!("undecided. {}", cause(found, "")),
         (None, None, Some(breaks_at)) if found.ending == Ending::BudgetSpent => {
             format!("needs more than {}. {}", agents(breaks_at), cause(found, ""))
         }
@@ -267,7 +279,7 @@ fn supported_load(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling) -> 
             format!("supports {holds_at} with {agents}, but not {breaks_at}. {cause}")
         }
         (None, None, Some(breaks_at)) => format!("does not support {breaks_at} with {agents}. {cause}"),
-        (None, None, None) => "the search ran no simulations.".to_owned(),
+        (None, None, None) => "undecided.".to_owned(),
     }
 }
 
@@ -283,27 +295,24 @@ fn enough(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling) -> String {
         Some(value) => format!("{key} = {value}{unit} is enough."),
         None if found.ending == Ending::BudgetSpent => match found.breaks_at.map(exact) {
             Some(value) => format!("{key} = {value}{unit} is not enough. {}", cause(found, &unit)),
-            None => "the search ran no simulations.".to_owned(),
+            None => "undecided.".to_owned(),
         },
         None => format!("no value of {key} in this range meets the limits. {}", cause(found, &unit)),
     }
 }
 
-/// Returns `true` if the search ended at runs that exceeded `[budget]`. Such runs have no metrics.
-fn is_over_budget(found: &FoundCeiling) -> bool {
-    found.breaks_at.is_some()
-        && found.station.is_none()
-        && found.deadlocked().is_none()
-        && !matches!(found.broke_first, Some(Criterion::Limit(_)))
-}
-
-/// The most utilized resource at the ceiling, such as `hub CPU`.
+/// The most utilized resource at the ceiling, such as `hub CPU`, with its worst period.
 pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
     let name = found.station.clone()?;
-    Some(match found.nearest_evaluation().and_then(|nearest| fullest_resource(&nearest.runs)) {
-        Some(load) => resource(&ResourceLoad { name, ..load }),
-        None => name,
-    })
+    let queues = found.nearest_evaluation().map_or_else(Vec::new, |nearest| queue_loads(&nearest.runs));
+    let Some(mut load) = QueueLoad::fullest(&queues).cloned() else { return Some(name) };
+    // A steady stand-in has no periods, but the runs that confirm its result do.
+    let confirmed = found.check().and_then(|check| check.judgement.bottleneck.as_ref());
+    if let Some(confirmed) = confirmed.filter(|one| one.resource.sort() == load.resource.sort()) {
+        load.period = confirmed.period.clone().or(load.period);
+    }
+    load.resource.name = name;
+    Some(phrases::bottleneck(&load))
 }
 
 /// A sentence that names the bottleneck and its capacity, or else the first limit to be violated.
@@ -311,9 +320,6 @@ pub(super) fn cause(found: &FoundCeiling, unit: &str) -> String {
     if let Some((deadlocked, value)) = found.deadlocked().zip(found.breaks_at) {
         let value = if unit == " agents" { agents(value) } else { exact(value) + unit };
         return format!("At {value}, {}.", deadlock(&deadlocked));
-    }
-    if is_over_budget(found) {
-        return "A run at that point needs more events or messages than `[budget]` allows.".to_owned();
     }
     let name = bottleneck(found);
     let bottleneck = name.as_deref().unwrap_or("unknown");

@@ -4,7 +4,7 @@ use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::internal::{Remedy, Slots, Violation};
 use ceiling_wording::phrases::{agents, deadlock, integer};
 
-use super::CeilingStudy;
+use super::{CeilingStudy, bottleneck};
 
 /// States where the scenario deadlocks as written, and how many slots are enough. Each sentence starts with a space.
 pub(super) fn remedy(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
@@ -33,8 +33,21 @@ pub(super) fn remedy(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
 }
 
 fn enough(remedy: &Remedy) -> String {
+    if let Some(found) = &remedy.in_process {
+        let bottleneck = bottleneck(found).map(|name| format!(" (bottleneck: {name})")).unwrap_or_default();
+        let count = found.whole().map(|whole| whole as f64).or(found.holds_at).unwrap_or_default();
+        let verb = match found.is_need {
+            true => "needs",
+            false if found.breaks_at.is_none() => "supports at least",
+            false => "supports",
+        };
+        return format!(
+            " With `in_process = true` in every `spawn`, the system {verb} {}{bottleneck}.",
+            agents(count)
+        );
+    }
     if remedy.enough.is_empty() {
-        return " The search found no number of agents or units that avoids the deadlock. Limit the parents with \
+        return " The search found no number of agents or units with which the work succeeds. Limit the parents with \
                 `admission.max_in_progress`, or give the subagents their own role or resource."
             .to_owned();
     }

@@ -17,6 +17,7 @@ use ceiling_scenario::{Loaded, Model};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
 use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::session::{CeilingRow, CrossoverRow, Searched};
+use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
 
 pub(super) use answer::bottleneck;
@@ -46,6 +47,14 @@ impl<'a> CeilingStudy<'a> {
     /// The `ceilings` of a scenario's default search variable, without crossovers.
     pub fn new(loaded: &'a Loaded, ceilings: Vec<CeilingRow>) -> Self {
         CeilingStudy { loaded, searched: Searched::load_of(loaded), ceilings, crossovers: Vec::new() }
+    }
+
+    /// The typed answer for each topology.
+    pub fn answers(&self) -> Vec<AnswerRecord> {
+        self.ceilings
+            .iter()
+            .map(|row| AnswerRecord::of(self.name(row.topology), &row.found.answer()))
+            .collect()
     }
 
     /// The answer for a topology if the work does not succeed at the reported value.

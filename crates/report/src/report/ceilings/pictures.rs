@@ -88,7 +88,7 @@ fn needs_log_axis(study: &CeilingStudy<'_>) -> bool {
 fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
     let (found, colour) = (&row.found, Colour::Topology(row.topology));
     let at = found.station.as_ref().map(|station| format!(", {station}")).unwrap_or_default();
-    if let Some(check) = found.check().filter(|check| !check.violations.is_empty()) {
+    if let Some(check) = found.check().filter(|check| !check.judgement.violations.is_empty()) {
         let value = format!("{}{}", exact(check.value), study.unit());
         return IntervalBar::absent(format!("the work fails at {value}"), colour);
     }

@@ -130,6 +130,7 @@ pub fn ceilings_json(study: &CeilingStudy<'_>) -> String {
         "seed": scenario.seed,
         "ceilings": ceilings(study).to_json(),
         "crossovers": crossovers(study).to_json(),
+        "answers": study.answers(),
     });
     serde_json::to_string_pretty(&document).expect("numbers and names can be written as JSON") + "\n"
 }

@@ -73,7 +73,7 @@ pub(super) fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Strin
             format!("supports {holds_at}{workers}, but not {breaks_at}. {cause}")
         }
         (None, None, Some(breaks_at)) => format!("does not support {breaks_at}{workers}. {cause}"),
-        (None, None, None) => "the search ran no simulations.".to_owned(),
+        (None, None, None) => "undecided.".to_owned(),
     }
 }
 

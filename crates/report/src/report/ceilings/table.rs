@@ -98,7 +98,7 @@ fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     if found.is_unknown() {
         return "unknown".to_owned();
     }
-    if let Some(check) = found.check().filter(|check| !check.violations.is_empty()) {
+    if let Some(check) = found.check().filter(|check| !check.judgement.violations.is_empty()) {
         return format!("work fails at {}{unit}", exact(check.value));
     }
     if found.unmeasured.iter().any(is_of_cost) && found.holds_at.is_some() {

@@ -7,6 +7,7 @@ use ceiling_study::experiment::CellResult;
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
 use super::single_agent_count::as_bars;
+use super::supported::Finding;
 use crate::report::Study;
 use crate::report::headline_metric::HeadlineMetric;
 use crate::report::rate_unit::convert_panel;
@@ -55,13 +56,20 @@ fn headline(study: &Study<'_>) -> Option<Chart> {
     };
     let subject = HeadlineMetric::of(study.loaded, has_values)?;
     let (cells, rate_unit) = (subject.cells(study.cells), study.rate_unit());
+    // The agent counts that were run may only bracket a ceiling, which then gets no mark.
+    let findings = study.topologies().into_iter().map(|topology| Finding::of(study, topology));
+    let findings: Vec<Finding> = findings.filter_map(Finding::into_point).collect();
     let study = &Study { loaded: study.loaded, cells: &cells };
     let series = match subject.is_share() {
         true => clamp_fractions(topology_series(study, subject.metric)),
         false => topology_series(study, subject.metric),
     };
     let values = series.iter().flat_map(|line| &line.points).filter_map(Point::value);
-    let panel = Panel::new("", subject.axis(values)).with_series(series).with_guides(subject.limits.clone());
+    let mut panel =
+        Panel::new("", subject.axis(values)).with_series(series).with_guides(subject.limits.clone());
+    if subject.is_limited || subject.metric == MetricKey::BusiestResource {
+        panel.guides.extend(super::ceiling::marks(study, &findings, true));
+    }
     let lines = lines_over(agents(), [convert_panel(rate_unit, panel)])?.with_keys(run_keys(study));
     let title = format!("{}{} by number of agents", subject.caption(), subject.group_suffix(study.loaded));
     Some(Chart::lines(with_question_as_title(heading(study, &title)), lines))

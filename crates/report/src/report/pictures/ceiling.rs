@@ -81,7 +81,7 @@ fn names(group: &[&Finding], length_max: usize) -> String {
 }
 
 /// A vertical line at each ceiling. Topologies with the same ceiling share one.
-fn marks(study: &Study<'_>, findings: &[Finding], is_labeled: bool) -> Vec<Guide> {
+pub(super) fn marks(study: &Study<'_>, findings: &[Finding], is_labeled: bool) -> Vec<Guide> {
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "needs" };
     let marked: Vec<&Finding> = findings.iter().filter(|finding| finding.is_bounded).collect();
     let summary = |finding: &Finding| finding.summary.clone();
@@ -117,12 +117,7 @@ fn cpu(study: &Study<'_>) -> Panel {
     let limit = [MetricKey::HubCpu, MetricKey::HottestStation, MetricKey::BusiestResource]
         .into_iter()
         .flat_map(|metric| limits(study.loaded, metric))
-        .find_map(|guide| match guide {
-            Guide::Limit { at, label, .. } if label.starts_with("limit") => {
-                Some(Guide::horizontal(at, label))
-            }
-            _ => None,
-        });
+        .next();
     let axis =
         Axis::linear("utilization of the most loaded hub, store or inbox", Unit::Ratio).covering(0.0, 1.0);
     Panel::new("CPU", axis).with_series(clamp_fractions(series.collect())).with_guides(limit)

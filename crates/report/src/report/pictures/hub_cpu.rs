@@ -1,15 +1,13 @@
 //! Plots the CPU utilization of the hub and of the most utilized station against the agent count.
 
-use ceiling_charts::{Axis, Chart, Guide, Panel, Point, Size, Unit};
+use ceiling_charts::{Axis, Chart, Panel, Point, Size, Unit};
 use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, clamp_fractions, keys, lines_over, topology_series};
 use super::closed_form::closed_forms;
 use super::heading;
 use crate::report::Study;
-
-/// The hub utilization that "The Coordination Ceiling in Agentic AI" gives as the threshold for action.
-const CPU_LINE: f64 = 0.8;
+use crate::report::headline_chart::limits;
 
 /// A panel is dropped if utilization never reaches this value.
 const VISIBLE_MIN: f64 = 0.01;
@@ -18,7 +16,6 @@ pub(super) fn hub_cpu(study: &Study<'_>) -> Option<Chart> {
     let forms = closed_forms(study, |prediction| Some(prediction.utilisation));
     let has_closed_form = !forms.is_empty();
     let axis = || Axis::linear("CPU utilization", Unit::Ratio).covering(0.0, 1.0);
-    let line = || Guide::horizontal(CPU_LINE, "80 %");
     // A topology without a hub gets no line, rather than a line at 0 %.
     let busy = |metric: MetricKey| {
         let lines = clamp_fractions(topology_series(study, metric));
@@ -35,10 +32,10 @@ pub(super) fn hub_cpu(study: &Study<'_>) -> Option<Chart> {
     }
     let peak = busy(MetricKey::HottestStation);
     let panels = [
-        Panel::new("hub", axis()).with_series(hub).with_guides([line()]),
+        Panel::new("hub", axis()).with_series(hub).with_guides(limits(study.loaded, MetricKey::HubCpu)),
         Panel::new("most utilized station, including inboxes", axis())
             .with_series(peak)
-            .with_guides([line()]),
+            .with_guides(limits(study.loaded, MetricKey::HottestStation)),
     ];
     let lines = lines_over(agents(), panels)?.side_by_side().with_keys(keys(study, has_closed_form));
     let heading = heading(study, "CPU utilization of the hub and of the most utilized station");

@@ -151,13 +151,13 @@ fn charts(study: &Study<'_>) -> Vec<(&'static str, Chart)> {
 fn size(study: &Study<'_>, agent_count: u32) -> String {
     match study.loaded.scenario.recording {
         Some(_) => ceiling_wording::replay::load(&study.loaded.scenario, agent_count),
-        None => ceiling_wording::phrases::agents(agent_count),
+        None => ceiling_numbers::counted(agent_count, study.size_noun().trim_end_matches('s')),
     }
 }
 
 /// Relabels the agent count of a chart if it is the number of users.
 fn in_users(study: &Study<'_>, mut chart: Chart) -> Chart {
-    if study.loaded.scenario.counts_users() {
+    if study.loaded.scenario.agents_are_users() {
         let label = match &mut chart.body {
             Body::Lines(LineChart { x, .. }) | Body::Intervals(IntervalBars { x, .. }) => Some(&mut x.label),
             Body::Bars(bars) => Some(&mut bars.category_label),

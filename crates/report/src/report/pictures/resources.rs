@@ -1,13 +1,14 @@
 //! Plots the utilization of each type of resource against the agent count, with a panel per topology. The line that
 //! reaches the top first is the bottleneck.
 
-use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Size, Unit};
-use ceiling_core::metrics::{ResourceKind, RunStatus};
+use ceiling_charts::{Axis, Chart, Colour, Panel, Point, Series, Size, Unit};
+use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_study::experiment::CellResult;
 
 use super::by_agent_count::{agents, clamp_fraction, lines_over, marked, unsettled_key, with_estimate};
 use super::heading;
 use crate::report::Study;
+use crate::report::headline_chart::limits;
 use crate::report::remedies::status_label;
 use crate::report::resource_types::{VISIBLE_MIN, resource_types};
 
@@ -34,7 +35,7 @@ fn panel(study: &Study<'_>, topology: usize, sorts: &[(ResourceKind, &str)]) -> 
     Panel::new(study.loaded.scenario.topologies[topology].name.clone(), axis)
         .about(Colour::Topology(topology))
         .with_series(sorts.iter().enumerate().map(line).filter(is_visible))
-        .with_guides([Guide::horizontal(0.8, "80 %")])
+        .with_guides(limits(study.loaded, MetricKey::BusiestResource))
 }
 
 /// The highest utilization among the resources of one type.

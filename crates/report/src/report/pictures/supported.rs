@@ -1,8 +1,8 @@
 //! A bar chart of the number of agents that each topology supports or needs, based on the agent counts that were run.
 
 use ceiling_charts::{Axis, BarRow, Chart, Colour, IntervalBar, IntervalBars, Key, Sample, Unit};
-use ceiling_study::internal::{SizeJudgement, Support};
-use ceiling_wording::phrases::{integer, limit_label, resource};
+use ceiling_study::internal::{Bounds, SizeJudgement, Support};
+use ceiling_wording::phrases::{integer, limit_label, queue};
 
 use super::heading;
 use crate::report::Study;
@@ -26,12 +26,9 @@ pub(super) struct Finding {
 impl Finding {
     pub(super) fn of(study: &Study<'_>, topology: usize) -> Finding {
         let (scenario, sizes) = (&study.loaded.scenario, study.supported_sizes(topology));
-        let grows = scenario.grows_with_agents();
-        let (last, next) =
-            if grows { (sizes.largest(), sizes.above()) } else { (sizes.smallest(), sizes.below()) };
-        let estimate = sizes.ceiling().filter(|_| grows);
-        let bound = next.filter(|next| next.judgement.support() == Support::Unsupported);
-        let [last, until] = [last, bound].map(|size| size.map(|size| f64::from(size.agent_count())));
+        let (grows, next) = (sizes.grows, sizes.beyond());
+        let Bounds { value: estimate, holds_at: last, breaks_at: until, .. } =
+            sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
         let is_unknown = sizes.all.iter().any(|size| size.judgement.support() == Support::Unknown);
         let summary = match (estimate, last, until) {
             (Some(estimate), ..) => format!("≈ {}", integer(estimate)),
@@ -55,6 +52,14 @@ impl Finding {
             is_bounded: estimate.is_some() || until.is_some(),
             summary,
             cause: failure.or_else(|| next.or(sizes.all.first().filter(|_| last.is_none())).and_then(cause)),
+        }
+    }
+
+    /// The finding as one agent count, if the answer states one: an estimate, or the fewest agents that are enough.
+    pub(super) fn into_point(self) -> Option<Finding> {
+        match (self.at?, self.until) {
+            (_, None) => self.is_bounded.then_some(self),
+            (at, Some(until)) => (until < at).then(|| Finding { summary: integer(at), ..self }),
         }
     }
 
@@ -93,9 +98,9 @@ fn cause(size: &SizeJudgement<'_>) -> Option<String> {
         return Some("the work fails".to_owned());
     }
     match judgement.exceeded() {
-        Some(check) => Some(check.resource.as_ref().map_or_else(|| limit_label(&check.limit.text), resource)),
+        Some(check) => Some(check.queue.as_ref().map_or_else(|| limit_label(&check.limit.text), queue)),
         None if judgement.doubt.is_some() => Some(format!("undecided at {}", integer(size.agent_count()))),
-        None => judgement.bottleneck.as_ref().map(resource),
+        None => judgement.bottleneck.as_ref().map(queue),
     }
 }
 

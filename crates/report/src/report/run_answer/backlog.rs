@@ -84,7 +84,7 @@ fn outcome(study: &Study<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> Strin
 /// A sentence, with a leading space, on a saturated resource that more agents would not relieve. Empty if there is
 /// none.
 fn other_bottleneck(size: &SizeJudgement<'_>) -> String {
-    let bottleneck = size.judgement.bottleneck.as_ref();
+    let bottleneck = size.judgement.bottleneck.as_ref().map(|queue| &queue.resource);
     let saturated =
         bottleneck.filter(|load| load.busy_ratio >= SATURATED && load.kind != ResourceKind::Agents);
     saturated.map_or_else(String::new, |load| {

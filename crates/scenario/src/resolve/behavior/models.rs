@@ -48,11 +48,9 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&Models>) -> Op
     for (index, written) in file.model.iter().enumerate() {
         let path = format!("model[{index}]");
         let mut model = model(context, &path, written);
-        if let Some(shared) =
-            shorthand.as_ref().filter(|_| written.shares_provider(file)).map(|one| &one.list[0])
-        {
+        let shared = shorthand.as_ref().map(|one| &one.list[0]);
+        if let Some(shared) = shared.filter(|_| written.shares_provider(file)) {
             check_server_keys(context, &path, written);
-            model.quotas.clone_from(&shared.quotas);
             model.timeout = model.timeout.or_else(|| shared.timeout.clone());
         } else {
             model.server = models.servers.len() as u16;
@@ -61,21 +59,23 @@ pub(super) fn models(context: &mut Context<'_>, provider: Option<&Models>) -> Op
             let of_provider = provider.and_then(|provider| provider.servers[0].concurrency);
             own.concurrency = own.concurrency.or(of_provider.filter(|_| written.is_capped_by_provider(file)));
             models.servers.push(own);
-            // For a recording, the provider's quotas count the calls of all models.
-            let of_provider = shorthand.as_ref().filter(|_| file.recording.is_some());
-            model.quotas.extend(of_provider.iter().flat_map(|one| &one.list[0].quotas));
-            for quota in quotas::own(context, &path, written) {
-                model.quotas.push(models.quotas.len() as u16);
-                models.quotas.push(quota);
-            }
-            for (index, name) in written.quotas.iter().enumerate() {
-                let quota = context.index_of("quota", &quota_names, name, &format!("{path}.quotas[{index}]"));
-                model.quotas.extend(
-                    quota
-                        .map(|quota| first_shared + quota)
-                        .filter(|_| !written.quotas[..index].contains(name)),
-                );
-            }
+        }
+        // For a recording, the provider's quotas count the calls of all models.
+        let applies = |index: &&u16| {
+            file.recording.is_some()
+                || (written.shares_provider(file)
+                    && !written.replaces(models.quotas[usize::from(**index)].counts))
+        };
+        model.quotas.extend(shared.iter().flat_map(|shared| &shared.quotas).filter(applies));
+        for quota in quotas::own(context, &path, written) {
+            model.quotas.push(models.quotas.len() as u16);
+            models.quotas.push(quota);
+        }
+        for (index, name) in written.quotas.iter().enumerate() {
+            let quota = context.index_of("quota", &quota_names, name, &format!("{path}.quotas[{index}]"));
+            model.quotas.extend(
+                quota.map(|quota| first_shared + quota).filter(|_| !written.quotas[..index].contains(name)),
+            );
         }
         if model.prices.is_none()
             && model.quotas.iter().any(|one| models.quotas[usize::from(*one)].counts == Counted::Cost)
@@ -137,7 +137,24 @@ impl ModelFile {
         self.server.is_some() && self.concurrency.is_none() && scenario.recording.is_some()
     }
 
-    /// Whether the model is served by the scenario's `[provider]`.
+    /// Whether the model sets the key of the provider's quota on `counts` itself.
+    fn replaces(&self, counts: Counted) -> bool {
+        if counts == Counted::Requests { self.requests_per_minute } else { self.tokens_per_minute }.is_some()
+    }
+
+    /// The keys that describe a server, each with whether the model sets it.
+    fn server_keys(&self) -> [(&'static str, bool); 5] {
+        [
+            ("queue_capacity", self.queue_capacity.is_some()),
+            ("slowdown", self.slowdown.is_some()),
+            ("retry_after", self.retry_after.is_some()),
+            ("failures", self.failures.is_some()),
+            ("hangs", self.hangs.is_some()),
+        ]
+    }
+
+    /// Whether the model is served by the scenario's `[provider]`. A quota of its own does not change that, unless the
+    /// model also describes a server.
     pub(crate) fn shares_provider(&self, scenario: &ScenarioFile) -> bool {
         let rates = [
             self.requests_per_minute,
@@ -149,20 +166,14 @@ impl ModelFile {
         ];
         let has_quota =
             rates.iter().any(Option::is_some) || self.budget_per_day.is_some() || !self.quotas.is_empty();
-        scenario.provider.is_some() && !has_quota && self.concurrency.is_none() && self.server.is_none()
+        let has_server = has_quota && self.server_keys().iter().any(|(_, is_set)| *is_set);
+        scenario.provider.is_some() && !has_server && self.concurrency.is_none() && self.server.is_none()
     }
 }
 
 /// Reports the keys of a server in a model that `[provider]` serves.
 fn check_server_keys(context: &mut Context<'_>, path: &str, file: &ModelFile) {
-    let keys = [
-        ("queue_capacity", file.queue_capacity.is_some()),
-        ("slowdown", file.slowdown.is_some()),
-        ("retry_after", file.retry_after.is_some()),
-        ("failures", file.failures.is_some()),
-        ("hangs", file.hangs.is_some()),
-    ];
-    for (key, _) in keys.into_iter().filter(|(_, is_set)| *is_set) {
+    for (key, _) in file.server_keys().into_iter().filter(|(_, is_set)| *is_set) {
         let message = format!(
             "`{key}` has no effect: `{}` has no limit of its own, so `[provider]` serves it",
             file.name

@@ -156,7 +156,6 @@ pub(super) fn recording(file: &RecordingFile, bodies: &mut Bodies) -> Option<Rec
     Some(Recording {
         replay: Arc::clone(bodies.replay()?),
         peak_call_count: file.peak_calls.unwrap_or(0),
-        caveats: file.caveat.clone(),
         has_spare_agents: false,
         assumed_agent_count: file.assumed_agents.map(NonZeroU32::get),
         subagent: bodies.list[0].subagent.take(),

@@ -3,7 +3,8 @@
 
 use super::evaluations::Halt;
 use super::length::RunSize;
-use super::objective::{Broken, Measurement, Objective, mean};
+use super::objective::{Broken, Measurement, Objective};
+use super::observed::mean;
 use super::variable::Range;
 
 /// The number of replicates in a brief measurement.

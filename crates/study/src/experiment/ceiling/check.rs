@@ -1,7 +1,7 @@
-//! Verifies that the work succeeds at the value that a search reports.
+//! Confirms the value that a search reports.
 //!
-//! A search shortens its runs, and may omit phases, brief faults and the backlog. The original scenario is therefore
-//! run once more at the reported value, and assessed as `ceiling run` would assess it.
+//! A search may find its candidate with shorter runs and a steady load. The scenario as written is therefore run once
+//! more at the reported value, and judged as `ceiling run` would judge it.
 
 use std::borrow::Cow;
 
@@ -14,20 +14,24 @@ use super::found::{Criterion, FoundCeiling};
 use super::remedy::Remedy;
 use crate::experiment::deadlock::DeadlockedRuns;
 use crate::experiment::execute::runs_of_cell;
-use crate::experiment::judgement::{Doubt, Judgement, Sample, Violation, judge};
+use crate::experiment::judgement::{Caveat, Doubt, Judgement, LimitCheck, Sample, Violation, judge};
 use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
 
 /// The minimum event budget of a check. If the search used more events, the check may use as many.
 const EVENT_COUNT_MIN: f64 = 30e6;
+
+/// The fraction by which a metric may exceed its limit at the reported value.
+const BROKEN_MARGIN: f64 = 0.1;
 
 /// The result of verifying the value that a search reports.
 #[derive(Clone, Debug, Default)]
 pub struct Check {
     /// The number of agents, or the value of the searched key.
     pub value: f64,
-    pub violations: Vec<Violation>,
-    /// The reason why the check was inconclusive, if the scenario allows work to fail.
-    pub doubt: Option<Doubt>,
+    /// The judgement at that value. It has only the violations and doubts that the search itself does not settle.
+    pub judgement: Judgement,
+    /// The scenario's own load, if it has only one, with the judgement unless it is too large to simulate.
+    pub own: Option<(f64, Option<Judgement>)>,
     /// The default values on which the result depends.
     pub defaults: Vec<DefaultValue>,
     /// The changes that avoid a deadlock at the scenario's own agent count, or else at `value`.
@@ -48,12 +52,12 @@ impl FoundCeiling {
 
     /// The most serious violation at the reported value.
     pub fn violation(&self) -> Option<&Violation> {
-        self.check()?.violations.first()
+        self.check()?.judgement.violations.first()
     }
 
     /// Records the default values on which the result depends.
     pub fn set_defaults(&mut self, defaults: Vec<DefaultValue>) {
-        if let Some(check) = self.evaluations.first_mut().and_then(|first| first.check.as_mut()) {
+        if let Some(check) = self.check_mut() {
             check.defaults = defaults;
         }
     }
@@ -63,8 +67,12 @@ impl FoundCeiling {
         self.check()?.remedy.as_ref()
     }
 
+    pub(crate) fn check_mut(&mut self) -> Option<&mut Check> {
+        self.evaluations.first_mut()?.check.as_deref_mut()
+    }
+
     pub(super) fn set_remedy(&mut self, remedy: Option<Remedy>) {
-        if let Some(check) = self.evaluations.first_mut().and_then(|first| first.check.as_mut()) {
+        if let Some(check) = self.check_mut() {
             check.remedy = remedy;
         }
     }
@@ -102,48 +110,104 @@ impl FoundCeiling {
         original: OriginalScenario<'_>,
     ) -> Result<Self, ExperimentError> {
         let Some(value) = reported.or(self.breaks_at) else { return Ok(self) };
-        let (Some(nearest), Some((scenario, agent_count))) = (self.nearest_to(value), original(value)) else {
+        let (Some(nearest), Some((mut scenario, agent_count))) = (self.nearest_to(value), original(value))
+        else {
             return Ok(self);
         };
-        let mut scenario = scenario;
         scenario.ceiling = question.clone();
-        let judged = |scenario: &Model, agent_count, runs: &[RunResult]| {
-            judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None })
+        let of_search = |one: &Evaluation| {
+            let scenario = original(one.value)
+                .map_or_else(|| scenario.clone(), |(model, _)| Model { ceiling: question.clone(), ..model });
+            judged(
+                &one.length.applied(Cow::Owned(scenario.as_searched(question).into_owned())),
+                topology,
+                one.agent_count,
+                &one.runs,
+            )
         };
-        let replicate_count = self.affordable_count(nearest, question).min(scenario.replicate_count);
-        let is_needed = reported.is_some() && can_fail(&scenario);
-        let (mut violations, doubt) = if is_needed && replicate_count > 0 {
+        let mut judgement = of_search(nearest);
+        judgement.violations.retain(|one| !one.is_overload());
+        // The bias of the search's own runs is known best where it has the most.
+        let most = self.evaluations.iter().max_by_key(|one| one.runs.len()).filter(|one| one.runs.len() > 1);
+        let is_of_length = |caveat: &Caveat| matches!(caveat, Caveat::ShortRuns(_) | Caveat::YoungSessions);
+        let of_length: Vec<Caveat> =
+            most.into_iter().flat_map(|one| of_search(one).caveats).filter(is_of_length).collect();
+        let replicate_count =
+            self.affordable_count(nearest.volume().event_count, question).min(scenario.replicate_count);
+        let is_needed = reported.is_some() && differs_from_search(&scenario);
+        if is_needed && replicate_count > 0 {
             scenario.replicate_count = replicate_count;
             let runs =
                 runs_of_cell(&scenario, Cell { topology, agent_count }, 0..replicate_count, execution)?;
             self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
-            let Judgement { mut violations, doubt, .. } = judged(&scenario, agent_count, &runs);
+            judgement = judged(&scenario, topology, agent_count, &runs);
             // At the stability limit, whether a queue grows is a matter of chance.
-            violations.retain(|one| !one.is_overload() || self.broke_first != Some(Criterion::Stability));
-            (violations, doubt.filter(|doubt| matches!(doubt, Doubt::OverBudget | Doubt::TooShort)))
-        } else {
-            let searched = nearest.length.applied(Cow::Owned(scenario.as_searched(question).into_owned()));
-            let mut violations = judged(&searched, nearest.agent_count, &nearest.runs).violations;
-            violations.retain(|one| !one.is_overload());
-            (violations, is_needed.then_some(Doubt::SearchBudgetSpent))
-        };
+            judgement
+                .violations
+                .retain(|one| !one.is_overload() || self.broke_first != Some(Criterion::Stability));
+            let is_stand_in = matches!(scenario.as_searched(question), Cow::Owned(_));
+            let broken = judgement.checks.iter().find(|check| is_stand_in && is_clearly_broken(check));
+            judgement.violations.extend(broken.cloned().map(Box::new).map(Violation::Limit));
+        } else if is_needed {
+            judgement.doubt = Some(Doubt::SearchBudgetSpent);
+        }
+        judgement.doubt = judgement.doubt.filter(|doubt| {
+            let is_unconfirmed = matches!(
+                doubt,
+                Doubt::OverBudget(_) | Doubt::SearchBudgetSpent | Doubt::TooShort | Doubt::PeakNotReached
+            );
+            doubt.is_of_scenario() || (is_needed && is_unconfirmed)
+        });
+        judgement.caveats.retain(|caveat| !is_of_length(caveat));
+        judgement.caveats.splice(..0, of_length);
         // If no value meets the limits, late work is only a consequence of the violated limit.
-        violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
-        self.evaluations[0].check = Some(Box::new(Check { value, violations, doubt, ..Check::default() }));
+        judgement.violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
+        self.evaluations[0].check = Some(Box::new(Check { value, judgement, ..Check::default() }));
         Ok(self)
     }
 
-    /// Returns the number of full-length runs that the check can afford, based on the cost of `nearest`.
-    fn affordable_count(&self, nearest: &Evaluation, question: &CeilingQuestion) -> u32 {
-        let run_event_count = nearest.volume().event_count.max(1.0);
+    /// Judges the scenario as written at its own load, which is `value` of the searched variable.
+    pub(crate) fn judge_own_load(
+        &mut self,
+        scenario: &Model,
+        cell: Cell,
+        value: f64,
+        execution: &Execution<'_>,
+    ) -> Result<(), ExperimentError> {
+        let Some(nearest) = self.nearest_to(value) else { return Ok(()) };
+        let run_event_count = nearest.volume().event_count * (value / nearest.value).max(1.0);
+        let is_affordable = run_event_count * f64::from(scenario.replicate_count)
+            <= (self.event_count as f64).max(EVENT_COUNT_MIN);
+        let runs = is_affordable
+            .then(|| runs_of_cell(scenario, cell, 0..scenario.replicate_count, execution))
+            .transpose()?;
+        let own = Some((value, runs.map(|runs| judged(scenario, cell.topology, cell.agent_count, &runs))));
+        self.evaluations[0].check.get_or_insert_with(|| Box::new(Check { value, ..Check::default() })).own =
+            own;
+        Ok(())
+    }
+
+    /// Returns the number of runs with this many events that the check can afford.
+    fn affordable_count(&self, run_event_count: f64, question: &CeilingQuestion) -> u32 {
+        let run_event_count = run_event_count.max(1.0);
         let left = question.event_count_max.saturating_sub(self.event_count) as f64;
         let wanted = (self.event_count as f64).max(EVENT_COUNT_MIN).max(run_event_count);
         (wanted.min(left) / run_event_count) as u32
     }
 }
 
+fn judged(scenario: &Model, topology: usize, agent_count: u32, runs: &[RunResult]) -> Judgement {
+    judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None })
+}
+
+/// Whether a limit is violated by more than the error of a search could explain.
+fn is_clearly_broken(check: &LimitCheck) -> bool {
+    let least = check.value.mean - check.value.half_width.unwrap_or(BROKEN_MARGIN * check.value.mean);
+    check.limit.relation.is_upper() && !check.limit.holds(least / (1.0 + BROKEN_MARGIN))
+}
+
 /// Returns `true` if a scenario has a requirement or a failure mode that the runs of a search may miss.
-fn can_fail(scenario: &Model) -> bool {
+fn differs_from_search(scenario: &Model) -> bool {
     let workload = &scenario.workload;
     !scenario.is_undisturbed()
         || workload.blueprint.deadline.is_some()

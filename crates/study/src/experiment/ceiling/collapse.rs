@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 
 use crate::analysis::Estimate;
-use crate::experiment::results::mean_resources;
+use crate::experiment::queues::queue_loads;
 use crate::experiment::{RunResult, pooled_estimate};
 
 /// A collapse lowers the throughput by this fraction. It also lowers the cache hits, or raises the preemptions per call, by
@@ -110,6 +110,6 @@ pub(super) fn highest(levels: &[Level]) -> Option<usize> {
 }
 
 pub(super) fn fullest_cache(runs: &[RunResult]) -> Option<ResourceLoad> {
-    let caches = mean_resources(runs).into_iter().filter(ResourceLoad::is_kv_cache);
+    let caches = queue_loads(runs).into_iter().map(|queue| queue.resource).filter(ResourceLoad::is_kv_cache);
     caches.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))
 }

@@ -1,5 +1,6 @@
 //! The runs of a search at one value.
 
+use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::RunSummary;
 
@@ -40,6 +41,14 @@ impl Evaluation {
 
     pub(super) fn deadlocked(&self) -> Option<DeadlockedRuns> {
         DeadlockedRuns::of(&self.runs)
+    }
+
+    /// The budget that a run has exceeded, unless another run shows a deadlock.
+    pub(super) fn exhausted(&self) -> Option<Exhausted> {
+        self.runs
+            .iter()
+            .find_map(|run| run.summary.figures.exhausted())
+            .filter(|_| self.deadlocked().is_none())
     }
 
     pub(super) fn first(&self) -> &RunSummary {

@@ -242,10 +242,15 @@ pub(super) fn search(
         is_stability_asked: question.is_stability_asked,
     };
     let mut search = Search::new(&mut criteria, range, question.precision);
-    let ending = search.ended(begin)?;
-    let Search { crossed, holds_at, breaks_at, .. } = search;
+    let mut ending = search.ended(begin)?;
+    let Search { mut crossed, holds_at, mut breaks_at, .. } = search;
     let event_count = criteria.evaluations.event_count.get();
     let evaluations = criteria.evaluations.into_all();
+    // Runs that exceed their budget show nothing about the limits.
+    let is_exhausted = |one: &Evaluation| Some(one.value) == breaks_at && one.exhausted().is_some();
+    if crossed.as_ref().and_then(Crossed::estimate).is_none() && evaluations.iter().any(is_exhausted) {
+        (crossed, breaks_at, ending) = (None, None, Ending::BudgetSpent);
+    }
     let unmeasured = question.limits.iter().filter(|limit| is_unmeasured(limit, &evaluations));
     let unmeasured = unmeasured.cloned().collect();
     let estimate = crossed.as_ref().and_then(Crossed::estimate).map(|estimate| with_bias(estimate, question));

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use ceiling_core::internal::Exhausted;
 use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus};
 use ceiling_scenario::Limit;
 
@@ -10,6 +11,7 @@ use super::evaluation::Evaluation;
 use super::remedy::Remedy;
 use crate::analysis::{Estimate, ScalabilityLaw};
 use crate::experiment::FailedWork;
+use crate::experiment::queues::queue_loads;
 
 /// Up to this fraction of the ceiling, queueing is negligible.
 const LIGHT_RATIO: f64 = 0.6;
@@ -141,10 +143,14 @@ impl FoundCeiling {
 
     /// Returns whether `agent_count` meets the criteria. Only meaningful for a search over agent counts.
     pub fn verdict_on(&self, agent_count: u32) -> SizeVerdict {
-        if self.remedy().and_then(Remedy::enough_agents).is_some_and(|enough| agent_count < enough) {
+        self.verdict_at(agent_count.into())
+    }
+
+    /// Like [`FoundCeiling::verdict_on`], for a value of any searched variable.
+    pub(crate) fn verdict_at(&self, size: f64) -> SizeVerdict {
+        if self.remedy().and_then(Remedy::enough_agents).is_some_and(|enough| size < enough.into()) {
             return SizeVerdict::TooSmall;
         }
-        let size = f64::from(agent_count);
         let broken = if self.is_need { SizeVerdict::TooSmall } else { SizeVerdict::TooLarge };
         // The criteria hold above a required agent count, but below a ceiling.
         let is_beyond = |value: f64| if self.is_need { size < value } else { size > value };
@@ -159,7 +165,7 @@ impl FoundCeiling {
             _ => SizeVerdict::NotTried,
         };
         match &self.too_many {
-            Some(too_many) if verdict == SizeVerdict::Holds => too_many.verdict_on(agent_count),
+            Some(too_many) if verdict == SizeVerdict::Holds => too_many.verdict_at(size),
             _ => verdict,
         }
     }
@@ -252,18 +258,26 @@ impl FoundCeiling {
         term: impl Fn(f64, f64, f64) -> f64,
     ) -> Option<(f64, f64)> {
         let name = self.station.as_deref()?;
-        let figures = |run: &RunResult| {
-            let figures = &run.summary.figures;
-            let load = figures.resources().iter().find(|load| load.name == name || load.sort() == name)?;
-            Some((load.busy_ratio, figures.value(MetricKey::Throughput)?))
-        };
         let selected = self.evaluations.iter().filter(|one| one.runs.len() > 1 && is_selected(one));
-        let runs =
-            selected.flat_map(|one| one.runs.iter().filter_map(|run| Some((one.value, figures(run)?))));
-        let totals = runs.fold((0.0, 0.0), |(values, total), (value, (load, throughput))| {
-            (values + value, total + term(value, load, throughput))
-        });
+        let mut totals = (0.0, 0.0);
+        for one in selected {
+            let queues = queue_loads(&one.runs);
+            let queue =
+                queues.iter().find(|queue| queue.resource.name == name || queue.resource.sort() == name);
+            let throughputs =
+                one.runs.iter().filter_map(|run| run.summary.figures.value(MetricKey::Throughput));
+            for (load, throughput) in queue.into_iter().flat_map(|queue| &queue.values).zip(throughputs) {
+                totals = (totals.0 + one.value, totals.1 + term(one.value, *load, throughput));
+            }
+        }
         (totals.0 > 0.0).then_some(totals)
+    }
+
+    /// The budget that kept the search from a result, if the runs beyond its last value exceeded one.
+    #[doc(hidden)]
+    pub fn exhausted(&self) -> Option<Exhausted> {
+        let is_cut_off = self.ending == Ending::BudgetSpent && self.estimate.is_none();
+        self.evaluations.iter().find_map(Evaluation::exhausted).filter(|_| is_cut_off)
     }
 
     /// Returns the values at which warm-up detection failed although the backlog was stable. Those runs discard their

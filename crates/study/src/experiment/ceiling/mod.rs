@@ -23,6 +23,7 @@ mod from_known;
 mod length;
 mod look_ahead;
 mod objective;
+mod observed;
 pub(crate) mod peak;
 mod probe;
 mod recorded;

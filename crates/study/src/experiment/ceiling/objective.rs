@@ -1,18 +1,17 @@
 //! The objective of a search: the distance of each limited metric from its limit, per replicate.
 
-use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
+use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_scenario::{Limit, Limited};
 
-use super::super::judgement::{is_of_agents, limited_value};
-use super::super::long_quotas::OVERDRAWN_RATIO;
-use super::super::results::values_above_zero;
+use super::super::queues::queue_loads;
 use super::super::{RunResult, fullest_resource};
 use super::evaluations::{Evaluations, Halt};
 use super::length::{RunSize, is_saturated};
-use crate::analysis::{Excess, StartUp};
-
-/// Values are raised to at least this before taking their logarithm. It is below the clock resolution of 1 ns.
-pub(super) const VALUE_MIN: f64 = 1e-10;
+use super::observed::{
+    applies_to_coordinators, closed_overload, has_non_agent_bottleneck, limited_values, mean, overloads,
+    score, utilization_threshold, values_of,
+};
+use crate::analysis::Excess;
 
 /// A value this far from its threshold needs no more replicates. For thresholds above 1, the distance is relative.
 const CONCLUSIVE_DISTANCE: f64 = 0.2;
@@ -236,16 +235,7 @@ impl Criteria<'_> {
             Some(values.into_iter().map(|observed| score(limit, observed)).collect())
         });
         let quotas = &self.evaluations.long_quotas;
-        let overload = || {
-            // Closed-loop clients have no offered load, but they can use a quota faster than it is restored.
-            let overdraft = |run: &RunResult| {
-                Some(quotas.fullest(run.summary.figures.resources())?.busy_ratio / OVERDRAWN_RATIO)
-            };
-            let offered =
-                values_of(runs, MetricKey::OfferedLoad).or_else(|| runs.iter().map(overdraft).collect());
-            Some(offered.filter(|_| !is_over_budget)?.into_iter().map(|offered| offered - 1.0).collect())
-        };
-        let overload = self.is_stability_asked.then(overload);
+        let overload = self.is_stability_asked.then(|| overloads(runs, quotas).filter(|_| !is_over_budget));
         // `NoSteadyState` does not count: it may only mean that there were too few tasks to find the warm-up.
         let is_unstable = |run: &RunResult| {
             run.summary.status == RunStatus::Unstable
@@ -282,121 +272,18 @@ impl Criteria<'_> {
         }
         let levels = self.limits.iter().filter_map(utilization_threshold);
         let level = levels.reduce(f64::min).unwrap_or(LATENCY_ONSET_UTILIZATION);
+        // A resource that has one user now may have more at the next value.
+        if !runs[0].summary.figures.queues().unshared.is_empty() {
+            return None;
+        }
         let busiest = mean(&values_of(runs, MetricKey::BusiestResource)?);
         if busiest < level - CLEAR_DISTANCE && self.evaluations.variable.has_constant_agent_utilization() {
-            let loads = runs[0].summary.figures.resources().iter();
-            let growing = loads.filter(|load| load.is_limit() && !is_of_agents(load));
+            let loads = queue_loads(&runs[..1]).into_iter().map(|queue| queue.resource);
+            let growing = loads.filter(|load| load.is_limit() && !load.is_of_agents());
             return Some(growing.map(|load| load.busy_ratio).fold(0.0, f64::max) / level);
         }
         let offered = values_of(runs, MetricKey::OfferedLoad)
             .map_or_else(|| closed_overload(&runs[0]), |offered| mean(&offered));
         Some(busiest.max(offered) / level)
-    }
-}
-
-/// Returns an upper bound on the factor by which closed-loop clients would submit more work without the saturated
-/// resource, or zero if none is saturated. It ignores think times, because stepping too far down is cheap.
-fn closed_overload(run: &RunResult) -> f64 {
-    let start_up = StartUp::of(&run.summary).filter(|_| is_saturated(&run.summary));
-    start_up
-        .map_or(0.0, |start_up| start_up.latency_s / (start_up.latency_s - start_up.wait_s).max(VALUE_MIN))
-}
-
-/// Returns `true` if a limit can apply to the utilization of coordinators.
-fn applies_to_coordinators(limit: &Limit) -> bool {
-    let metrics = [MetricKey::HubCpu, MetricKey::HottestStation, MetricKey::BusiestResource];
-    matches!(limit.limited, Limited::Metric(metric) if metrics.contains(&metric))
-}
-
-/// Returns the threshold of an upper limit on utilization, or `None` for other limits.
-fn utilization_threshold(limit: &Limit) -> Option<f64> {
-    let is_busy_share = limit.limited.is_busy_share() && limit.relation.is_upper() && limit.level > 0.0;
-    is_busy_share.then_some(limit.level)
-}
-
-fn values_of(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64>> {
-    let values = runs.iter().map(|run| limited_value(run, metric));
-    values.collect::<Option<Vec<f64>>>().filter(|values| !values.is_empty())
-}
-
-/// A resource counts as saturated at or above `SATURATED_RATIO`. Agents have spare capacity below `SPARE_AGENTS_RATIO`.
-const SATURATED_RATIO: f64 = 0.98;
-const SPARE_AGENTS_RATIO: f64 = 0.7;
-
-/// Returns `true` if the run deadlocks on a resource, or if a gate, the provider, a lock, a pool or admission control
-/// is saturated while the agents have spare capacity.
-fn has_non_agent_bottleneck(run: &RunResult) -> bool {
-    if let Some(deadlock) = run.summary.figures.deadlock() {
-        return deadlock.resource.is_some();
-    }
-    let loads = run.summary.figures.resources();
-    let is_external = |load: &ResourceLoad| {
-        use ResourceKind::{Agents, Gate, Held, ProviderCalls, ProviderRequests, ProviderTokens};
-        matches!(load.kind, Agents | Gate | Held | ProviderCalls | ProviderRequests | ProviderTokens)
-            && !is_of_agents(load)
-    };
-    let have_spare_capacity =
-        loads.iter().all(|load| !is_of_agents(load) || load.busy_ratio < SPARE_AGENTS_RATIO);
-    have_spare_capacity && loads.iter().any(|load| is_external(load) && load.busy_ratio >= SATURATED_RATIO)
-}
-
-/// Returns the value of the limited metric in each run, or `None` if any run lacks it.
-fn limited_values(
-    limit: &Limit,
-    runs: &[RunResult],
-    smallest_runs: &[RunResult],
-    growth: f64,
-) -> Option<Vec<f64>> {
-    match limit.limited {
-        Limited::Metric(metric) if metric.is_percentile() => values_above_zero(runs, metric),
-        Limited::Metric(metric) => values_of(runs, metric),
-        Limited::Efficiency => {
-            let swarm_hz = values_of(runs, MetricKey::Throughput)?;
-            let smallest_hz = values_of(smallest_runs, MetricKey::Throughput)?;
-            efficiencies(&swarm_hz, &smallest_hz, growth)
-        }
-    }
-}
-
-/// Returns per-replicate efficiencies for a swarm that is G (`growth`) times as large as the smallest one.
-///
-/// The smallest swarm completes few tasks per run, so averaging per-run ratios would be biased upward. Instead, this
-/// linearizes the ratio of means E = X ÷ (G X₁) as (x(r) − E G (x₁(r) − X₁)) ÷ (G X₁), whose mean is E (Cochran,
-/// Sampling Techniques, section 6.3).
-fn efficiencies(swarm_hz: &[f64], smallest_hz: &[f64], growth: f64) -> Option<Vec<f64>> {
-    let smallest_mean_hz = mean(smallest_hz);
-    let efficiency = mean(swarm_hz) / (growth * smallest_mean_hz);
-    let linear = |(swarm, one): (&f64, &f64)| {
-        (swarm - efficiency * growth * (one - smallest_mean_hz)) / (growth * smallest_mean_hz)
-    };
-    (smallest_mean_hz > 0.0).then(|| swarm_hz.iter().zip(smallest_hz).map(linear).collect())
-}
-
-/// Returns the amount by which a value violates a limit. It is negative if the limit is met.
-fn score(limit: &Limit, observed: f64) -> f64 {
-    let beyond = match limit.limited.unit() {
-        "s" if limit.level > 0.0 => libm::log(observed.max(VALUE_MIN) / limit.level),
-        _ => observed - limit.level,
-    };
-    if limit.relation.is_upper() { beyond } else { -beyond }
-}
-
-/// Returns the mean of a non-empty slice.
-pub(super) fn mean(values: &[f64]) -> f64 {
-    values.iter().sum::<f64>() / values.len() as f64
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_mean_efficiency_is_the_ratio_of_means() {
-        let seen =
-            efficiencies(&[9.0, 11.0, 10.0], &[1.0, 3.0, 2.0], 10.0).expect("one agent does something");
-        assert!((mean(&seen) - 0.5).abs() < 1e-12, "{seen:?}");
-        // A replicate with a higher single-agent throughput has a lower efficiency.
-        assert!((seen[0] - 0.7).abs() < 1e-12 && (seen[1] - 0.3).abs() < 1e-12, "{seen:?}");
-        assert_eq!(efficiencies(&[1.0], &[0.0], 10.0), None);
     }
 }

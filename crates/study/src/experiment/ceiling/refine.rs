@@ -2,7 +2,8 @@
 
 use super::bracket::{Ends, estimate};
 use super::evaluations::Halt;
-use super::objective::{Measurement, Objective, mean};
+use super::objective::{Measurement, Objective};
+use super::observed::mean;
 use super::variable::Range;
 use crate::analysis::LocalCurves;
 

@@ -3,8 +3,10 @@
 use ceiling_core::metrics::RunStatus;
 use ceiling_scenario::Model;
 
+use super::found::FoundCeiling;
 use crate::experiment::deadlock::DeadlockedRuns;
 use crate::experiment::execute::runs_of_cell;
+use crate::experiment::judgement::{Sample, Violation, judge};
 use crate::experiment::{Cell, Execution, ExperimentError};
 
 /// The minimum number of runs that confirm a remedy.
@@ -24,6 +26,8 @@ pub struct Remedy {
     pub enough: Vec<Slots>,
     /// The number of runs that confirm those amounts.
     pub run_count: u32,
+    /// The result of a search in which all subagents run in their parent's process, if no amounts are enough.
+    pub in_process: Option<Box<FoundCeiling>>,
 }
 
 /// A number of agents, or of units of a resource.
@@ -60,12 +64,12 @@ pub(super) struct RemedySearch<'a> {
 enum Trial {
     Passed,
     Deadlocked(DeadlockedRuns),
-    /// A budget was exceeded, or the agents are too few for the roles.
+    /// A budget was exceeded, the agents are too few for the roles, or the work fails in another way.
     Undecided,
 }
 
 impl RemedySearch<'_> {
-    /// Doubles whatever the work waits for until no run deadlocks, and then lowers each amount by bisection. Returns
+    /// Doubles whatever the work waits for until the work succeeds, and then lowers each amount by bisection. Returns
     /// `None` if the scenario does not deadlock as written.
     pub(super) fn remedy(&mut self) -> Result<Option<Remedy>, ExperimentError> {
         let resources = self.scenario.workload.held.laws.iter();
@@ -79,7 +83,7 @@ impl RemedySearch<'_> {
         }
         amounts.retain(|slots| !written.contains(slots));
         let (agent_count, run_count) = (self.cell.agent_count, self.run_count());
-        Ok(Some(Remedy { agent_count, deadlocked, enough: amounts, run_count }))
+        Ok(Some(Remedy { agent_count, deadlocked, enough: amounts, run_count, in_process: None }))
     }
 
     fn run_count(&self) -> u32 {
@@ -147,9 +151,17 @@ impl RemedySearch<'_> {
         let runs = runs_of_cell(&scenario, cell, 0..run_count, self.execution)?;
         self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
         let is_cut_off = runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
+        let sample = Sample {
+            scenario: &scenario,
+            topology: cell.topology,
+            agent_count: cell.agent_count,
+            runs: &runs,
+            solo_throughput_hz: None,
+        };
+        let is_late = |violation: &Violation| matches!(violation, Violation::Late { .. });
         Ok(match DeadlockedRuns::of(&runs) {
             Some(deadlocked) => Trial::Deadlocked(deadlocked),
-            None if is_cut_off => Trial::Undecided,
+            None if is_cut_off || !judge(sample).violations.iter().all(is_late) => Trial::Undecided,
             None => Trial::Passed,
         })
     }

@@ -9,7 +9,8 @@ use super::crossed::Crossed;
 use super::evaluations::Halt;
 use super::found::Ending;
 use super::length::RunSize;
-use super::objective::{Objective, mean};
+use super::objective::Objective;
+use super::observed::mean;
 use super::refine::{Crossing, locate, locate_by_anchor, locate_by_proportion, measure};
 use super::stability::{self, StabilityCrossings};
 use super::variable::Range;
@@ -195,6 +196,9 @@ impl<'g> Search<'g> {
         let measurement = self.objective.evaluate(bracket.breaks, BLOCK_REPLICATES)?;
         if measurement.is_over_budget && self.objective.has_deadlocked() {
             return self.bracket_deadlocks(bracket);
+        }
+        if measurement.is_over_budget {
+            return Ok(Ending::BudgetSpent);
         }
         if candidate_limit.is_some() && !is_within && !self.objective.broken(&measurement).is_unstable {
             // An extrapolated crossing is too unreliable to report.

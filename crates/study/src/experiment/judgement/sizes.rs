@@ -15,6 +15,9 @@ const INTERPOLATED_FACTOR_MAX: f64 = 2.0;
 /// If interpolation is not possible, the ceiling is extrapolated from the smaller agent count by at most this factor.
 const EXTRAPOLATED_FACTOR_MAX: f64 = 1.1;
 
+/// A utilization is near its limit from this fraction of it upward.
+const NEAR_RATIO: f64 = 0.97;
+
 /// A cell and its verdict.
 pub struct SizeJudgement<'a> {
     /// The runs at this agent count.
@@ -29,6 +32,8 @@ pub struct SupportedSizes<'a> {
     pub all: Vec<SizeJudgement<'a>>,
     /// The first and last index of the first contiguous range of supported agent counts.
     range: Option<(usize, usize)>,
+    /// Whether the load grows with the agent count. Otherwise the question is how few agents are enough.
+    pub grows: bool,
 }
 
 impl SizeJudgement<'_> {
@@ -58,7 +63,7 @@ impl<'a> SupportedSizes<'a> {
         let range = all.iter().position(is_supported).map(|first| {
             (first, first + all[first..].iter().take_while(|size| is_supported(size)).count() - 1)
         });
-        SupportedSizes { all, range }
+        SupportedSizes { all, range, grows: scenario.grows_with_agents() }
     }
 
     /// Returns the smallest supported agent count.
@@ -81,10 +86,25 @@ impl<'a> SupportedSizes<'a> {
         self.all.get(self.range?.1 + 1)
     }
 
+    /// The supported agent count at the ceiling: the largest or, for a fixed load, the smallest.
+    pub fn last(&self) -> Option<&SizeJudgement<'a>> {
+        if self.grows { self.largest() } else { self.smallest() }
+    }
+
+    /// The agent count next to [`SupportedSizes::last`] that is not supported.
+    pub fn beyond(&self) -> Option<&SizeJudgement<'a>> {
+        if self.grows { self.above() } else { self.below() }
+    }
+
+    /// The agent count that an answer is about: the last supported one, or else the one with the best chance.
+    pub fn reported(&self) -> Option<&SizeJudgement<'a>> {
+        self.last().or(if self.grows { self.all.first() } else { self.all.last() })
+    }
+
     /// Estimates the agent count at which a utilization reaches its limit, if the neighboring counts are close enough.
     /// The result has two significant digits, because a few replicates give no more.
     pub fn ceiling(&self) -> Option<f64> {
-        let exact = self.interpolated()?;
+        let exact = self.interpolated().filter(|_| self.grows)?;
         let step = libm::pow(10.0, libm::floor(libm::log10(exact)) - 1.0).max(1.0);
         let rounded = if step > 1.0 { libm::round(exact / step) * step } else { libm::floor(exact) };
         Some(rounded.clamp(self.largest()?.agent_count().into(), self.above()?.agent_count().into()))
@@ -105,6 +125,10 @@ impl<'a> SupportedSizes<'a> {
         }
         let (from, to) = (f64::from(lower.agent_count()), f64::from(upper.agent_count()));
         let (low, high) = (lower.judgement.check_of(limit)?.value.mean, exceeded.value.mean);
+        // An undecided count that is not even near the limit says nothing about the ceiling.
+        if high < NEAR_RATIO * limit.level {
+            return None;
+        }
         if high < SATURATED && to <= INTERPOLATED_FACTOR_MAX * from {
             return Some(from + (to - from) * (limit.level - low) / (high - low));
         }

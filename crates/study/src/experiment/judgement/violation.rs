@@ -4,20 +4,19 @@
 //! `start_within`. An explicit limit on the same metric replaces the requirement, and so sets a tolerance.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_core::random::Sampler;
-use ceiling_model::internal::{Models, PhaseOverload, Route};
-use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::internal::{Models, Route};
+use ceiling_model::swarm::{Assignment, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_sim::internal::is_stuck;
 
-use super::utilization::SteadyLoad;
-use super::{Doubt, Sample};
+use super::{Doubt, LimitCheck, Sample};
 use crate::analysis::Estimate;
 use crate::experiment::FailedWork;
+use crate::experiment::RunResult;
 use crate::experiment::deadlock::DeadlockedRuns;
-use crate::experiment::long_quotas::{LongQuotas, OVERDRAWN_RATIO};
-use crate::experiment::results::mean_resources;
+use crate::experiment::queues::QueueLoad;
 
 /// The fraction of the work that may be late or stalled. It is nonzero because random durations always have a tail.
 const TOLERANCE: f64 = 0.01;
@@ -31,8 +30,8 @@ const FAULTY_STOPPED_RATIO_MIN: f64 = 0.5;
 /// A run must complete some work if it lasts at least this multiple of a workflow's duration without queueing.
 const WORKFLOW_TIMES_MIN: f64 = 10.0;
 
-/// The duration of a body is only estimated, and may be longer by this factor.
-const BODY_MARGIN: f64 = 3.0;
+/// A resource that throttles its callers has a load of about 1. Above this value, more work arrives than it serves.
+pub(crate) const OVERLOADED_RATIO: f64 = 1.02;
 
 /// Work counts as hung if it is unfinished after this multiple of its typical latency.
 const HUNG_TIMES_MIN: f64 = 20.0;
@@ -66,10 +65,12 @@ pub enum Violation {
     LostUpdates(f64),
     /// Queues grow without bound.
     NoSteadyState,
-    /// A quota is used faster than it is restored, which the allowance at the start of a run hides.
-    Overdrawn(ResourceLoad),
-    /// During a phase, more work arrives than the bottleneck can process.
-    Overload(PhaseOverload),
+    /// A queue gets more work than it can serve, over all phases. The allowance of a quota can hide that for a whole run.
+    LastingOverload(QueueLoad),
+    /// A queue gets more work than it can serve in one period.
+    Overload(QueueLoad),
+    /// The scenario as written clearly violates a limit at the value that a search found with a stand-in.
+    Limit(Box<LimitCheck>),
 }
 
 impl Violation {
@@ -86,12 +87,12 @@ impl Violation {
 
     /// Returns `true` if the cause is more load than the bottleneck can process.
     pub fn is_overload(&self) -> bool {
-        matches!(self, Violation::NoSteadyState | Violation::Overdrawn(_) | Violation::Overload(_))
+        matches!(self, Violation::NoSteadyState | Violation::LastingOverload(_) | Violation::Overload(_))
     }
 }
 
 /// All violations of a sample, the most serious first.
-pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Violation> {
+pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violation> {
     let scenario = sample.scenario;
     let limits = &scenario.ceiling.limits;
     let is_limited = |metric| limits.iter().any(|limit| limit.figure() == Some(metric));
@@ -118,8 +119,7 @@ pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Vio
         outage.or_else(|| (!is_growing).then(|| unfinished(sample, failed.is_some())).flatten()),
         failed.and_then(|failed| failed.not_covered_by(limits)).map(Violation::Failed),
         is_growing.then_some(Violation::NoSteadyState),
-        (!is_growing).then(|| overdrawn(sample)).flatten(),
-        (!is_growing).then(|| phase_overload(sample, steady)).flatten(),
+        (!is_growing).then(|| overload(sample, queues)).flatten(),
         late(MetricKey::LateRatio, "deadline", scenario.workload.blueprint.deadline),
         late(MetricKey::BacklogLate, "deadline", backlog_deadline.filter(|_| !is_backlog_timed)),
         late(MetricKey::LateStarts, "start_within", scenario.workload.start_within),
@@ -129,31 +129,16 @@ pub(super) fn violations(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Vec<Vio
 }
 
 fn stuck(sample: Sample<'_>) -> Option<Violation> {
-    let stuck = sample.runs.iter().filter(|run| is_stuck(sample.scenario, &run.summary));
+    let stuck = sample.runs.iter().filter(|run| is_stuck(&run.summary));
     let left: Vec<u64> = stuck.map(|run| run.summary.counts.in_progress).collect();
     let left_count = left.iter().sum::<u64>().checked_div(left.len() as u64)?;
     Some(Violation::Stuck { left_count })
 }
 
-fn overdrawn(sample: Sample<'_>) -> Option<Violation> {
-    if !sample.scenario.ceiling.is_stability_asked || sample.has_large_backlog() {
-        return None;
-    }
-    let loads = mean_resources(sample.runs);
-    let fullest = LongQuotas::of(sample.scenario).fullest(&loads)?;
-    (fullest.busy_ratio > OVERDRAWN_RATIO).then(|| Violation::Overdrawn(fullest.clone()))
-}
-
-/// An upper bound on the mean duration of a workflow without waits, in seconds.
-fn workflow_s_max(sample: Sample<'_>) -> f64 {
-    let margin = if sample.scenario.behavior.bodies.is_some() { BODY_MARGIN } else { 1.0 };
-    margin * sample.scenario.workload.workflow_s_max()
-}
-
 fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
     sample.missing_measurement().filter(|doubt| *doubt == Doubt::TooShort)?;
     let workload = &sample.scenario.workload;
-    let workflow_s = think_s(sample) + workflow_s_max(sample);
+    let workflow_s = think_s(sample) + sample.scenario.workflow_s_max();
     let timeout = sample.scenario.step_model.as_ref().and_then(|model| model.list[0].timeout.as_ref());
     // With bodies or named models, a step is not one call to the provider.
     let timeout = timeout.filter(|_| sample.scenario.behavior.models.is_none());
@@ -186,7 +171,8 @@ fn unfinished(sample: Sample<'_>, has_failures: bool) -> Option<Violation> {
     if scenario.faults.is_empty() && !calls_can_fail && !has_priorities {
         return None;
     }
-    let hung_s = HUNG_TIMES_MIN * sample.mean(MetricKey::TaskLatencyP50)?.max(workflow_s_max(sample));
+    let hung_s =
+        HUNG_TIMES_MIN * sample.mean(MetricKey::TaskLatencyP50)?.max(sample.scenario.workflow_s_max());
     let (opens_s, closes_s) = sample.window_s();
     let is_drained = scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s) >= hung_s;
     let client_count = scenario.workload.arrivals.client_count(sample.agent_count) as f64;
@@ -225,6 +211,8 @@ fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
     let stopped = sample.estimate(MetricKey::Halted);
     let stops_work = match (stopped, &fault.target) {
         _ if !is_down => stopped.is_some_and(|stopped| stopped.mean >= FAULTY_STOPPED_RATIO_MIN),
+        // Work keeps being bound to an agent that is down, so its queue grows however small its part of the work is.
+        (_, FaultTarget::Agent(_) | FaultTarget::Agents(_)) if is_bound_blindly(sample) => true,
         (Some(stopped), _) => stopped.mean - stopped.half_width.unwrap_or(SINGLE_RUN_TOLERANCE) > TOLERANCE,
         // A backlog may be done before the fault begins.
         _ if sample.scenario.lasts_until_done() => stuck(sample).is_some(),
@@ -244,18 +232,51 @@ fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
     stops_work.then(|| Violation::Outage { target: fault.target.clone(), is_down, from: *at, stopped_ratio })
 }
 
-/// Detects overload in the peak phase. This only applies if there is a utilization limit. Otherwise, the latency limits
-/// decide whether a temporary queue is acceptable.
-fn phase_overload(sample: Sample<'_>, steady: &SteadyLoad<'_>) -> Option<Violation> {
-    let scenario = sample.scenario;
-    let has_utilization_limit = scenario.ceiling.limits.iter().any(|limit| limit.limited.is_busy_share());
-    if !has_utilization_limit || !steady.has_peak() || sample.has_large_backlog() {
-        return None;
-    }
-    let bottleneck = steady.bottleneck(MetricKey::BusiestResource)?;
-    let utilization = steady.utilization(MetricKey::BusiestResource)?;
-    if utilization.mean - utilization.half_width.unwrap_or(0.0) <= 1.0 || !steady.is_linear(&bottleneck) {
-        return None;
-    }
-    scenario.workload.phases.overload(scenario.peak_load()? / utilization.mean).map(Violation::Overload)
+/// Whether open arrivals go to agents regardless of their state, and work is left in every run.
+fn is_bound_blindly(sample: Sample<'_>) -> bool {
+    matches!(
+        sample.scenario.topologies[sample.topology].assignment,
+        Assignment::Fixed | Assignment::RoundRobin
+    ) && !matches!(sample.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
+        && sample.runs.iter().all(|run| run.summary.counts.censored > 1)
+}
+
+/// Detects a queue that is overloaded for good, or in one period. The latter only counts if utilization has a limit.
+/// Otherwise, the latency limits decide whether a temporary queue is acceptable.
+fn overload(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Violation> {
+    let question = &sample.scenario.ceiling;
+    let is_above = |values: &[f64]| {
+        Estimate::of(values).is_some_and(|load| load.mean - load.half_width.unwrap_or(0.0) > OVERLOADED_RATIO)
+    };
+    let fullest =
+        |all: Vec<QueueLoad>| QueueLoad::fullest(&all).cloned().filter(|_| !sample.has_large_backlog());
+    let lasting = unbounded_queues(sample.runs, queues)
+        .filter(|queue| question.is_stability_asked && is_above(&queue.lasting));
+    let limits_utilization = question.limits.iter().any(|limit| limit.limited.is_busy_share());
+    let temporary =
+        queues.iter().filter(|queue| limits_utilization && queue.period.is_some() && is_above(&queue.values));
+    let lasting = fullest(lasting.cloned().collect()).map(Violation::LastingOverload);
+    lasting.or_else(|| fullest(temporary.cloned().collect()).map(Violation::Overload))
+}
+
+/// The queues that grow without bound if they are overloaded.
+///
+/// Closed-loop clients only overdraw a quota. Work that is shed leaves its queue, polls and batches adapt to a saturated
+/// station, and a KV cache is full of old prefixes anyway.
+pub(crate) fn unbounded_queues<'q>(
+    runs: &[RunResult],
+    queues: &'q [QueueLoad],
+) -> impl Iterator<Item = &'q QueueLoad> {
+    let has = |metric| runs.iter().any(|run| run.summary.figures.value(metric) > Some(0.0));
+    let sheds = has(MetricKey::GivenUp) || has(MetricKey::Fallbacks);
+    let polls = runs
+        .iter()
+        .flat_map(|run| &run.summary.traffic)
+        .any(|one| matches!(one.kind, "empty" | "poll") && one.messages_per_task > Some(0.0));
+    let (is_open, is_throttled) = (has(MetricKey::OfferedLoad), has(MetricKey::ProviderRefusals));
+    queues.iter().filter(move |queue| match queue.resource.kind {
+        ResourceKind::ProviderTokens | ResourceKind::ProviderRequests => !is_throttled || (is_open && !sheds),
+        ResourceKind::Coordinator | ResourceKind::Inbox if polls => false,
+        _ => is_open && !sheds && queue.resource.hosting_server().is_none(),
+    })
 }

@@ -8,8 +8,8 @@ use crate::swarm::conservation::check_conservation;
 use crate::swarm::runtime::accounting::poll_spans::Growth;
 use crate::swarm::runtime::bodies::{BodyRunner, BodyTotals};
 use crate::swarm::runtime::calls::ledger::CallTotals;
-
 use crate::swarm::runtime::engine::{Engine, locks};
+use crate::swarm::runtime::meter::Meter;
 use crate::swarm::runtime::workflows::admission::AdmissionTotals;
 use crate::swarm::state::agent_group::AgentGrouping;
 use crate::swarm::state::job::{Job, Stage};
@@ -54,6 +54,8 @@ pub struct RunTotals<R> {
     pub admission: Option<AdmissionTotals>,
     /// The deadlock in which the run has ended, if any.
     pub deadlock: Option<Deadlock>,
+    /// The work that was offered to each queue, if that was measured.
+    pub meter: Option<Meter>,
     /// By kind of record: the duration of the updates that were written.
     pub updating_ns: Vec<u128>,
     /// The longest time for which any one hub's lock was held, if hubs have serial work.
@@ -82,6 +84,7 @@ pub(super) fn close<P: Ports>(
     // All remaining tasks are waiting in a plane's queue.
     engine.tasks.iter_mut().for_each(|task| task.charge(until, Part::WaitForAgent));
     in_progress(&engine.tasks, &engine.workflows).for_each(|task| engine.recorder.on_censored(until, task));
+    let meter = engine.close_meter();
     let stations =
         engine.stations.close(now, AgentGrouping { teams: &teams, speeds: engine.agents.speeds() })?;
     Ok(RunTotals {
@@ -90,6 +93,7 @@ pub(super) fn close<P: Ports>(
         bodies: executor.bodies.get().map(BodyRunner::totals),
         admission: engine.admission.take().map(|admission| admission.close(now, window)),
         deadlock,
+        meter,
         updating_ns: executor.records.get().map_or_else(Vec::new, |records| records.updating_ns().to_vec()),
         serial_ns: engine.locks.and_then(|locks| locks.busy_ns_max()),
         stations,

@@ -115,7 +115,7 @@ impl CallClient {
     }
 
     /// Moves a call to the fallback of its route. Returns `false` if there is none.
-    fn fall_back<P: Ports>(&mut self, engine: &Engine<P>, index: usize, key: u64) -> bool {
+    fn fall_back<P: Ports>(&mut self, engine: &mut Engine<P>, index: usize, key: u64) -> bool {
         let call = &mut self.calls[index];
         let Some(fallback) = self.providers.config().routes[usize::from(call.route)].fallback else {
             return false;

@@ -8,6 +8,7 @@ use ceiling_core::stations::{JobId, Pace, Together, Window};
 
 use super::CallClient;
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::{Event, Ports, StationId};
 
 /// The fixed-point scale of a [`Pace`].
@@ -46,6 +47,10 @@ impl Batch {
         change: impl FnOnce(&mut Together) -> T,
     ) -> T {
         self.advance(engine.now(), engine.settings.window);
+        if let Some(meter) = engine.meter.get_mut() {
+            let server = station.index() - engine.stations.model_server(0).index();
+            meter.read_total(Metered::Batch(server), engine.calendar.now(), self.served_ns);
+        }
         let outcome = change(&mut self.calls);
         if let Some((at, epoch)) = self.calls.next_end(self.pace()) {
             engine.calendar.schedule(at, Event::ShareServed { station, epoch });

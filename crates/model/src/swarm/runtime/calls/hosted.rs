@@ -12,6 +12,7 @@ use ceiling_serving::{Fleet, Notice, Request, Served};
 use super::server::Response;
 use super::{Call, CallClient, Caller};
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::{Event, Message, Part, Ports, StationId};
 
 /// The calls that left the replicas of any model in the window.
@@ -72,8 +73,15 @@ impl CallClient {
         true
     }
 
-    /// Schedules the events that the replicas at `station` have asked for.
+    /// Measures the replicas at `station`, and schedules the events that they have asked for.
     fn heed_notices<P: Ports>(&mut self, engine: &mut Engine<P>, station: StationId) {
+        if let Some((meter, fleet)) = engine.meter.get_mut().zip(self.providers.server(station).fleet()) {
+            let server = station.index() - engine.stations.model_server(0).index();
+            for amount in 0..3 {
+                let total = fleet.usages().map(|usage| usage.amounts_s()[amount]).sum();
+                meter.read_total(Metered::Replicas { server, amount }, engine.calendar.now(), total);
+            }
+        }
         while let Some(notice) = self.providers.server(station).fleet().and_then(Fleet::next_notice) {
             match notice {
                 Notice::Wake(replica, at) => {

@@ -13,6 +13,7 @@ use super::{Attempt, Call, CallRequest};
 use crate::swarm::behavior::models::{ModelConfig, Models};
 use crate::swarm::behavior::quotas::AttemptSize;
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::{Ports, Recorder, StationId};
 
 /// The models of a run.
@@ -133,6 +134,9 @@ impl Providers {
         } else if let Some(wait) = self.quotas.wait(now, demand) {
             if wait.is_zero() {
                 self.quotas.take(now, engine.settings.window, demand);
+                if let Some(meter) = engine.meter.get_mut() {
+                    self.quotas.measure(meter, now, demand, |_| true);
+                }
                 self.ledgers[usize::from(attempt.model)].admit(model, tokens);
                 engine
                     .recorder
@@ -226,7 +230,7 @@ impl Providers {
     /// instead.
     pub(super) fn divert<P: Ports>(
         &mut self,
-        engine: &Engine<P>,
+        engine: &mut Engine<P>,
         call: &Call,
         key: u64,
         fallback: Option<u16>,
@@ -238,7 +242,7 @@ impl Providers {
         {
             return;
         }
-        let time = self.service_time(request, attempt, key);
+        let (now, time) = (engine.now(), self.service_time(request, attempt, key));
         let Models { list, routes, .. } = &self.config;
         let model = &list[usize::from(attempt.model)];
         let is_shared = |uses: &dyn Fn(&ModelConfig) -> bool| {
@@ -248,10 +252,17 @@ impl Providers {
         };
         if !call.was_served && !is_shared(&|other| other.server == model.server) {
             self.diverted_ns[usize::from(model.server)] += u128::from(time.as_ns());
+            if let Some(meter) = engine.meter.get_mut() {
+                meter.add_work(Metered::Server(model.server.into()), now..now + time);
+            }
         }
         if !call.was_admitted {
             let demand = Demand { model, size: attempt.size, cost: model.cost(attempt.size.tokens) };
-            self.quotas.divert(demand, |quota| is_shared(&|other| other.quotas.contains(&quota)));
+            let is_shared = |quota| is_shared(&|other| other.quotas.contains(&quota));
+            self.quotas.divert(demand, is_shared);
+            if let Some(meter) = engine.meter.get_mut() {
+                self.quotas.measure(meter, now, demand, |quota| !is_shared(quota));
+            }
         }
     }
 

@@ -8,6 +8,8 @@ use ceiling_core::stations::Window;
 
 use crate::swarm::behavior::models::ModelConfig;
 use crate::swarm::behavior::quotas::{AttemptSize, Charge, Counted, MaxTokensRule, Quota};
+use crate::swarm::runtime::meter::Meter;
+use crate::swarm::runtime::meter::layout::Metered;
 
 /// The quotas of a run.
 pub(super) struct Quotas(Vec<State>);
@@ -85,6 +87,21 @@ impl Quotas {
             let fits = config.allows_debt || amount <= config.capacity;
             allowance.wait(now, amount).filter(|_| fits).map(|wait| wait.max(longest))
         })
+    }
+
+    /// Adds what an attempt takes from those quotas of its model that `is_counted` selects.
+    pub(super) fn measure(
+        &self,
+        meter: &mut Meter,
+        now: SimTime,
+        demand: Demand<'_>,
+        is_counted: impl Fn(u16) -> bool,
+    ) {
+        for index in
+            demand.model.quotas.iter().filter(|index| is_counted(**index)).map(|index| usize::from(*index))
+        {
+            meter.add_amount(Metered::Quota(index), now, demand.charge(&self.0[index].config).settled as f64);
+        }
     }
 
     /// Charges an attempt for which [`Quotas::wait`] has returned zero.

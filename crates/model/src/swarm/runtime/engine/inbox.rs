@@ -17,7 +17,7 @@ impl<P: Ports> Engine<P> {
         station.0.rotate_right(1) < self.simple_inbox_count
     }
 
-    /// Whether the run has no faults, serial locks or trace log.
+    /// Whether the run has no faults, serial locks, meter or trace log.
     #[inline(always)]
     pub(in crate::swarm) fn has_simple_inboxes(&self) -> bool {
         self.simple_inbox_count > 0

@@ -12,6 +12,7 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::{JobId, VisitTable};
 
 use super::Engine;
+use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::{Event, Part, Ports, StationId};
 
 /// The lock of each station, and the serial parts of the jobs in service.
@@ -161,6 +162,9 @@ pub(in crate::swarm) fn continue_under_lock<P: Ports>(engine: &mut Engine<P>, jo
     locks.free_at.insert(station, ends_at);
     *locks.busy_ns.entry(station).or_default() += engine.settings.window.overlap_ns(begins_at, ends_at);
     *locks.part(job) = Some(SerialPart { begins_at: Some(begins_at), ..part });
+    if let Some(meter) = engine.meter.get_mut() {
+        meter.add_work(Metered::Serial, now..now + demand);
+    }
     engine.stations.jobs.visit_mut(job).demand = ends_at - entry.visit.began_at;
     engine.calendar.schedule(ends_at, Event::Served { station, job });
     true

@@ -96,6 +96,7 @@ impl<P: Ports> Engine<P> {
     #[inline(always)]
     pub(in crate::swarm) fn depart(&mut self, station: StationId, job: JobId) {
         self.stations.depart(self.now(), station, job);
+        self.meter_service(station, job);
         self.record_service(station, job);
     }
 
@@ -103,6 +104,7 @@ impl<P: Ports> Engine<P> {
     pub(in crate::swarm) fn depart_shared(&mut self, station: StationId, epoch: u32) -> Option<JobId> {
         let now = self.now();
         let job = self.with_load_reported(station, |stations| stations.depart_shared(now, station, epoch))?;
+        self.meter_service(station, job);
         self.record_service(station, job);
         self.schedule_shared(station);
         Some(job)
@@ -125,6 +127,12 @@ impl<P: Ports> Engine<P> {
         )
     }
 
+    /// Interrupts a job in service at a FIFO station. Returns its remaining demand.
+    pub(in crate::swarm) fn interrupt(&mut self, station: StationId, job: JobId) -> SimDuration {
+        self.meter_service(station, job);
+        self.stations.interrupt(self.now(), station, job)
+    }
+
     /// Removes a job from a station before its service has ended. Returns whether the job was in service, so that the
     /// caller must free its core.
     ///
@@ -141,6 +149,9 @@ impl<P: Ports> Engine<P> {
             (_, false) => Part::StationWait,
         };
         self.charge(entry.message.task, part);
+        if was_in_service {
+            self.meter_service(station, job);
+        }
         match was_in_service {
             true => self.stations.depart(self.now(), station, job),
             false => self.stations.leave(self.now(), station, job),

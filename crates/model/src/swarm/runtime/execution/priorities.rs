@@ -98,7 +98,7 @@ impl Priorities {
         let (now, priority) = (engine.now(), priority_of(engine, current));
         engine.charge(engine.message(current).task, Part::Decide);
         engine.recorder.on_minds_changed(now, -1);
-        let remaining = engine.stations.interrupt(now, model_slot, current);
+        let remaining = engine.interrupt(model_slot, current);
         let after = last_waiting(engine, model_slot, |other| other > priority);
         let moved = engine.stations.jobs.relocate(current);
         if self.last_of_priority(engine, model_slot, priority).is_none() {

@@ -124,7 +124,7 @@ pub(super) fn change_speed<P: Ports>(run: &mut Affected<'_, P>, station: Station
         if is_agent_step && executor.is_blocked(engine, old_slot) {
             continue;
         }
-        let remaining = engine.stations.interrupt(now, station, old_slot).scaled(1.0 / factor);
+        let remaining = engine.interrupt(station, old_slot).scaled(1.0 / factor);
         let job = engine.stations.jobs.relocate(old_slot);
         if is_agent_step {
             executor.move_execution(engine, job);
@@ -169,7 +169,7 @@ fn interrupt<P: Ports>(
     let part =
         if stage == Stage::Executing { processing_component(engine, station) } else { Part::StationService };
     engine.charge(message.task, part);
-    let remaining = engine.stations.interrupt(now, station, old_slot);
+    let remaining = engine.interrupt(station, old_slot);
     if !keeps_work {
         engine.recorder.on_redone(now, now - visit.began_at);
     }

@@ -17,6 +17,7 @@ use ceiling_core::kernel::SimTime;
 use ceiling_core::random::below;
 
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::state::workflow::WorkflowId;
 use crate::swarm::{Fate, HeldResources, Ports, Recorder, TaskId};
 
@@ -126,6 +127,9 @@ impl Records {
         }
         self.versions[record] = self.versions[record].wrapping_add(1);
         self.updating_ns[usize::from(kind)] += u128::from(engine.settings.window.overlap_ns(read.at, now));
+        if let Some(meter) = engine.meter.get_mut() {
+            meter.add_work(Metered::Record(kind.into()), read.at..now);
+        }
         engine.recorder.on_record_written(now, record, engine.tasks.get(task).released_at, has_changed);
         true
     }

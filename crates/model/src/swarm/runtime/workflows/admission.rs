@@ -53,6 +53,10 @@ impl Admission {
         self.config.counts_sessions
     }
 
+    pub(in crate::swarm) fn admitted_now(&self) -> u64 {
+        self.in_progress.level()
+    }
+
     pub(in crate::swarm) fn arrive(&mut self, now: SimTime, window: Window, task: TaskId) -> Verdict {
         if self.in_progress.level() < self.config.in_progress_max.into() {
             self.in_progress.raise(now, 1, window);

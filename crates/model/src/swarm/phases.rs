@@ -1,5 +1,7 @@
 //! Varies the arrival rate over time in repeating phases.
 
+use std::ops::Range;
+
 use ceiling_core::kernel::{SimDuration, SimTime};
 
 /// A time interval with its own arrival rate.
@@ -24,15 +26,6 @@ pub struct Phases {
     weighted_s: f64,
 }
 
-/// A phase whose load exceeds the system's capacity.
-#[derive(Clone, Debug, PartialEq)]
-pub struct PhaseOverload {
-    /// The name of the phase.
-    pub phase: String,
-    /// The time from the end of the phase until its backlog is cleared, in seconds, or `None` if it never clears.
-    pub drain_s: Option<f64>,
-}
-
 impl Phases {
     /// Creates a sequence of phases. At least one must have a positive duration and a positive load.
     pub fn of(phases: impl IntoIterator<Item = Phase>) -> Phases {
@@ -42,8 +35,25 @@ impl Phases {
         Phases { list, period, weighted_s }
     }
 
-    pub(super) fn names(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn names(&self) -> impl Iterator<Item = String> {
         self.list.iter().map(|phase| phase.name.clone())
+    }
+
+    /// Each phase with its start and end within the cycle, in nanoseconds.
+    #[doc(hidden)]
+    pub fn spans_ns(&self) -> impl Iterator<Item = (&Phase, Range<u64>)> {
+        self.list.iter().scan(0_u64, |end_ns, phase| {
+            let start_ns = std::mem::replace(end_ns, end_ns.saturating_add(phase.lasts.as_ns()));
+            Some((phase, start_ns..*end_ns))
+        })
+    }
+
+    /// The longest of the phases with the highest load, with its start and end within the cycle.
+    #[doc(hidden)]
+    pub fn peak(&self) -> Option<(&Phase, Range<u64>)> {
+        let phases = self.spans_ns().filter(|(_, span)| !span.is_empty());
+        phases
+            .max_by(|(one, _), (other, _)| one.load.total_cmp(&other.load).then(one.lasts.cmp(&other.lasts)))
     }
 
     /// The index of the phase at `instant`, or `None` if there are no phases.
@@ -67,29 +77,6 @@ impl Phases {
         let time_s = |index| self.time_in(index, until).as_s() - self.time_in(index, from).as_s();
         let work = self.list.iter().enumerate().map(|(index, phase)| phase.load * time_s(index));
         work.sum::<f64>() / (until - from).as_s()
-    }
-
-    /// Returns the phase with the highest load if that load exceeds `capacity`, which is also a multiple of the base
-    /// rate. The drain time uses a fluid approximation.
-    pub fn overload(&self, capacity: f64) -> Option<PhaseOverload> {
-        let count = self.list.len();
-        let peak = (0..count).max_by(|one, other| self.list[*one].load.total_cmp(&self.list[*other].load))?;
-        let excess = |phase: &Phase| (phase.load - capacity) * phase.lasts.as_s();
-        let mut backlog = excess(&self.list[peak]);
-        if backlog <= 0.0 {
-            return None;
-        }
-        // Add the backlog from earlier phases, using Lindley's recursion over one period.
-        let others = || self.list.iter().cycle().skip(peak + 1).take(count - 1);
-        backlog += others().fold(0.0, |left, phase| (left + excess(phase)).max(0.0));
-        let mut elapsed_s = 0.0;
-        let drain_s = others().find_map(|phase| {
-            let drain_s =
-                (backlog + excess(phase) <= 0.0).then(|| elapsed_s + backlog / (capacity - phase.load));
-            (backlog, elapsed_s) = (backlog + excess(phase), elapsed_s + phase.lasts.as_s());
-            drain_s
-        });
-        Some(PhaseOverload { phase: self.list[peak].name.clone(), drain_s })
     }
 
     /// The highest mean load over any window of length `span`, or `None` if there are no phases.

@@ -1,0 +1,54 @@
+//! What a scenario knows about the system from which it was imported.
+
+use ceiling_core::metrics::ResourceLoad;
+
+use crate::Model;
+use crate::file::ScenarioFile;
+use crate::file::recording::CaveatFile;
+
+/// The load at which a system was recorded, and the warnings and assumptions of its import.
+#[derive(Clone, Debug, Default)]
+pub struct Origin {
+    /// The users or agents if the load grows with their number, and otherwise the requests per second at the peak.
+    pub load: Option<f64>,
+    /// What every answer repeats.
+    pub caveats: Vec<CaveatFile>,
+}
+
+impl Origin {
+    pub(crate) fn of(file: &ScenarioFile) -> Origin {
+        let (recording, origin) = (file.recording.as_ref(), file.origin.as_ref());
+        let peak = file.workload.phase.iter().map(|phase| phase.load.get()).reduce(f64::max).unwrap_or(1.0);
+        let of_origin = origin.and_then(|one| {
+            one.rate.map(|rate| rate.as_hz() * peak).or(one.agents.map(|count| count.get().into()))
+        });
+        let caveats =
+            recording.iter().flat_map(|one| &one.caveat).chain(origin.iter().flat_map(|one| &one.caveat));
+        Origin {
+            load: recording.and_then(|one| Some(one.load?.get())).or(of_origin),
+            caveats: caveats.cloned().collect(),
+        }
+    }
+}
+
+impl CaveatFile {
+    /// Whether the caveat is a warning, or an assumption about `bottleneck`.
+    pub fn applies(&self, bottleneck: Option<&ResourceLoad>) -> bool {
+        self.about.as_ref().is_none_or(|about| {
+            let rest = bottleneck.and_then(|load| load.name.strip_prefix(about));
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(" ("))
+        })
+    }
+}
+
+impl Model {
+    /// Whether the load at `agent_count` is at most the recorded one.
+    #[doc(hidden)]
+    pub fn is_recorded_load(&self, agent_count: u32) -> bool {
+        let load = match self.workload.arrivals.rate_hz(agent_count).filter(|_| !self.grows_with_agents()) {
+            Some(rate_hz) => rate_hz * self.peak_load().unwrap_or(1.0),
+            None => agent_count.into(),
+        };
+        self.origin.load.is_some_and(|recorded| load <= 1.001 * recorded)
+    }
+}

@@ -1,0 +1,259 @@
+//! Computes the load on each queue in each period from the work that the meter of a run has summed.
+
+use ceiling_core::internal::{PeriodUse, QueueUse};
+use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_model::internal::{Cumulative, Meter, Metered, MeteredQueue, Quota};
+use ceiling_model::swarm::{FaultSchedule, FaultTarget};
+use ceiling_scenario::{Model, Persistence};
+
+use super::measurements::Measurements;
+use super::period_latencies::period;
+use super::resources::{SERIAL_PART, agents_name, gate_name, record_name};
+
+/// A peak is assumed to reach every queue within this multiple of a workflow's duration.
+const DELAY_FACTOR: f64 = 2.0;
+/// The windows of a peak start this fraction of their length apart, but there are at most `WINDOW_COUNT_MAX`.
+const WINDOW_STEP_RATIO: f64 = 1.0 / 16.0;
+const WINDOW_COUNT_MAX: f64 = 256.0;
+/// A queue with less than this many units up is down, and has no utilization.
+const UP_UNIT_COUNT_MIN: f64 = 0.02;
+
+/// A phase, or the whole cycle of a scenario without phases.
+struct Span<'a> {
+    name: Option<&'a str>,
+    load: f64,
+    from_ns: f64,
+    length_ns: f64,
+}
+
+/// One queue in one state of the faults.
+struct QueueInState<'a> {
+    work: Cumulative<'a>,
+    time: Cumulative<'a>,
+    /// The work per nanosecond at 100 % utilization.
+    capacity: f64,
+}
+
+impl QueueInState<'_> {
+    /// The load and the measured time between two offsets in the cycle.
+    fn between(&self, from_ns: f64, length_ns: f64) -> (f64, f64) {
+        let time_ns = self.time.between(from_ns, from_ns + length_ns);
+        ((self.work.between(from_ns, from_ns + length_ns) / time_ns / self.capacity).max(0.0), time_ns)
+    }
+}
+
+impl Measurements<'_, '_> {
+    /// Returns the load of each queue whose resource is among `resources`. Of several alike, only the fullest is listed.
+    pub(super) fn queue_uses(&self, resources: &[ResourceLoad]) -> Vec<QueueUse> {
+        let Some(meter) = &self.remains.meter else { return Vec::new() };
+        let mut uses: Vec<QueueUse> = Vec::new();
+        for queue in meter.queues.iter().filter(|queue| queue.service_count > 0) {
+            let resource = resources.iter().find(|resource| self.is_resource_of(queue.of, resource));
+            let Some(new) = resource.and_then(|resource| self.queue_use(meter, queue, resource)) else {
+                continue;
+            };
+            let is_alike = |known: &&mut QueueUse| {
+                known.resource.sort() == new.resource.sort() && known.members == new.members
+            };
+            match uses.iter_mut().find(is_alike) {
+                Some(known) if known.resource.busy_ratio < new.resource.busy_ratio => *known = new,
+                Some(_) => (),
+                None => uses.push(new),
+            }
+        }
+        uses
+    }
+
+    fn is_resource_of(&self, of: Metered, resource: &ResourceLoad) -> bool {
+        let (scenario, calls) = (self.request.scenario, self.remains.calls.as_ref());
+        let server = |index: usize| calls.map_or("", |calls| &calls.config.servers[index].name);
+        let is_batching =
+            |index: usize| calls.is_some_and(|calls| calls.servers[index].batch_utilization.is_some());
+        let is_held = |name: &str| resource.kind == ResourceKind::Held && resource.name == name;
+        match of {
+            Metered::Agents { role, .. } => {
+                scenario.roles.get(role).is_some_and(|role| resource.name == agents_name(scenario, role))
+            }
+            Metered::Inboxes => resource.kind == ResourceKind::Inbox,
+            Metered::Stations(name) => {
+                matches!(resource.kind, ResourceKind::Coordinator | ResourceKind::Store)
+                    && resource.sort() == name
+            }
+            Metered::Gate(index) => resource.name == gate_name(&scenario.workload.gates[index]),
+            Metered::Resource(index) => is_held(&scenario.workload.held.laws[index].name),
+            Metered::Server(index) => !is_batching(index) && resource.server() == Some(server(index)),
+            Metered::Batch(index) => is_batching(index) && resource.server() == Some(server(index)),
+            Metered::Replicas { server: index, amount } => {
+                let suffix = [ResourceLoad::COMPUTE, ResourceLoad::SLOTS, ResourceLoad::KV_CACHE][amount];
+                resource.name.strip_suffix(suffix) == Some(server(index))
+            }
+            Metered::Quota(_) => {
+                self.quota(of).is_some_and(|quota| resource.name == quota.name && quota.allowed_in(1.0) > 0.0)
+            }
+            Metered::Admission => resource.kind == ResourceKind::Agents && !resource.is_of_agents(),
+            Metered::Serial => is_held(SERIAL_PART),
+            Metered::Record(index) => is_held(&record_name(&scenario.workload.records[index])),
+        }
+    }
+
+    fn quota(&self, of: Metered) -> Option<&Quota> {
+        let Metered::Quota(index) = of else { return None };
+        self.remains.calls.as_ref()?.config.quotas.get(index)
+    }
+
+    fn queue_use(&self, meter: &Meter, queue: &MeteredQueue, resource: &ResourceLoad) -> Option<QueueUse> {
+        let (scenario, axis, time) = (self.request.scenario, &meter.axis, meter.axis.time());
+        let total = |profile| {
+            (0..axis.states().len()).map(|state| axis.cumulative(profile, state).total()).sum::<f64>()
+        };
+        let (window_ns, work) = (self.window.length().as_ns() as f64, total(&queue.work));
+        let is_counted = has_countable_units(queue);
+        // Otherwise the resource defines its own utilization, and the meter only shows how that varies over time.
+        let capacity = if is_counted { queue.unit_count } else { work / window_ns / resource.busy_ratio };
+        let up_units = |downtime_ns: f64, time_ns: f64| match is_counted {
+            true => Some(capacity - downtime_ns / time_ns).filter(|count| *count >= UP_UNIT_COUNT_MIN),
+            false => Some(capacity).filter(|capacity| capacity.is_normal()),
+        };
+        let mean_ratio = work.max(if is_counted { queue.busy_ns } else { 0.0 })
+            / window_ns
+            / up_units(total(&queue.downtime), window_ns)?;
+        let name = if is_counted && resource.sort() != resource.name { &queue.name } else { &resource.name };
+        let mut used = QueueUse {
+            resource: ResourceLoad { name: name.clone(), busy_ratio: mean_ratio, wait_s: None, ..*resource },
+            members: members(scenario, queue),
+            lasting_ratio: 0.0,
+            periods: Vec::new(),
+        };
+        let (spans, mut lasting_fault_count) = (spans(scenario, axis.cycle().as_ns()), None);
+        let service_ns = if queue.busy_ns > 0.0 { queue.busy_ns / queue.service_count as f64 } else { 0.0 };
+        for (state, faults) in axis.states().iter().enumerate() {
+            let time = axis.cumulative(&time, state);
+            let Some(capacity) = up_units(axis.cumulative(&queue.downtime, state).total(), time.total())
+            else {
+                continue;
+            };
+            let measured = QueueInState { work: axis.cumulative(&queue.work, state), time, capacity };
+            let is_lasting = faults.iter().all(|index| is_endless(scenario, *index));
+            if is_lasting && lasting_fault_count < Some(faults.len()) {
+                lasting_fault_count = Some(faults.len());
+                used.lasting_ratio = cycle_mean(&measured, &spans);
+            }
+            let is_exposed = is_lasting || faults.iter().any(|index| queue.faults.contains(index));
+            for (span, is_highest) in peaks(&spans, &measured) {
+                let (ratios, time_ns) = self.windows(queue.of, span, &measured, mean_ratio);
+                let service_count = match service_ns > 0.0 {
+                    true => capacity * time_ns / service_ns.min(span.length_ns).min(time_ns),
+                    false => queue.service_count as f64 * time_ns / window_ns / mean_ratio,
+                };
+                let period = period(scenario, span.name.map(str::to_owned), faults);
+                let is_expected_peak = is_exposed && is_highest;
+                used.periods.push(PeriodUse {
+                    period,
+                    ratios,
+                    service_count: service_count as f32,
+                    is_expected_peak,
+                });
+            }
+        }
+        Some(used)
+    }
+
+    /// The load in each window of a span, and the time that the first covers. A window is no shorter than the time in
+    /// which a quota is restored.
+    fn windows(
+        &self,
+        of: Metered,
+        span: &Span<'_>,
+        measured: &QueueInState<'_>,
+        mean_ratio: f64,
+    ) -> (Vec<f32>, f64) {
+        let scenario = self.request.scenario;
+        let restored_ns =
+            self.quota(of).map_or(0.0, |quota| 1e9 * quota.capacity as f64 / quota.allowed_in(1.0));
+        let cycle_ns =
+            scenario.workload.phases.spans_ns().last().map_or(span.length_ns, |(_, last)| last.end as f64);
+        let length_ns = span.length_ns.max(restored_ns).min(cycle_ns);
+        let from_ns = span.from_ns + span.length_ns - length_ns;
+        let range_ns = (DELAY_FACTOR * 1e9 * scenario.workflow_s_max() + length_ns - span.length_ns)
+            .min(cycle_ns - length_ns);
+        let step_ns = (WINDOW_STEP_RATIO * length_ns).max(range_ns / WINDOW_COUNT_MAX);
+        let (first_ratio, first_ns) = measured.between(from_ns, length_ns);
+        // A fault that is shorter than the quota's own time shares that time with the rest of the run.
+        let weight = (measured.time.total() / restored_ns.min(self.window.length().as_ns() as f64)).min(1.0);
+        let ratio = |index: u32| {
+            let (ratio, time_ns) = measured.between(from_ns + f64::from(index) * step_ns, length_ns);
+            let ratio = if time_ns >= first_ns / 2.0 { ratio } else { first_ratio };
+            (mean_ratio + weight * (ratio - mean_ratio)) as f32
+        };
+        ((0..=(range_ns / step_ns) as u32).map(ratio).collect(), first_ns)
+    }
+}
+
+/// Whether the capacity of a queue is its number of units. Other queues stand for the fullest of many stations, or
+/// for a resource with a definition of its own.
+fn has_countable_units(queue: &MeteredQueue) -> bool {
+    match queue.of {
+        Metered::Agents { .. } | Metered::Gate(_) | Metered::Resource(_) => true,
+        Metered::Inboxes | Metered::Stations(_) => queue.station_count == 1 || !queue.faults.is_empty(),
+        _ => false,
+    }
+}
+
+/// Names the stations that a fault sets apart from the others of their resource.
+fn members(scenario: &Model, queue: &MeteredQueue) -> Option<String> {
+    match queue.of {
+        Metered::Agents { fault, .. } => Some(match scenario.faults[usize::from(fault?)].target {
+            FaultTarget::Agent(number) => format!("agent {number}"),
+            _ => "faulty agents".to_owned(),
+        }),
+        Metered::Inboxes | Metered::Stations(_) if !queue.faults.is_empty() => Some(queue.name.clone()),
+        _ => None,
+    }
+}
+
+fn is_endless(scenario: &Model, fault: u16) -> bool {
+    let fault = &scenario.faults[usize::from(fault)];
+    matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
+        || scenario.persistence(fault) == Persistence::Lasting
+}
+
+fn spans(scenario: &Model, cycle_ns: u64) -> Vec<Span<'_>> {
+    let phases = scenario.workload.phases.spans_ns().filter(|(_, span)| !span.is_empty());
+    let mut spans: Vec<Span<'_>> = phases
+        .map(|(phase, span)| Span {
+            name: Some(&phase.name),
+            load: phase.load,
+            from_ns: span.start as f64,
+            length_ns: (span.end - span.start) as f64,
+        })
+        .collect();
+    spans.extend(spans.is_empty().then_some(Span {
+        name: None,
+        load: 1.0,
+        from_ns: 0.0,
+        length_ns: cycle_ns as f64,
+    }));
+    spans
+}
+
+/// The measured spans whose neighbors have no higher load, each with whether none is both higher and as long.
+fn peaks<'s, 'a>(spans: &'s [Span<'a>], measured: &QueueInState<'_>) -> Vec<(&'s Span<'a>, bool)> {
+    let is_measured = |span: &&Span<'_>| measured.between(span.from_ns, span.length_ns).1 >= 1.0;
+    let all: Vec<&Span<'_>> = spans.iter().filter(is_measured).collect();
+    let is_peak = |(index, span): &(usize, &&Span<'_>)| {
+        [1, all.len() - 1].iter().all(|step| all[(index + step) % all.len()].load <= span.load)
+    };
+    let is_highest =
+        |span: &Span<'_>| all.iter().all(|other| other.load <= span.load || other.length_ns < span.length_ns);
+    all.iter().enumerate().filter(is_peak).map(|(_, span)| (*span, is_highest(span))).collect()
+}
+
+/// The load over a whole cycle; 0 if a phase was not measured.
+fn cycle_mean(measured: &QueueInState<'_>, spans: &[Span<'_>]) -> f64 {
+    let work = |span: &Span<'_>| {
+        let (ratio, time_ns) = measured.between(span.from_ns, span.length_ns);
+        (time_ns >= 1.0).then_some(ratio * span.length_ns)
+    };
+    spans.iter().map(work).sum::<Option<f64>>().unwrap_or(0.0)
+        / spans.iter().map(|span| span.length_ns).sum::<f64>()
+}

@@ -1,0 +1,49 @@
+//! Finds the resources that only one party uses. No work waits for them, so their utilization is no limit.
+
+use ceiling_core::metrics::ResourceLoad;
+use ceiling_model::swarm::{Needs, Role, Source};
+use ceiling_scenario::Model;
+
+use super::resources::record_name;
+
+/// Returns the names of the locks, pools, records and model servers that at most one step uses at a time.
+pub(super) fn unshared_resources(scenario: &Model, agent_count: u32) -> Vec<String> {
+    let (workload, steps) = (&scenario.workload, &scenario.workload.blueprint.steps);
+    // A body can have parallel branches, and a step that is preempted keeps what it holds.
+    if scenario.behavior.bodies.is_some() || workload.kinds.0.iter().any(|kind| kind.preempts) {
+        return Vec::new();
+    }
+    let is_chain = workload.blueprint.first().iter().count() <= 1
+        && steps
+            .iter()
+            .all(|step| step.followers.iter().count() + usize::from(!step.choices.is_empty()) <= 1);
+    let has_one_client = workload.arrivals.source(agent_count) == Source::Closed { client_count: 1 };
+    let teams = Role::divide(&scenario.roles, agent_count);
+    let has_one_user = |is_user: &dyn Fn(usize) -> bool| {
+        let mut roles = (0..steps.len().max(1))
+            .filter(|step| is_user(*step))
+            .map(|step| steps.get(step).map_or(0, |step| step.role));
+        let first = roles.next().unwrap_or(0);
+        (has_one_client && is_chain)
+            || (roles.all(|role| role == first)
+                && teams.get(usize::from(first)).is_some_and(|team| team.count == 1))
+    };
+    let is_needed = |is_wanted: &dyn Fn(&Needs) -> bool| {
+        has_one_user(&|step| workload.held.needs.get(step).is_some_and(is_wanted))
+    };
+    let held = (0..).zip(&workload.held.laws).filter(|(index, _)| {
+        (!workload.held.of_workflows.contains(index) || has_one_client)
+            && is_needed(&|needs| {
+                needs.throughout.contains(index) || needs.for_parts.iter().any(|(part, _)| part == index)
+            })
+    });
+    let records =
+        (0..).zip(&workload.records).filter(|(index, _)| is_needed(&|needs| needs.updates == Some(*index)));
+    let models = scenario.behavior.models.as_ref().or(scenario.step_model.as_ref());
+    let calls = |step: usize| steps.get(step).is_none_or(|step| !step.is_human);
+    let servers = models.filter(|_| has_one_user(&calls)).into_iter().flat_map(|models| &models.servers);
+    held.map(|(_, law)| law.name.clone())
+        .chain(records.map(|(_, law)| record_name(law)))
+        .chain(servers.map(|server| ResourceLoad::name_of_server(&server.name)))
+        .collect()
+}

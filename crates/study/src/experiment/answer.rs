@@ -1,0 +1,133 @@
+//! The one value that every command, chart, page and the Python module render.
+
+use super::judgement::{Doubt, Judgement, SizeJudgement, Support, SupportedSizes};
+use super::{FoundCeiling, SizeVerdict};
+
+/// What is known about one topology.
+#[derive(Clone, Debug)]
+pub struct Answer {
+    /// Whether the topology supports `load`.
+    pub verdict: Support,
+    /// The agent count, or the value of the searched key, that the verdict is about.
+    pub load: Option<f64>,
+    /// The largest load within all limits or, if `is_need`, the fewest agents.
+    pub ceiling: Bounds,
+    /// Whether the work is fixed, so that the question is how few agents are enough.
+    pub is_need: bool,
+    /// The load at which the bottleneck saturates.
+    pub capacity: Option<f64>,
+    /// The bottleneck, the checks and the caveats at `load`. `None` if that load was too large to simulate.
+    pub judgement: Option<Judgement>,
+}
+
+/// What is known about a ceiling.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Bounds {
+    /// The estimate.
+    pub value: Option<f64>,
+    /// The half-width of its 95 % interval.
+    pub half_width: Option<f64>,
+    /// The nearest load that is supported.
+    pub holds_at: Option<f64>,
+    /// The nearest load that is not.
+    pub breaks_at: Option<f64>,
+}
+
+impl Answer {
+    /// Converts the loads to a unit in which they are `factor` times as large.
+    #[must_use]
+    pub fn scaled(self, factor: f64) -> Answer {
+        let scaled = |load: Option<f64>| load.map(|load| factor * load);
+        let Bounds { value, half_width, holds_at, breaks_at } = self.ceiling;
+        let [value, half_width, holds_at, breaks_at] = [value, half_width, holds_at, breaks_at].map(scaled);
+        Answer {
+            load: scaled(self.load),
+            ceiling: Bounds { value, half_width, holds_at, breaks_at },
+            capacity: scaled(self.capacity),
+            ..self
+        }
+    }
+}
+
+impl SupportedSizes<'_> {
+    /// The answer of the agent counts that were run. Returns `None` if there are none.
+    pub fn answer(&self) -> Option<Answer> {
+        let reported = self.reported()?;
+        let count = |size: &SizeJudgement<'_>| f64::from(size.agent_count());
+        let is_beyond = |size: &&SizeJudgement<'_>| {
+            self.last().is_none_or(|last| (size.agent_count() > last.agent_count()) == self.grows)
+        };
+        let broken = self
+            .all
+            .iter()
+            .filter(is_beyond)
+            .filter(|size| size.judgement.support() == Support::Unsupported)
+            .map(count);
+        let breaks_at = broken.reduce(if self.grows { f64::min } else { f64::max });
+        Some(Answer {
+            verdict: reported.judgement.support(),
+            load: Some(count(reported)),
+            ceiling: Bounds {
+                value: self.ceiling(),
+                half_width: None,
+                holds_at: self.last().map(count),
+                breaks_at,
+            },
+            is_need: !self.grows,
+            capacity: None,
+            judgement: Some(reported.judgement.clone()),
+        })
+    }
+}
+
+impl FoundCeiling {
+    /// The answer of a search: about the scenario's own load if it has only one, and otherwise about the reported value.
+    #[doc(hidden)]
+    pub fn answer(&self) -> Answer {
+        let Some(check) = self.check() else { return self.answer_with(Support::Unknown, None, None) };
+        if let Some((load, judgement)) = &check.own {
+            return self.answer_at(*load, judgement.clone());
+        }
+        // The reported value lies at a limit, where the search knows more than the runs that confirm it.
+        let verdict = match (&check.judgement.violations[..], self.holds_at, check.judgement.doubt) {
+            ([], Some(_), None) => Support::Supported,
+            ([], Some(_), Some(_)) => Support::Unknown,
+            _ => Support::Unsupported,
+        };
+        self.answer_with(verdict, Some(check.value), Some(check.judgement.clone()))
+    }
+
+    /// The answer at one value of the searched variable. The runs of the scenario as written decide, as they do without a
+    /// search. The search decides only what they cannot show: an efficiency, the collapse of a KV cache, or a load that
+    /// is too large to simulate.
+    #[doc(hidden)]
+    pub fn answer_at(&self, load: f64, judgement: Option<Judgement>) -> Answer {
+        let by_search = match self.verdict_at(load) {
+            SizeVerdict::Holds if self.violation().is_none() => Support::Supported,
+            SizeVerdict::TooSmall | SizeVerdict::TooLarge => Support::Unsupported,
+            _ => Support::Unknown,
+        };
+        let verdict = match judgement.as_ref().map(|one| (one, one.support())) {
+            Some((_, Support::Supported)) if self.is_set_by_peak() => by_search,
+            Some((one, Support::Unknown))
+                if one.doubt == Some(Doubt::NoSmallestSwarm) && one.exceeded().is_none() =>
+            {
+                by_search
+            }
+            Some((_, support)) => support,
+            None => by_search,
+        };
+        self.answer_with(verdict, Some(load), judgement)
+    }
+
+    fn answer_with(&self, verdict: Support, load: Option<f64>, judgement: Option<Judgement>) -> Answer {
+        let estimate = self.estimate.filter(|_| self.violation().is_none());
+        let ceiling = Bounds {
+            value: estimate.map(|estimate| estimate.mean),
+            half_width: estimate.and_then(|estimate| estimate.half_width),
+            holds_at: self.holds_at.filter(|_| self.violation().is_none()),
+            breaks_at: self.breaks_at,
+        };
+        Answer { verdict, load, ceiling, is_need: self.is_need, capacity: self.capacity(), judgement }
+    }
+}

@@ -1,0 +1,199 @@
+//! The reasons why runs cannot show that a load is supported, although they violate no limit.
+
+use ceiling_core::internal::Exhausted;
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{Limit, Limited};
+
+use super::violation::unbounded_queues;
+use super::{LimitCheck, Sample, is_of_cost};
+use crate::analysis::Estimate;
+use crate::experiment::RunResult;
+use crate::experiment::queues::{QueueLoad, SATURATED_RATIO};
+use crate::experiment::session_start::SessionStart;
+
+/// If more than this fraction of the workflows did not finish, latencies are only lower bounds.
+const CENSORED_RATIO_MAX: f64 = 0.02;
+
+/// If sessions that are still young lower the load by more than this fraction, the runs cannot show that limits hold.
+const SESSION_BIAS_MAX: f64 = 0.1;
+
+/// The reason why the runs are inconclusive.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Doubt {
+    /// A run exceeded this budget, and has no metrics.
+    OverBudget(Exhausted),
+    /// The search has no event budget left to run the original scenario.
+    SearchBudgetSpent,
+    /// No work arrived.
+    NoArrivals,
+    /// No work completed, but the run was too short to expect any.
+    TooShort,
+    /// All work completed after the measurement window. Holds the maximum latency in seconds.
+    DoneAfterWindow(f64),
+    /// A latency limit holds, but unfinished work makes the latency a lower bound.
+    Censored,
+    /// A limit on efficiency needs a run of the smallest swarm.
+    NoSmallestSwarm,
+    /// The work is a backlog without a deadline, which any number of agents finishes.
+    NoDeadline,
+    /// The sessions are so long that the window has much less than their steady load.
+    YoungSessions,
+    /// A limit on cost needs the prices of all models.
+    NoPrices,
+    /// A limit has no value in these runs.
+    Unmeasured,
+    /// The latencies have not settled after half of a run, or are too few to show that.
+    NoSteadyState,
+    /// The load on the bottleneck is within the margin of error of its capacity, so its queue may grow.
+    NearSaturation,
+    /// The window of the runs does not include the phase with the highest load.
+    PeakNotReached,
+    /// The work arrives in batches, whose delay no utilization shows.
+    Batches,
+    /// The scenario replays a recording in which nothing has a limit.
+    NoLimitKnown,
+    /// The load is above the recorded one, and the import has seen signs of a limit that it could not describe.
+    SignsOfLimit,
+    /// A model without a known limit gets more calls at once than were recorded.
+    MoreCallsThanRecorded,
+    /// A self-hosted model lacks a parameter without which its collapse cannot be forecast.
+    CollapseUnknown,
+}
+
+impl Doubt {
+    /// Whether the doubt is that the scenario may miss a limit of the real system. More runs cannot settle it.
+    pub fn is_of_scenario(self) -> bool {
+        matches!(
+            self,
+            Doubt::Batches
+                | Doubt::NoLimitKnown
+                | Doubt::SignsOfLimit
+                | Doubt::MoreCallsThanRecorded
+                | Doubt::CollapseUnknown
+        )
+    }
+}
+
+/// The first doubt about runs that have metrics. `limits` are those that apply.
+pub(super) fn first(
+    sample: Sample<'_>,
+    limits: &[&Limit],
+    checks: &[LimitCheck],
+    queues: &[QueueLoad],
+) -> Option<Doubt> {
+    let is_unchecked = |limit: &&&Limit| checks.iter().all(|one| one.limit != ***limit);
+    let is_unsteady = |run: &RunResult| run.summary.status == RunStatus::NoSteadyState;
+    let is_stability_asked = sample.scenario.ceiling.is_stability_asked;
+    Some(match () {
+        () if sample.has_large_backlog() && limits.is_empty() => Doubt::NoDeadline,
+        () if limits.iter().filter(is_unchecked).any(|limit| is_of_cost(limit)) => Doubt::NoPrices,
+        () if sample.has_young_sessions() => Doubt::YoungSessions,
+        () if sample.lacks_smallest_swarm() => Doubt::NoSmallestSwarm,
+        () if checks.iter().any(|check| sample.is_lower_bound(&check.limit)) => Doubt::Censored,
+        () if sample.misses_peak() => Doubt::PeakNotReached,
+        () if is_stability_asked && sample.runs.iter().any(is_unsteady) => Doubt::NoSteadyState,
+        () if is_stability_asked && sample.is_near_saturation(queues) => Doubt::NearSaturation,
+        () => return of_scenario(sample),
+    })
+}
+
+/// Why the scenario may miss a limit of the real system at this load.
+fn of_scenario(sample: Sample<'_>) -> Option<Doubt> {
+    let scenario = sample.scenario;
+    let (arrivals, limits) = (&scenario.workload.arrivals, &scenario.ceiling.limits);
+    let is_beyond = !scenario.is_recorded_load(sample.agent_count);
+    let open_hz = arrivals.rate_hz(sample.agent_count).map(|hz| hz * scenario.peak_load().unwrap_or(1.0));
+    let rate_hz = open_hz.or(sample.mean(MetricKey::Throughput))?;
+    // A recording shows the latency at its own load, but no headroom.
+    let needs_limit = is_beyond || limits.iter().any(|limit| limit.limited.is_busy_share());
+    let mut hosted = scenario.hosted();
+    Some(match () {
+        () if needs_limit && scenario.replays_without_limit(&scenario.topologies[sample.topology]) => {
+            Doubt::NoLimitKnown
+        }
+        () if matches!(arrivals, ArrivalPlan::Bursts { .. }) && scenario.ceiling.is_of_busy_shares() => {
+            Doubt::Batches
+        }
+        () if !is_beyond => return None,
+        () if hosted.any(|(_, one)| one.is_prefill_guessed || one.fleet.kv_tokens.is_none()) => {
+            Doubt::CollapseUnknown
+        }
+        () if scenario.origin.caveats.iter().any(|caveat| caveat.overestimates) => Doubt::SignsOfLimit,
+        () if scenario.exceeds_recorded_calls(rate_hz) => Doubt::MoreCallsThanRecorded,
+        () => return None,
+    })
+}
+
+impl Sample<'_> {
+    /// Returns the reason why the runs have no metrics to check, or `None` if they have some.
+    pub(super) fn missing_measurement(&self) -> Option<Doubt> {
+        let summaries = || self.runs.iter().map(|run| &run.summary);
+        if summaries().any(|run| run.status == RunStatus::Unstable) {
+            let budget = summaries().find_map(|run| run.figures.exhausted());
+            return Some(budget.map_or(Doubt::Unmeasured, Doubt::OverBudget));
+        }
+        if self.mean(MetricKey::Throughput).is_some_and(|hz| hz > 0.0) {
+            return None;
+        }
+        if summaries().all(|run| run.counts.released == 0) {
+            return Some(Doubt::NoArrivals);
+        }
+        let is_drained = summaries().all(|run| run.counts.censored == 0 && run.counts.completed > 0);
+        let latency_s = self.mean(MetricKey::TaskLatencyMax).filter(|_| is_drained);
+        Some(latency_s.map_or(Doubt::TooShort, Doubt::DoneAfterWindow))
+    }
+
+    fn has_young_sessions(&self) -> bool {
+        let bias =
+            |run: &RunResult| SessionStart::bias_of_run(self.scenario, &run.summary, self.window_s().1);
+        self.runs.first().is_some_and(|run| bias(run) > SESSION_BIAS_MAX)
+    }
+
+    fn lacks_smallest_swarm(&self) -> bool {
+        let limits = &self.scenario.ceiling.limits;
+        self.solo_throughput_hz.is_none() && limits.iter().any(|limit| limit.limited == Limited::Efficiency)
+    }
+
+    /// Returns `true` if unfinished work could hide a violation of an upper limit on latency.
+    fn is_lower_bound(&self, limit: &Limit) -> bool {
+        let counts = || self.runs.iter().map(|run| run.summary.counts);
+        let censored: u64 = counts().map(|counts| counts.censored).sum();
+        let released: u64 = counts().map(|counts| counts.released).sum();
+        let is_backlog_left = censored > 0 && limit.figure() == Some(MetricKey::BacklogDoneMax);
+        let is_behind = limit.figure() == Some(MetricKey::CaughtUp)
+            && self
+                .runs
+                .iter()
+                .any(|run| run.summary.figures.value(MetricKey::CaughtUp) >= Some(self.window_s().1));
+        let is_cut_off = censored as f64 > CENSORED_RATIO_MAX * released as f64
+            && limit.limited.is_of_latency()
+            && limit.figure() != Some(MetricKey::CaughtUp);
+        limit.relation.is_upper() && (is_backlog_left || is_behind || is_cut_off)
+    }
+
+    /// Whether less than half of a peak phase lies in the window.
+    fn misses_peak(&self) -> bool {
+        let phases = &self.scenario.workload.phases;
+        let Some((peak, _)) = phases.peak().filter(|_| !self.scenario.lasts_until_done()) else {
+            return false;
+        };
+        let (opens_s, closes_s) = self.window_s();
+        let time_s = |index: usize, until_s: f64| {
+            phases.time_in(index, SimTime::ZERO + SimDuration::from_s(until_s)).as_s()
+        };
+        let highest = phases.spans_ns().enumerate().filter(|(_, (phase, _))| phase.load == peak.load);
+        let measured_s: f64 =
+            highest.map(|(index, _)| time_s(index, closes_s) - time_s(index, opens_s)).sum();
+        measured_s < peak.lasts.as_s().min(closes_s - opens_s) / 2.0
+    }
+
+    fn is_near_saturation(&self, queues: &[QueueLoad]) -> bool {
+        let is_near = |queue: &QueueLoad| {
+            Estimate::of(&queue.lasting)
+                .is_some_and(|load| load.mean + load.half_width.unwrap_or(0.0) >= SATURATED_RATIO)
+        };
+        !self.has_large_backlog() && unbounded_queues(self.runs, queues).any(is_near)
+    }
+}

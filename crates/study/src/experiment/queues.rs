@@ -1,0 +1,274 @@
+//! Finds the worst period of each queue, and of each latency, over the runs of a cell.
+//!
+//! The period is chosen from all runs together. The worst period of each single run would be worse by chance.
+
+use ceiling_core::internal::{Period, PeriodUse, QueueUse};
+use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad, RunSummary};
+
+use super::{RunResult, pooled_estimate};
+use crate::analysis::Estimate;
+
+/// A period that the scenario does not make a peak is the worst only if it leads by this many standard errors.
+const LEAD_ERRORS_MIN: f64 = 3.0;
+/// That also applies to a period with fewer services or latencies in all runs.
+const OBSERVATION_COUNT_MIN: f64 = 30.0;
+/// From this load upward a queue is saturated.
+pub(crate) const SATURATED_RATIO: f64 = 0.99;
+
+/// The load on the fullest queue of a resource in its worst period.
+#[derive(Clone, Debug)]
+pub struct QueueLoad {
+    /// The resource, with the mean of `values`. A load above 1 is more than its capacity.
+    pub resource: ResourceLoad,
+    /// The agents or the station, such as `agent 3`, if a fault sets them apart.
+    pub members: Option<String>,
+    /// The period, unless the load is that of the whole window.
+    pub period: Option<Period>,
+    /// The load in each run.
+    pub(crate) values: Vec<f64>,
+    /// The load in each run over all phases, with the faults that never end.
+    pub(crate) lasting: Vec<f64>,
+}
+
+impl QueueLoad {
+    /// The load over all phases, with the faults that never end. Above 1, the queue grows without bound.
+    pub fn lasting_ratio(&self) -> f64 {
+        mean(&self.lasting)
+    }
+
+    /// The load in the worst period, in each run.
+    pub fn values(&self) -> &[f64] {
+        &self.values
+    }
+
+    /// The load in the worst period, with its 95 % interval.
+    pub fn estimate(&self) -> Option<Estimate> {
+        Estimate::of(&self.values)
+    }
+
+    /// The bottleneck among `loads`, by the rule of [`ResourceLoad::fullest`].
+    pub fn fullest(loads: &[QueueLoad]) -> Option<&QueueLoad> {
+        let resources: Vec<ResourceLoad> = loads.iter().map(|load| load.resource.clone()).collect();
+        let fullest = ResourceLoad::fullest(&resources)?;
+        loads.iter().find(|load| load.resource == *fullest)
+    }
+
+    /// Takes the load of a metered queue, or of one of its periods, where that is higher.
+    fn raise_to(&mut self, uses: &[Option<&QueueUse>]) {
+        let Some(first) = uses.iter().flatten().next() else { return };
+        let lasting = filled(uses.iter().map(|used| Some((*used)?.lasting_ratio)));
+        if mean(&lasting) > self.lasting_ratio() {
+            self.lasting = lasting;
+        }
+        let whole = (None, filled(uses.iter().map(|used| Some((*used)?.resource.busy_ratio))), 0.0);
+        let periods = distinct(uses.iter().flatten().flat_map(|used| &used.periods).map(|one| &one.period));
+        let of_period = |period: &Period| {
+            let own: Vec<_> =
+                uses.iter().map(|used| (*used)?.periods.iter().find(|one| one.period == *period)).collect();
+            let (values, lead) = worst_window(&own);
+            (Some(period.clone()).filter(|period| *period != Period::default()), values, lead)
+        };
+        for (period, values, lead) in std::iter::once(whole).chain(periods.into_iter().map(of_period)) {
+            // The only period of a run has the load of the whole window, apart from rounding.
+            if mean(&values) - lead >= self.resource.busy_ratio * (1.0 - 1e-6) && mean(&values) > 0.0 {
+                let is_one = uses.iter().flatten().all(|used| used.resource.name == first.resource.name);
+                self.resource.name =
+                    if is_one { &first.resource.name } else { first.resource.sort() }.to_owned();
+                self.resource.busy_ratio = mean(&values);
+                (self.members, self.period, self.values) = (first.members.clone(), period, values);
+            }
+        }
+    }
+}
+
+/// Returns the load of each resource for which work can wait.
+pub fn queue_loads(runs: &[RunResult]) -> Vec<QueueLoad> {
+    let all = || runs.iter().map(|run| &run.summary.figures);
+    let of_resource = |first: &ResourceLoad| {
+        let same: Vec<&ResourceLoad> =
+            all().flat_map(Figures::resources).filter(|load| load.sort() == first.sort()).collect();
+        let values: Vec<f64> = same.iter().map(|load| load.busy_ratio).collect();
+        let name = if same.iter().all(|load| load.name == first.name) { &first.name } else { first.sort() };
+        let resource =
+            ResourceLoad { kind: first.kind, name: name.to_owned(), busy_ratio: mean(&values), wait_s: None };
+        let is_own = |used: &&QueueUse| used.resource.sort() == first.sort();
+        let members =
+            distinct(all().flat_map(|run| &run.queues().queues).filter(is_own).map(|used| &used.members));
+        let lasting = if members.is_empty() { values.clone() } else { vec![0.0] };
+        let mut load = QueueLoad { resource, members: None, period: None, values, lasting };
+        for members in members {
+            let uses = all()
+                .map(|run| run.queues().queues.iter().filter(is_own).find(|used| used.members == *members));
+            load.raise_to(&uses.collect::<Vec<_>>());
+        }
+        load
+    };
+    all().take(1).flat_map(shared_resources).map(of_resource).collect()
+}
+
+/// Returns the bottleneck: the resource with the highest load in any period. It is labeled by its name if all runs
+/// agree, and otherwise by its type.
+pub fn fullest_resource(runs: &[RunResult]) -> Option<ResourceLoad> {
+    QueueLoad::fullest(&queue_loads(runs)).map(|load| load.resource.clone())
+}
+
+/// Returns a utilization metric in each run, for the fullest queue that it covers and that queue's worst period.
+pub fn utilizations(runs: &[RunResult], metric: MetricKey) -> Option<(Vec<f64>, Option<QueueLoad>)> {
+    let whole: Vec<f64> =
+        runs.iter().map(|run| whole_utilization(&run.summary.figures, metric)).collect::<Option<_>>()?;
+    let mut covered = queue_loads(runs);
+    covered.retain(|load| covers(metric, &load.resource));
+    let bottleneck = QueueLoad::fullest(&covered);
+    let highest =
+        covered.iter().max_by(|one, other| one.resource.busy_ratio.total_cmp(&other.resource.busy_ratio));
+    let deciding = bottleneck.filter(|load| load.resource.busy_ratio >= SATURATED_RATIO).or(highest);
+    let is_metered = runs.iter().any(|run| !run.summary.figures.queues().queues.is_empty());
+    let values = deciding.filter(|load| {
+        is_metered && load.values.len() == runs.len() && load.resource.busy_ratio > mean(&whole)
+    });
+    (!runs.is_empty()).then(|| (values.map_or(whole, |load| load.values.clone()), bottleneck.cloned()))
+}
+
+/// A utilization metric over the whole window. That of a named model includes the calls that are abandoned or go to a
+/// fallback, so that shed load does not count as capacity.
+fn whole_utilization(run: &Figures, metric: MetricKey) -> Option<f64> {
+    let own = run.value(metric)?;
+    let covered = shared_resources(run).filter(|load| covers(metric, load));
+    let highest = covered.map(|load| load.busy_ratio).reduce(f64::max);
+    let has_unshared =
+        run.resources().iter().any(|load| covers(metric, load) && run.queues().unshared.contains(&load.name));
+    let has_models = run.value(MetricKey::CallsInService).is_some();
+    match metric {
+        _ if has_unshared => Some(highest.unwrap_or(0.0)),
+        MetricKey::BusiestResource => highest,
+        MetricKey::ProviderBusy
+        | MetricKey::HottestStation
+        | MetricKey::ProviderTokens
+        | MetricKey::ProviderRequests
+            if has_models =>
+        {
+            Some(own.max(highest.unwrap_or(0.0)))
+        }
+        _ => Some(own),
+    }
+}
+
+fn shared_resources(run: &Figures) -> impl Iterator<Item = &ResourceLoad> {
+    run.resources().iter().filter(|load| !run.queues().unshared.contains(&load.name))
+}
+
+/// Whether a utilization metric applies to a resource.
+pub fn covers(metric: MetricKey, load: &ResourceLoad) -> bool {
+    use ResourceKind as Kind;
+    match metric {
+        MetricKey::HubCpu => load.kind == Kind::Coordinator,
+        MetricKey::HottestStation => {
+            matches!(load.kind, Kind::Coordinator | Kind::Store | Kind::Inbox | Kind::ProviderCalls)
+        }
+        MetricKey::AgentsBusy => load.is_of_agents(),
+        MetricKey::GateBusy => load.kind == Kind::Gate,
+        MetricKey::ProviderBusy => load.kind == Kind::ProviderCalls,
+        MetricKey::ProviderTokens => load.kind == Kind::ProviderTokens,
+        MetricKey::ProviderRequests => load.kind == Kind::ProviderRequests,
+        _ => load.is_limit(),
+    }
+}
+
+/// The load in each run in the window of a period where it is highest, and the lead that the period needs.
+fn worst_window(runs: &[Option<&PeriodUse>]) -> (Vec<f64>, f64) {
+    let present = || runs.iter().flatten();
+    let total = |index: &usize| present().map(|run| f64::from(run.ratios[*index])).sum::<f64>();
+    let window_count = present().map(|run| run.ratios.len()).min().unwrap_or(0);
+    let worst = (0..window_count).rev().max_by(|one, other| total(one).total_cmp(&total(other))).unwrap_or(0);
+    let values = filled(runs.iter().map(|run| Some((*run)?.ratios[worst].into())));
+    let service_count =
+        mean(&values).min(1.0) * present().map(|run| f64::from(run.service_count)).sum::<f64>();
+    let is_expected = present().all(|run| run.is_expected_peak) && service_count >= OBSERVATION_COUNT_MIN;
+    // This is the error of a sum of exponential times whose number is Poisson.
+    let error = mean(&values) * (2.0 / service_count).sqrt();
+    (values, if is_expected { 0.0 } else { LEAD_ERRORS_MIN * error })
+}
+
+/// The latencies of one period.
+pub struct PeriodRuns {
+    /// The period.
+    pub period: Period,
+    /// The runs in which work arrived in it, with only that work's metrics.
+    pub runs: Vec<RunResult>,
+}
+
+/// Returns the period in which a latency is highest, if it is higher there than over the whole window.
+pub fn worst_period(runs: &[RunResult], metric: MetricKey) -> Option<PeriodRuns> {
+    let all = || {
+        runs.iter().flat_map(|run| {
+            run.summary.figures.queues().latencies.iter().map(move |(period, figures)| (run, period, figures))
+        })
+    };
+    let of_period = |period: &Period| {
+        all()
+            .filter(|(_, own, figures)| *own == period && figures.value(metric).is_some())
+            .collect::<Vec<_>>()
+    };
+    let score = |period: &Period| {
+        let own = of_period(period);
+        let estimate = Estimate::of(
+            &own.iter().filter_map(|(.., figures)| figures.value(metric)).collect::<Vec<f64>>(),
+        )?;
+        let latencies =
+            own.iter().filter_map(|(.., figures)| figures.distribution(MetricKey::TaskLatencyP50));
+        let count: f64 =
+            latencies.flat_map(|(latencies, _)| latencies.classes()).map(|(_, count)| count).sum();
+        Some(estimate.mean - if count < OBSERVATION_COUNT_MIN { estimate.half_width? } else { 0.0 })
+    };
+    let scored = distinct(all().map(|(_, period, _)| period))
+        .into_iter()
+        .filter_map(|period| Some((period, score(period)?)));
+    let (period, _) = scored.max_by(|one, other| one.1.total_cmp(&other.1))?;
+    let own: Vec<RunResult> =
+        of_period(period).into_iter().map(|(run, _, figures)| with_figures(run, figures)).collect();
+    (pooled_estimate(&own, metric)?.mean > pooled_estimate(runs, metric)?.mean)
+        .then(|| PeriodRuns { period: period.clone(), runs: own })
+}
+
+impl PeriodRuns {
+    /// Spreads `values`, which has one for each of the period's runs, over all `runs`.
+    pub(crate) fn in_all(&self, values: &[f64], runs: &[RunResult]) -> Vec<f64> {
+        filled(
+            runs.iter()
+                .map(|run| Some(values[self.runs.iter().position(|own| own.replicate == run.replicate)?])),
+        )
+    }
+}
+
+fn with_figures(run: &RunResult, figures: &Figures) -> RunResult {
+    let summary = RunSummary {
+        figures: figures.clone(),
+        traffic: Vec::new(),
+        hottest_station: String::new(),
+        spread: None,
+        decisions: Vec::new(),
+        timeline: Vec::new(),
+        groups: Vec::new(),
+        ..run.summary
+    };
+    RunResult { summary, ..*run }
+}
+
+/// Gives the runs without a value the mean of the others.
+fn filled(values: impl Iterator<Item = Option<f64>> + Clone) -> Vec<f64> {
+    let of_others = mean(&values.clone().flatten().collect::<Vec<f64>>());
+    values.map(|value| value.unwrap_or(of_others)).collect()
+}
+
+fn distinct<T: PartialEq>(all: impl Iterator<Item = T>) -> Vec<T> {
+    all.fold(Vec::new(), |mut distinct, one| {
+        if !distinct.contains(&one) {
+            distinct.push(one);
+        }
+        distinct
+    })
+}
+
+fn mean(values: &[f64]) -> f64 {
+    values.iter().sum::<f64>() / values.len() as f64
+}

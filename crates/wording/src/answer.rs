@@ -1,0 +1,134 @@
+//! The JSON form of an answer, which is the same for every command.
+
+use ceiling_core::internal::Period;
+use ceiling_study::internal::{Answer, Judgement, LimitCheck, QueueLoad, Standing, Support};
+use serde::Serialize;
+
+use crate::caveats::sentence;
+use crate::phrases::{self, limit_label, reason, violations};
+
+/// An [`Answer`] with its texts.
+#[derive(Clone, Debug, Serialize)]
+pub struct AnswerRecord {
+    topology: String,
+    verdict: &'static str,
+    load: Option<f64>,
+    reason: Option<String>,
+    is_needed: bool,
+    ceiling: Option<f64>,
+    half_width: Option<f64>,
+    holds_at: Option<f64>,
+    breaks_at: Option<f64>,
+    capacity: Option<f64>,
+    bottleneck: Option<QueueRecord>,
+    checks: Vec<CheckRecord>,
+    caveats: Vec<CaveatRecord>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct QueueRecord {
+    queue: String,
+    period: Option<String>,
+    utilization: f64,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct CheckRecord {
+    check: String,
+    holds: &'static str,
+    observed: String,
+    value: Option<f64>,
+    half_width: Option<f64>,
+    queue: Option<String>,
+    period: Option<String>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct CaveatRecord {
+    kind: &'static str,
+    text: String,
+}
+
+impl AnswerRecord {
+    /// Words the answer for the topology with this name.
+    pub fn of(topology: &str, answer: &Answer) -> AnswerRecord {
+        let judgement = answer.judgement.as_ref();
+        let caveats = judgement.iter().flat_map(|one| &one.caveats);
+        let of_queue = |load: &QueueLoad| QueueRecord {
+            queue: phrases::queue(load),
+            period: period(load.period.as_ref()),
+            utilization: load.resource.busy_ratio,
+        };
+        AnswerRecord {
+            topology: topology.to_owned(),
+            verdict: name(answer.verdict),
+            load: answer.load,
+            reason: judgement.filter(|one| one.support() == answer.verdict).map(reason),
+            is_needed: answer.is_need,
+            ceiling: answer.ceiling.value,
+            half_width: answer.ceiling.half_width,
+            holds_at: answer.ceiling.holds_at,
+            breaks_at: answer.ceiling.breaks_at,
+            capacity: answer.capacity,
+            bottleneck: judgement.and_then(|one| one.bottleneck.as_ref()).map(of_queue),
+            checks: judgement.map_or_else(Vec::new, checks),
+            caveats: caveats
+                .map(|caveat| CaveatRecord { kind: caveat.name(), text: sentence(caveat) })
+                .collect(),
+        }
+    }
+}
+
+/// The name of a verdict in JSON.
+fn name(verdict: Support) -> &'static str {
+    match verdict {
+        Support::Supported => "yes",
+        Support::Unsupported => "no",
+        Support::Unknown => "unknown",
+    }
+}
+
+/// The requirements that every scenario has, whether the runs suffice, and each limit.
+fn checks(judgement: &Judgement) -> Vec<CheckRecord> {
+    let general = |check: &str, holds: Support, observed: String| CheckRecord {
+        check: check.to_owned(),
+        holds: name(holds),
+        observed,
+        value: None,
+        half_width: None,
+        queue: None,
+        period: None,
+    };
+    let succeeds = match (
+        judgement.violations.is_empty(),
+        judgement.bottleneck.is_some() || judgement.doubt.is_none(),
+    ) {
+        (false, _) => Support::Unsupported,
+        (true, true) => Support::Supported,
+        (true, false) => Support::Unknown,
+    };
+    let of_limit = |check: &LimitCheck| {
+        let holds = match check.standing {
+            Standing::Holds => Support::Supported,
+            Standing::Borderline => Support::Unknown,
+            Standing::Broken => Support::Unsupported,
+        };
+        CheckRecord {
+            value: Some(check.value.mean),
+            half_width: check.value.half_width,
+            queue: check.queue.as_ref().map(phrases::queue),
+            period: period(check.period.as_ref()),
+            ..general(&limit_label(&check.limit.text), holds, phrases::measured(check))
+        }
+    };
+    let evidence = judgement.doubt.map_or(Support::Supported, |_| Support::Unknown);
+    let first = [
+        general("work succeeds", succeeds, violations(&judgement.violations)),
+        general("enough evidence", evidence, judgement.doubt.map(phrases::doubt).unwrap_or_default()),
+    ];
+    first.into_iter().chain(judgement.checks.iter().map(of_limit)).collect()
+}
+
+fn period(period: Option<&Period>) -> Option<String> {
+    Some(phrases::period(period).trim_start().to_owned()).filter(|text| !text.is_empty())
+}

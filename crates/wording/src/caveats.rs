@@ -1,0 +1,44 @@
+//! The sentences of an answer's caveats.
+
+use ceiling_study::internal::Caveat;
+
+use crate::notation::Notation;
+use crate::phrases::{duration, limit_label, overload};
+
+/// The caveats of the simulation, each after a space. Those of an import have [lines of their own](crate::replay::caveats).
+pub fn sentences(caveats: &[Caveat]) -> String {
+    let own = caveats.iter().filter(|caveat| !matches!(caveat, Caveat::Imported(_)));
+    own.flat_map(|caveat| [" ".to_owned(), sentence(caveat)]).collect()
+}
+
+/// States a caveat. A last sentence says what to do, if anything can be done.
+pub fn sentence(caveat: &Caveat) -> String {
+    let percent = |ratio: &f64| Notation::Percent.number(*ratio, 2);
+    match caveat {
+        Caveat::ShortRuns(bias) => format!(
+            "The runs are short relative to the tasks, so utilization may be off by {} or more. \
+             Increase `duration` and `warm_up`.",
+            percent(bias)
+        ),
+        Caveat::YoungSessions => "The runs are short relative to the sessions, which all start at their first turn, so the \
+                                  load may be too low. Increase `duration` and `warm_up`."
+            .to_owned(),
+        Caveat::Overloaded(load) => format!("The limits allow that {}.", overload(load)),
+        Caveat::Outage(Some(ratio)) => format!("Faults reduce availability to {}.", Notation::Percent.number(*ratio, 3)),
+        Caveat::Outage(None) => "Utilization does not show how long work waits in an outage. To size for that, add a latency limit.".to_owned(),
+        Caveat::Pooled(limit) => format!("The limit \"{}\" is judged over all phases and faults together.", limit_label(&limit.text)),
+        Caveat::NoDeadlockSeen(seconds) => format!(
+            "A deadlock is possible, because work waits while it holds an agent or a resource. None occurred in {} of simulated time.",
+            duration(*seconds)
+        ),
+        Caveat::NeverRestored(name) => format!(
+            "There is no steady ceiling, because {name} is never restored: this result holds only for the \
+             scenario's `duration`."
+        ),
+        Caveat::Rejected(ratio) => format!("Admission control rejects {} of the requests.", percent(ratio)),
+        Caveat::Fallbacks(ratio) => format!("A fallback answers {} of the model calls.", percent(ratio)),
+        Caveat::SkippedSubagents(ratio) => format!("Because of `max_running`, {} of the subagents never start and add no load.", percent(ratio)),
+        Caveat::OwnLimits(name) => format!("The model `{name}` has its own server or quota, in place of that of `[provider]`."),
+        Caveat::Imported(text) => text.replace(char::is_control, " "),
+    }
+}
