@@ -1,7 +1,7 @@
 //! `ceiling fuzz`: runs random scenarios, and prints a minimized version of those that violate a property.
 
 use std::num::NonZeroUsize;
-use std::panic;
+use std::{io, panic};
 
 use clap::Args;
 
@@ -10,7 +10,9 @@ use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::output::print;
 use super::progress::Progress;
-use crate::fuzz::{self, Finding, Fuzzing, Property};
+use crate::fuzz;
+use crate::fuzz::verdicts::Tally;
+use crate::fuzz::{Finding, Fuzzing, Property, verdicts};
 
 /// Options of `fuzz`.
 #[derive(Args, Debug)]
@@ -21,6 +23,9 @@ pub(super) struct FuzzOptions {
     /// Number of scenarios to run.
     #[arg(long, value_name = "N", value_parser = scenario_count, default_value = "200", allow_negative_numbers = true)]
     count: u64,
+    /// Number of further scenarios whose answers are checked against each other. [default: none]
+    #[arg(long, value_name = "N", value_parser = scenario_count, allow_negative_numbers = true)]
+    answers: Option<u64>,
     /// Minimum number of events per run. Shorter runs test more scenarios in the same time.
     #[arg(long, value_name = "N", value_parser = event_count, default_value_t = fuzz::EVENT_COUNT_MIN, allow_negative_numbers = true)]
     events: u64,
@@ -31,6 +36,9 @@ pub(super) struct FuzzOptions {
     #[arg(long, short)]
     quiet: bool,
 }
+
+const REPRODUCE: &str =
+    "reproduce it with `ceiling run` on a printed scenario; its first line names the violation";
 
 /// The largest value of `--count`.
 const COUNT_MAX: u64 = 10_000_000;
@@ -73,12 +81,13 @@ pub(super) fn fuzz(options: &FuzzOptions) -> Outcome {
     }));
     let fuzzed = fuzz::fuzz(&fuzzing);
     progress.finish();
-    let fuzzed =
-        fuzzed.map_err(|error| Failure::input_output(format!("cannot start the threads: {error}")))?;
+    let fuzzed = fuzzed.map_err(|error| no_threads(&error))?;
     if fuzzed.findings.is_empty() {
+        let count = options.answers.unwrap_or(0);
+        let rates = check_answers(&Fuzzing { count, ..fuzzing }, options.quiet)?;
         return print(&format!(
             "all properties hold in {} scenarios ({} events; {} scenarios had steps, resources and \
-                 faults)\n",
+                 faults)\n{rates}",
             options.count, fuzzed.event_count, fuzzed.full_count
         ));
     }
@@ -86,8 +95,42 @@ pub(super) fn fuzz(options: &FuzzOptions) -> Outcome {
     print(&texts.join("\n"))?;
     let broken: usize = fuzzed.findings.iter().map(|finding| finding.scenarios.len()).sum();
     let message = format!("{broken} of {} scenarios violated a property", options.count);
-    Err(Failure::property(message)
-        .help("reproduce it with `ceiling run` on a printed scenario; its first line names the violation"))
+    Err(Failure::property(message).help(REPRODUCE))
+}
+
+/// Returns a line with the rate of each property of answers. Prints the scenarios, and fails, if a rate is too high.
+fn check_answers(fuzzing: &Fuzzing<'_>, is_quiet: bool) -> Result<String, Failure> {
+    let Fuzzing { seed, count, job_count, .. } = *fuzzing;
+    if count == 0 {
+        return Ok(String::new());
+    }
+    let progress = Progress::new(is_quiet, job_count);
+    let tallies = verdicts::tallies(&Fuzzing { observer: &progress, ..*fuzzing });
+    progress.finish();
+    let tallies = tallies.map_err(|error| no_threads(&error))?;
+    let rate = |tally: &Tally| {
+        format!("{}: violated in {} of {count} scenarios", tally.property.statement(), tally.violations.len())
+    };
+    let failed: Vec<&Tally> = tallies.iter().filter(|tally| tally.is_failed(count)).collect();
+    for tally in &failed {
+        for (number, observed) in &tally.violations {
+            print(&format!(
+                "# Violated property: {}. {}\n# Scenario {number} of seed {seed}.\n{}\n",
+                tally.property.statement(),
+                observed.replace('\n', " "),
+                verdicts::scenario_text(seed, *number)
+            ))?;
+        }
+    }
+    let rates: Vec<String> = tallies.iter().map(rate).collect();
+    match failed.is_empty() {
+        true => Ok(rates.join("\n") + "\n"),
+        false => Err(Failure::property(rates.join("; ")).help(REPRODUCE)),
+    }
+}
+
+fn no_threads(error: &io::Error) -> Failure {
+    Failure::input_output(format!("cannot start the threads: {error}"))
 }
 
 /// Formats a finding as a scenario file, with a comment that describes the violation.

@@ -19,6 +19,7 @@ mod released;
 mod scenario;
 mod search;
 mod trial;
+pub(crate) mod verdicts;
 
 pub use files::DrawnFiles;
 pub use released::{Property, Trial};

@@ -69,7 +69,7 @@ const LONG_FACTOR: u64 = 3;
 const TIMES_MIN: f64 = 0.3;
 
 /// The work unit for progress reports. All scenarios are assumed to cost the same.
-const PIECE: Piece = Piece { topology: 0, agent_count: 0, is_pilot: false };
+pub(super) const PIECE: Piece = Piece { topology: 0, agent_count: 0, is_pilot: false };
 
 /// The maximum number of shrinking steps.
 const SHRINKS_MAX: u32 = 2_000;

@@ -1,0 +1,141 @@
+//! The properties of answers. They compare the JSON that users get.
+
+use std::error::Error;
+
+use ceiling_plan::{CapacityPlan, PlanRequest};
+use ceiling_study::experiment::{Execution, Plan, execute};
+use ceiling_study::internal::{Answer, SupportedSizes};
+use ceiling_study::session::{Searched, Study, execution};
+use ceiling_wording::answer::AnswerRecord;
+use serde_json::{Value, json};
+
+use super::scenario::Generated;
+
+/// A supported load is run again for this multiple of its duration.
+const LONGER_FACTOR: f64 = 4.0;
+
+/// A property of the answers for one scenario.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum VerdictProperty {
+    /// With longer runs and another seed, a supported load has no growing queue, no deadlock, and no limit whose whole
+    /// interval is violated.
+    Lasts,
+    /// `run`, `find` and `plan` have the same verdict and the same caveats.
+    Agrees,
+    /// A limit that no run reaches changes neither the answer of `run` nor that of `find`.
+    IgnoresUnreached,
+}
+
+impl VerdictProperty {
+    pub(super) const ALL: [VerdictProperty; 3] =
+        [VerdictProperty::Lasts, VerdictProperty::Agrees, VerdictProperty::IgnoresUnreached];
+
+    pub(crate) fn statement(self) -> &'static str {
+        match self {
+            VerdictProperty::Lasts => "a supported load stays supported in longer runs",
+            VerdictProperty::Agrees => "run, find and plan agree",
+            VerdictProperty::IgnoresUnreached => "a limit that is never reached changes no answer",
+        }
+    }
+
+    /// The fraction of the scenarios that may violate the property. A verdict rests on 95 % intervals, so a few are wrong.
+    pub(super) fn violation_ratio_max(self) -> f64 {
+        if self == VerdictProperty::Lasts { 0.005 } else { 0.0 }
+    }
+}
+
+type Failed = Box<dyn Error>;
+
+/// The properties that a scenario violates, each with what was observed. A command that fails violates the property
+/// that needs it.
+pub(super) fn violations(generated: &Generated) -> Vec<(VerdictProperty, String)> {
+    let answers = Study::from_text(&generated.text, ".").map_err(Failed::from).and_then(Answers::of);
+    let answers = match answers {
+        Ok(answers) => answers,
+        Err(error) => return vec![(VerdictProperty::Agrees, error.to_string())],
+    };
+    let violation = |property| {
+        let observed = match property {
+            VerdictProperty::Lasts if answers.run["verdict"] == "yes" => {
+                failure_in_longer_runs(&answers.study)
+            }
+            VerdictProperty::Lasts => Ok(None),
+            VerdictProperty::Agrees => answers.disagreement(),
+            VerdictProperty::IgnoresUnreached => answers.change_by(generated.unreached_limit),
+        };
+        Some((property, observed.unwrap_or_else(|error| Some(error.to_string()))?))
+    };
+    VerdictProperty::ALL.into_iter().filter_map(violation).collect()
+}
+
+/// The answers of `run` and `find` for a scenario.
+struct Answers {
+    study: Study,
+    run: Value,
+    find: Value,
+}
+
+impl Answers {
+    fn of(study: Study) -> Result<Answers, Failed> {
+        let found = study.search_topology(study.base(), 0, &Searched::Agents, &alone())?.found;
+        Ok(Answers { run: of_run(&study)?, find: record(&found.answer()), study })
+    }
+
+    fn disagreement(&self) -> Result<Option<String>, Failed> {
+        let request = PlanRequest { is_quick: true, ..PlanRequest::default() };
+        let plan = json!(CapacityPlan::of(&self.study, &request, &alone(), &|_| ())?.record());
+        let of_command = |(command, other): (&str, &Value)| {
+            Some(format!("{command} against run: {}", difference(&self.run, other, &["verdict", "caveats"])?))
+        };
+        Ok([("find", &self.find), ("plan", &plan)].into_iter().find_map(of_command))
+    }
+
+    fn change_by(&self, setting: &str) -> Result<Option<String>, Failed> {
+        const FIELDS: [&str; 6] = ["verdict", "caveats", "bottleneck", "ceiling", "holds_at", "breaks_at"];
+        let limited = Answers::of(changed(&self.study, [setting.to_owned()])?)?;
+        let of_command = |(command, own, other): (&str, &Value, &Value)| {
+            Some(format!("{command} with `--set {setting}`: {}", difference(own, other, &FIELDS)?))
+        };
+        Ok([("run", &self.run, &limited.run), ("find", &self.find, &limited.find)]
+            .into_iter()
+            .find_map(of_command))
+    }
+}
+
+/// The reason why the load is not supported in longer runs with another seed, if it is not.
+fn failure_in_longer_runs(study: &Study) -> Result<Option<String>, Failed> {
+    let scenario = &study.base().scenario;
+    let settings = [
+        format!("duration=\"{} s\"", LONGER_FACTOR * scenario.closes_at(scenario.agent_counts[0]).as_s()),
+        format!("seed={}", scenario.seed + 1_000),
+        "budget.events=100000000".to_owned(),
+    ];
+    let longer = of_run(&changed(study, settings.clone())?)?;
+    Ok((longer["verdict"] == "no").then(|| format!("with {}: {}", settings.join(", "), longer["reason"])))
+}
+
+fn of_run(study: &Study) -> Result<Value, Failed> {
+    let scenario = &study.base().scenario;
+    let cells = execute(&Plan::new(scenario, &[])?, &alone())?;
+    Ok(record(&SupportedSizes::of(scenario, &cells).answer().ok_or("the scenario has no agent count")?))
+}
+
+fn record(answer: &Answer) -> Value {
+    json!(AnswerRecord::of("system", answer))
+}
+
+fn changed(study: &Study, settings: impl IntoIterator<Item = String>) -> Result<Study, Failed> {
+    let sources = settings.into_iter().fold(study.sources().clone(), |all, one| all.with_override(&one));
+    Ok(study.with_sources(sources)?)
+}
+
+/// The first of `fields` in which two answers differ.
+fn difference(own: &Value, other: &Value, fields: &[&str]) -> Option<String> {
+    let field = fields.iter().find(|field| own[**field] != other[**field])?;
+    Some(format!("`{field}` is {} instead of {}", other[field], own[field]))
+}
+
+/// Scenarios run in parallel, so each gets one thread.
+fn alone() -> Execution<'static> {
+    Execution { job_count: 1, ..execution() }
+}
