@@ -36,12 +36,19 @@ def test_a_recording_is_planned(tmp_path: Path) -> None:
 
 def test_a_study_is_planned() -> None:
     plan = ceiling.plan(queue(), rate=20)
-    assert plan.verdict == "no"
+    assert plan.verdict == plan.answers[0]["verdict"] == "no"
     assert plan.report["changes"][0]["settings"][0] in ("agents=26", "agents=27")
     with pytest.raises(ValueError, match="one target"):
         ceiling.plan(queue(), rate=20, scale=2)
     with pytest.raises(ValueError, match="use `rate` or `scale`"):
         ceiling.plan(queue(), users=5)
+
+
+def test_run_and_find_have_the_same_answer() -> None:
+    for results in (queue().run(), queue().find()):
+        (answer,) = results.answers
+        assert (answer["verdict"], answer["bottleneck"]["queue"]) == ("yes", "agents")
+        assert answer["bottleneck"]["utilization"] == pytest.approx(0.2, rel=0.1)
 
 
 def test_find_searches_a_load_and_a_knob() -> None:

@@ -23,7 +23,7 @@ pub(super) struct FuzzOptions {
     /// Number of scenarios to run.
     #[arg(long, value_name = "N", value_parser = scenario_count, default_value = "200", allow_negative_numbers = true)]
     count: u64,
-    /// Number of further scenarios whose answers are checked against each other. [default: none]
+    /// Number of further scenarios whose answers are checked against each other. [default: a twentieth of `--count`]
     #[arg(long, value_name = "N", value_parser = scenario_count, allow_negative_numbers = true)]
     answers: Option<u64>,
     /// Minimum number of events per run. Shorter runs test more scenarios in the same time.
@@ -39,6 +39,9 @@ pub(super) struct FuzzOptions {
 
 const REPRODUCE: &str =
     "reproduce it with `ceiling run` on a printed scenario; its first line names the violation";
+
+/// Checking the answers of a scenario takes about as long as running this many others.
+const SCENARIOS_PER_ANSWER: u64 = 20;
 
 /// The largest value of `--count`.
 const COUNT_MAX: u64 = 10_000_000;
@@ -83,7 +86,7 @@ pub(super) fn fuzz(options: &FuzzOptions) -> Outcome {
     progress.finish();
     let fuzzed = fuzzed.map_err(|error| no_threads(&error))?;
     if fuzzed.findings.is_empty() {
-        let count = options.answers.unwrap_or(0);
+        let count = options.answers.unwrap_or(options.count / SCENARIOS_PER_ANSWER);
         let rates = check_answers(&Fuzzing { count, ..fuzzing }, options.quiet)?;
         return print(&format!(
             "all properties hold in {} scenarios ({} events; {} scenarios had steps, resources and \

@@ -1,4 +1,4 @@
-//! Tries the changes that raise no limit: a cap on subagents, a longer cache lifetime, a router, a fallback, or another topology.
+//! Tries the changes that raise no limit: a cap or a place for subagents, a longer cache lifetime, a router, a fallback, or another topology.
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_model::swarm::Assignment;
@@ -24,8 +24,9 @@ const CACHE: &str = "share outcomes through a cache";
 /// For each change that applies: its smallest step that reaches the target, or else its largest.
 pub(crate) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Vec<Change>, StudyError> {
     let shared_cache = sharing.and_then(Sharing::cache).map(|variant| (CACHE.to_owned(), variant.clone()));
-    let singles = affinity(survey)
+    let singles = in_process(survey)
         .into_iter()
+        .chain(affinity(survey))
         .chain(fallbacks(survey))
         .chain(topologies(survey))
         .chain(shared_cache)
@@ -62,6 +63,14 @@ fn subagent_caps(survey: &Survey<'_>) -> Ladder {
         (!settings.is_empty()).then(|| (what, with(settings)))
     };
     SUBAGENT_CAPS.into_iter().filter_map(step).collect()
+}
+
+/// Keeps all subagents with their parents, if these have waited for agents in a deadlock.
+fn in_process(survey: &Survey<'_>) -> Option<(String, Variant)> {
+    let spawns = survey.runner.study.base().file.spawns();
+    let settings: Vec<String> = spawns.iter().map(|(path, _)| format!("{path}.in_process=true")).collect();
+    let what = "run each subagent in its parent's process (`in_process = true`)".to_owned();
+    (survey.found.has_deadlocked() && !settings.is_empty()).then(|| (what, with(settings)))
 }
 
 /// A replay has the recorded cache hits at any lifetime.

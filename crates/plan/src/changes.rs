@@ -1,8 +1,9 @@
 //! Finds the smallest limits with which the system reaches the target.
 
 use ceiling_core::metrics::ResourceKind;
-use ceiling_study::internal::{Answer, Doubt, Judgement, Support};
+use ceiling_study::internal::{Answer, Caveat, Doubt, Judgement, Support};
 use ceiling_study::session::StudyError;
+use ceiling_wording::caveats::sentence;
 use ceiling_wording::phrases;
 use serde::Serialize;
 
@@ -140,13 +141,15 @@ impl<'a> Trial<'a> {
         // The trials may have used a stand-in.
         let fails = point.as_ref().is_some_and(|point| point.judgement.support() == Support::Unsupported);
         let (reaches_target, point) = if fails { (Verdict::No, None) } else { (reaches_target, point) };
+        let caveats = point.iter().flat_map(|point| &point.judgement.caveats);
+        let remark = caveats.filter(|one| matches!(one, Caveat::NoDeadlockSeen(_))).map(sentence).next();
         let topologies = &self.survey.runner.scenario().topologies;
         Ok(Change {
             what,
             topology: variant.topology.map(|index| topologies[index].name.clone()),
             settings: variant.settings,
             reaches_target,
-            remark: None,
+            remark,
             at_target: point.map(|point| Performance::of(self.survey, target, Some(&point))),
         })
     }
@@ -197,7 +200,10 @@ pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
         let factor = times(ceiling_numbers::rounded(load / survey.today, 2));
         Some(format!("Then {} is next: it saturates at {factor} today's load.", row.name))
     });
-    Ok(Some(Change { remark: next, ..trial.change(what, raises.variant(), reaches_target)? }))
+    let change = trial.change(what, raises.variant(), reaches_target)?;
+    let remark =
+        change.remark.clone().into_iter().chain(next).reduce(|first, next| format!("{first} {next}"));
+    Ok(Some(Change { remark, ..change }))
 }
 
 impl<'a> Raises<'a> {

@@ -95,6 +95,9 @@ pub struct CapacityPlan {
     /// Whether the runs have several periods.
     #[serde(skip)]
     has_periods: bool,
+    /// The highest load factor of the phases. The loads of a plan include it.
+    #[serde(skip)]
+    peak_factor: Option<f64>,
     #[serde(skip)]
     diagram: Vec<Node>,
     #[serde(skip)]
@@ -137,7 +140,10 @@ impl CapacityPlan {
             today: survey.today,
             target: survey.target,
             ceiling: survey.ceiling(),
-            limited_by: survey.found.broke_first.as_ref().map(|criterion| limit_label(criterion.text())),
+            limited_by: match survey.found.deadlocked() {
+                Some(_) => Some("deadlocks".to_owned()),
+                None => survey.found.broke_first.as_ref().map(|criterion| limit_label(criterion.text())),
+            },
             capacity: survey.capacity(),
             peak: survey.peak(),
             bottleneck: survey.bottleneck().map(ceiling_wording::phrases::resource),
@@ -154,6 +160,10 @@ impl CapacityPlan {
                 .queues()
                 .latencies
                 .is_empty(),
+            peak_factor: runner
+                .scenario()
+                .peak_load()
+                .filter(|factor| *factor != 1.0 && runner.axis.key.is_some()),
             diagram: diagram::nodes(&survey, &limits),
             waterfalls: waterfall::typical_and_slow(&survey),
             request: request.clone(),

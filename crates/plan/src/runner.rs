@@ -385,6 +385,11 @@ impl Point {
             || self.mean(MetricKey::Fallbacks).is_some_and(|ratio| ratio > 0.0)
     }
 
+    /// Whether a budget has stopped the runs before they showed anything.
+    pub(crate) fn is_over_budget(&self) -> bool {
+        matches!(self.judgement.doubt, Some(Doubt::OverBudget(_))) && self.judgement.violations.is_empty()
+    }
+
     /// Whether work completes, and the queues do not grow.
     pub(crate) fn is_steady(&self) -> bool {
         let growing_count = self.runs.iter().filter(|run| run.summary.is_growing).count();

@@ -65,8 +65,11 @@ impl CapacityPlan {
             }
             None => [name.to_owned(), "unknown".to_owned(), String::new()],
         };
+        let peak = self.peak_factor.map(|factor| {
+            format!("in the peak phase, like all loads here: {} the scenario's rate", times(factor))
+        });
         [
-            ["today".to_owned(), self.unit.format(self.today), String::new()],
+            ["today".to_owned(), self.unit.format(self.today), peak.unwrap_or_default()],
             [
                 "target".to_owned(),
                 self.unit.format(self.target),

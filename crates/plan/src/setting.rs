@@ -22,12 +22,17 @@ impl Setting {
     pub(crate) fn of(runner: &Runner<'_>, resource: &ResourceLoad) -> Option<Setting> {
         let loaded = runner.study.base();
         if resource.kind == ResourceKind::Agents && resource.name != ResourceLoad::ADMISSION {
-            let is_free = runner.axis.key.is_some();
-            return is_free.then(|| Setting {
-                key: "agents".to_owned(),
-                value: runner.axis.agent_count.into(),
-                is_whole: true,
+            // A role with a `count` does not grow with the agent count.
+            let of_role = loaded.file.parameters(runner.topology).into_iter().find_map(|parameter| {
+                let label = parameter.label.replace('"', "");
+                let name = label.strip_prefix("role.")?.strip_suffix(".count")?;
+                let value =
+                    parameter.text.parse().ok().filter(|_| resource.name == format!("agents ({name})"))?;
+                Some(Setting { key: Spelling::standard_path(&parameter.label), value, is_whole: true })
             });
+            let is_free = runner.axis.key.is_some();
+            let value = runner.axis.agent_count.into();
+            return of_role.or(is_free.then(|| Setting { key: "agents".to_owned(), value, is_whole: true }));
         }
         let mut quotas = loaded.scenario.behavior.models.iter().flat_map(|models| &models.quotas);
         let quota = quotas.find(|quota| quota.name == resource.name).map(|quota| quota.key.as_str());

@@ -69,6 +69,7 @@ impl<'a> Survey<'a> {
         let hz_per_load = match runner.scenario().workload.arrivals.rate_hz(light.cell.agent_count) {
             _ if runner.axis.key.is_some() => 1.0,
             Some(hz) => hz * runner.scenario().peak_load().unwrap_or(1.0) / light.load,
+            None if light.throughput_hz == 0.0 => 1.0 / runner.scenario().workflow_s_max(),
             None => light.throughput_hz / (1.0 - light.failure_ratio()).max(0.01) / light.load,
         };
         let counts = light.runs[0].summary.counts;
@@ -147,7 +148,9 @@ impl<'a> Survey<'a> {
             judgement.doubt = judgement.doubt.or(self.doubt_of_report());
         }
         let axis = &self.runner.axis;
-        self.found.answer_at(self.target / axis.of_searched(1.0), judgement).scaled(axis.of_searched(1.0))
+        let answer = self.found.answer_at(self.target / axis.of_searched(1.0), judgement);
+        // The runs of the curve measure the capacity more precisely than those of the search.
+        Answer { capacity: self.capacity().map(|load| load.value), ..answer.scaled(axis.of_searched(1.0)) }
     }
 
     /// The doubt that only the report of an import has. The imports of version 0.2.0 do not write it into the scenario.
@@ -217,6 +220,10 @@ impl<'a> Survey<'a> {
                 && point.peak_utilization() <= REFERENCE_RATIO_MAX
                 && point.failure_ratio() < FAILURE_RATIO_MAX
         };
+        // A demand is the work for one request that completes.
+        if self.points.iter().all(|point| point.throughput_hz == 0.0) {
+            return;
+        }
         let first_steady = self.points.iter().position(Point::is_steady).unwrap_or(0);
         self.reference = self.points.iter().rposition(is_usable).unwrap_or(first_steady);
         let (light, reference) = (&self.points[first_steady], &self.points[self.reference]);
@@ -267,7 +274,12 @@ impl<'a> Survey<'a> {
 
     /// The runs at a load, if they show a state that can last.
     pub(crate) fn steady(&self, load: f64) -> Option<&Point> {
-        self.at(load).filter(|_| !self.is_overloaded(load))
+        self.measured_at(load).filter(|_| !self.is_overloaded(load))
+    }
+
+    /// The runs at a load, unless a budget has stopped them.
+    fn measured_at(&self, load: f64) -> Option<&Point> {
+        self.at(load).filter(|point| !point.is_over_budget())
     }
 
     /// The load that the bottleneck must sustain. If the runs have phases, a queue can drain after the peak.
@@ -287,7 +299,7 @@ impl<'a> Survey<'a> {
     pub(crate) fn is_overloaded(&self, load: f64) -> bool {
         let exceeds_capacity = !self.runner.is_closed()
             && self.capacity().is_some_and(|capacity| self.sustained(load) >= capacity.value);
-        match self.at(load) {
+        match self.measured_at(load) {
             // At a very low load, a run may have no request.
             Some(point) if point.throughput_hz == 0.0 && load < self.reference().load => false,
             Some(point) => !point.is_steady() || exceeds_capacity && !point.sheds_load(),
@@ -334,7 +346,7 @@ impl<'a> Survey<'a> {
     pub(crate) fn utilization(&self, demand: &Demand, load: f64) -> f64 {
         let is_served = self.capacity().is_none_or(|capacity| load < capacity.value);
         let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.name == demand.resource.name);
-        let measured = self.at(load).filter(|_| is_served && !is_of_peak && self.runner.is_closed());
+        let measured = self.measured_at(load).filter(|_| is_served && !is_of_peak && self.runner.is_closed());
         measured.map_or_else(
             || demand.at(load * self.pace.hz_per_load),
             |point| point.utilization(&demand.resource),
@@ -364,10 +376,10 @@ fn light_point(runner: &Runner<'_>, start: f64) -> Result<Point, RequestError> {
         }
         load = runner.axis.unit.nearest(load / 3.0).max(least);
     }
-    best.ok_or_else(|| {
-        RequestError::usage(
-            "no request completes in this scenario, even at a low load",
-            "use `ceiling run` to see why",
-        )
+    // If no request completes at any load, the runs at today's load show why.
+    let today = || runner.run(&Variant::default(), runner.axis.today, None, 2).transpose();
+    let point = best.map(Ok).or_else(today).transpose()?;
+    point.ok_or_else(|| {
+        RequestError::usage("this scenario cannot run at its own load", "use `ceiling run` to see why")
     })
 }

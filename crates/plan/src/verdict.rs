@@ -82,7 +82,7 @@ fn reason(survey: &Survey<'_>, answer: &Answer) -> String {
         .flat_map(|one| &one.violations)
         .all(|one| one.is_overload() || one.metric().is_some());
     match answer.verdict {
-        Support::Unsupported if ceiling.upper == 0.0 && survey.found.broke_first.is_some() => {
+        Support::Unsupported if ceiling.upper == 0.0 && is_of_load && survey.found.broke_first.is_some() => {
             let limit = survey.found.broke_first.as_ref().map(|criterion| limit_label(criterion.text()));
             let least =
                 survey.runner.unreachable_limit().map(|(_, least_s)| Notation::Seconds.number(least_s, 3));

@@ -8,7 +8,6 @@ use super::document::Findings;
 use super::file::ScenarioFile;
 use super::file::body::BodyFile;
 use super::file::workflow::{StepFile, WorkflowFile};
-use super::file::workload::ArrivalsFile;
 
 /// Moves each conflicting default in `file` to the nearest valid value.
 pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
@@ -55,13 +54,10 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
     }
 }
 
-/// Whether requests must be workflows. Subagents are steps. Admission control needs clients to submit their requests,
-/// whereas a hub sends a closed-loop client's next single task without being asked.
+/// Whether requests must be workflows. Subagents are steps.
 fn needs_steps(file: &ScenarioFile) -> bool {
     let mut actions = file.body.iter().flat_map(BodyFile::all_actions);
-    actions.any(|action| action.coordinated_spawn().is_some())
-        || file.recording.is_some()
-        || (file.admission.is_some() && matches!(file.workload.arrivals, ArrivalsFile::Closed(_)))
+    actions.any(|action| action.coordinated_spawn().is_some()) || file.recording.is_some()
 }
 
 /// Replaces the single task with a workflow of one step.

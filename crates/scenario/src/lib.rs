@@ -19,6 +19,7 @@
 
 mod assumed;
 mod defaults;
+mod distant;
 pub mod document;
 mod file;
 mod files;

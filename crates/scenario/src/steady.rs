@@ -11,9 +11,6 @@ use ceiling_model::workload::{ArrivalPlan, OpenRate, Phases};
 
 use super::{CeilingQuestion, Model};
 
-/// Outages are brief if their total duration is at most this fraction of a run.
-const BRIEF_RATIO_MAX: f64 = 0.1;
-
 /// A peak phase that lasts this many workflows loads each queue within about 5 % of its steady load.
 const PEAK_WORKFLOW_COUNT_MIN: f64 = 10.0;
 
@@ -23,7 +20,7 @@ const BODY_MARGIN: f64 = 3.0;
 /// How the steady load treats a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Persistence {
-    /// A short outage or a schema change. It only delays work, so it is ignored.
+    /// A schema change. It only delays work, so it is ignored.
     Brief,
     /// A fault that reduces capacity until the end of the run. It applies from the start instead.
     Lasting,
@@ -34,7 +31,7 @@ pub enum Persistence {
 #[doc(hidden)]
 impl Model {
     /// Returns the scenario that a search for `question` simulates. If all limits are on utilization, a long peak phase
-    /// and lasting faults apply throughout the run. Brief outages are removed, and so is a backlog if other work arrives.
+    /// and lasting faults apply throughout the run. Schema changes are removed, and so is a backlog if other work arrives.
     pub fn as_searched(&self, question: &CeilingQuestion) -> Cow<'_, Model> {
         let mut scenario = Cow::Borrowed(self);
         if self.ignores_backlog(question) {
@@ -96,14 +93,6 @@ impl Model {
         };
         match lasts {
             _ if matches!(fault.effect, FaultEffect::NewForm(_)) => Persistence::Brief,
-            // The other agents get the work of those that are down.
-            Some(_)
-                if is_outage
-                    && !takes_capacity
-                    && self.single_outages_s() <= BRIEF_RATIO_MAX * duration.as_s() =>
-            {
-                Persistence::Brief
-            }
             Some(lasts) if at.as_s() + lasts.mean() < duration.as_s() => Persistence::Averaged,
             _ if takes_capacity && *at < duration => Persistence::Lasting,
             _ => Persistence::Averaged,
@@ -127,15 +116,6 @@ impl Model {
 
     fn outages(&self) -> impl Iterator<Item = &FaultLaw> {
         self.faults.iter().filter(|fault| fault.effect.is_outage())
-    }
-
-    /// Returns the total mean duration of the one-time outages that end, in seconds.
-    fn single_outages_s(&self) -> f64 {
-        let lasts_s = |fault: &FaultLaw| match &fault.schedule {
-            FaultSchedule::Once { lasts: Some(lasts), .. } => lasts.mean(),
-            _ => 0.0,
-        };
-        self.outages().map(lasts_s).sum()
     }
 
     /// Returns `true` if a search for `question` ignores the backlog: other work also arrives, and no limit is on

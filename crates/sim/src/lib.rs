@@ -33,6 +33,7 @@ mod recorder;
 mod request;
 mod resources;
 mod simulation;
+mod slowdown;
 mod start_record;
 mod summarize;
 mod trace;

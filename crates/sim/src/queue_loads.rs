@@ -4,11 +4,13 @@ use ceiling_core::internal::{PeriodUse, QueueUse};
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_model::internal::{Cumulative, Meter, Metered, MeteredQueue, Quota};
 use ceiling_model::swarm::{FaultSchedule, FaultTarget};
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Model, Persistence};
 
 use super::measurements::Measurements;
 use super::period_latencies::period;
 use super::resources::{SERIAL_PART, agents_name, gate_name, record_name};
+use super::slowdown::Slowdown;
 
 /// A peak is assumed to reach every queue within this multiple of a workflow's duration.
 const DELAY_FACTOR: f64 = 2.0;
@@ -106,15 +108,17 @@ impl Measurements<'_, '_> {
         let total = |profile| {
             (0..axis.states().len()).map(|state| axis.cumulative(profile, state).total()).sum::<f64>()
         };
-        let (window_ns, work) = (self.window.length().as_ns() as f64, total(&queue.work));
+        let (window_ns, work_ns) = (self.window.length().as_ns() as f64, total(&queue.work));
         let is_counted = has_countable_units(queue);
         // Otherwise the resource defines its own utilization, and the meter only shows how that varies over time.
-        let capacity = if is_counted { queue.unit_count } else { work / window_ns / resource.busy_ratio };
+        let capacity = if is_counted { queue.unit_count } else { work_ns / window_ns / resource.busy_ratio };
         let up_units = |downtime_ns: f64, time_ns: f64| match is_counted {
             true => Some(capacity - downtime_ns / time_ns).filter(|count| *count >= UP_UNIT_COUNT_MIN),
             false => Some(capacity).filter(|capacity| capacity.is_normal()),
         };
-        let mean_ratio = work.max(if is_counted { queue.busy_ns } else { 0.0 })
+        let speed = |slowness_ns: f64, time_ns: f64| 1.0 - slowness_ns / time_ns / queue.unit_count.max(1.0);
+        let mean_speed = speed(total(&queue.slowness), window_ns);
+        let mean_ratio = (work_ns / mean_speed).max(if is_counted { queue.busy_ns } else { 0.0 })
             / window_ns
             / up_units(total(&queue.downtime), window_ns)?;
         let name = if is_counted && resource.sort() != resource.name { &queue.name } else { &resource.name };
@@ -125,33 +129,42 @@ impl Measurements<'_, '_> {
             periods: Vec::new(),
         };
         let (spans, mut lasting_fault_count) = (spans(scenario, axis.cycle().as_ns()), None);
-        let service_ns = if queue.busy_ns > 0.0 { queue.busy_ns / queue.service_count as f64 } else { 0.0 };
+        let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
         for (state, faults) in axis.states().iter().enumerate() {
             let time = axis.cumulative(&time, state);
             let Some(capacity) = up_units(axis.cumulative(&queue.downtime, state).total(), time.total())
             else {
                 continue;
             };
-            let measured = QueueInState { work: axis.cumulative(&queue.work, state), time, capacity };
+            let speed = speed(axis.cumulative(&queue.slowness, state).total(), time.total());
+            let work = axis.cumulative(&queue.work, state);
+            let mut measured = QueueInState { work, time, capacity: capacity * speed };
             let is_lasting = faults.iter().all(|index| is_endless(scenario, *index));
             if is_lasting && lasting_fault_count < Some(faults.len()) {
                 lasting_fault_count = Some(faults.len());
                 used.lasting_ratio = cycle_mean(&measured, &spans);
             }
+            let service_ns = if queue.busy_ns > 0.0 { work_ns / queue.service_count as f64 } else { 0.0 };
+            let lasts_ns = if is_lasting { f64::INFINITY } else { measured.time.total() };
+            let mut slowdown = Slowdown { faults: faults.clone(), speed, lasts_ns };
+            if used.members.is_some() || matches!(queue.of, Metered::Gate(_)) {
+                slowdown.add_recurring(scenario, queue);
+            }
+            measured.capacity = capacity * slowdown.speed_over(service_ns);
             let is_exposed = is_lasting || faults.iter().any(|index| queue.faults.contains(index));
+            // Closed-loop clients submit less while a queue is slow, which its mean work does not show.
+            let ratio_max = if is_closed && slowdown.faults != *faults { 1.0 } else { f32::MAX };
             for (span, is_highest) in peaks(&spans, &measured) {
                 let (ratios, time_ns) = self.windows(queue.of, span, &measured, mean_ratio);
                 let service_count = match service_ns > 0.0 {
                     true => capacity * time_ns / service_ns.min(span.length_ns).min(time_ns),
                     false => queue.service_count as f64 * time_ns / window_ns / mean_ratio,
                 };
-                let period = period(scenario, span.name.map(str::to_owned), faults);
-                let is_expected_peak = is_exposed && is_highest;
                 used.periods.push(PeriodUse {
-                    period,
-                    ratios,
+                    period: period(scenario, span.name.map(str::to_owned), &slowdown.faults),
+                    ratios: ratios.into_iter().map(|ratio| ratio.min(ratio_max)).collect(),
                     service_count: service_count as f32,
-                    is_expected_peak,
+                    is_expected_peak: is_exposed && is_highest,
                 });
             }
         }
@@ -204,6 +217,7 @@ fn members(scenario: &Model, queue: &MeteredQueue) -> Option<String> {
     match queue.of {
         Metered::Agents { fault, .. } => Some(match scenario.faults[usize::from(fault?)].target {
             FaultTarget::Agent(number) => format!("agent {number}"),
+            _ if scenario.faults.len() > 1 => format!("agents of fault {}", fault? + 1),
             _ => "faulty agents".to_owned(),
         }),
         Metered::Inboxes | Metered::Stations(_) if !queue.faults.is_empty() => Some(queue.name.clone()),

@@ -244,6 +244,7 @@ pub fn reason(judgement: &Judgement) -> String {
             let is_used = |check: &&LimitCheck| check.queue.is_some() || !check.limit.limited.is_busy_share();
             let values: Vec<String> = judgement.checks.iter().filter(is_used).map(measured).collect();
             match values.is_empty() {
+                true if judgement.checks.is_empty() && peak.is_none() => "no limit is violated".to_owned(),
                 true => peak.unwrap_or_else(|| "no shared resource is in use".to_owned()),
                 false => values.join(", "),
             }
@@ -278,7 +279,8 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::Unmeasured => "a run ended without any metrics".to_owned(),
         Doubt::NoSteadyState => "the runs show no steady state; increase `duration`, or set `warm_up`".to_owned(),
         Doubt::NearSaturation => "a queue is so near saturation that it may grow without bound".to_owned(),
-        Doubt::PeakNotReached => "the runs do not include the phase with the highest load; increase `duration`".to_owned(),
+        Doubt::PeakNotReached => "the runs do not include each phase with a high load; increase `duration`".to_owned(),
+        Doubt::FaultNotReached => "the runs do not measure each fault; move it between `warm_up` and `duration`".to_owned(),
         Doubt::Batches => "the work arrives in batches, and the mean utilization does not show how long they take; set a limit on the latency".to_owned(),
         Doubt::NoLimitKnown => "no limit seen; capacity unknown".to_owned(),
         Doubt::SignsOfLimit => "the known limits hold, but the recording shows signs of another".to_owned(),
@@ -299,6 +301,10 @@ pub fn doubt(doubt: Doubt) -> String {
 pub fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> String {
     let (size, reason) = (agents(agent_count), reason(judgement));
     let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
+    // More agents would not relieve a coordinator that is overloaded.
+    let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|load| {
+        load.resource.kind == ResourceKind::Coordinator && load.resource.busy_ratio >= 1.0
+    });
     match (judgement.support(), judgement.doubt) {
         (Support::Supported, _) if grows => format!("supports {size} ({reason})"),
         (Support::Supported, _) => format!("{} enough ({reason})", agents_are(agent_count)),
@@ -306,6 +312,9 @@ pub fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> String {
         (Support::Unknown, _) => format!("undecided for {size}: {reason}"),
         (Support::Unsupported, _) if fails => failing(&size, &reason),
         (Support::Unsupported, _) if grows => format!("does not support {size}: {reason}"),
+        (Support::Unsupported, _) if is_elsewhere => {
+            format!("does not support the load with {size}: {reason}")
+        }
         (Support::Unsupported, _) => format!("{} not enough: {reason}", agents_are(agent_count)),
     }
 }

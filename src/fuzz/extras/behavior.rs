@@ -190,7 +190,7 @@ pub(super) const RECORDING: &[Extra] = &[
     ]),
     extra("recording", "1/3", &[r#"model = "recorded""#]),
     extra("recording", "!closed", &["assumed_agents = $(1..40)"]),
-    extra("recording", "1/2", &[r#"caveat += { text = "Assumed: it is drawn."$(|, about = "provider"|, overestimates = true) }"#]),
+    extra("recording", "1/2", &[r#"caveat += { text = "Assumed: it is drawn."$(|, about = "provider"|, overestimates = true|, has_failures = true) }"#]),
     extra("recording", "1/2", &[
         "load = $(1..40)",
         "repetition = { requests = 100, identical = $(0..50), similar = $(0..50), similarity = 0.9, relative_calls = 1, relative_tokens = 0.5 }",

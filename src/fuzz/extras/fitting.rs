@@ -61,14 +61,14 @@ fn names<'a>(root: &'a Table, path: &str) -> Vec<&'a str> {
     tables.filter_map(|table| table.get("name")?.as_str()).collect()
 }
 
-/// Removes the keys that cannot be combined with the scenario's models, bodies and admission control.
+/// Removes the keys that cannot be combined with the scenario's models and bodies.
 pub(super) fn remove_replaced_keys(root: &mut Table) {
     let mut paths = Vec::new();
     if root.contains_key("model") || root.contains_key("body") {
         paths.extend(["workload.kind.preempts", "workload.workflow.step.cached", "workload.tokens.history"]);
     }
-    // All three turn a single task into a workflow.
-    if has(root, "spawn") || has(root, "recording") || has(root, "admission") && has(root, "closed") {
+    // Both turn a single task into a workflow.
+    if has(root, "spawn") || has(root, "recording") {
         paths.extend(["workload.correlation.round", "workload.tokens.history"]);
         paths.extend(["workload.problems.specialisation", "workload.problems.interests"]);
     }

@@ -13,6 +13,8 @@ use super::scenario::Generated;
 
 /// A supported load is run again for this multiple of its duration.
 const LONGER_FACTOR: f64 = 4.0;
+/// The loads of periods are stored with single precision.
+const ROUNDING_RATIO: f64 = 1e-6;
 
 /// A property of the answers for one scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -131,8 +133,17 @@ fn changed(study: &Study, settings: impl IntoIterator<Item = String>) -> Result<
 
 /// The first of `fields` in which two answers differ.
 fn difference(own: &Value, other: &Value, fields: &[&str]) -> Option<String> {
-    let field = fields.iter().find(|field| own[**field] != other[**field])?;
+    let field = fields.iter().find(|field| !is_same(&own[**field], &other[**field]))?;
     Some(format!("`{field}` is {} instead of {}", other[field], own[field]))
+}
+
+/// Whether two values are equal, apart from rounding.
+fn is_same(own: &Value, other: &Value) -> bool {
+    match (own, own.as_f64().zip(other.as_f64())) {
+        (_, Some((own, other))) => (own - other).abs() <= ROUNDING_RATIO * own.abs(),
+        (Value::Object(fields), _) => fields.iter().all(|(name, own)| is_same(own, &other[name])),
+        _ => own == other,
+    }
 }
 
 /// Scenarios run in parallel, so each gets one thread.

@@ -22,3 +22,12 @@ fn short_runs_are_checked_too() {
         .ceiling(&["fuzz", "--seed", "1002", "--count", count, "--events", "100", "--quiet"]);
     assert!(output.data().starts_with(&format!("all properties hold in {count} scenarios (")), "{output:?}");
 }
+
+#[test]
+fn the_answers_of_scenarios_near_a_limit_are_checked() {
+    two_forms!();
+    let count = sized("1", "40");
+    let output = Sandbox::with("").ceiling(&["fuzz", "--count", "1", "--answers", count, "--quiet"]);
+    let lines = output.data().matches(&format!(": violated in 0 of {count} scenarios\n")).count();
+    assert_eq!(lines, 3, "{output:?}");
+}

@@ -10,7 +10,7 @@ use super::{Parameter, Writer};
 use crate::common::{duration, listed, quoted};
 use crate::limits::hosted::TestFit;
 use crate::limits::load_tests::Limit;
-use crate::read::record::Lengths;
+use crate::read::record::{FAILURE_RATIO_MIN, Lengths};
 use crate::requests::load::Arrivals;
 use crate::summary::GENERATED;
 use crate::system::TestedServer;
@@ -49,6 +49,10 @@ impl Writer<'_> {
         }
         for doubt in &server.doubts {
             self.line(format!("\n[[recording.caveat]]\ntext = {}\noverestimates = true", quoted(doubt)));
+        }
+        // The warning about failures is the last.
+        if server.unexplained_failure_ratio >= FAILURE_RATIO_MIN {
+            self.line("has_failures = true");
         }
         match &server.limit {
             Some(limit) => self.server_limit(limit),

@@ -211,9 +211,8 @@ impl Writer<'_> {
         Some((latency_s / workers / (idle * idle), JOB_COUNT / rate_hz.mean.max(1e-6)))
     }
 
-    /// Writes the import's warning, with the load up to which the recording shows that it does not matter.
+    /// Writes the recorded load, and the import's warning about higher ones.
     fn origin(&mut self) {
-        let Some(warning) = self.system.warning() else { return };
         self.line("\n[origin]");
         let rate = self.parameters.iter().find(|one| one.key == "workload.arrivals.rate");
         if let Some(rate_hz) = rate.map(|rate| rate.mean.max(1e-6)) {
@@ -221,8 +220,10 @@ impl Writer<'_> {
         } else if let Some(count) = self.system.agent_counts().last() {
             self.line(format!("agents = {count}"));
         }
-        let text = quoted(&warning.replace('\n', " "));
-        self.line(format!("\n[[origin.caveat]]\ntext = {text}\noverestimates = true"));
+        if let Some(warning) = self.system.warning() {
+            let text = quoted(&warning.replace('\n', " "));
+            self.line(format!("\n[[origin.caveat]]\ntext = {text}\noverestimates = true"));
+        }
     }
 
     fn topology(&mut self) {

@@ -331,7 +331,7 @@ impl<L: Layout> Coordination for Hubs<L> {
             SUBMIT | RESULT | TRANSFER if fabric.has_steps() => self.end_visit(message, fabric),
             SUBMIT => self.on_submit_handled(message, fabric),
             RESULT => self.on_result_handled(message, fabric),
-            INSTRUCTION if fabric.task(message.task).is_released => fabric.decide(message.task),
+            INSTRUCTION if fabric.is_admitted(message.task) => fabric.decide(message.task),
             INSTRUCTION => fabric.set_instructed(message.task),
             _ => (),
         }

@@ -55,6 +55,13 @@ pub struct AdmissionConfig {
     pub wait_max: Option<SimDuration>,
 }
 
+impl AdmissionConfig {
+    /// Whether a request can be rejected.
+    pub fn can_reject(&self) -> bool {
+        self.queue_capacity.is_some() || self.wait_max.is_some()
+    }
+}
+
 impl Behavior {
     /// Whether nothing is configured.
     pub fn is_empty(&self) -> bool {

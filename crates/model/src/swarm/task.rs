@@ -181,6 +181,11 @@ impl Task {
         }
     }
 
+    /// Takes over the agent and the instruction of a task that never began.
+    pub(super) fn inherit_instruction(&mut self, unused: &Task) {
+        (self.agent, self.is_instructed) = (unused.agent, unused.is_instructed);
+    }
+
     /// The view under which the agent sees the task's problem.
     #[inline]
     pub fn view(&self) -> View {

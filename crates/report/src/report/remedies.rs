@@ -95,7 +95,7 @@ pub fn against_deadlock(scenario: &Model, deadlock: &Deadlock) -> String {
         ArrivalPlan::Closed { .. } => "raise `agents_per_client`",
         _ => "add agents",
     };
-    format!("{more}, give the subagents their own `role`, or spawn them with `in_process = true`")
+    format!("spawn the subagents with `in_process = true`, give them their own `role`, or {more}")
 }
 
 fn of_oversized_calls(study: &Study<'_>, cell: &CellResult) -> Option<String> {

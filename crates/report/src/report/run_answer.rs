@@ -225,7 +225,13 @@ fn ceiling(sizes: &SupportedSizes<'_>, largest: &SizeJudgement<'_>, above: &Size
             }
         ),
         (.., Support::Unknown) => {
-            format!("supports {}; undecided for {upper}: {}.", agents(lower), reason(&above.judgement))
+            let breaks_at = sizes.answer().and_then(|answer| answer.ceiling.breaks_at);
+            let broken = breaks_at.map(|count| format!(", but not {}", integer(count))).unwrap_or_default();
+            format!(
+                "supports {}{broken}; undecided for {upper}: {}.",
+                agents(lower),
+                reason(&above.judgement)
+            )
         }
         (_, Some((load, _, high)), _) if above.judgement.violations.is_empty() => {
             format!(

@@ -75,10 +75,13 @@ pub struct CaveatFile {
     /// The name of a resource, such as `provider`. The text is repeated only if that is the bottleneck. Default: the
     /// text is always repeated.
     pub about: Option<String>,
-    /// Whether the scenario may overestimate the capacity by an unknown amount. `ceiling plan` then confirms no load
-    /// above the recorded one. Default: false.
+    /// Whether the scenario may overestimate the capacity by an unknown amount. No load above the recorded one is then
+    /// confirmed. Default: false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub overestimates: bool,
+    /// Whether requests failed without a cause in the scenario. No load is then confirmed. Default: false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_failures: bool,
 }
 
 /// What the import of a job log or a load test has left unknown. It does not affect any run.

@@ -19,13 +19,17 @@ pub fn closed_form_ceiling(scenario: &Model, topology: &Topology, question: &Cei
     };
     let levels = question.limits.iter().filter(is_station_limit).map(|limit| limit.level);
     let level = levels.reduce(f64::min)?;
+    let approximate = |agent_count| {
+        approximation(&scenario.without_distant_limits(agent_count), topology, agent_count, Mix::InProportion)
+    };
     let busy_ratio = |agent_count: u32| match agent_count {
         0 => Some(0.0),
-        _ => Some(approximation(scenario, topology, agent_count, Mix::InProportion)?.prediction.utilisation),
+        _ => Some(approximate(agent_count)?.prediction.utilisation),
     };
     let found = find_crossing(busy_ratio, level, question.agent_count_max)?;
     let agent_count = (found as u32).max(1);
-    let at_found = approximation(scenario, topology, agent_count, Mix::InProportion);
+    let at_found = approximate(agent_count);
+    let scenario = &*scenario.without_distant_limits(agent_count);
     // If a limit covers all resources, the prediction is only valid if no resource other than a station violates it
     // first.
     let covers_all_resources = |limit: &Limit| limit.limited == Limited::Metric(MetricKey::BusiestResource);

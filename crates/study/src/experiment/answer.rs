@@ -1,6 +1,6 @@
 //! The one value that every command, chart, page and the Python module render.
 
-use super::judgement::{Doubt, Judgement, SizeJudgement, Support, SupportedSizes};
+use super::judgement::{Doubt, Judgement, SizeJudgement, Standing, Support, SupportedSizes};
 use super::{FoundCeiling, SizeVerdict};
 
 /// What is known about one topology.
@@ -88,13 +88,18 @@ impl FoundCeiling {
         if let Some((load, judgement)) = &check.own {
             return self.answer_at(*load, judgement.clone());
         }
-        // The reported value lies at a limit, where the search knows more than the runs that confirm it.
-        let verdict = match (&check.judgement.violations[..], self.holds_at, check.judgement.doubt) {
-            ([], Some(_), None) => Support::Supported,
-            ([], Some(_), Some(_)) => Support::Unknown,
-            _ => Support::Unsupported,
+        let mut judgement = check.judgement.clone();
+        // A crossing lies at its limit, where its own interval says more than the runs that confirm it.
+        if self.estimate.is_some_and(|estimate| estimate.half_width.is_some()) {
+            judgement.checks.iter_mut().for_each(|check| check.standing = Standing::Holds);
+        }
+        let verdict = match judgement.support() {
+            _ if self.holds_at.is_none() || !judgement.violations.is_empty() => Support::Unsupported,
+            // The search and the runs that confirm it disagree.
+            Support::Unsupported => Support::Unknown,
+            support => support,
         };
-        self.answer_with(verdict, Some(check.value), Some(check.judgement.clone()))
+        self.answer_with(verdict, Some(check.value), Some(judgement))
     }
 
     /// The answer at one value of the searched variable. The runs of the scenario as written decide, as they do without a
@@ -115,9 +120,26 @@ impl FoundCeiling {
                 by_search
             }
             Some((_, support)) => support,
+            None if by_search == Support::Supported => return self.answer_within_ceiling(load),
             None => by_search,
         };
         self.answer_with(verdict, Some(load), judgement)
+    }
+
+    /// The answer at a load that was not simulated, but lies within the ceiling. It has the doubt and the caveats there.
+    fn answer_within_ceiling(&self, load: f64) -> Answer {
+        let at_ceiling = self.check().map(|check| &check.judgement);
+        let judgement = at_ceiling.filter(|one| one.doubt.is_some() || !one.caveats.is_empty());
+        let judgement = judgement.map(|one| Judgement {
+            doubt: one.doubt,
+            caveats: one.caveats.clone(),
+            ..Judgement::default()
+        });
+        self.answer_with(
+            judgement.as_ref().map_or(Support::Supported, Judgement::support),
+            Some(load),
+            judgement,
+        )
     }
 
     fn answer_with(&self, verdict: Support, load: Option<f64>, judgement: Option<Judgement>) -> Answer {

@@ -21,12 +21,15 @@ pub use sizes::{SizeJudgement, SupportedSizes};
 pub use violation::Violation;
 pub(crate) use violation::{OVERLOADED_RATIO, unbounded_queues};
 
+use super::RunResult;
 use super::queues::{QueueLoad, queue_loads};
-use super::{RunResult, pooled_estimate};
+use super::results::judged_estimate;
 use crate::analysis::Estimate;
 
 /// A backlog of up to this fraction of all work does not distort utilization.
 const BACKLOG_RATIO_MAX: f64 = 0.05;
+/// Below this load a resource is no bottleneck, even if no other can be one.
+const IDLE_RATIO: f64 = 0.001;
 
 /// The runs of one topology at one agent count.
 #[derive(Clone, Copy, Debug)]
@@ -87,7 +90,8 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     let limits: Vec<&Limit> = limits.filter(|limit| !has_backlog || !limit.limited.is_busy_share()).collect();
     let checks: Vec<LimitCheck> = limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
     let doubt = doubt::first(sample, &limits, &checks, &queues);
-    let bottleneck = QueueLoad::fullest(&queues).cloned();
+    let bottleneck =
+        QueueLoad::fullest(&queues).filter(|load| load.resource.busy_ratio >= IDLE_RATIO).cloned();
     let caveats = caveat::all(sample, &checks, bottleneck.as_ref());
     Judgement { violations, doubt, checks, bottleneck, caveats }
 }
@@ -129,7 +133,7 @@ impl Judgement {
 
 impl Sample<'_> {
     fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
-        pooled_estimate(self.runs, metric)
+        judged_estimate(self.runs, metric)
     }
 
     fn mean(&self, metric: MetricKey) -> Option<f64> {

@@ -10,7 +10,7 @@ use crate::analysis::Estimate;
 
 /// A period that the scenario does not make a peak is the worst only if it leads by this many standard errors.
 const LEAD_ERRORS_MIN: f64 = 3.0;
-/// That also applies to a period with fewer services or latencies in all runs.
+/// A peak with fewer services or latencies in all runs needs to lead by one standard error.
 const OBSERVATION_COUNT_MIN: f64 = 30.0;
 /// From this load upward a queue is saturated.
 pub(crate) const SATURATED_RATIO: f64 = 0.99;
@@ -183,10 +183,18 @@ fn worst_window(runs: &[Option<&PeriodUse>]) -> (Vec<f64>, f64) {
     let values = filled(runs.iter().map(|run| Some((*run)?.ratios[worst].into())));
     let service_count =
         mean(&values).min(1.0) * present().map(|run| f64::from(run.service_count)).sum::<f64>();
-    let is_expected = present().all(|run| run.is_expected_peak) && service_count >= OBSERVATION_COUNT_MIN;
+    let error_count = match present().all(|run| run.is_expected_peak) {
+        true => f64::from(service_count < OBSERVATION_COUNT_MIN),
+        false => LEAD_ERRORS_MIN,
+    };
     // This is the error of a sum of exponential times whose number is Poisson.
     let error = mean(&values) * (2.0 / service_count).sqrt();
-    (values, if is_expected { 0.0 } else { LEAD_ERRORS_MIN * error })
+    // Runs without the period add no evidence, so the interval keeps the width that the others give.
+    let (count, own_count) = (runs.len() as f64, present().count().max(2) as f64);
+    let (center, factor) =
+        (mean(&values), (count * (count - 1.0) / (own_count * (own_count - 1.0))).sqrt().max(1.0));
+    let widened = |value: f64| if factor > 1.0 { center + factor * (value - center) } else { value };
+    (values.into_iter().map(widened).collect(), if error_count > 0.0 { error_count * error } else { 0.0 })
 }
 
 /// The latencies of one period.

@@ -105,25 +105,42 @@ impl CellResult {
 /// Estimates a metric over replicates, with its 95 % interval. Duration percentiles pool the observations of all runs,
 /// and other metrics are averaged. Returns `None` if a run lacks the metric.
 pub fn pooled_estimate(runs: &[RunResult], metric: MetricKey) -> Option<Estimate> {
+    estimate_by(runs, metric, |run| run.digest)
+}
+
+/// Like [`pooled_estimate`], for verdicts. Tables seed their bootstrap with the digest, so that stored results can be
+/// reproduced. But the digest changes with every event, even with those of a limit that is never reached.
+pub(super) fn judged_estimate(runs: &[RunResult], metric: MetricKey) -> Option<Estimate> {
+    estimate_by(runs, metric, judged_seed)
+}
+
+fn judged_seed(run: &RunSummary) -> u64 {
+    run.counts.released
+}
+
+fn estimate_by(runs: &[RunResult], metric: MetricKey, seed: fn(&RunSummary) -> u64) -> Option<Estimate> {
     let figures = not_below_percentile(runs, metric);
     let Some((parts, ratio)) = parts(runs, metric, &figures) else { return Estimate::of(&figures) };
-    // The digest is deterministic, so every caller gets the same bootstrap samples.
-    Pooled::new(&parts, ratio).map(|mut pooled| pooled.estimate(runs[0].summary.digest))
+    Pooled::new(&parts, ratio).map(|mut pooled| pooled.estimate(seed(&runs[0].summary)))
 }
 
 /// Returns one value per replicate, such that their mean and Student-t interval equal the pooled estimate. For duration
 /// percentiles these are pseudo-values, which may be negative ([`Pooled::values`]). The result is empty if a run lacks
 /// the metric.
 pub fn pooled_values(runs: &[RunResult], metric: MetricKey) -> Vec<f64> {
-    let figures = not_below_percentile(runs, metric);
-    let Some((parts, ratio)) = parts(runs, metric, &figures) else { return figures };
-    Pooled::new(&parts, ratio).map_or_else(Vec::new, |mut pooled| pooled.values(runs[0].summary.digest))
+    values_by(runs, metric, |run| run.digest)
 }
 
-/// Returns the [`pooled_values`] for comparison on a log scale, with percentiles transformed to be positive. Returns
+fn values_by(runs: &[RunResult], metric: MetricKey, seed: fn(&RunSummary) -> u64) -> Vec<f64> {
+    let figures = not_below_percentile(runs, metric);
+    let Some((parts, ratio)) = parts(runs, metric, &figures) else { return figures };
+    Pooled::new(&parts, ratio).map_or_else(Vec::new, |mut pooled| pooled.values(seed(&runs[0].summary)))
+}
+
+/// Returns the values of a [`judged_estimate`] for comparison on a log scale, with percentiles transformed to be positive. Returns
 /// `None` if a run lacks the metric.
 pub(super) fn values_above_zero(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64>> {
-    let values = pooled_values(runs, metric);
+    let values = values_by(runs, metric, judged_seed);
     let values = if metric.is_percentile() { above_zero(&values) } else { values };
     Some(values).filter(|values| !values.is_empty())
 }

@@ -44,10 +44,12 @@ impl Start {
 }
 
 /// The latest start of a window that still has each fault that begins or ends, and a whole peak phase. `None` if the
-/// scenario declares no change.
+/// scenario declares no change. An early fault that never ends belongs to the warm-up.
 fn latest_start(scenario: &Model, closes_at: SimTime) -> Option<SimTime> {
     let faults = scenario.faults.iter().filter_map(|fault| match &fault.schedule {
-        FaultSchedule::Once { at, lasts } if !at.is_zero() || lasts.is_some() => Some(SimTime::ZERO + *at),
+        FaultSchedule::Once { at, lasts } if lasts.is_some() || at.as_ns() >= closes_at.as_ns() / 4 => {
+            Some(SimTime::ZERO + *at)
+        }
         _ => None,
     });
     let phases = &scenario.workload.phases;

@@ -160,13 +160,15 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         self.fabric.engine.latency.start_trace(order);
     }
 
-    /// Measures the work that is offered to each queue from now on. Returns the periods of the run.
+    /// Measures the work that is offered to each queue from now on. Returns the periods for latencies, which
+    /// include those of recurring faults.
     pub fn start_meter(&mut self, phases: &Phases, binds_early: bool) -> TimeAxis {
         let Fabric { engine, faults, teams, .. } = &mut self.fabric;
         let division =
             Division { teams, pool_of: &|agent| self.coordination.pool_of_agent(agent), binds_early };
         let meter = Meter::new(engine, faults.get(), division, phases);
-        let axis = meter.axis.clone();
+        let spans = faults.get().map_or_else(Vec::new, |faults| faults.spans(engine, true));
+        let axis = TimeAxis::new(engine.settings.window, phases, &spans);
         engine.simple_inbox_count = 0;
         engine.meter = Optional::new(Some(Box::new(meter)));
         axis

@@ -95,6 +95,12 @@ impl<P: Ports> Fabric<P> {
         self.engine.latency.start_activity_logs(self.agent_count());
     }
 
+    /// Whether `task` has arrived, and does not wait for admission.
+    #[inline]
+    pub(crate) fn is_admitted(&self, task: TaskId) -> bool {
+        self.task(task).is_released && !self.engine.admission.get().is_some_and(|all| all.is_waiting(task))
+    }
+
     /// Records that the instruction for `task` has reached its agent.
     #[doc(hidden)]
     pub fn set_instructed(&mut self, task: TaskId) {

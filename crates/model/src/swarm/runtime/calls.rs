@@ -9,6 +9,7 @@
 //! [`Part::Decide`], with or without an answer. Neither counts as coordination, because a single agent would wait as
 //! long. There is no network delay or CPU time for a call: measured durations include them.
 
+mod agent_faults;
 mod attempts;
 mod balancer;
 mod batch;
@@ -79,6 +80,8 @@ pub(in crate::swarm) struct CallRequest {
     pub(in crate::swarm) reuse_time: SimDuration,
     /// The service time, if it does not follow from the model's latency.
     pub(in crate::swarm) time: Option<SimDuration>,
+    /// The rest of the service time, if the call continues one whose agent has paused.
+    pub(in crate::swarm) remaining: Option<SimDuration>,
 }
 
 /// A call that has ended.
@@ -209,7 +212,9 @@ impl CallClient {
             let solve = self.providers.service_time(request, attempt, engine.tasks.get(task).work.key);
             // A replica times the whole call by its tokens, so the call may end before the time of a reuse.
             let reuse = if is_hosted { SimDuration::ZERO } else { request.reuse_time };
-            WorkTime { reuse, solve }.begin(engine, task)
+            let time =
+                request.remaining.take().unwrap_or_else(|| WorkTime { reuse, solve }.begin(engine, task));
+            engine.at_agent_speed(task, time)
         };
         self.providers.cache(engine, request, attempt, demand);
         if attempt.response != Response::Hang && is_hosted {

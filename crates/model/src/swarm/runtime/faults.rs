@@ -38,6 +38,9 @@ pub(in crate::swarm) struct Faults {
     adapted: BTreeSet<(StationId, AgentId)>,
 }
 
+/// A fault that begins and ends this often in a run is part of the normal operation, and has no period of its own.
+const TOGGLE_COUNT_MAX: u64 = 100_000;
+
 /// One fault of one target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::swarm) struct FaultId {
@@ -114,23 +117,41 @@ impl Faults {
         })
     }
 
-    /// The index of each one-time fault, and the time during which it affects at least half of its targets.
-    pub(in crate::swarm) fn single_spans<P: Ports>(&self, engine: &Engine<P>) -> Vec<(u16, Range<SimTime>)> {
-        let span = |(config_index, config): (u16, &FaultLaw)| {
-            let FaultSchedule::Once { at, .. } = config.schedule else { return None };
-            let end = |entity| {
-                self.delay(engine, FaultId { config_index, entity }, 1)
-                    .map_or(SimTime::MAX, |lasts| SimTime::ZERO + at + lasts)
-            };
-            let mut ends: Vec<SimTime> = entities(engine, &config.target).into_iter().map(end).collect();
-            ends.sort_unstable();
-            Some((config_index, SimTime::ZERO + at..*ends.get(ends.len() / 2)?))
-        };
-        (0..)
-            .zip(&self.configs)
-            .filter(|(_, config)| !matches!(config.effect, FaultEffect::NewForm(_)))
-            .filter_map(span)
-            .collect()
+    /// Each time during which a fault affects at least half of its targets, with the index of that fault. Of the
+    /// recurring faults, only those whose targets fail together can be included.
+    pub(in crate::swarm) fn spans<P: Ports>(
+        &self,
+        engine: &Engine<P>,
+        has_recurring: bool,
+    ) -> Vec<(u16, Range<SimTime>)> {
+        let mut spans = Vec::new();
+        for (config_index, config) in (0..).zip(&self.configs) {
+            let entities = entities(engine, &config.target);
+            let delay = |entity, index| self.delay(engine, FaultId { config_index, entity }, index);
+            match config.schedule {
+                _ if entities.is_empty() || matches!(config.effect, FaultEffect::NewForm(_)) => (),
+                FaultSchedule::Once { at, .. } => {
+                    let end =
+                        |entity| delay(entity, 1).map_or(SimTime::MAX, |lasts| SimTime::ZERO + at + lasts);
+                    let mut ends: Vec<SimTime> = entities.into_iter().map(end).collect();
+                    ends.sort_unstable();
+                    spans.push((config_index, SimTime::ZERO + at..ends[ends.len() / 2]));
+                }
+                _ if has_recurring && (entities.len() == 1 || config.target == FaultTarget::Provider) => {
+                    let toggles = (0..TOGGLE_COUNT_MAX).scan(SimTime::ZERO, |at, index| {
+                        let is_open = *at < engine.settings.window.closes_at();
+                        *at = *at + delay(entities[0], index).filter(|_| is_open)?;
+                        Some(*at)
+                    });
+                    let toggles: Vec<SimTime> = toggles.collect();
+                    if (toggles.len() as u64) < TOGGLE_COUNT_MAX {
+                        spans.extend(toggles.chunks_exact(2).map(|pair| (config_index, pair[0]..pair[1])));
+                    }
+                }
+                FaultSchedule::Repeated { .. } => (),
+            }
+        }
+        spans
     }
 
     /// The indices of the faults that affect each station.

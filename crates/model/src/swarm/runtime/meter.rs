@@ -3,6 +3,8 @@
 //! A service counts from the arrival of its job at the queue, as if the job had not waited. The result is the load of a
 //! queue with unlimited servers (Eick, Massey and Whitt, "The physics of the Mt/G/∞ queue", 1993). It equals the
 //! utilization in a steady state, exceeds 1 in an overload, and spreads a spike over the queue's own service time.
+//!
+//! Work is measured at normal speed. A slowdown lowers the capacity instead, as an outage does.
 
 pub(crate) mod layout;
 pub(crate) mod time_axis;
@@ -34,10 +36,12 @@ pub struct Meter {
     indices: BTreeMap<(Metered, Class), u32>,
     /// By station: the index of its queue.
     of_stations: Vec<u32>,
-    /// By agent: how long its next step has waited in the plane, and how long its current step has waited in total.
+    /// By agent: how long its next step has waited in the plane, and how far its current step lags.
     waits: Vec<[SimDuration; 2]>,
     /// The stations that are unavailable: the number of their outages, and the start of the first.
     outages: BTreeMap<StationId, (u32, SimTime)>,
+    /// The stations whose speed a fault has changed: the time of each change, with the new speed.
+    speeds: BTreeMap<StationId, Vec<(SimTime, f64)>>,
 }
 
 /// The measurements of one queue.
@@ -57,7 +61,9 @@ pub struct MeteredQueue {
     pub work: Profile,
     /// The capacity that outages have taken, in nanoseconds of one unit.
     pub downtime: Profile,
-    /// The work that was done in the window.
+    /// The capacity that slowdowns have taken, in nanoseconds of one unit.
+    pub slowness: Profile,
+    /// The time in the window that units were busy.
     pub busy_ns: f64,
     /// The number of services in the window.
     pub service_count: u64,
@@ -73,7 +79,7 @@ impl Meter {
         phases: &Phases,
     ) -> Meter {
         let window = engine.settings.window;
-        let spans = faults.map_or_else(Vec::new, |faults| faults.single_spans(engine));
+        let spans = faults.map_or_else(Vec::new, |faults| faults.spans(engine, false));
         let faults_of = faults.map_or_else(BTreeMap::new, |faults| faults.by_station(engine));
         let mut meter = Meter {
             axis: TimeAxis::new(window, phases, &spans),
@@ -83,6 +89,7 @@ impl Meter {
             of_stations: vec![NO_QUEUE; engine.stations.station_count()],
             waits: vec![Default::default(); engine.agents.count() as usize],
             outages: BTreeMap::new(),
+            speeds: BTreeMap::new(),
         };
         layout::visit_stations(engine, division, &faults_of, |station, key, unit_count| {
             let index = meter.index(key);
@@ -113,6 +120,7 @@ impl Meter {
                 faults: Vec::new(),
                 work: Profile::default(),
                 downtime: Profile::default(),
+                slowness: Profile::default(),
                 busy_ns: 0.0,
                 service_count: 0,
                 reading: (SimTime::ZERO, 0.0),
@@ -124,7 +132,7 @@ impl Meter {
     /// Adds one unit's work during `span`.
     pub(in crate::swarm) fn add_work(&mut self, of: Metered, span: Range<SimTime>) {
         let index = self.index((of, Class::default()));
-        self.add_service(index, span, SimDuration::ZERO);
+        self.add_service(index, span, SimDuration::ZERO, 1.0);
     }
 
     /// Adds an amount that is used at once.
@@ -188,10 +196,52 @@ impl Meter {
         }
     }
 
-    fn add_service(&mut self, index: usize, span: Range<SimTime>, wait: SimDuration) {
+    /// Records the new speed of a station. A model server defines its own utilization.
+    pub(in crate::swarm) fn note_speed(
+        &mut self,
+        now: SimTime,
+        station: StationId,
+        unit_count: u32,
+        speed: f64,
+    ) {
+        let queue = self.queues.get_mut(self.of_stations[station.index()] as usize);
+        let Some(queue) = queue.filter(|queue| !matches!(queue.of, Metered::Server(_))) else { return };
+        let changes = self.speeds.entry(station).or_insert_with(|| vec![(SimTime::ZERO, 1.0)]);
+        let (since, last) = changes[changes.len() - 1];
+        self.axis.add(&mut queue.slowness, since..now, (1.0 - last) * f64::from(unit_count));
+        changes.push((now, speed));
+    }
+
+    /// Adds a service at a station, in one piece for each speed that the station had. Returns how far the service then
+    /// lags behind one that had neither waited nor been slowed.
+    fn add_service_at(
+        &mut self,
+        station: StationId,
+        mut span: Range<SimTime>,
+        mut lag: SimDuration,
+    ) -> SimDuration {
+        let index = self.of_stations[station.index()] as usize;
+        let Some(changes) = self.speeds.get(&station) else {
+            self.add_service(index, span, lag, 1.0);
+            return lag;
+        };
+        for change in changes.partition_point(|(at, _)| *at <= span.start) - 1..changes.len() {
+            let changes = &self.speeds[&station];
+            let (until, speed) = (changes.get(change + 1).map_or(span.end, |next| next.0), changes[change].1);
+            if span.start < until {
+                self.add_service(index, span.start..until, lag, speed);
+                lag = lag + (until - span.start).scaled((1.0 - speed).max(0.0));
+            }
+            span.start = until;
+        }
+        lag
+    }
+
+    fn add_service(&mut self, index: usize, span: Range<SimTime>, wait: SimDuration, speed: f64) {
         let Some(queue) = self.queues.get_mut(index) else { return };
+        let end = if speed == 1.0 { span.end } else { span.start + (span.end - span.start).scaled(speed) };
         let [from, until] =
-            [span.start, span.end].map(|at| SimTime::from_ns(at.as_ns().saturating_sub(wait.as_ns())));
+            [span.start, end].map(|at| SimTime::from_ns(at.as_ns().saturating_sub(wait.as_ns())));
         self.axis.add(&mut queue.work, from..until, 1.0);
         queue.busy_ns += self.window.overlap_ns(span.start, span.end) as f64;
         queue.service_count += u64::from(self.window.contains(span.end));
@@ -210,9 +260,12 @@ impl<P: Ports> Engine<P> {
     #[inline(never)]
     fn add_service_to_meter(&mut self, station: StationId, job: JobId) {
         let (now, visit, meter) = (self.now(), self.stations.jobs.get(job).visit, self.meter.present());
-        let of_agent = meter.waits.get(station.index() / 2).filter(|_| !station.0.is_multiple_of(2));
-        let wait = of_agent.map_or(visit.wait(), |waits| waits[1]);
-        meter.add_service(meter.of_stations[station.index()] as usize, visit.began_at..now, wait);
+        let (agent, span) = (station.index() / 2, visit.began_at..now);
+        if agent < meter.waits.len() && !station.0.is_multiple_of(2) {
+            meter.waits[agent][1] = meter.add_service_at(station, span, meter.waits[agent][1]);
+        } else {
+            meter.add_service_at(station, span, visit.wait());
+        }
     }
 
     /// Measures the services and the outages that have not ended, and takes the meter.
@@ -233,6 +286,9 @@ impl<P: Ports> Engine<P> {
             (0..count).for_each(|_| {
                 meter.note_outage(meter.window.closes_at(), station, self.stations.staff(station), false);
             });
+        }
+        for station in Vec::from_iter(meter.speeds.keys().copied()) {
+            meter.note_speed(SimTime::MAX, station, self.stations.staff(station), 1.0);
         }
         Some(meter)
     }

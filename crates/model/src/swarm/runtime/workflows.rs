@@ -131,7 +131,12 @@ fn reject<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, task: Ta
     engine.charge(task, Part::WaitForAgent);
     log_incident(engine, task, Incident::Rejected);
     engine.abort(task, Fate::GivenUp);
-    end(engine, executor, task);
+    let rejected = *engine.tasks.get(task);
+    // A hub instructs an agent before the client's next single task arrives. That instruction may still be on its way.
+    if let Some(next) = end(engine, executor, task).filter(|_| !rejected.workflow.is_some()) {
+        assert_eq!(next, task, "a client's next task takes the slot of the rejected one");
+        engine.tasks.get_mut(next).inherit_instruction(&rejected);
+    }
 }
 
 /// Lets a workflow enter the system. Returns `false` if it first has to acquire resources.

@@ -91,16 +91,16 @@ fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         Searched::Need(key, _) => enough(study, &key.key, found),
     };
     let judgement = found.check().map(|check| &check.judgement);
-    let unconfirmed = judgement
-        .and_then(|one| one.doubt)
-        .filter(|doubt| !doubt.is_of_scenario() || *doubt == Doubt::Batches)
-        .map(doubt);
-    let unconfirmed = unconfirmed.map(|doubt| {
-        format!("it is unknown whether the work succeeds: {doubt}. Judged only by the limits: ")
+    let unconfirmed = judgement.and_then(|one| one.doubt).map(|cause| match cause.is_of_scenario() {
+        true => format!("undecided: {}. Judged only by the known limits: ", doubt(cause)),
+        false => {
+            format!("it is unknown whether the work succeeds: {}. Judged only by the limits: ", doubt(cause))
+        }
     });
     let is_of_failures = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.figure() == Some(MetricKey::GivenUp));
     let nearest = found.nearest_evaluation().filter(|_| found.holds_at.is_some() && is_of_failures);
     format!("{name}: {}{answer}", unconfirmed.unwrap_or_default())
+        + &near_limit(found)
         + &found.check().map(|check| defaults(" ", &check.defaults)).unwrap_or_default()
         + &remedy(study, found)
         + assumptions(&study.loaded.scenario)
@@ -110,6 +110,14 @@ fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
             .map(|one| sentences(&one.caveats))
             .unwrap_or_default()
         + &cut_off(found)
+}
+
+/// A sentence on the limit that the runs do not confirm at a reported value without an interval.
+fn near_limit(found: &FoundCeiling) -> String {
+    let is_whole = found.holds_at.is_some() && found.estimate.is_none_or(|one| one.half_width.is_none());
+    let judgement = found.check().map(|check| &check.judgement);
+    let judgement = judgement.filter(|one| is_whole && one.doubt.is_none() && one.exceeded().is_some());
+    judgement.map(|one| format!(" That value is not confirmed: {}.", reason(one))).unwrap_or_default()
 }
 
 /// A sentence on the budget that kept the search from a result. It is empty if there is none.

@@ -116,6 +116,9 @@ fn cpu(study: &Study<'_>) -> Panel {
     });
     let limit = [MetricKey::HubCpu, MetricKey::HottestStation, MetricKey::BusiestResource]
         .into_iter()
+        .filter(|metric| {
+            study.loaded.scenario.ceiling.limits.iter().any(|limit| limit.figure() == Some(*metric))
+        })
         .flat_map(|metric| limits(study.loaded, metric))
         .next();
     let axis =

@@ -1,9 +1,10 @@
 //! Plots the utilization of each type of resource against the agent count, with a panel per topology. The line that
 //! reaches the top first is the bottleneck.
 
-use ceiling_charts::{Axis, Chart, Colour, Panel, Point, Series, Size, Unit};
+use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::phrases::limit_label;
 
 use super::by_agent_count::{agents, clamp_fraction, lines_over, marked, unsettled_key, with_estimate};
 use super::heading;
@@ -35,7 +36,17 @@ fn panel(study: &Study<'_>, topology: usize, sorts: &[(ResourceKind, &str)]) -> 
     Panel::new(study.loaded.scenario.topologies[topology].name.clone(), axis)
         .about(Colour::Topology(topology))
         .with_series(sorts.iter().enumerate().map(line).filter(is_visible))
-        .with_guides(limits(study.loaded, MetricKey::BusiestResource))
+        .with_guides(guides(study))
+}
+
+/// A line for each limit on utilization. One that covers only some resources names them.
+fn guides(study: &Study<'_>) -> Vec<Guide> {
+    let of_some =
+        study.loaded.scenario.ceiling.limits.iter().filter(|limit| {
+            limit.limited.is_busy_share() && limit.figure() != Some(MetricKey::BusiestResource)
+        });
+    let of_some = of_some.map(|limit| Guide::limit(limit.level, limit_label(&limit.text)));
+    limits(study.loaded, MetricKey::BusiestResource).into_iter().chain(of_some).collect()
 }
 
 /// The highest utilization among the resources of one type.

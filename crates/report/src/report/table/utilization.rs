@@ -2,6 +2,7 @@
 //! pools or the model provider.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_study::internal::queue_loads;
 use ceiling_wording::columns::width;
 use ceiling_wording::notation::Notation;
 
@@ -12,14 +13,18 @@ use crate::report::resource_types::resource_types;
 /// The resource kinds that the main table already covers under station utilization.
 const STATIONS: [ResourceKind; 3] = [ResourceKind::Coordinator, ResourceKind::Store, ResourceKind::Inbox];
 
+const PERIODS: &str = "These utilizations are those of the worst phase or fault. The first table has means over the whole run.\n";
+
 /// With named models, a wider table is split.
 const WIDTH_MAX: usize = 130;
 
 /// Formats a row per cell with the utilization of each resource, followed by the waits at gates, locks and pools.
-/// Returns `None` if there are only stations. A trailing empty column keeps the numbers right-aligned.
+/// Returns `None` if the main table has all of that. A trailing empty column keeps the numbers right-aligned.
 pub(super) fn utilization(study: &Study<'_>) -> Option<String> {
     let types = resource_types(study);
-    if types.iter().all(|(kind, _)| STATIONS.contains(kind)) {
+    let has_periods =
+        study.cells.iter().any(|cell| queue_loads(&cell.runs).iter().any(|load| load.period.is_some()));
+    if types.is_empty() || !has_periods && types.iter().all(|(kind, _)| STATIONS.contains(kind)) {
         return None;
     }
     let has_gates = types.iter().any(|(kind, _)| *kind == ResourceKind::Gate);
@@ -53,7 +58,8 @@ pub(super) fn utilization(study: &Study<'_>) -> Option<String> {
             .collect()
     });
     let rows: Vec<Vec<String>> = std::iter::once(heading).chain(rows).collect();
-    Some(if has_models { split(&rows) } else { grouped(&rows, &[true]) })
+    let table = if has_models { split(&rows) } else { grouped(&rows, &[true]) };
+    Some(table + if has_periods { PERIODS } else { "" })
 }
 
 /// Formats `rows` as several tables of at most [`WIDTH_MAX`] characters, each with the first two columns and the last.

@@ -175,7 +175,7 @@ impl ModelFile {
 fn check_server_keys(context: &mut Context<'_>, path: &str, file: &ModelFile) {
     for (key, _) in file.server_keys().into_iter().filter(|(_, is_set)| *is_set) {
         let message = format!(
-            "`{key}` has no effect: `{}` has no limit of its own, so `[provider]` serves it",
+            "`{key}` has no effect: `{}` has no `concurrency`, `server` or quota of its own, so `[provider]` serves it",
             file.name
         );
         context.reject(

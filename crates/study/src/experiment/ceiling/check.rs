@@ -134,7 +134,8 @@ impl FoundCeiling {
             most.into_iter().flat_map(|one| of_search(one).caveats).filter(is_of_length).collect();
         let replicate_count =
             self.affordable_count(nearest.volume().event_count, question).min(scenario.replicate_count);
-        let is_needed = reported.is_some() && differs_from_search(&scenario);
+        let is_needed =
+            reported.is_some() && differs_from_search(&scenario.without_distant_limits(agent_count));
         if is_needed && replicate_count > 0 {
             scenario.replicate_count = replicate_count;
             let runs =
@@ -154,9 +155,14 @@ impl FoundCeiling {
         judgement.doubt = judgement.doubt.filter(|doubt| {
             let is_unconfirmed = matches!(
                 doubt,
-                Doubt::OverBudget(_) | Doubt::SearchBudgetSpent | Doubt::TooShort | Doubt::PeakNotReached
+                Doubt::OverBudget(_)
+                    | Doubt::SearchBudgetSpent
+                    | Doubt::TooShort
+                    | Doubt::PeakNotReached
+                    | Doubt::FaultNotReached
+                    | Doubt::Unmeasured
             );
-            doubt.is_of_scenario() || (is_needed && is_unconfirmed)
+            doubt.is_of_scenario() || *doubt == Doubt::NoPrices || (is_needed && is_unconfirmed)
         });
         judgement.caveats.retain(|caveat| !is_of_length(caveat));
         judgement.caveats.splice(..0, of_length);

@@ -90,9 +90,10 @@ impl<'a> Evaluations<'a> {
         });
         let known_count = self.excesses[index].1.len() as u32;
         if known_count < replicate_count {
+            let (scenario, agent_count) = self.variable.at(value)?;
             // The closed forms know nothing of bodies and sessions, which decide where the load goes.
-            let plain = self.variable.at(value).filter(|(scenario, _)| scenario.behavior.is_empty());
-            let (scenario, agent_count) = plain?;
+            let scenario =
+                Some(scenario.without_distant_limits(agent_count)).filter(|near| near.behavior.is_empty())?;
             let topology = &scenario.topologies[self.topology];
             let replicate_excess =
                 |replicate| Excess::of_placement(&scenario, topology, agent_count, replicate);

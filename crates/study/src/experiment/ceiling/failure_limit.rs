@@ -3,6 +3,7 @@
 //! Failed work leaves the queues, and quotas cap the cost. Limits on latency or cost therefore hold at any load.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_model::internal::Behavior;
 use ceiling_scenario::{CeilingQuestion, Limit, Model};
 
 use super::found::FoundCeiling;
@@ -22,7 +23,11 @@ pub(super) fn with_failure_limit(
 ) -> Result<FoundCeiling, ExperimentError> {
     let is_of_failures =
         |limit: &Limit| matches!(limit.figure(), Some(MetricKey::GivenUp | MetricKey::Rejected));
-    if scenario.behavior.is_empty() || question.limits.iter().any(is_of_failures) {
+    let Behavior { models, bodies, sessions, admission } = &scenario.behavior;
+    let can_reject = admission.is_some_and(|admission| admission.can_reject());
+    if !(models.is_some() || bodies.is_some() || sessions.is_some() || can_reject)
+        || question.limits.iter().any(is_of_failures)
+    {
         return search(question);
     }
     let limited = || {

@@ -121,7 +121,7 @@ fn find_in(
     let stays_below = !is_need && !LongQuotas::of(scenario).never_restored.is_empty();
     let start = if stays_below { range.min } else { scenario.agent_counts[0].into() };
     let mut found = search(&variable, topology, question, range, execution, |search| {
-        let ending = match theory.filter(|_| !is_need && scenario.behavior.is_empty()) {
+        let ending = match theory.filter(|_| !is_need) {
             Some(expected) => search.bracket_near(range.nearest(expected), is_need),
             None => search.bracket_by_load(start, is_need),
         };

@@ -3,6 +3,7 @@
 use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Limit, Limited};
 
@@ -48,13 +49,15 @@ pub enum Doubt {
     NoSteadyState,
     /// The load on the bottleneck is within the margin of error of its capacity, so its queue may grow.
     NearSaturation,
-    /// The window of the runs does not include the phase with the highest load.
+    /// The window of the runs lacks a phase, and has none that is as heavy and as long.
     PeakNotReached,
+    /// A one-time fault lies outside the window of the runs.
+    FaultNotReached,
     /// The work arrives in batches, whose delay no utilization shows.
     Batches,
-    /// The scenario replays a recording in which nothing has a limit.
+    /// The scenario comes from a recording in which nothing has a limit.
     NoLimitKnown,
-    /// The load is above the recorded one, and the import has seen signs of a limit that it could not describe.
+    /// The import has seen signs of a limit that it could not describe, and that may apply at this load.
     SignsOfLimit,
     /// A model without a known limit gets more calls at once than were recorded.
     MoreCallsThanRecorded,
@@ -90,17 +93,20 @@ pub(super) fn first(
         () if sample.has_large_backlog() && limits.is_empty() => Doubt::NoDeadline,
         () if limits.iter().filter(is_unchecked).any(|limit| is_of_cost(limit)) => Doubt::NoPrices,
         () if sample.has_young_sessions() => Doubt::YoungSessions,
-        () if sample.lacks_smallest_swarm() => Doubt::NoSmallestSwarm,
         () if checks.iter().any(|check| sample.is_lower_bound(&check.limit)) => Doubt::Censored,
         () if sample.misses_peak() => Doubt::PeakNotReached,
+        () if sample.misses_fault() => Doubt::FaultNotReached,
         () if is_stability_asked && sample.runs.iter().any(is_unsteady) => Doubt::NoSteadyState,
         () if is_stability_asked && sample.is_near_saturation(queues) => Doubt::NearSaturation,
-        () => return of_scenario(sample),
+        () => {
+            return of_scenario(sample, queues)
+                .or(sample.lacks_smallest_swarm().then_some(Doubt::NoSmallestSwarm));
+        }
     })
 }
 
 /// Why the scenario may miss a limit of the real system at this load.
-fn of_scenario(sample: Sample<'_>) -> Option<Doubt> {
+fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Doubt> {
     let scenario = sample.scenario;
     let (arrivals, limits) = (&scenario.workload.arrivals, &scenario.ceiling.limits);
     let is_beyond = !scenario.is_recorded_load(sample.agent_count);
@@ -108,14 +114,17 @@ fn of_scenario(sample: Sample<'_>) -> Option<Doubt> {
     let rate_hz = open_hz.or(sample.mean(MetricKey::Throughput))?;
     // A recording shows the latency at its own load, but no headroom.
     let needs_limit = is_beyond || limits.iter().any(|limit| limit.limited.is_busy_share());
+    let is_fitted = scenario.recording.is_none() && scenario.origin.load.is_some();
+    let has_no_limit = scenario.replays_without_limit(&scenario.topologies[sample.topology])
+        || is_fitted
+            && queues.iter().all(|queue| !queue.resource.is_limit() || queue.resource.busy_ratio == 0.0);
     let mut hosted = scenario.hosted();
     Some(match () {
-        () if needs_limit && scenario.replays_without_limit(&scenario.topologies[sample.topology]) => {
-            Doubt::NoLimitKnown
-        }
+        () if needs_limit && has_no_limit => Doubt::NoLimitKnown,
         () if matches!(arrivals, ArrivalPlan::Bursts { .. }) && scenario.ceiling.is_of_busy_shares() => {
             Doubt::Batches
         }
+        () if scenario.origin.caveats.iter().any(|caveat| caveat.has_failures) => Doubt::SignsOfLimit,
         () if !is_beyond => return None,
         () if hosted.any(|(_, one)| one.is_prefill_guessed || one.fleet.kv_tokens.is_none()) => {
             Doubt::CollapseUnknown
@@ -173,20 +182,36 @@ impl Sample<'_> {
         limit.relation.is_upper() && (is_backlog_left || is_behind || is_cut_off)
     }
 
-    /// Whether less than half of a peak phase lies in the window.
+    /// Whether the window has some phase, or heavier ones, for less than half of that phase's length.
     fn misses_peak(&self) -> bool {
-        let phases = &self.scenario.workload.phases;
-        let Some((peak, _)) = phases.peak().filter(|_| !self.scenario.lasts_until_done()) else {
-            return false;
-        };
-        let (opens_s, closes_s) = self.window_s();
+        let (phases, (opens_s, closes_s)) = (&self.scenario.workload.phases, self.window_s());
         let time_s = |index: usize, until_s: f64| {
             phases.time_in(index, SimTime::ZERO + SimDuration::from_s(until_s)).as_s()
         };
-        let highest = phases.spans_ns().enumerate().filter(|(_, (phase, _))| phase.load == peak.load);
-        let measured_s: f64 =
-            highest.map(|(index, _)| time_s(index, closes_s) - time_s(index, opens_s)).sum();
-        measured_s < peak.lasts.as_s().min(closes_s - opens_s) / 2.0
+        let mut all: Vec<(f64, f64, f64)> = (phases.spans_ns().enumerate())
+            .map(|(index, (phase, _))| {
+                (phase.load, phase.lasts.as_s(), time_s(index, closes_s) - time_s(index, opens_s))
+            })
+            .collect();
+        all.sort_by(|one, other| other.0.total_cmp(&one.0).then(other.2.total_cmp(&one.2)));
+        let mut heavier_s = 0.0;
+        let is_missed = |(_, lasts_s, measured_s): (f64, f64, f64)| {
+            heavier_s += measured_s.min(lasts_s);
+            heavier_s < lasts_s.min(closes_s - opens_s) / 2.0
+        };
+        !self.scenario.lasts_until_done() && all.into_iter().any(is_missed)
+    }
+
+    fn misses_fault(&self) -> bool {
+        let (opens_s, closes_s) = self.window_s();
+        let is_outside = |fault: &FaultLaw| match &fault.schedule {
+            FaultSchedule::Once { at, lasts } => {
+                at.as_s() >= closes_s
+                    || lasts.as_ref().is_some_and(|lasts| at.as_s() + lasts.mean() <= opens_s)
+            }
+            FaultSchedule::Repeated { .. } => false,
+        };
+        !self.scenario.lasts_until_done() && self.scenario.faults.iter().any(is_outside)
     }
 
     fn is_near_saturation(&self, queues: &[QueueLoad]) -> bool {

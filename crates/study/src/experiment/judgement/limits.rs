@@ -8,8 +8,9 @@ use super::Sample;
 use crate::analysis::Estimate;
 use crate::analysis::sampling::SamplingError;
 use crate::experiment::extrapolation::Extrapolation;
+use crate::experiment::fullest_resource;
 use crate::experiment::queues::{QueueLoad, utilizations, worst_period};
-use crate::experiment::{fullest_resource, pooled_estimate};
+use crate::experiment::results::judged_estimate;
 
 /// The position of a metric's 95 % interval relative to its limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,7 +81,7 @@ impl Sample<'_> {
     /// The estimate of a metric in the period where it is highest, with that period if the metric is a latency that varies.
     pub fn worst_estimate(&self, metric: MetricKey) -> Option<(Estimate, Option<Period>)> {
         let worst = worst_period(self.runs, metric);
-        let estimate = pooled_estimate(worst.as_ref().map_or(self.runs, |worst| &worst.runs), metric)?;
+        let estimate = judged_estimate(worst.as_ref().map_or(self.runs, |worst| &worst.runs), metric)?;
         Some((self.widened(metric, estimate), worst.map(|worst| worst.period)))
     }
 

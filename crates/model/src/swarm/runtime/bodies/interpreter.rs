@@ -239,7 +239,16 @@ pub(super) fn request<P: Ports>(
         recorded: None,
     };
     let (caller, reuse_time) = (Caller::Frame(index), SimDuration::ZERO);
-    CallRequest { caller, route, prompt, output_tokens: 0, max_tokens: None, reuse_time, time: None }
+    CallRequest {
+        caller,
+        route,
+        prompt,
+        output_tokens: 0,
+        max_tokens: None,
+        reuse_time,
+        time: None,
+        remaining: None,
+    }
 }
 
 /// Makes a call. The client takes the key of the attempts' draws from the frame's account.

@@ -7,7 +7,7 @@ use super::Engine;
 use crate::swarm::runtime::accounting::trace_log;
 use crate::swarm::state::job::Stage;
 use crate::swarm::state::stations::{Load, Stations};
-use crate::swarm::{Event, Part, Ports, Recorder, StationId};
+use crate::swarm::{Event, Part, Ports, Recorder, StationId, TaskId};
 
 impl<P: Ports> Engine<P> {
     /// Adds a job to a station. Returns whether a core is free, so that the caller must start its service.
@@ -90,6 +90,14 @@ impl<P: Ports> Engine<P> {
     #[inline]
     pub(in crate::swarm) fn is_down(&self, station: StationId) -> bool {
         self.outages.get().is_some_and(|outages| outages.is_down(station))
+    }
+
+    /// Scales a time by the speed that faults have given the agent of `task`.
+    #[inline]
+    pub(in crate::swarm) fn at_agent_speed(&self, task: TaskId, time: SimDuration) -> SimDuration {
+        let speed =
+            self.outages.get().and_then(|outages| outages.speed(self.tasks.get(task).agent()?.mind()));
+        speed.map_or(time, |speed| time.scaled(1.0 / speed))
     }
 
     /// Ends the service of a job at a FIFO station. The core stays taken until [`Engine::free_core`].

@@ -54,6 +54,7 @@ impl<P: Ports> Executor<P> {
             max_tokens: None,
             reuse_time: time.reuse,
             time: (!is_timed_by_model).then_some(time.solve),
+            remaining: None,
         };
         self.calls.present().call(engine, task, request)
     }
@@ -109,12 +110,45 @@ impl<P: Ports> Executor<P> {
 
     /// Whether an execution is in its body.
     pub(in crate::swarm) fn runs_body(&self, engine: &Engine<P>, execution: JobId) -> bool {
-        let work = match Link::of(engine.message(execution).tag) {
+        self.delegated(engine, execution).and_then(frame_of_tag).is_some()
+    }
+
+    /// The call of an execution without a body, while it waits for that call.
+    pub(in crate::swarm) fn call_of(&self, engine: &Engine<P>, execution: JobId) -> Option<Tag> {
+        self.delegated(engine, execution).filter(|work| frame_of_tag(*work).is_none())
+    }
+
+    /// The request that would continue the call of an execution after a pause. An execution with resources releases
+    /// them, and starts again.
+    pub(in crate::swarm) fn rest_of_call(
+        &mut self,
+        engine: &Engine<P>,
+        execution: JobId,
+    ) -> Option<CallRequest> {
+        let Message { tag, to: model_slot, .. } = engine.message(execution);
+        let call = self.call_of(engine, execution).filter(|_| matches!(Link::of(tag), Link::Call(_)))?;
+        let speed = engine.outages.get()?.speed(model_slot).unwrap_or(1.0);
+        self.calls.present().rest_of(engine, call, speed)
+    }
+
+    /// Continues the call of an execution after a pause.
+    pub(in crate::swarm) fn resume_call(
+        &mut self,
+        engine: &mut Engine<P>,
+        execution: JobId,
+        rest: CallRequest,
+    ) {
+        let call = self.calls.present().call(engine, engine.message(execution).task, rest);
+        engine.stations.jobs.get_mut(execution).message.tag = Tag(call.0 | Link::CALL_BIT);
+    }
+
+    /// The call or the frame that does the work of an execution.
+    fn delegated(&self, engine: &Engine<P>, execution: JobId) -> Option<Tag> {
+        match Link::of(engine.message(execution).tag) {
             Link::None => None,
             Link::Call(work) => Some(work),
             Link::Holder(holder) => self.resources.get().and_then(|all| all.awaited(holder).call),
-        };
-        work.and_then(frame_of_tag).is_some()
+        }
     }
 
     pub(super) fn cancel_delegated(&mut self, engine: &mut Engine<P>, work: Tag) {

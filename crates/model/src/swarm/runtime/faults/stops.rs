@@ -6,6 +6,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::JobId;
 
 use super::Affected;
+use crate::swarm::runtime::calls::CallRequest;
 use crate::swarm::runtime::engine::{Engine, locks};
 use crate::swarm::runtime::execution::processing_component;
 use crate::swarm::state::job::{Job, Stage};
@@ -34,6 +35,8 @@ struct Interrupted {
     job: JobId,
     /// The demand at full speed, because the station's speed at the restart is not known yet.
     demand: SimDuration,
+    /// The rest of its model call, if it keeps that work.
+    call: Option<CallRequest>,
 }
 
 impl Stops {
@@ -108,7 +111,10 @@ pub(super) fn change_speed<P: Ports>(run: &mut Affected<'_, P>, station: Station
     let Affected { engine, executor, .. } = run;
     let outages = engine.outages.present();
     outages.multiply_speed(station, factor);
-    let is_stopped = outages.is_stopped(station);
+    let (is_stopped, speed) = (outages.is_stopped(station), outages.speed(station).unwrap_or(1.0));
+    if let Some(meter) = engine.meter.get_mut() {
+        meter.note_speed(engine.calendar.now(), station, engine.stations.staff(station), speed);
+    }
     let is_batched = executor.is_model_server(station) && {
         let calls = executor.calls.present();
         calls.change_fleet(engine, station, |fleet, now| fleet.change_speed(now, factor))
@@ -122,6 +128,9 @@ pub(super) fn change_speed<P: Ports>(run: &mut Affected<'_, P>, station: Station
     for old_slot in in_service(engine, station) {
         let is_agent_step = engine.stage(old_slot) == Stage::Executing && !engine.is_at_gate(station);
         if is_agent_step && executor.is_blocked(engine, old_slot) {
+            if let Some(call) = executor.call_of(engine, old_slot) {
+                executor.calls.present().change_speed(engine, call, factor);
+            }
             continue;
         }
         let remaining = engine.interrupt(station, old_slot).scaled(1.0 / factor);
@@ -161,6 +170,7 @@ fn interrupt<P: Ports>(
     let (now, Job { stage, message, visit, .. }) = (engine.now(), *engine.stations.jobs.get(old_slot));
     let is_agent_step = stage == Stage::Executing && !engine.is_at_gate(station);
     let was_blocked = is_agent_step && executor.is_blocked(engine, old_slot);
+    let call = (was_blocked && keeps_work).then(|| executor.rest_of_call(engine, old_slot)).flatten();
     // A body that keeps its work only pauses.
     if is_agent_step && !(keeps_work && executor.runs_body(engine, old_slot)) {
         executor.cancel(engine, old_slot);
@@ -178,7 +188,7 @@ fn interrupt<P: Ports>(
     let parallel_part = engine.locks.as_mut().and_then(|locks| locks.move_job(old_slot, job, keeps_work));
     let demand = if keeps_work { remaining } else { visit.demand };
     let demand = engine.outages.present().speed(station).map_or(demand, |speed| demand.scaled(speed));
-    Interrupted { job, demand: parallel_part.unwrap_or(demand) }
+    Interrupted { job, demand: parallel_part.unwrap_or(demand), call }
 }
 
 /// Drops the messages in the queue of a station. Their senders retry.
@@ -194,7 +204,7 @@ fn lose_queued_messages<P: Ports>(run: &mut Affected<'_, P>, station: StationId)
 
 fn resume<P: Ports>(run: &mut Affected<'_, P>, station: StationId, interrupted: Interrupted) {
     let Affected { engine, executor, .. } = run;
-    let Interrupted { job, demand } = interrupted;
+    let Interrupted { job, demand, call } = interrupted;
     let (is_execution, task) = (engine.stage(job) == Stage::Executing, engine.message(job).task);
     engine.charge(task, Part::Retry);
     if is_execution && executor.runs_body(engine, job) {
@@ -206,8 +216,9 @@ fn resume<P: Ports>(run: &mut Affected<'_, P>, station: StationId, interrupted: 
     let demand = if blocks || (is_execution && engine.is_aborted(task)) { SimDuration::ZERO } else { demand };
     let demand = engine.at_current_speed(station, job, demand);
     let ends_at = engine.stations.resume(engine.now(), station, job, demand);
-    match blocks {
-        true => executor.begin_blocked(engine, job),
-        false => engine.calendar.schedule(ends_at, Event::Served { station, job }),
+    match (blocks, call) {
+        (true, Some(rest)) => executor.resume_call(engine, job, rest),
+        (true, None) => executor.begin_blocked(engine, job),
+        (false, _) => engine.calendar.schedule(ends_at, Event::Served { station, job }),
     }
 }

@@ -1,8 +1,9 @@
 //! Divides the window of a run into periods, and sums work over them in constant time.
 //!
-//! One-time faults divide the window into *states*. Within a state, time is folded over the cycle of the phases, so that
+//! Faults divide the window into *states*. Within a state, time is folded over the cycle of the phases, so that
 //! all repetitions of a phase are measured together.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
@@ -48,20 +49,29 @@ pub struct Cumulative<'a> {
 }
 
 impl TimeAxis {
-    /// `faults` has the index of each one-time fault, and the time during which it is active.
-    pub(super) fn new(window: Window, phases: &Phases, faults: &[(u16, Range<SimTime>)]) -> TimeAxis {
+    /// `faults` has each time during which a fault is active, with the index of that fault.
+    pub(in crate::swarm) fn new(
+        window: Window,
+        phases: &Phases,
+        faults: &[(u16, Range<SimTime>)],
+    ) -> TimeAxis {
         let changes = faults.iter().flat_map(|(_, span)| [span.start, span.end]);
         let mut ends: Vec<SimTime> =
             changes.filter(|at| window.opens_at() < *at && *at < window.closes_at()).collect();
         ends.push(window.closes_at());
         ends.sort_unstable();
         ends.dedup();
-        let mut states: Vec<Vec<u16>> = Vec::new();
+        let toggles = faults.iter().flat_map(|(index, span)| [(span.start, *index), (span.end, *index)]);
+        let mut toggles: Vec<(SimTime, u16)> = toggles.collect();
+        toggles.sort_unstable();
+        let (mut toggles, mut active) = (toggles.into_iter().peekable(), BTreeSet::new());
+        let (mut states, mut indices) = (Vec::new(), BTreeMap::new());
         let mut state_before = |end: SimTime| {
-            let active = faults.iter().filter(|(_, span)| span.start < end && end <= span.end);
-            let active: Vec<u16> = active.map(|(index, _)| *index).collect();
-            states.iter().position(|known| *known == active).unwrap_or_else(|| {
-                states.push(active);
+            while let Some((_, index)) = toggles.next_if(|(at, _)| *at < end) {
+                _ = active.insert(index) || active.remove(&index);
+            }
+            *indices.entry(active.clone()).or_insert_with(|| {
+                states.push(Vec::from_iter(active.iter().copied()));
                 states.len() - 1
             })
         };

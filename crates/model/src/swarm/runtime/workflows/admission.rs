@@ -15,6 +15,8 @@ pub(in crate::swarm) struct Admission {
     in_progress: TimeWeightedLevel,
     /// The waiting requests in order of arrival, each with the time at which it is rejected.
     queue: VecDeque<(TaskId, SimTime)>,
+    /// By task: whether it is in the queue.
+    is_queued: Vec<bool>,
     waiting: TimeWeightedLevel,
     /// The number of admissions in the window.
     admitted_count: u64,
@@ -45,8 +47,8 @@ pub(in crate::swarm) enum Verdict {
 
 impl Admission {
     pub(in crate::swarm) fn new(config: AdmissionConfig) -> Admission {
-        let (in_progress, waiting, totals) = Default::default();
-        Admission { config, in_progress, queue: VecDeque::new(), waiting, admitted_count: 0, totals }
+        let (in_progress, queue, is_queued, waiting, totals) = Default::default();
+        Admission { config, in_progress, queue, is_queued, waiting, admitted_count: 0, totals }
     }
 
     pub(in crate::swarm) fn counts_sessions(&self) -> bool {
@@ -68,24 +70,36 @@ impl Admission {
         }
         let deadline = self.config.wait_max.map(|wait| now + wait);
         self.queue.push_back((task, deadline.unwrap_or(SimTime::MAX)));
+        self.is_queued.resize(self.is_queued.len().max(task.index() + 1), false);
+        self.is_queued[task.index()] = true;
         self.waiting.raise(now, 1, window);
         Verdict::Queued(deadline)
     }
 
     /// Ends an admitted request. Returns the waiting request that is admitted in its place.
     pub(in crate::swarm) fn depart(&mut self, now: SimTime, window: Window) -> Option<TaskId> {
-        let next = self.queue.pop_front();
+        let next = self.dequeue();
         let level = if next.is_some() { &mut self.waiting } else { &mut self.in_progress };
         level.lower(now, 1, window);
         self.admitted_count += u64::from(next.is_some() && window.contains(now));
-        next.map(|(task, _)| task)
+        next
     }
 
     /// Removes a request that has waited too long, if there is one.
     pub(in crate::swarm) fn take_expired(&mut self, now: SimTime, window: Window) -> Option<TaskId> {
         self.queue.front().filter(|(_, deadline)| *deadline <= now)?;
         self.waiting.lower(now, 1, window);
-        self.queue.pop_front().map(|(task, _)| task)
+        self.dequeue()
+    }
+
+    fn dequeue(&mut self) -> Option<TaskId> {
+        let (task, _) = self.queue.pop_front()?;
+        self.is_queued[task.index()] = false;
+        Some(task)
+    }
+
+    pub(in crate::swarm) fn is_waiting(&self, task: TaskId) -> bool {
+        self.is_queued.get(task.index()) == Some(&true)
     }
 
     /// The requests that wait.

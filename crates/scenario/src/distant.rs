@@ -1,0 +1,48 @@
+//! Removes the limits that are far out of reach, so that they do not keep a search from using queueing theory.
+
+use std::borrow::Cow;
+
+use ceiling_model::internal::{AdmissionConfig, Counted, Models};
+use ceiling_model::workload::ArrivalPlan;
+
+use super::Model;
+
+/// A limit is distant if it is this multiple of what the agents or the clients can use.
+const DISTANCE_FACTOR: f64 = 10.0;
+
+#[doc(hidden)]
+impl Model {
+    /// The scenario without admission control and `[provider]`, where these have no effect at `agent_count` agents.
+    pub fn without_distant_limits(&self, agent_count: u32) -> Cow<'_, Model> {
+        let mut scenario = Cow::Borrowed(self);
+        if self.behavior.admission.is_some_and(|admission| self.admits_all(admission, agent_count)) {
+            scenario.to_mut().behavior.admission = None;
+        }
+        if self.step_model.as_ref().is_some_and(|provider| self.serves_all(provider, agent_count)) {
+            scenario.to_mut().step_model = None;
+        }
+        scenario
+    }
+
+    /// Open arrivals reach any limit in an overload, which then differs if requests are rejected.
+    fn admits_all(&self, admission: AdmissionConfig, agent_count: u32) -> bool {
+        let arrivals = &self.workload.arrivals;
+        (matches!(arrivals, ArrivalPlan::Closed { .. }) || !admission.can_reject())
+            && f64::from(admission.in_progress_max)
+                >= DISTANCE_FACTOR * arrivals.client_count(agent_count) as f64
+    }
+
+    fn serves_all(&self, provider: &Models, agent_count: u32) -> bool {
+        let (server, call_count) = (&provider.servers[0], DISTANCE_FACTOR * f64::from(agent_count));
+        let calls_per_minute = 60.0 * call_count / self.workload.solve_s_mean();
+        let allows = |counts| {
+            let per_call = if counts == Counted::Requests { Some(1.0) } else { self.workload.tokens_mean() };
+            let allowed = provider.allowed_per_minute(counts).zip(per_call);
+            allowed.is_some_and(|(allowed, per_call)| allowed >= per_call * calls_per_minute)
+        };
+        !provider.have_failures()
+            && server.slowdown == 0.0
+            && server.concurrency.is_none_or(|concurrency| f64::from(concurrency) >= call_count)
+            && provider.quotas.iter().all(|quota| allows(quota.counts))
+    }
+}
