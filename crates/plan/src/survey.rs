@@ -121,9 +121,7 @@ impl<'a> Survey<'a> {
         // Far beyond the capacity, calls may be retried very often, and two runs suffice to show the overload.
         let is_hopeless = !runner.is_closed()
             && self.sustained(load) * self.pace.hz_per_load > HOPELESS_RATIO * self.pace.capacity_hz;
-        let is_cheap = !is_hopeless
-            || runner.event_count(load, self.pace) <= HOPELESS_EVENT_COUNT_MAX
-                && runner.scenario().behavior.models.is_none();
+        let is_cheap = !is_hopeless || runner.event_count(load, self.pace) <= HOPELESS_EVENT_COUNT_MAX;
         match is_cheap
             .then(|| runner.run_as_written(&Variant::default(), load, self.pace))
             .transpose()?

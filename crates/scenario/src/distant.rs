@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use ceiling_model::internal::{AdmissionConfig, Counted, Models};
+use ceiling_model::internal::{AdmissionConfig, Counted, Models, Quota};
 use ceiling_model::workload::ArrivalPlan;
 
 use super::Model;
@@ -33,16 +33,24 @@ impl Model {
     }
 
     fn serves_all(&self, provider: &Models, agent_count: u32) -> bool {
-        let (server, call_count) = (&provider.servers[0], DISTANCE_FACTOR * f64::from(agent_count));
-        let calls_per_minute = 60.0 * call_count / self.workload.solve_s_mean();
-        let allows = |counts| {
-            let per_call = if counts == Counted::Requests { Some(1.0) } else { self.workload.tokens_mean() };
-            let allowed = provider.allowed_per_minute(counts).zip(per_call);
-            allowed.is_some_and(|(allowed, per_call)| allowed >= per_call * calls_per_minute)
-        };
+        let server = &provider.servers[0];
         !provider.have_failures()
             && server.slowdown == 0.0
-            && server.concurrency.is_none_or(|concurrency| f64::from(concurrency) >= call_count)
-            && provider.quotas.iter().all(|quota| allows(quota.counts))
+            && server
+                .concurrency
+                .is_none_or(|count| f64::from(count) >= DISTANCE_FACTOR * f64::from(agent_count))
+            && self.quotas_in_reach(agent_count).next().is_none()
+    }
+
+    /// The quotas, without those of `[provider]` that are distant at `agent_count` agents.
+    pub fn quotas_in_reach(&self, agent_count: u32) -> impl Iterator<Item = &Quota> {
+        let calls_hz = DISTANCE_FACTOR * f64::from(agent_count) / self.workload.solve_s_mean();
+        let is_in_reach = move |quota: &&Quota| {
+            let per_call =
+                if quota.counts == Counted::Requests { Some(1.0) } else { self.workload.tokens_mean() };
+            per_call.is_none_or(|per_call| quota.allowed_in(1.0) < per_call * calls_hz)
+        };
+        let of_provider = self.step_model.iter().flat_map(|provider| &provider.quotas).filter(is_in_reach);
+        self.behavior.models.iter().flat_map(|models| &models.quotas).chain(of_provider)
     }
 }

@@ -40,7 +40,7 @@ impl Model {
         if !question.is_of_busy_shares() || self.lasts_until_done() {
             return scenario;
         }
-        if let Some(load) = self.peak_load().filter(|_| self.has_steady_peak())
+        if let Some(load) = self.peak_load().filter(|_| self.has_steady_peak(question))
             && let ArrivalPlan::Open { rate, .. } = &mut scenario.to_mut().workload.arrivals
         {
             let (OpenRate::Total(hz) | OpenRate::PerAgent(hz)) = rate;
@@ -61,8 +61,8 @@ impl Model {
     }
 
     /// Whether every queue reaches a steady state in the peak phase, and no fault depends on the time of that phase.
-    fn has_steady_peak(&self) -> bool {
-        let quotas = self.behavior.models.iter().chain(&self.step_model).flat_map(|models| &models.quotas);
+    fn has_steady_peak(&self, question: &CeilingQuestion) -> bool {
+        let quotas = self.quotas_in_reach(question.agent_count_max);
         let quota_s = quotas.map(|quota| quota.capacity as f64 / quota.allowed_in(1.0)).fold(0.0, f64::max);
         let is_timed = |fault: &FaultLaw| match &fault.schedule {
             FaultSchedule::Once { at, lasts } => !at.is_zero() || lasts.is_some(),

@@ -120,7 +120,7 @@ impl ResourceLoad {
     }
 
     /// The bottleneck: the most utilized resource that can limit the number of agents. Among resources within 0.01 of
-    /// the highest utilization, it is the one that the others wait for.
+    /// the highest utilization and with at least half of it, it is the one that the others wait for.
     pub fn fullest(loads: &[ResourceLoad]) -> Option<&ResourceLoad> {
         let limits = || loads.iter().filter(|load| load.is_limit());
         // Agents stay occupied while they wait for another resource, so their overload may be that resource's.
@@ -129,7 +129,9 @@ impl ResourceLoad {
         };
         let busiest = limits().map(own_ratio).fold(0.0, f64::max);
         let rank = |load: &&ResourceLoad| ResourceKind::ALL.iter().position(|kind| *kind == load.kind);
-        let is_near_peak = |load: &&ResourceLoad| load.busy_ratio > 0.0 && own_ratio(load) >= busiest - 0.01;
+        let is_near_peak = |load: &&ResourceLoad| {
+            load.busy_ratio > 0.0 && own_ratio(load) >= (busiest - 0.01).max(busiest / 2.0)
+        };
         let by_rank_and_ratio = |one: &&ResourceLoad, other: &&ResourceLoad| {
             rank(one).cmp(&rank(other)).then(one.busy_ratio.total_cmp(&other.busy_ratio))
         };

@@ -12,24 +12,22 @@ mod limits;
 mod sizes;
 mod violation;
 
-pub use caveat::Caveat;
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limit, Model};
+
+use super::RunResult;
+use super::queues::{IDLE_RATIO, QueueLoad, queue_loads};
+use super::results::judged_estimate;
+use crate::analysis::Estimate;
+pub use caveat::Caveat;
 pub use doubt::Doubt;
 pub use limits::{LimitCheck, Standing, is_of_cost};
 pub use sizes::{SizeJudgement, SupportedSizes};
 pub use violation::Violation;
 pub(crate) use violation::{OVERLOADED_RATIO, unbounded_queues};
 
-use super::RunResult;
-use super::queues::{QueueLoad, queue_loads};
-use super::results::judged_estimate;
-use crate::analysis::Estimate;
-
 /// A backlog of up to this fraction of all work does not distort utilization.
 const BACKLOG_RATIO_MAX: f64 = 0.05;
-/// Below this load a resource is no bottleneck, even if no other can be one.
-const IDLE_RATIO: f64 = 0.001;
 
 /// The runs of one topology at one agent count.
 #[derive(Clone, Copy, Debug)]

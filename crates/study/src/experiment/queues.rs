@@ -12,6 +12,8 @@ use crate::analysis::Estimate;
 const LEAD_ERRORS_MIN: f64 = 3.0;
 /// A peak with fewer services or latencies in all runs needs to lead by one standard error.
 const OBSERVATION_COUNT_MIN: f64 = 30.0;
+/// Below this load a resource is no bottleneck, even if no other can be one.
+pub(crate) const IDLE_RATIO: f64 = 0.001;
 /// From this load upward a queue is saturated.
 pub(crate) const SATURATED_RATIO: f64 = 0.99;
 

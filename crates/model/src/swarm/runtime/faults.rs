@@ -140,7 +140,7 @@ impl Faults {
                 _ if has_recurring && (entities.len() == 1 || config.target == FaultTarget::Provider) => {
                     let toggles = (0..TOGGLE_COUNT_MAX).scan(SimTime::ZERO, |at, index| {
                         let is_open = *at < engine.settings.window.closes_at();
-                        *at = *at + delay(entities[0], index).filter(|_| is_open)?;
+                        *at += delay(entities[0], index).filter(|_| is_open)?;
                         Some(*at)
                     });
                     let toggles: Vec<SimTime> = toggles.collect();

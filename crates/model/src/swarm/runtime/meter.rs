@@ -230,7 +230,7 @@ impl Meter {
             let (until, speed) = (changes.get(change + 1).map_or(span.end, |next| next.0), changes[change].1);
             if span.start < until {
                 self.add_service(index, span.start..until, lag, speed);
-                lag = lag + (until - span.start).scaled((1.0 - speed).max(0.0));
+                lag += (until - span.start).scaled((1.0 - speed).max(0.0));
             }
             span.start = until;
         }

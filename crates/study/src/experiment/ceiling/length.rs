@@ -332,10 +332,7 @@ impl LengthChoice<'_> {
             FaultSchedule::Repeated { lasts, .. } => REPAIR_COUNT * lasts.mean(),
             FaultSchedule::Once { .. } => 0.0,
         });
-        let near = scenario.without_distant_limits(self.agent_count);
-        let has_quotas =
-            near.behavior.models.iter().chain(&near.step_model).any(|all| !all.quotas.is_empty());
-        let provider_s = has_quotas.then_some(PROVIDER_WARM_UP_S);
+        let provider_s = scenario.quotas_in_reach(self.agent_count).next().map(|_| PROVIDER_WARM_UP_S);
         let memory_s = scenario.knowledge.as_ref().and(scenario.horizon.warm_up).map(SimDuration::as_s);
         repairs_s.chain(provider_s).chain(memory_s).fold(CYCLE_COUNT_MIN * (latency_s + think_s), f64::max)
     }

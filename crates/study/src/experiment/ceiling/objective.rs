@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_scenario::{Limit, Limited};
 
-use super::super::queues::queue_loads;
+use super::super::queues::{IDLE_RATIO, queue_loads};
 use super::super::{RunResult, fullest_resource};
 use super::evaluations::{Evaluations, Halt};
 use super::length::{RunSize, is_saturated};
@@ -196,7 +196,11 @@ impl Objective for Criteria<'_> {
                     "s" => CONCLUSIVE_LOG_RATIO,
                     _ => CONCLUSIVE_DISTANCE * limit.level.max(1.0),
                 });
-            scores.as_deref().map_or(-1.0, |scores| mean(scores) / plain)
+            // A metric that is always zero, such as failures that do not occur, is as far from its limit as a missing one.
+            let of_zero = self.limits.get(index).map(|limit| score(limit, 0.0)).filter(|score| *score < 0.0);
+            let scores =
+                scores.as_deref().filter(|scores| scores.iter().any(|score| Some(*score) != of_zero));
+            scores.map_or(-1.0, |scores| mean(scores) / plain)
         });
         let farthest = margins.fold(f64::MIN, f64::max);
         farthest >= 1.0 || (farthest <= -1.0 && !measurement.is_unstable.contains(&true))
@@ -279,7 +283,8 @@ impl Criteria<'_> {
         let busiest = mean(&values_of(runs, MetricKey::BusiestResource)?);
         if busiest < level - CLEAR_DISTANCE && self.evaluations.variable.has_constant_agent_utilization() {
             let loads = queue_loads(&runs[..1]).into_iter().map(|queue| queue.resource);
-            let growing = loads.filter(|load| load.is_limit() && !load.is_of_agents());
+            let growing =
+                loads.filter(|load| load.is_limit() && !load.is_of_agents() && load.busy_ratio >= IDLE_RATIO);
             return Some(growing.map(|load| load.busy_ratio).fold(0.0, f64::max) / level);
         }
         let offered = values_of(runs, MetricKey::OfferedLoad)
