@@ -205,3 +205,14 @@ fn an_instruction_that_is_sent_ahead_waits_for_admission() {
     let run = json_of(&Sandbox::with(HUB), "run", &options);
     assert_near(&mean(&run, "throughput_hz"), 2.0 / 1.05, 0.03);
 }
+
+/// One agent uses 0.05 % of the hub, so 1,600 use 80 %.
+#[test]
+fn a_hub_that_is_almost_idle_at_the_start_still_sets_the_ceiling() {
+    let sandbox = Sandbox::with(
+        "agents = [1]\nduration = '60 s'\nwarm_up = '30 s'\nworkload.task.solve = { exponential = { mean = '10 s' } }\n\
+         fault = [{ of = 'agent 0', at = '0 s', speed = 0.9 }]\nagent = { send = '0 s', handle = '0 s' }\n\
+         topology = [{ name = 'hub', coordination.hub = { cores = 1, result = '5 ms' } }]",
+    );
+    assert_near(&json_of(&sandbox, "find", &["--precision", "10%"])["answers"][0]["ceiling"], 1_600.0, 0.1);
+}

@@ -237,6 +237,7 @@ pub(super) fn search(
     let mut criteria = Criteria {
         evaluations,
         last: range.min,
+        max: range.max,
         known: (None, None),
         limits: &question.limits,
         is_stability_asked: question.is_stability_asked,

@@ -1,6 +1,6 @@
 //! The objective of a search: the distance of each limited metric from its limit, per replicate.
 
-use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
 use ceiling_scenario::{Limit, Limited};
 
 use super::super::queues::{IDLE_RATIO, queue_loads};
@@ -124,6 +124,8 @@ pub(super) struct Criteria<'a> {
     pub(super) evaluations: Evaluations<'a>,
     /// The value that was measured last.
     pub(super) last: f64,
+    /// The largest value that the search may try.
+    pub(super) max: f64,
     /// The latest value at which all criteria held, and the latest at which one was violated.
     pub(super) known: (Option<f64>, Option<f64>),
     pub(super) limits: &'a [Limit],
@@ -283,8 +285,13 @@ impl Criteria<'_> {
         let busiest = mean(&values_of(runs, MetricKey::BusiestResource)?);
         if busiest < level - CLEAR_DISTANCE && self.evaluations.variable.has_constant_agent_utilization() {
             let loads = queue_loads(&runs[..1]).into_iter().map(|queue| queue.resource);
-            let growing =
-                loads.filter(|load| load.is_limit() && !load.is_of_agents() && load.busy_ratio >= IDLE_RATIO);
+            // A limit of a provider or of admission control may be idle even at the largest agent count.
+            let is_idle = |load: &ResourceLoad| {
+                use ResourceKind::{Agents, ProviderCalls, ProviderRequests, ProviderTokens};
+                matches!(load.kind, Agents | ProviderCalls | ProviderRequests | ProviderTokens)
+                    && load.busy_ratio * self.max / self.last < IDLE_RATIO
+            };
+            let growing = loads.filter(|load| load.is_limit() && !load.is_of_agents() && !is_idle(load));
             return Some(growing.map(|load| load.busy_ratio).fold(0.0, f64::max) / level);
         }
         let offered = values_of(runs, MetricKey::OfferedLoad)
