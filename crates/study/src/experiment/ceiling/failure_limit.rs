@@ -3,7 +3,7 @@
 //! Failed work leaves the queues, and quotas cap the cost. Limits on latency or cost therefore hold at any load.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::Behavior;
+use ceiling_model::internal::{Behavior, Models};
 use ceiling_scenario::{CeilingQuestion, Limit, Model};
 
 use super::found::FoundCeiling;
@@ -23,11 +23,7 @@ pub(super) fn with_failure_limit(
 ) -> Result<FoundCeiling, ExperimentError> {
     let is_of_failures =
         |limit: &Limit| matches!(limit.figure(), Some(MetricKey::GivenUp | MetricKey::Rejected));
-    let Behavior { models, bodies, sessions, admission } = &scenario.behavior;
-    let can_reject = admission.is_some_and(|admission| admission.can_reject());
-    if !(models.is_some() || bodies.is_some() || sessions.is_some() || can_reject)
-        || question.limits.iter().any(is_of_failures)
-    {
+    if !can_abandon(scenario) || question.limits.iter().any(is_of_failures) {
         return search(question);
     }
     let limited = || {
@@ -47,4 +43,13 @@ pub(super) fn with_failure_limit(
     let second = limited()?;
     let event_count = first.event_count + second.event_count;
     Ok(FoundCeiling { event_count, ..if second.holds_at.is_some() { second } else { first } })
+}
+
+/// Whether load can make the work fail. A limit on failures that cannot occur would change the steps of a search.
+fn can_abandon(scenario: &Model) -> bool {
+    let Behavior { models, bodies, sessions, admission } = &scenario.behavior;
+    let can_reject = admission.is_some_and(|admission| admission.can_reject());
+    let can_fail = models.iter().chain(&scenario.step_model).any(Models::can_abandon)
+        || scenario.workload.held.laws.iter().any(|resource| resource.kills);
+    can_reject || (can_fail && (models.is_some() || bodies.is_some() || sessions.is_some()))
 }

@@ -198,11 +198,7 @@ impl Objective for Criteria<'_> {
                     "s" => CONCLUSIVE_LOG_RATIO,
                     _ => CONCLUSIVE_DISTANCE * limit.level.max(1.0),
                 });
-            // A metric that is always zero, such as failures that do not occur, is as far from its limit as a missing one.
-            let of_zero = self.limits.get(index).map(|limit| score(limit, 0.0)).filter(|score| *score < 0.0);
-            let scores =
-                scores.as_deref().filter(|scores| scores.iter().any(|score| Some(*score) != of_zero));
-            scores.map_or(-1.0, |scores| mean(scores) / plain)
+            scores.as_deref().map_or(-1.0, |scores| mean(scores) / plain)
         });
         let farthest = margins.fold(f64::MIN, f64::max);
         farthest >= 1.0 || (farthest <= -1.0 && !measurement.is_unstable.contains(&true))
