@@ -15,6 +15,7 @@ pub mod internal {
     pub use crate::metrics::queue_use::{Exhausted, Period, PeriodUse, QueueReport, QueueUse};
     pub use crate::quantities::respelled::respelled;
     pub use crate::quantities::share::proportion;
+    pub use crate::random::queries::{AnswerMix, QueryGenerator, QueryMix};
     pub use crate::random::stream::{Stream, timer_entity};
     pub use crate::stations::allowance::{Allowance, Renewal};
 }

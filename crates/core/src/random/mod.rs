@@ -22,6 +22,7 @@ mod choice;
 pub mod distribution;
 mod flips;
 mod mix;
+pub(crate) mod queries;
 mod samplers;
 pub mod special;
 pub(crate) mod stream;
