@@ -1,5 +1,6 @@
 //! Passes the hash of this crate's sources to dependent crates.
 
 fn main() {
-    ceiling_source_hash::SourceHash::of_dependencies().with_sources("src", &[]).export();
+    // No run uses the vector router.
+    ceiling_source_hash::SourceHash::of_dependencies().with_sources("src", &["src/vector"]).export();
 }

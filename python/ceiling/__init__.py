@@ -6,22 +6,29 @@
 """
 
 from ceiling._import import Imported, import_traces
-from ceiling._native import OutcomePacket, OutcomeRouter, ScenarioError, __version__
+from ceiling._native import Match, OutcomePacket, OutcomeRouter, ScenarioError, VectorOutcome, __version__
 from ceiling._plan import Plan, plan
 from ceiling._results import Results
 from ceiling._study import Study
 from ceiling._table import Table
+from ceiling._vector_router import RouterStatistics, Threshold, VectorRouter, pick_threshold
 
 __all__ = [
     "Imported",
+    "Match",
     "OutcomePacket",
     "OutcomeRouter",
     "Plan",
     "Results",
+    "RouterStatistics",
     "ScenarioError",
     "Study",
     "Table",
+    "Threshold",
+    "VectorOutcome",
+    "VectorRouter",
     "__version__",
     "import_traces",
+    "pick_threshold",
     "plan",
 ]

@@ -42,11 +42,13 @@ class Embedder:
 
 def main() -> None:
     """Emit one outcome, and query it with a paraphrase, a near miss and an unrelated problem."""
-    router = ceiling.OutcomeRouter(embed=Embedder())
+    router = ceiling.VectorRouter(Embedder(), cosine=0.8, model=MODEL)
     router.emit("agent 47", KNOWN, "joined on amount and day", 0.9, {"table": "ledger"})
     for problem in ASKED:
-        known = router.synthesize(problem)
-        print(f"{problem}\n  {known['synthesis'] if known else 'no match'}")
+        match = router.lookup(problem)
+        print(f"{problem}\n  {match.adjustments if match else 'no match'}")
+        if match:
+            print(f"  from: {match.key}")
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ mod results;
 mod router;
 mod study;
 mod table;
+mod vector_router;
 
 pyo3::create_exception!(
     ceiling,
@@ -42,6 +43,8 @@ mod native {
     use super::study::{Study, toml_text};
     #[pymodule_export]
     use super::table::Table;
+    #[pymodule_export]
+    use super::vector_router::{Match, VectorOutcome, VectorRouter, cosine, pick_threshold};
 
     /// The version of the program.
     #[pymodule_export]

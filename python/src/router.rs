@@ -3,6 +3,7 @@
 //! Within a process, adjustments stay the Python objects that the agent passed. They must fit in a packet only to be
 //! sent to another process.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -120,8 +121,11 @@ impl OutcomePacket {
 /// similar problems. The router is thread-safe, and its calls do no I/O, so coroutines can use it.
 ///
 /// The router stores up to `capacity` outcomes, and evicts the oldest first. A query matches outcomes whose problem has
-/// a similarity of at least `similarity` (0 to 1) and that are at most `time_to_live` seconds old. By default,
-/// similarity is based on shared words. To compare by meaning, pass `embed`, a function from a text to its embedding.
+/// a similarity of at least `similarity` (0 to 1) and that are at most `time_to_live` seconds old. The similarity
+/// is the fraction of equal bits in two 64-bit signatures: of the words, or of the vectors that `embed` returns.
+///
+/// If you have an embedding function, use `VectorRouter(embed, cosine=...)` instead. It decides by the cosine, gives
+/// far fewer wrong matches, and has scopes, deletion and saving.
 #[pyclass(frozen, module = "ceiling")]
 pub(crate) struct OutcomeRouter {
     policy: Policy,
@@ -131,13 +135,21 @@ pub(crate) struct OutcomeRouter {
 
 /// Nanoseconds since the Unix epoch, which all processes share.
 #[expect(clippy::disallowed_methods, reason = "real agents use the wall clock")]
-fn now_ns() -> u64 {
+pub(crate) fn now_ns() -> u64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(now.as_nanos()).unwrap_or(u64::MAX)
 }
 
+/// Validates a lifetime in seconds, and converts it.
+pub(crate) fn time_to_live_ns(seconds: Option<f64>) -> PyResult<Option<u64>> {
+    if seconds.is_some_and(|seconds| seconds.is_nan() || seconds <= 0.0) {
+        return Err(PyValueError::new_err("`time_to_live` must be a positive number of seconds"));
+    }
+    Ok(seconds.map(|seconds| (seconds * 1e9) as u64))
+}
+
 /// Converts a Python value for a packet; `None` if packets do not support it.
-fn to_adjustment<'a>(value: &'a Bound<'_, PyAny>) -> Option<AdjustmentRef<'a>> {
+pub(crate) fn to_adjustment<'a>(value: &'a Bound<'_, PyAny>) -> Option<AdjustmentRef<'a>> {
     if let Ok(flag) = value.cast::<PyBool>() {
         Some(AdjustmentRef::Flag(flag.is_true()))
     } else if let Ok(text) = value.cast::<PyString>() {
@@ -186,11 +198,13 @@ fn packet(
 /// Every integer below this is exactly representable as `f64`.
 const EXACT_INTEGER_MAX: f64 = (1_u64 << 53) as f64;
 
-/// Converts a received packet's adjustments to a dictionary. Whole numbers become `int`, so that they work as counts
-/// and indices.
-fn adjustments_dict<'py>(py: Python<'py>, packet: &outcome::OutcomePacket) -> PyResult<Bound<'py, PyDict>> {
+/// Converts adjustments to a dictionary. Whole numbers become `int`, so that they work as counts and indices.
+pub(crate) fn adjustments_dict<'py>(
+    py: Python<'py>,
+    values: &BTreeMap<String, Adjustment>,
+) -> PyResult<Bound<'py, PyDict>> {
     let adjustments = PyDict::new(py);
-    for (name, value) in packet.adjustments() {
+    for (name, value) in values {
         match value {
             Adjustment::Number(number) if number.fract() == 0.0 && number.abs() < EXACT_INTEGER_MAX => {
                 adjustments.set_item(name, *number as i64)?;
@@ -248,13 +262,10 @@ impl OutcomeRouter {
         if !(0.0..=1.0).contains(&similarity) {
             return Err(PyValueError::new_err("`similarity` must be between 0 and 1"));
         }
-        if time_to_live.is_some_and(|seconds| seconds.is_nan() || seconds <= 0.0) {
-            return Err(PyValueError::new_err("`time_to_live` must be a positive number of seconds"));
-        }
+        let time_to_live_ns = time_to_live_ns(time_to_live)?;
         if capacity == 0 {
             return Err(PyValueError::new_err("`capacity` must be 1 or more"));
         }
-        let time_to_live_ns = time_to_live.map(|seconds| (seconds * 1e9) as u64);
         let policy = Policy { capacity, similarity_min: similarity, time_to_live_ns, ..Policy::default() };
         Ok(OutcomeRouter { policy, embed, index: RwLock::default() })
     }
@@ -357,7 +368,7 @@ impl OutcomeRouter {
             summary: packet.summary().to_owned(),
             confidence: packet.confidence(),
             emitted_at_ns: packet.emitted_at_ns(),
-            adjustments: adjustments_dict(py, &packet)?.unbind(),
+            adjustments: adjustments_dict(py, packet.adjustments())?.unbind(),
             packet: Ok(packet.with_record(Record::default())),
         };
         Ok(self.absorb(StoredOutcome { content: Arc::new(content), record: packet.record() }))

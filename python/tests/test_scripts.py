@@ -13,7 +13,9 @@ PRINTED = {
     "examples/langgraph_agents.py": "agent 2: 58 after 1 steps",
     "examples/meanings.py": (
         "paid two times\n  {'table': 'ledger'}\n"
+        "  from: find every invoice of the last quarter that was paid twice\n"
         "find every invoice of the first quarter that was paid twice\n  {'table': 'ledger'}\n"
+        "  from: find every invoice of the last quarter that was paid twice\n"
         "write a unit test for the login form\n  no match"
     ),
     "notebooks/first_ceiling.py": "orchestrator",

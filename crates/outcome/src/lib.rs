@@ -8,9 +8,21 @@
 //! The crate `ceiling-outcome` contains only this module, so a program can use the router without compiling the
 //! simulator. `coordination_ceiling::outcome` is the same module.
 //!
+//! # Which router
+//!
+//! | | [`VectorRouter`] | [`SharedRouter`] |
+//! | --- | --- | --- |
+//! | matches by | the cosine of two embeddings | the equal bits of two 64-bit signatures |
+//! | returns | matches, each with its similarity and key | the merged adjustments of the best packets |
+//! | sends | the outcome with its vector | a packet of at most 512 bytes |
+//! | scopes, deletion, saving, statistics | yes | no |
+//!
+//! If you have an embedding model, use [`VectorRouter`], and choose its threshold with [`pick_threshold`]. Signatures
+//! give several times as many wrong matches. The rest of this page describes [`SharedRouter`].
+//!
 //! # Quick start
 //!
-//! Most programs need only [`SharedRouter`]. Call [`SharedRouter::synthesize`] before working on a problem, and
+//! Call [`SharedRouter::synthesize`] before working on a problem, and
 //! [`SharedRouter::emit`] afterward. Clones share one store, also across threads.
 //!
 //! ```
@@ -81,11 +93,12 @@
 //!   median or author reputation.
 //! - **Text signatures compare words, not meaning.** With [`Signature::of_context`], two problems that differ in one
 //!   number look alike, and two paraphrases may not. If that matters, pass the features that distinguish your problems
-//!   to [`Signature::of_features`], or use [`Signature::of_embedding`].
+//!   to [`Signature::of_features`], or use [`VectorRouter`].
 //! - **The threshold needs tuning for your texts.** In texts of random words, changing one word gives a similarity of
 //!   0.76 for 5 words, 0.83 for 10, 0.88 for 20 and 0.93 for 60 (each ± 0.05). Unrelated texts score 0.50 ± 0.06. No
 //!   [`Policy::similarity_min`] separates rewordings from distinct problems on all queries, and a lower one makes more
-//!   of the matches wrong. Choose it on labeled pairs, and verify an outcome before you reuse it.
+//!   of the matches wrong. Choose it on labeled pairs, and verify an outcome before you reuse it. At 0.7,
+//!   one of 1,000 unrelated signatures matches by chance in 54 % of the queries.
 //! - **Sizes are bounded.** A packet has at most 512 bytes, a router stores at most [`Policy::capacity`] packets, and a
 //!   query returns at most [`Policy::top_k`]. A full router evicts its oldest packet. [`Policy::time_to_live_ns`]
 //!   expires packets sooner.
@@ -122,6 +135,7 @@ mod slots;
 mod synthesis;
 #[cfg(test)]
 mod tests;
+mod vector;
 
 pub use adjustment::{Adjustment, AdjustmentRef};
 pub use aggregation::Aggregation;
@@ -138,6 +152,10 @@ pub use router::{Absorbed, OutcomeRouter};
 pub use shared_router::SharedRouter;
 pub use signature::Signature;
 pub use synthesis::Synthesis;
+pub use vector::{
+    Match, RouterError, Solution, Statistics, Threshold, ThresholdError, VectorOutcome, VectorPolicy,
+    VectorRouter, cosine, pick_threshold,
+};
 
 /// The former name of [`LruCache`].
 #[doc(hidden)]

@@ -94,7 +94,8 @@ impl Signature {
 
     /// The signature of an embedding vector: the signs of its projections onto 64 random directions. This compares
     /// meaning instead of words. Embeddings at an angle α have a similarity of 1 − α ÷ π, ± 0.06. That is 0.70 at a
-    /// cosine of 0.6, and 0.5 for orthogonal embeddings.
+    /// cosine of 0.6, and 0.5 for orthogonal embeddings. That is too coarse to decide a reuse; [`crate::VectorRouter`]
+    /// decides by the cosine itself.
     pub fn of_embedding(embedding: impl IntoIterator<Item = f64>) -> Self {
         let mut projections = [0.0; Self::BITS as usize];
         for (dimension, value) in (0..).zip(embedding) {
