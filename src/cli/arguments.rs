@@ -90,12 +90,15 @@ pub(super) enum CliCommand {
             ceiling responds to a 10 % change in each parameter."
     )]
     Explain(super::explain::ExplainOptions),
-    /// Build a scenario from traces, transcripts, job logs or load tests.
+    /// Build a scenario from traces, transcripts, job logs, load tests or embedded queries.
     #[command(after_help = "Example:\n  ceiling import spans.jsonl --out mine.toml\n\
             Writes the scenario to mine.toml and the recorded requests to mine.csv. Reports the\n\
             limits that it has found, and a backtest against the last third of the recording.\n\n\
             Next:\n  ceiling find mine.toml\n\
-            Finds how many agents that system supports. See docs/how-to/import-your-system.md.")]
+            Finds how many agents that system supports. See docs/how-to/import-your-system.md.\n\n\
+            Queries:\n  ceiling import queries.jsonl --out queries.toml\n\
+            Prints how often queries with an `embedding` match earlier ones, and how many of those\n\
+            hits are wrong. See docs/how-to/fit-your-queries.md.")]
     Import(super::import::ImportOptions),
     /// Write results as an HTML page with an interactive simulator.
     #[command(after_help = "Example:\n  ceiling report results/hub_ceiling --open\n\

@@ -1,10 +1,13 @@
 //! `ceiling import`: builds a scenario from a recording of a real system, and backtests it on held-out data.
 
+mod queries;
+
 use std::io::ErrorKind;
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
+use ceiling_import::queries::QueryImport;
 use ceiling_import::summary::companion_path;
 use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
 use ceiling_report::report::OutputFile;
@@ -20,8 +23,8 @@ use super::shell_quote;
 /// Options of `import`.
 #[derive(Args, Debug)]
 pub(super) struct ImportOptions {
-    /// Recordings of one system: traces, transcripts, job logs or load tests. Each may be a file (plain, gzip, zstd, zip
-    /// or xlsx), a directory, or `-` for standard input.
+    /// Recordings of one system: traces, transcripts, job logs or load tests. Or queries with embeddings. Each may be a file
+    /// (plain, gzip, zstd, zip or xlsx), a directory, or `-` for standard input.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
     #[command(flatten)]
@@ -42,6 +45,9 @@ pub(super) struct ImportOptions {
     /// server.replicas, server.kv_tokens or server.max_running. Can be repeated.
     #[arg(long, value_name = "KEY=N", value_parser = limit)]
     set: Vec<(String, NonZeroU32)>,
+    /// Estimate the wrong hits of queries from FILE: the pairs that an earlier import wrote, with your judgements.
+    #[arg(long, value_name = "FILE")]
+    judged: Option<PathBuf>,
     /// Overwrite existing output files.
     #[arg(long)]
     force: bool,
@@ -72,16 +78,19 @@ fn limit(text: &str) -> Result<(String, NonZeroU32), String> {
 
 /// Imports the files, and writes the scenario and its companion files.
 pub(super) fn import(options: &ImportOptions) -> Outcome {
+    if options.out.extension().is_none_or(|extension| !extension.eq_ignore_ascii_case("toml")) {
+        let message = format!("{} is not a valid name for a scenario file", options.out.display());
+        return Err(Failure::usage(message)
+            .help("use the extension `.toml`; the durations go in a `.csv` file of the same name"));
+    }
+    if let Some(import) = options.reading.query_import(&options.files, options.judged.is_some())? {
+        return queries::import(options, &import);
+    }
     let mut import = options.reading.import()?.with_holdout(options.holdout);
     for (key, value) in &options.set {
         let invalid = |error: ImportError| Failure::usage(&error).help(error.help().unwrap_or_default());
         let key = key.strip_prefix("model.").filter(|rest| rest.starts_with("server.")).unwrap_or(key);
         import = import.with_limit(key, *value).map_err(invalid)?;
-    }
-    if options.out.extension().is_none_or(|extension| !extension.eq_ignore_ascii_case("toml")) {
-        let message = format!("{} is not a valid name for a scenario file", options.out.display());
-        return Err(Failure::usage(message)
-            .help("use the extension `.toml`; the durations go in a `.csv` file of the same name"));
     }
     let (files, holdout_files) = (all_files(&options.files)?, all_files(&options.holdout_file)?);
     let table = table_path(&options.out, &[&files[..], &holdout_files].concat());
@@ -109,6 +118,9 @@ pub(super) fn import(options: &ImportOptions) -> Outcome {
     print(&(told(&imported) + &next_commands(options, &imported.system)))?;
     if !options.quiet {
         imported.record.notes.iter().for_each(|note| eprint(format_args!("note: {note}")));
+        if files.first().is_some_and(|file| QueryImport::has_embeddings(file)) {
+            eprint("note: the input also has embeddings; `--as queries` fits them");
+        }
     }
     Ok(())
 }
@@ -128,11 +140,15 @@ fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome 
     let mut stale =
         vec![companion_path(&options.out, "backtest.svg"), companion_path(&options.out, "backtest.png")];
     stale.retain(|old| options.force && files.iter().all(|(path, _)| path != old));
+    write_files(files, &options.out, &imported.scenario.text, &stale)
+}
+
+/// Writes the scenario `text` to `out` and `files` next to it, and removes the `stale` ones.
+fn write_files(files: Vec<(PathBuf, Vec<u8>)>, out: &Path, text: &str, stale: &[PathBuf]) -> Outcome {
     let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let files: Vec<OutputFile> =
         files.into_iter().map(|(path, bytes)| OutputFile { name: name(&path), bytes }).collect();
-    let scenario = (options.out.as_path(), imported.scenario.text.as_bytes());
-    OutputFile::write_beside(&files, scenario.0, scenario.1, &stale).map_err(|(path, error)| {
+    OutputFile::write_beside(&files, out, text.as_bytes(), stale).map_err(|(path, error)| {
         let help = match error.kind() {
             ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge => {
                 "free up disk space, or choose a path on another disk with `--out FILE`"

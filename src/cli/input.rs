@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
+use ceiling_import::queries::QueryImport;
 use ceiling_scenario::document::{Mistakes, Sources};
 use ceiling_study::session::Study;
 
@@ -10,6 +11,7 @@ use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
 use super::memory::check_sweep;
 use super::output::eprint;
+use super::recordings::unfitted_queries;
 
 /// The prefix of `--set` overrides in error messages.
 const SET: &str = "--set ";
@@ -32,6 +34,15 @@ pub(super) fn load_to_run(path: &Path, changes: &Changes, topologies: &[String])
 
 /// The text of the scenario at `path`.
 pub(super) fn read(path: &Path) -> Result<Sources, Failure> {
+    let is_table =
+        |extension: &str| ["csv", "tsv", "json", "jsonl", "ndjson", "gz", "zst"].contains(&extension);
+    let extension = path.extension().unwrap_or_default().to_string_lossy().to_lowercase();
+    if is_table(&extension) && path.is_file() && QueryImport::has_embeddings(path) {
+        return Err(unfitted_queries(&format!(
+            "{} has queries with embeddings, and is not a scenario",
+            path.display()
+        )));
+    }
     Sources::read(path).map_err(|errors| unreadable(path, &errors))
 }
 

@@ -2,23 +2,26 @@
 
 use std::path::PathBuf;
 
+use ceiling_import::queries::{self, QueryImport};
 use ceiling_import::{Import, ImportError};
 use ceiling_tables::files_below;
 use ceiling_tables::internal::reason;
 use clap::Args;
 
 use super::exit::Failure;
+use super::shell_quote;
 
 /// How recordings are read.
 #[derive(Args, Debug, Default, PartialEq)]
 pub(super) struct ReadingOptions {
     /// Read the files as FORMAT instead of detecting it: otel, jaeger, zipkin, mlflow, langfuse, langsmith, phoenix,
     /// litellm, claude, codex, atif, openhands, weka, github, jobs, k6, locust, vllm, guidellm, aiperf,
-    /// requests or jmeter.
+    /// requests or jmeter. `import` also reads queries.
     #[arg(long = "as", value_name = "FORMAT", value_parser = format)]
     format: Option<String>,
     /// Read COLUMN from the job log's column NAME, such as started=began_at. COLUMN is one of queued, started, ended,
-    /// wait, duration, worker, kind, parent or outcome. Can be repeated.
+    /// wait, duration, worker, kind, parent or outcome. For queries, it is embedding, text or label; `label=` ignores the
+    /// labels. Can be repeated.
     #[arg(long, value_name = "COLUMN=NAME", value_parser = column)]
     column: Vec<(String, String)>,
     /// Time zone for timestamps that have none, such as Europe/Berlin. [default: UTC]
@@ -30,6 +33,9 @@ pub(super) struct ReadingOptions {
 }
 
 fn format(name: &str) -> Result<String, ImportError> {
+    if name == queries::FORMAT {
+        return Ok(name.to_owned());
+    }
     Import::default().with_format_named(name).map(|_| name.to_owned())
 }
 
@@ -43,7 +49,43 @@ impl ReadingOptions {
         self.anonymous
     }
 
+    /// The import of queries, if the options ask for one, or if `files` have only queries.
+    pub(super) fn query_import(
+        &self,
+        files: &[PathBuf],
+        is_judged: bool,
+    ) -> Result<Option<QueryImport>, Failure> {
+        if is_judged && self.format.as_ref().is_some_and(|format| format != queries::FORMAT) {
+            return Err(Failure::usage("`--judged` applies to queries, not to recordings")
+                .help("remove it, or `--as`"));
+        }
+        let is_open = self.format.is_none() && self.column.is_empty();
+        if !(is_judged || self.names_queries() || is_open && QueryImport::applies_to(files)) {
+            return Ok(None);
+        }
+        let add = |import: QueryImport, (column, name): &(String, String)| import.with_column(column, name);
+        self.column.iter().try_fold(QueryImport::default(), add).map(Some).map_err(Failure::usage)
+    }
+
+    /// Whether `--as` or `--column` says that the files have queries.
+    fn names_queries(&self) -> bool {
+        let is_of_queries =
+            |(column, name): &(String, String)| QueryImport::default().with_column(column, name).is_ok();
+        self.format
+            .as_ref()
+            .map_or_else(|| self.column.iter().any(is_of_queries), |format| format == queries::FORMAT)
+    }
+
+    /// The arguments that read the same queries again.
+    pub(super) fn query_arguments(&self) -> impl Iterator<Item = String> {
+        let argument = |(column, name): &(String, String)| shell_quote::argument(format!("{column}={name}"));
+        self.column.iter().map(move |column| format!("--column {}", argument(column)))
+    }
+
     pub(super) fn import(&self) -> Result<Import, Failure> {
+        if self.names_queries() {
+            return Err(unfitted_queries("queries with embeddings are not a recording of a system"));
+        }
         let mut import = Import::default();
         if let Some(format) = &self.format {
             import = import.with_format_named(format).map_err(Failure::usage)?;
@@ -56,6 +98,14 @@ impl ReadingOptions {
         }
         Ok(if self.anonymous { import.anonymous() } else { import })
     }
+}
+
+/// The error of a command that needs the fit of queries, and got the queries themselves.
+pub(super) fn unfitted_queries(message: &str) -> Failure {
+    Failure::invalid(message).help(
+        "fit them with `ceiling import FILE --out queries.toml`. Then use `ceiling run queries.toml`, or \
+         `ceiling plan RECORDING --queries queries.toml`",
+    )
 }
 
 /// The files at `paths`, and those in the directories among them.

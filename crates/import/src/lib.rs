@@ -18,6 +18,8 @@
 //! A [`Record`] holds all the input. It has one or more *recordings*, each a continuous period of observation. The
 //! *holdout* is the data that is reserved to test the scenario's forecast, and the rest is the *training data*.
 //!
+//! A table of embedded queries is no recording. [`queries`] fits it, and shares only `read` with these stages.
+//!
 //! Without the feature `pipeline`, the crate has only [`summary`].
 
 #[cfg(feature = "pipeline")]
@@ -30,6 +32,8 @@ mod error;
 mod import;
 #[cfg(feature = "pipeline")]
 mod limits;
+#[cfg(feature = "pipeline")]
+pub mod queries;
 #[cfg(feature = "pipeline")]
 mod read;
 #[cfg(feature = "pipeline")]

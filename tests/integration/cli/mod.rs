@@ -28,6 +28,7 @@ mod find;
 mod find_agents;
 mod fuzz;
 mod help_and_schema;
+mod import_queries;
 #[cfg(target_os = "linux")]
 mod large_scenarios;
 #[cfg(target_os = "linux")]
@@ -37,6 +38,8 @@ mod overwriting;
 mod percentiles;
 mod pipes;
 mod plan;
+#[path = "../../../crates/queries/tests/queries/population.rs"]
+mod population;
 mod precision;
 mod readme_command;
 #[cfg(unix)]

@@ -16,6 +16,9 @@ mod known_system;
 mod limits;
 mod load_tests;
 mod office_log;
+#[path = "../../../queries/tests/queries/population.rs"]
+mod population;
+mod queries;
 mod runs;
 mod samples;
 mod servers;

@@ -59,7 +59,7 @@ pub(super) fn content_format(
 }
 
 /// The first byte of a text that is not whitespace.
-fn first_byte(mut lines: Lines<'_>) -> Result<u8, FileError> {
+pub(super) fn first_byte(mut lines: Lines<'_>) -> Result<u8, FileError> {
     while lines.advance_in_parts()? {
         if let Some(byte) = lines.bytes().trim_ascii_start().first() {
             return Ok(*byte);

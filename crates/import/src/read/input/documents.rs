@@ -122,6 +122,21 @@ impl<'bytes> Documents<'bytes> {
         }
     }
 
+    /// Passes over the next document without parsing it, if it is exactly the next line.
+    pub(super) fn skip_line(&mut self) -> Result<bool, LineError> {
+        let is_between_lines = self.line[self.at..].trim_ascii().is_empty() && self.lines.is_terminated();
+        if !is_between_lines || self.portions.len() > 0 || !self.lines.advance_in_parts()? {
+            return Ok(false);
+        }
+        let line = self.lines.bytes();
+        let is_document = line.starts_with(b"{") && line.ends_with(b"}") && self.lines.is_terminated();
+        if !is_document {
+            self.lines.unread();
+            self.at = self.line.len();
+        }
+        Ok(is_document)
+    }
+
     /// Parses a complete document, or the first portion if the document is large.
     fn begin(&mut self, mut text: Vec<u8>) -> Next {
         text.drain(..text.iter().position(|byte| *byte == b'{').unwrap_or(0));

@@ -9,9 +9,12 @@ mod containers;
 mod detection;
 mod documents;
 mod file_error;
+mod judgements;
 mod otlp_line;
 mod portions;
 mod protobuf;
+mod queries;
+mod query_fields;
 mod rows;
 mod workbook;
 
@@ -26,7 +29,10 @@ use self::detection::Syntax;
 pub use self::documents::has_more_values;
 use self::documents::{Documents, Flaw, Next};
 use self::file_error::FileError;
+pub(crate) use self::judgements::{PAIR_COLUMNS, read_judgements};
 pub use self::protobuf::{BoundedError, decode_bounded};
+pub(crate) use self::queries::{QueryRows, are_only_queries, has_queries, read_queries};
+pub(crate) use self::query_fields::QueryColumns;
 use super::formats::{Parser, ReadOptions, Reader};
 use super::record::{LeftOut, Record};
 use crate::error::ImportError;
@@ -40,7 +46,8 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
             files.map_err(|(path, error)| FileError::from(SourceError::from(error)).at(path.display()))?;
         for file in &files {
             containers::each_content(file, &mut |name, content, is_member| {
-                match detection::content_format(content, options) {
+                let detected = detection::content_format(content, options);
+                match detected.map_err(|error| queries::explained(error, content)) {
                     Err(error) if error.is_skippable && (is_member || file != path) => {
                         skipped.push((name.to_owned(), error));
                     }

@@ -1,0 +1,184 @@
+//! Imports a user's embedded queries: fits the query generator, and writes a scenario, a report and pairs to judge.
+//!
+//! The texts appear only in the pairs.
+
+mod json;
+mod scenario;
+mod text;
+mod warnings;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use ceiling_numbers::counted;
+pub use ceiling_queries::{EmbeddingError, Judgement, Pair, Query, Sampler};
+use ceiling_queries::{Fit, Sample};
+
+use crate::error::ImportError;
+use crate::read::input::{
+    PAIR_COLUMNS, QueryColumns, QueryRows, are_only_queries, read_judgements, read_queries,
+};
+
+/// The name of the format for `--as`.
+pub const FORMAT: &str = "queries";
+
+/// The options of an import of queries.
+#[derive(Clone, Debug, Default)]
+pub struct QueryImport {
+    columns: QueryColumns,
+}
+
+impl QueryImport {
+    /// Whether some of the files have queries, and none has the format of a recording.
+    pub fn applies_to(paths: &[PathBuf]) -> bool {
+        are_only_queries(paths)
+    }
+
+    /// Whether the file at `path` has a column of embeddings, whatever else it has.
+    pub fn has_embeddings(path: &Path) -> bool {
+        crate::read::input::has_queries(path)
+    }
+
+    /// Reads `column` from the column or key `name`.
+    ///
+    /// # Errors
+    /// If `column` is not `embedding`, `text` or `label`.
+    pub fn with_column(mut self, column: &str, name: &str) -> Result<Self, String> {
+        *match column {
+            "embedding" => &mut self.columns.embedding,
+            "text" => &mut self.columns.text,
+            "label" => &mut self.columns.label,
+            _ => return Err(format!("unknown column `{column}`; queries have embedding, text and label")),
+        } = Some(name.to_owned());
+        Ok(self)
+    }
+
+    /// Fits the queries in `files`, with the judgements in the file of pairs `judged`.
+    ///
+    /// # Errors
+    /// If a file cannot be read, the embeddings are unusable, or the pairs are not from these queries.
+    pub fn run(&self, files: &[PathBuf], judged: Option<&Path>) -> Result<FittedQueries, ImportError> {
+        let judgements = judged.map(judgements_in).transpose()?.unwrap_or_default();
+        let name = files.first().map(|file| file.display().to_string()).unwrap_or_default();
+        let source = Source::new(read_queries(files, &self.columns)?, &name)?;
+        FittedQueries::new(
+            Arc::new(source),
+            &judgements,
+            &judged.unwrap_or(Path::new("")).display().to_string(),
+        )
+    }
+}
+
+/// Whether the file at `path` is a file of pairs in which nothing is judged, so that replacing it loses no work.
+pub fn has_only_unjudged_pairs(path: &Path) -> bool {
+    read_judgements(path).is_ok_and(|judgements| judgements.is_empty())
+}
+
+fn judgements_in(path: &Path) -> Result<Vec<Judgement>, ImportError> {
+    let none =
+        || error(&path.display().to_string(), &"no pair is judged", "write `yes` or `no` in `same_answer`");
+    Some(read_judgements(path)?).filter(|all| !all.is_empty()).ok_or_else(none)
+}
+
+fn error(file: &str, message: &dyn ToString, help: &str) -> ImportError {
+    ImportError::File { file: file.to_owned(), message: message.to_string(), help: help.to_owned() }
+}
+
+/// A sample, and the input that it is from.
+#[derive(Debug)]
+struct Source {
+    sample: Sample,
+    /// The counts of the input. Its sampler is empty.
+    rows: QueryRows,
+}
+
+impl Source {
+    fn new(mut rows: QueryRows, name: &str) -> Result<Source, ImportError> {
+        let sample = std::mem::take(&mut rows.sampler).finish();
+        Ok(Source { sample: sample.map_err(|cause| error(name, &cause, cause.help()))?, rows })
+    }
+
+    /// The entries that were skipped, by their name in the JSON report, with a clause.
+    fn left_out(&self) -> Vec<(&'static str, u64, String)> {
+        let QueryRows { empty_count, unreadable_count, skipped_file_count, .. } = self.rows;
+        let all = [
+            ("without_embedding", empty_count, "row", "without an embedding"),
+            ("unreadable", unreadable_count, "line", "without a complete JSON object"),
+            ("files", skipped_file_count, "file", "without embeddings"),
+        ];
+        let some = all.into_iter().filter(|(_, count, ..)| *count > 0);
+        some.map(|(key, count, noun, why)| (key, count, format!("skipped {} {why}", counted(count, noun))))
+            .collect()
+    }
+
+    /// Whether the input has more queries than the sample.
+    fn is_sampled(&self) -> bool {
+        self.rows.row_count - self.rows.empty_count > self.sample.query_count() as u64
+    }
+}
+
+/// The result of an import of queries.
+#[derive(Clone, Debug)]
+pub struct FittedQueries {
+    source: Arc<Source>,
+    fit: Fit,
+}
+
+impl FittedQueries {
+    /// Fits the queries that `sampler` has drawn from `row_count` rows.
+    ///
+    /// # Errors
+    /// If there are too few, or if unrelated ones match.
+    pub fn from_sampler(sampler: Sampler, row_count: u64) -> Result<Self, ImportError> {
+        let source = Source::new(QueryRows::of(sampler, row_count), "the queries")?;
+        FittedQueries::new(Arc::new(source), &[], "")
+    }
+
+    /// Fits the same queries with `judgements`.
+    ///
+    /// # Errors
+    /// If a pair is not from these queries.
+    pub fn with_judgements(&self, judgements: &[Judgement]) -> Result<Self, ImportError> {
+        FittedQueries::new(self.source.clone(), judgements, "the judgements")
+    }
+
+    /// Fits the same queries with the judgements in a file of pairs.
+    ///
+    /// # Errors
+    /// If the file cannot be read or has no judgement, or a pair is not from these queries.
+    pub fn with_judged_file(&self, path: &Path) -> Result<Self, ImportError> {
+        FittedQueries::new(self.source.clone(), &judgements_in(path)?, &path.display().to_string())
+    }
+
+    fn new(source: Arc<Source>, judgements: &[Judgement], name: &str) -> Result<Self, ImportError> {
+        let fit = Fit::new(&source.sample, judgements).map_err(|cause| error(name, &cause, cause.help()))?;
+        Ok(FittedQueries { source, fit })
+    }
+
+    /// Whether judged pairs would say more about the wrong hits than is known.
+    pub fn needs_judgements(&self) -> bool {
+        self.fit.needs_judgements()
+    }
+
+    /// Up to 50 random hits between different queries.
+    pub fn pairs(&self) -> Vec<Pair> {
+        self.source.sample.pairs()
+    }
+
+    /// The pairs as CSV, with an empty column for the judgements. Without `has_texts`, only their rows identify them.
+    pub fn pairs_table(&self, has_texts: bool) -> String {
+        // A spreadsheet would evaluate a cell that starts like a formula.
+        let quoted = |text: &String| {
+            let text = if has_texts { text.replace(char::is_control, " ") } else { String::new() };
+            let escape = if text.trim_start().starts_with(['=', '+', '-', '@']) { "'" } else { "" };
+            format!("\"{escape}{}\"", text.replace('"', "\"\""))
+        };
+        let line = |Pair { id, rows: [row, matched_row], texts }: &Pair| {
+            format!(",{},{row},{matched_row},{id}\n", texts.each_ref().map(quoted).join(","))
+        };
+        let table =
+            format!("{}\n{}", PAIR_COLUMNS.join(","), self.pairs().iter().map(line).collect::<String>());
+        // Excel needs the byte order mark to read UTF-8.
+        if table.is_ascii() { table } else { format!("\u{feff}{table}") }
+    }
+}

@@ -1,0 +1,116 @@
+//! The report of a fit for the terminal.
+
+use ceiling_numbers::{counted, rough_percent, with_separators};
+use ceiling_queries::{DEFAULT_THRESHOLD_INDEX, Estimate, Evidence, FORECAST_FACTOR, ThresholdFit};
+use ceiling_wording::columns::aligned;
+
+use super::FittedQueries;
+
+impl FittedQueries {
+    /// The hits and wrong hits by threshold, with the warnings and assumptions.
+    pub fn text(&self) -> String {
+        let lines = |title: &str, clauses: Vec<String>| -> String {
+            clauses.iter().map(|clause| format!("{title}: {clause}.\n")).collect()
+        };
+        let skipped = self.source.left_out().into_iter().map(|(.., clause)| clause).collect();
+        let assumed: String = self.assumptions().iter().map(|clause| format!("  {clause}\n")).collect();
+        format!(
+            "{}\n{}\n{}{}\n{}\n{}\n\nassumed:\n{assumed}",
+            self.headline(),
+            self.input_line(),
+            lines("Input", skipped),
+            lines("Warning", self.warnings()),
+            self.table(),
+            self.legend(),
+        )
+    }
+
+    pub(super) fn headline(&self) -> String {
+        let row = &self.fit.thresholds[DEFAULT_THRESHOLD_INDEX];
+        let wrong = match row.wrong {
+            Some(wrong) => format!("Wrong hits: {}.", interval(wrong.sample)),
+            None => "Wrong hits: unknown.".to_owned(),
+        };
+        format!(
+            "At a cosine of {}, {} of {} match an earlier one; {} are identical to one. {wrong}",
+            row.threshold,
+            rough_percent(row.hit_ratio),
+            counted(self.source.sample.query_count(), "query"),
+            rough_percent(self.fit.identical_ratio),
+        )
+    }
+
+    fn input_line(&self) -> String {
+        let (sample, rows) = (&self.source.sample, &self.source.rows);
+        let column = rows.label_column.as_ref().map_or_else(String::new, |name| format!(" in `{name}`"));
+        let labels = match sample.labeled_count() {
+            0 => "no labels".to_owned(),
+            count => format!("labels{column} for {}", counted(count, "query")),
+        };
+        let pairs = match self.fit.evidence {
+            Evidence::Pairs => {
+                format!(", and {}", counted(self.fit.thresholds[0].judged_count, "judged pair"))
+            }
+            _ => String::new(),
+        };
+        let sampled = match self.source.is_sampled() {
+            true => format!(" The sample is drawn at random from {}.", counted(rows.row_count, "row")),
+            false => String::new(),
+        };
+        format!(
+            "Input: embeddings of {}, with {labels}{pairs}.{sampled}",
+            counted(sample.dimension(), "value")
+        )
+    }
+
+    fn table(&self) -> String {
+        let count = self.source.sample.query_count();
+        let [now, later] = [count, FORECAST_FACTOR * count].map(|count| with_separators(&count.to_string()));
+        let header = [
+            ["", &format!("sample: {now}"), "", "", "", &format!("forecast: {later}"), "", ""]
+                .map(str::to_owned),
+            ["threshold", "hits", "fitted", "wrong hits", "judged", "hits", "fitted", "wrong hits"]
+                .map(str::to_owned),
+        ];
+        let row = |row: &ThresholdFit| {
+            let [wrong, later_wrong] = match row.wrong {
+                Some(wrong) => [wrong.sample, wrong.forecast].map(interval),
+                None => ["unknown"; 2].map(str::to_owned),
+            };
+            let [hits, fitted] = [row.hit_ratio, row.fitted_hit_ratio].map(rough_percent);
+            let judged = with_separators(&row.judged_count.to_string());
+            [
+                format!("{:.2}", row.threshold),
+                hits,
+                fitted,
+                wrong,
+                judged,
+                interval(row.forecast_hits),
+                rough_percent(row.fitted_forecast_ratio),
+                later_wrong,
+            ]
+        };
+        let rows: Vec<Vec<String>> =
+            header.into_iter().chain(self.fit.thresholds.iter().map(row)).map(Vec::from).collect();
+        aligned(&rows, &[true; 8])
+    }
+
+    fn legend(&self) -> String {
+        let unknown = match self.fit.evidence {
+            Evidence::None => {
+                "\nA hit is not a saving until it is known to be right: similar queries often have different answers."
+            }
+            _ => "",
+        };
+        format!(
+            "Hits are a fraction of the queries, starting with an empty store, and wrong hits a fraction of the hits.\n\
+             `fitted` has the hits of the scenario's queries. Parentheses give 95 % intervals.{unknown}"
+        )
+    }
+}
+
+/// Such as `45 % (38 to 52)`.
+pub(super) fn interval(estimate: Estimate) -> String {
+    let [low, high] = [estimate.low, estimate.high].map(|ratio| rough_percent(ratio).replace(" %", ""));
+    format!("{} ({low} to {high})", rough_percent(estimate.ratio))
+}

@@ -1,0 +1,99 @@
+//! Words the doubts about a fit, and its assumptions.
+
+use ceiling_numbers::{counted, rough_percent};
+use ceiling_queries::{DEFAULT_THRESHOLD_INDEX, Doubt, Evidence};
+
+use super::FittedQueries;
+
+impl FittedQueries {
+    /// The reasons to distrust the results, as clauses.
+    pub(super) fn warnings(&self) -> Vec<String> {
+        self.fit.doubts.iter().map(|doubt| self.warning(*doubt)).collect()
+    }
+
+    fn warning(&self, doubt: Doubt) -> String {
+        let rows = &self.fit.thresholds;
+        match doubt {
+            Doubt::Small => "the sample has fewer than 500 queries, so the forecast is rough".to_owned(),
+            Doubt::PoorHits(index) => format!(
+                "the fit is poor: at {}, the scenario has {} hits where the sample has {}",
+                rows[index].threshold,
+                rough_percent(rows[index].fitted_hit_ratio),
+                rough_percent(rows[index].hit_ratio)
+            ),
+            Doubt::PoorWrongHits(index) => format!(
+                "the fit of the wrong hits is poor: at {}, the scenario has {} where the sample has {}",
+                rows[index].threshold,
+                rough_percent(rows[index].fitted_wrong_ratio.unwrap_or_default()),
+                rough_percent(rows[index].wrong.map_or(0.0, |wrong| wrong.sample.ratio))
+            ),
+            Doubt::FewJudged if self.fit.mix.answers.is_none() => {
+                "too few hits are judged for a fit, so the scenario's wrong answers are unknown".to_owned()
+            }
+            Doubt::FewJudged => format!(
+                "the wrong hits at {} rest on {}. The scenario has only the estimate, so read its wrong answers with \
+                 the intervals",
+                rows[DEFAULT_THRESHOLD_INDEX].threshold,
+                counted(rows[DEFAULT_THRESHOLD_INDEX].judged_count, "judgement")
+            ),
+            Doubt::Template(ratio) => format!(
+                "{} of the texts start or end with the same words. A template makes different queries match; embed \
+                 the queries without it",
+                rough_percent(ratio)
+            ),
+            Doubt::Alike => format!(
+                "two random queries have a mean cosine of {:.2}. They may share a template or a topic, and then \
+                 match although their answers differ",
+                self.source.sample.mean_cosine()
+            ),
+            Doubt::Ordered => "the mix of queries changes along the input, which seems to be sorted by time, topic or \
+                               label. If it is only a part of such a log, the forecast may be too high; sample the \
+                               whole log at random"
+                .to_owned(),
+            Doubt::AmbiguousTexts(count) => format!(
+                "the same text has different embeddings in {}, which count as different queries. Check that texts and \
+                 embeddings belong together",
+                counted(count, "row")
+            ),
+            Doubt::CoarseLabels(ratio) => format!(
+                "{} of all pairs of queries have the same label. If the labels are classes or ratings, wrong hits \
+                 count as right; judge pairs instead",
+                rough_percent(ratio)
+            ),
+            Doubt::UniqueLabels => "no two different queries have the same label. If the labels are IDs or free text, \
+                                    right hits count as wrong; judge pairs instead"
+                .to_owned(),
+            Doubt::ConflictingLabels(count) => format!(
+                "identical queries have different labels in {}. The scenario gives identical queries one answer, so it \
+                 may have too few wrong answers",
+                counted(count, "row")
+            ),
+        }
+    }
+
+    /// What the input does not show, as clauses.
+    pub(super) fn assumptions(&self) -> Vec<&'static str> {
+        let sample = &self.source.sample;
+        let has_labels = self.fit.evidence == Evidence::Labels;
+        let all = [
+            (
+                true,
+                "the queries are a random sample, with their repeats, of a population that does not change",
+            ),
+            (
+                has_labels,
+                "queries with a common label have the same answer; intents or topics overstate that",
+            ),
+            (
+                has_labels && sample.labeled_count() < sample.query_count(),
+                "the labeled queries are typical of all",
+            ),
+            (self.fit.evidence == Evidence::Pairs, "identical queries have the same answer"),
+            (
+                true,
+                "the scenario's threshold, agent counts, durations and lifetime of an outcome; set your own",
+            ),
+        ];
+        all.into_iter().filter_map(|(applies, clause)| applies.then_some(clause)).collect()
+    }
+}

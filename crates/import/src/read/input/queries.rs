@@ -1,0 +1,319 @@
+//! Reads tables and JSON with an embedding in each row, and samples the rows while it streams them.
+
+use std::io::Read;
+use std::path::PathBuf;
+
+use ceiling_queries::{EmbeddingError, Query, Sampler, parse_embedding, parse_number};
+use ceiling_tables::files_below;
+use ceiling_tables::internal::{Lines, Table, excerpt};
+use ceiling_tables::source::SourceError;
+use serde_json::Value;
+
+use super::containers::{self, Content};
+use super::detection::{content_format, first_byte};
+use super::documents::{Broken, Documents, Flaw, Next};
+use super::file_error::FileError;
+use super::query_fields::{Fields, QueryColumns, flattened};
+use crate::error::ImportError;
+use crate::read::formats::ReadOptions;
+
+/// The number of documents in which an embedding is looked for.
+const PROBE_COUNT: usize = 20;
+/// The start of a file with queries that is checked for another format.
+const PROBE_BYTES: u64 = 1 << 20;
+
+/// The sampled rows of all files.
+#[derive(Debug, Default)]
+pub(crate) struct QueryRows {
+    pub(crate) sampler: Sampler,
+    pub(crate) row_count: u64,
+    /// The rows that were wanted for the sample, but have no embedding.
+    pub(crate) empty_count: u64,
+    /// The lines of JSON that are no complete object.
+    pub(crate) unreadable_count: u64,
+    /// The files in directories and archives that have no embeddings.
+    pub(crate) skipped_file_count: u64,
+    /// The name of the column with the labels.
+    pub(crate) label_column: Option<String>,
+    has_text_column: bool,
+}
+
+/// Whether some of the files have queries, and none has the format of a recording.
+pub(crate) fn are_only_queries(paths: &[PathBuf]) -> bool {
+    let mut has_queries = false;
+    let all_visited = each_content(paths, &mut |name, content, _| {
+        let options = ReadOptions::default();
+        let is_recording = if syntax(content, &QueryColumns::default()).is_some() {
+            has_queries = true;
+            let mut start = Vec::new();
+            let _ = content.open().map(|source| source.take(PROBE_BYTES).read_to_end(&mut start));
+            content_format(&mut start, &options).is_ok()
+        } else {
+            content_format(content, &options).is_ok()
+        };
+        if is_recording { Err(FileError::new("", "").at(name)) } else { Ok(()) }
+    });
+    has_queries && all_visited.is_ok()
+}
+
+/// Whether the file at `path` has a column of embeddings, whatever else it has.
+pub(crate) fn has_queries(path: &std::path::Path) -> bool {
+    let mut content = path;
+    syntax(&mut content, &QueryColumns::default()).is_some()
+}
+
+/// Replaces the error of a content that is no recording, if it has queries.
+pub(super) fn explained(error: FileError, content: &mut dyn Content) -> FileError {
+    if !error.is_skippable || syntax(content, &QueryColumns::default()).is_none() {
+        return error;
+    }
+    FileError::foreign(
+        "the file has queries with embeddings, but no recording of a system",
+        "fit it by itself with `ceiling import FILE --out queries.toml`, or `ceiling.import_queries` in Python. Then use \
+         `ceiling run queries.toml`, or `ceiling plan RECORDING --queries queries.toml`",
+    )
+}
+
+/// Samples the queries of all files.
+pub(crate) fn read_queries(paths: &[PathBuf], columns: &QueryColumns) -> Result<QueryRows, ImportError> {
+    let mut rows = QueryRows::default();
+    each_content(paths, &mut |name, content, is_member| {
+        let read = match syntax(content, columns) {
+            Some(Syntax::Json) => rows.read_documents(content, columns),
+            Some(Syntax::Table(header)) => rows.read_table(content, &header, columns),
+            None if is_member => {
+                rows.skipped_file_count += 1;
+                Ok(())
+            }
+            None => Err(no_embedding(content, columns)),
+        };
+        read.map_err(|error| error.at(name))
+    })?;
+    let found = [(&columns.text, rows.has_text_column), (&columns.label, rows.label_column.is_some())];
+    let mut missing = found.into_iter().filter_map(|(given, is_found)| given.as_ref().filter(|_| !is_found));
+    match missing.find(|name| !name.is_empty()).zip(paths.first()) {
+        Some((name, path)) => Err(no_column(name).at(path.display())),
+        None => Ok(rows),
+    }
+}
+
+/// Visits all contents of `paths`. The flag says whether one is only part of a directory or an archive.
+fn each_content(paths: &[PathBuf], visit: &mut containers::Visitor<'_>) -> Result<(), ImportError> {
+    for path in paths {
+        let files = files_below(std::slice::from_ref(path));
+        for file in
+            files.map_err(|(path, error)| FileError::from(SourceError::from(error)).at(path.display()))?
+        {
+            containers::each_content(&file, &mut |name, content, is_member| {
+                visit(name, content, is_member || file != *path)
+            })?;
+        }
+    }
+    Ok(())
+}
+
+enum Syntax {
+    Json,
+    /// A table with this header.
+    Table(Vec<String>),
+}
+
+/// `None` if the content has no embeddings.
+fn syntax(content: &mut dyn Content, columns: &QueryColumns) -> Option<Syntax> {
+    containers::check_is_text(&containers::head(content.open().ok()?).ok()?).ok()?;
+    let first_byte = first_byte(Lines::new(content.open().ok()?)).ok()?;
+    if matches!(first_byte, b'{' | b'[') {
+        let mut documents = Documents::new(Lines::new(content.open().ok()?));
+        for _ in 0..PROBE_COUNT {
+            match documents.advance().ok()? {
+                Next::Document(object) if Fields::find(&flattened(&object, columns).0, columns).is_some() => {
+                    return Some(Syntax::Json);
+                }
+                Next::Broken(Broken { flaw: Flaw::TooLarge, .. }) | Next::End => break,
+                _ => (),
+            }
+        }
+        return None;
+    }
+    let headers = Table::headers(&mut Lines::new(content.open().ok()?)).into_iter();
+    let headers = headers.filter(|(_, names)| Fields::find(names, columns).is_some());
+    // A single field may be a title.
+    let is_single = |names: &[String]| names.iter().filter(|name| !name.is_empty()).count() == 1;
+    headers.min_by_key(|(line, names)| (is_single(names), *line)).map(|(_, names)| Syntax::Table(names))
+}
+
+fn no_embedding(content: &mut dyn Content, columns: &QueryColumns) -> FileError {
+    let head = content.open().and_then(containers::head);
+    match (head.and_then(|head| containers::check_is_text(&head)), &columns.embedding) {
+        (Err(error), _) => error,
+        (Ok(()), Some(name)) => no_column(name),
+        (Ok(()), None) => FileError::new(
+            "there is no column `embedding`, and there are no numbered columns such as `e0`, `e1`",
+            "name the column with `--column embedding=NAME`; `ceiling.import_queries` in Python can embed texts",
+        ),
+    }
+}
+
+fn no_column(name: &str) -> FileError {
+    FileError::new(format!("there is no column `{}`", excerpt(name)), "spell the name as in the file")
+}
+
+impl QueryRows {
+    /// Rows that come from no file.
+    pub(crate) fn of(sampler: Sampler, row_count: u64) -> QueryRows {
+        QueryRows { sampler, row_count, ..QueryRows::default() }
+    }
+
+    fn read_table(
+        &mut self,
+        content: &mut dyn Content,
+        header: &[String],
+        columns: &QueryColumns,
+    ) -> Result<(), FileError> {
+        let fields = self.fields(header, columns)?.unwrap_or_default();
+        let mut lines = Lines::new(content.open()?);
+        let mut table = Table::open(&mut lines, |names| (names == header).then(Vec::new))?;
+        while table.advance(&mut lines).map_err(|defect| at_line(defect.into(), lines.line()))? {
+            // Files that were concatenated repeat their header.
+            if header
+                .iter()
+                .enumerate()
+                .all(|(index, name)| table.field(index).trim_start_matches('\u{feff}') == name)
+            {
+                continue;
+            }
+            if self.sampler.wants(self.row_count) {
+                let cell = |index: usize| Value::from(table.field(index));
+                let cells: Vec<Value> = (0..header.len()).map(cell).collect();
+                self.add(&fields, &cells.iter().collect::<Vec<&Value>>(), lines.line())?;
+            }
+            self.row_count += 1;
+        }
+        Ok(())
+    }
+
+    fn read_documents(&mut self, content: &mut dyn Content, columns: &QueryColumns) -> Result<(), FileError> {
+        let mut documents = Documents::new(Lines::new(content.open()?));
+        let (mut names, mut fields) = (Vec::new(), None);
+        loop {
+            let is_wanted = self.sampler.wants(self.row_count);
+            if is_wanted || !documents.skip_line()? {
+                match documents.advance()? {
+                    Next::End => return Ok(()),
+                    Next::Broken(Broken { flaw: Flaw::NotJson | Flaw::Truncated, .. }) => {
+                        self.unreadable_count += 1;
+                        continue;
+                    }
+                    Next::Broken(broken @ Broken { flaw: Flaw::Syntax(_), .. }) => {
+                        let help = "correct or remove that line. JSON has no NaN or Infinity, although Python writes them";
+                        return Err(FileError::new(FileError::from(broken).message, help));
+                    }
+                    Next::Broken(broken) => return Err(broken.into()),
+                    Next::Document(object) if is_wanted => {
+                        let (own_names, values) = flattened(&object, columns);
+                        if own_names != names {
+                            (fields, names) = (self.fields(&own_names, columns)?, own_names);
+                        }
+                        self.add(fields.as_ref().unwrap_or(&Fields::default()), &values, documents.line())?;
+                    }
+                    Next::Document(_) => (),
+                }
+            }
+            self.row_count += 1;
+        }
+    }
+
+    /// Finds the fields among `names`, and notes which there are.
+    fn fields(&mut self, names: &[String], columns: &QueryColumns) -> Result<Option<Fields>, FileError> {
+        let Some(fields) = Fields::find(names, columns) else { return Ok(None) };
+        if fields.is_ambiguous {
+            let help = "choose one with `--column embedding=NAME`";
+            return Err(FileError::new("several columns could be the embedding", help));
+        }
+        self.has_text_column |= fields.text.is_some();
+        self.label_column = self.label_column.take().or(fields.label.map(|index| excerpt(&names[index])));
+        Ok(Some(fields))
+    }
+
+    fn add(&mut self, fields: &Fields, values: &[&Value], line: u64) -> Result<(), FileError> {
+        let invalid = |error: EmbeddingError| at_line(FileError::new(error.to_string(), error.help()), line);
+        let cells: Vec<&Value> = fields.embedding.iter().map(|index| values[*index]).collect();
+        let embedding = match cells[..] {
+            _ if cells.iter().all(|cell| is_missing(cell)) => {
+                self.empty_count += 1;
+                return Ok(());
+            }
+            [Value::String(text)] => parse_embedding(text),
+            [Value::Array(list)] => match &list[..] {
+                [Value::Array(inner)] => numbers(inner.iter()),
+                [Value::Array(_), ..] => Err(EmbeddingError::Nested),
+                _ => numbers(list.iter()),
+            },
+            _ => numbers(cells.iter().copied()),
+        };
+        let text = fields.text.map(|index| plain(values[index])).unwrap_or_default();
+        let labels = fields.label.map(|index| labels(values[index])).unwrap_or_default();
+        let query = Query { embedding: &embedding.map_err(invalid)?, text: &text, labels: &labels };
+        self.sampler.add(self.row_count, query).map_err(invalid)
+    }
+}
+
+pub(super) fn at_line(mut error: FileError, line: u64) -> FileError {
+    error.message = format!("line {line}: {}", error.message);
+    error
+}
+
+fn is_missing(value: &Value) -> bool {
+    match value {
+        Value::String(text) => ["", "[]", "null", "NULL", "None", "NA", "\\N"].contains(&text.as_str()),
+        Value::Array(list) => list.is_empty(),
+        _ => value.is_null(),
+    }
+}
+
+fn numbers<'v>(values: impl Iterator<Item = &'v Value>) -> Result<Vec<f64>, EmbeddingError> {
+    let number = |value: &Value| match value {
+        Value::String(text) => parse_number(text),
+        Value::Null => Some(f64::NAN),
+        _ => value.as_f64(),
+    };
+    values
+        .zip(1..)
+        .map(|(value, position)| number(value).ok_or(EmbeddingError::NotNumber(position)))
+        .collect()
+}
+
+fn plain(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Null => String::new(),
+        _ => value.to_string(),
+    }
+}
+
+/// The labels in a list, which may be text as JSON, Python, numpy or PostgreSQL writes it.
+fn labels(value: &Value) -> Vec<String> {
+    if let Value::Array(list) = value {
+        return list.iter().map(plain).collect();
+    }
+    let text = plain(value);
+    let inside = |open: char, close: char| text.strip_prefix(open)?.strip_suffix(close);
+    let is_object = value.is_object() || text.starts_with('{') && text.contains(':');
+    let Some(inside) = inside('[', ']').or_else(|| inside('{', '}')).filter(|_| !is_object) else {
+        return vec![text];
+    };
+    let (mut all, mut quote) = (vec![String::new()], None);
+    for character in inside.chars() {
+        let last = all.len() - 1;
+        match (quote, character) {
+            (None, '"' | '\'') if all[last].trim().is_empty() => quote = Some(character),
+            (None, ',') => all.push(String::new()),
+            (Some(open), _) if open == character => {
+                quote = None;
+                all.push(String::new());
+            }
+            _ => all[last].push(character),
+        }
+    }
+    all
+}

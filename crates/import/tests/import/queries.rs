@@ -1,0 +1,152 @@
+//! Embedded queries give the same fit however they are saved, and damaged ones give an error with their line.
+
+use std::io::Write;
+
+use ceiling_import::ImportError;
+use ceiling_import::queries::{FittedQueries, QueryImport};
+use serde_json::json;
+
+use crate::helpers::Files;
+use crate::population::{Row, rows};
+
+const QUERY_COUNT: u64 = 300;
+
+fn lines(header: &str, line: impl Fn(&Row) -> String) -> String {
+    header.to_owned() + &rows(QUERY_COUNT, 1).iter().map(|row| line(row) + "\n").collect::<String>()
+}
+
+fn joined(row: &Row, separator: &str) -> String {
+    row.embedding.iter().map(f64::to_string).collect::<Vec<String>>().join(separator)
+}
+
+fn json_lines() -> String {
+    lines("", |row| json!({ "text": row.text, "label": row.label, "embedding": row.embedding }).to_string())
+}
+
+fn run(import: &QueryImport, bytes: impl AsRef<[u8]>) -> Result<FittedQueries, ImportError> {
+    import.run(&Files::of(&[("queries", bytes.as_ref())]).paths, None)
+}
+
+fn fitted(bytes: impl AsRef<[u8]>) -> FittedQueries {
+    run(&QueryImport::default(), bytes).unwrap()
+}
+
+fn error(text: &str) -> String {
+    let message = run(&QueryImport::default(), text).unwrap_err().to_string();
+    assert!(!message.contains("secret"), "{message}");
+    message
+}
+
+#[test]
+fn tables_give_the_fit_of_json_lines() {
+    let numbered: Vec<String> = (0..32).map(|index| format!("dim_{index}")).collect();
+    let tables = [
+        lines(",Question,Intent,ada_embedding\n", |row| {
+            format!("7,{},{},\"[{}]\"", row.text, row.label, joined(row, ", "))
+        }),
+        // As pandas writes numpy's arrays.
+        lines("query\tlabels\tvector\n", |row| {
+            format!("{}\t['{}']\t\"[ {}]\"", row.text, row.label, joined(row, "\n "))
+        }),
+        lines(&format!("\u{feff}Export\n\ntext;label;{}\n", numbered.join(";")), |row| {
+            format!("{};{};{}\r", row.text, row.label, joined(row, ";").replace('.', ","))
+        }),
+    ];
+    let expected = fitted(json_lines()).scenario();
+    for table in tables {
+        assert!(QueryImport::applies_to(&Files::of(&[("queries", table.as_bytes())]).paths), "{table}");
+        assert_eq!(fitted(&table).scenario(), expected, "{table}");
+    }
+}
+
+#[test]
+fn a_compressed_list_and_named_keys_give_the_fit_of_json_lines() {
+    let object = |row: &Row| json!({ "meta": { "asked": row.text }, "faq": [row.label], "v": row.embedding });
+    let list = format!("{:#}", json!(rows(QUERY_COUNT, 1).iter().map(object).collect::<Vec<_>>()));
+    let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    packed.write_all(list.as_bytes()).unwrap();
+    let columns = [("embedding", "v"), ("text", "meta.asked"), ("label", "faq")];
+    let import =
+        columns.iter().try_fold(QueryImport::default(), |import, (own, name)| import.with_column(own, name));
+    assert_eq!(
+        run(&import.unwrap(), packed.finish().unwrap()).unwrap().scenario(),
+        fitted(json_lines()).scenario()
+    );
+}
+
+#[test]
+fn only_the_pairs_have_texts() {
+    let fitted = fitted(json_lines());
+    for output in [fitted.scenario(), fitted.text(), fitted.json().to_string(), fitted.pairs_table(false)] {
+        assert!(!output.contains("secret") && !output.contains(&rows(1, 1)[0].label), "{output}");
+    }
+    assert!(fitted.pairs_table(true).contains("secret"));
+}
+
+#[test]
+fn skipped_rows_are_counted() {
+    let report =
+        fitted(json_lines() + "{\"text\": \"a\", \"embedding\": null}\n{\"embedding\": [0.1, ").json();
+    assert_eq!(report["left_out"], json!({ "without_embedding": 1, "unreadable": 1 }));
+    assert_eq!(report["sample"], QUERY_COUNT);
+}
+
+#[test]
+fn a_bad_embedding_is_an_error_with_its_line() {
+    let table = lines("text,embedding\n", |row| format!("{},\"[{}]\"", row.text, joined(row, ",")));
+    let with_nan = format!("[nan{}]", ",1".repeat(31));
+    for (cell, expected) in [
+        ("[1,2]", "line 302: the embedding has 2 values, but the first one has 32"),
+        (&with_nan, "line 302: value 1 of the embedding is NaN"),
+        ("[0.1 0.2 ... 0.3]", "line 302: the embedding is abbreviated"),
+        ("secret", "line 302: value 1 of the embedding is not a number"),
+    ] {
+        let message = error(&format!("{table}secret,\"{cell}\"\n"));
+        assert!(message.contains(expected), "{message}");
+    }
+    let message =
+        error(&(json_lines() + "{\"text\": \"secret\", \"embedding\": [NaN, 1]}\n" + &json_lines()));
+    assert!(message.contains("line 301"), "{message}");
+}
+
+#[test]
+fn a_missing_or_ambiguous_column_is_an_error() {
+    assert!(error("text,label\nsecret,a\n").contains("there is no column `embedding`"));
+    assert!(error("query_embedding,answer_embedding\n1 2,3 4\n").contains("several columns"));
+    let import = QueryImport::default().with_column("label", "topic").unwrap();
+    assert!(run(&import, json_lines()).unwrap_err().to_string().contains("there is no column `topic`"));
+}
+
+#[test]
+fn judgements_are_read_as_a_spreadsheet_saves_them() {
+    let import = QueryImport::default().with_column("label", "").unwrap();
+    let unjudged = run(&import, json_lines()).unwrap();
+    assert_eq!(unjudged.json()["evidence"], json!(null));
+    let judged = |words: [&str; 3], separator: &str| {
+        let table = unjudged.pairs_table(true);
+        let words = std::iter::once("").chain(words.into_iter().cycle());
+        let line = |(line, word): (&str, &str)| format!("{word}{}\r\n", line.replace(',', separator));
+        let files =
+            Files::of(&[("pairs", table.lines().zip(words).map(line).collect::<String>().as_bytes())]);
+        unjudged
+            .with_judged_file(&files.paths[0])
+            .map(|fitted| fitted.json())
+            .map_err(|error| error.to_string())
+    };
+    let expected = judged(["yes", "no", ""], ",").unwrap();
+    assert_eq!(expected["evidence"], "pairs");
+    assert_eq!(judged(["TRUE", "0", "?"], ";").unwrap(), expected);
+    assert!(
+        judged(["yes", "x", ""], ",").unwrap_err().contains("line 3: `same_answer` is neither yes nor no")
+    );
+    assert!(judged([""; 3], ",").unwrap_err().contains("no pair is judged"));
+}
+
+#[test]
+#[ignore = "writes a large file"]
+fn a_million_queries_are_sampled_with_large_files() {
+    let lines: String =
+        rows(20_000, 1).iter().map(|row| format!("{}\n", json!({ "embedding": row.embedding }))).collect();
+    let report = fitted(lines.repeat(50)).json();
+    assert_eq!((&report["rows"], &report["sample"]), (&json!(1_000_000), &json!(10_000)));
+}
