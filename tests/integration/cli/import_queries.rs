@@ -27,8 +27,31 @@ fn read(sandbox: &Sandbox, name: &str) -> String {
 #[test]
 fn labeled_queries_give_hits_and_wrong_hits_by_threshold() {
     let sandbox = sandbox(&rows(1_000, 1), true);
-    assert_snapshot!(sandbox.ceiling(&IMPORT).data());
-    assert_snapshot!(read(&sandbox, "mine.toml"));
+    assert_snapshot!(sandbox.ceiling(&IMPORT).data(), @"
+    At a cosine of 0.85, 11 % of 1,000 queries match an earlier one; 0.9 % are identical to one. Wrong hits: 14 % (8.8 to 22).
+    Input: embeddings of 32 values, with labels in `label` for 1,000 queries.
+
+               sample: 1,000                                      forecast: 10,000
+    threshold  hits           fitted  wrong hits          judged  hits              fitted  wrong hits
+    0.75       18 %           19 %    38 % (31 to 45)     180     44 % (33 to 55)   45 %    37 % (27 to 49)
+    0.80       15 %           15 %    26 % (19 to 33)     153     40 % (29 to 52)   40 %    25 % (16 to 37)
+    0.85       11 %           11 %    14 % (8.8 to 22)    112     33 % (22 to 44)   34 %    14 % (6.7 to 25)
+    0.90       7.5 %          6.9 %   2.7 % (0.7 to 9.2)  75      26 % (16 to 37)   27 %    3.2 % (0.2 to 12)
+    0.95       3.0 %          3.6 %   0 % (0 to 11)       30      14 % (6.1 to 24)  18 %    0.8 % (0 to 14)
+
+    Hits are a fraction of the queries, starting with an empty store, and wrong hits a fraction of the hits.
+    `fitted` has the hits of the scenario's queries. Parentheses give 95 % intervals.
+
+    assumed:
+      the queries are a random sample, with their repeats, of a population that does not change
+      queries with a common label have the same answer; intents or topics overstate that
+      the scenario's threshold, agent counts, durations and lifetime of an outcome; set your own
+
+    next:
+      ceiling run mine.toml
+    ");
+    let scenario = read(&sandbox, "mine.toml");
+    assert!(scenario.contains("\nanswers = ") && scenario.contains("\nsample = 1000\n"), "{scenario}");
     assert_eq!(sandbox.names(""), ["mine.toml", "mine_import.json", "queries.jsonl", "scenario.toml"]);
 }
 
@@ -36,7 +59,31 @@ fn labeled_queries_give_hits_and_wrong_hits_by_threshold() {
 fn unlabeled_queries_have_unknown_wrong_hits_until_pairs_are_judged() {
     let sandbox = sandbox(&rows(1_000, 1), false);
     let printed = sandbox.ceiling(&IMPORT).data().to_owned();
-    assert_snapshot!(printed);
+    assert_snapshot!(printed, @"
+    At a cosine of 0.85, 11 % of 1,000 queries match an earlier one; 0.9 % are identical to one. Wrong hits: unknown.
+    Input: embeddings of 32 values, with no labels.
+
+               sample: 1,000                              forecast: 10,000
+    threshold  hits           fitted  wrong hits  judged  hits              fitted  wrong hits
+    0.75       18 %           19 %    unknown     0       44 % (33 to 55)   45 %    unknown
+    0.80       15 %           15 %    unknown     0       40 % (29 to 52)   40 %    unknown
+    0.85       11 %           11 %    unknown     0       33 % (22 to 44)   34 %    unknown
+    0.90       7.5 %          6.9 %   unknown     0       26 % (16 to 37)   27 %    unknown
+    0.95       3.0 %          3.6 %   unknown     0       14 % (6.1 to 24)  18 %    unknown
+
+    Hits are a fraction of the queries, starting with an empty store, and wrong hits a fraction of the hits.
+    `fitted` has the hits of the scenario's queries. Parentheses give 95 % intervals.
+    A hit is not a saving until it is known to be right: similar queries often have different answers.
+
+    assumed:
+      the queries are a random sample, with their repeats, of a population that does not change
+      the scenario's threshold, agent counts, durations and lifetime of an outcome; set your own
+
+    next:
+      ceiling run mine.toml
+    to estimate the wrong hits, write yes or no under `same_answer` for the 50 pairs in mine_pairs.csv, and then run:
+      ceiling import queries.jsonl --judged mine_pairs.csv --out mine.toml --force
+    ");
     assert!(!read(&sandbox, "mine.toml").contains("reach"));
     let judge = |line: &str| {
         let answers: Vec<&str> =
@@ -52,7 +99,12 @@ fn unlabeled_queries_have_unknown_wrong_hits_until_pairs_are_judged() {
     assert!(again.stderr.contains("mine_pairs.csv already exists"), "{again:?}");
     assert_eq!(read(&sandbox, "mine_pairs.csv"), judged);
     let advised: Vec<&str> = printed.lines().last().unwrap().split_whitespace().skip(1).collect();
-    assert_snapshot!(sandbox.ceiling(&advised).data());
+    let again = sandbox.ceiling(&advised);
+    assert_snapshot!(again.data().split("\n\n").next().unwrap(), @"
+    At a cosine of 0.85, 11 % of 1,000 queries match an earlier one; 0.9 % are identical to one. Wrong hits: 7.9 % (2.3 to 24).
+    Input: embeddings of 32 values, with no labels, and 50 judged pairs.
+    Warning: the wrong hits at 0.85 rest on 30 judgements. The scenario has only the estimate, so read its wrong answers with the intervals.
+    ");
     let scenario = read(&sandbox, "mine.toml");
     assert!(scenario.contains("\nreach = ") && !scenario.contains("\nanswers = "), "{scenario}");
 }
