@@ -1,25 +1,59 @@
 //! The learning strategies of version 0.1.0.
 
+use std::num::NonZeroU32;
+
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::Samplers;
+use ceiling_core::quantities::{Bytes, Rate};
+use ceiling_core::random::{Distribution, Samplers};
 use ceiling_model::learning as current;
 pub use ceiling_model::learning::{
     Bands, Broadcast, BroadcastParameters, Contradiction, Delivery, Dht, Eviction, Forward, Gossip,
     GossipParameters, HubMemory, HubMemoryParameters, LearningEntry, LearningParameters, LearningVisitor,
-    Mode, None, NoneParameters, OutcomeRouting, OutcomeRoutingParameters, Route, SharedStore,
-    SharedStoreParameters, StoreKind,
+    Mode, None, NoneParameters, OutcomeRouting, SharedStore, SharedStoreParameters, StoreKind,
 };
 use ceiling_model::swarm::{
     AgentId, Fabric, Learning, Message, Packet, Ports, Problem, Readiness, StationShape, TaskId, Timer,
 };
 
-use super::Released;
+use super::{Released, TooNew};
+
+released_enum! {
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    Route = current::Route, "this value of `route`" { Dht, Index;; }
+}
+
+released_table! {
+    #[derive(Clone, Debug, PartialEq)]
+    OutcomeRoutingParameters = "" {
+        dht: Dht, prefix_contacts: NonZeroU32, holders: NonZeroU32, mode: Mode, bands: Bands, fanout: u32,
+        bucket_packets: u32, bucket_subscribers: u32, lease: SimDuration, delivery: Delivery,
+        look_up: Distribution<SimDuration>, request_bytes: Bytes, churn: Option<Rate>, index_interval: SimDuration,
+        index_fanout: NonZeroU32, index_entry_bytes: Bytes, split: bool, split_above: NonZeroU32; route: Route
+    }
+}
+
+forward_serde!(Route);
+forward_default!(OutcomeRoutingParameters);
+
+impl LearningParameters for OutcomeRoutingParameters {
+    type Plane = OutcomeRouting;
+    const SUMMARY: &'static str = current::OutcomeRoutingParameters::SUMMARY;
+    const EXAMPLE: &'static str = current::OutcomeRoutingParameters::EXAMPLE;
+
+    fn contradiction(&self) -> Option<Contradiction> {
+        self.to_current().contradiction()
+    }
+
+    fn prepare(&self, samplers: &mut Samplers<'_>) -> OutcomeRouting {
+        self.to_current().prepare(samplers)
+    }
+}
 
 released_enum! {
     #[derive(Clone, Debug, PartialEq)]
     LearningChoice = current::LearningChoice, "this learning strategy" {
-        ; None(NoneParameters), HubMemory(HubMemoryParameters), OutcomeRouting(OutcomeRoutingParameters),
-        SharedStore(SharedStoreParameters), Broadcast(BroadcastParameters), Gossip(GossipParameters);
+        ; None(NoneParameters), HubMemory(HubMemoryParameters), SharedStore(SharedStoreParameters),
+        Broadcast(BroadcastParameters), Gossip(GossipParameters); OutcomeRouting(OutcomeRoutingParameters)
     }
 }
 

@@ -10,6 +10,7 @@ pub mod workload;
 pub mod internal {
     pub use ceiling_serving::{Router, Usage};
 
+    pub use crate::learning::search_cost::{VECTOR_GROWTH_RATIO, VECTOR_QUERY};
     pub use crate::swarm::behavior::actions::{
         Action, Bodies, Body, CallAction, Compaction, Fork, LOCAL_CPU, Spawn, SubagentStep, ToolAction,
     };
@@ -21,7 +22,7 @@ pub mod internal {
     pub use crate::swarm::behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
     pub use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
     pub use crate::swarm::behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
-    pub use crate::swarm::behavior::{AdmissionConfig, Behavior, SessionConfig};
+    pub use crate::swarm::behavior::{AdmissionConfig, Behavior, Queries, ReuseConfig, SessionConfig};
     pub use crate::swarm::fabric::event_loop::totals::RunTotals;
     pub use crate::swarm::fabric::event_loop::{End, Run};
     pub use crate::swarm::features::{Configuration, Feature, Features};
@@ -32,6 +33,7 @@ pub mod internal {
     pub use crate::swarm::runtime::calls::hosted::HostedTotals;
     pub use crate::swarm::runtime::calls::ledger::{CallTotals, ModelTotals, ServerTotals};
     pub use crate::swarm::runtime::calls::quotas::QuotaUse;
+    pub use crate::swarm::runtime::knowledge::Answered;
     pub use crate::swarm::runtime::meter::layout::Metered;
     pub use crate::swarm::runtime::meter::time_axis::{Cumulative, TimeAxis};
     pub use crate::swarm::runtime::meter::{Meter, MeteredQueue};

@@ -2,11 +2,16 @@
 //!
 //! Explicit values are never changed, so a conflict between two of them is still an error.
 
+use ceiling_core::quantities::Number;
+use ceiling_core::random::Distribution;
 use ceiling_model::coordination::{CoordinationChoice, Fetch};
+use ceiling_model::internal::{VECTOR_GROWTH_RATIO, VECTOR_QUERY};
+use ceiling_model::learning::{LearningChoice, OutcomeRoutingParameters, Route};
 
 use super::document::Findings;
 use super::file::ScenarioFile;
 use super::file::body::BodyFile;
+use super::file::knowledge::share;
 use super::file::workflow::{StepFile, WorkflowFile};
 
 /// Moves each conflicting default in `file` to the nearest valid value.
@@ -40,6 +45,7 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
             problems.count = problems.count.max(problems.families);
         }
     }
+    adjust_sharing(file, findings);
     if !findings.is_written("knowledge.top_k") {
         file.knowledge.top_k = file.knowledge.top_k.max(file.knowledge.quorum);
     }
@@ -51,6 +57,35 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
     }
     if file.workload.workflow.is_none() && needs_steps(file) {
         make_task_a_step(file);
+    }
+}
+
+/// Queries bring their own wrong answers, so the catalog's assumed errors are off, and a search has a measured cost.
+fn adjust_sharing(file: &mut ScenarioFile, findings: &Findings) {
+    for (index, topology) in file.topology.iter_mut().enumerate() {
+        let LearningChoice::OutcomeRouting(routing) = &mut topology.learning else { continue };
+        let is_default =
+            |key: &str| !findings.is_written(&format!("topology[{index}].learning.outcome_routing.{key}"));
+        if routing.route == Route::Topic && is_default("bucket_packets") {
+            routing.bucket_packets = OutcomeRoutingParameters::TOPIC_PACKETS;
+        }
+        if file.workload.queries.is_some() && is_default("look_up") {
+            routing.look_up = Distribution::Constant(VECTOR_QUERY);
+            routing.growth.get_or_insert(share(VECTOR_GROWTH_RATIO));
+        }
+    }
+    let Some(queries) = &mut file.workload.queries else { return };
+    *queries = queries.with_preset();
+    let is_default = |key: &str| !findings.is_written(&format!("knowledge.{key}"));
+    let number = |value: f64| Number::new(value).expect("the default is valid");
+    if is_default("similarity_weight") {
+        file.knowledge.similarity_weight = number(0.0);
+    }
+    if is_default("error_rate") {
+        file.knowledge.error_rate = share(0.0);
+    }
+    if is_default("confidence_right") {
+        file.knowledge.confidence_right = Distribution::Constant(number(1.0));
     }
 }
 

@@ -10,6 +10,7 @@ pub(super) mod kind;
 pub(super) mod knowledge;
 pub(super) mod model;
 pub(super) mod provider;
+pub(super) mod queries;
 pub(super) mod range;
 pub(super) mod record;
 pub(super) mod recording;

@@ -64,7 +64,7 @@ impl ScenarioFile {
         let root = Table::try_from(self).expect("a parsed scenario serializes to TOML");
         let mut collector = Collector { found: Vec::new() };
         for (key, value) in &root {
-            let is_unused = key == "knowledge" && self.workload.problems.is_none();
+            let is_unused = key == "knowledge" && !self.workload.draws_problems();
             if NON_PARAMETER_KEYS.contains(&key.as_str()) || is_unused {
                 continue;
             }
@@ -77,7 +77,9 @@ impl ScenarioFile {
                 _ => collector.visit(key, key, value),
             }
         }
-        collector.found.retain(|found| !found.path.ends_with(".server.measured_calls"));
+        collector.found.retain(|found| {
+            !found.path.ends_with(".server.measured_calls") && !found.path.starts_with("workload.queries.")
+        });
         if self.recording.is_some() {
             collector.found.retain(|found| !RECORDED_KEYS.iter().any(|key| found.path.contains(key)));
         }

@@ -9,6 +9,7 @@ mod joins;
 mod kinds;
 mod knowledge;
 mod provider;
+mod queries;
 mod reads;
 mod records;
 mod resources;
@@ -32,7 +33,7 @@ use ceiling_model::workload::ArrivalPlan;
 
 use self::behavior::{Workload, behavior};
 use self::faults::faults;
-use self::knowledge::{check_learning, knowledge};
+use self::knowledge::knowledge;
 use self::provider::step_model;
 use self::roles::roles;
 use self::topologies::{check_names, topology};
@@ -67,11 +68,8 @@ pub(super) fn resolve(
         .zip(step_indices.as_deref())
         .map(|(plan, step_indices)| Workload { plan, step_indices });
     let behavior = behavior(file, step_model.as_ref(), steps, findings, files);
-    let knowledge =
-        workload.as_ref().and_then(|workload| knowledge(&file.knowledge, workload, findings, files));
-    if let Some(workload) = &workload {
-        check_learning(file, workload.has_problems(), findings);
-    }
+    let knowledge = workload.as_ref().and_then(|workload| knowledge(file, workload, findings, files));
+    let reuse = queries::reuse(file, workload.as_ref(), findings);
 
     check_sweep(file, findings);
     arrivals::check_time_advances(file, findings);
@@ -112,6 +110,7 @@ pub(super) fn resolve(
     check_trace_length(&model, findings);
     check_clients(&model, findings);
     (model.behavior, model.recording) = behavior?;
+    model.behavior.reuse = reuse;
     findings.is_empty().then_some(model)
 }
 

@@ -6,6 +6,7 @@ use ceiling_core::metrics::{
     PathCount, Propagation, SolvedProblems,
 };
 use ceiling_core::stations::Window;
+use ceiling_model::internal::{Answered, ReuseConfig};
 use ceiling_model::swarm::{AgentId, Decision, Packet, Task};
 use ceiling_outcome::Outcome;
 
@@ -17,6 +18,7 @@ pub(super) struct LearningRecorder {
     /// The time after which deliveries and reuses of outcomes no longer count toward propagation.
     spreads_until: SimTime,
     agent_count: u32,
+    reuse: ReuseConfig,
     solved_problems: SolvedProblems,
     tally: Tally,
     propagation: Propagation,
@@ -46,7 +48,11 @@ struct Tally {
     reuses: u64,
     failed_reuses: u64,
     wrong: u64,
+    wrong_reuses: u64,
+    /// The wrong reuses whose task would have been solved correctly from scratch.
     wrong_by_reuse: u64,
+    avoidable: u64,
+    evicted_matches: u64,
     /// The number of decisions by agents that mislead others unintentionally. `wrong_of_mistaken` counts the wrong
     /// ones.
     mistaken: u64,
@@ -57,11 +63,12 @@ struct Tally {
 }
 
 impl LearningRecorder {
-    pub(super) fn new(window: Window, spreads_until: SimTime, agent_count: u32) -> Self {
+    pub(super) fn new(window: Window, spreads_until: SimTime, agent_count: u32, reuse: ReuseConfig) -> Self {
         LearningRecorder {
             window,
             spreads_until,
             agent_count,
+            reuse,
             solved_problems: SolvedProblems::new(agent_count),
             tally: Tally::default(),
             propagation: Propagation::new(),
@@ -127,6 +134,17 @@ impl LearningRecorder {
         }
     }
 
+    pub(super) fn on_answered(&mut self, now: SimTime, answered: Answered) {
+        if self.window.contains(now) {
+            self.tally.avoidable += u64::from(answered.is_avoidable);
+            self.tally.wrong_by_reuse += u64::from(answered.is_wrong_by_reuse);
+        }
+    }
+
+    pub(super) fn on_match_evicted(&mut self, now: SimTime) {
+        self.tally.evicted_matches += u64::from(self.window.contains(now));
+    }
+
     pub(super) fn on_similarity_judged(&mut self, now: SimTime, preferring_first_count: u32) {
         self.elections.on_similarity_judged(now, preferring_first_count, self.agent_count);
     }
@@ -189,13 +207,15 @@ impl LearningRecorder {
         metrics.set(ConcurrentDuplicates, per_task(tally.concurrent));
         metrics.set(Reuse, per_decision(tally.reuses));
         metrics.set(FailedReuse, per_task(tally.failed_reuses));
-        metrics.set(WrongAnswers, per_decision(tally.wrong));
-        metrics.set(WrongSpread, per_decision(tally.wrong_by_reuse));
-        if tally.mistaken > 0 {
-            let others = (tally.decided - tally.mistaken) as f64;
-            metrics.set(WrongOfOthers, (tally.wrong - tally.wrong_of_mistaken) as f64 / others);
+        if self.reuse.knows_avoidable_work() {
+            metrics.set(AvoidableWork, per_decision(tally.avoidable));
         }
-        metrics.set(RightPerMind, (tally.decided - tally.wrong) as f64 / model_slots_s);
+        if self.reuse.knows_wrong_answers() {
+            tally.set_wrong_answers(model_slots_s, metrics);
+        }
+        if tally.evicted_matches > 0 {
+            metrics.set(EvictedMatches, (tally.evicted_matches as f64 / tally.decided as f64).min(1.0));
+        }
         metrics.set(Copies, per_task(tally.copies));
         metrics.set(RoutingHops, tally.hops as f64 / tally.routed as f64);
         metrics.set(PathsRealised, self.paths.count() as f64);
@@ -245,6 +265,19 @@ fn record(now: SimTime, agent: AgentId, task: &Task, decision: &Decision) -> Dec
 }
 
 impl Tally {
+    fn set_wrong_answers(&self, model_slots_s: f64, metrics: &mut Figures) {
+        use MetricKey::*;
+        let per_decision = |count: u64| Some(count as f64 / self.decided as f64);
+        metrics.set(WrongAnswers, per_decision(self.wrong));
+        metrics.set(WrongSpread, per_decision(self.wrong_reuses));
+        metrics.set(WrongByReuse, per_decision(self.wrong_by_reuse));
+        if self.mistaken > 0 {
+            let others = (self.decided - self.mistaken) as f64;
+            metrics.set(WrongOfOthers, (self.wrong - self.wrong_of_mistaken) as f64 / others);
+        }
+        metrics.set(RightPerMind, (self.decided - self.wrong) as f64 / model_slots_s);
+    }
+
     fn count_solve(&mut self, novelty: Novelty, is_after_failed_reuse: bool, solve_ns: u64) {
         self.solves += 1;
         match novelty {
@@ -266,7 +299,7 @@ impl Tally {
         self.reuses += u64::from(is_reuse);
         self.failed_reuses += u64::from(decision.has_failed);
         self.wrong += u64::from(!decision.is_right());
-        self.wrong_by_reuse += u64::from(is_reuse && !decision.is_right());
+        self.wrong_reuses += u64::from(is_reuse && !decision.is_right());
         self.mistaken += u64::from(decision.is_mistaken);
         self.wrong_of_mistaken += u64::from(decision.is_mistaken && !decision.is_right());
     }

@@ -4,6 +4,7 @@ use ceiling_core::internal::ByToken;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Intraclass, LatencyBatches, Percentiles, TimeWeightedLevel, Timeline};
 use ceiling_core::stations::Window;
+use ceiling_model::internal::Answered;
 use ceiling_model::swarm::{AgentId, ContextAge, Decision, Fate, Packet, Recorder, StepSet, Task, Work};
 use ceiling_model::workload::Phases;
 
@@ -140,6 +141,17 @@ impl StandardRecorder {
     }
 }
 
+/// Declares methods that only call the method of the same name of the learning recorder, if there is one.
+macro_rules! forward_to_learning {
+    ($($method:ident($($argument:ident: $type:ty),*);)*) => {
+        $(fn $method(&mut self, $($argument: $type),*) {
+            if let Some(learning) = &mut self.learning {
+                learning.$method($($argument),*);
+            }
+        })*
+    };
+}
+
 impl Recorder for StandardRecorder {
     #[inline]
     fn on_released(&mut self, now: SimTime) {
@@ -195,46 +207,16 @@ impl Recorder for StandardRecorder {
         }
     }
 
-    fn on_decided(&mut self, now: SimTime, agent: AgentId, task: &Task, decision: &Decision) {
-        if let Some(learning) = &mut self.learning {
-            learning.on_decided(now, agent, task, decision);
-        }
-    }
-
-    fn on_similarity_judged(&mut self, now: SimTime, preferring_first_count: u32) {
-        if let Some(learning) = &mut self.learning {
-            learning.on_similarity_judged(now, preferring_first_count);
-        }
-    }
-
-    fn on_networks_compared(&mut self, now: SimTime, first_count: u32, has_moved: bool) {
-        if let Some(learning) = &mut self.learning {
-            learning.on_networks_compared(now, first_count, has_moved);
-        }
-    }
-
-    fn on_emitted(&mut self, now: SimTime, interested_count: u32) {
-        if let Some(learning) = &mut self.learning {
-            learning.on_emitted(now, interested_count);
-        }
-    }
-
-    fn on_usable(&mut self, now: SimTime, agent: AgentId, packet: &Packet, is_interested: bool) {
-        if let Some(learning) = &mut self.learning {
-            learning.on_usable(now, agent, packet, is_interested);
-        }
-    }
-
-    fn on_copy(&mut self, now: SimTime) {
-        if let Some(learning) = &mut self.learning {
-            learning.on_copy(now);
-        }
-    }
-
-    fn on_routed(&mut self, now: SimTime, hop_count: u8) {
-        if let Some(learning) = &mut self.learning {
-            learning.on_routed(now, hop_count);
-        }
+    forward_to_learning! {
+        on_decided(now: SimTime, agent: AgentId, task: &Task, decision: &Decision);
+        on_answered(now: SimTime, answered: Answered);
+        on_match_evicted(now: SimTime);
+        on_similarity_judged(now: SimTime, preferring_first_count: u32);
+        on_networks_compared(now: SimTime, first_count: u32, has_moved: bool);
+        on_emitted(now: SimTime, interested_count: u32);
+        on_usable(now: SimTime, agent: AgentId, packet: &Packet, is_interested: bool);
+        on_copy(now: SimTime);
+        on_routed(now: SimTime, hop_count: u8);
     }
 
     fn on_censored(&mut self, now: SimTime, task: &Task) {

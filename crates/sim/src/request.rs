@@ -137,7 +137,8 @@ impl<'a> RunRequest<'a> {
             faults: self.scenario.faults.clone(),
             kinds: self.scenario.workload.kinds.0.iter().map(|kind| (kind.priority, kind.preempts)).collect(),
             workload: Generator::new(&self.scenario.workload, settings.seed, self.agent_count)?
-                .with_sessions(behavior.session_turns_mean()),
+                .with_sessions(behavior.session_turns_mean())
+                .with_queries(behavior.reuse.queries.map(|queries| queries.mix)),
             recorder,
         };
         let fabric = Fabric::with_behavior(parts, self.scenario.step_model.clone(), behavior, settings);

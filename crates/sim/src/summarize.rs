@@ -167,7 +167,12 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     recorder.deadline = request.scenario.workload.blueprint.deadline;
     recorder.repetitions = request.scenario.workload.blueprint.repetitions();
     if let Some(knowledge) = &request.scenario.knowledge {
-        let mut learning = LearningRecorder::new(window, request.spreads_until(), request.agent_count);
+        let mut learning = LearningRecorder::new(
+            window,
+            request.spreads_until(),
+            request.agent_count,
+            request.scenario.behavior.reuse,
+        );
         learning.decisions = request.logs_decisions.then(Vec::new);
         learning.errors = knowledge.misleading.as_ref().map(|_| ErrorTrails::default());
         learning.mastery = knowledge.mastery.map(Mastery::new);

@@ -8,55 +8,11 @@ use ceiling_core::quantities::{Bytes, Number, Rate, Share};
 use ceiling_core::random::Distribution;
 use ceiling_model::swarm::{Assignment, ContextFlow, LookBack};
 use ceiling_scenario as current;
-use serde::Serialize;
 
 use super::*;
 use crate::released::coordination::CoordinationChoice;
 use crate::released::learning::LearningChoice;
 use crate::released::{Released, TooNew};
-
-/// Declares a frozen table. `$smallest` is a valid table, which gives each newer key its default. A table in which a newer
-/// key has another value does not convert, so a new key needs no change here.
-macro_rules! released_table {
-    (
-        $(#[$attribute:meta])*
-        $name:ident = $smallest:literal { $($same:ident: $same_type:ty),* ; $($other:ident: $other_type:ty),* }
-    ) => {
-        $(#[$attribute])*
-        pub struct $name { $(pub $same: $same_type,)* $(pub $other: $other_type,)* }
-
-        impl Released for $name {
-            type Current = current::$name;
-
-            fn to_current(&self) -> current::$name {
-                let mut current: current::$name = toml::from_str($smallest).expect("the table is valid");
-                $(current.$same.clone_from(&self.$same);)*
-                $(current.$other = self.$other.to_current();)*
-                current
-            }
-
-            fn try_from_current(current: &current::$name) -> Result<$name, TooNew> {
-                let released =
-                    $name { $($same: current.$same.clone(),)* $($other: Released::try_from_current(&current.$other)?,)* };
-                let kept = released.to_current();
-                (kept != *current).then(|| lost_key(current, &kept)).flatten().map_or(Ok(released), Err)
-            }
-        }
-
-        forward_serde!($name, [$(stringify!($same),)* $(stringify!($other),)*]);
-    };
-}
-
-/// Names the first key of `whole` that differs in `kept`. The warnings in `origin` affect no run, and the imports that
-/// version 0.1.0 could load have them, so they are dropped.
-fn lost_key(whole: &impl Serialize, kept: &impl Serialize) -> Option<TooNew> {
-    let [whole, kept] =
-        [toml::Table::try_from(whole), toml::Table::try_from(kept)].map(Result::unwrap_or_default);
-    match whole.iter().find(|(key, value)| *key != "origin" && kept.get(*key) != Some(value)) {
-        Some((key, _)) => Some(TooNew(format!("the key `{key}`"))),
-        None => (!whole.contains_key("origin")).then(|| TooNew("a newer key".to_owned())),
-    }
-}
 
 released_table! {
     #[derive(Clone, Debug, PartialEq)]

@@ -57,6 +57,9 @@ macro_rules! scenario {
                 if !behavior.is_empty() || recording.is_some() {
                     return Err(TooNew("models, bodies, recordings, sessions or admission control".to_owned()));
                 }
+                if behavior.reuse != Default::default() {
+                    return Err(TooNew("`workload.queries` or `knowledge.outcome_tokens`".to_owned()));
+                }
                 Ok(Scenario {
                     $($same: $same.clone(),)*
                     provider: step_model.as_ref().map(provider),

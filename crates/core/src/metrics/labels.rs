@@ -5,7 +5,7 @@ use super::MetricKey;
 /// The statistics that can end the name of a metric.
 const QUALIFIERS: [&str; 6] = ["mean", "p50", "p90", "p95", "p99", "max"];
 /// Table headings that are accepted as names of metrics.
-const HEADERS: [(&str, MetricKey); 22] = [
+const HEADERS: [(&str, MetricKey); 26] = [
     ("tasks/s", MetricKey::Throughput),
     ("latency", MetricKey::TaskLatencyMean),
     ("p50", MetricKey::TaskLatencyP50),
@@ -19,6 +19,10 @@ const HEADERS: [(&str, MetricKey); 22] = [
     ("messages/task", MetricKey::Messages),
     ("redundant/task", MetricKey::RedundantSolves),
     ("redundant", MetricKey::RedundantSolves),
+    ("simultaneous", MetricKey::ConcurrentDuplicates),
+    ("simultaneous/task", MetricKey::ConcurrentDuplicates),
+    ("avoidable", MetricKey::AvoidableWork),
+    ("wrong", MetricKey::WrongAnswers),
     ("cpu/task", MetricKey::CoordinationCpu),
     ("cost/task", MetricKey::Cost),
     ("paths", MetricKey::PathsRealised),
@@ -30,8 +34,11 @@ const HEADERS: [(&str, MetricKey); 22] = [
     ("too late", MetricKey::BacklogLate),
 ];
 /// Other words for labels.
-const SYNONYMS: [(&str, &str); 16] = [
+const SYNONYMS: [(&str, &str); 19] = [
     ("latency", "task latency"),
+    ("wrong reuse", "wrong by reuse"),
+    ("wrong answers caused by reuse", "wrong by reuse"),
+    ("simultaneous duplicates", "concurrent duplicates per task"),
     ("ttft", "time to first token"),
     ("tpot", "time per output token"),
     ("cache hits", "cache hit"),

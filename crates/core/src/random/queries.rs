@@ -5,7 +5,7 @@
 
 use std::f64::consts::{E, TAU};
 
-use super::mixed;
+use super::{mixed, uniform};
 
 /// The parameters of a population of queries.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -115,7 +115,7 @@ impl QueryGenerator {
     }
 
     fn uniform(&self, tag: usize, of: f64) -> f64 {
-        ((mixed(self.keys[tag], of.to_bits()) >> 12) as f64 + 0.5) / TWO_TO_52
+        uniform(mixed(self.keys[tag], of.to_bits()))
     }
 
     /// A standard normal draw, by the method of Box and Muller. It uses two tags.

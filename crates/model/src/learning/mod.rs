@@ -9,6 +9,7 @@ mod hub_memory;
 mod none;
 mod outcome_routing;
 mod registry;
+pub(crate) mod search_cost;
 mod shared_payloads;
 mod shared_store;
 

@@ -15,7 +15,8 @@
 //! A problem's signature is split into bands, and each value of a band is a bucket. The agent that owns a bucket's key
 //! is its *rendezvous agent*. If `holders` is greater than 1, the owner's successors hold replicas of the bucket. With
 //! `route = "dht"`, messages are forwarded from agent to agent along Chord fingers or Kademlia contacts, and each hop
-//! is a job at an inbox. With `route = "index"`, they go directly to a holder.
+//! is a job at an inbox. With `route = "index"`, they go directly to a holder. So they do with `route = "topic"`,
+//! where a problem has only one bucket: that of its topic.
 //!
 //! A job includes sending the messages that it causes: a hop takes handle + send, and a publish at the owner takes
 //! handle + one send per replica and subscriber. An agent starts a publish, pull or subscription with one job that has
@@ -41,6 +42,7 @@
 mod bucket;
 mod chord;
 mod directory;
+mod evictions;
 mod holders;
 mod kademlia;
 mod node_ids;
@@ -55,10 +57,11 @@ mod subscriptions;
 mod upkeep;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::{Sampler, Samplers};
-use ceiling_outcome::{Policy, Signature};
+use ceiling_core::random::{Sampler, Samplers, mixed};
+use ceiling_outcome::Signature;
 
 use self::directory::Directory;
+use self::evictions::Published;
 use self::holders::Holders;
 use self::node_ids::NodeIds;
 use self::overlay::Overlay;
@@ -69,6 +72,7 @@ use self::upkeep::Upkeep;
 use super::agent_at;
 use super::registry::{Contradiction, LearningParameters};
 use super::shared_payloads::{Answers, SharedPayloads};
+use crate::swarm::matcher::Matcher;
 use crate::swarm::{
     AgentId, Fabric, Kind, Learning, Message, Packet, Party, Ports, Problem, Readiness, TaskId, Timer,
 };
@@ -79,13 +83,18 @@ pub struct OutcomeRouting {
     parameters: OutcomeRoutingParameters,
     look_up: Sampler,
     request_bytes: u32,
+    matcher: Matcher,
     directory: Directory,
+    published: Published,
     payloads: SharedPayloads<Payload>,
     answers: Answers,
     upkeep: Upkeep,
     /// Reusable buffer for the receivers of the packet being pushed.
     receivers: Receivers,
 }
+
+/// The number of buckets with `route = "topic"`. Routing by topic was measured on real queries with this number.
+const TOPIC_COUNT: u64 = 64;
 
 const PUBLISH: Kind = Kind(Kind::LEARNING);
 const PUSH: Kind = Kind(Kind::LEARNING + 1);
@@ -113,6 +122,13 @@ bands = "8x8"
                 help: "use a duration greater than zero, such as \"10 s\"",
             });
         }
+        if self.route == Route::Topic && (self.split || self.bands != Bands::Eight) {
+            return Some(Contradiction {
+                key: if self.split { "split" } else { "bands" },
+                message: "`route = \"topic\"` has one bucket per topic, and does not use the bits of a signature",
+                help: "remove this key, or set `route = \"index\"`",
+            });
+        }
         let splits_over_dht = self.split && self.route == Route::Dht;
         splits_over_dht.then_some(Contradiction {
             key: "split",
@@ -127,7 +143,9 @@ bands = "8x8"
             look_up: samplers.make("look_up", &self.look_up),
             request_bytes: Message::length(self.request_bytes),
             parameters: self.clone(),
+            matcher: Matcher::default(),
             directory: Directory::default(),
+            published: Published::default(),
             payloads: SharedPayloads::default(),
             answers: Answers::default(),
             upkeep: Upkeep::default(),
@@ -143,6 +161,20 @@ impl OutcomeRouting {
 
     fn pushes(&self) -> bool {
         self.parameters.mode != Mode::Pull
+    }
+
+    /// The bits that select the buckets of `problem`.
+    #[inline(always)]
+    fn address<P: Ports>(&self, problem: Problem, fabric: &Fabric<P>) -> Signature {
+        self.address_of(problem.signature, || fabric.topic(problem))
+    }
+
+    #[inline(always)]
+    fn address_of(&self, signature: Signature, topic: impl FnOnce() -> u64) -> Signature {
+        match self.parameters.route {
+            Route::Topic => Signature::from_bits(mixed(topic(), 0) % TOPIC_COUNT),
+            Route::Dht | Route::Index => signature,
+        }
     }
 
     /// Builds an agent-to-agent message that belongs to no task.
@@ -166,7 +198,7 @@ impl OutcomeRouting {
     #[inline(always)]
     fn bucket_of(&mut self, message: &Message) -> usize {
         let (payload, band) = payload_and_band(message.tag);
-        self.directory.bucket(self.payloads.get(payload).signature, band)
+        self.directory.bucket(self.payloads.get(payload).address, band)
     }
 
     #[inline(always)]
@@ -180,7 +212,7 @@ impl OutcomeRouting {
         let bucket = &self.directory.buckets[bucket];
         match self.parameters.route {
             Route::Dht => self.directory.overlay.hop_to_bucket(at, bucket),
-            Route::Index => bucket.holders.owner,
+            Route::Index | Route::Topic => bucket.holders.owner,
         }
     }
 
@@ -201,11 +233,12 @@ impl OutcomeRouting {
 
     /// The number of a signature's buckets that take a message to reach, because `is_local` rejects their holders.
     fn remote_band_count(&mut self, signature: Signature, is_local: impl Fn(&Holders) -> bool) -> usize {
+        let band_count = self.directory.band_count;
         let is_remote = |band: &u32| {
             let bucket = self.directory.bucket(signature, *band);
             !is_local(&self.directory.buckets[bucket].holders)
         };
-        (0..self.parameters.bands.count()).filter(is_remote).count()
+        (0..band_count).filter(is_remote).count()
     }
 
     /// CPU time for an agent to send `count` messages of size `bytes`.
@@ -227,15 +260,18 @@ impl Learning for OutcomeRouting {
         &["publish", "push", "pull", "answer", "subscribe", "join", "finger", "index_update"];
 
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
-        let OutcomeRoutingParameters { dht, prefix_contacts, holders, bands, .. } = &self.parameters;
+        let OutcomeRoutingParameters { dht, prefix_contacts, holders, .. } = &self.parameters;
         let node_ids = NodeIds::new(fabric.seed(), fabric.agent_count());
         let mut overlay = Overlay::new(node_ids, *dht, prefix_contacts.get() as usize);
         if self.parameters.route == Route::Dht && self.parameters.churn.is_none() {
             overlay.store_fingers();
         }
-        let policy = fabric.knowledge_law().map_or_else(Policy::default, |knowledge| knowledge.policy);
-        let policy = Policy { capacity: self.parameters.bucket_packets as usize, ..policy };
-        self.directory = Directory::new(overlay, bands.count(), holders.get() as usize, &policy);
+        self.matcher = fabric.matcher().with_capacity(self.parameters.bucket_packets as usize);
+        self.directory =
+            Directory::new(overlay, self.parameters.band_count(), holders.get() as usize, &self.matcher);
+        if self.pulls() {
+            fabric.look_up_at_start();
+        }
         self.start_upkeep(fabric);
         if self.pushes() {
             self.start_leases(fabric);
@@ -250,7 +286,7 @@ impl Learning for OutcomeRouting {
         if self.pulls() {
             return self.begin_pull(agent, task, fabric);
         }
-        self.subscribe(agent, problem.signature, fabric);
+        self.subscribe(agent, problem.signature, self.address(problem, fabric), fabric);
         Readiness::Ready
     }
 

@@ -8,7 +8,7 @@
 //!
 //! The store is a station with `cores` cores. An insert takes handle + insert, and a query takes handle + query + send.
 //! A `cache` keeps the latest outcome of each problem and matches only identical problems. A `vector_index` also finds
-//! similar problems by their signatures. A query sees the outcomes that were inserted before its service started. An
+//! similar problems by their signatures or cosines. A query sees the outcomes that were inserted before its service started. An
 //! agent that has the identical problem in local memory does not query.
 //!
 //! `insert` and `query` are the demands at a size of 262,144 outcomes. With n outcomes, an operation takes
@@ -30,11 +30,14 @@ mod parameters;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Share;
 use ceiling_core::random::{Address, Distribution, Purpose, Sampler, Samplers, mixed};
-use ceiling_outcome::{LruCache, Outcome, OutcomeIndex, Policy};
+use ceiling_outcome::{LruCache, Outcome};
 
 pub use self::parameters::{Eviction, SharedStoreParameters, StoreKind};
 use super::registry::{Contradiction, LearningParameters};
+use super::search_cost;
 use super::shared_payloads::{Answers, SharedPayloads};
+use crate::swarm::matcher::Matcher;
+use crate::swarm::outcome_store::OutcomeStore;
 use crate::swarm::{
     AgentId, Discipline, Fabric, Filed, Kind, Learning, Message, Packet, Party, Ports, Problem, Readiness,
     ServiceProfile, StationId, StationShape, Tag, TaskId, View,
@@ -53,6 +56,7 @@ pub struct SharedStore {
     send: SimDuration,
     /// Whether the operation takes no CPU time at the store, for inserts (index 0) and queries (index 1).
     is_free: [bool; 2],
+    matcher: Matcher,
     contents: Contents,
     payloads: SharedPayloads<Packet>,
     answers: Answers,
@@ -63,17 +67,13 @@ pub struct SharedStore {
 enum Contents {
     /// Keyed by problem.
     Cache(LruCache<Packet>),
-    /// Searched by signature.
-    VectorIndex(OutcomeIndex<Packet>),
+    /// Searched by similarity.
+    VectorIndex(Box<OutcomeStore>),
 }
 
 const INSERT: Kind = Kind(Kind::LEARNING);
 const QUERY: Kind = Kind(Kind::LEARNING + 1);
 const ANSWER: Kind = Kind(Kind::LEARNING + 2);
-
-/// log₂ of the store size at which the configured demands apply: 262,144, the size at which vector indexes were
-/// measured.
-const MEASURED_SIZE_LOG2: f64 = 18.0;
 
 impl LearningParameters for SharedStoreParameters {
     type Plane = SharedStore;
@@ -95,11 +95,11 @@ eviction = "lru"
 
     fn prepare(&self, samplers: &mut Samplers<'_>) -> SharedStore {
         let parameters = self.with_profile();
-        let (query_us, growth_ratio) = match parameters.kind {
-            StoreKind::Cache => (10, 0.0),
-            StoreKind::VectorIndex => (800, 0.05),
+        let (query, growth_ratio) = match parameters.kind {
+            StoreKind::Cache => (SimDuration::from_us(10), 0.0),
+            StoreKind::VectorIndex => (search_cost::VECTOR_QUERY, search_cost::VECTOR_GROWTH_RATIO),
         };
-        let query = Distribution::Constant(SimDuration::from_us(query_us));
+        let query = Distribution::Constant(query);
         let query = parameters.query.as_ref().unwrap_or(&query);
         SharedStore {
             insert: samplers.make("insert", parameters.insert.as_ref().unwrap_or(query)),
@@ -110,10 +110,8 @@ eviction = "lru"
             handle: SimDuration::ZERO,
             send: SimDuration::ZERO,
             is_free: [false; 2],
-            contents: match parameters.kind {
-                StoreKind::Cache => Contents::Cache(LruCache::new()),
-                StoreKind::VectorIndex => Contents::VectorIndex(OutcomeIndex::new()),
-            },
+            matcher: Matcher::default(),
+            contents: Contents::Cache(LruCache::new()),
             payloads: SharedPayloads::default(),
             answers: Answers::default(),
             parameters,
@@ -124,11 +122,7 @@ eviction = "lru"
 impl SharedStore {
     /// Scales `demand` to the current size of the store.
     fn scaled_to_size(&self, demand: SimDuration) -> SimDuration {
-        if self.growth_ratio == 0.0 {
-            return demand;
-        }
-        let doublings = libm::log2(1.0 + self.contents.len() as f64) - MEASURED_SIZE_LOG2;
-        demand.scaled((1.0 + self.growth_ratio * doublings).max(0.0))
+        search_cost::at_size(demand, self.growth_ratio, self.contents.len())
     }
 
     /// CPU time to insert the outcome in `message`.
@@ -156,7 +150,7 @@ impl SharedStore {
 
     /// Looks up outcomes for the problem of `task`. Returns the index of the answer, or `None` if nothing matches.
     fn look_up<P: Ports>(&mut self, task: TaskId, fabric: &Fabric<P>) -> Option<u32> {
-        let policy = &fabric.knowledge_law()?.policy;
+        let policy = &self.matcher.policy;
         let (problem, now_ns) = (fabric.task(task).work.problem, fabric.now().as_ns());
         let key = key_of(problem, fabric.task(task).view());
         let is_lru = self.parameters.eviction == Eviction::Lru;
@@ -164,8 +158,7 @@ impl SharedStore {
         match &mut self.contents {
             Contents::Cache(cache) => {
                 let known = cache.get(key);
-                if let Some(score) = known.and_then(|packet| policy.score(packet, problem.signature, now_ns))
-                {
+                if let Some(score) = known.and_then(|packet| self.matcher.score(packet, problem, now_ns)) {
                     ranking.offer(score, known.expect("a score implies a cached packet"), policy.top_k);
                     if is_lru {
                         cache.touch(key);
@@ -173,9 +166,9 @@ impl SharedStore {
                 }
             }
             Contents::VectorIndex(index) => {
-                index.rank(problem.signature, now_ns, policy, ranking);
+                index.rank(problem, now_ns, ranking);
                 if is_lru {
-                    ranking.iter().for_each(|(_, packet)| index.touch(packet.number()));
+                    ranking.iter().for_each(|(_, packet)| index.touch(packet));
                 }
             }
         }
@@ -196,10 +189,7 @@ impl SharedStore {
         let capacity = self.parameters.capacity.get() as usize;
         let filed = match &mut self.contents {
             Contents::Cache(cache) => keep_latest(cache, packet, capacity),
-            Contents::VectorIndex(index) => {
-                let Some(knowledge) = fabric.knowledge_law() else { return };
-                Filed::into_index(index, packet, &Policy { capacity, ..knowledge.policy })
-            }
+            Contents::VectorIndex(index) => index.insert(packet),
         };
         fabric.discard(filed.discarded);
         fabric.retain(filed.retained);
@@ -271,6 +261,11 @@ impl Learning for SharedStore {
     }
 
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
+        fabric.look_up_at_start();
+        self.matcher = fabric.matcher().with_capacity(self.parameters.capacity.get() as usize);
+        if self.parameters.kind == StoreKind::VectorIndex {
+            self.contents = Contents::VectorIndex(Box::new(OutcomeStore::new(self.matcher)));
+        }
         let costs = fabric.costs();
         self.station = fabric.store(0);
         self.handle = self.parameters.handle.unwrap_or(costs.handle);

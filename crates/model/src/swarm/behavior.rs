@@ -10,6 +10,7 @@ pub(crate) mod routes;
 
 use std::sync::Arc;
 
+use ceiling_core::internal::QueryMix;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
@@ -29,6 +30,40 @@ pub struct Behavior {
     pub sessions: Option<SessionConfig>,
     /// The limits on the requests that enter the system.
     pub admission: Option<AdmissionConfig>,
+    /// The settings of reuse that the released [`KnowledgeLaw`](super::KnowledgeLaw) cannot hold.
+    pub reuse: ReuseConfig,
+}
+
+/// Where problems come from if not from a catalog, and what reading an outcome costs.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct ReuseConfig {
+    /// The queries that tasks answer. The similarity threshold is then a cosine.
+    pub queries: Option<Queries>,
+    /// The input tokens of each outcome that an agent reads.
+    pub outcome_tokens: u32,
+}
+
+/// A population of queries, and what is known about it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Queries {
+    /// The parameters of the generator.
+    pub mix: QueryMix,
+    /// Whether the number of distinct answers is known. Judged pairs show only how often similar queries differ.
+    pub knows_answer_count: bool,
+    /// The number of real queries to which the parameters were fitted, if known.
+    pub sample_count: Option<u32>,
+}
+
+impl ReuseConfig {
+    /// Whether it is known which reuses give a wrong answer.
+    pub fn knows_wrong_answers(&self) -> bool {
+        self.queries.is_none_or(|queries| queries.mix.answers.is_some())
+    }
+
+    /// Whether it is known which tasks have the same answer.
+    pub fn knows_avoidable_work(&self) -> bool {
+        self.queries.is_none_or(|queries| queries.knows_answer_count)
+    }
 }
 
 /// How requests form sessions.
@@ -63,9 +98,9 @@ impl AdmissionConfig {
 }
 
 impl Behavior {
-    /// Whether nothing is configured.
+    /// Whether there are no models, bodies, sessions or admission control.
     pub fn is_empty(&self) -> bool {
-        let Behavior { models, bodies, sessions, admission } = self;
+        let Behavior { models, bodies, sessions, admission, reuse: _ } = self;
         models.is_none() && bodies.is_none() && sessions.is_none() && admission.is_none()
     }
 

@@ -105,10 +105,11 @@ impl KnowledgeLaw {
     /// Draws whether reusing `packet` works. Also returns the nominal time of the attempt, including verification.
     ///
     /// The reuse appears to work with the probability `works_right_ratio` or `works_wrong_ratio` × the similarity
-    /// factor.
+    /// factor. Only verification can notice that a correct outcome gives a wrong `answer` to this task.
     pub(super) fn trial(
         &self,
         packet: &Packet,
+        answer: Answer,
         task: &Task,
         likeness: Likeness,
         verification: Option<Verification>,
@@ -118,7 +119,7 @@ impl KnowledgeLaw {
         let seems_to_work = chance(task, Stream::REUSE_WORKS) < base_ratio * factor;
         let verification = verification.filter(|_| seems_to_work);
         let is_caught = verification.is_some_and(|verification| {
-            !packet.is_right() && chance(task, Stream::IS_CAUGHT) < verification.catch_ratio
+            !answer.is_right() && chance(task, Stream::IS_CAUGHT) < verification.catch_ratio
         });
         let reuse = self.reuse.duration(Stream::REUSE_TIME.draw(task.work.key));
         let time = reuse + verification.map_or(SimDuration::ZERO, |verification| verification.time);
@@ -127,15 +128,13 @@ impl KnowledgeLaw {
 
     /// Draws the answer and the confidence that the agent of `task` gets by solving it from scratch.
     pub(super) fn solution(&self, task: &Task, misleads: bool) -> Belief {
-        let unreliable = self.misleading.as_ref().filter(|config| misleads && !config.is_deliberate);
-        let error_ratio = unreliable.map_or(self.error_ratio, |config| config.wrong_ratio);
-        if chance(task, Stream::IS_WRONG) >= error_ratio {
+        if self.solves_correctly(task, misleads) {
             return Belief {
                 answer: Answer::RIGHT,
                 confidence: confidence(task, &self.confidence_right, Stream::CONFIDENCE_RIGHT),
             };
         }
-        match unreliable {
+        match self.unreliable(misleads) {
             Some(config) => config.lie(task),
             None => {
                 let answer = Answer::alone(Stream::WRONG_ANSWER.draw(task.work.key));
@@ -145,6 +144,16 @@ impl KnowledgeLaw {
                 }
             }
         }
+    }
+
+    /// Whether the agent of `task` gets the correct answer by solving it from scratch.
+    pub(super) fn solves_correctly(&self, task: &Task, misleads: bool) -> bool {
+        let error_ratio = self.unreliable(misleads).map_or(self.error_ratio, |config| config.wrong_ratio);
+        chance(task, Stream::IS_WRONG) >= error_ratio
+    }
+
+    fn unreliable(&self, misleads: bool) -> Option<&MisleadingLaw> {
+        self.misleading.as_ref().filter(|config| misleads && !config.is_deliberate)
     }
 
     /// The answer and the confidence that the agent of `task` publishes when its own result is `believed`.

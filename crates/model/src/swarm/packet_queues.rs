@@ -3,15 +3,18 @@
 //! Each queue behaves like an [`OutcomeRouter`]. The queues of a large swarm do not fit into a CPU cache, so they share
 //! one table of packets, and hold 10 bytes per packet instead of 40. Short queues gain nothing from that, and are routers.
 
+mod fingerprint;
 mod ring;
 mod table;
 
 use ceiling_core::kernel::{prefetch_read, prefetch_whole};
-use ceiling_outcome::{Absorbed, Outcome, OutcomeRouter, Policy, Record, Signature};
+use ceiling_outcome::{Absorbed, Outcome, OutcomeRouter, Policy, Record};
 
+use self::fingerprint::{Near, folded, rounded};
 use self::ring::{BLOCK_LEN, Ring};
 use self::table::{PacketId, PacketTable};
-use super::Packet;
+use super::matcher::Matcher;
+use super::{Packet, Problem};
 
 /// Queues with the same capacity, numbered from zero.
 #[derive(Clone, Debug, Default)]
@@ -24,6 +27,8 @@ pub(crate) struct PacketQueues {
     capacity: u32,
     /// The maximum number of bits in which a packet's signature may differ from that of a problem to which it applies.
     distance_max: u32,
+    /// For generated queries, the largest distance between their positions instead.
+    radius: Option<f64>,
 }
 
 /// A multiplicative hash of a packet's number. Its upper bits are the best.
@@ -46,11 +51,13 @@ pub(crate) enum Stored {
 }
 
 impl PacketQueues {
-    /// Creates `count` empty queues with the capacity and the similarity threshold of `policy`.
-    pub(crate) fn new(count: usize, policy: &Policy) -> Self {
+    /// Creates `count` empty queues with the capacity and the similarity threshold of `matcher`.
+    pub(crate) fn new(count: usize, matcher: &Matcher) -> Self {
+        let policy = &matcher.policy;
         let mut queues = PacketQueues {
             capacity: u32::try_from(policy.capacity).unwrap_or(u32::MAX),
             distance_max: policy.distance_max().unwrap_or(0),
+            radius: matcher.radius(),
             ..PacketQueues::default()
         };
         queues.add_queues(count);
@@ -85,11 +92,18 @@ impl PacketQueues {
 
     /// Visits all packets of a queue that are similar enough to apply to a problem, and perhaps others, in any order.
     #[inline]
-    pub(crate) fn for_each_near(&self, queue: usize, signature: Signature, mut visit: impl FnMut(&Packet)) {
-        match self.rings.get(queue) {
-            Some(ring) => ring.for_each_near(signature, self.distance_max, |id| visit(self.table.get(id))),
-            None => self.routers[queue].packets().for_each(visit),
-        }
+    pub(crate) fn for_each_near(&self, queue: usize, problem: Problem, mut visit: impl FnMut(&Packet)) {
+        let Some(ring) = self.rings.get(queue) else { return self.routers[queue].packets().for_each(visit) };
+        let near = match self.radius {
+            None => Near::Bits { folded: folded(problem.signature), distance_max: self.distance_max },
+            Some(radius) => Near::around(problem.position(), radius),
+        };
+        ring.for_each_near(near, |id| visit(self.table.get(id)));
+    }
+
+    /// The number of packets in a queue.
+    pub(crate) fn len(&self, queue: usize) -> usize {
+        self.rings.get(queue).map_or_else(|| self.routers[queue].packets().len(), Ring::len)
     }
 
     /// Stores a packet, or merges its reuse counts into the copy that the queue has.
@@ -102,7 +116,13 @@ impl PacketQueues {
             Some(slot) => self.merge(queue, slot, packet.record()),
             None => {
                 let id = self.add_to_table(packet);
-                let evicted = self.rings[queue].push(id, packet, self.capacity);
+                let problem = packet.problem();
+                let fingerprint = if self.radius.is_some() {
+                    rounded(problem.position())
+                } else {
+                    folded(problem.signature)
+                };
+                let evicted = self.rings[queue].push(id, packet, fingerprint, self.capacity);
                 Stored::New { evicted_bytes: evicted.map_or(0, |id| self.table.bytes(id)) }
             }
         }
@@ -199,9 +219,10 @@ fn store_in_router(router: &mut OutcomeRouter<Packet>, packet: &Packet, capacity
 mod tests {
     use ceiling_core::kernel::SimTime;
     use ceiling_core::random::mixed;
+    use ceiling_outcome::Signature;
 
     use super::*;
-    use crate::swarm::{AgentId, Problem};
+    use crate::swarm::AgentId;
 
     /// One of the packets that were emitted shortly before `round`, perhaps with feedback.
     fn packet_at(round: u64) -> Packet {
@@ -218,7 +239,7 @@ mod tests {
     fn each_queue_behaves_like_a_router_and_the_table_stays_small() {
         for capacity in [0, 5, 32, 33, 100] {
             let policy = Policy { capacity, ..Policy::default() };
-            let mut queues = PacketQueues::new(3, &policy);
+            let mut queues = PacketQueues::new(3, &Matcher::new(policy, None));
             let mut routers = vec![OutcomeRouter::default(); 3];
             for round in 0..20_000 {
                 let (queue, packet) = ((mixed(1, round) % 3) as usize, packet_at(round));
@@ -231,7 +252,7 @@ mod tests {
 
                 let applies = |known: &&Packet| policy.score(*known, packet.signature(), 0).is_some();
                 let mut near_count = 0;
-                queues.for_each_near(queue, packet.signature(), |known| {
+                queues.for_each_near(queue, packet.problem(), |known| {
                     near_count += usize::from(applies(&known));
                 });
                 assert_eq!(near_count, routers[queue].packets().filter(applies).count());

@@ -257,6 +257,37 @@ pub trait Workload {
         None
     }
 
+    /// The topic of the field of interest number `index` of the clients at `agent`.
+    #[doc(hidden)]
+    fn interest_topic(&self, _agent: AgentId, _index: u32) -> u64 {
+        0
+    }
+
+    /// A number that most similar problems share.
+    #[doc(hidden)]
+    fn topic(&self, problem: Problem) -> u64 {
+        problem.signature.bits()
+    }
+
+    /// A number that the tasks with the same correct answer share, if outcomes apply from `similarity_min`. It is `None`
+    /// if no other task has that answer, or if the answer is unknown.
+    #[doc(hidden)]
+    fn answer_number(&self, task: &Task, _similarity_min: f64) -> Option<u64> {
+        Some(task.work.problem.id)
+    }
+
+    /// The number of the correct answer to `solved`, if it is known to differ from that to `asked`.
+    #[doc(hidden)]
+    fn other_answer(&self, _solved: Problem, _asked: Problem) -> Option<u64> {
+        None
+    }
+
+    /// Adds input tokens to `work`, and their time if its duration follows from its tokens.
+    #[doc(hidden)]
+    fn add_input(&self, work: &mut Work, tokens: u32) {
+        work.input_tokens = work.input_tokens.saturating_add(tokens);
+    }
+
     /// Whether the clients at `agent` are interested in problems like `problem`.
     fn is_interested(&self, _agent: AgentId, _problem: Problem) -> bool {
         true

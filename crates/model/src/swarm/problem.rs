@@ -18,6 +18,26 @@ impl Problem {
     /// The id bit that marks a problem that occurs only once.
     pub const ONCE: u64 = 1 << 63;
 
+    /// The id bits that mark a problem that occurs only once, and is similar to no other.
+    pub(crate) const UNRELATED: u64 = Problem::ONCE | 1 << 62;
+
+    #[inline]
+    pub(crate) fn resembles_none(self) -> bool {
+        self.id & Problem::UNRELATED == Problem::UNRELATED
+    }
+
+    /// The problem of a generated query. Its id is its position, which is positive.
+    #[inline]
+    pub(crate) fn of_query(position: f64, signature: u64) -> Problem {
+        Problem { id: position.to_bits(), signature: Signature::from_bits(signature) }
+    }
+
+    /// The position of a generated query.
+    #[inline]
+    pub(crate) fn position(self) -> f64 {
+        f64::from_bits(self.id)
+    }
+
     /// Whether the problem occurs only once.
     pub fn comes_once(self) -> bool {
         self.id & Problem::ONCE != 0

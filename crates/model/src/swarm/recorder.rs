@@ -2,6 +2,7 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 
+use super::runtime::knowledge::Answered;
 use super::{AgentId, ContextAge, Decision, Event, Fate, Packet, StationId, Task, Work};
 
 /// An observer of a run. By default each method does nothing and costs nothing.
@@ -28,6 +29,14 @@ pub trait Recorder {
 
     /// Called when `agent` has finished a task that has a problem.
     fn on_decided(&mut self, _now: SimTime, _agent: AgentId, _task: &Task, _decision: &Decision) {}
+
+    /// Called after [`Recorder::on_decided`].
+    #[doc(hidden)]
+    fn on_answered(&mut self, _now: SimTime, _answered: Answered) {}
+
+    /// Called when a task finds no outcome, because a full bucket has evicted one that matches.
+    #[doc(hidden)]
+    fn on_match_evicted(&mut self, _now: SimTime) {}
 
     /// Called after a step, with the number of agents that prefer the first definition of similarity.
     fn on_similarity_judged(&mut self, _now: SimTime, _preferring_first_count: u32) {}

@@ -25,7 +25,7 @@ pub(super) mod deadlock;
 pub(super) mod engine;
 pub(super) mod execution;
 pub(super) mod faults;
-pub(super) mod knowledge;
+pub(crate) mod knowledge;
 pub(super) mod messaging;
 pub(crate) mod meter;
 mod optional;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ceiling_core::internal::Stream;
 use ceiling_core::random::distribution::ZipfTable;
-use ceiling_core::random::{Address, Purpose, flips, uniform};
+use ceiling_core::random::{Address, Purpose, flips, mixed, uniform};
 use ceiling_outcome::Signature;
 
 use super::Interests;
@@ -50,9 +50,6 @@ pub enum Pace {
 pub const ENTRIES_MAX: u32 = 1 << 24;
 const ENTRY_BITS: u32 = 24;
 
-/// The bit of a problem ID that marks a one-off problem without a family.
-const NO_FAMILY: u64 = 1 << 62;
-
 /// The random draws of a task that determine its problem.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ProblemDraws {
@@ -80,7 +77,7 @@ impl Catalogue {
         }
         let own = Stream::UNIQUE_PROBLEM.draw(draws.key);
         let (bits, mark) = match kind < self.new_ratio {
-            true => (own, Problem::ONCE | NO_FAMILY),
+            true => (own, Problem::UNRELATED),
             false => {
                 let family = entry % self.family_count;
                 (self.center(seed, family, step as f64).bits() ^ self.flips(own), Problem::ONCE)
@@ -96,17 +93,44 @@ impl Catalogue {
 
     /// The family of a problem, if it has one.
     pub(super) fn family(&self, problem: Problem) -> Option<u32> {
-        let has_no_family = problem.comes_once() && problem.id & NO_FAMILY != 0;
-        (!has_no_family).then(|| (problem.id as u32 & (ENTRIES_MAX - 1)) % self.family_count)
+        (!problem.resembles_none()).then(|| (problem.id as u32 & (ENTRIES_MAX - 1)) % self.family_count)
+    }
+
+    /// A number that the problems with the same answer share: those of a family, if they are similar enough on average
+    /// to be reused for each other. `step` is the turnover step at which `problem` was drawn.
+    pub(super) fn answer_number(
+        &self,
+        seed: u64,
+        problem: Problem,
+        step: u64,
+        similarity_min: f64,
+    ) -> Option<u64> {
+        let family = self.family(problem)?;
+        if 1.0 - 2.0 * self.spread * (1.0 - self.spread) < similarity_min {
+            return (!problem.comes_once()).then_some(problem.id);
+        }
+        Some(mixed(family.into(), self.generation(seed, problem, step)))
     }
 
     /// The center of `family` at turnover step `step`.
     pub(super) fn center(&self, seed: u64, family: u32, step: f64) -> Signature {
-        let version = match self.renews_families {
+        center(seed, family, self.center_version(seed, family, step))
+    }
+
+    fn center_version(&self, seed: u64, family: u32, step: f64) -> u64 {
+        match self.renews_families {
             true => (step * self.turnover + phase(seed, Purpose::Family, family)) as u64,
             false => 0,
-        };
-        center(seed, family, version)
+        }
+    }
+
+    /// The version of its family's center from which `problem` was derived at turnover step `step`.
+    fn generation(&self, seed: u64, problem: Problem, step: u64) -> u64 {
+        let entry = problem.id as u32 & (ENTRIES_MAX - 1);
+        match problem.comes_once() {
+            true => self.center_version(seed, entry % self.family_count, step as f64),
+            false => self.family_version(seed, entry, problem.id >> ENTRY_BITS),
+        }
     }
 
     /// The number of times that `entry` has been replaced by `step`.

@@ -3,12 +3,13 @@
 //! A client's k-th task, and the w-th open-loop arrival, depend only on the seed and these numbers. Every topology
 //! therefore gets the same work (common random numbers).
 
+mod problems;
+
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::Propagation;
-use ceiling_core::random::{Address, Block, Purpose, below, mixed};
+use ceiling_core::random::{Address, Block, Purpose, mixed};
 use ceiling_outcome::Signature;
 
-use super::catalogue::ProblemDraws;
+use super::queries::Queries;
 use super::task_distributions::draw;
 use super::trace::{Spread, TraceRow};
 use super::{ArrivalPlan, Pace, Reading, Round, TaskLaw, TracePlan, WorkloadPlan};
@@ -30,6 +31,7 @@ pub struct Generator<'a> {
     interested_counts: Vec<u32>,
     /// The mean number of requests that an open arrival starts.
     session_turns_mean: f64,
+    queries: Option<Queries>,
 }
 
 impl<'a> Generator<'a> {
@@ -52,6 +54,7 @@ impl<'a> Generator<'a> {
             repetition_offset: SimDuration::ZERO,
             interested_counts: Vec::new(),
             session_turns_mean: 1.0,
+            queries: None,
         };
         Ok(Generator { interested_counts: generator.count_interested(), ..generator })
     }
@@ -74,22 +77,6 @@ impl<'a> Generator<'a> {
     /// The round that an arrival belongs to. A round has one task per agent.
     fn round(&self, arrival: u64) -> u32 {
         (arrival / u64::from(self.agent_count)) as u32
-    }
-
-    /// The problem of the `number`-th task of `client`, which is the `swarm_number`-th task overall.
-    #[inline(always)]
-    fn problem(&self, block: &Block, client: u64, number: u64, swarm_number: u64) -> Problem {
-        let Some(catalogue) = &self.plan.catalogue else { return Problem::NONE };
-        let step = match catalogue.pace {
-            Pace::PerClient => number,
-            Pace::PerSwarm => swarm_number,
-        };
-        let draws = ProblemDraws {
-            entry: block.draw(draw::PROBLEM),
-            interest: block.draw(draw::INTEREST),
-            key: block.draw(draw::KEY),
-        };
-        catalogue.problem(self.seed, client, step, draws)
     }
 
     fn next_in_trace(&mut self, plan: &TracePlan) -> Result<Option<Arrival>, WorkloadError> {
@@ -137,21 +124,6 @@ impl<'a> Generator<'a> {
 
     fn arrival_work(&self, block: &Block, number: u64) -> Work {
         Work { problem: self.arrival_problem(block, number), ..self.work(block, self.round(number), 0) }
-    }
-
-    /// The problem of an open-loop arrival. Each agent has one notional client, and the arrival belongs to the client
-    /// of the agent at which it starts.
-    fn arrival_problem(&self, block: &Block, number: u64) -> Problem {
-        let client = below(block.draw(draw::KEY), self.agent_count.into());
-        self.problem(block, client, self.round(number).into(), number)
-    }
-
-    /// The problem of the `number`-th task of a client, or of a step of its `number`-th workflow.
-    #[inline(always)]
-    fn client_problem(&self, block: &Block, client: u32, number: u32) -> Problem {
-        let (client, number) = (u64::from(client), u64::from(number));
-        let client_count = self.plan.arrivals.client_count(self.agent_count);
-        self.problem(block, client, number, number * client_count + client)
     }
 
     /// Number of clients of each agent.
@@ -220,46 +192,6 @@ impl<'a> Generator<'a> {
         let read_tokens = self.read_tokens(address, kind, shared, step);
         let work = Work { problem, ..distributions.correlated_work(shared, &block, round, read_tokens) };
         self.plan.kinds.with_kind(work, kind)
-    }
-
-    /// The `index`-th family that the clients of `agent` are interested in.
-    fn field(&self, agent: AgentId, index: u32) -> Option<u32> {
-        let interests = &self.plan.catalogue.as_ref()?.interests;
-        let per_client = interests.field_count();
-        let client_index = index.checked_div(per_client)?;
-        let client = u64::from(agent.0) + u64::from(client_index) * u64::from(self.agent_count);
-        (client_index < self.clients_per_agent())
-            .then(|| interests.family(self.seed, client, index % per_client))
-    }
-
-    /// The number of agents that are sampled to measure how solutions spread.
-    fn observed_count(&self) -> u32 {
-        self.agent_count.min(Propagation::OBSERVED_COUNT)
-    }
-
-    fn is_observed(&self, agent: AgentId) -> bool {
-        agent.0 < self.observed_count()
-    }
-
-    fn has_field(&self, agent: AgentId, family: u32) -> bool {
-        (0..).map_while(|index| self.field(agent, index)).any(|own| own == family)
-    }
-
-    /// Counts the observed agents interested in each family. Empty if all agents have the same interests.
-    fn count_interested(&self) -> Vec<u32> {
-        let Some(catalogue) = self.plan.catalogue.as_ref().filter(|it| it.interests.are_specialized()) else {
-            return Vec::new();
-        };
-        let mut counts = vec![0; catalogue.family_count as usize];
-        let mut own: Vec<u32> = Vec::new();
-        for agent in (0..self.observed_count()).map(AgentId) {
-            own.clear();
-            own.extend((0..).map_while(|index| self.field(agent, index)));
-            own.sort_unstable();
-            own.dedup();
-            own.iter().for_each(|family| counts[*family as usize] += 1);
-        }
-        counts
     }
 }
 
@@ -366,6 +298,44 @@ impl Workload for Generator<'_> {
             Pace::PerSwarm => progress * u64::from(self.agent_count),
         };
         Some(catalogue.center(self.seed, self.field(agent, index)?, step as f64))
+    }
+
+    fn interest_topic(&self, agent: AgentId, index: u32) -> u64 {
+        self.field(agent, index).map_or(0, u64::from)
+    }
+
+    #[inline]
+    fn topic(&self, problem: Problem) -> u64 {
+        let family = || self.catalogue_of_problems()?.family(problem).map(u64::from);
+        let of_query = self.queries.as_ref().map(|queries| queries.topic(problem));
+        of_query.or_else(family).unwrap_or(problem.signature.bits())
+    }
+
+    fn answer_number(&self, task: &Task, similarity_min: f64) -> Option<u64> {
+        let problem = task.work.problem;
+        match (&self.queries, self.catalogue_of_problems()) {
+            (Some(queries), _) => queries.answer_number(problem),
+            (None, Some(catalogue)) => catalogue.answer_number(
+                self.seed,
+                problem,
+                self.turnover_step(task, catalogue.pace),
+                similarity_min,
+            ),
+            (None, None) => Some(problem.id),
+        }
+    }
+
+    #[inline]
+    fn other_answer(&self, solved: Problem, asked: Problem) -> Option<u64> {
+        self.queries.as_ref()?.other_answer(solved, asked)
+    }
+
+    fn add_input(&self, work: &mut Work, tokens: u32) {
+        let is_timed_by_tokens = self.is_timed_by_tokens(work);
+        work.input_tokens = work.input_tokens.saturating_add(tokens);
+        if is_timed_by_tokens {
+            work.solve = self.plan.task.trace_law.duration(work.input_tokens, work.output_tokens);
+        }
     }
 
     fn is_interested(&self, agent: AgentId, problem: Problem) -> bool {

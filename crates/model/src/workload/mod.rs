@@ -7,6 +7,7 @@ mod interests;
 mod kinds;
 mod plan;
 mod prompt_context;
+mod queries;
 pub(crate) mod recorded;
 mod task_distributions;
 pub mod trace;

@@ -87,9 +87,10 @@ impl Default for ProblemsFile {
 #[schemars(rename = "Knowledge")]
 pub struct KnowledgeFile {
     /// The minimum similarity between two problems for an outcome to be considered for reuse. Similarity is the
-    /// fraction of equal bits in their 64-bit signatures. Default: 0.85.
+    /// fraction of equal bits in their 64-bit signatures or, with `workload.queries`, the cosine. Default: 0.85.
     pub threshold: Share,
-    /// The rate κ at which the probability of a successful reuse falls as problems become less similar. Default: 2.
+    /// The rate κ at which the probability of a successful reuse falls as problems become less similar. Default: 2, or 0
+    /// with `workload.queries`.
     pub similarity_weight: Number,
     /// The number of best-matching outcomes that an agent considers for a task. Default: 5.
     pub top_k: NonZeroU32,
@@ -104,14 +105,20 @@ pub struct KnowledgeFile {
     pub reuse: Distribution<SimDuration>,
     /// The number of output tokens of a reuse. The input tokens are those of the task. Default: 50.
     pub reuse_output_tokens: u32,
+    /// The input tokens of each outcome that an agent receives from another. The agent reads it in its next step.
+    /// Default: 0.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub outcome_tokens: u32,
     /// The probability that reusing a correct outcome of an identical problem succeeds. Default: 1.
     pub works_right: Share,
     /// The probability that reusing a wrong outcome of an identical problem appears to succeed, which gives a wrong
     /// answer. Default: 0.5.
     pub works_wrong: Share,
-    /// The probability that solving a problem from scratch gives a wrong answer. Default: 0.05.
+    /// The probability that solving a problem from scratch gives a wrong answer. Default: 0.05, or 0 with
+    /// `workload.queries`.
     pub error_rate: Share,
-    /// The distribution of the confidence stated for a correct answer. Default: Beta(9, 1).
+    /// The distribution of the confidence stated for a correct answer. Default: Beta(9, 1), or 1 with
+    /// `workload.queries`, so that the nearest outcome wins.
     pub confidence_right: Distribution<Number>,
     /// The distribution of the confidence stated for a wrong answer. Default: Beta(5, 5).
     pub confidence_wrong: Distribution<Number>,
@@ -188,6 +195,7 @@ impl Default for KnowledgeFile {
             time_to_live: None,
             reuse: Distribution::Constant(SimDuration::from_ms(3_600)),
             reuse_output_tokens: 50,
+            outcome_tokens: 0,
             works_right: Share::ONE,
             works_wrong: share(0.5),
             error_rate: share(0.05),
@@ -205,6 +213,10 @@ impl Default for KnowledgeFile {
             summary: Bytes::new(400),
         }
     }
+}
+
+fn is_zero(number: &u32) -> bool {
+    *number == 0
 }
 
 fn is_one(number: &NonZeroU32) -> bool {

@@ -14,6 +14,7 @@ use super::backlog::{BacklogFile, PhaseFile};
 use super::kind::WorkKindFile;
 use super::knowledge::ProblemsFile;
 use super::positive;
+use super::queries::QueriesFile;
 use super::workflow::WorkflowFile;
 
 /// The mean of the default task duration.
@@ -51,6 +52,9 @@ pub struct WorkloadFile {
     /// them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub problems: Option<ProblemsFile>,
+    /// Generates the problems from a model of real queries, instead of `problems`. Default: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queries: Option<QueriesFile>,
     /// The token counts of a task, and the time that tokens take.
     pub tokens: TokensFile,
     /// Token prices. Default: cost is not reported.
@@ -61,6 +65,11 @@ pub struct WorkloadFile {
 }
 
 impl WorkloadFile {
+    /// Returns `true` if a catalog or queries give each task a problem.
+    pub(crate) fn draws_problems(&self) -> bool {
+        self.problems.is_some() || self.queries.is_some()
+    }
+
     /// Returns `true` if the workload has a backlog and no arrivals.
     pub(crate) fn is_backlog_only(&self) -> bool {
         let has_arrivals = |process: &PoissonFile| process.rate.is_none_or(|rate| rate.as_hz() > 0.0);

@@ -71,7 +71,7 @@ pub(super) fn behavior(
     let sessions = sessions.or_else(|| {
         recording::sessions(context, &recording.as_ref()?.replay, plan, hosting::has_servers(file))
     });
-    Some((Behavior { models, bodies, sessions, admission }, recording))
+    Some((Behavior { models, bodies, sessions, admission, ..Behavior::default() }, recording))
 }
 
 impl Context<'_> {

@@ -75,12 +75,15 @@ pub(super) fn catalogue(file: &ProblemsFile, findings: &mut Findings) -> Option<
 
 /// Builds the knowledge settings. Returns `None` if tasks have no problems.
 pub(crate) fn knowledge(
-    file: &KnowledgeFile,
+    scenario: &ScenarioFile,
     workload: &WorkloadPlan,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<KnowledgeLaw> {
-    if !workload.has_problems() {
+    let (file, has_problems) =
+        (&scenario.knowledge, workload.has_problems() || scenario.workload.queries.is_some());
+    check_learning(scenario, has_problems, findings);
+    if !has_problems {
         return None;
     }
     check_summary(file, findings);
@@ -150,7 +153,7 @@ fn check_summary(file: &KnowledgeFile, findings: &mut Findings) {
 }
 
 /// Checks that each learning strategy has the problems and the hub that it needs.
-pub(super) fn check_learning(file: &ScenarioFile, has_problems: bool, findings: &mut Findings) {
+fn check_learning(file: &ScenarioFile, has_problems: bool, findings: &mut Findings) {
     trust::check_trust(file, has_problems, findings);
     for (index, topology) in file.topology.iter().enumerate() {
         let (learning, coordination) = (&topology.learning, &topology.coordination);
@@ -170,7 +173,7 @@ pub(super) fn check_learning(file: &ScenarioFile, has_problems: bool, findings: 
         } else if learning.needs_problems() && !has_problems {
             let message =
                 format!("`{}` has nothing to learn: the workload defines no problems", learning.name());
-            let help = "add `[workload.problems]`, or replay a trace that includes problems";
+            let help = "add `workload.queries.preset = \"support_desk\"` or `[workload.problems]`, or replay a trace that includes problems";
             findings.report(Mistake::new(message).at(path).help(help));
         } else if let Some(found) = learning.contradiction() {
             let key_path = format!("{path}.{}.{}", learning.name(), found.key);

@@ -6,13 +6,14 @@
 
 use ceiling_core::kernel::NumberTable;
 use ceiling_core::random::mixed;
-use ceiling_outcome::{Policy, Signature};
+use ceiling_outcome::Signature;
 
 use super::bucket::Bucket;
 use super::holders::Holders;
 use super::overlay::Overlay;
 use super::subscriptions::Subscriptions;
 use crate::swarm::AgentId;
+use crate::swarm::matcher::Matcher;
 use crate::swarm::packet_queues::PacketQueues;
 
 /// All buckets, found by signature and band.
@@ -53,13 +54,13 @@ pub(super) struct HandOver {
 }
 
 impl Directory {
-    /// A directory without buckets. `policy` gives the capacity of a bucket.
-    pub(super) fn new(overlay: Overlay, band_count: u32, holder_count: usize, policy: &Policy) -> Self {
+    /// A directory without buckets. `matcher` gives the capacity of a bucket.
+    pub(super) fn new(overlay: Overlay, band_count: u32, holder_count: usize, matcher: &Matcher) -> Self {
         let band_bits = Signature::BITS / band_count;
         Directory {
             holder_count: holder_count.min(overlay.ids.count()),
             overlay,
-            packets: PacketQueues::new(0, policy),
+            packets: PacketQueues::new(0, matcher),
             roots: vec![0; if band_bits <= ROOT_BITS_MAX { (band_count as usize) << band_bits } else { 0 }],
             band_count,
             band_bits,
@@ -75,6 +76,14 @@ impl Directory {
             bucket = self.bucket_at(signature, band, self.buckets[bucket].depth + 1);
         }
         bucket
+    }
+
+    /// Like [`Directory::bucket`], but creates none.
+    pub(super) fn existing_bucket(&self, signature: Signature, band: u32) -> Option<usize> {
+        let mut buckets = (0..).map_while(|depth| self.table.get(self.key(signature, band, depth)));
+        buckets
+            .find(|bucket| self.buckets[*bucket as usize].split_in_batch.is_none())
+            .map(|bucket| bucket as usize)
     }
 
     /// The queue in `packets` in which `holder` stores the outcomes of a bucket; `None` if it does not hold the bucket.

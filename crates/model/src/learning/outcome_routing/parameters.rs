@@ -3,7 +3,7 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::quantities::{Bytes, Rate};
+use ceiling_core::quantities::{Bytes, Rate, Share};
 use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -15,8 +15,8 @@ use crate::learning::Delivery;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct OutcomeRoutingParameters {
-    /// How a message reaches a bucket's owner: hop by hop through a distributed hash table (`dht`), or directly
-    /// (`index`). Default: `dht`.
+    /// How a message reaches a bucket's owner: hop by hop through a distributed hash table (`dht`), directly
+    /// (`index`), or directly and only to the bucket of the problem's topic (`topic`). Default: `dht`.
     pub route: Route,
     /// The protocol that assigns buckets to agents and routes messages: `chord` or `kademlia`. With `route = "index"`,
     /// it affects only the assignment. Default: `chord`.
@@ -34,7 +34,8 @@ pub struct OutcomeRoutingParameters {
     pub bands: Bands,
     /// Maximum number of subscribers per bucket to which a new packet is pushed. Default: 8 (assumed).
     pub fanout: u32,
-    /// Maximum number of packets per bucket. The oldest is evicted first. Default: 64 (assumed).
+    /// Maximum number of packets per bucket. The oldest is evicted first. Default: 64, or 256 with
+    /// `route = "topic"`, which holds as many distinct outcomes (assumed).
     pub bucket_packets: u32,
     /// Maximum number of subscriptions per bucket. Default: 256 (assumed).
     pub bucket_subscribers: u32,
@@ -43,8 +44,13 @@ pub struct OutcomeRoutingParameters {
     pub lease: SimDuration,
     /// Whether lost packets and subscriptions are resent: `at_most_once` or `repeated`. Default: `at_most_once`.
     pub delivery: Delivery,
-    /// CPU time for a holder to search its bucket for a pull. Default: 0 s (assumed, because buckets are small).
+    /// CPU time for a holder to search its bucket for a pull. Default: 0 s (assumed, because buckets are small). With
+    /// `workload.queries`, the defaults of `look_up` and `growth` are those of a vector index.
     pub look_up: Distribution<SimDuration>,
+    /// Makes `look_up` the time at 262,144 outcomes, of which each doubling of a bucket adds this fraction, as in
+    /// `shared_store`. A holder then also pays for its own searches. Default: `look_up` is constant.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub growth: Option<Share>,
     /// Size of a pull, of a subscription, and of an answer without its packets. Default: 64 B (assumed).
     pub request_bytes: Bytes,
     /// Rate at which each agent leaves the overlay and rejoins with a new ID. Default: no churn.
@@ -72,6 +78,8 @@ pub enum Route {
     Dht,
     /// Directly, using an index that every agent has a copy of.
     Index,
+    /// Like `index`, with one bucket for each of 64 topics instead of one for each value of each band.
+    Topic,
 }
 
 /// The distributed hash table (DHT) protocol, which assigns keys to agents and routes messages.
@@ -132,6 +140,7 @@ impl Default for OutcomeRoutingParameters {
             lease: SimDuration::from_ms(600_000),
             delivery: Delivery::AtMostOnce,
             look_up: Distribution::Constant(SimDuration::ZERO),
+            growth: None,
             request_bytes: Bytes::new(64),
             churn: None,
             index_interval: SimDuration::from_ms(10_000),
@@ -140,6 +149,16 @@ impl Default for OutcomeRoutingParameters {
             split: false,
             split_above: NonZeroU32::MIN.saturating_add(499),
         }
+    }
+}
+
+impl OutcomeRoutingParameters {
+    /// The default of `bucket_packets` with `route = "topic"`.
+    pub const TOPIC_PACKETS: u32 = 256;
+
+    /// The number of buckets to which each packet and each pull goes.
+    pub fn band_count(&self) -> u32 {
+        if self.route == Route::Topic { 1 } else { self.bands.count() }
     }
 }
 

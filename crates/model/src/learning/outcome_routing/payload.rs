@@ -9,6 +9,8 @@ use crate::swarm::{AgentId, Packet, Tag};
 pub(super) struct Payload {
     /// The signature of the problem.
     pub(super) signature: Signature,
+    /// The bits that select the problem's buckets.
+    pub(super) address: Signature,
     /// The publisher or subscriber.
     pub(super) agent: AgentId,
     /// The outcome, or `None` for a subscription.

@@ -11,32 +11,34 @@ use crate::swarm::{AgentId, Fabric, Message, Packet, Ports};
 impl OutcomeRouting {
     /// Publishes an outcome of `agent` to the owners of its buckets.
     pub(super) fn publish<P: Ports>(&mut self, agent: AgentId, packet: Packet, fabric: &mut Fabric<P>) {
-        self.send_to_owners(agent, packet.problem().signature, Some(packet), fabric);
+        let problem = packet.problem();
+        self.note_published(&packet, fabric);
+        let address = self.address(problem, fabric);
+        self.send_to_owners(
+            Payload { signature: problem.signature, address, agent, packet: Some(packet) },
+            fabric,
+        );
     }
 
-    /// Subscribes `agent` to problems similar to `signature`.
+    /// Subscribes `agent` to problems similar to `signature`, in the buckets of `address`.
     pub(super) fn subscribe<P: Ports>(
         &mut self,
         agent: AgentId,
         signature: Signature,
+        address: Signature,
         fabric: &mut Fabric<P>,
     ) {
-        self.send_to_owners(agent, signature, None, fabric);
+        self.send_to_owners(Payload { signature, address, agent, packet: None }, fabric);
     }
 
     /// Queues the job that sends an outcome or a subscription to the bucket owner of each band. No message is needed
     /// for buckets that `agent` owns.
-    fn send_to_owners<P: Ports>(
-        &mut self,
-        agent: AgentId,
-        signature: Signature,
-        packet: Option<Packet>,
-        fabric: &mut Fabric<P>,
-    ) {
+    fn send_to_owners<P: Ports>(&mut self, payload: Payload, fabric: &mut Fabric<P>) {
+        let Payload { address, agent, packet, .. } = payload;
         let bytes = packet.as_ref().map_or(self.request_bytes, Packet::bytes);
         let kind = if packet.is_some() { PUBLISH } else { SUBSCRIBE };
-        let count = self.remote_band_count(signature, |holders| holders.owner == agent);
-        let payload = self.payloads.insert(Payload { agent, signature, packet });
+        let count = self.remote_band_count(address, |holders| holders.owner == agent);
+        let payload = self.payloads.insert(payload);
         let job = Message { tag: tag(payload, 0), ..self.message(agent, agent, bytes, kind) };
         let demand = Self::sending(bytes, count, fabric);
         if demand.is_zero() {
@@ -54,10 +56,10 @@ impl OutcomeRouting {
         fabric: &mut Fabric<P>,
     ) {
         let (payload, _) = payload_and_band(job.tag);
-        let signature = self.payloads.get(payload).signature;
+        let address = self.payloads.get(payload).address;
         for band in 0..self.directory.band_count {
             let message = Message { tag: tag(payload, band), ..job };
-            match self.first_hop(agent, signature, band) {
+            match self.first_hop(agent, address, band) {
                 Some(next) => {
                     self.payloads.add_references(payload, 1);
                     self.reply_expendable(Message { to: next.inbox(), ..message }, fabric);

@@ -2,9 +2,11 @@
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::quantities::Share;
 
 use super::{ANSWER, OutcomeRouting, PULL, agent_at};
-use crate::swarm::{AgentId, Fabric, Message, Party, Ports, Problem, Readiness, Tag, TaskId};
+use crate::learning::search_cost;
+use crate::swarm::{AgentId, Fabric, Message, Party, Ports, Readiness, Tag, TaskId};
 
 impl OutcomeRouting {
     /// Queues the job in which `agent` sends the pulls of all bands for `task`.
@@ -14,9 +16,17 @@ impl OutcomeRouting {
         task: TaskId,
         fabric: &mut Fabric<P>,
     ) -> Readiness {
-        let Problem { signature, .. } = fabric.task(task).work.problem;
-        let count = self.remote_band_count(signature, |holders| holders.has(agent));
-        let demand = Self::sending(self.request_bytes, count, fabric);
+        let address = self.address(fabric.task(task).work.problem, fabric);
+        let count = self.remote_band_count(address, |holders| holders.has(agent));
+        let mut demand = Self::sending(self.request_bytes, count, fabric);
+        if self.parameters.growth.is_some() && count < self.directory.band_count as usize {
+            for band in 0..self.directory.band_count {
+                let bucket = self.directory.bucket(address, band);
+                if let Some(queue) = self.directory.queue(bucket, agent) {
+                    demand += self.search_demand(queue, fabric.task(task).work.key, band);
+                }
+            }
+        }
         if demand.is_zero() {
             let is_waiting = self.send_pulls(agent, task, fabric);
             return if is_waiting { Readiness::Asking } else { Readiness::Ready };
@@ -36,11 +46,11 @@ impl OutcomeRouting {
     /// Sends the pulls, and searches the buckets that the agent holds itself. Returns whether the agent must wait for
     /// an answer.
     fn send_pulls<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) -> bool {
-        let Problem { signature, .. } = fabric.task(task).work.problem;
+        let address = self.address(fabric.task(task).work.problem, fabric);
         let key = fabric.task(task).work.key;
         let mut is_waiting = false;
         for band in 0..self.directory.band_count {
-            let Some(next) = self.first_pull_hop(agent, signature, band, key) else {
+            let Some(next) = self.first_pull_hop(agent, address, band, key) else {
                 self.look_up_locally(agent, task, band, fabric);
                 continue;
             };
@@ -50,15 +60,18 @@ impl OutcomeRouting {
             fabric.reply(Message { tag: Tag(band), ..pull });
             is_waiting = true;
         }
+        if !is_waiting {
+            self.check_evictions(task, fabric);
+        }
         is_waiting
     }
 
     fn look_up_locally<P: Ports>(&mut self, agent: AgentId, task: TaskId, band: u32, fabric: &mut Fabric<P>) {
-        let Problem { signature, .. } = fabric.task(task).work.problem;
-        let bucket = self.directory.bucket(signature, band);
+        let problem = fabric.task(task).work.problem;
+        let bucket = self.directory.bucket(self.address(problem, fabric), band);
         fabric.note_routed(0);
         let answer = self.answer(bucket, agent, task, fabric);
-        if let Some(subscription) = self.subscribe_asker(bucket, agent, agent, signature, fabric) {
+        if let Some(subscription) = self.subscribe_asker(bucket, agent, agent, problem, fabric) {
             fabric.send(subscription, SimDuration::ZERO);
         }
         self.take_answer(answer, task, fabric);
@@ -73,8 +86,8 @@ impl OutcomeRouting {
         };
         self.directory.packets.prefetch_signatures(queue);
         self.directory.buckets[bucket].subscriptions.prefetch_for_adding();
-        let draw =
-            Stream::BUCKET_LOOK_UP.draw_at(fabric.task(fabric.asker(message.task)).work.key, message.tag.0);
+        let search =
+            self.search_demand(queue, fabric.task(fabric.asker(message.task)).work.key, message.tag.0);
         let bytes = match fabric.costs().cpu_per_kib.is_zero() {
             true => 0,
             // The size is based on the bucket's contents when the search starts. Changes before the answer is sent
@@ -82,15 +95,23 @@ impl OutcomeRouting {
             false => self.answer_bytes(bucket, agent_at(message), fabric.asker(message.task), fabric),
         };
         let forwarded_count = usize::from(self.forwards_subscription(bucket, agent_at(message)));
-        self.look_up.duration(draw)
-            + Self::sending(bytes, 1, fabric)
-            + Self::sending(self.request_bytes, forwarded_count, fabric)
+        search + Self::sending(bytes, 1, fabric) + Self::sending(self.request_bytes, forwarded_count, fabric)
+    }
+
+    /// CPU time to search the packets in `queue`, for the task with the random `key`.
+    #[inline]
+    fn search_demand(&self, queue: usize, key: u64, band: u32) -> SimDuration {
+        let demand = self.look_up.duration(Stream::BUCKET_LOOK_UP.draw_at(key, band));
+        let at_size =
+            |growth: Share| search_cost::at_size(demand, growth.get(), self.directory.packets.len(queue));
+        self.parameters.growth.map_or(demand, at_size)
     }
 
     /// The bucket that a pull is for.
     #[inline(always)]
     fn pulled_bucket<P: Ports>(&mut self, pull: &Message, fabric: &Fabric<P>) -> usize {
-        self.directory.bucket(fabric.task(fabric.asker(pull.task)).work.problem.signature, pull.tag.0)
+        let address = self.address(fabric.task(fabric.asker(pull.task)).work.problem, fabric);
+        self.directory.bucket(address, pull.tag.0)
     }
 
     fn answer_bytes<P: Ports>(
@@ -119,8 +140,8 @@ impl OutcomeRouting {
         let agent = fabric.task(task).agent().expect("a task that pulls has an agent");
         let holder = agent_at(&message);
         let answer = self.answer(bucket, holder, task, fabric);
-        let Problem { signature, .. } = fabric.task(task).work.problem;
-        if let Some(subscription) = self.subscribe_asker(bucket, holder, agent, signature, fabric) {
+        let problem = fabric.task(task).work.problem;
+        if let Some(subscription) = self.subscribe_asker(bucket, holder, agent, problem, fabric) {
             fabric.reply(subscription);
         }
         let found = answer.map_or(0, |answer| self.answers.bytes(answer));
@@ -144,6 +165,7 @@ impl OutcomeRouting {
         );
         self.take_answer(message.tag.get(), task, fabric);
         if fabric.join(message.task) {
+            self.check_evictions(task, fabric);
             fabric.queue_decision(task);
         }
     }
@@ -168,12 +190,11 @@ impl OutcomeRouting {
         task: TaskId,
         fabric: &Fabric<P>,
     ) -> Option<u32> {
-        let policy = &fabric.knowledge_law()?.policy;
-        let Problem { signature, .. } = fabric.task(task).work.problem;
-        let (index, ranking) = self.answers.insert(policy.top_k);
+        let problem = fabric.task(task).work.problem;
+        let (index, ranking) = self.answers.insert(self.matcher.policy.top_k);
         let queue = self.directory.queue(bucket, holder).expect("only a holder searches a bucket");
-        self.directory.packets.for_each_near(queue, signature, |packet| {
-            ranking.consider(packet, signature, fabric.now().as_ns(), policy);
+        self.directory.packets.for_each_near(queue, problem, |packet| {
+            self.matcher.consider(ranking, packet, problem, fabric.now().as_ns());
         });
         if ranking.is_empty() {
             self.answers.remove(index);

@@ -15,7 +15,7 @@ use ceiling_outcome::Signature;
 use super::directory::HandOver;
 use super::payload::{Payload, among_holders, payload_and_band, tag};
 use super::{OutcomeRouting, PUBLISH, Route, SUBSCRIBE, agent_at};
-use crate::swarm::{AgentId, Fabric, Message, Ports};
+use crate::swarm::{AgentId, Fabric, Message, Ports, Problem};
 
 impl OutcomeRouting {
     /// The number of copies of each packet that a bucket's owner sends.
@@ -87,7 +87,7 @@ impl OutcomeRouting {
         }
         match self.parameters.route {
             Route::Dht => Some(self.pull_hop(from, bucket, band, key)),
-            Route::Index => {
+            Route::Index | Route::Topic => {
                 let draw = Stream::BUCKET_REPLICA.draw_at(key, band);
                 let known = self.directory.holder_known_to(from, signature, band, draw);
                 // A stale index may name the sender itself, which knows that it is no longer a holder.
@@ -99,7 +99,7 @@ impl OutcomeRouting {
     /// The next hop of a pull from `at`, which does not hold the bucket. `key` is the task's random key.
     #[inline(always)]
     pub(super) fn pull_hop(&mut self, at: AgentId, bucket: usize, band: u32, key: u64) -> AgentId {
-        if self.directory.buckets[bucket].holders.others.is_empty() || self.parameters.route == Route::Index {
+        if self.directory.buckets[bucket].holders.others.is_empty() || self.parameters.route != Route::Dht {
             return self.hop(at, bucket);
         }
         let bucket = &self.directory.buckets[bucket];
@@ -118,16 +118,17 @@ impl OutcomeRouting {
         bucket: usize,
         holder: AgentId,
         asker: AgentId,
-        signature: Signature,
+        problem: Problem,
         fabric: &Fabric<P>,
     ) -> Option<Message> {
         if !self.forwards_subscription(bucket, holder) {
-            self.add_subscription(bucket, asker, signature, fabric);
+            self.add_subscription(bucket, asker, problem.signature, fabric);
             return None;
         }
         let bucket = &self.directory.buckets[bucket];
         let (band, owner) = (bucket.band, bucket.holders.owner);
-        let payload = self.payloads.insert(Payload { signature, agent: asker, packet: None });
+        let (signature, address) = (problem.signature, self.address(problem, fabric));
+        let payload = self.payloads.insert(Payload { signature, address, agent: asker, packet: None });
         let message = self.message(holder, owner, self.request_bytes, SUBSCRIBE);
         let is_expendable = self.is_at_most_once();
         Some(Message { tag: among_holders(tag(payload, band)), is_expendable, ..message })
@@ -147,8 +148,10 @@ impl OutcomeRouting {
         let band = self.directory.buckets[bucket].band;
         let queue = self.directory.queue(bucket, from).expect("a remaining holder hands over");
         for &packet in self.directory.packets.packets(queue) {
+            let address = self.address(packet.problem(), fabric);
             let payload = self.payloads.insert(Payload {
                 signature: packet.problem().signature,
+                address,
                 agent: from,
                 packet: Some(packet),
             });

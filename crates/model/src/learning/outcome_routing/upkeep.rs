@@ -33,7 +33,7 @@ impl OutcomeRouting {
         if self.parameters.churn.is_some() {
             self.schedule_departure(fabric);
         }
-        if self.parameters.route == Route::Index && self.can_index_change() {
+        if self.parameters.route != Route::Dht && self.can_index_change() {
             self.directory.track_versions(fabric.agent_count());
             fabric.set_timer(self.parameters.index_interval, timer(INDEX, 0));
         }
@@ -55,7 +55,8 @@ impl OutcomeRouting {
     fn renew<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         for index in 0.. {
             let Some(center) = fabric.interest(agent, index) else { break };
-            self.subscribe(agent, center, fabric);
+            let address = self.address_of(center, || fabric.interest_topic(agent, index));
+            self.subscribe(agent, center, address, fabric);
         }
         let after = self.parameters.lease.scaled(1.0 / RENEWALS_PER_LEASE);
         if !after.is_zero() {
@@ -101,7 +102,7 @@ impl OutcomeRouting {
         match self.parameters.route {
             Route::Dht => self.begin_join(agent, fabric),
             // The agent gets the whole current index from agent 0.
-            Route::Index => {
+            Route::Index | Route::Topic => {
                 let entry_count = self.directory.buckets.len();
                 self.send_whole_index(agent, entry_count, fabric);
             }

@@ -7,6 +7,7 @@ mod dispatch;
 mod inbox;
 mod prefetch;
 mod stall;
+mod starts;
 pub(crate) mod totals;
 
 use ceiling_core::kernel::{Digest, SimTime};

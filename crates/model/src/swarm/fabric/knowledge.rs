@@ -4,10 +4,13 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_outcome::Signature;
 
 use super::Fabric;
+use crate::swarm::matcher::Matcher;
 use crate::swarm::packet_queues::PacketQueues;
+use crate::swarm::runtime::engine::Optional;
+use crate::swarm::runtime::execution::LookUps;
 use crate::swarm::runtime::knowledge::Knowledge;
 use crate::swarm::runtime::knowledge::archive::Archive;
-use crate::swarm::{AgentId, ArchiveShape, KnowledgeLaw, Packet, Ports, Problem, TaskId, Workload};
+use crate::swarm::{AgentId, ArchiveShape, KnowledgeLaw, Packet, Ports, Problem, Recorder, TaskId, Workload};
 
 /// Outcomes, for learning planes.
 impl<P: Ports> Fabric<P> {
@@ -65,6 +68,40 @@ impl<P: Ports> Fabric<P> {
         let progress = self.engine.counters.counts().completed / u64::from(self.agent_count());
         let center = self.engine.workload.interest(agent, index, progress)?;
         Some(self.executor.knowledge.get().map_or(center, |knowledge| knowledge.field_in_view(agent, center)))
+    }
+
+    /// Decides which outcomes apply to a problem.
+    pub(crate) fn matcher(&self) -> Matcher {
+        self.executor.knowledge.get().map(Knowledge::matcher).unwrap_or_default()
+    }
+
+    /// Delays `on_consult` for a task that has to queue, until its agent starts it.
+    pub(crate) fn look_up_at_start(&mut self) {
+        self.executor.look_ups = Optional::new(Some(LookUps::default()));
+    }
+
+    /// Whether the agent of `task` has been offered an outcome for it, or remembers one.
+    pub(crate) fn has_match(&self, task: TaskId) -> bool {
+        self.executor
+            .knowledge
+            .get()
+            .is_some_and(|knowledge| knowledge.has_match(self.task(task), self.now()))
+    }
+
+    /// Reports that a task finds no outcome, because a full bucket has evicted one that matches.
+    pub(crate) fn note_match_evicted(&mut self) {
+        self.engine.recorder.on_match_evicted(self.now());
+    }
+
+    /// A number that most similar problems share.
+    #[inline]
+    pub(crate) fn topic(&self, problem: Problem) -> u64 {
+        self.engine.workload.topic(problem)
+    }
+
+    /// The topic of the field of interest number `index` of the clients of `agent`.
+    pub(crate) fn interest_topic(&self, agent: AgentId, index: u32) -> u64 {
+        self.engine.workload.interest_topic(agent, index)
     }
 
     /// Hints that `agent` will use its memory soon.

@@ -108,7 +108,7 @@ impl<P: Ports> Fabric<P> {
         settings: RunSettings,
     ) -> Self {
         let features = parts.features(step_model.as_ref()).with(Feature::Behavior, !behavior.is_empty());
-        let Behavior { models, bodies, sessions, admission } = behavior;
+        let Behavior { models, bodies, sessions, admission, reuse } = behavior;
         let plain_call = if models.is_some() { PlainCall::TimedByModel } else { PlainCall::TimedByStep };
         let models = models.or(step_model);
         let conversations = Conversations::new(models.as_ref().map_or(0, cached_model_count));
@@ -131,8 +131,9 @@ impl<P: Ports> Fabric<P> {
             records: Optional::new(Records::new(parts.records, &parts.held)),
             resources: Optional::new(Resources::new(parts.held)),
             knowledge: Optional::new(
-                parts.knowledge.map(|config| Knowledge::new(config, agent_count, settings.seed)),
+                parts.knowledge.map(|config| Knowledge::new(config, reuse, agent_count, settings.seed)),
             ),
+            look_ups: Optional::new(None),
             plain_call,
             calls: Optional::new(models.map(|config| {
                 CallClient::new(config, stations.model_server(0), body_count, settings.window)

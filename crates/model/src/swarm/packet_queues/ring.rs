@@ -1,10 +1,9 @@
 //! A ring buffer of references to packets, with a fingerprint of each packet for searches.
 
 use ceiling_core::kernel::{SimTime, prefetch_read, prefetch_whole};
-use ceiling_outcome::{Outcome, Signature};
-use multiversion::multiversion;
 use wide::i16x8;
 
+use super::fingerprint::Near;
 use super::hash_of;
 use super::table::PacketId;
 use crate::swarm::Packet;
@@ -29,12 +28,16 @@ pub(super) const BLOCK_LEN: usize = 32;
 struct Block {
     /// A hash of each packet's number.
     hashes: [i16; BLOCK_LEN],
-    /// The [folded] signature of each packet.
-    signatures: [u32; BLOCK_LEN],
+    /// The fingerprint of each packet's problem.
+    fingerprints: [u32; BLOCK_LEN],
     ids: [PacketId; BLOCK_LEN],
 }
 
 impl Ring {
+    pub(super) fn len(&self) -> usize {
+        self.len as usize
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -56,13 +59,19 @@ impl Ring {
 
     /// Adds a packet. If the ring has `capacity` packets, returns the oldest, which it evicts.
     #[inline(always)]
-    pub(super) fn push(&mut self, id: PacketId, packet: &Packet, capacity: u32) -> Option<PacketId> {
+    pub(super) fn push(
+        &mut self,
+        id: PacketId,
+        packet: &Packet,
+        fingerprint: u32,
+        capacity: u32,
+    ) -> Option<PacketId> {
         let slot = self.next as usize;
         if slot == self.blocks.len() * BLOCK_LEN {
             self.grow(capacity);
         }
         let (block, index) = (&mut self.blocks[slot / BLOCK_LEN], slot % BLOCK_LEN);
-        (block.hashes[index], block.signatures[index]) = (hash(packet), folded(packet.signature()));
+        (block.hashes[index], block.fingerprints[index]) = (hash(packet), fingerprint);
         let evicted = Some(std::mem::replace(&mut block.ids[index], id)).filter(|_| self.len == capacity);
         self.len += u32::from(self.len < capacity);
         self.next = if self.next + 1 == capacity { 0 } else { self.next + 1 };
@@ -95,18 +104,12 @@ impl Ring {
         None
     }
 
-    /// Visits the packets whose signatures may be within `distance_max` bits of `signature`.
+    /// Visits the packets that may match.
     #[inline(always)]
-    pub(super) fn for_each_near(
-        &self,
-        signature: Signature,
-        distance_max: u32,
-        mut visit: impl FnMut(PacketId),
-    ) {
+    pub(super) fn for_each_near(&self, wanted: Near, mut visit: impl FnMut(PacketId)) {
         for (start, block) in (0..self.len).step_by(BLOCK_LEN).zip(&self.blocks) {
             let unused_count = (BLOCK_LEN as u32).saturating_sub(self.len - start);
-            let mut near =
-                near_slots(&block.signatures, folded(signature), distance_max) & u32::MAX >> unused_count;
+            let mut near = wanted.slots(&block.fingerprints) & u32::MAX >> unused_count;
             while near != 0 {
                 visit(block.ids[near.trailing_zeros() as usize]);
                 near &= near - 1;
@@ -120,7 +123,7 @@ impl Ring {
         if let Some(block) = self.blocks.get(self.next as usize / BLOCK_LEN) {
             let index = self.next as usize % BLOCK_LEN;
             prefetch_read(&block.ids[index]);
-            prefetch_read(&block.signatures[index]);
+            prefetch_read(&block.fingerprints[index]);
             prefetch_read(&block.hashes);
         }
     }
@@ -137,8 +140,8 @@ impl Ring {
     #[inline]
     pub(super) fn prefetch_signatures(&self) {
         for block in self.blocks.iter().take(PREFETCHED_BLOCK_COUNT) {
-            prefetch_read(&block.signatures[0]);
-            prefetch_read(&block.signatures[BLOCK_LEN / 2]);
+            prefetch_read(&block.fingerprints[0]);
+            prefetch_read(&block.fingerprints[BLOCK_LEN / 2]);
         }
         // In a short ring, such as a bucket, most blocks have a similar packet.
         if let blocks @ ([_] | [_, _]) = &self.blocks[..] {
@@ -163,12 +166,6 @@ fn hash(packet: &Packet) -> i16 {
     (hash_of(packet) >> 48) as i16
 }
 
-/// The two halves of a signature, combined by xor. Two folded signatures differ in no more bits than the signatures do.
-#[inline(always)]
-fn folded(signature: Signature) -> u32 {
-    (signature.bits() >> 32) as u32 ^ signature.bits() as u32
-}
-
 /// A bit mask of the slots that have this hash.
 #[inline(always)]
 fn equal_slots(hashes: &[i16; BLOCK_LEN], hash: i16) -> u32 {
@@ -178,14 +175,4 @@ fn equal_slots(hashes: &[i16; BLOCK_LEN], hash: i16) -> u32 {
         return 0;
     }
     a.to_bitmask() | b.to_bitmask() << 8 | c.to_bitmask() << 16 | d.to_bitmask() << 24
-}
-
-/// A bit mask of the slots whose folded signature is within `distance_max` bits of `signature`.
-#[multiversion(targets("x86_64+avx2+popcnt"))]
-fn near_slots(signatures: &[u32; BLOCK_LEN], signature: u32, distance_max: u32) -> u32 {
-    let mut near = 0;
-    for (slot, other) in signatures.iter().enumerate() {
-        near |= u32::from((other ^ signature).count_ones() <= distance_max) << slot;
-    }
-    near
 }

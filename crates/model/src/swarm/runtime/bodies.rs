@@ -193,6 +193,7 @@ impl BodyRunner {
         execution: JobId,
         body: u16,
         reuse: Option<Reuse>,
+        outcome_tokens: u32,
     ) -> u32 {
         let engine = &mut *run.engine;
         let (entry, now) = (*engine.stations.jobs.get(execution), engine.now());
@@ -227,6 +228,7 @@ impl BodyRunner {
             body,
             depth: parentage.map_or(0, |parentage| parentage.depth),
         };
+        engine.conversations.append(start.conversation, outcome_tokens);
         let index = self.table.open(engine, start, first_op, task);
         match reuse {
             Some(reuse) => self.start_reuse(run, index, reuse),

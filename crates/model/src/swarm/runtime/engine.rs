@@ -60,7 +60,7 @@ pub(in crate::swarm) struct Pending {
     pub(in crate::swarm) releases: VecDeque<TaskId>,
     /// Tasks that their agents are about to start.
     pub(in crate::swarm) starts: VecDeque<TaskId>,
-    /// Tasks whose agents have received the context that they asked for.
+    /// Tasks that are ready for their lookup: their agents have received the context, or have become free.
     pub(in crate::swarm) with_context: VecDeque<TaskId>,
     /// Messages that are permanently lost, and whose plane has not been notified.
     pub(in crate::swarm) lost: VecDeque<Message>,

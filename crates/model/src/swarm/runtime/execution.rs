@@ -6,6 +6,7 @@
 //!
 //! This module puts these phases in order. Each phase belongs to a subsystem that only some runs have.
 
+mod look_ups;
 mod priorities;
 mod work;
 pub(in crate::swarm) mod work_time;
@@ -14,9 +15,11 @@ use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::{JobId, VisitTable};
 
+use self::look_ups::LookUp;
+pub(in crate::swarm) use self::look_ups::LookUps;
 pub(in crate::swarm) use self::priorities::Priorities;
+use self::priorities::Queued;
 pub(in crate::swarm) use self::work::PlainCall;
-use self::work_time::WorkTime;
 use super::bodies::{BodyRunner, frame_of_tag};
 use super::calls::CallClient;
 use super::engine::{Engine, Optional};
@@ -32,6 +35,8 @@ pub(in crate::swarm) struct Executor<P> {
     pub(in crate::swarm) resources: Optional<P, Resources>,
     pub(in crate::swarm) records: Optional<P, Records>,
     pub(in crate::swarm) knowledge: Optional<P, Knowledge>,
+    /// Exists if the learning plane makes agents wait for outcomes.
+    pub(in crate::swarm) look_ups: Optional<P, LookUps>,
     pub(in crate::swarm) calls: Optional<P, CallClient>,
     pub(in crate::swarm) bodies: Optional<P, BodyRunner>,
     pub(in crate::swarm) plain_call: PlainCall,
@@ -71,6 +76,10 @@ impl<P: Ports> Executor<P> {
             knowledge.keep_offered(engine, task);
         }
         let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is executed");
+        let look_up = self.end_look_up(task);
+        if look_up == LookUp::AtHead {
+            return self.start_next(engine, agent.mind());
+        }
         if engine.is_gate(agent) {
             engine.recorder.on_gate_reached(engine.now());
         }
@@ -78,11 +87,25 @@ impl<P: Ports> Executor<P> {
             bodies.occupy(agent);
         }
         let job = engine.stations.jobs.insert(Message::execution(task, agent.mind()), Stage::Executing);
-        let next = match self.priorities.get_mut() {
-            Some(priorities) => priorities.queue(engine, agent.mind(), job),
-            None => engine.arrive(agent.mind(), job, SimDuration::ZERO).then_some(job),
-        };
-        if let Some(next) = next {
+        if look_up == LookUp::OnArrival {
+            match engine.stations.next_execution(agent.mind()) {
+                Some(next) => return self.queue_first(engine, agent.mind(), job, next),
+                None => _ = engine.stations.free_core(agent.mind()),
+            }
+        }
+        match self.priorities.get_mut().map(|priorities| priorities.queue(engine, agent.mind(), job)) {
+            None if !engine.arrive(agent.mind(), job, SimDuration::ZERO) => (),
+            None | Some(Queued::Begins) => self.begin(engine, job),
+            Some(Queued::Preempts) => self.start_next(engine, agent.mind()),
+            Some(Queued::Waits) => (),
+        }
+    }
+
+    /// Passes a model slot that is taken but not in use to the next queued task.
+    fn start_next(&mut self, engine: &mut Engine<P>, model_slot: StationId) {
+        if !self.begins_look_up(engine, model_slot)
+            && let Some(next) = engine.stations.free_core(model_slot)
+        {
             self.begin(engine, next);
         }
     }
@@ -216,18 +239,6 @@ impl<P: Ports> Executor<P> {
         }
         self.read_record(engine, task);
         engine.tasks.get(task).work.solve
-    }
-
-    /// Reads the record of a step, and lets its agent choose between a reuse and a solution from scratch.
-    #[inline(always)]
-    fn plan_work(&mut self, engine: &mut Engine<P>, task: TaskId) -> WorkTime {
-        self.read_record(engine, task);
-        let now = engine.now();
-        let task = engine.tasks.get_mut(task);
-        match self.knowledge.get_mut() {
-            Some(knowledge) => knowledge.begin(task, now),
-            None => WorkTime { reuse: SimDuration::ZERO, solve: task.work.solve },
-        }
     }
 
     #[inline]

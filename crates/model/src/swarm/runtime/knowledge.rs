@@ -6,21 +6,28 @@
 //! confidence.
 
 pub(in crate::swarm) mod archive;
+mod found_answers;
 mod memory;
 mod sharing;
 pub(in crate::swarm) mod views;
 
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_outcome::{ContextHash, Outcome, PacketParts, Ranking};
+use ceiling_core::random::mixed;
+use ceiling_outcome::{Aggregation, ContextHash, Outcome, PacketParts, Ranking};
 
 use self::archive::Archive;
+use self::found_answers::FoundAnswers;
 use self::memory::Memories;
 use self::views::Views;
+use super::engine::Engine;
 use super::execution::work_time::WorkTime;
+use crate::swarm::behavior::ReuseConfig;
 use crate::swarm::knowledge_config::Belief;
+use crate::swarm::matcher::Matcher;
+use crate::swarm::similarity::Likeness;
 use crate::swarm::task::Tokens;
-use crate::swarm::{AgentId, Answer, Emission, KnowledgeLaw, Packet, Problem, Task};
+use crate::swarm::{AgentId, Answer, Emission, KnowledgeLaw, Packet, Ports, Problem, Task, TaskId, Workload};
 
 /// How an agent arrived at the answer to a task: by reuse, from scratch, or both.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -51,10 +58,24 @@ impl Decision {
     }
 }
 
+/// What only an observer knows about the answer to a task.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Answered {
+    /// Whether the agent solved the problem from scratch, although an agent had found its answer or was finding it.
+    pub is_avoidable: bool,
+    /// Whether a reuse gave a wrong answer, and solving from scratch would have given the correct one.
+    pub is_wrong_by_reuse: bool,
+}
+
 /// The knowledge of all agents.
 pub(in crate::swarm) struct Knowledge {
     config: KnowledgeLaw,
+    matcher: Matcher,
     memories: Memories,
+    found_answers: FoundAnswers,
+    outcome_tokens: u32,
+    /// By agent: the outcomes of other agents that it has received since it last started a step. Empty if they are free.
+    unread_counts: Vec<u32>,
     archive: Option<Archive>,
     /// By agent: whether it misleads others. Empty if no agent does.
     misleaders: Vec<bool>,
@@ -76,6 +97,8 @@ struct Trial {
     packet: Packet,
     /// The mean confidence of all outcomes that the agent considered.
     confidence: f32,
+    /// The answer that the outcome gives to the task's problem.
+    answer: Answer,
     works: bool,
 }
 
@@ -87,11 +110,21 @@ struct Scratch {
 }
 
 impl Knowledge {
-    pub(in crate::swarm) fn new(config: KnowledgeLaw, agent_count: usize, seed: u64) -> Self {
+    pub(in crate::swarm) fn new(
+        config: KnowledgeLaw,
+        reuse: ReuseConfig,
+        agent_count: usize,
+        seed: u64,
+    ) -> Self {
         let misleading = config.misleading.as_ref().filter(|config| config.agent_ratio > 0.0);
         let summary = "x".repeat(config.summary_bytes as usize);
+        let matcher = Matcher::new(config.policy, reuse.queries.map(|queries| queries.mix));
         Knowledge {
-            memories: Memories::new(agent_count, &config.policy, config.aggregation),
+            matcher,
+            memories: Memories::new(agent_count, &matcher, config.aggregation),
+            found_answers: FoundAnswers::new(config.policy.time_to_live_ns.map(SimDuration::from_ns)),
+            outcome_tokens: reuse.outcome_tokens,
+            unread_counts: vec![0; if reuse.outcome_tokens > 0 { agent_count } else { 0 }],
             archive: None,
             misleaders: misleading.map_or_else(Vec::new, |config| config.misleaders(agent_count, seed)),
             views: Views::of(&config, agent_count, seed).map(Box::new),
@@ -131,63 +164,110 @@ impl Knowledge {
     /// Whether the agent's memory has a quorum of outcomes for the identical problem, under the agent's current view.
     /// Outcomes that feedback has shown to be useless do not count.
     pub(in crate::swarm) fn is_known(&self, agent: AgentId, problem: Problem, now: SimTime) -> bool {
-        let KnowledgeLaw { policy, quorum, success_ratio_min, .. } = &self.config;
+        let KnowledgeLaw { quorum, success_ratio_min, .. } = &self.config;
         let is_useful = |packet: &Packet| packet.record().is_empty() || packet.merit() > *success_ratio_min;
         let is_known = |packet: &Packet| {
             packet.problem().id == problem.id
-                && policy.score(packet, problem.signature, now.as_ns()).is_some()
+                && self.matcher.score(packet, problem, now.as_ns()).is_some()
                 && is_useful(packet)
         };
         let mut count = 0;
         self.memories.queues().prefetch_signatures(agent.index());
         self.memories
             .queues()
-            .for_each_near(agent.index(), problem.signature, |packet| count += usize::from(is_known(packet)));
+            .for_each_near(agent.index(), problem, |packet| count += usize::from(is_known(packet)));
         count >= *quorum
     }
 
+    /// Whether the agent of `task` has been offered an outcome for it, or remembers one.
+    pub(in crate::swarm) fn has_match(&self, task: &Task, now: SimTime) -> bool {
+        let (problem, mut has_match) = (task.work.problem, self.offered(task).next().is_some());
+        if let Some(agent) = task.agent().filter(|_| !has_match) {
+            self.memories.queues().for_each_near(agent.index(), problem, |packet| {
+                has_match |= self.matcher.score(packet, problem, now.as_ns()).is_some();
+            });
+        }
+        has_match
+    }
+
+    /// Returns the input tokens of the outcomes that `agent` has not read yet, and reads now. It reads no more than it
+    /// can hold.
+    #[inline]
+    pub(in crate::swarm) fn read_outcomes(&mut self, agent: Option<AgentId>) -> u32 {
+        let Some(unread_count) = agent.and_then(|agent| self.unread_counts.get_mut(agent.index())) else {
+            return 0;
+        };
+        let count_max = self.config.policy.capacity.max(self.config.policy.top_k) as u32;
+        std::mem::take(unread_count).min(count_max).saturating_mul(self.outcome_tokens)
+    }
+
     /// Starts the work on `task`. Returns the nominal times for the reuse and for solving from scratch.
-    pub(in crate::swarm) fn begin(&mut self, task: &mut Task, now: SimTime) -> WorkTime {
+    pub(in crate::swarm) fn begin<P: Ports>(&mut self, engine: &mut Engine<P>, id: TaskId) -> WorkTime {
+        let now = engine.now();
+        let task = engine.tasks.get_mut(id);
+        // The task may be repeated, so discard its earlier attempt.
+        self.found_answers.end(id, None);
         if task.trial != Task::NO_SLOT {
-            // The task is being repeated, so discard its earlier reuse attempt.
             self.trials.release(std::mem::replace(&mut task.trial, Task::NO_SLOT));
         }
-        let best = if task.work.problem.is_some() { self.choose(task, now) } else { None };
+        let time = self.try_reuse(task, &engine.workload, now);
+        let is_solved = self.trials.get(task.trial as usize).is_none_or(|trial| !trial.works);
+        if is_solved
+            && task.work.problem.is_some()
+            && let Some(answer) = engine.workload.answer_number(task, self.config.policy.similarity_min)
+        {
+            let misleads = task.agent().is_some_and(|agent| self.misleads(agent));
+            self.found_answers.begin(id, answer, self.config.solves_correctly(task, misleads), now);
+        }
+        time
+    }
+
+    fn try_reuse(&mut self, task: &mut Task, workload: &impl Workload, now: SimTime) -> WorkTime {
+        let best = if task.work.problem.is_some() { self.choose(task, workload, now) } else { None };
         let overhead = self.views.as_mut().map_or(SimDuration::ZERO, |views| views.begin(task, now));
         let Some((packet, confidence)) = best else {
             return WorkTime { reuse: overhead, solve: task.work.solve };
         };
-        let likeness = Views::likeness(self.views.as_deref(), &packet, task);
+        let likeness = match self.matcher.cosine(packet.problem(), task.work.problem) {
+            Some(similarity) => Likeness { similarity, works_ratio: 1.0 },
+            None => Views::likeness(self.views.as_deref(), &packet, task),
+        };
+        let answer = answer_to(task.work.problem, &packet, workload);
         let verification = match &self.views {
             Some(views) => views.verification(task, self.config.verification),
             None => self.config.verification,
         };
-        let (works, time) = self.config.trial(&packet, task, likeness, verification);
+        let (works, time) = self.config.trial(&packet, answer, task, likeness, verification);
         self.trials.reserve_sparingly();
-        task.trial = self.trials.insert(Trial { packet, confidence: confidence as f32, works });
+        task.trial = self.trials.insert(Trial { packet, confidence: confidence as f32, answer, works });
         WorkTime { reuse: overhead + time, solve: if works { SimDuration::ZERO } else { task.work.solve } }
     }
 
     /// Chooses the outcome that the agent of `task` tries to reuse, if any. Returns it with the mean confidence of all
     /// outcomes considered.
-    fn choose(&mut self, task: &mut Task, now: SimTime) -> Option<(Packet, f64)> {
+    fn choose(&mut self, task: &mut Task, workload: &impl Workload, now: SimTime) -> Option<(Packet, f64)> {
         let agent = task.agent().expect("a task is assigned before it is executed");
         if task.offers == Task::NO_SLOT && self.memories.queues().is_empty(agent.index()) {
             return None;
         }
         self.offers_mut(task);
         let deceives = self.deceives(agent);
-        let (config, signature) = (&self.config, task.work.problem.signature);
+        let (config, problem) = (&self.config, task.work.problem);
         let success_ratio_min = config.success_ratio_min_of(task);
         let ranking = &mut self.offers[task.offers as usize];
         // Offered outcomes may have expired while the task was queued.
         let is_believed = |packet: &Packet| !(deceives && packet.originator() == agent);
         ranking.retain(|packet| config.policy.is_alive(packet, now.as_ns()) && is_believed(packet));
-        self.memories.queues().for_each_near(agent.index(), signature, |packet| {
-            ranking.consider(packet, signature, now.as_ns(), &config.policy);
+        self.memories.queues().for_each_near(agent.index(), problem, |packet| {
+            self.matcher.consider(ranking, packet, problem, now.as_ns());
         });
         self.candidate_answers.clear();
-        self.candidate_answers.extend(ranking.iter().map(|(_, packet)| packet.answer()));
+        // Without a vote, the answers are not compared.
+        let answer = |packet: &Packet| match config.aggregation {
+            Aggregation::Confidence => packet.answer(),
+            _ => answer_to(problem, packet, workload),
+        };
+        self.candidate_answers.extend(ranking.iter().map(|(_, packet)| answer(packet)));
         let worth = |index: usize| {
             let reputation = |(score, packet): (f64, &Packet)| {
                 self.memories.reputation(agent, packet.originator()).mean(score)
@@ -220,7 +300,7 @@ impl Knowledge {
     }
 
     /// Ends the work on `task`, and returns how the agent arrived at its answer.
-    fn finish(&mut self, task: &mut Task) -> Decision {
+    fn finish(&mut self, id: TaskId, task: &mut Task, now: SimTime) -> (Decision, Answered) {
         let trial = self.trials.get(task.trial as usize).copied();
         if trial.is_some() {
             self.trials.release(std::mem::replace(&mut task.trial, Task::NO_SLOT));
@@ -230,13 +310,17 @@ impl Knowledge {
         let is_solved = trial.is_none() || has_failed;
         let solution = self.config.solution(task, misleads);
         let belief = match trial {
-            Some(Trial { works: true, packet, confidence }) => {
-                Belief { answer: packet.answer(), confidence: confidence.into() }
+            Some(Trial { works: true, answer, confidence, .. }) => {
+                Belief { answer, confidence: confidence.into() }
             }
             _ => solution,
         };
         let is_published = is_solved || self.config.emission == Emission::Always;
-        Decision {
+        let answered = Answered {
+            is_avoidable: self.found_answers.end(id, Some(now)),
+            is_wrong_by_reuse: solution.answer.is_right() && !belief.answer.is_right(),
+        };
+        let decision = Decision {
             reused: trial.map(|trial| trial.packet),
             has_failed,
             solve_began_at: is_solved.then_some(task.solve_begins_at),
@@ -248,11 +332,13 @@ impl Knowledge {
                 .map(|published| (published.answer, published.confidence)),
             is_mistaken: misleads
                 && self.config.misleading.as_ref().is_some_and(|config| !config.is_deliberate),
-        }
+        };
+        (decision, answered)
     }
 
     /// Discards the offered outcomes and the reuse attempt of an aborted task.
-    fn forget(&mut self, task: &mut Task) {
+    fn forget(&mut self, id: TaskId, task: &mut Task) {
+        self.found_answers.end(id, None);
         if task.offers != Task::NO_SLOT {
             let index = std::mem::replace(&mut task.offers, Task::NO_SLOT);
             self.offers[index as usize].clear();
@@ -297,5 +383,13 @@ impl Knowledge {
         let mut record = packet.record();
         record.note(has_worked);
         packet.recording(record)
+    }
+}
+
+/// The answer that reusing `packet` gives to `problem`. The correct answer to another question is wrong.
+fn answer_to(problem: Problem, packet: &Packet, workload: &impl Workload) -> Answer {
+    match workload.other_answer(packet.problem(), problem).filter(|_| packet.is_right()) {
+        Some(number) => Answer::alone(mixed(number, 0)),
+        None => packet.answer(),
     }
 }

@@ -5,7 +5,7 @@ mod names;
 use ceiling_core::kernel::{SimDuration, SimTime, prefetch_read};
 use ceiling_core::stations::{Admission, JobId, ProcessorSharing, Station, Window};
 
-use super::job::Jobs;
+use super::job::{Jobs, Stage};
 use crate::swarm::behavior::models::ServerConfig;
 use crate::swarm::{Discipline, Event, FabricParts, Ports, StationId, StationShape};
 
@@ -309,6 +309,12 @@ impl Stations {
                 .inspect(|_| server.first_waiting().into_iter().for_each(|next| jobs.prefetch(next))),
             (ServerMut::Shared(_), _) => None,
         }
+    }
+
+    /// The job at the head of the queue of an agent's station, if it is an execution.
+    #[inline]
+    pub(in crate::swarm) fn next_execution(&self, station: StationId) -> Option<JobId> {
+        self.first_waiting_at_member(station).filter(|job| self.jobs.get(*job).stage == Stage::Executing)
     }
 
     /// Frees the slots of withdrawn jobs at the head of a station's queue.

@@ -77,8 +77,7 @@ pub(super) fn bodies(
         return None;
     }
     // Only a reuse reads the body's prompt. It is as long as that of a request's first call.
-    let prompt =
-        context.file.workload.problems.as_ref().and_then(|_| Number::new(replay.first_prompt_tokens()));
+    let prompt = Number::new(replay.first_prompt_tokens()).filter(|_| context.file.workload.draws_problems());
     let body = Body {
         name: BODY.to_owned(),
         prompt: context.optional("recording", "file", prompt.map(Distribution::Constant).as_ref()),

@@ -47,7 +47,7 @@ pub(super) fn with_failure_limit(
 
 /// Whether load can make the work fail. A limit on failures that cannot occur would change the steps of a search.
 fn can_abandon(scenario: &Model) -> bool {
-    let Behavior { models, bodies, sessions, admission } = &scenario.behavior;
+    let Behavior { models, bodies, sessions, admission, .. } = &scenario.behavior;
     let can_reject = admission.is_some_and(|admission| admission.can_reject());
     let can_fail = models.iter().chain(&scenario.step_model).any(Models::can_abandon)
         || scenario.workload.held.laws.iter().any(|resource| resource.kills);

@@ -10,8 +10,7 @@ use crate::swarm::runtime::messaging;
 use crate::swarm::runtime::workflows::{self, context};
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
-    Coordination, Event, Fabric, Fate, Learning, Message, Owner, Part, Ports, Readiness, StationId, Tag,
-    TaskId,
+    Coordination, Event, Fabric, Fate, Learning, Message, Owner, Part, Ports, StationId, Tag, TaskId,
 };
 
 /// The number of frames that can run after one event without counting as events themselves.
@@ -132,32 +131,6 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
     }
 
-    /// Lets agents collect the context and the outcomes for their new tasks.
-    #[inline]
-    fn start_tasks(&mut self) {
-        while let Some(task) = self.fabric.engine.pending.starts.pop_front() {
-            if !self.fabric.context.look_back(&mut self.fabric.engine, &mut self.fabric.messaging, task) {
-                self.consult(task);
-            }
-        }
-        while let Some(task) = self.fabric.engine.pending.with_context.pop_front() {
-            self.consult(task);
-        }
-    }
-
-    /// Asks the learning plane for outcomes, and queues the task at its agent unless it has to wait for them.
-    fn consult(&mut self, task: TaskId) {
-        let Fabric { engine, executor, .. } = &mut self.fabric;
-        let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is executed");
-        let learns = !engine.is_gate(agent) && !engine.is_aborted(task);
-        if learns && let Some(knowledge) = executor.knowledge.get_mut() {
-            knowledge.apply_view(engine, agent, task);
-        }
-        if !learns || self.learning.on_consult(agent, task, &mut self.fabric) == Readiness::Ready {
-            self.fabric.queue_decision(task);
-        }
-    }
-
     /// Delivers a message that has crossed the network.
     #[inline]
     fn receive(&mut self, job: JobId) {
@@ -270,7 +243,10 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Frees a core, and starts the next job in the station's queue.
     #[inline(always)]
     fn free_core(&mut self, station: StationId) {
-        if let Some(next) = self.fabric.engine.free_core(station) {
+        let Fabric { engine, executor, .. } = &mut self.fabric;
+        if !executor.begins_look_up(engine, station)
+            && let Some(next) = engine.free_core(station)
+        {
             self.begin(next);
         }
     }

@@ -24,6 +24,14 @@ pub(in crate::swarm) struct Priorities {
     remaining: BTreeMap<JobId, SimDuration>,
 }
 
+/// What a queued execution does next.
+pub(super) enum Queued {
+    Begins,
+    Waits,
+    /// It has interrupted the running execution, whose model slot the caller must pass on.
+    Preempts,
+}
+
 impl Priorities {
     /// Takes the priority of each kind of work, and whether it preempts. Returns `None` if all priorities are equal.
     pub(in crate::swarm) fn new(kinds: &[(u8, bool)], agent_count: u32) -> Option<Priorities> {
@@ -36,13 +44,13 @@ impl Priorities {
         })
     }
 
-    /// Queues an execution after those with the same or a higher priority. Returns the one to start now, if any.
+    /// Queues an execution after those with the same or a higher priority.
     pub(super) fn queue<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
         model_slot: StationId,
         job: JobId,
-    ) -> Option<JobId> {
+    ) -> Queued {
         let (now, priority) = (engine.now(), priority_of(engine, job));
         // The new job may have reused the slot of the job that was queued last.
         let last = self.last_of_priority(engine, model_slot, priority).filter(|last| *last != job);
@@ -50,10 +58,11 @@ impl Priorities {
         self.last_queued.insert((model_slot, priority), job);
         *engine.stations.jobs.visit_mut(job) = Visit::arriving(now, SimDuration::ZERO);
         if engine.stations.arrive_after(now, model_slot, job, after) == Admission::Begins {
-            return Some(job);
+            return Queued::Begins;
         }
-        let current = self.preempted_by(engine, model_slot, job)?;
-        Some(self.preempt(engine, model_slot, current))
+        let Some(current) = self.preempted_by(engine, model_slot, job) else { return Queued::Waits };
+        self.preempt(engine, model_slot, current);
+        Queued::Preempts
     }
 
     /// Records that an execution starts. Returns its remaining time if it was preempted before.
@@ -93,8 +102,8 @@ impl Priorities {
         is_preempted.then_some(current)
     }
 
-    /// Moves an agent's running execution back into its queue. Returns the execution at the head of the queue.
-    fn preempt<P: Ports>(&mut self, engine: &mut Engine<P>, model_slot: StationId, current: JobId) -> JobId {
+    /// Moves an agent's running execution back into its queue.
+    fn preempt<P: Ports>(&mut self, engine: &mut Engine<P>, model_slot: StationId, current: JobId) {
         let (now, priority) = (engine.now(), priority_of(engine, current));
         engine.charge(engine.message(current).task, Part::Decide);
         engine.recorder.on_minds_changed(now, -1);
@@ -106,7 +115,6 @@ impl Priorities {
         }
         engine.stations.requeue_after(model_slot, moved, after);
         self.remaining.insert(moved, remaining);
-        engine.stations.free_core(model_slot).expect("the execution that preempts is in the queue")
     }
 }
 

@@ -1,7 +1,9 @@
-//! The work phase of an execution that a model call or a body carries out.
+//! The work phase of an execution: the choice of a reuse, and the model call or the body that carries the work out.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::JobId;
 
+use super::work_time::WorkTime;
 use super::{Executor, Link};
 use crate::swarm::runtime::bodies::{Reuse, Services, Yield, frame_of_tag, frame_tag};
 use crate::swarm::runtime::calls::{CallRequest, Caller, Ended, Prompt};
@@ -18,6 +20,20 @@ pub(in crate::swarm) enum PlainCall {
 }
 
 impl<P: Ports> Executor<P> {
+    /// Reads the record of a step and new outcomes, and lets its agent choose between a reuse and a solution from scratch.
+    #[inline(always)]
+    pub(super) fn plan_work(&mut self, engine: &mut Engine<P>, task: TaskId) -> WorkTime {
+        self.read_record(engine, task);
+        let Some(knowledge) = self.knowledge.get_mut() else {
+            return WorkTime { reuse: SimDuration::ZERO, solve: engine.tasks.get(task).work.solve };
+        };
+        let tokens = knowledge.read_outcomes(engine.tasks.get(task).agent());
+        if tokens > 0 {
+            engine.workload.add_input(&mut engine.tasks.get_mut(task).work, tokens);
+        }
+        knowledge.begin(engine, task)
+    }
+
     /// Whether the work on `task` is a model call or a body.
     #[inline]
     pub(super) fn is_delegated(&self, engine: &Engine<P>, task: TaskId) -> bool {
@@ -61,6 +77,8 @@ impl<P: Ports> Executor<P> {
 
     fn start_body(&mut self, engine: &mut Engine<P>, execution: JobId, body: u16) -> u32 {
         let task = engine.message(execution).task;
+        let agent = engine.tasks.get(task).agent();
+        let read_tokens = self.knowledge.get_mut().map_or(0, |knowledge| knowledge.read_outcomes(agent));
         let time = self.plan_work(engine, task);
         engine.tasks.get_mut(task).solve_begins_at = engine.now();
         let tried = self.knowledge.get().and_then(|knowledge| knowledge.reuse(engine.tasks.get(task)));
@@ -70,7 +88,7 @@ impl<P: Ports> Executor<P> {
             works: tried.is_some_and(|(works, _)| works),
         });
         let mut run = Services { engine, calls: &mut self.calls, resources: &mut self.resources };
-        self.bodies.present().start(&mut run, execution, body, reuse)
+        self.bodies.present().start(&mut run, execution, body, reuse, read_tokens)
     }
 
     /// Passes on the end of a call. Returns its execution, if the call was that execution's whole work.

@@ -6,8 +6,9 @@
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
-use ceiling_outcome::OutcomeIndex;
 
+use crate::swarm::matcher::Matcher;
+use crate::swarm::outcome_store::OutcomeStore;
 use crate::swarm::{Packet, TaskId, Work};
 
 /// The configuration of an archive, which the learning plane provides.
@@ -23,8 +24,8 @@ pub struct ArchiveShape {
 
 /// A coordinator's archive in a run.
 pub(in crate::swarm) struct Archive {
-    pub(super) shape: ArchiveShape,
-    pub(super) index: OutcomeIndex<Packet>,
+    shape: ArchiveShape,
+    pub(super) outcomes: OutcomeStore,
     /// By task slot: the packets attached to the task's result.
     carried: Vec<Emitted>,
 }
@@ -45,8 +46,12 @@ impl Emitted {
 }
 
 impl Archive {
-    pub(in crate::swarm) fn new(shape: ArchiveShape) -> Self {
-        Archive { shape, index: OutcomeIndex::new(), carried: Vec::new() }
+    pub(in crate::swarm) fn new(shape: ArchiveShape, matcher: Matcher) -> Self {
+        Archive {
+            outcomes: OutcomeStore::new(matcher.with_capacity(shape.capacity)),
+            shape,
+            carried: Vec::new(),
+        }
     }
 
     /// Attaches packets to the result of `task`.

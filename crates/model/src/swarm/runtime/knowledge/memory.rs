@@ -1,7 +1,8 @@
 //! The outcomes that each agent stores, and the reputations of their authors.
 
-use ceiling_outcome::{Aggregation, Outcome, Policy, Record, Reputations};
+use ceiling_outcome::{Aggregation, Outcome, Record, Reputations};
 
+use crate::swarm::matcher::Matcher;
 use crate::swarm::packet_queues::{PacketQueues, Stored};
 use crate::swarm::{AgentId, Packet};
 
@@ -18,10 +19,10 @@ const AUTHOR_COUNT_MAX: usize = 32;
 
 impl Memories {
     /// Creates empty memories.
-    pub(super) fn new(agent_count: usize, policy: &Policy, aggregation: Aggregation) -> Self {
+    pub(super) fn new(agent_count: usize, matcher: &Matcher, aggregation: Aggregation) -> Self {
         let reputation_count = if aggregation == Aggregation::Reputation { agent_count } else { 0 };
         Memories {
-            queues: PacketQueues::new(agent_count, policy),
+            queues: PacketQueues::new(agent_count, matcher),
             reputations: vec![Reputations::new(AUTHOR_COUNT_MAX); reputation_count],
         }
     }

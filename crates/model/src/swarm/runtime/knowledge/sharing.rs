@@ -1,18 +1,21 @@
 //! How outcomes enter an agent's memory, and which outcomes an agent publishes after a step.
 
-use ceiling_outcome::{Policy, Signature};
+use ceiling_outcome::Signature;
 
 use super::archive::{Archive, Emitted};
 use super::{Decision, Knowledge};
+use crate::swarm::matcher::Matcher;
 use crate::swarm::packet_queues::{PacketQueues, Stored};
 use crate::swarm::runtime::engine::Engine;
-use crate::swarm::{
-    AgentId, ArchiveShape, Filed, KnowledgeLaw, Packet, Ports, Recorder, Task, TaskId, Workload,
-};
+use crate::swarm::{AgentId, ArchiveShape, KnowledgeLaw, Packet, Ports, Recorder, Task, TaskId, Workload};
 
 impl Knowledge {
     pub(in crate::swarm) fn config(&self) -> &KnowledgeLaw {
         &self.config
+    }
+
+    pub(in crate::swarm) fn matcher(&self) -> Matcher {
+        self.matcher
     }
 
     /// Offers a packet for the next execution of `task`.
@@ -24,7 +27,7 @@ impl Knowledge {
     ) {
         let (now_ns, policy) = (engine.now().as_ns(), self.config.policy);
         let task = engine.tasks.get_mut(task);
-        if let Some(score) = policy.score(packet, task.work.problem.signature, now_ns) {
+        if let Some(score) = self.matcher.score(packet, task.work.problem, now_ns) {
             self.offers_mut(task).offer(score, packet, policy.top_k);
         }
     }
@@ -56,7 +59,18 @@ impl Knowledge {
         packet: &Packet,
     ) -> bool {
         let is_own_lie = packet.originator() == agent && self.deceives(agent);
-        !is_own_lie && self.store(engine, agent, packet)
+        let is_new = !is_own_lie && self.store(engine, agent, packet);
+        if is_new {
+            self.count_unread(agent, packet);
+        }
+        is_new
+    }
+
+    #[inline]
+    fn count_unread(&mut self, agent: AgentId, packet: &Packet) {
+        if let Some(count) = self.unread_counts.get_mut(agent.index()) {
+            *count = count.saturating_add(u32::from(packet.originator() != agent));
+        }
     }
 
     /// Stores the packets that were offered for `task` in the memory of its agent.
@@ -71,6 +85,7 @@ impl Knowledge {
             let Some(packet) = self.offered(engine.tasks.get(task)).nth(index) else { break };
             // An agent that does not store the packet can still use it for this task.
             if !self.learn(engine, agent, &packet) {
+                self.count_unread(agent, &packet);
                 report_usable(engine, agent, &packet);
             }
         }
@@ -90,12 +105,13 @@ impl Knowledge {
             return Emitted::default();
         }
         if is_aborted {
-            self.forget(state);
+            self.forget(task, state);
             return Emitted::default();
         }
-        let decision = self.finish(state);
+        let (decision, answered) = self.finish(task, state, now);
         state.spend_tokens(&decision, self.config.reuse_output_tokens);
         engine.recorder.on_decided(now, agent, state, &decision);
+        engine.recorder.on_answered(now, answered);
         if let Some(log) = engine.latency.trace() {
             log.note_decided(now, agent, state, &decision);
         }
@@ -109,7 +125,7 @@ impl Knowledge {
     }
 
     pub(in crate::swarm) fn open_archive(&mut self, config: ArchiveShape) {
-        self.archive = Some(Archive::new(config));
+        self.archive = Some(Archive::new(config, self.matcher));
     }
 
     #[inline]
@@ -120,10 +136,9 @@ impl Knowledge {
     /// Stores the packets that came with the result of `task` in the archive.
     pub(in crate::swarm) fn file<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) {
         let Some(archive) = &mut self.archive else { return };
-        let policy = Policy { capacity: archive.shape.capacity, ..self.config.policy };
         let (mut retained, mut discarded) = (0, 0);
         for packet in archive.detach(task).packets() {
-            let filed = Filed::into_index(&mut archive.index, *packet, &policy);
+            let filed = archive.outcomes.insert(*packet);
             retained += filed.retained;
             discarded += filed.discarded;
         }
@@ -136,12 +151,12 @@ impl Knowledge {
         if let Some(agent) = engine.tasks.get(task).agent() {
             self.apply_view(engine, agent, task);
         }
-        let (now_ns, policy) = (engine.now().as_ns(), self.config.policy);
+        let now_ns = engine.now().as_ns();
         let state = engine.tasks.get_mut(task);
         let problem = state.work.problem;
-        let Some(archive) = self.archive.take_if(|_| problem.is_some()) else { return 0 };
+        let Some(mut archive) = self.archive.take_if(|_| problem.is_some()) else { return 0 };
         let ranking = self.offers_mut(state);
-        archive.index.rank(problem.signature, now_ns, &policy, ranking);
+        archive.outcomes.rank(problem, now_ns, ranking);
         let bytes = ranking.iter().map(|(_, packet)| packet.bytes()).sum();
         self.archive = Some(archive);
         bytes

@@ -1,0 +1,78 @@
+//! Measures the matches that full buckets lose. It does not affect a run.
+//!
+//! Only the latest outcome of each family, or of each short stretch of queries, is checked. The count is a lower bound.
+
+use ceiling_core::kernel::NumberTable;
+use ceiling_outcome::Outcome;
+
+use super::OutcomeRouting;
+use crate::swarm::{Fabric, Packet, Ports, Problem, TaskId};
+
+/// The latest published outcome of each group of similar problems.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Published {
+    indices: NumberTable,
+    packets: Vec<Packet>,
+}
+
+impl OutcomeRouting {
+    pub(super) fn note_published<P: Ports>(&mut self, packet: &Packet, fabric: &Fabric<P>) {
+        let group =
+            self.group(packet.problem(), fabric).filter(|_| self.pulls() && packet.record().is_empty());
+        let (Some(group), Published { indices, packets }) = (group, &mut self.published) else { return };
+        let index = indices.get_or_insert_with(group, || packets.len() as u32) as usize;
+        match packets.get_mut(index) {
+            Some(latest) => *latest = *packet,
+            None => packets.push(*packet),
+        }
+    }
+
+    /// Reports `task` if its pulls have found nothing, but would have with larger buckets.
+    pub(super) fn check_evictions<P: Ports>(&self, task: TaskId, fabric: &mut Fabric<P>) {
+        let (problem, now_ns) = (fabric.task(task).work.problem, fabric.now().as_ns());
+        let Some(group) = self.group(problem, fabric).filter(|_| !fabric.has_match(task)) else { return };
+        let neighbor_count = u64::from(self.matcher.radius().is_some());
+        let is_lost = (group.saturating_sub(neighbor_count)..=group + neighbor_count).any(|group| {
+            let latest =
+                self.published.indices.get(group).map(|index| self.published.packets[index as usize]);
+            latest.is_some_and(|packet| {
+                self.matcher.score(&packet, problem, now_ns).is_some()
+                    && self.is_evicted(&packet, problem, fabric)
+            })
+        });
+        if is_lost {
+            fabric.note_match_evicted();
+        }
+    }
+
+    /// Whether a bucket that `packet` shares with `problem` is full of later packets.
+    fn is_evicted<P: Ports>(&self, packet: &Packet, problem: Problem, fabric: &Fabric<P>) -> bool {
+        let addresses = [packet.problem(), problem].map(|problem| self.address(problem, fabric));
+        let (directory, packets) = (&self.directory, &self.directory.packets);
+        (0..directory.band_count).any(|band| {
+            let [bucket, other] = addresses.map(|address| directory.existing_bucket(address, band));
+            let shared = bucket.filter(|_| bucket == other);
+            let queue =
+                shared.and_then(|bucket| directory.queue(bucket, directory.buckets[bucket].holders.owner));
+            queue.is_some_and(|queue| {
+                packets.len(queue) == self.matcher.policy.capacity
+                    && packets
+                        .packets(queue)
+                        .next()
+                        .is_none_or(|oldest| oldest.emitted_at() >= packet.emitted_at())
+                    && packets.find(queue, packet).is_none()
+            })
+        })
+    }
+
+    /// A number that most matching problems share, or that differs by one for queries. `None` if no problem matches.
+    #[inline]
+    fn group<P: Ports>(&self, problem: Problem, fabric: &Fabric<P>) -> Option<u64> {
+        let group = match self.matcher.radius() {
+            Some(radius) => (problem.position() / radius.max(1.0)) as u64,
+            None if problem.resembles_none() => return None,
+            None => fabric.topic(problem),
+        };
+        Some(group.min(u64::MAX - 2))
+    }
+}

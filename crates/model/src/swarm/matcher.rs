@@ -1,0 +1,88 @@
+//! Decides which outcomes apply to a problem: by the bits of their signatures or, for generated queries, by the cosine.
+
+use ceiling_core::internal::QueryMix;
+use ceiling_outcome::{Outcome, Policy, Ranking};
+
+use super::{Packet, Problem};
+
+/// A policy, and the measure of similarity to which its threshold refers.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Matcher {
+    pub(crate) policy: Policy,
+    line: Option<Line>,
+}
+
+/// The line on which generated queries lie.
+#[derive(Clone, Copy, Debug)]
+struct Line {
+    mix: QueryMix,
+    /// The largest distance at which two queries match.
+    radius: f64,
+}
+
+/// The fraction of its score that an outcome loses at the largest distance, so that the nearest of equal outcomes wins.
+const TIE_BREAK_RATIO: f64 = 1e-6;
+
+impl Matcher {
+    /// Compares signatures, or the queries of `mix` if there is one.
+    pub(crate) fn new(policy: Policy, mix: Option<QueryMix>) -> Self {
+        Matcher {
+            policy,
+            line: mix.map(|mix| Line { mix, radius: mix.radius_at_cosine(policy.similarity_min) }),
+        }
+    }
+
+    /// The same matcher, for a store of `capacity` outcomes.
+    pub(crate) fn with_capacity(self, capacity: usize) -> Self {
+        Matcher { policy: Policy { capacity, ..self.policy }, ..self }
+    }
+
+    /// The largest distance at which two queries match; `None` if signatures decide.
+    #[inline]
+    pub(crate) fn radius(&self) -> Option<f64> {
+        self.line.map(|line| line.radius)
+    }
+
+    /// The score of `packet` for `problem`; `None` if it is too different or has expired.
+    #[inline(always)]
+    pub(crate) fn score(&self, packet: &Packet, problem: Problem, now_ns: u64) -> Option<f64> {
+        match &self.line {
+            None => self.policy.score(packet, problem.signature, now_ns),
+            Some(line) => self.score_query(line, packet, problem, now_ns),
+        }
+    }
+
+    fn score_query(&self, line: &Line, packet: &Packet, problem: Problem, now_ns: u64) -> Option<f64> {
+        let distance = (packet.problem().position() - problem.position()).abs();
+        (distance <= line.radius && self.policy.is_alive(packet, now_ns)).then(|| {
+            let factor = self.policy.similarity_factor(self.weighted_cosine(line, distance));
+            packet.merit() * factor * (1.0 - TIE_BREAK_RATIO * distance / (line.radius + 1.0))
+        })
+    }
+
+    /// The cosine of two queries, as far as it affects a reuse; `None` if signatures decide.
+    pub(super) fn cosine(&self, one: Problem, other: Problem) -> Option<f64> {
+        self.line.as_ref().map(|line| self.weighted_cosine(line, (one.position() - other.position()).abs()))
+    }
+
+    /// The cosine takes long to compute, and has no effect without a weight.
+    fn weighted_cosine(&self, line: &Line, distance: f64) -> f64 {
+        if self.policy.similarity_weight == 0.0 { 1.0 } else { line.mix.cosine(distance) }
+    }
+
+    /// Adds `packet` to `ranking` if it is among the best for `problem`.
+    #[inline(always)]
+    pub(crate) fn consider(
+        &self,
+        ranking: &mut Ranking<Packet>,
+        packet: &Packet,
+        problem: Problem,
+        now_ns: u64,
+    ) {
+        if let Some(score) = self.score(packet, problem, now_ns)
+            && ranking.admits(score, packet.number(), self.policy.top_k)
+        {
+            ranking.offer(score, packet, self.policy.top_k);
+        }
+    }
+}
