@@ -94,6 +94,7 @@ class Plan:
         rate: float | None,
         topology: str | None,
         imported: Imported | None,
+        queries: Study | None,
         jobs: int | None,
         progress: Progress | None,
     ) -> Plan: ...

@@ -120,6 +120,7 @@ def plan(
     limits: str | Sequence[str] | None = None,
     changes: Mapping[str, Any] | None = None,
     topology: str | None = None,
+    queries: Study | str | PathLike[str] | None = None,
     jobs: int | None = None,
     progress: Progress | None = None,
 ) -> Plan:
@@ -128,6 +129,7 @@ def plan(
     `system` is a study, an import, a `.toml` file, or whatever `import_traces` reads. The target is `scale`
     times today's load, a number of `users`, or a `rate` per second; without one it is today's load.
     `limits`, such as "p95 latency < 30 s", replace the scenario's. `changes` overrides keys, as `--set` does.
+    `queries` is a scenario fitted to the system's queries, from which the savings on similar requests follow.
     """
     if sum(target is not None for target in (scale, users, rate)) > 1:
         raise ValueError("a plan has one target; pass only one of `scale`, `users` and `rate`")
@@ -142,4 +144,7 @@ def plan(
     imported = system._imported if isinstance(system, Imported) else None  # noqa: SLF001
     study = (system.study if isinstance(system, Imported) else system).changed(overrides)
     native = study._study  # noqa: SLF001
-    return Plan(_native.Plan(native, scale, users, rate, topology, imported, _threads(jobs), progress), study)
+    fitted = queries if queries is None or isinstance(queries, Study) else Study(queries)
+    fit = None if fitted is None else fitted._study  # noqa: SLF001
+    planned = _native.Plan(native, scale, users, rate, topology, imported, fit, _threads(jobs), progress)
+    return Plan(planned, study)

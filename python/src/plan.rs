@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use ceiling_import::summary::ImportSummary;
-use ceiling_plan::{CapacityPlan, PlanRequest, Target};
+use ceiling_plan::{CapacityPlan, PlanRequest, QueryFit, Target};
 use ceiling_report::page::plan_html;
 use ceiling_report::report::{plan_json, plan_junit, plan_markdown, plan_text};
 use ceiling_study::session;
+use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
 use crate::background::run_in_background;
@@ -32,6 +33,7 @@ impl Plan {
         rate: Option<f64>,
         topology: Option<String>,
         imported: Option<&Imported>,
+        queries: Option<&Study>,
         jobs: Option<usize>,
         progress: Option<Bound<'_, PyAny>>,
     ) -> PyResult<Plan> {
@@ -39,7 +41,9 @@ impl Plan {
         let target = scale.map(Target::Scale).or(users.map(Target::Users)).or(rate.map(Target::Rate));
         let report = imported.map(|imported| ImportSummary::from(&imported.0));
         let report = report.or_else(|| ImportSummary::saved_beside(&study));
-        let request = PlanRequest { target: target.unwrap_or_default(), topology, report, is_quick: false };
+        let no_fit = || PyValueError::new_err("`queries` has no fit to your own queries");
+        let queries = queries.map(|study| QueryFit::of(study.0.base()).ok_or_else(no_fit)).transpose()?;
+        let request = PlanRequest { target: target.unwrap_or_default(), topology, report, queries, is_quick: false };
         let planned = run_in_background(py, progress.as_ref(), move |watch| {
             let plan = CapacityPlan::of(&study, &request, &watched_execution(watch, jobs), &|_| ())?;
             Ok(Plan { study, plan })

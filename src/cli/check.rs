@@ -2,18 +2,20 @@
 
 use ceiling_numbers::counted_ungrouped;
 use ceiling_scenario::StatementKind;
+use ceiling_wording::sharing::threshold_warning;
 
 use super::arguments::CheckOptions;
 use super::cells::plan;
 use super::exit::{Failure, Outcome};
 use super::input::{Input, load_each};
 use super::notes::note_trace_issues;
-use super::output::print;
+use super::output::{eprint, print};
 
 /// Validates every scenario, and reports the errors in all of them.
 pub(super) fn check(options: &CheckOptions) -> Outcome {
     load_each(&options.scenarios, &options.changes, &[], |path, input| {
         note_trace_issues(&input);
+        threshold_warning(&input.loaded.base().scenario).iter().for_each(|warning| eprint(format_args!("{warning}")));
         print(&format!("{}: valid, {}\n", path.display(), run_count_text(&input)?))
     })
 }

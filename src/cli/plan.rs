@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
 use ceiling_import::summary::ImportSummary;
-use ceiling_plan::{CapacityPlan, PlanRequest, Target, Verdict};
+use ceiling_plan::{CapacityPlan, PlanRequest, QueryFit, Target, Verdict};
 use ceiling_report::page::plan_html;
 use ceiling_report::report::{
     Annotation, OutputFile, OutputFolder, Severity, plan_json, plan_junit, plan_markdown, plan_text,
@@ -23,6 +23,7 @@ use super::arguments::{Changes, job_count, one_or_more};
 use super::exit::{Failure, Outcome};
 use super::failures::unwritable;
 use super::find::execution;
+use super::input::load;
 use super::interrupt::Interrupt;
 use super::output::{eprint, eprint_annotation, print, write_to};
 use super::overwrite::FileType;
@@ -45,6 +46,10 @@ pub(super) struct PlanOptions {
     /// The topology in use. The scenario's others are tried as changes. [default: the first]
     #[arg(long, value_name = "NAME")]
     topology: Option<String>,
+    /// The scenario that `ceiling import` has fitted to the system's queries. The plan then estimates what sharing saves
+    /// on similar requests, and how many answers it makes wrong.
+    #[arg(long, value_name = "FILE")]
+    queries: Option<PathBuf>,
     #[command(flatten)]
     changes: Changes,
     #[command(flatten)]
@@ -192,6 +197,7 @@ fn planned(
     progress: &Arc<Progress>,
     on_stage: &dyn Fn(&str),
 ) -> Result<(System, CapacityPlan), Failure> {
+    let queries = options.queries.as_deref().map(query_fit).transpose()?;
     let system = System::read(options, on_stage)?;
     interrupt
         .while_deferred(|| OutputFolder::new(&system.folder).probe())
@@ -201,10 +207,18 @@ fn planned(
         target: options.target.target(),
         topology: options.topology.clone(),
         report: system.report.clone(),
+        queries,
         is_quick: false,
     };
     let plan = CapacityPlan::of(&system.study, &request, &execution(options.jobs, progress), on_stage)?;
     Ok((system, plan))
+}
+
+fn query_fit(path: &Path) -> Result<QueryFit, Failure> {
+    QueryFit::of(load(path, &Changes::default())?.base()).ok_or_else(|| {
+        Failure::usage(format!("{} has no fit to your own queries", path.display()))
+            .help("write one with `ceiling import`, from a table or JSON lines with an embedding for each request")
+    })
 }
 
 fn write(files: &[OutputFile], page: &Path, html: &str) -> Outcome {

@@ -64,6 +64,9 @@ pub(super) fn write_results(
         Format::Json => study.summary_json(),
     })?;
     if !*is_quiet {
+        if !matches!(format, Format::Table) {
+            study.sharing_notes().iter().for_each(|note| eprint(format_args!("note: {note}")));
+        }
         note_empty_cells(input, results);
         if let Some(precision) = precision {
             note_imprecise_cells(input, results, precision);

@@ -9,10 +9,12 @@ mod diagram;
 mod headroom;
 mod load;
 mod performance;
+mod query_fit;
 mod runner;
 mod sections;
 mod setting;
 mod sharing;
+mod sharing_section;
 mod survey;
 mod thresholds;
 mod unknowns;
@@ -33,6 +35,7 @@ use self::headroom::LimitRow;
 pub use self::load::Target;
 use self::load::Unit;
 use self::performance::{Interval, Performance};
+pub use self::query_fit::QueryFit;
 use self::runner::Runner;
 pub use self::sections::Section;
 use self::sharing::Sharing;
@@ -51,6 +54,9 @@ pub struct PlanRequest {
     pub topology: Option<String>,
     /// What the import that wrote the scenario has reported.
     pub report: Option<ImportSummary>,
+    /// A fit to the system's queries. The default is the scenario's own, if it has one.
+    #[serde(skip)]
+    pub queries: Option<QueryFit>,
     /// Whether to make fewer runs, and omit the changes and the sharing of outcomes.
     pub is_quick: bool,
 }
@@ -123,7 +129,7 @@ impl CapacityPlan {
         let answer = survey.answer();
         let (mut changes, mut sharing) = (Vec::new(), None);
         if !request.is_quick {
-            sharing = Sharing::of(&survey, on_stage)?;
+            sharing = Sharing::of(&survey, request.queries.clone(), on_stage)?;
             if changes::are_needed(&survey, &answer) {
                 on_stage("confirming changes");
                 changes.extend(changes::raised_limits(&survey, &limits)?);

@@ -13,7 +13,6 @@ use crate::changes::Change;
 use crate::headroom::{LimitRow, Source};
 use crate::load::{Unit, times};
 use crate::performance::{Interval, Performance};
-use crate::sharing::Saving;
 use crate::verdict::{Verdict, sentence_case};
 
 const MISSING: &str = "–";
@@ -32,21 +31,21 @@ pub struct Section {
 }
 
 impl Section {
-    fn new(title: &'static str, header: &[&str], rows: Vec<Vec<String>>, sentences: Vec<String>) -> Section {
+    pub(crate) fn new(title: &'static str, header: &[&str], rows: Vec<Vec<String>>, sentences: Vec<String>) -> Section {
         let header = (!rows.is_empty()).then(|| header.iter().map(|name| (*name).to_owned()).collect());
         Section { title, table: header.into_iter().chain(rows).collect(), text_column_count: 1, sentences }
     }
 
-    fn of_sentences(title: &'static str, sentences: Vec<String>) -> Section {
+    pub(crate) fn of_sentences(title: &'static str, sentences: Vec<String>) -> Section {
         Section { title, sentences, ..Section::default() }
     }
 }
 
-fn or_missing(text: Option<String>) -> String {
+pub(crate) fn or_missing(text: Option<String>) -> String {
     text.unwrap_or_else(|| MISSING.to_owned())
 }
 
-fn cost(value: f64) -> String {
+pub(crate) fn cost(value: f64) -> String {
     money(Estimate { mean: value, half_width: None, count: 1 })
 }
 
@@ -215,43 +214,6 @@ impl CapacityPlan {
             least(performance.calls_per_minute?),
             tokens.unwrap_or_default()
         ))
-    }
-
-    pub(crate) fn sharing_outcomes(&self) -> Section {
-        const TITLE: &str = "Would sharing outcomes pay?";
-        let Some(sharing) = &self.sharing else {
-            return Section::of_sentences(
-                TITLE,
-                vec!["Unknown: this needs traces that include the inputs of the requests.".to_owned()],
-            );
-        };
-        let row = |saving: &Saving| {
-            let ratios = [
-                Some(saving.reuse_ratio),
-                saving.success_ratio,
-                saving.calls_saved_ratio,
-                saving.cost_saved_ratio,
-            ];
-            let ratios = ratios.map(|ratio| or_missing(ratio.map(rough_percent)));
-            [saving.strategy.to_owned()]
-                .into_iter()
-                .chain(ratios)
-                .chain([or_missing(saving.saved_per_day_at_target.map(cost))])
-                .collect()
-        };
-        let sentences = vec![
-            format!(
-                "Of {} requests, {} were identical to a recent one. Only these count.",
-                integer(sharing.requests),
-                rough_percent(sharing.identical_ratio),
-            ),
-            sharing.remark.to_owned(),
-            "Whether the other requests could share answers is unknown: similar words do not show it."
-                .to_owned(),
-        ];
-        let header =
-            ["strategy", "reused", "assumed success", "calls saved", "cost saved", "per day at target"];
-        Section::new(TITLE, &header, sharing.savings.iter().map(row).collect(), sentences)
     }
 
     pub(crate) fn what_is_unknown(&self) -> Section {

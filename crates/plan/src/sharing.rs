@@ -1,4 +1,5 @@
-//! Simulates a shared cache and outcome routing for the requests that the import has found to be identical.
+//! Simulates the sharing of outcomes for the requests that are known to repeat: those that the import has found to be
+//! identical, or those of a fit to the system's queries.
 //!
 //! Requests with similar words count as new, because the words do not show whether the answer is the same.
 
@@ -11,7 +12,8 @@ use ceiling_scenario::internal::RepetitionFile;
 use ceiling_study::session::StudyError;
 use serde::Serialize;
 
-use crate::runner::{Point, Variant};
+use crate::QueryFit;
+use crate::runner::{Point, Variant, peak_to_mean};
 use crate::survey::Survey;
 
 /// Below this fraction of identical requests, nothing is simulated.
@@ -33,11 +35,11 @@ const REPLICATE_COUNT_MAX: u32 = 5;
 /// The repetition of the requests, and what sharing their outcomes would save.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Sharing {
-    /// The number of requests that were compared.
-    pub(crate) requests: u32,
-    pub(crate) identical_ratio: f64,
-    /// The fraction of the requests that only have similar words. No saving includes them.
-    pub(crate) similar_ratio: f64,
+    #[serde(flatten)]
+    pub(crate) repetition: Option<Repetition>,
+    /// The fit on which the savings of the store and of routing rest. Without it, only identical requests count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) fit: Option<QueryFit>,
     pub(crate) savings: Vec<Saving>,
     /// What the savings assume, or why there are none.
     pub(crate) remark: &'static str,
@@ -45,6 +47,16 @@ pub(crate) struct Sharing {
     /// says why they cannot scale the savings.
     #[serde(skip)]
     relative_work: Result<[f64; 2], &'static str>,
+}
+
+/// How often the recorded requests repeat.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub(crate) struct Repetition {
+    /// The number of requests that were compared.
+    pub(crate) requests: u32,
+    pub(crate) identical_ratio: f64,
+    /// The fraction of the requests that only have similar words. No saving includes them.
+    similar_ratio: f64,
 }
 
 /// What one way to share outcomes saves.
@@ -58,13 +70,24 @@ pub(crate) struct Saving {
     pub(crate) calls_saved_ratio: Option<f64>,
     pub(crate) cost_saved_ratio: Option<f64>,
     pub(crate) saved_per_day_at_target: Option<f64>,
+    /// With a fit that knows the answers: the fraction of the requests that reuse makes wrong.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) wrong_ratio: Option<f64>,
     #[serde(skip)]
     variant: Variant,
 }
 
-const CACHE: &str = "shared cache";
+pub(crate) const CACHE: &str = "shared cache";
+/// The name of each strategy, and its setting in `learning`. Only the first cannot match similar requests.
+const STRATEGIES: [(&str, &str); 3] = [
+    (CACHE, "shared_store.kind=cache"),
+    ("outcome routing", "outcome_routing.route=index"),
+    ("shared store", "shared_store.kind=vector_index"),
+];
 const ASSUMED: &str =
     "Assumed: an outcome stays valid, and a reuse replaces the whole request with one short model call.";
+const ASSUMED_OF_FIT: &str = "Assumed: a reuse replaces the whole request with one short model call, and the reused requests are of average size.";
+const SHARES_ALREADY: &str = "The topology already shares outcomes.";
 const TOO_LARGE: &str = "The savings could not be simulated.";
 
 /// The override that makes a reuse as long as a recorded model call, unless the user has set its duration. It is at
@@ -85,7 +108,7 @@ fn why_not_simulated(identical_ratio: f64, shares_already: bool) -> Option<&'sta
         IDENTICAL_RATIO_MAX.. => {
             Some("The savings are unknown: almost all inputs are identical, as in a load test.")
         }
-        _ => shares_already.then_some("The topology already shares outcomes."),
+        _ => shares_already.then_some(SHARES_ALREADY),
     }
 }
 
@@ -106,58 +129,11 @@ fn relative_work(counts: &RepetitionFile) -> Result<[f64; 2], &'static str> {
     }
 }
 
-impl Sharing {
-    /// Returns `None` if the repetition was not measured.
-    pub(crate) fn of(survey: &Survey<'_>, on_stage: &dyn Fn(&str)) -> Result<Option<Sharing>, StudyError> {
-        let (runner, loaded) = (survey.runner, survey.runner.study.base());
-        let Some(counts) = loaded.file.recording.as_ref().and_then(|recording| recording.repetition) else {
-            return Ok(None);
-        };
-        let ratio = |count: u32| (f64::from(count) / f64::from(counts.requests.get())).min(1.0);
-        let (identical_ratio, similar_ratio) = (ratio(counts.identical), ratio(counts.similar));
-        let relative_work = relative_work(&counts);
-        let mut sharing = Sharing {
-            requests: counts.requests.get(),
-            identical_ratio,
-            similar_ratio,
-            savings: Vec::new(),
-            remark: TOO_LARGE,
-            relative_work,
-        };
-        let shares_already =
-            !matches!(loaded.scenario.topologies[runner.topology].learning, LearningPlane::None(_));
-        if let Some(remark) = why_not_simulated(identical_ratio, shares_already) {
-            return Ok(Some(Sharing { remark, ..sharing }));
-        }
-        on_stage("simulating shared outcomes");
-        let problems = sharing.problems();
-        let learning = format!("topology[{}].learning", runner.topology);
-        let strategies = [
-            // With a plain cache, agents have no memory of their own.
-            (CACHE, vec![format!("{learning}.shared_store.kind=cache"), "knowledge.memory=0".to_owned()]),
-            ("outcome routing", vec![format!("{learning}.outcome_routing.route=index")]),
-        ];
-        let load = survey.reference().load.min(survey.target);
-        let run = |variant: &Variant| {
-            runner.run(variant, load, Some(survey.pace), runner.replicate_count.min(REPLICATE_COUNT_MAX))
-        };
-        let warm_up_count = VISIT_COUNT * PROBLEM_COUNT / identical_ratio;
-        let Some(plain) = run(&Variant { warm_up_count, ..Variant::default() })? else {
-            return Ok(Some(sharing));
-        };
-        let daily_cost = survey.performance(survey.target).cost_per_day;
-        for (strategy, mut settings) in strategies {
-            settings.extend([Some(problems.clone()), reuse_time(survey)].into_iter().flatten());
-            let variant = Variant { settings, topology: None, warm_up_count };
-            if let Some(point) = run(&variant)? {
-                let saving = Saving::of(strategy, variant, &point, &plain, relative_work.ok());
-                let saved_per_day_at_target =
-                    saving.cost_saved_ratio.zip(daily_cost).map(|(ratio, cost)| ratio * cost);
-                sharing.savings.push(Saving { saved_per_day_at_target, ..saving });
-                sharing.remark = relative_work.err().unwrap_or(ASSUMED);
-            }
-        }
-        Ok(Some(sharing))
+impl Repetition {
+    fn of(counts: &RepetitionFile) -> Repetition {
+        let requests = counts.requests.get();
+        let ratio = |count: u32| (f64::from(count) / f64::from(requests)).min(1.0);
+        Repetition { requests, identical_ratio: ratio(counts.identical), similar_ratio: ratio(counts.similar) }
     }
 
     /// The override that makes the measured fraction of the requests identical, and all others new.
@@ -166,6 +142,78 @@ impl Sharing {
         format!(
             "workload.problems={{count={PROBLEM_COUNT},families={PROBLEM_COUNT},popularity=0,new={new},similar=0}}"
         )
+    }
+}
+
+/// The load at which the strategies are simulated.
+fn load(survey: &Survey<'_>) -> f64 {
+    survey.reference().load.min(survey.target)
+}
+
+/// Compares `strategies` with the unchanged system. `requests` has the overrides that make requests repeat.
+fn savings(
+    survey: &Survey<'_>,
+    strategies: &[(&'static str, &str)],
+    requests: &Variant,
+    relative_work: Option<[f64; 2]>,
+) -> Result<Vec<Saving>, StudyError> {
+    let (runner, warm_up_count) = (survey.runner, requests.warm_up_count);
+    let replicate_count = runner.replicate_count.min(REPLICATE_COUNT_MAX);
+    let run = |variant: &Variant| runner.run(variant, load(survey), Some(survey.pace), replicate_count);
+    let Some(plain) = run(&Variant { warm_up_count, ..Variant::default() })? else { return Ok(Vec::new()) };
+    let (daily_cost, mut savings) = (survey.performance(survey.target).cost_per_day, Vec::new());
+    for (strategy, learning) in strategies {
+        let mut settings = vec![format!("topology[{}].learning.{learning}", runner.topology)];
+        // With a plain cache, agents have no memory of their own.
+        settings.extend((*strategy == CACHE).then(|| "knowledge.memory=0".to_owned()));
+        settings.extend(requests.settings.iter().cloned().chain(reuse_time(survey)));
+        let variant = Variant { settings, topology: None, warm_up_count };
+        if let Some(point) = run(&variant)? {
+            let saving = Saving::of(strategy, variant, &point, &plain, relative_work);
+            let saved_per_day_at_target = saving.cost_saved_ratio.zip(daily_cost).map(|(ratio, cost)| ratio * cost);
+            savings.push(Saving { saved_per_day_at_target, ..saving });
+        }
+    }
+    Ok(savings)
+}
+
+impl Sharing {
+    /// Returns `None` if the repetition was neither measured nor fitted.
+    pub(crate) fn of(
+        survey: &Survey<'_>,
+        fit: Option<QueryFit>,
+        on_stage: &dyn Fn(&str),
+    ) -> Result<Option<Sharing>, StudyError> {
+        let (runner, loaded) = (survey.runner, survey.runner.study.base());
+        let counts = loaded.file.recording.as_ref().and_then(|recording| recording.repetition);
+        let hz = |load: f64| survey.performance(load).throughput_hz / peak_to_mean(runner.scenario());
+        let fit = fit.or_else(|| QueryFit::of(loaded)).map(|fit| fit.at_rate(hz(survey.target)));
+        if counts.is_none() && fit.is_none() {
+            return Ok(None);
+        }
+        let (repetition, relative_work) = (counts.as_ref().map(Repetition::of), counts.as_ref().map_or(Ok([1.0; 2]), relative_work));
+        let shares_already = !matches!(loaded.scenario.topologies[runner.topology].learning, LearningPlane::None(_));
+        let obstacle = repetition.and_then(|one| why_not_simulated(one.identical_ratio, shares_already));
+        let mut all = Vec::new();
+        let (exact, similar) = STRATEGIES.split_at(if fit.is_some() { 1 } else { STRATEGIES.len() });
+        if let Some(repetition) = repetition.filter(|_| obstacle.is_none()) {
+            on_stage("simulating shared outcomes");
+            let warm_up_count = VISIT_COUNT * PROBLEM_COUNT / repetition.identical_ratio;
+            let requests = Variant { settings: vec![repetition.problems()], topology: None, warm_up_count };
+            all = savings(survey, exact, &requests, relative_work.ok())?;
+            all.iter_mut().for_each(|saving| saving.wrong_ratio = None);
+        }
+        let mut remark = obstacle.unwrap_or(if all.is_empty() { TOO_LARGE } else { relative_work.err().unwrap_or(ASSUMED) });
+        if let Some(fit) = fit.as_ref().filter(|_| !shares_already) {
+            on_stage("simulating similar queries");
+            let (settings, warm_up_count) = (fit.settings(hz(load(survey))).to_vec(), 2.0 * fit.requests_per_lifetime);
+            let of_fit = savings(survey, similar, &Variant { settings, topology: None, warm_up_count }, Some([1.0; 2]))?;
+            remark = if of_fit.is_empty() { TOO_LARGE } else { ASSUMED_OF_FIT };
+            all.extend(of_fit);
+        } else if shares_already && fit.is_some() {
+            remark = SHARES_ALREADY;
+        }
+        Ok(Some(Sharing { repetition, fit, savings: all, remark, relative_work }))
     }
 
     /// Whether the identical requests are larger than those of the simulation, which then understates the savings.
@@ -204,6 +252,7 @@ impl Saving {
             calls_saved_ratio: saved(MetricKey::ModelCalls, 0),
             cost_saved_ratio: saved(MetricKey::CostPerRequest, 1),
             saved_per_day_at_target: None,
+            wrong_ratio: point.mean(MetricKey::WrongByReuse),
             variant,
         }
     }

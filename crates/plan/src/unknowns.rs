@@ -7,6 +7,7 @@ use ceiling_study::internal::{Answer, Doubt, Support};
 use ceiling_wording::hosting;
 use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::unpriced_cache;
+use ceiling_wording::sharing::threshold_warning;
 use serde::Serialize;
 
 use crate::headroom::defaults;
@@ -92,6 +93,7 @@ pub(crate) fn of(survey: &Survey<'_>, answer: &Answer, at_target: &Performance) 
         .chain(caveats(|caveat| !caveat.overestimates))
         .chain(of_job_log.map(Unknown::of_warning))
         .chain(report.and_then(missed_backtest))
+        .chain(threshold_warning(scenario).map(|text| Unknown::of_warning(&text)))
         .chain(assumed_values(survey))
         .chain(unreached_limits(survey))
         .chain(no_prices)

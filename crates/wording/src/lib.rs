@@ -10,3 +10,4 @@ pub mod metrics;
 pub mod notation;
 pub mod phrases;
 pub mod replay;
+pub mod sharing;

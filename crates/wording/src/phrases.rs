@@ -189,7 +189,7 @@ fn violation(violation: &Violation) -> String {
 }
 
 /// Formats a duration with two significant digits, in seconds, minutes or hours.
-pub(crate) fn duration(seconds: f64) -> String {
+pub fn duration(seconds: f64) -> String {
     let (unit_s, symbol) = match seconds {
         ..0.1 if seconds > 0.0 => return Notation::Seconds.number(seconds, 2),
         ..540.0 => (1.0, "s"),

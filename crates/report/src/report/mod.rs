@@ -48,6 +48,7 @@ mod run_answer;
 #[cfg(test)]
 mod samples;
 mod sensitivity;
+mod sharing_notes;
 mod spreadsheet_text;
 mod study;
 #[cfg(feature = "charts")]

@@ -61,7 +61,10 @@ fn overview_table(study: &Study<'_>) -> String {
         "agents",
         "latency",
         "peak CPU",
-        "redundant work",
+        "redundant",
+        "simultaneous",
+        "avoidable",
+        "wrong by reuse",
         "realized paths",
         "potential paths",
         "",
@@ -73,10 +76,14 @@ fn overview_table(study: &Study<'_>) -> String {
         for size in sizes.all.iter().filter(|size| shown.contains(&size.agent_count())) {
             let cell = size.cell;
             let mean = |metric| cell.estimate_of(metric).map(|estimate| estimate.mean);
+            let percent = |metric| mean(metric).map(|ratio| format!("{:.1} %", 100.0 * ratio));
             let measures = [
                 mean(MetricKey::TaskLatencyMean).map(|latency_s| Notation::Seconds.number(latency_s, 3)),
                 peak_cpu(cell).map(|cpu| format!("{:.1} %", 100.0 * cpu.mean)),
-                mean(MetricKey::RedundantSolves).map(|ratio| format!("{:.1} %", 100.0 * ratio)),
+                percent(MetricKey::RedundantSolves),
+                percent(MetricKey::ConcurrentDuplicates),
+                percent(MetricKey::AvoidableWork),
+                percent(MetricKey::WrongByReuse),
                 mean(MetricKey::PathsRealised).map(pairs),
                 mean(MetricKey::PathsPotential).map(pairs),
             ];
@@ -92,7 +99,8 @@ fn overview_table(study: &Study<'_>) -> String {
         }
     }
     aligned(&rows, &[true])
-        + "\nredundant work: tasks that solve an already solved problem\n\
+        + "\nredundant, simultaneous: tasks that solve a problem that an agent has solved, or is solving\n\
+           avoidable: tasks solved from scratch whose answer an agent has found or is finding, for any problem\n\
            paths: pairs of agents in which one reused (realized) or could reuse (potential) the other's outcome\n"
 }
 

@@ -34,7 +34,7 @@ const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;
 const INBOX_UTILIZATION_MIN: f64 = 0.1;
 
 /// Returns a line per topology: the number of agents it supports, the time to finish a backlog, or the metric that the
-/// scenario's expectations and claims test.
+/// scenario's expectations and claims test. The notes on reuse follow.
 pub fn run_answers(study: &SweepStudy<'_>) -> String {
     let first = study.first();
     let line = |topology: usize| {
@@ -52,7 +52,8 @@ pub fn run_answers(study: &SweepStudy<'_>) -> String {
             if study.is_swept() { of_parameters(scenario) } else { notes_of_run(&first, topology) };
         Some(format!("{name}: {}\n", in_own_noun(scenario, format!("{answer}{of_servers}{cost}"))))
     };
-    first.topologies().into_iter().filter_map(line).collect()
+    let notes = study.sharing_notes().into_iter().map(|note| note + "\n");
+    first.topologies().into_iter().filter_map(line).chain(notes).collect()
 }
 
 impl Study<'_> {

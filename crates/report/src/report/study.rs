@@ -53,6 +53,11 @@ impl<'a> Study<'a> {
         self.loaded.scenario.knowledge.is_some()
     }
 
+    /// Whether any cell has a value for `metric`.
+    pub(super) fn has_values(&self, metric: MetricKey) -> bool {
+        self.cells.iter().any(|cell| cell.estimate_of(metric).is_some())
+    }
+
     /// Whether the runs start with a backlog.
     pub fn has_backlog(&self) -> bool {
         self.loaded.scenario.workload.backlog.is_some()

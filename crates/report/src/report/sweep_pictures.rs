@@ -47,7 +47,7 @@ struct Measure {
     line: Option<f64>,
 }
 
-const SUBJECTS: [Subject; 7] = [
+const SUBJECTS: [Subject; 8] = [
     Subject {
         name: "latency",
         title: "Task latency",
@@ -81,9 +81,17 @@ const SUBJECTS: [Subject; 7] = [
         shares_y: false,
         measures: &[
             Measure::new("solves", "redundant solves", MetricKey::RedundantSolves, per_task),
-            Measure::new("reuse", "reuse", MetricKey::Reuse, || {
-                Axis::linear("fraction of steps", Unit::Ratio).covering(0.0, 1.0)
-            }),
+            Measure::new("simultaneous", "simultaneous duplicates", MetricKey::ConcurrentDuplicates, per_task),
+            Measure::new("reuse", "reuse", MetricKey::Reuse, || of_steps().covering(0.0, 1.0)),
+        ],
+    },
+    Subject {
+        name: "sharing",
+        title: "What reuse leaves to save, and what it gets wrong",
+        shares_y: false,
+        measures: &[
+            Measure::new("avoidable", "avoidable work", MetricKey::AvoidableWork, of_steps),
+            Measure::new("wrong", "wrong answers caused by reuse", MetricKey::WrongByReuse, of_steps),
         ],
     },
     Subject {
@@ -131,6 +139,10 @@ fn task_latency() -> Axis {
 
 fn utilization() -> Axis {
     Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0)
+}
+
+fn of_steps() -> Axis {
+    Axis::linear("fraction of steps", Unit::Ratio)
 }
 
 fn per_task() -> Axis {

@@ -9,6 +9,9 @@ use ceiling_scenario::Model;
 /// Results depend on this setting. With turnover per client, a larger swarm sees each problem more often before it is
 /// replaced. With turnover per swarm, it does not.
 pub(super) fn turnover(scenario: &Model) -> String {
+    if scenario.behavior.reuse.queries.is_some() {
+        return " · all agents draw from one population of queries".to_owned();
+    }
     let Some(catalogue) = &scenario.workload.catalogue else { return String::new() };
     let step = match catalogue.pace {
         Pace::PerClient => "task of each client",

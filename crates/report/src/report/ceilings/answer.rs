@@ -7,6 +7,7 @@ use ceiling_scenario::Limit;
 use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
 use ceiling_study::internal::{Doubt, QueueLoad, Support, Violation, is_of_cost, queue_loads};
 use ceiling_study::session::{CeilingRow, Searched};
+use ceiling_wording::sharing::threshold_warning;
 use ceiling_wording::caveats::sentences;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
 use ceiling_wording::phrases;
@@ -104,6 +105,7 @@ fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         + &found.check().map(|check| defaults(" ", &check.defaults)).unwrap_or_default()
         + &remedy(study, found)
         + assumptions(&study.loaded.scenario)
+        + &threshold_warning(&study.loaded.scenario).map(|warning| format!(" {warning}")).unwrap_or_default()
         + &nearest.map(|one| exhausted_quota("Near that value", &one.runs)).unwrap_or_default()
         + &judgement
             .filter(|_| found.holds_at.is_some())

@@ -127,25 +127,25 @@ fn cpu(study: &Study<'_>) -> Panel {
 }
 
 fn redundant_work(study: &Study<'_>) -> Panel {
-    let axis = Axis::linear("tasks that solve an already solved problem", Unit::Ratio);
-    Panel::new("Redundant work", axis)
-        .with_series(clamp_fractions(topology_series(study, MetricKey::RedundantSolves)))
+    let mut series = topology_series(study, MetricKey::RedundantSolves);
+    series.extend(largest(study, MetricKey::ConcurrentDuplicates, "simultaneous"));
+    let axis = Axis::linear("tasks that solve a problem again, or at the same time as another agent", Unit::Ratio);
+    Panel::new("Redundant work", axis).with_series(clamp_fractions(series))
 }
 
 /// Plots the realized paths of each topology, and the largest potential of any topology.
 fn synthesis_paths(study: &Study<'_>) -> Panel {
     let mut series = topology_series(study, MetricKey::PathsRealised);
-    let total = |points: &Vec<Point>| points.iter().filter_map(Point::value).sum::<f64>();
-    let potentials =
-        study.topologies().into_iter().map(|topology| points(study, topology, MetricKey::PathsPotential));
-    let largest = potentials.max_by(|one, other| total(one).total_cmp(&total(other)));
-    let largest = largest.filter(|points| total(points) > 0.0);
-    series.extend(
-        largest.map(|points| {
-            Series::new("potential", Colour::Ideal).with_points(without_reasons(points)).dotted()
-        }),
-    );
+    series.extend(largest(study, MetricKey::PathsPotential, "potential"));
     let axis =
         Axis::log("pairs of agents that shared an outcome (realized) or could have (potential)", Unit::Count);
     Panel::new("Synthesis paths", axis).with_series(series)
+}
+
+/// A dotted line for the topology with the largest values of `metric`, unless all are zero.
+fn largest(study: &Study<'_>, metric: MetricKey, name: &str) -> Option<Series> {
+    let total = |points: &Vec<Point>| points.iter().filter_map(Point::value).sum::<f64>();
+    let all = study.topologies().into_iter().map(|topology| points(study, topology, metric));
+    let points = all.max_by(|one, other| total(one).total_cmp(&total(other))).filter(|points| total(points) > 0.0)?;
+    Some(Series::new(name, Colour::Ideal).with_points(without_reasons(points)).dotted())
 }

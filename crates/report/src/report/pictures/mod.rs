@@ -124,8 +124,9 @@ const CHARTS: [(&str, ChartBuilder); 14] = [
 ];
 
 /// The additional charts for scenarios in which tasks have problems.
-const LEARNING_CHARTS: [(&str, ChartBuilder); 5] = [
+const LEARNING_CHARTS: [(&str, ChartBuilder); 6] = [
     ("redundant_work", redundant_work::redundant_work),
+    ("sharing", redundant_work::sharing),
     ("synthesis_paths", synthesis_paths::synthesis_paths),
     ("load", load::load),
     ("traffic", traffic::traffic),
@@ -224,7 +225,7 @@ mod tests {
             "timeline",
         ];
         assert_eq!(names(&Sample::without_problems()), always);
-        let more = ["redundant_work", "synthesis_paths", "load", "traffic", "propagation"];
+        let more = ["redundant_work", "sharing", "synthesis_paths", "load", "traffic", "propagation"];
         assert_eq!(names(&Sample::with_problems()), [&always[..], &more].concat());
     }
 

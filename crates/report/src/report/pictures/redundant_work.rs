@@ -1,23 +1,48 @@
-//! Plots redundant solves and reuse against the agent count. Concurrent duplicates are negligible by comparison, and
-//! appear only in the CSV files.
+//! Plots the work that sharing saves or could save, and the answers that it makes wrong, against the agent count.
 
-use ceiling_charts::{Axis, Chart, Panel, Size, Unit};
+use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Size, Unit};
 use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
 use crate::report::Study;
+use crate::report::sharing_notes::agents_at_end_of_data;
 
 pub(super) fn redundant_work(study: &Study<'_>) -> Option<Chart> {
-    let per_task = Axis::linear("per completed task", Unit::Count);
-    let per_step = Axis::linear("fraction of steps", Unit::Ratio).covering(0.0, 1.0);
+    let panel = |title: &str, metric| {
+        let axis = Axis::linear("per completed task", Unit::Count);
+        Panel::new(title, axis).with_series(topology_series(study, metric))
+    };
     let panels = [
-        Panel::new("redundant solves", per_task)
-            .with_series(topology_series(study, MetricKey::RedundantSolves)),
-        Panel::new("reuse", per_step).with_series(clamp_fractions(topology_series(study, MetricKey::Reuse))),
+        panel("redundant solves", MetricKey::RedundantSolves),
+        panel("simultaneous duplicates", MetricKey::ConcurrentDuplicates),
+        reuse(study),
     ];
+    side_by_side(study, panels, "Redundant work and reuse by number of agents")
+}
+
+pub(super) fn sharing(study: &Study<'_>) -> Option<Chart> {
+    let panels = [
+        reuse(study),
+        fraction(study, "avoidable work", MetricKey::AvoidableWork, 1.0),
+        fraction(study, "wrong answers caused by reuse", MetricKey::WrongByReuse, 0.0),
+    ];
+    side_by_side(study, panels, "What reuse saves, and what it gets wrong")
+}
+
+fn reuse(study: &Study<'_>) -> Panel {
+    fraction(study, "reuse", MetricKey::Reuse, 1.0)
+}
+
+/// A panel whose axis covers at least the fractions up to `ratio_max`.
+fn fraction(study: &Study<'_>, title: &str, metric: MetricKey, ratio_max: f64) -> Panel {
+    let axis = Axis::linear("fraction of steps", Unit::Ratio).covering(0.0, ratio_max);
+    Panel::new(title, axis).with_series(clamp_fractions(topology_series(study, metric)))
+}
+
+fn side_by_side(study: &Study<'_>, panels: [Panel; 3], title: &str) -> Option<Chart> {
+    let end_of_data = agents_at_end_of_data(study).filter(|count| *count >= f64::from(study.loaded.scenario.agent_counts[0]));
+    let panels = panels.map(|panel| panel.with_guides(end_of_data.map(|count| Guide::vertical(count, "forecast beyond", Colour::Guide))));
     let lines = lines_over(agents(), panels)?.side_by_side().with_own_ranges();
-    let lines = lines.with_keys(run_keys(study));
-    let heading = heading(study, "Redundant work and reuse by number of agents");
-    Some(Chart::lines(heading, lines).with_size(Size::WIDE))
+    Some(Chart::lines(heading(study, title), lines.with_keys(run_keys(study))).with_size(Size::WIDE))
 }

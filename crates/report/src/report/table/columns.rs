@@ -72,10 +72,6 @@ const LATENCY_P99: Column =
     Column::new("p99", |study, cell| estimate(study, cell, MetricKey::TaskLatencyP99, Notation::Seconds));
 const REUSE: Column =
     Column::new("reuse", |study, cell| estimate(study, cell, MetricKey::Reuse, Notation::Percent));
-const REDUNDANT: Column = Column::new("redundant", |study, cell| {
-    estimate(study, cell, MetricKey::RedundantSolves, Notation::Plain)
-})
-.noted("redundant: solves per task of a problem that an agent had already solved correctly");
 const STATION_UTILIZATION: Column = Column::new("station utilization", station_utilization);
 const CPU: Column = Column::new("CPU/task", |study, cell| {
     estimate(study, cell, MetricKey::CoordinationCpu, Notation::Seconds)
@@ -136,13 +132,13 @@ fn throughput(study: &Study<'_>, cell: &CellResult, rate_unit: RateUnit) -> Opti
 
 /// The columns for tasks with problems: learning and its cost.
 pub(super) fn columns_of_learning(study: &Study<'_>) -> Vec<Column> {
-    let has = |metric| study.cells.iter().any(|cell| mean(cell, metric).is_some());
+    let has = |metric| study.has_values(metric);
     let mut columns = vec![TASKS, LATENCY];
     // Drop p99 if token columns would make the table too wide.
     if !has(MetricKey::InputTokens) {
         columns.push(LATENCY_P99);
     }
-    columns.extend([REUSE, REDUNDANT, STATION_UTILIZATION, CPU]);
+    columns.extend([REUSE, STATION_UTILIZATION, CPU]);
     // If some agents mislead others, wrong answers matter more than synthesis paths.
     let is_misled = study.loaded.file.knowledge.misleading.is_some();
     columns.push(match is_misled {

@@ -4,6 +4,7 @@ mod activity;
 mod columns;
 mod cost;
 mod losses;
+mod sharing;
 mod utilization;
 mod verdicts;
 
@@ -20,6 +21,7 @@ use activity::{activity, hosted};
 use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};
 pub(super) use cost::cost;
 use losses::losses;
+use sharing::sharing;
 use utilization::utilization;
 pub(super) use verdicts::{VerdictFields, verdicts};
 
@@ -42,6 +44,7 @@ pub(super) fn table_in(study: &Study<'_>, rate_unit: RateUnit) -> String {
     let mut rows = vec![heading(study, &columns)];
     rows.extend(study.cells.iter().map(|cell| row(study, cell, &columns)));
     let further = [
+        sharing(study),
         groups_table(study, rate_unit),
         activity(study),
         hosted(study),
@@ -147,7 +150,7 @@ mod tests {
         let rest =
             ["p50", "p99", "coordination p99", "hub CPU", "station utilization", "messages/task", "status"];
         assert_eq!(headings(&Sample::without_problems()), [&first[..], &rest].concat());
-        let rest = ["p99", "reuse", "redundant", "station utilization", "CPU/task", "paths", "status"];
+        let rest = ["p99", "reuse", "station utilization", "CPU/task", "paths", "status"];
         assert_eq!(headings(&Sample::with_problems()), [&first[..], &rest].concat());
     }
 

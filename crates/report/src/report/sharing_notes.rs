@@ -1,0 +1,129 @@
+//! The notes that say what the results on reuse rest on: assumed problems, a fit and its range, or full buckets.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::{rounded, rough_percent};
+use ceiling_study::experiment::CellResult;
+use ceiling_wording::phrases::{agents, integer};
+use ceiling_wording::sharing::threshold_warning;
+
+use super::{Study, SweepStudy};
+
+/// Full buckets are named if they cost this fraction of the steps their reuse.
+const EVICTED_RATIO_MIN: f64 = 0.01;
+
+impl SweepStudy<'_> {
+    /// The notes on reuse. Of a sweep, each kind of note appears for the first combination to which it applies.
+    pub fn sharing_notes(&self) -> Vec<String> {
+        let mut notes: [Option<String>; NOTE_COUNT] = Default::default();
+        let is_swept = |key: &str| self.loaded.axes().iter().any(|axis| axis.name().contains(key));
+        let is_set = |key: &str| self.loaded.sets(key) || is_swept(key);
+        let mut index = 0;
+        self.visit(|_, study| {
+            let setting = if self.is_swept() { format!(" (at {})", self.loaded.words(index)) } else { String::new() };
+            index += 1;
+            for (first, note) in notes.iter_mut().zip(of_study(study, &setting, &is_set)) {
+                *first = first.take().or(note);
+            }
+        });
+        notes.into_iter().flatten().collect()
+    }
+}
+
+const NOTE_COUNT: usize = 5;
+
+fn of_study(study: &Study<'_>, setting: &str, is_set: &dyn Fn(&str) -> bool) -> [Option<String>; NOTE_COUNT] {
+    [
+        threshold_warning(&study.loaded.scenario),
+        full_buckets(study, setting),
+        assumed_catalog(study, is_set),
+        forecast(study, setting),
+        unknown_answers(study),
+    ]
+}
+
+fn mean(cell: &CellResult, metric: MetricKey) -> f64 {
+    cell.estimate_of(metric).map_or(0.0, |estimate| estimate.mean)
+}
+
+fn full_buckets(study: &Study<'_>, setting: &str) -> Option<String> {
+    let worst = |topology: usize| {
+        let evicted = |cell: &CellResult| mean(cell, MetricKey::EvictedMatches);
+        let cell = study.of_topology(topology).max_by(|one, other| evicted(one).total_cmp(&evicted(other)))?;
+        let (name, count) = (study.topology_name(cell), agents(cell.cell.agent_count));
+        (evicted(cell) >= EVICTED_RATIO_MIN).then(|| format!("{} in `{name}` with {count}", rough_percent(evicted(cell))))
+    };
+    let all: Vec<String> = study.topologies().into_iter().filter_map(worst).collect();
+    (!all.is_empty()).then(|| {
+        format!(
+            "Full buckets limit reuse{setting}. The steps that lose a match are at least {}. Increase `bucket_packets`.",
+            all.join(", ")
+        )
+    })
+}
+
+/// Names the defaults that decide how often problems repeat.
+fn assumed_catalog(study: &Study<'_>, is_set: &dyn Fn(&str) -> bool) -> Option<String> {
+    let problems = study.loaded.file.workload.problems?;
+    let can_repeat = problems.new.get() < 1.0 && study.has_values(MetricKey::Reuse);
+    let default = |key: &str, applies: bool, value: String| {
+        (applies && !is_set(&format!("workload.problems.{key}"))).then(|| format!("`problems.{key}` = {value}"))
+    };
+    let is_large = problems.count.get() > 1;
+    let defaults = [
+        default("count", true, integer(problems.count.get())),
+        default("popularity", is_large, problems.popularity.get().to_string()),
+        default("families", problems.count > problems.families, integer(problems.families.get())),
+    ];
+    let defaults: Vec<String> = defaults.into_iter().flatten().collect();
+    (can_repeat && !defaults.is_empty()).then(|| {
+        format!(
+            "Reuse depends on the assumed catalog, by default with {}. `[workload.queries]` follows real queries instead.",
+            defaults.join(", ")
+        )
+    })
+}
+
+fn forecast(study: &Study<'_>, setting: &str) -> Option<String> {
+    let Some(sample_count) = study.loaded.scenario.behavior.reuse.queries?.sample_count else {
+        return Some("The parameters of the queries are assumed: they are no preset and no fit.".to_owned());
+    };
+    let count = agents_at_end_of_data(study)?;
+    let is_within = |cell: &CellResult| f64::from(cell.cell.agent_count) <= count;
+    let subject = match study.cells.iter().any(is_within) {
+        true => format!("Beyond about {}, reuse", agents(rounded(count, 2).ceil())),
+        false => "Reuse".to_owned(),
+    };
+    Some(format!(
+        "{subject} is a forecast{setting}: the lifetime of an outcome spans more than the {} real queries of the fit.",
+        integer(sample_count)
+    ))
+}
+
+/// The number of agents at which the lifetime of an outcome spans as many queries as the fit has seen. `None` if no cell
+/// with shared outcomes exceeds that.
+pub(super) fn agents_at_end_of_data(study: &Study<'_>) -> Option<f64> {
+    let scenario = &study.loaded.scenario;
+    let sample_count = f64::from(scenario.behavior.reuse.queries?.sample_count?);
+    let lifetime_s = study.loaded.file.knowledge.time_to_live.map_or(f64::MAX, SimDuration::as_s);
+    let at_end = |cell: &CellResult| {
+        let span_s = lifetime_s.min(scenario.closes_at(cell.cell.agent_count).as_s());
+        let step_hz = mean(cell, MetricKey::Throughput) * mean(cell, MetricKey::Solves) / (1.0 - mean(cell, MetricKey::Reuse)).max(1e-9);
+        let query_count = step_hz.max(mean(cell, MetricKey::Throughput)) * span_s;
+        (query_count > sample_count).then(|| f64::from(cell.cell.agent_count) * sample_count / query_count)
+    };
+    let shares = |cell: &&CellResult| mean(cell, MetricKey::PathsPotential) > 0.0 || cell.cell.agent_count == 1;
+    // The smallest count beyond the data gives the closest estimate.
+    let of_topology = |topology| study.of_topology(topology).filter(shares).find_map(at_end);
+    study.topologies().into_iter().filter_map(of_topology).reduce(f64::min)
+}
+
+fn unknown_answers(study: &Study<'_>) -> Option<String> {
+    let reuse = study.loaded.scenario.behavior.reuse;
+    let unknown = match (reuse.knows_wrong_answers(), reuse.knows_avoidable_work()) {
+        (false, _) => "Wrong answers and avoidable work are",
+        (true, false) => "Avoidable work is",
+        (true, true) => return None,
+    };
+    Some(format!("{unknown} unknown, because the queries have no answer labels."))
+}
