@@ -43,7 +43,8 @@ impl Plan {
         let report = report.or_else(|| ImportSummary::saved_beside(&study));
         let no_fit = || PyValueError::new_err("`queries` has no fit to your own queries");
         let queries = queries.map(|study| QueryFit::of(study.0.base()).ok_or_else(no_fit)).transpose()?;
-        let request = PlanRequest { target: target.unwrap_or_default(), topology, report, queries, is_quick: false };
+        let request =
+            PlanRequest { target: target.unwrap_or_default(), topology, report, queries, is_quick: false };
         let planned = run_in_background(py, progress.as_ref(), move |watch| {
             let plan = CapacityPlan::of(&study, &request, &watched_execution(watch, jobs), &|_| ())?;
             Ok(Plan { study, plan })

@@ -15,7 +15,9 @@ use super::output::{eprint, print};
 pub(super) fn check(options: &CheckOptions) -> Outcome {
     load_each(&options.scenarios, &options.changes, &[], |path, input| {
         note_trace_issues(&input);
-        threshold_warning(&input.loaded.base().scenario).iter().for_each(|warning| eprint(format_args!("{warning}")));
+        threshold_warning(&input.loaded.base().scenario)
+            .iter()
+            .for_each(|warning| eprint(format_args!("{warning}")));
         print(&format!("{}: valid, {}\n", path.display(), run_count_text(&input)?))
     })
 }

@@ -42,7 +42,7 @@ const SELF_CONTAINED: [Example; 44] = examples![
     "race_on_a_booking" "address_changes_mid_stream" "new_output_form"
     "hub_against_outcome_routing" "routing_at_scale" "hybrid" "how_much_repetition" "exact_or_similar" "hot_bucket"
     "shared_store_is_a_hub" "outcome_packet" "smarter_with_size" "loops_under_a_quota"
-    "kv_collapse" "kv_collapse_joins"
+    "real_queries" "kinds_of_queries" "kv_collapse" "kv_collapse_joins"
     "poisoned_outcomes" "election_of_outcomes" "election_of_similarity" "election_of_networks"
 ];
 

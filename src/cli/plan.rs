@@ -216,8 +216,9 @@ fn planned(
 
 fn query_fit(path: &Path) -> Result<QueryFit, Failure> {
     QueryFit::of(load(path, &Changes::default())?.base()).ok_or_else(|| {
-        Failure::usage(format!("{} has no fit to your own queries", path.display()))
-            .help("write one with `ceiling import`, from a table or JSON lines with an embedding for each request")
+        Failure::usage(format!("{} has no fit to your own queries", path.display())).help(
+            "write one with `ceiling import`, from a table or JSON lines with an embedding for each request",
+        )
     })
 }
 

@@ -55,6 +55,7 @@ directories! {
     human_gate
     hybrid
     identical_problem
+    kinds_of_queries
     kv_collapse
     kv_collapse_joins
     llm_supervisor
@@ -69,6 +70,7 @@ directories! {
     race_on_a_booking
     rate_limit
     retry_storm
+    real_queries
     routing_at_scale
     sequencer_failover
     shards_and_trees

@@ -19,7 +19,7 @@ const FILES: [&str; 3] =
     ["results/findings.md", "results/findings_coordination.md", "results/findings_elections.md"];
 
 /// Headings for the metrics whose labels are unclear without their descriptions, and for the keys of sweep axes.
-const HEADINGS: [(&str, &str); 24] = [
+const HEADINGS: [(&str, &str); 25] = [
     ("cache_hit_ratio", "cache hit ratio"),
     ("coverage_ratio", "interested agents reached"),
     ("error_amplification_ratio", "error amplification"),
@@ -44,6 +44,7 @@ const HEADINGS: [(&str, &str); 24] = [
     ("knowledge.similarity.definition[1].noise", "noise of second definition"),
     ("knowledge.similarity.explore", "exploration"),
     ("model.input_tokens_per_minute", "quota"),
+    ("workload.queries.preset", "queries"),
 ];
 
 /// The table that a marker describes.

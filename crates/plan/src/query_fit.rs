@@ -27,7 +27,8 @@ impl QueryFit {
         loaded.file.workload.queries.filter(|queries| queries.preset.is_none())?;
         let queries = loaded.scenario.behavior.reuse.queries?;
         let QueryMix { texts, spread, step, near, far, answers } = queries.mix;
-        let answers = answers.map(|AnswerMix { reach, stray, .. }| format!(",reach={reach:?},stray={stray:?}"));
+        let answers =
+            answers.map(|AnswerMix { reach, stray, .. }| format!(",reach={reach:?},stray={stray:?}"));
         let answer_count = queries.mix.answers.filter(|_| queries.knows_answer_count);
         let answer_count = answer_count.map(|answers| format!(",answers={:?}", answers.median));
         let table = format!(

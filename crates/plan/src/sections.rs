@@ -31,7 +31,12 @@ pub struct Section {
 }
 
 impl Section {
-    pub(crate) fn new(title: &'static str, header: &[&str], rows: Vec<Vec<String>>, sentences: Vec<String>) -> Section {
+    pub(crate) fn new(
+        title: &'static str,
+        header: &[&str],
+        rows: Vec<Vec<String>>,
+        sentences: Vec<String>,
+    ) -> Section {
         let header = (!rows.is_empty()).then(|| header.iter().map(|name| (*name).to_owned()).collect());
         Section { title, table: header.into_iter().chain(rows).collect(), text_column_count: 1, sentences }
     }

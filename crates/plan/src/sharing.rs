@@ -133,7 +133,11 @@ impl Repetition {
     fn of(counts: &RepetitionFile) -> Repetition {
         let requests = counts.requests.get();
         let ratio = |count: u32| (f64::from(count) / f64::from(requests)).min(1.0);
-        Repetition { requests, identical_ratio: ratio(counts.identical), similar_ratio: ratio(counts.similar) }
+        Repetition {
+            requests,
+            identical_ratio: ratio(counts.identical),
+            similar_ratio: ratio(counts.similar),
+        }
     }
 
     /// The override that makes the measured fraction of the requests identical, and all others new.
@@ -170,7 +174,8 @@ fn savings(
         let variant = Variant { settings, topology: None, warm_up_count };
         if let Some(point) = run(&variant)? {
             let saving = Saving::of(strategy, variant, &point, &plain, relative_work);
-            let saved_per_day_at_target = saving.cost_saved_ratio.zip(daily_cost).map(|(ratio, cost)| ratio * cost);
+            let saved_per_day_at_target =
+                saving.cost_saved_ratio.zip(daily_cost).map(|(ratio, cost)| ratio * cost);
             savings.push(Saving { saved_per_day_at_target, ..saving });
         }
     }
@@ -191,8 +196,10 @@ impl Sharing {
         if counts.is_none() && fit.is_none() {
             return Ok(None);
         }
-        let (repetition, relative_work) = (counts.as_ref().map(Repetition::of), counts.as_ref().map_or(Ok([1.0; 2]), relative_work));
-        let shares_already = !matches!(loaded.scenario.topologies[runner.topology].learning, LearningPlane::None(_));
+        let (repetition, relative_work) =
+            (counts.as_ref().map(Repetition::of), counts.as_ref().map_or(Ok([1.0; 2]), relative_work));
+        let shares_already =
+            !matches!(loaded.scenario.topologies[runner.topology].learning, LearningPlane::None(_));
         let obstacle = repetition.and_then(|one| why_not_simulated(one.identical_ratio, shares_already));
         let mut all = Vec::new();
         let (exact, similar) = STRATEGIES.split_at(if fit.is_some() { 1 } else { STRATEGIES.len() });
@@ -203,11 +210,21 @@ impl Sharing {
             all = savings(survey, exact, &requests, relative_work.ok())?;
             all.iter_mut().for_each(|saving| saving.wrong_ratio = None);
         }
-        let mut remark = obstacle.unwrap_or(if all.is_empty() { TOO_LARGE } else { relative_work.err().unwrap_or(ASSUMED) });
+        let mut remark = obstacle.unwrap_or(if all.is_empty() {
+            TOO_LARGE
+        } else {
+            relative_work.err().unwrap_or(ASSUMED)
+        });
         if let Some(fit) = fit.as_ref().filter(|_| !shares_already) {
             on_stage("simulating similar queries");
-            let (settings, warm_up_count) = (fit.settings(hz(load(survey))).to_vec(), 2.0 * fit.requests_per_lifetime);
-            let of_fit = savings(survey, similar, &Variant { settings, topology: None, warm_up_count }, Some([1.0; 2]))?;
+            let (settings, warm_up_count) =
+                (fit.settings(hz(load(survey))).to_vec(), 2.0 * fit.requests_per_lifetime);
+            let of_fit = savings(
+                survey,
+                similar,
+                &Variant { settings, topology: None, warm_up_count },
+                Some([1.0; 2]),
+            )?;
             remark = if of_fit.is_empty() { TOO_LARGE } else { ASSUMED_OF_FIT };
             all.extend(of_fit);
         } else if shares_already && fit.is_some() {

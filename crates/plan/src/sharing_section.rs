@@ -9,7 +9,8 @@ use crate::sharing::{CACHE, Saving, Sharing};
 use crate::{CapacityPlan, QueryFit, Section};
 
 const TITLE: &str = "Would sharing outcomes pay?";
-const HOW_TO_FIT: &str = "`ceiling import` fits your queries from their embeddings, and `--queries` adds that fit to a plan.";
+const HOW_TO_FIT: &str =
+    "`ceiling import` fits your queries from their embeddings, and `--queries` adds that fit to a plan.";
 
 impl CapacityPlan {
     pub(crate) fn sharing_outcomes(&self) -> Section {
@@ -53,7 +54,12 @@ fn sentences(sharing: &Sharing) -> Vec<String> {
     let remark = sharing.remark.to_owned();
     let rest = match &sharing.fit {
         Some(fit) => [of_fit(fit), remark],
-        None => [remark, format!("Whether the other requests could share answers is unknown: similar words do not show it. {HOW_TO_FIT}")],
+        None => [
+            remark,
+            format!(
+                "Whether the other requests could share answers is unknown: similar words do not show it. {HOW_TO_FIT}"
+            ),
+        ],
     };
     identical.into_iter().chain(rest).collect()
 }
@@ -61,8 +67,13 @@ fn sentences(sharing: &Sharing) -> Vec<String> {
 fn of_fit(fit: &QueryFit) -> String {
     let count = integer(fit.requests_per_lifetime);
     let lifetime = match fit.lifetime_s.filter(|_| !fit.is_limited_by_sample()) {
-        Some(seconds) => format!("Assumed: an outcome stays valid for {}, or {count} requests at the target.", duration(seconds)),
-        None => format!("An outcome serves only the next {count} requests, because more would be a forecast."),
+        Some(seconds) => format!(
+            "Assumed: an outcome stays valid for {}, or {count} requests at the target.",
+            duration(seconds)
+        ),
+        None => {
+            format!("An outcome serves only the next {count} requests, because more would be a forecast.")
+        }
     };
     format!(
         "Routing and the store match the queries of a fit to {} real ones, from a cosine of {}. {lifetime}",

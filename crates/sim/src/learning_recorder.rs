@@ -24,6 +24,8 @@ pub(super) struct LearningRecorder {
     propagation: Propagation,
     /// The agent pairs in which one agent has reused an outcome of the other.
     paths: PairCounter,
+    /// Those of the measurement window, which are counted only for generated queries.
+    paths_in_window: Option<PairCounter>,
     path_counts: Vec<PathCount>,
     completed_count: u64,
     /// Tracks how wrong outcomes spread, if the scenario has misleading agents.
@@ -73,6 +75,7 @@ impl LearningRecorder {
             tally: Tally::default(),
             propagation: Propagation::new(),
             paths: PairCounter::with_room(agent_count as usize),
+            paths_in_window: reuse.queries.map(|_| PairCounter::with_room(agent_count as usize)),
             // A `u64` count can double at most 64 times, so this never reallocates during the run.
             path_counts: Vec::with_capacity(64),
             completed_count: 0,
@@ -101,6 +104,9 @@ impl LearningRecorder {
             && now < self.spreads_until
         {
             self.paths.insert(agent.0, packet.originator().0);
+            if let Some(paths) = self.paths_in_window.as_mut().filter(|_| self.window.contains(now)) {
+                paths.insert(agent.0, packet.originator().0);
+            }
         }
         if is_measured {
             self.tally.count_decision(decision);
@@ -219,6 +225,7 @@ impl LearningRecorder {
         metrics.set(Copies, per_task(tally.copies));
         metrics.set(RoutingHops, tally.hops as f64 / tally.routed as f64);
         metrics.set(PathsRealised, self.paths.count() as f64);
+        metrics.set(PathsInWindow, self.paths_in_window.as_ref().map(|paths| paths.count() as f64));
         metrics.set(PathsRealisedError, self.paths.error_ratio());
         let delays = &mut self.propagation.delays;
         metrics.set(PropagationMean, delays.mean_s());

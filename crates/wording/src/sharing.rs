@@ -25,7 +25,8 @@ fn chance_matches(scenario: &Model) -> Option<String> {
     let policy = scenario.knowledge.as_ref().filter(|_| scenario.behavior.reuse.queries.is_none())?.policy;
     let of_pair = chance_within(policy.distance_max()?);
     let among = |count: u32| (count, 1.0 - libm::pow(1.0 - of_pair, count.into()));
-    let (count, ratio) = OUTCOME_COUNTS.map(among).into_iter().find(|(_, ratio)| *ratio >= CHANCE_RATIO_MIN)?;
+    let (count, ratio) =
+        OUTCOME_COUNTS.map(among).into_iter().find(|(_, ratio)| *ratio >= CHANCE_RATIO_MIN)?;
     Some(format!(
         "Warning: at `knowledge.threshold` = {}, unrelated problems match by chance (one of {} outcomes with probability \
          {}), and such a reuse does not count as wrong. Raise the threshold, or use `[workload.queries]`.",

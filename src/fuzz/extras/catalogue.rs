@@ -81,14 +81,16 @@ pub(super) const EXTRAS: &[Extra] = &[
     extra("step", "!.gate", &["solve = $(time $(100|1000))", r#"context_bytes = "$(16..9000) B""#]),
     extra("workflow.gate", "", &["staff = $(1..6)", "service = $(time 1000)"]),
     // Knowledge.
-    extra("workload", "!trace !knowledge.similarity !knowledge.networks !recording .problems -problems", &[
-        r#"queries.preset = "$(support_desk|assistant|factual_questions|search_log)""#,
+    extra("", "workload.problems !trace !knowledge.similarity !knowledge.networks -workload.problems", &[
+        r#"workload.queries.preset = "$(support_desk|assistant|factual_questions|search_log)""#,
+        "knowledge.threshold = $(0.7|0.85|0.95|1)",
     ]),
     extra("workload.queries", "", &[
         "texts = $(1..9000)", "spread = $(0..3)", "step = $(4..9)", "near = $(1..90)", "far = $(80..89)",
         "reach = $(30..60)", r#"stray = "$(0..30) %""#, "answers = $(1..90)", "sample = $(100..9000)",
     ]),
     extra("knowledge", "workload.tokens", &["outcome_tokens = $(1..200)"]),
+    extra("outcome_routing", "-split -split_above -bands", &[r#"route = "topic""#]),
     extra("outcome_routing", "", &[r#"growth = "$(0..9) %""#]),
     extra("knowledge", "", &[
         "similarity_weight = $(0..4)", "reuse_output_tokens = $(1..90)", r#"summary = "$(1..400) B""#,

@@ -48,6 +48,7 @@ mod reproduce;
 mod run;
 mod run_cache;
 mod servers;
+mod sharing;
 mod signals;
 mod spellings;
 mod sweep_axes;

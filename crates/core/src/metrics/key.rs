@@ -215,6 +215,7 @@ metrics! {
         AvoidableWork "avoidable_work_ratio" "1" "Fraction of steps solved from scratch although an agent had found their answer or was finding it. Expired outcomes do not count. Empty if the answers of the queries are unknown.";
         WrongByReuse "wrong_by_reuse_ratio" "1" "Fraction of answers that a reuse makes wrong, and that solving from scratch would have got right. Empty if the answers of the queries are unknown.";
         EvictedMatches "evicted_matches_ratio" "1" "With outcome routing: a lower bound on the fraction of steps that find no outcome because a full bucket has evicted one that matches. Empty if there is none.";
+        PathsInWindow "synthesis_paths_in_window_count" "1" "With generated queries: pairs of agents in which one reused an outcome of the other during the measurement window.";
     }
 }
 

@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{rounded, rough_percent};
+use ceiling_numbers::{rough_percent, rounded};
 use ceiling_study::experiment::CellResult;
 use ceiling_wording::phrases::{agents, integer};
 use ceiling_wording::sharing::threshold_warning;
@@ -20,7 +20,8 @@ impl SweepStudy<'_> {
         let is_set = |key: &str| self.loaded.sets(key) || is_swept(key);
         let mut index = 0;
         self.visit(|_, study| {
-            let setting = if self.is_swept() { format!(" (at {})", self.loaded.words(index)) } else { String::new() };
+            let setting =
+                if self.is_swept() { format!(" (at {})", self.loaded.words(index)) } else { String::new() };
             index += 1;
             for (first, note) in notes.iter_mut().zip(of_study(study, &setting, &is_set)) {
                 *first = first.take().or(note);
@@ -49,9 +50,11 @@ fn mean(cell: &CellResult, metric: MetricKey) -> f64 {
 fn full_buckets(study: &Study<'_>, setting: &str) -> Option<String> {
     let worst = |topology: usize| {
         let evicted = |cell: &CellResult| mean(cell, MetricKey::EvictedMatches);
-        let cell = study.of_topology(topology).max_by(|one, other| evicted(one).total_cmp(&evicted(other)))?;
+        let cell =
+            study.of_topology(topology).max_by(|one, other| evicted(one).total_cmp(&evicted(other)))?;
         let (name, count) = (study.topology_name(cell), agents(cell.cell.agent_count));
-        (evicted(cell) >= EVICTED_RATIO_MIN).then(|| format!("{} in `{name}` with {count}", rough_percent(evicted(cell))))
+        (evicted(cell) >= EVICTED_RATIO_MIN)
+            .then(|| format!("{} in `{name}` with {count}", rough_percent(evicted(cell))))
     };
     let all: Vec<String> = study.topologies().into_iter().filter_map(worst).collect();
     (!all.is_empty()).then(|| {
@@ -67,7 +70,8 @@ fn assumed_catalog(study: &Study<'_>, is_set: &dyn Fn(&str) -> bool) -> Option<S
     let problems = study.loaded.file.workload.problems?;
     let can_repeat = problems.new.get() < 1.0 && study.has_values(MetricKey::Reuse);
     let default = |key: &str, applies: bool, value: String| {
-        (applies && !is_set(&format!("workload.problems.{key}"))).then(|| format!("`problems.{key}` = {value}"))
+        (applies && !is_set(&format!("workload.problems.{key}")))
+            .then(|| format!("`problems.{key}` = {value}"))
     };
     let is_large = problems.count.get() > 1;
     let defaults = [
@@ -108,11 +112,13 @@ pub(super) fn agents_at_end_of_data(study: &Study<'_>) -> Option<f64> {
     let lifetime_s = study.loaded.file.knowledge.time_to_live.map_or(f64::MAX, SimDuration::as_s);
     let at_end = |cell: &CellResult| {
         let span_s = lifetime_s.min(scenario.closes_at(cell.cell.agent_count).as_s());
-        let step_hz = mean(cell, MetricKey::Throughput) * mean(cell, MetricKey::Solves) / (1.0 - mean(cell, MetricKey::Reuse)).max(1e-9);
+        let step_hz = mean(cell, MetricKey::Throughput) * mean(cell, MetricKey::Solves)
+            / (1.0 - mean(cell, MetricKey::Reuse)).max(1e-9);
         let query_count = step_hz.max(mean(cell, MetricKey::Throughput)) * span_s;
         (query_count > sample_count).then(|| f64::from(cell.cell.agent_count) * sample_count / query_count)
     };
-    let shares = |cell: &&CellResult| mean(cell, MetricKey::PathsPotential) > 0.0 || cell.cell.agent_count == 1;
+    let shares =
+        |cell: &&CellResult| mean(cell, MetricKey::PathsPotential) > 0.0 || cell.cell.agent_count == 1;
     // The smallest count beyond the data gives the closest estimate.
     let of_topology = |topology| study.of_topology(topology).filter(shares).find_map(at_end);
     study.topologies().into_iter().filter_map(of_topology).reduce(f64::min)

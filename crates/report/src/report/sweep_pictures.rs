@@ -81,7 +81,12 @@ const SUBJECTS: [Subject; 8] = [
         shares_y: false,
         measures: &[
             Measure::new("solves", "redundant solves", MetricKey::RedundantSolves, per_task),
-            Measure::new("simultaneous", "simultaneous duplicates", MetricKey::ConcurrentDuplicates, per_task),
+            Measure::new(
+                "simultaneous",
+                "simultaneous duplicates",
+                MetricKey::ConcurrentDuplicates,
+                per_task,
+            ),
             Measure::new("reuse", "reuse", MetricKey::Reuse, || of_steps().covering(0.0, 1.0)),
         ],
     },

@@ -8,17 +8,19 @@
 pub(in crate::swarm) mod archive;
 mod found_answers;
 mod memory;
+mod packets;
 mod sharing;
 pub(in crate::swarm) mod views;
 
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::mixed;
-use ceiling_outcome::{Aggregation, ContextHash, Outcome, PacketParts, Ranking};
+use ceiling_outcome::{Aggregation, Outcome, Ranking};
 
 use self::archive::Archive;
 use self::found_answers::FoundAnswers;
 use self::memory::Memories;
+use self::packets::Scratch;
 use self::views::Views;
 use super::engine::Engine;
 use super::execution::work_time::WorkTime;
@@ -77,6 +79,8 @@ pub(in crate::swarm) struct Knowledge {
     /// By agent: the outcomes of other agents that it has received since it last started a step. Empty if they are free.
     unread_counts: Vec<u32>,
     archive: Option<Archive>,
+    /// The outcome that was published last, if agents have no memory.
+    latest: Option<Packet>,
     /// By agent: whether it misleads others. Empty if no agent does.
     misleaders: Vec<bool>,
     /// The agents' views of problems; `None` if all agents have the same view.
@@ -87,7 +91,6 @@ pub(in crate::swarm) struct Knowledge {
     offers: Pool<Ranking<Packet>>,
     /// The outcome that each running task is trying to reuse.
     trials: Pool<Trial>,
-    /// Reusable buffers for encoding a packet.
     scratch: Scratch,
 }
 
@@ -102,13 +105,6 @@ struct Trial {
     works: bool,
 }
 
-#[derive(Default)]
-struct Scratch {
-    agent: String,
-    summary: String,
-    encoding: Vec<u8>,
-}
-
 impl Knowledge {
     pub(in crate::swarm) fn new(
         config: KnowledgeLaw,
@@ -117,7 +113,6 @@ impl Knowledge {
         seed: u64,
     ) -> Self {
         let misleading = config.misleading.as_ref().filter(|config| config.agent_ratio > 0.0);
-        let summary = "x".repeat(config.summary_bytes as usize);
         let matcher = Matcher::new(config.policy, reuse.queries.map(|queries| queries.mix));
         Knowledge {
             matcher,
@@ -126,12 +121,13 @@ impl Knowledge {
             outcome_tokens: reuse.outcome_tokens,
             unread_counts: vec![0; if reuse.outcome_tokens > 0 { agent_count } else { 0 }],
             archive: None,
+            latest: None,
             misleaders: misleading.map_or_else(Vec::new, |config| config.misleaders(agent_count, seed)),
             views: Views::of(&config, agent_count, seed).map(Box::new),
             candidate_answers: Vec::with_capacity(config.policy.top_k.min(64)),
             offers: Pool::default(),
             trials: Pool::default(),
-            scratch: Scratch { summary, ..Scratch::default() },
+            scratch: Scratch::new(config.summary_bytes),
             config,
         }
     }
@@ -347,42 +343,6 @@ impl Knowledge {
         if task.trial != Task::NO_SLOT {
             self.trials.release(std::mem::replace(&mut task.trial, Task::NO_SLOT));
         }
-    }
-
-    /// Builds the packet that publishes `answer` for the problem of `task`.
-    fn packet(&mut self, task: &Task, answer: Answer, confidence: f64, now: SimTime) -> Packet {
-        use std::fmt::Write;
-        let agent = task.agent().expect("an executed task has an agent");
-        let problem = task.work.problem;
-        let Scratch { agent: name, summary, encoding } = &mut self.scratch;
-        name.clear();
-        write!(name, "agent-{}", agent.0).expect("writing to a String cannot fail");
-        let parts = PacketParts {
-            agent: name,
-            context: ContextHash::from_bits(problem.id),
-            signature: problem.signature,
-            summary,
-            confidence,
-            emitted_at_ns: now.as_ns(),
-            time_to_live_ns: self.config.policy.time_to_live_ns,
-            adjustments: &[],
-        };
-        let bytes = parts
-            .encode_into(encoding)
-            .expect("scenario validation ensures that the summary fits into a packet");
-        // If agents give feedback, each packet reserves bytes for it.
-        let bytes = bytes as u32 + if self.config.has_feedback { KnowledgeLaw::RECORD_BYTES } else { 0 };
-        let packet = Packet::new(agent, problem, now, confidence, answer.is_right(), bytes);
-        packet.saying(answer).seen_as(task.view())
-    }
-
-    /// Returns the packet `tried` with the result of this reuse added to the feedback that `agent` has for it.
-    fn with_reuse_result(&self, agent: AgentId, tried: &Packet, has_worked: bool) -> Packet {
-        let known = self.memories.queues().find(agent.index(), tried);
-        let packet = *known.unwrap_or(tried);
-        let mut record = packet.record();
-        record.note(has_worked);
-        packet.recording(record)
     }
 }
 

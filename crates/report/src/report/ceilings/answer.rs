@@ -7,7 +7,6 @@ use ceiling_scenario::Limit;
 use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
 use ceiling_study::internal::{Doubt, QueueLoad, Support, Violation, is_of_cost, queue_loads};
 use ceiling_study::session::{CeilingRow, Searched};
-use ceiling_wording::sharing::threshold_warning;
 use ceiling_wording::caveats::sentences;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
 use ceiling_wording::phrases;
@@ -15,6 +14,7 @@ use ceiling_wording::phrases::{
     agents, agents_are, deadlock, defaults, doubt, failing, in_own_noun, integer, limit_label, reason,
     violations,
 };
+use ceiling_wording::sharing::threshold_warning;
 
 use super::deadlock::remedy;
 use super::{CeilingStudy, exact, hosted, in_agents, replayed};

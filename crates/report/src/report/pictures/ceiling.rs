@@ -129,7 +129,8 @@ fn cpu(study: &Study<'_>) -> Panel {
 fn redundant_work(study: &Study<'_>) -> Panel {
     let mut series = topology_series(study, MetricKey::RedundantSolves);
     series.extend(largest(study, MetricKey::ConcurrentDuplicates, "simultaneous"));
-    let axis = Axis::linear("tasks that solve a problem again, or at the same time as another agent", Unit::Ratio);
+    let axis =
+        Axis::linear("tasks that solve a problem again, or at the same time as another agent", Unit::Ratio);
     Panel::new("Redundant work", axis).with_series(clamp_fractions(series))
 }
 
@@ -146,6 +147,7 @@ fn synthesis_paths(study: &Study<'_>) -> Panel {
 fn largest(study: &Study<'_>, metric: MetricKey, name: &str) -> Option<Series> {
     let total = |points: &Vec<Point>| points.iter().filter_map(Point::value).sum::<f64>();
     let all = study.topologies().into_iter().map(|topology| points(study, topology, metric));
-    let points = all.max_by(|one, other| total(one).total_cmp(&total(other))).filter(|points| total(points) > 0.0)?;
+    let points =
+        all.max_by(|one, other| total(one).total_cmp(&total(other))).filter(|points| total(points) > 0.0)?;
     Some(Series::new(name, Colour::Ideal).with_points(without_reasons(points)).dotted())
 }

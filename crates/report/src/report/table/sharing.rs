@@ -29,7 +29,8 @@ const COLUMNS: [(MetricColumn, &str); 4] = [
 pub(super) fn sharing(study: &Study<'_>) -> Option<String> {
     let is_known = |((metric, ..), _): &(MetricColumn, &str)| study.has_values(*metric);
     let (columns, meanings): (Vec<_>, Vec<_>) = COLUMNS.into_iter().filter(is_known).unzip();
-    let notes = columns.iter().zip(meanings).map(|((_, heading, _), meaning)| format!("{heading}: {meaning}\n"));
+    let notes =
+        columns.iter().zip(meanings).map(|((_, heading, _), meaning)| format!("{heading}: {meaning}\n"));
     (study.has_problems() && !columns.is_empty())
         .then(|| metric_table(study, "sharing", &columns) + "\n" + &notes.collect::<String>())
 }

@@ -27,8 +27,12 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         if executor.defer_look_up(engine, task, agent.mind()) {
             return;
         }
+        let was_queued = executor.is_at_head(task);
         if let Some(knowledge) = executor.knowledge.get_mut() {
             knowledge.apply_view(engine, agent, task);
+            if was_queued {
+                knowledge.offer_latest(engine, agent, task);
+            }
         }
         match self.learning.on_consult(agent, task, &mut self.fabric) {
             Readiness::Ready => self.fabric.queue_decision(task),

@@ -88,6 +88,12 @@ impl<P: Ports> Executor<P> {
         true
     }
 
+    /// Whether `task` looks up its outcomes after it has waited in its agent's queue.
+    #[inline]
+    pub(in crate::swarm) fn is_at_head(&self, task: TaskId) -> bool {
+        self.look_ups.get().is_some_and(|look_ups| look_ups.get(task) == LookUp::AtHead)
+    }
+
     /// Ends the lookup of `task`, and returns the state that it was in. A deferred lookup stays deferred.
     #[inline]
     pub(super) fn end_look_up(&mut self, task: TaskId) -> LookUp {

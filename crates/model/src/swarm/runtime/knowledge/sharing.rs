@@ -32,6 +32,19 @@ impl Knowledge {
         }
     }
 
+    /// Offers the outcome that `agent` is publishing at this instant for its next `task`, whose lookup could overtake it.
+    pub(in crate::swarm) fn offer_latest<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        agent: AgentId,
+        task: TaskId,
+    ) {
+        let is_fresh = |packet: &Packet| packet.originator() == agent && packet.emitted_at() == engine.now();
+        if let Some(packet) = self.latest.filter(is_fresh) {
+            self.offer(engine, task, &packet);
+        }
+    }
+
     /// Applies the agent's definition of similarity and its network to the problem of `task`.
     #[inline]
     pub(in crate::swarm) fn apply_view<P: Ports>(
@@ -216,6 +229,9 @@ impl Knowledge {
         let interested_count = engine.workload.interested_count(agent, packet.problem());
         engine.recorder.on_emitted(now, interested_count);
         self.store(engine, agent, &believed);
+        if self.config.policy.capacity == 0 {
+            self.latest = Some(believed);
+        }
         Some(packet)
     }
 

@@ -1,0 +1,23 @@
+//! Checks that a queued task looks up outcomes when its agent starts it.
+
+use ceiling_core::metrics::MetricKey::Reuse;
+
+use super::{assert_close, run_of};
+
+#[test]
+fn only_the_first_task_of_each_agent_is_solved_in_a_backlog_of_one_problem() {
+    let strategies = [
+        "shared_store = {}",
+        "outcome_routing = { route = 'index', mode = 'pull' }",
+        "outcome_routing.route = 'topic'",
+    ];
+    for (learning, agent_count) in strategies.into_iter().flat_map(|one| [(one, 1), (one, 4)]) {
+        let text = format!(
+            "agents = [{agent_count}]\nreplicates = 1\n\
+             workload = {{ backlog.jobs = 100, task.solve = '1 s', problems.count = 1 }}\n\
+             knowledge = {{ memory = 0, error_rate = 0, reuse = '0.35 s' }}\n\
+             [[topology]]\nname = 'only'\ncoordination.independent = {{}}\nlearning.{learning}"
+        );
+        assert_close(&run_of(&text, &[]), Reuse, 1.0 - f64::from(agent_count) / 100.0);
+    }
+}
