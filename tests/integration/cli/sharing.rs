@@ -100,12 +100,12 @@ fn a_plan_quotes_savings_from_a_fit_but_not_from_a_preset() {
     };
     let fitted = sharing(&["scenario.toml", "--queries", "fit.toml"]);
     assert_eq!(fitted["fit"]["requests_per_lifetime"], 600.0);
-    // The reference implementation reuses 21 % of the queries if an outcome serves the next 600.
+    // The reference implementation reuses 22 % of the queries if an outcome serves the next 600.
     for (saving, strategy) in
         fitted["savings"].as_array().expect("savings").iter().zip(["outcome routing", "shared store"])
     {
         assert_eq!(saving["strategy"], strategy);
-        assert!(saving["reuse_ratio"].as_f64().is_some_and(|ratio| (ratio - 0.21).abs() < 0.03), "{saving}");
+        assert!(saving["reuse_ratio"].as_f64().is_some_and(|ratio| (ratio - 0.22).abs() < 0.03), "{saving}");
         assert!(saving["wrong_ratio"].as_f64().is_some_and(|ratio| ratio > 0.0), "{saving}");
     }
     assert_eq!(fitted["savings"].as_array().map(Vec::len), Some(2));

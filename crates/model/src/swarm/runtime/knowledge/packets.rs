@@ -1,7 +1,7 @@
 //! Builds the packets that agents publish.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_outcome::{ContextHash, PacketParts};
+use ceiling_outcome::{ContextHash, Outcome, PacketParts};
 
 use super::Knowledge;
 use crate::swarm::{AgentId, Answer, KnowledgeLaw, Packet, Task};
