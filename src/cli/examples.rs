@@ -33,7 +33,7 @@ const TEMPLATES: [Example; 10] = examples![
 ];
 
 /// Examples that read no other file, in the order of scenarios/README.md.
-const SELF_CONTAINED: [Example; 44] = examples![
+const SELF_CONTAINED: [Example; 46] = examples![
     "scenarios":
     "coordination_ceiling" "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
     "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees"
