@@ -159,4 +159,56 @@ mod tests {
         assert!((SUPPORT_DESK.cosine(radius) - 0.85).abs() < 1e-12);
         assert_eq!([1.0, 0.2].map(|cosine| SUPPORT_DESK.radius_at_cosine(cosine)), [0.0, f64::INFINITY]);
     }
+
+    /// Sixteen bands of one byte. The second eight come from the next six bits of each hash.
+    fn bands(generator: &QueryGenerator, position: f64) -> [u8; 16] {
+        let flip =
+            |(key, width): &(u64, f64)| 1 << (mixed(*key, floor(position / width).to_bits()) >> 6 & 63);
+        let second = generator.flips.iter().map(flip).fold(0, |bits, flip: u64| bits ^ flip);
+        (u128::from(second) << 64 | u128::from(generator.signature(position))).to_le_bytes()
+    }
+
+    /// The queries that find an earlier unmatched one within `radius` that shares one of the first `band_count` bands.
+    fn hit_count(queries: &[(f64, [u8; 16])], radius: f64, band_count: Option<usize>) -> f64 {
+        let mut stored: Vec<(f64, [u8; 16])> = Vec::new();
+        for (position, bands) in queries {
+            let near = stored[stored.partition_point(|other| other.0 < position - radius)..].iter();
+            let shares = |other: &[u8; 16]| {
+                band_count.is_none_or(|count| (0..count).any(|band| other[band] == bands[band]))
+            };
+            if !near.take_while(|other| other.0 <= position + radius).any(|other| shares(&other.1)) {
+                stored.insert(stored.partition_point(|other| other.0 < *position), (*position, *bands));
+            }
+        }
+        (queries.len() - stored.len()) as f64
+    }
+
+    #[test]
+    fn bands_find_the_matches_that_they_find_in_the_reference_implementation() {
+        // The percentages of a full search with 1, 4, 8 and 16 bands, and of the queries in the fullest bucket.
+        for ([texts, spread, step, near, far], expected) in [
+            ([1.64e6, 2.11, 5.44, 4.13, 77.6], [47.0, 85.0, 96.0, 100.0, 13.0]),
+            ([1.14e8, 2.86, 6.25, 100.0, 85.4], [43.0, 82.0, 95.0, 99.0, 6.0]),
+            ([4.46e8, 3.5, 9.06, 100.0, 89.0], [37.0, 78.0, 94.0, 99.0, 1.0]),
+            ([733.0, 1.28, 9.04, 0.246, 54.7], [83.0, 96.0, 99.0, 100.0, 24.0]),
+        ] {
+            let (mix, mut found) = (QueryMix { texts, spread, step, near, far, answers: None }, [0.0; 5]);
+            for generator in (0..8).map(|seed| QueryGenerator::new(mix, seed)) {
+                let positions = (0..5_000).map(|index| generator.position(index));
+                let queries: Vec<_> =
+                    positions.map(|position| (position, bands(&generator, position))).collect();
+                let hits = |band_count| hit_count(&queries, mix.radius_at_cosine(0.85), band_count);
+                let mut sizes = [0_u32; 8 * 256];
+                for (band, value) in queries.iter().flat_map(|query| query.1.into_iter().take(8).enumerate())
+                {
+                    sizes[256 * band + usize::from(value)] += 1;
+                }
+                let fullest = f64::from(sizes.into_iter().max().unwrap_or(0)) / 5_000.0;
+                let ratios =
+                    [1, 4, 8, 16].map(|count| hits(Some(count)) / hits(None)).into_iter().chain([fullest]);
+                found.iter_mut().zip(ratios).for_each(|(sum, ratio)| *sum += 100.0 * ratio / 8.0);
+            }
+            assert!(found.iter().zip(expected).all(|(one, other)| (one - other).abs() < 1.0), "{found:?}");
+        }
+    }
 }

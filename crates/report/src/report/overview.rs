@@ -7,7 +7,7 @@ use ceiling_study::internal::Support;
 use ceiling_wording::columns::aligned;
 use ceiling_wording::notation::{Notation, count};
 
-use super::table::cost;
+use super::table::{cost, wrong_by_reuse_note};
 use super::{Study, SweepStudy, run_answers};
 
 /// The size limits of the summary table.
@@ -64,9 +64,8 @@ fn overview_table(study: &Study<'_>) -> String {
         "redundant",
         "simultaneous",
         "avoidable",
-        "wrong by reuse",
-        "realized paths",
-        "potential paths",
+        "wrong reuse",
+        "paths",
         "",
     ];
     let mut rows = vec![heading.map(str::to_owned).to_vec()];
@@ -84,12 +83,13 @@ fn overview_table(study: &Study<'_>) -> String {
                 percent(MetricKey::ConcurrentDuplicates),
                 percent(MetricKey::AvoidableWork),
                 percent(MetricKey::WrongByReuse),
-                mean(MetricKey::PathsRealised).map(pairs),
-                mean(MetricKey::PathsPotential).map(pairs),
+                mean(MetricKey::PathsRealised)
+                    .zip(mean(MetricKey::PathsPotential))
+                    .map(|(realized, potential)| format!("{} of {}", pairs(realized), pairs(potential))),
             ];
             let status = match size.judgement.support() {
                 Support::Supported => "",
-                Support::Unsupported => "not supported",
+                Support::Unsupported => "unsupported",
                 Support::Unknown => "undecided",
             };
             let mut row = vec![study.topology_name(cell).to_owned(), size.agent_count().to_string()];
@@ -98,10 +98,14 @@ fn overview_table(study: &Study<'_>) -> String {
             rows.push(row);
         }
     }
-    aligned(&rows, &[true])
-        + "\nredundant, simultaneous: tasks that solve a problem that an agent has solved, or is solving\n\
-           avoidable: tasks solved from scratch whose answer an agent has found or is finding, for any problem\n\
-           paths: pairs of agents in which one reused (realized) or could reuse (potential) the other's outcome\n"
+    format!(
+        "{}\nredundant, simultaneous: tasks that solve a problem that an agent has solved, or is solving\n\
+         avoidable: tasks solved from scratch whose answer an agent has found or is finding, for any problem\n\
+         wrong reuse: {}\n\
+         paths: pairs of agents in which one reused the other's outcome, of those in which one could\n",
+        aligned(&rows, &[true]),
+        wrong_by_reuse_note(study)
+    )
 }
 
 fn pairs(pair_count: f64) -> String {

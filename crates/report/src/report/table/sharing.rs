@@ -6,7 +6,8 @@ use ceiling_wording::notation::Notation;
 use super::{MetricColumn, metric_table};
 use crate::report::Study;
 
-const COLUMNS: [(MetricColumn, &str); 4] = [
+/// The columns of the work that could be saved, each with its footnote.
+const COLUMNS: [(MetricColumn, &str); 3] = [
     (
         (MetricKey::RedundantSolves, "redundant", Notation::Plain),
         "solves per task of a problem that an agent had already solved correctly",
@@ -19,18 +20,23 @@ const COLUMNS: [(MetricColumn, &str); 4] = [
         (MetricKey::AvoidableWork, "avoidable", Notation::Percent),
         "steps solved from scratch whose answer an agent had found or was finding, for any problem",
     ),
-    (
-        (MetricKey::WrongByReuse, "wrong by reuse", Notation::Percent),
-        "answers that solving from scratch would have got right",
-    ),
 ];
 
 /// Formats a row per cell, or returns `None` if tasks have no problems. It omits the metrics that are unknown.
 pub(super) fn sharing(study: &Study<'_>) -> Option<String> {
+    let wrong = ((MetricKey::WrongByReuse, "wrong by reuse", Notation::Percent), wrong_by_reuse_note(study));
     let is_known = |((metric, ..), _): &(MetricColumn, &str)| study.has_values(*metric);
-    let (columns, meanings): (Vec<_>, Vec<_>) = COLUMNS.into_iter().filter(is_known).unzip();
+    let (columns, meanings): (Vec<_>, Vec<_>) = COLUMNS.into_iter().chain([wrong]).filter(is_known).unzip();
     let notes =
         columns.iter().zip(meanings).map(|((_, heading, _), meaning)| format!("{heading}: {meaning}\n"));
     (study.has_problems() && !columns.is_empty())
         .then(|| metric_table(study, "sharing", &columns) + "\n" + &notes.collect::<String>())
+}
+
+/// Explains the wrong answers caused by reuse, and what they rest on.
+pub(in crate::report) fn wrong_by_reuse_note(study: &Study<'_>) -> &'static str {
+    match study.loaded.scenario.behavior.reuse.queries {
+        Some(_) => "answers that would have been right from scratch",
+        None => "answers that would have been right from scratch, if all matches are about the same question",
+    }
 }

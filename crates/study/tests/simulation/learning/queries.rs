@@ -35,9 +35,9 @@ fn assert_within(found: f64, expected: f64, tolerance: f64) {
     assert!((found - expected).abs() <= tolerance, "expected {expected} ± {tolerance}, found {found}");
 }
 
-fn routing(bands: &str, packet_count: u32) -> String {
+fn routing(packet_count: u32) -> String {
     format!(
-        "topology.learning={{ outcome_routing = {{ route = 'index', mode = 'pull', bands = '{bands}', \
+        "topology.learning={{ outcome_routing = {{ route = 'index', mode = 'pull', \
          bucket_packets = {packet_count} }} }}"
     )
 }
@@ -77,19 +77,12 @@ fn without_reuse_identical_queries_are_redundant_and_known_answers_are_avoidable
 }
 
 #[test]
-fn bands_find_the_part_of_a_full_search_that_the_reference_finds() {
+fn eight_bands_find_the_part_of_a_full_search_that_the_reference_finds() {
     two_forms!();
-    let all = [
-        ("1x8", [47.0, 43.0, 37.0, 83.0], 3.0),
-        ("4x8", [85.0, 82.0, 78.0, 96.0], 2.0),
-        ("8x8", [96.0, 95.0, 94.0, 99.0], 2.0),
-    ];
-    for preset in first_or_all(0..4) {
-        let full = percent(&replay(preset, &[STORE]), 1, Reuse);
-        for (bands, expected, tolerance) in first_or_all(all) {
-            let found = percent(&replay(preset, &[&routing(bands, 5_000)]), 1, Reuse);
-            assert_within(100.0 * found / full, expected[preset], tolerance);
-        }
+    for (preset, expected) in first_or_all([96.0, 95.0, 94.0, 99.0]).enumerate() {
+        let [full, found] =
+            [STORE, &routing(5_000)].map(|learning| percent(&replay(preset, &[learning]), 1, Reuse));
+        assert_within(100.0 * found / full, expected, 2.0);
     }
 }
 
@@ -113,7 +106,7 @@ fn swarm(agent_count: u32, settings: &[&str]) -> Sweep {
 #[test]
 fn a_swarm_has_the_reuse_of_the_reference() {
     two_forms!();
-    let (large, small) = (routing("8x8", 100_000), routing("8x8", 64));
+    let (large, small) = (routing(100_000), routing(64));
     let all: [(&[&str], [[f64; 3]; 3]); 4] = [
         (&[], [[4.0, 0.2, 91.0], [4.0, 0.2, 95.0], [4.0, 0.2, 96.0]]),
         (&[STORE], [[24.0, 1.2, 71.0], [62.0, 2.9, 38.0], [86.0, 3.9, 14.0]]),
@@ -137,7 +130,7 @@ fn a_swarm_has_the_reuse_of_the_reference() {
 #[test]
 fn a_swarm_has_the_reuse_of_the_reference_on_a_search_log() {
     two_forms!();
-    let (bands, preset) = (routing("8x8", 100_000), "workload.queries.preset=search_log");
+    let (bands, preset) = (routing(100_000), "workload.queries.preset=search_log");
     let all: [(&[&str], [f64; 2]); 3] =
         [(&[preset], [30.0, 30.0]), (&[preset, STORE], [75.5, 93.9]), (&[preset, &bands], [74.3, 93.4])];
     for (index, agent_count) in first_or_all([10, 100]).enumerate() {
