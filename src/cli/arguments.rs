@@ -90,7 +90,7 @@ pub(super) enum CliCommand {
             ceiling responds to a 10 % change in each parameter."
     )]
     Explain(super::explain::ExplainOptions),
-    /// Build a scenario from traces, transcripts, job logs, load tests or embedded queries.
+    /// Build a scenario from traces, logs, load tests or queries.
     #[command(after_help = "Example:\n  ceiling import spans.jsonl --out mine.toml\n\
             Writes the scenario to mine.toml and the recorded requests to mine.csv. Reports the\n\
             limits that it has found, and a backtest against the last third of the recording.\n\n\

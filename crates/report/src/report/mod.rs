@@ -60,6 +60,8 @@ mod sweep_panels;
 #[cfg(feature = "charts")]
 mod sweep_pictures;
 mod sweep_study;
+#[cfg(feature = "charts")]
+mod sweep_subjects;
 pub(crate) mod table;
 mod trace;
 #[cfg(feature = "charts")]

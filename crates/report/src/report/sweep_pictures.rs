@@ -12,7 +12,7 @@ use ceiling_wording::phrases::agents;
 
 use super::charts::{
     Axis, Body, Chart, ChartError, Colour, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
-    Series, Size, Unit,
+    Series, Size,
 };
 use super::headline_metric::HeadlineMetric;
 use super::panel_bars::sweep_bars;
@@ -22,158 +22,12 @@ use super::replicates::replicates;
 use super::sweep_axis::SweepAxis;
 use super::sweep_map::sweep_map;
 use super::sweep_panels::{SweepPanel, sweep_panels, x_of};
+use super::sweep_subjects::{Measure, SUBJECTS, Subject};
 use super::turnover::turnover;
 use super::{OutputFile, Study, SweepStudy};
 
 /// The most agent counts that each get a panel.
 const SIZES_MAX: usize = 3;
-
-/// The metrics of one chart file.
-struct Subject {
-    name: &'static str,
-    title: &'static str,
-    /// Whether the metrics share a y axis.
-    shares_y: bool,
-    measures: &'static [Measure],
-}
-
-/// The metric of one panel.
-struct Measure {
-    name: &'static str,
-    title: &'static str,
-    metric: MetricKey,
-    axis: fn() -> Axis,
-    /// The level of a horizontal reference line.
-    line: Option<f64>,
-}
-
-const SUBJECTS: [Subject; 8] = [
-    Subject {
-        name: "latency",
-        title: "Task latency",
-        shares_y: true,
-        measures: &[
-            Measure::new("mean", "mean", MetricKey::TaskLatencyMean, task_latency),
-            Measure::new("p99", "p99", MetricKey::TaskLatencyP99, task_latency),
-        ],
-    },
-    Subject {
-        name: "throughput",
-        title: "Throughput",
-        shares_y: true,
-        measures: &[Measure::new("tasks", "tasks completed", MetricKey::Throughput, || {
-            Axis::linear("throughput", Unit::Named("tasks/s".to_owned()))
-        })],
-    },
-    Subject {
-        name: "provider",
-        title: "Utilization of the provider's limits",
-        shares_y: true,
-        measures: &[
-            Measure::new("calls", "calls", MetricKey::ProviderBusy, utilization),
-            Measure::new("tokens", "tokens", MetricKey::ProviderTokens, utilization),
-            Measure::new("requests", "requests", MetricKey::ProviderRequests, utilization),
-        ],
-    },
-    Subject {
-        name: "redundant_work",
-        title: "Redundant work and reuse",
-        shares_y: false,
-        measures: &[
-            Measure::new("solves", "redundant solves", MetricKey::RedundantSolves, per_task),
-            Measure::new(
-                "simultaneous",
-                "simultaneous duplicates",
-                MetricKey::ConcurrentDuplicates,
-                per_task,
-            ),
-            Measure::new("reuse", "reuse", MetricKey::Reuse, || of_steps().covering(0.0, 1.0)),
-        ],
-    },
-    Subject {
-        name: "sharing",
-        title: "What reuse leaves to save, and what it gets wrong",
-        shares_y: false,
-        measures: &[
-            Measure::new("avoidable", "avoidable work", MetricKey::AvoidableWork, of_steps),
-            Measure::new("wrong", "wrong answers caused by reuse", MetricKey::WrongByReuse, of_steps),
-        ],
-    },
-    Subject {
-        name: "coordination",
-        title: "Coordination overhead",
-        shares_y: false,
-        measures: &[
-            Measure::new("cpu", "CPU per task", MetricKey::CoordinationCpu, || {
-                Axis::log("CPU time", Unit::Seconds)
-            }),
-            Measure {
-                line: Some(0.8),
-                ..Measure::new("hottest", "station utilization", MetricKey::HottestStation, || {
-                    Axis::linear("CPU utilization", Unit::Ratio).covering(0.0, 1.0)
-                })
-            },
-        ],
-    },
-    Subject {
-        name: "cost",
-        title: "Tokens and their cost",
-        shares_y: false,
-        measures: &[
-            Measure::new("input", "input tokens", MetricKey::InputTokens, per_task),
-            Measure::new("output", "output tokens", MetricKey::OutputTokens, per_task),
-            Measure::new("price", "cost", MetricKey::Cost, per_task),
-        ],
-    },
-    Subject {
-        name: "total_cost",
-        title: "Cost",
-        shares_y: false,
-        measures: &[
-            Measure::new("request", "per request", MetricKey::CostPerRequest, || {
-                Axis::linear("cost", Unit::Count)
-            }),
-            Measure::new("day", "per day", MetricKey::CostPerDay, || Axis::linear("cost", Unit::Count)),
-        ],
-    },
-];
-
-fn task_latency() -> Axis {
-    Axis::log("task latency", Unit::Seconds)
-}
-
-fn utilization() -> Axis {
-    Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0)
-}
-
-fn of_steps() -> Axis {
-    Axis::linear("fraction of steps", Unit::Ratio)
-}
-
-fn per_task() -> Axis {
-    Axis::linear("per task", Unit::Count)
-}
-
-impl Subject {
-    /// The title of a measure's panel. Empty if the subject has only one measure.
-    fn panel_title(&self, measure: &Measure) -> String {
-        if self.measures.len() > 1 { measure.title.to_owned() } else { String::new() }
-    }
-
-    /// The name of a measure's file, if it has one of its own.
-    fn file_name(&self, measure: &Measure) -> String {
-        match self.measures.len() {
-            1 => self.name.to_owned(),
-            _ => format!("{}_{}", self.name, measure.name),
-        }
-    }
-}
-
-impl Measure {
-    const fn new(name: &'static str, title: &'static str, metric: MetricKey, axis: fn() -> Axis) -> Self {
-        Measure { name, title, metric, axis, line: None }
-    }
-}
 
 /// Renders the charts of a sweep, each as SVG and PNG. If the sweep is too large to draw, returns a note instead.
 /// Returns neither if nothing is swept.

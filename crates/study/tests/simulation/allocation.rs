@@ -5,6 +5,7 @@
 #![expect(unsafe_code, reason = "`GlobalAlloc` is an unsafe trait; this allocator only counts and forwards")]
 
 mod bodies;
+mod queries;
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
@@ -170,22 +171,6 @@ const LEARNING: &str = r#"
     [topology.coordination.hub]
     result = { exponential = { mean = "5 ms" } }
 "#;
-
-#[test]
-fn queries_rarely_allocate_after_warm_up() {
-    two_forms!();
-    let text = LEARNING.replace(
-        "workload.problems = { count = 100, families = 20, spread = \"2 %\" }",
-        "workload.queries.preset = 'search_log'",
-    );
-    let topic = format!("outcome_routing = {{ route = 'topic', {SMALL_BUCKETS} }}");
-    for learning in ceiling_testing::first_or_all(["shared_store = { capacity = 200 }", &topic]) {
-        let overrides = [&format!("topology.learning={{ {learning} }}")[..], "agents=[100]"];
-        let (late_count, event_count) = late_allocations(loaded(&text, &overrides), &overrides);
-        // A store of queries is a B-tree, which allocates when it splits a node.
-        assert!(late_count * 100 < event_count, "{learning}: {late_count} in {event_count}");
-    }
-}
 
 /// Small buckets, which fill early in a run.
 const SMALL_BUCKETS: &str = "bucket_packets = 4, bucket_subscribers = 8, fanout = 2";
