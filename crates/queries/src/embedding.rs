@@ -37,11 +37,18 @@ pub fn parse_embedding(text: &str) -> Result<Vec<f64>, EmbeddingError> {
 /// Parses one value of an embedding, which has no thousands separator. A missing value is NaN.
 pub fn parse_number(word: &str) -> Option<f64> {
     word.parse().ok().or_else(|| {
-        // As in `np.float32(0.5)`.
-        let word = word.split_once('(').and_then(|(_, rest)| rest.strip_suffix(')')).unwrap_or(word);
+        // `np.float32(0.5)` is positive, but a spreadsheet's `(0.5)` is negative.
+        let (sign, word) = match word.strip_suffix(')').and_then(|start| start.split_once('(')) {
+            Some(("", inside)) => ("-", inside),
+            Some((
+                "np.float16" | "np.float32" | "np.float64" | "np.int8" | "np.int64" | "tensor",
+                inside,
+            )) => ("", inside),
+            _ => ("", word),
+        };
         match word.trim_matches(['"', '\'']) {
             "" | "null" | "NULL" | "None" | "NA" => Some(f64::NAN),
-            word => word.replace(',', ".").replace('−', "-").parse().ok(),
+            word => (sign.to_owned() + &word.replace(',', ".").replace('−', "-")).parse().ok(),
         }
     })
 }
@@ -96,6 +103,7 @@ mod tests {
             "{0.5,-0.25,0.01}",
             "(0.5, -0.25, 0.01)",
             "0.5 −0.25 0.01",
+            "0.5 (0.25) 0.01",
             "0,5; -0,25; 0,01",
         ] {
             assert_eq!(parse_embedding(text), Ok(vec![0.5, -0.25, 0.01]), "{text}");

@@ -85,9 +85,12 @@ fn only_the_pairs_have_texts() {
 
 #[test]
 fn skipped_rows_are_counted() {
-    let report =
-        fitted(json_lines() + "{\"text\": \"a\", \"embedding\": null}\n{\"embedding\": [0.1, ").json();
-    assert_eq!(report["left_out"], json!({ "without_embedding": 1, "unreadable": 1 }));
+    let report = fitted(
+        format!("# exported\n{}", json_lines())
+            + "{\"text\": \"a\", \"embedding\": null}\n{\"embedding\": [0.1, ",
+    )
+    .json();
+    assert_eq!(report["left_out"], json!({ "without_embedding": 1, "unreadable": 2 }));
     assert_eq!(report["sample"], QUERY_COUNT);
 }
 

@@ -122,7 +122,8 @@ enum Syntax {
 fn syntax(content: &mut dyn Content, columns: &QueryColumns) -> Option<Syntax> {
     containers::check_is_text(&containers::head(content.open().ok()?).ok()?).ok()?;
     let first_byte = first_byte(Lines::new(content.open().ok()?)).ok()?;
-    if matches!(first_byte, b'{' | b'[') {
+    // JSON may start with a comment or a Markdown fence, and so may a table.
+    if b"{[#/`".contains(&first_byte) {
         let mut documents = Documents::new(Lines::new(content.open().ok()?));
         for _ in 0..PROBE_COUNT {
             match documents.advance().ok()? {
@@ -133,6 +134,8 @@ fn syntax(content: &mut dyn Content, columns: &QueryColumns) -> Option<Syntax> {
                 _ => (),
             }
         }
+    }
+    if matches!(first_byte, b'{' | b'[') {
         return None;
     }
     let headers = Table::headers(&mut Lines::new(content.open().ok()?)).into_iter();
