@@ -109,6 +109,45 @@ fn unlabeled_queries_have_unknown_wrong_hits_until_pairs_are_judged() {
     assert!(scenario.contains("\nreach = ") && !scenario.contains("\nanswers = "), "{scenario}");
 }
 
+/// Runs the imported scenario with three agents, and returns a function from a metric to its mean with the shared store.
+fn simulated(sandbox: &Sandbox) -> impl Fn(&str) -> Option<f64> + use<> {
+    let run = sandbox.ceiling(&["run", "mine.toml", "--agents", "3", "--format", "csv"]);
+    let table = run.data().to_owned();
+    move |metric| {
+        let mut rows = table.lines().map(|line| line.split(',').collect::<Vec<&str>>());
+        rows.find(|row| row[0] == "shared store" && row[3] == metric)?[5].parse().ok()
+    }
+}
+
+#[test]
+fn the_scenario_runs_and_reports_only_what_the_queries_show() {
+    for has_labels in [true, false] {
+        let sandbox = sandbox(&rows(1_000, 1), has_labels);
+        sandbox.ceiling(&IMPORT).data();
+        let mean = simulated(&sandbox);
+        // The store has about 180 outcomes, and the sample's 11 % are a mean over 0 to 900.
+        assert!(
+            mean("reuse_ratio").is_some_and(|reuse| (0.03..0.11).contains(&reuse)),
+            "{:?}",
+            mean("reuse_ratio")
+        );
+        for metric in ["wrong_by_reuse_ratio", "avoidable_work_ratio"] {
+            assert_eq!(mean(metric).is_some(), has_labels, "{metric}");
+        }
+    }
+}
+
+#[test]
+fn the_scenario_runs_without_hits_and_with_nearly_only_hits() {
+    for (different_count, range) in [(500, 0.0..0.01), (3, 0.9..1.01)] {
+        let row = |(row, index): (Row, u64)| Row { embedding: direction(index % different_count), ..row };
+        let sandbox = sandbox(&rows(500, 1).into_iter().zip(0..).map(row).collect::<Vec<Row>>(), true);
+        sandbox.ceiling(&IMPORT).data();
+        let reuse = simulated(&sandbox)("reuse_ratio");
+        assert!(reuse.is_some_and(|reuse| range.contains(&reuse)), "{reuse:?}");
+    }
+}
+
 #[test]
 fn an_import_of_queries_overwrites_nothing_without_force() {
     let sandbox = sandbox(&rows(100, 1), true);
