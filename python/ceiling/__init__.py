@@ -8,6 +8,7 @@
 from ceiling._import import Imported, import_traces
 from ceiling._native import Match, OutcomePacket, OutcomeRouter, ScenarioError, VectorOutcome, __version__
 from ceiling._plan import Plan, plan
+from ceiling._queries import ImportedQueries, QueryPair, import_queries
 from ceiling._results import Results
 from ceiling._study import Study
 from ceiling._table import Table
@@ -15,10 +16,12 @@ from ceiling._vector_router import RouterStatistics, Threshold, VectorRouter, pi
 
 __all__ = [
     "Imported",
+    "ImportedQueries",
     "Match",
     "OutcomePacket",
     "OutcomeRouter",
     "Plan",
+    "QueryPair",
     "Results",
     "RouterStatistics",
     "ScenarioError",
@@ -28,6 +31,7 @@ __all__ = [
     "VectorOutcome",
     "VectorRouter",
     "__version__",
+    "import_queries",
     "import_traces",
     "pick_threshold",
     "plan",

@@ -86,7 +86,7 @@ pub(crate) fn import_files(
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
-fn value_error(error: ImportError) -> PyErr {
+pub(crate) fn value_error(error: ImportError) -> PyErr {
     let help = error.help().map(|help| format!("; {help}")).unwrap_or_default();
     PyValueError::new_err(format!("{error}{help}"))
 }

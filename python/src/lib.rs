@@ -9,6 +9,7 @@ mod cache;
 mod command;
 mod import;
 mod plan;
+mod queries;
 mod results;
 mod router;
 mod study;
@@ -35,6 +36,8 @@ mod native {
     use super::import::{Imported, import_files};
     #[pymodule_export]
     use super::plan::Plan;
+    #[pymodule_export]
+    use super::queries::{FittedQueries, sampled_rows};
     #[pymodule_export]
     use super::results::Results;
     #[pymodule_export]
