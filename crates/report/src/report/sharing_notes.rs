@@ -39,7 +39,7 @@ fn of_study(study: &Study<'_>, setting: &str, is_set: &dyn Fn(&str) -> bool) -> 
         full_buckets(study, setting),
         assumed_catalog(study, is_set),
         forecast(study, setting),
-        unknown_answers(study),
+        unknown_answers(study, setting),
     ]
 }
 
@@ -93,9 +93,8 @@ fn forecast(study: &Study<'_>, setting: &str) -> Option<String> {
         return Some("The parameters of the queries are assumed: they are no preset and no fit.".to_owned());
     };
     let count = agents_at_end_of_data(study)?;
-    let is_within = |cell: &CellResult| f64::from(cell.cell.agent_count) <= count;
-    let subject = match study.cells.iter().any(is_within) {
-        true => format!("Beyond about {}, reuse", agents(rounded(count, 2).ceil())),
+    let subject = match count > 0.0 {
+        true => format!("Beyond about {}, reuse", agents(rounded(count, 1))),
         false => "Reuse".to_owned(),
     };
     Some(format!(
@@ -104,32 +103,38 @@ fn forecast(study: &Study<'_>, setting: &str) -> Option<String> {
     ))
 }
 
-/// The number of agents at which the lifetime of an outcome spans as many queries as the fit has seen. `None` if no cell
-/// with shared outcomes exceeds that.
+/// The number of agents at which the lifetime of an outcome spans as many queries as the fit has seen. It is 0 if the
+/// smallest count exceeds that, and `None` if none does.
 pub(super) fn agents_at_end_of_data(study: &Study<'_>) -> Option<f64> {
     let scenario = &study.loaded.scenario;
     let sample_count = f64::from(scenario.behavior.reuse.queries?.sample_count?);
     let lifetime_s = study.loaded.file.knowledge.time_to_live.map_or(f64::MAX, SimDuration::as_s);
-    let at_end = |cell: &CellResult| {
+    let size_and_queries = |cell: &CellResult| {
         let span_s = lifetime_s.min(scenario.closes_at(cell.cell.agent_count).as_s());
-        let step_hz = mean(cell, MetricKey::Throughput) * mean(cell, MetricKey::Solves)
-            / (1.0 - mean(cell, MetricKey::Reuse)).max(1e-9);
-        let query_count = step_hz.max(mean(cell, MetricKey::Throughput)) * span_s;
-        (query_count > sample_count).then(|| f64::from(cell.cell.agent_count) * sample_count / query_count)
+        let steps_per_task = mean(cell, MetricKey::Solves) / (1.0 - mean(cell, MetricKey::Reuse)).max(1e-9);
+        let query_count = mean(cell, MetricKey::Throughput) * steps_per_task.max(1.0) * span_s;
+        (f64::from(cell.cell.agent_count), query_count.max(1.0))
     };
     let shares =
         |cell: &&CellResult| mean(cell, MetricKey::PathsPotential) > 0.0 || cell.cell.agent_count == 1;
-    // The smallest count beyond the data gives the closest estimate.
-    let of_topology = |topology| study.of_topology(topology).filter(shares).find_map(at_end);
+    let of_topology = |topology| {
+        let points: Vec<(f64, f64)> =
+            study.of_topology(topology).filter(shares).map(size_and_queries).collect();
+        let index = points.iter().position(|(_, query_count)| *query_count > sample_count)?;
+        let Some(within) = index.checked_sub(1).map(|index| points[index]) else { return Some(0.0) };
+        // The queries grow like a power of the agent count.
+        let fraction = libm::log(sample_count / within.1) / libm::log(points[index].1 / within.1);
+        Some(within.0 * libm::pow(points[index].0 / within.0, fraction))
+    };
     study.topologies().into_iter().filter_map(of_topology).reduce(f64::min)
 }
 
-fn unknown_answers(study: &Study<'_>) -> Option<String> {
+fn unknown_answers(study: &Study<'_>, setting: &str) -> Option<String> {
     let reuse = study.loaded.scenario.behavior.reuse;
     let unknown = match (reuse.knows_wrong_answers(), reuse.knows_avoidable_work()) {
         (false, _) => "Wrong answers and avoidable work are",
         (true, false) => "Avoidable work is",
         (true, true) => return None,
     };
-    Some(format!("{unknown} unknown, because the queries have no answer labels."))
+    Some(format!("{unknown} unknown{setting}, because the queries have no answer labels."))
 }

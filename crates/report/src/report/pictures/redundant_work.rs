@@ -41,10 +41,9 @@ fn fraction(study: &Study<'_>, title: &str, metric: MetricKey, ratio_max: f64) -
 }
 
 fn side_by_side(study: &Study<'_>, panels: [Panel; 3], title: &str) -> Option<Chart> {
-    let end_of_data = agents_at_end_of_data(study)
-        .filter(|count| *count >= f64::from(study.loaded.scenario.agent_counts[0]));
+    let end_of_data = agents_at_end_of_data(study).filter(|count| *count > 0.0);
     let panels = panels.map(|panel| {
-        panel.with_guides(end_of_data.map(|count| Guide::vertical(count, "forecast beyond", Colour::Guide)))
+        panel.with_guides(end_of_data.map(|count| Guide::vertical(count, "forecast →", Colour::Guide)))
     });
     let lines = lines_over(agents(), panels)?.side_by_side().with_own_ranges();
     Some(Chart::lines(heading(study, title), lines.with_keys(run_keys(study))).with_size(Size::WIDE))
