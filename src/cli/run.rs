@@ -143,6 +143,8 @@ fn run_one(
         ));
     }
     let changes = shell_quote::model_options(&options.changes);
+    let file = &input.loaded.base().file;
+    let asks_for_ceiling = file.workload.queries.is_none() || file.ceiling.is_some();
     let target = Target {
         path,
         folder,
@@ -150,7 +152,7 @@ fn run_one(
         format: options.format,
         is_quiet: options.quiet,
         is_verbose: options.verbose,
-        next: Some(format!("ceiling find {}{changes}", shell_quote::path(path))),
+        next: asks_for_ceiling.then(|| format!("ceiling find {}{changes}", shell_quote::path(path))),
     };
     let finished = Finished { results: &results, searched: &searched, precision: precision.as_ref() };
     write_results(input, &finished, &target, expectations)

@@ -78,6 +78,7 @@ impl LearningChoice {
 
 released_enum! {
     #[derive(Clone, Debug)]
+    #[expect(clippy::large_enum_variant, reason = "the variants are released")]
     LearningPlane = current::LearningPlane, "this learning strategy" {
         ; None(None), HubMemory(HubMemory), OutcomeRouting(OutcomeRouting), SharedStore(SharedStore),
         Broadcast(Broadcast), Gossip(Gossip);

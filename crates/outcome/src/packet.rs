@@ -204,18 +204,20 @@ impl PartialEq for OutcomePacket {
     }
 }
 
+/// Validates the agent of an outcome, and its confidence.
+pub(crate) fn check_author(agent: &str, confidence: f64) -> Result<(), PacketError> {
+    match confidence {
+        _ if agent.is_empty() => Err(PacketError::NoAgent),
+        _ if confidence.is_nan() => Err(PacketError::ConfidenceNotANumber),
+        0.0..=1.0 => Ok(()),
+        _ => Err(PacketError::ConfidenceOutOfRange { confidence }),
+    }
+}
+
 impl PacketParts<'_> {
     /// Validates the fields. The size and duplicate adjustments are checked during encoding.
     pub(super) fn check(&self) -> Result<(), PacketError> {
-        if self.agent.is_empty() {
-            return Err(PacketError::NoAgent);
-        }
-        if self.confidence.is_nan() {
-            return Err(PacketError::ConfidenceNotANumber);
-        }
-        if !(0.0..=1.0).contains(&self.confidence) {
-            return Err(PacketError::ConfidenceOutOfRange { confidence: self.confidence });
-        }
+        check_author(self.agent, self.confidence)?;
         match self.adjustments.iter().find(|(_, value)| !is_finite(*value)) {
             Some((name, _)) => Err(PacketError::AdjustmentNotFinite { name: (*name).to_owned() }),
             None => Ok(()),

@@ -3,6 +3,7 @@
 use ceiling_core::internal::{AnswerMix, QueryMix};
 use ceiling_core::kernel::SimDuration;
 use ceiling_scenario::Loaded;
+use ceiling_wording::sharing::threshold_warning;
 use serde::Serialize;
 
 /// The fitted queries of a scenario that `ceiling import` has written.
@@ -19,6 +20,10 @@ pub struct QueryFit {
     pub(crate) lifetime_s: Option<f64>,
     /// The number of requests in that time at the target. It is at most `sample`, beyond which the fit is no evidence.
     pub(crate) requests_per_lifetime: f64,
+    /// What the savings from the fit assume, or why there are none.
+    pub(crate) remark: &'static str,
+    /// The warnings of the import.
+    pub(crate) warnings: Vec<String>,
 }
 
 impl QueryFit {
@@ -36,12 +41,16 @@ impl QueryFit {
             answers.unwrap_or_default(),
             answer_count.unwrap_or_default()
         );
+        let caveats =
+            loaded.scenario.origin.caveats.iter().map(|one| one.text.replace(char::is_control, " "));
         Some(QueryFit {
             table,
             sample: queries.sample_count?,
             threshold: loaded.file.knowledge.threshold.get(),
             lifetime_s: loaded.file.knowledge.time_to_live.map(SimDuration::as_s),
             requests_per_lifetime: 0.0,
+            remark: "",
+            warnings: caveats.chain(threshold_warning(&loaded.scenario)).collect(),
         })
     }
 

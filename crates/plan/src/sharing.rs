@@ -87,6 +87,8 @@ const STRATEGIES: [(&str, &str); 3] = [
 const ASSUMED: &str =
     "Assumed: an outcome stays valid, and a reuse replaces the whole request with one short model call.";
 const ASSUMED_OF_FIT: &str = "Assumed: a reuse replaces the whole request with one short model call, and the reused requests are of average size.";
+const OWN_REPETITION: &str =
+    "These savings are unknown, because the scenario sets another repetition of its requests.";
 const SHARES_ALREADY: &str = "The topology already shares outcomes.";
 const TOO_LARGE: &str = "The savings could not be simulated.";
 
@@ -192,7 +194,8 @@ impl Sharing {
         let (runner, loaded) = (survey.runner, survey.runner.study.base());
         let counts = loaded.file.recording.as_ref().and_then(|recording| recording.repetition);
         let hz = |load: f64| survey.performance(load).throughput_hz / peak_to_mean(runner.scenario());
-        let fit = fit.or_else(|| QueryFit::of(loaded)).map(|fit| fit.at_rate(hz(survey.target)));
+        let offered_hz = survey.target * survey.pace.hz_per_load / peak_to_mean(runner.scenario());
+        let mut fit = fit.or_else(|| QueryFit::of(loaded)).map(|fit| fit.at_rate(offered_hz));
         if counts.is_none() && fit.is_none() {
             return Ok(None);
         }
@@ -210,25 +213,28 @@ impl Sharing {
             all = savings(survey, exact, &requests, relative_work.ok())?;
             all.iter_mut().for_each(|saving| saving.wrong_ratio = None);
         }
-        let mut remark = obstacle.unwrap_or(if all.is_empty() {
-            TOO_LARGE
-        } else {
-            relative_work.err().unwrap_or(ASSUMED)
-        });
-        if let Some(fit) = fit.as_ref().filter(|_| !shares_already) {
-            on_stage("simulating similar queries");
-            let (settings, warm_up_count) =
-                (fit.settings(hz(load(survey))).to_vec(), 2.0 * fit.requests_per_lifetime);
-            let of_fit = savings(
-                survey,
-                similar,
-                &Variant { settings, topology: None, warm_up_count },
-                Some([1.0; 2]),
-            )?;
-            remark = if of_fit.is_empty() { TOO_LARGE } else { ASSUMED_OF_FIT };
-            all.extend(of_fit);
-        } else if shares_already && fit.is_some() {
-            remark = SHARES_ALREADY;
+        let remark = match obstacle {
+            Some(remark) => remark,
+            None if repetition.is_none() => "The repetition of identical requests was not measured.",
+            None if loaded.file.workload.queries.is_some() => OWN_REPETITION,
+            None if all.is_empty() => TOO_LARGE,
+            None => relative_work.err().unwrap_or(ASSUMED),
+        };
+        if let Some(fit) = &mut fit {
+            fit.remark = if shares_already {
+                SHARES_ALREADY
+            } else if loaded.file.workload.problems.is_some() {
+                OWN_REPETITION
+            } else {
+                on_stage("simulating similar queries");
+                let (settings, warm_up_count) =
+                    (fit.settings(hz(load(survey))).to_vec(), 2.0 * fit.requests_per_lifetime);
+                let requests = Variant { settings, topology: None, warm_up_count };
+                let of_fit = savings(survey, similar, &requests, Some([1.0; 2]))?;
+                let remark = if of_fit.is_empty() { TOO_LARGE } else { ASSUMED_OF_FIT };
+                all.extend(of_fit);
+                remark
+            };
         }
         Ok(Some(Sharing { repetition, fit, savings: all, remark, relative_work }))
     }

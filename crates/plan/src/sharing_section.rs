@@ -51,17 +51,14 @@ fn sentences(sharing: &Sharing) -> Vec<String> {
             if sharing.fit.is_some() { " for a cache" } else { "" }
         )
     });
-    let remark = sharing.remark.to_owned();
+    let remark = identical.is_some().then(|| sharing.remark.to_owned());
     let rest = match &sharing.fit {
-        Some(fit) => [of_fit(fit), remark],
-        None => [
-            remark,
-            format!(
-                "Whether the other requests could share answers is unknown: similar words do not show it. {HOW_TO_FIT}"
-            ),
-        ],
+        Some(fit) => [&[of_fit(fit), fit.remark.to_owned()], &fit.warnings[..]].concat(),
+        None => vec![format!(
+            "Whether the other requests could share answers is unknown: similar words do not show it. {HOW_TO_FIT}"
+        )],
     };
-    identical.into_iter().chain(rest).collect()
+    identical.into_iter().chain(remark).chain(rest).collect()
 }
 
 fn of_fit(fit: &QueryFit) -> String {
@@ -76,7 +73,8 @@ fn of_fit(fit: &QueryFit) -> String {
         }
     };
     format!(
-        "Routing and the store match the queries of a fit to {} real ones, from a cosine of {}. {lifetime}",
+        "Routing and the store match the queries of a fit to {} real ones, from a cosine of {}. Wrong answers are a \
+         fraction of all requests. {lifetime}",
         integer(fit.sample),
         fit.threshold
     )

@@ -110,16 +110,22 @@ impl Fit {
             let hit_ratio = measured.curves.hits[index][WHOLE];
             let generated = [&now, &later].map(|generated| generated.curves.hits[index][WHOLE]);
             let wrong_ratio = |generated: &Generated| mix.answers.and(generated.wrong_ratio(index));
+            let forecast_hits = forecast::hits(&measured.curves.hits[index], generated, count);
+            let added = added_hits(&measured, index).filter(|_| evidence == Evidence::Labels);
+            let corrected = |wrong| {
+                added
+                    .map_or(wrong, |added| forecast::with_added_hits(wrong, &added, hit_ratio, forecast_hits))
+            };
             ThresholdFit {
                 threshold: THRESHOLDS[index],
                 hit_ratio,
                 fitted_hit_ratio: generated[0],
-                forecast_hits: forecast::hits(&measured.curves.hits[index], generated, count),
+                forecast_hits,
                 fitted_forecast_ratio: generated[1],
                 judged_count: judged_counts[index],
                 wrong: judged[index].map(|judged| WrongHits {
                     sample: judged.wrong,
-                    forecast: forecast::wrong_hits(&judged, wrong_ratio(&later)),
+                    forecast: corrected(forecast::wrong_hits(&judged, wrong_ratio(&later))),
                 }),
                 fitted_wrong_ratio: wrong_ratio(&now),
             }
@@ -147,4 +153,11 @@ fn by_labels(hits: &Hits) -> Option<Judged> {
     let Hits { labeled_count: count, wrong_count, .. } = *hits;
     (count >= 0.5)
         .then(|| Judged { wrong: Estimate::of_trials((wrong_count / count).min(1.0), count), count })
+}
+
+/// The labeled hits that the second half of the replays has more than the first.
+fn added_hits(measured: &Measured, index: usize) -> Option<Judged> {
+    let (all, early) = (measured.hits[index], measured.early_hits[index]);
+    let wrong_count = (all.wrong_count - 2.0 * early.wrong_count).max(0.0);
+    by_labels(&Hits { labeled_count: all.labeled_count - 2.0 * early.labeled_count, wrong_count, ..all })
 }

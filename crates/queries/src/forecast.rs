@@ -48,3 +48,24 @@ pub(crate) fn wrong_hits(judged: &Judged, generated: Option<f64>) -> Estimate {
     let low = from_stabilized(stabilized(wrong.low) - WRONG_DRIFT).min(ratio);
     Estimate { ratio, low, high: from_stabilized(stabilized(wrong.high) + WRONG_DRIFT).max(ratio) }
 }
+
+/// Corrects a forecast of the `wrong` hits for a mixture of queries, whose additional hits are of another kind than the
+/// first. `added` are the hits that the second half of the sample has more than the first.
+pub(crate) fn with_added_hits(
+    wrong: Estimate,
+    added: &Judged,
+    hit_ratio: f64,
+    forecast: Estimate,
+) -> Estimate {
+    let mixed = |known: f64, of_added: f64, later: f64| {
+        let kept = (hit_ratio / later.max(f64::MIN_POSITIVE)).min(1.0);
+        kept * known + (1.0 - kept) * of_added
+    };
+    let weight = added.count / (added.count + GENERATED_WEIGHT);
+    let of_added = wrong.ratio + weight * (added.wrong.ratio - wrong.ratio);
+    Estimate {
+        ratio: mixed(wrong.ratio, of_added, forecast.ratio),
+        low: wrong.low.min(mixed(wrong.ratio, added.wrong.low, forecast.high)),
+        high: wrong.high.max(mixed(wrong.ratio, added.wrong.high, forecast.high)),
+    }
+}

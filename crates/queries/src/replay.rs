@@ -56,6 +56,8 @@ pub(crate) struct Hits {
 pub(crate) struct Measured {
     pub(crate) curves: Curves,
     pub(crate) hits: ByThreshold<Hits>,
+    /// Those of them in the first half of the replays.
+    pub(crate) early_hits: ByThreshold<Hits>,
     /// Among only the labeled queries, those whose answer an earlier one had.
     pub(crate) known: Curve,
 }
@@ -69,9 +71,14 @@ impl Measured {
             for (index, threshold) in THRESHOLDS.into_iter().enumerate() {
                 let sources = sample.neighbors.replay(&order, threshold);
                 add_run(&mut measured.curves.hits[index], sources.iter().map(Option::is_some), order_count);
-                for (query, source) in order.iter().zip(sources).filter_map(|(one, hit)| Some((*one, hit?))) {
-                    let pair = [&members[query], &members[source.index()]];
-                    measured.hits[index].add(pair, source.cosine(), 1.0 / order_count as f64);
+                for (position, (query, source)) in order.iter().zip(sources).enumerate() {
+                    let Some(source) = source else { continue };
+                    let (pair, weight) =
+                        ([&members[*query], &members[source.index()]], 1.0 / order_count as f64);
+                    measured.hits[index].add(pair, source.cosine(), weight);
+                    if position < order.len() / 2 {
+                        measured.early_hits[index].add(pair, source.cosine(), weight);
+                    }
                 }
             }
             let ordered = || order.iter().map(|index| &members[*index]);

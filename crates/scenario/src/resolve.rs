@@ -111,6 +111,7 @@ pub(super) fn resolve(
     check_clients(&model, findings);
     (model.behavior, model.recording) = behavior?;
     model.behavior.reuse = reuse;
+    queries::check_limits(&model, findings);
     findings.is_empty().then_some(model)
 }
 

@@ -26,8 +26,8 @@ pub(in crate::cli) struct CompareOptions {
     /// Compare METRIC, given as a column name or in words, such as "p99 task latency". Can be repeated.
     ///
     /// The default metrics are throughput, task and coordination latency (mean and p99), hub CPU, station utilization,
-    /// coordination CPU, redundant solves, cost, late starts, backlog completion time, lost and abandoned work, and
-    /// availability.
+    /// coordination CPU, redundant solves, cost, late starts, backlog completion time, lost and abandoned work,
+    /// availability, and wrong answers caused by reuse.
     #[arg(long, value_name = "METRIC", value_parser = metric)]
     pub(super) metric: Vec<MetricKey>,
     /// Do not fail if the new results lack cells that the baseline has. The missing cells are still listed.

@@ -50,8 +50,12 @@ fn full_buckets_are_named_only_if_they_limit_reuse() {
 
 #[test]
 fn the_limits_of_a_fit_are_stated() {
-    let plain = answer(&["workload.queries.preset=support_desk"]);
-    assert_eq!(plain.lines().count(), 1, "{plain}");
+    let plain = answer(&["workload.queries.preset=support_desk", "knowledge.time_to_live=100 s"]);
+    assert!(plain.lines().count() == 2 && plain.contains("of all answers wrong"), "{plain}");
+    assert!(
+        answer(&["workload.queries.preset=support_desk", "knowledge.time_to_live=24 h"])
+            .contains("still growing")
+    );
     let text =
         answer(&["workload.queries={ preset = 'search_log', sample = 100 }", "knowledge.threshold=0.7"]);
     for part in ["is a forecast", "Wrong answers and avoidable work are unknown", "is an extrapolation"] {
@@ -64,6 +68,10 @@ fn the_limits_of_a_fit_are_stated() {
 fn invalid_queries_are_rejected() {
     for (settings, cause) in [
         (&["workload.queries.texts=5"][..], "need a `preset`"),
+        (
+            &["workload.queries.preset=search_log", "ceiling.limits=['wrong by reuse < 1 %']"],
+            "cannot be checked",
+        ),
         (&["workload.queries={ preset = 'assistant', far = 90 }"], "`far` is out of range"),
         (&["workload.queries={ preset = 'search_log', reach = 9 }"], "both `reach` and `stray`"),
         (&["workload.queries.preset=search_log", "knowledge.threshold=0.5"], "every query would match"),

@@ -43,6 +43,7 @@ const HIGHER: &[MetricKey] = &[
     MetricKey::RightPerMind,
     MetricKey::Coverage,
     MetricKey::PathsRealised,
+    MetricKey::PathsInWindow,
     MetricKey::ProblemsMastered,
     MetricKey::CacheHits,
     MetricKey::OutputRate,

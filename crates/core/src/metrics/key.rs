@@ -212,7 +212,7 @@ metrics! {
         Evictions "evicted_tokens_per_call" "1" "Cached tokens that the KV caches evict, per call that a self-hosted model starts.";
         MeasuredLoad "load_to_measured_ratio" "1" "Time-averaged calls in progress per replica ÷ `server.measured_calls`, at the self-hosted model where it is highest.";
         AdmissionWaitMean "admission_wait_s_mean" "s" "With `admission.max_sessions`: the time that sessions wait for admission in the window ÷ the sessions admitted in it.";
-        AvoidableWork "avoidable_work_ratio" "1" "Fraction of steps solved from scratch although an agent had found their answer or was finding it. Expired outcomes do not count. Empty if the answers of the queries are unknown.";
+        AvoidableWork "avoidable_work_ratio" "1" "Fraction of all steps that are solved from scratch although an agent had found their answer or was finding it. Expired outcomes do not count. Empty if the answers of the queries are unknown.";
         WrongByReuse "wrong_by_reuse_ratio" "1" "Fraction of answers that a reuse makes wrong, and that solving from scratch would have got right. Empty if the answers of the queries are unknown.";
         EvictedMatches "evicted_matches_ratio" "1" "With outcome routing: a lower bound on the fraction of steps that find no outcome because a full bucket has evicted one that matches. Empty if there is none.";
         PathsInWindow "synthesis_paths_in_window_count" "1" "With generated queries: pairs of agents in which one reused an outcome of the other during the measurement window.";

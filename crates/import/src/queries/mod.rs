@@ -167,11 +167,14 @@ impl FittedQueries {
 
     /// The pairs as CSV, with an empty column for the judgements. Without `has_texts`, only their rows identify them.
     pub fn pairs_table(&self, has_texts: bool) -> String {
-        // A spreadsheet would evaluate a cell that starts like a formula.
+        // A spreadsheet would evaluate a cell that starts like a formula. In some locales, a semicolon starts a cell.
         let quoted = |text: &String| {
             let text = if has_texts { text.replace(char::is_control, " ") } else { String::new() };
-            let escape = if text.trim_start().starts_with(['=', '+', '-', '@']) { "'" } else { "" };
-            format!("\"{escape}{}\"", text.replace('"', "\"\""))
+            let escaped = |part: &str| {
+                let is_formula = part.trim_start_matches([' ', '"']).starts_with(['=', '+', '-', '@']);
+                format!("{}{}", if is_formula { "'" } else { "" }, part.replace('"', "\"\""))
+            };
+            format!("\"{}\"", text.split(';').map(escaped).collect::<Vec<_>>().join(";"))
         };
         let line = |Pair { id, rows: [row, matched_row], texts }: &Pair| {
             format!(",{},{row},{matched_row},{id}\n", texts.each_ref().map(quoted).join(","))

@@ -46,8 +46,9 @@ learning.outcome_routing = { route = "index", mode = "pull" }
 impl FittedQueries {
     /// The scenario, as TOML.
     pub fn scenario(&self) -> String {
-        let warnings: String =
-            self.warnings().iter().map(|clause| format!("# Warning: {clause}.\n")).collect();
+        let caveat =
+            |clause: &String| format!("\n[[origin.caveat]]\ntext = {:?}\n", format!("Warning: {clause}."));
+        let caveats: String = self.warnings().iter().map(caveat).collect();
         let line = |(key, value, meaning): (&str, f64, &str)| {
             let assignment =
                 if value < 1e5 { format!("{key} = {value}") } else { format!("{key} = {value:e}") };
@@ -59,9 +60,9 @@ impl FittedQueries {
             (Some(_), true) => "",
         };
         format!(
-            "{GENERATED} from embedded queries.\n# {}\n{warnings}{SETTINGS}\n\
+            "{GENERATED} from embedded queries.\n# {}\n{SETTINGS}\n\
              # Fitted to the sample, for cosines from 0.75 to 0.95 with its embedding model.\n\
-             [workload.queries]\n{}sample = {}\n{unknown}{ASSUMED_TABLES}",
+             [workload.queries]\n{}sample = {}\n{unknown}{caveats}{ASSUMED_TABLES}",
             self.headline(),
             self.parameters().into_iter().map(line).collect::<String>(),
             self.source.sample.query_count(),

@@ -30,12 +30,18 @@ impl FittedQueries {
             Doubt::FewJudged if self.fit.mix.answers.is_none() => {
                 "too few hits are judged for a fit, so the scenario's wrong answers are unknown".to_owned()
             }
-            Doubt::FewJudged => format!(
-                "the wrong hits at {} rest on {}. The scenario has only the estimate, so read its wrong answers with \
-                 the intervals",
-                rows[DEFAULT_THRESHOLD_INDEX].threshold,
-                counted(rows[DEFAULT_THRESHOLD_INDEX].judged_count, "judgement")
-            ),
+            Doubt::FewJudged => {
+                let row = &rows[DEFAULT_THRESHOLD_INDEX];
+                let (low, high) = row.wrong.map_or((0.0, 1.0), |wrong| (wrong.sample.low, wrong.sample.high));
+                format!(
+                    "the wrong answers rest on {}, by which {} to {} of the hits at {} are wrong. Label more queries \
+                     for a narrower interval",
+                    counted(row.judged_count, "judgement"),
+                    rough_percent(low),
+                    rough_percent(high),
+                    row.threshold
+                )
+            }
             Doubt::Template(ratio) => format!(
                 "{} of the texts start or end with the same words. A template makes different queries match; embed \
                  the queries without it",
@@ -89,6 +95,10 @@ impl FittedQueries {
                 "the labeled queries are typical of all",
             ),
             (self.fit.evidence == Evidence::Pairs, "identical queries have the same answer"),
+            (
+                self.fit.evidence == Evidence::Pairs,
+                "the additional hits of the forecast are wrong as often as the judged ones",
+            ),
             (
                 true,
                 "the scenario's threshold, agent counts, durations and lifetime of an outcome; set your own",

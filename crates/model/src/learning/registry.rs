@@ -89,6 +89,7 @@ macro_rules! learning_planes {
 
         /// A learning plane that is ready to run.
         #[derive(Clone, Debug)]
+        #[expect(clippy::large_enum_variant, reason = "a topology has one plane, and a box would slow every event")]
         pub enum LearningPlane {
             $(
                 #[doc = concat!("Runs `", stringify!($name), "`.")]

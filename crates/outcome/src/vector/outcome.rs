@@ -39,15 +39,7 @@ impl Solution {
     }
 
     pub(super) fn check(&self) -> Result<(), PacketError> {
-        if self.agent.is_empty() {
-            return Err(PacketError::NoAgent);
-        }
-        if self.confidence.is_nan() {
-            return Err(PacketError::ConfidenceNotANumber);
-        }
-        if !(0.0..=1.0).contains(&self.confidence) {
-            return Err(PacketError::ConfidenceOutOfRange { confidence: self.confidence });
-        }
+        crate::packet::check_author(&self.agent, self.confidence)?;
         let is_invalid =
             |value: &Adjustment| matches!(value, Adjustment::Number(number) if !number.is_finite());
         match self.adjustments.iter().find(|(_, value)| is_invalid(value)) {

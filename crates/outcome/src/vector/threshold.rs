@@ -53,7 +53,7 @@ pub enum ThresholdError {
 /// one-sided binomial test at the 5 % level.
 ///
 /// Each pair is a cosine, and whether the two problems have the same answer. Use a random sample of real queries, each
-/// with its nearest stored outcome. The test gives a margin, not a guarantee: a threshold that misses the target narrowly
+/// with its nearest outcome in a running router, which stores only its misses. The test gives a margin, not a guarantee: a threshold that misses the target narrowly
 /// can pass by chance. Watch [`Statistics::wrong_ratio`](super::Statistics::wrong_ratio) afterward.
 ///
 /// A smaller sample gives a higher threshold. A target of 5 % needs at least 59 pairs, and one of 1 % at least 299.

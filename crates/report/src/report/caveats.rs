@@ -1,5 +1,6 @@
 //! The sentences that follow an answer on a quota that rejects calls, and on what a search has left out.
 
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::RunResult;
 use ceiling_study::internal::may_deadlock;
@@ -28,9 +29,17 @@ pub(super) fn exhausted_quota(place: &str, runs: &[RunResult]) -> String {
     )
 }
 
-/// States how a search treats a backlog. Each sentence starts with a space.
+/// States how a search treats a backlog, or a metric that is not monotonic. Each sentence starts with a space.
 pub(super) fn assumptions(scenario: &Model) -> &'static str {
     match () {
+        () if scenario
+            .ceiling
+            .limits
+            .iter()
+            .any(|limit| limit.figure() == Some(MetricKey::AvoidableWork)) =>
+        {
+            " Avoidable work can rise and then fall with the load, so this search can miss other ranges. `run` shows them."
+        }
         () if !scenario.ceiling.is_of_busy_shares() => "",
         () if scenario.lasts_until_done() && may_deadlock(scenario) => {
             " The backlog has no time limit, so the search only requires that it finishes."

@@ -25,6 +25,7 @@ use super::cost_note::cost_line;
 use super::headline_metric::HeadlineMetric;
 use super::hosting::notes_of_run;
 use super::remedies::{Answer, needs_remedy, with_remedies};
+use super::sharing_notes::reuse_line;
 use super::{Study, SweepStudy};
 
 /// The default utilization limit. An answer mentions the limit only if it differs.
@@ -40,6 +41,7 @@ pub fn run_answers(study: &SweepStudy<'_>) -> String {
     let line = |topology: usize| {
         let name = &first.loaded.scenario.topologies[topology].name;
         let cost = cost(&first, topology).filter(|_| !study.is_swept()).unwrap_or_default();
+        let reuse = reuse_line(&first, topology).filter(|_| !study.is_swept()).unwrap_or_default();
         let scenario = &first.loaded.scenario;
         let answer = match scenario.recording.is_some() && !study.is_swept() {
             true => replay_answer(&first, topology)?,
@@ -50,7 +52,7 @@ pub fn run_answers(study: &SweepStudy<'_>) -> String {
         };
         let of_servers =
             if study.is_swept() { of_parameters(scenario) } else { notes_of_run(&first, topology) };
-        Some(format!("{name}: {}\n", in_own_noun(scenario, format!("{answer}{of_servers}{cost}"))))
+        Some(format!("{name}: {}\n", in_own_noun(scenario, format!("{answer}{of_servers}{reuse}{cost}"))))
     };
     let notes = study.sharing_notes().into_iter().map(|note| note + "\n");
     first.topologies().into_iter().filter_map(line).chain(notes).collect()

@@ -4,6 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{rough_percent, rounded};
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{agents, integer};
 use ceiling_wording::sharing::threshold_warning;
 
@@ -31,13 +32,14 @@ impl SweepStudy<'_> {
     }
 }
 
-const NOTE_COUNT: usize = 5;
+const NOTE_COUNT: usize = 6;
 
 fn of_study(study: &Study<'_>, setting: &str, is_set: &dyn Fn(&str) -> bool) -> [Option<String>; NOTE_COUNT] {
     [
         threshold_warning(&study.loaded.scenario),
         full_buckets(study, setting),
         assumed_catalog(study, is_set),
+        still_filling(study, setting),
         forecast(study, setting),
         unknown_answers(study, setting),
     ]
@@ -54,12 +56,12 @@ fn full_buckets(study: &Study<'_>, setting: &str) -> Option<String> {
             study.of_topology(topology).max_by(|one, other| evicted(one).total_cmp(&evicted(other)))?;
         let (name, count) = (study.topology_name(cell), agents(cell.cell.agent_count));
         (evicted(cell) >= EVICTED_RATIO_MIN)
-            .then(|| format!("{} in `{name}` with {count}", rough_percent(evicted(cell))))
+            .then(|| format!("{} of the steps in `{name}` with {count}", rough_percent(evicted(cell))))
     };
     let all: Vec<String> = study.topologies().into_iter().filter_map(worst).collect();
     (!all.is_empty()).then(|| {
         format!(
-            "Full buckets limit reuse{setting}. The steps that lose a match are at least {}. Increase `bucket_packets`.",
+            "Full buckets limit reuse{setting}: they have evicted the match of {}. Increase `bucket_packets`.",
             all.join(", ")
         )
     })
@@ -86,6 +88,33 @@ fn assumed_catalog(study: &Study<'_>, is_set: &dyn Fn(&str) -> bool) -> Option<S
             defaults.join(", ")
         )
     })
+}
+
+/// Warns if the measurement begins before the first outcomes expire.
+fn still_filling(study: &Study<'_>, setting: &str) -> Option<String> {
+    let scenario = &study.loaded.scenario;
+    scenario.behavior.reuse.queries.filter(|_| !scenario.lasts_until_done())?;
+    let advice = match (study.loaded.file.knowledge.time_to_live, scenario.horizon.warm_up) {
+        (None, _) => {
+            "outcomes never expire. Set `knowledge.time_to_live`, and a `warm_up` of twice that".to_owned()
+        }
+        (Some(lifetime), warm_up) if warm_up.is_none_or(|warm_up| warm_up < lifetime) => {
+            format!("an outcome lives for {lifetime}. For the steady value, set `warm_up` to twice that")
+        }
+        _ => return None,
+    };
+    Some(format!("Reuse is still growing during these runs{setting}, because {advice}."))
+}
+
+/// An indented line with the reuse of queries at the agent count that the answer for `topology` reports.
+pub(super) fn reuse_line(study: &Study<'_>, topology: usize) -> Option<String> {
+    study.loaded.scenario.behavior.reuse.queries?;
+    let cell = study.supported_sizes(topology).reported()?.cell;
+    let percent = |metric| Some(Notation::Percent.number(cell.estimate_of(metric)?.mean, 2));
+    let wrong =
+        percent(MetricKey::WrongByReuse).map(|wrong| format!(", which makes {wrong} of all answers wrong"));
+    let (count, reuse) = (agents(cell.cell.agent_count), percent(MetricKey::Reuse)?);
+    Some(format!("\n  With {count}, {reuse} of the steps reuse an outcome{}.", wrong.unwrap_or_default()))
 }
 
 fn forecast(study: &Study<'_>, setting: &str) -> Option<String> {

@@ -67,9 +67,10 @@ pub(super) const SUBJECTS: [Subject; 8] = [
     },
     Subject {
         name: "sharing",
-        title: "What reuse leaves to save, and what it gets wrong",
+        title: "What reuse saves, and what it gets wrong",
         shares_y: false,
         measures: &[
+            Measure::new("reuse", "reuse", MetricKey::Reuse, of_steps),
             Measure::new("avoidable", "avoidable work", MetricKey::AvoidableWork, of_steps),
             Measure::new("wrong", "wrong answers caused by reuse", MetricKey::WrongByReuse, of_steps),
         ],

@@ -84,7 +84,7 @@ pub struct CaveatFile {
     pub has_failures: bool,
 }
 
-/// What the import of a job log or a load test has left unknown. It does not affect any run.
+/// What the import of a job log, a load test or queries has left unknown. It does not affect any run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Origin")]

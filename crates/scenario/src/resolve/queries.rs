@@ -3,10 +3,12 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::internal::{AnswerMix, QueryMix};
+use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::Number;
 use ceiling_model::internal::{Queries, ReuseConfig};
 use ceiling_model::workload::WorkloadPlan;
 
+use crate::Model;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
 use crate::file::queries::QueriesFile;
@@ -105,5 +107,30 @@ fn check_other_problems(file: &ScenarioFile, workload: Option<&WorkloadPlan>, fi
     for (path, _, other) in others.into_iter().filter(|(_, is_set, _)| *is_set) {
         let error = Mistake::new(format!("queries cannot be combined with {other}")).at(QUERIES);
         findings.report(error.also(path, "defined here").help("remove one of them"));
+    }
+}
+
+/// Rejects a limit on a metric that no run can measure, because it would always hold.
+pub(super) fn check_limits(model: &Model, findings: &mut Findings) {
+    use MetricKey::{AvoidableWork, RightPerMind, WrongAnswers, WrongByReuse, WrongOfOthers, WrongSpread};
+    const UNLABELED: (&str, &str) =
+        ("the answers of the queries are unknown", "fit queries that have labels, or remove the limit");
+    let reuse = model.behavior.reuse;
+    for (index, limit) in model.ceiling.limits.iter().enumerate() {
+        let (cause, help) = match limit.figure() {
+            Some(AvoidableWork | WrongByReuse) if model.knowledge.is_none() => (
+                "the tasks of this scenario have no problems or queries",
+                "add `[workload.queries]`, or remove the limit",
+            ),
+            Some(AvoidableWork) if !reuse.knows_avoidable_work() => UNLABELED,
+            Some(WrongByReuse | WrongAnswers | WrongSpread | WrongOfOthers | RightPerMind)
+                if !reuse.knows_wrong_answers() =>
+            {
+                UNLABELED
+            }
+            _ => continue,
+        };
+        let error = Mistake::new(format!("this limit cannot be checked: {cause}"));
+        findings.report(error.at(format!("ceiling.limits[{index}]")).help(help));
     }
 }

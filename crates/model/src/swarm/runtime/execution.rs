@@ -89,7 +89,7 @@ impl<P: Ports> Executor<P> {
         let job = engine.stations.jobs.insert(Message::execution(task, agent.mind()), Stage::Executing);
         if look_up == LookUp::OnArrival {
             match engine.stations.next_execution(agent.mind()) {
-                Some(next) => return self.queue_first(engine, agent.mind(), job, next),
+                Some(_) => return self.queue_first(engine, agent.mind(), job),
                 None => _ = engine.stations.free_core(agent.mind()),
             }
         }

@@ -27,7 +27,11 @@ pub(super) fn sharing(study: &Study<'_>) -> Option<Chart> {
         fraction(study, "avoidable work", MetricKey::AvoidableWork, 1.0),
         fraction(study, "wrong answers caused by reuse", MetricKey::WrongByReuse, 0.0),
     ];
-    side_by_side(study, panels, "What reuse saves, and what it gets wrong")
+    let title = match study.loaded.scenario.behavior.reuse.knows_wrong_answers() {
+        true => "What reuse saves, and what it gets wrong",
+        false => "What reuse saves; its wrong answers are unknown",
+    };
+    side_by_side(study, panels, title)
 }
 
 fn reuse(study: &Study<'_>) -> Panel {
@@ -36,12 +40,14 @@ fn reuse(study: &Study<'_>) -> Panel {
 
 /// A panel whose axis covers at least the fractions up to `ratio_max`.
 fn fraction(study: &Study<'_>, title: &str, metric: MetricKey, ratio_max: f64) -> Panel {
-    let axis = Axis::linear("fraction of steps", Unit::Ratio).covering(0.0, ratio_max);
+    let axis = Axis::linear("fraction of all steps", Unit::Ratio).covering(0.0, ratio_max);
     Panel::new(title, axis).with_series(clamp_fractions(topology_series(study, metric)))
 }
 
 fn side_by_side(study: &Study<'_>, panels: [Panel; 3], title: &str) -> Option<Chart> {
-    let end_of_data = agents_at_end_of_data(study).filter(|count| *count > 0.0);
+    let end_of_data = agents_at_end_of_data(study);
+    let title = &format!("{title}{}", if end_of_data == Some(0.0) { " (a forecast)" } else { "" });
+    let end_of_data = end_of_data.filter(|count| *count > 0.0);
     let panels = panels.map(|panel| {
         panel.with_guides(end_of_data.map(|count| Guide::vertical(count, "forecast →", Colour::Guide)))
     });

@@ -18,7 +18,7 @@ const COLUMNS: [(MetricColumn, &str); 3] = [
     ),
     (
         (MetricKey::AvoidableWork, "avoidable", Notation::Percent),
-        "steps solved from scratch whose answer an agent had found or was finding, for any problem",
+        "of all steps, those solved from scratch although an agent had found or was finding their answer",
     ),
 ];
 
@@ -36,7 +36,9 @@ pub(super) fn sharing(study: &Study<'_>) -> Option<String> {
 /// Explains the wrong answers caused by reuse, and what they rest on.
 pub(in crate::report) fn wrong_by_reuse_note(study: &Study<'_>) -> &'static str {
     match study.loaded.scenario.behavior.reuse.queries {
-        Some(_) => "answers that would have been right from scratch",
-        None => "answers that would have been right from scratch, if all matches are about the same question",
+        Some(_) => "of all answers, the wrong ones that would have been right from scratch",
+        None => {
+            "of all answers, the wrong ones that would have been right from scratch (assumes no false matches)"
+        }
     }
 }

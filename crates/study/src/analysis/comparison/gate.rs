@@ -32,15 +32,16 @@ impl Gate {
         MetricKey::Cost,
     ];
 
-    /// Additional default metrics for late starts, backlogs and failures. They are compared if the scenario produces
+    /// Additional default metrics for late starts, backlogs, failures and reuse. They are compared if the scenario produces
     /// them.
-    const SERVICE_LEVEL: [MetricKey; 6] = [
+    const SERVICE_LEVEL: [MetricKey; 7] = [
         MetricKey::LateStarts,
         MetricKey::BacklogDoneMax,
         MetricKey::CaughtUp,
         MetricKey::GivenUp,
         MetricKey::Lost,
         MetricKey::Availability,
+        MetricKey::WrongByReuse,
     ];
 
     /// Returns the metrics that are compared unless the user selects others.

@@ -193,7 +193,9 @@ impl Columns {
         let metric_values: Vec<(MetricKey, [Vec<Option<f64>>; 2])> = metric_values.collect();
         let one_sided =
             metric_values.iter().filter_map(|(metric, [base, new])| OneSided::of(*metric, base, new));
-        let one_sided: Vec<OneSided> = one_sided.collect();
+        // A baseline of an older release has no wrong answers by reuse, which is no difference in the results.
+        let is_newer = |one: &OneSided| one.metric == MetricKey::WrongByReuse && one.figure_counts[0] == 0;
+        let one_sided: Vec<OneSided> = one_sided.filter(|one| !is_newer(one)).collect();
         let is_gone = |metric: MetricKey| {
             let mut gone = one_sided.iter().filter(|one| one.standing() == Standing::Regressed);
             gone.any(|one| one.metric == metric)

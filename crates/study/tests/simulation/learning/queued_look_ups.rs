@@ -1,6 +1,6 @@
 //! Checks that a queued task looks up outcomes when its agent starts it.
 
-use ceiling_core::metrics::MetricKey::Reuse;
+use ceiling_core::metrics::MetricKey::{Reuse, TaskLatencyMax};
 
 use super::{assert_close, run_of};
 
@@ -20,4 +20,14 @@ fn only_the_first_task_of_each_agent_is_solved_in_a_backlog_of_one_problem() {
         );
         assert_close(&run_of(&text, &[]), Reuse, 1.0 - f64::from(agent_count) / 100.0);
     }
+}
+
+#[test]
+fn queued_tasks_wait_while_their_agent_asks_a_crashed_store() {
+    let text = "agents = [1]\nreplicates = 1\n\
+                workload = { backlog.jobs = 10, task.solve = '1 s', problems.new = 1 }\n\
+                fault = [{ of = 'store', at = '0.5 s', duration = '100 s' }]\n\
+                topology = [{ name = 'only', coordination.independent = {}, learning.shared_store = {} }]";
+    // The second task cannot start before the repair.
+    assert!(super::metric_value(&run_of(text, &[]), TaskLatencyMax) > 100.5 + 9.0);
 }

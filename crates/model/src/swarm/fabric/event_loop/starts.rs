@@ -37,7 +37,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         match self.learning.on_consult(agent, task, &mut self.fabric) {
             Readiness::Ready => self.fabric.queue_decision(task),
             Readiness::Asking => {
-                self.fabric.executor.await_look_up(&mut self.fabric.engine, task, agent.mind())
+                self.fabric.executor.await_look_up(&mut self.fabric.engine, task, agent.mind());
             }
         }
     }

@@ -105,20 +105,11 @@ impl<P: Ports> Executor<P> {
     }
 
     /// Queues `job` ahead of the tasks that have arrived during its lookup, unless they have a higher priority.
-    pub(super) fn queue_first(
-        &mut self,
-        engine: &mut Engine<P>,
-        model_slot: StationId,
-        job: JobId,
-        next: JobId,
-    ) {
-        let [own, other] = [job, next].map(|job| engine.tasks.get(engine.message(job).task).work.priority);
-        match self.priorities.get_mut().filter(|_| other > own) {
-            Some(priorities) => _ = priorities.queue(engine, model_slot, job),
-            None => {
-                *engine.stations.jobs.visit_mut(job) = Visit::arriving(engine.now(), SimDuration::ZERO);
-                engine.stations.arrive_after(engine.now(), model_slot, job, None);
-            }
+    pub(super) fn queue_first(&mut self, engine: &mut Engine<P>, model_slot: StationId, job: JobId) {
+        *engine.stations.jobs.visit_mut(job) = Visit::arriving(engine.now(), SimDuration::ZERO);
+        match self.priorities.get_mut() {
+            Some(priorities) => priorities.queue_first(engine, model_slot, job),
+            None => _ = engine.stations.arrive_after(engine.now(), model_slot, job, None),
         }
         self.start_next(engine, model_slot);
     }

@@ -65,6 +65,21 @@ impl Priorities {
         Queued::Preempts
     }
 
+    /// Queues an execution at a model slot that is taken, ahead of those with the same priority.
+    pub(super) fn queue_first<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        model_slot: StationId,
+        job: JobId,
+    ) {
+        let priority = priority_of(engine, job);
+        let after = last_waiting(engine, model_slot, |other| other > priority);
+        if self.last_of_priority(engine, model_slot, priority).is_none() {
+            self.last_queued.insert((model_slot, priority), job);
+        }
+        engine.stations.arrive_after(engine.now(), model_slot, job, after);
+    }
+
     /// Records that an execution starts. Returns its remaining time if it was preempted before.
     pub(super) fn begin<P: Ports>(
         &mut self,

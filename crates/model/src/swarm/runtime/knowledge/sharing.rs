@@ -32,14 +32,18 @@ impl Knowledge {
         }
     }
 
-    /// Offers the outcome that `agent` is publishing at this instant for its next `task`, whose lookup could overtake it.
+    /// Offers the outcome that `agent` is publishing at this instant for its next `task`, if that has the same problem. The
+    /// task's lookup could overtake the outcome.
     pub(in crate::swarm) fn offer_latest<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
         agent: AgentId,
         task: TaskId,
     ) {
-        let is_fresh = |packet: &Packet| packet.originator() == agent && packet.emitted_at() == engine.now();
+        let (id, now) = (engine.tasks.get(task).work.problem.id, engine.now());
+        let is_fresh = |packet: &Packet| {
+            packet.originator() == agent && packet.emitted_at() == now && packet.problem().id == id
+        };
         if let Some(packet) = self.latest.filter(is_fresh) {
             self.offer(engine, task, &packet);
         }
