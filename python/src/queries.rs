@@ -23,7 +23,7 @@ impl FittedQueries {
     #[staticmethod]
     fn of_file(py: Python<'_>, path: PathBuf, columns: Vec<(String, String)>) -> PyResult<Self> {
         let add = |import: QueryImport, (column, name): &(String, String)| import.with_column(column, name);
-        let import = columns.iter().try_fold(QueryImport::default(), add).map_err(PyValueError::new_err)?;
+        let import = columns.iter().try_fold(QueryImport::default(), add).map_err(value_error)?;
         fitted(py, move || import.run(&[path], None))
     }
 

@@ -37,6 +37,9 @@ pub enum ImportError {
     /// Unused, because the backtest needs no temporary file. The variant remains for compatibility.
     #[error("cannot write a temporary file for the forecast: {0}")]
     TemporaryFile(String),
+    /// Queries have no column with the given name.
+    #[error("unknown column `{0}`; queries have embedding, text and label")]
+    UnknownQueryColumn(String),
 }
 
 impl ImportError {
@@ -50,7 +53,9 @@ impl ImportError {
             ImportError::HardlyUsed { .. } => {
                 Some("fix the skipped entries, or select other columns, such as `--column ended=DONE`")
             }
-            ImportError::Scenario(_) | ImportError::UnknownFormat(_) => None,
+            ImportError::Scenario(_) | ImportError::UnknownFormat(_) | ImportError::UnknownQueryColumn(_) => {
+                None
+            }
             ImportError::TemporaryFile(_) => {
                 Some("free some disk space, or set `TMPDIR` to another directory")
             }

@@ -33,7 +33,7 @@ impl FittedQueries {
             },
             "parameters": parameters.collect::<Map<String, Value>>(),
             "thresholds": fit.thresholds.iter().map(threshold).collect::<Vec<Value>>(),
-            "warnings": self.warnings(),
+            "warnings": self.all_warnings(),
             "assumed": self.assumptions(),
         })
     }

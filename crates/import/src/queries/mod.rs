@@ -16,7 +16,7 @@ use ceiling_queries::{Fit, Sample};
 
 use crate::error::ImportError;
 use crate::read::input::{
-    PAIR_COLUMNS, QueryColumns, QueryRows, are_only_queries, read_judgements, read_queries,
+    Judgements, PAIR_COLUMNS, QueryColumns, QueryRows, are_only_queries, read_judgements, read_queries,
 };
 
 /// The name of the format for `--as`.
@@ -43,12 +43,12 @@ impl QueryImport {
     ///
     /// # Errors
     /// If `column` is not `embedding`, `text` or `label`.
-    pub fn with_column(mut self, column: &str, name: &str) -> Result<Self, String> {
+    pub fn with_column(mut self, column: &str, name: &str) -> Result<Self, ImportError> {
         *match column {
             "embedding" => &mut self.columns.embedding,
             "text" => &mut self.columns.text,
             "label" => &mut self.columns.label,
-            _ => return Err(format!("unknown column `{column}`; queries have embedding, text and label")),
+            _ => return Err(ImportError::UnknownQueryColumn(column.to_owned())),
         } = Some(name.to_owned());
         Ok(self)
     }
@@ -71,13 +71,13 @@ impl QueryImport {
 
 /// Whether the file at `path` is a file of pairs in which nothing is judged, so that replacing it loses no work.
 pub fn has_only_unjudged_pairs(path: &Path) -> bool {
-    read_judgements(path).is_ok_and(|judgements| judgements.is_empty())
+    read_judgements(path).is_ok_and(|all| all.decided.is_empty() && all.undecided_count == 0)
 }
 
-fn judgements_in(path: &Path) -> Result<Vec<Judgement>, ImportError> {
+fn judgements_in(path: &Path) -> Result<Judgements, ImportError> {
     let none =
         || error(&path.display().to_string(), &"no pair is judged", "write `yes` or `no` in `same_answer`");
-    Some(read_judgements(path)?).filter(|all| !all.is_empty()).ok_or_else(none)
+    Some(read_judgements(path)?).filter(|all| !all.decided.is_empty()).ok_or_else(none)
 }
 
 fn error(file: &str, message: &dyn ToString, help: &str) -> ImportError {
@@ -100,10 +100,11 @@ impl Source {
 
     /// The entries that were skipped, by their name in the JSON report, with a clause.
     fn left_out(&self) -> Vec<(&'static str, u64, String)> {
-        let QueryRows { empty_count, unreadable_count, skipped_file_count, .. } = self.rows;
+        let QueryRows { empty_count, unreadable_count, total_count, skipped_file_count, .. } = self.rows;
         let all = [
             ("without_embedding", empty_count, "row", "without an embedding"),
             ("unreadable", unreadable_count, "line", "without a complete JSON object"),
+            ("totals", total_count, "row", "of totals"),
             ("files", skipped_file_count, "file", "without embeddings"),
         ];
         let some = all.into_iter().filter(|(_, count, ..)| *count > 0);
@@ -122,6 +123,8 @@ impl Source {
 pub struct FittedQueries {
     source: Arc<Source>,
     fit: Fit,
+    /// The pairs with a judgement such as "maybe".
+    undecided_count: u64,
 }
 
 impl FittedQueries {
@@ -131,7 +134,7 @@ impl FittedQueries {
     /// If there are too few, or if unrelated ones match.
     pub fn from_sampler(sampler: Sampler, row_count: u64) -> Result<Self, ImportError> {
         let source = Source::new(QueryRows::of(sampler, row_count), "the queries")?;
-        FittedQueries::new(Arc::new(source), &[], "")
+        FittedQueries::new(Arc::new(source), &Judgements::default(), "")
     }
 
     /// Fits the same queries with `judgements`.
@@ -139,7 +142,8 @@ impl FittedQueries {
     /// # Errors
     /// If a pair is not from these queries.
     pub fn with_judgements(&self, judgements: &[Judgement]) -> Result<Self, ImportError> {
-        FittedQueries::new(self.source.clone(), judgements, "the judgements")
+        let judgements = Judgements { decided: judgements.to_vec(), undecided_count: 0 };
+        FittedQueries::new(self.source.clone(), &judgements, "the judgements")
     }
 
     /// Fits the same queries with the judgements in a file of pairs.
@@ -150,9 +154,22 @@ impl FittedQueries {
         FittedQueries::new(self.source.clone(), &judgements_in(path)?, &path.display().to_string())
     }
 
-    fn new(source: Arc<Source>, judgements: &[Judgement], name: &str) -> Result<Self, ImportError> {
-        let fit = Fit::new(&source.sample, judgements).map_err(|cause| error(name, &cause, cause.help()))?;
-        Ok(FittedQueries { source, fit })
+    fn new(source: Arc<Source>, judgements: &Judgements, name: &str) -> Result<Self, ImportError> {
+        let fit = Fit::new(&source.sample, &judgements.decided)
+            .map_err(|cause| error(name, &cause, cause.help()))?;
+        Ok(FittedQueries { source, fit, undecided_count: judgements.undecided_count })
+    }
+
+    /// The warnings about the judgements and about the fit, as clauses.
+    fn all_warnings(&self) -> Vec<String> {
+        let undecided = (self.undecided_count > 0).then(|| {
+            format!(
+                "skipped {} with a judgement such as `maybe`. Unclear pairs may be wrong more often than others; write \
+                 `yes` or `no`",
+                counted(self.undecided_count, "pair")
+            )
+        });
+        undecided.into_iter().chain(self.warnings()).collect()
     }
 
     /// Whether judged pairs would say more about the wrong hits than is known.

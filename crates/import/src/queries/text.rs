@@ -19,7 +19,7 @@ impl FittedQueries {
             self.headline(),
             self.input_line(),
             lines("Input", skipped),
-            lines("Warning", self.warnings()),
+            lines("Warning", self.all_warnings()),
             self.table(),
             self.legend(),
         )

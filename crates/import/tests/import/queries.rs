@@ -2,8 +2,8 @@
 
 use std::io::Write;
 
-use ceiling_import::ImportError;
 use ceiling_import::queries::{FittedQueries, QueryImport};
+use ceiling_import::{Import, ImportError};
 use serde_json::json;
 
 use crate::helpers::Files;
@@ -74,6 +74,88 @@ fn a_compressed_list_and_named_keys_give_the_fit_of_json_lines() {
     );
 }
 
+fn assert_is_read_as(text: &str, expected: &str) {
+    assert!(QueryImport::applies_to(&Files::of(&[("queries", text.as_bytes())]).paths), "{text}");
+    assert_eq!(fitted(text).scenario(), fitted(expected).scenario(), "{text}");
+}
+
+fn batch_line(rows: &[Row]) -> String {
+    let data: Vec<_> =
+        rows.iter().map(|row| json!({ "object": "embedding", "embedding": row.embedding })).collect();
+    let body = json!({ "data": data, "model": "m", "usage": { "prompt_tokens": 8, "total_tokens": 8 } });
+    let response = json!({ "status_code": 200, "request_id": "r", "body": body });
+    format!("{}\n", json!({ "id": "b", "custom_id": "c", "response": response, "error": null }))
+}
+
+#[test]
+fn pinecone_records_give_the_fit_of_json_lines() {
+    let record = |row: &Row| {
+        let metadata = json!({ "text": row.text, "label": row.label });
+        json!({ "id": "a", "values": row.embedding, "metadata": metadata }).to_string()
+    };
+    assert_is_read_as(&lines("", record), &json_lines());
+}
+
+#[test]
+fn batch_output_and_lines_of_numbers_give_the_fit_of_their_embeddings() {
+    let expected = lines("", |row| json!({ "embedding": row.embedding }).to_string());
+    let header = (0..32).map(|index| index.to_string()).collect::<Vec<String>>().join(",") + "\n";
+    let batch = |size| rows(QUERY_COUNT, 1).chunks(size).map(batch_line).collect::<String>();
+    let table = |header, separator| lines(header, |row| joined(row, separator));
+    for text in [batch(1), batch(7), table("", ","), table("# saved\n", " "), table(&header, ",")] {
+        assert_is_read_as(&text, &expected);
+    }
+    let failed = "{\"custom_id\": \"c\", \"response\": null, \"error\": {}}\n".to_owned();
+    assert_eq!(fitted(failed + &batch(7)).json()["left_out"], json!({ "without_embedding": 1 }));
+}
+
+#[test]
+fn rounded_numbers_are_no_header() {
+    let first: Vec<String> = (0..32).map(|index| format!("0.{index:02}")).collect();
+    let table = lines(&(first.join(",") + "\n"), |row| joined(row, ","));
+    assert_eq!(fitted(table).json()["rows"], QUERY_COUNT + 1);
+}
+
+#[test]
+fn a_job_log_with_values_stays_a_recording() {
+    let log = "id,values,query,started,ended\n1,\"[1,2,3]\",a,2024-01-01T00:00:00Z,2024-01-01T00:00:01Z\n";
+    assert!(!QueryImport::applies_to(&Files::of(&[("jobs", log.as_bytes())]).paths));
+}
+
+#[test]
+fn the_error_of_texts_or_a_binary_array_names_the_embeddings() {
+    for (bytes, expected) in [
+        (&b"{\"text\": \"secret\"}\n"[..], "has texts, but no column `embedding`"),
+        (b"Question,Intent\nsecret,a\n", "has texts, but no column `embedding`"),
+        (b"\x93NUMPY\x01\0v\0{'descr': '<f8'}", "binary numpy array"),
+    ] {
+        let error = Import::default().record(&Files::of(&[("queries", bytes)]).paths).err().unwrap();
+        assert!(error.to_string().contains(expected), "{error}");
+        assert!(error.help().unwrap().contains("import_queries"), "{error:?}");
+    }
+}
+
+#[test]
+fn only_what_may_be_nan_is_blamed_on_it() {
+    for (list, is_blamed) in [("[1, 2,]", false), ("[NaN, 1]", true), ("[-Infinity, 1]", true)] {
+        let text = format!("{}{{\"embedding\": {list}}}\n", json_lines());
+        let error = run(&QueryImport::default(), text).unwrap_err();
+        assert_eq!(error.help().unwrap().contains("NaN"), is_blamed, "{error:?}");
+        assert_eq!(error.to_string().contains("trailing comma"), !is_blamed, "{error}");
+    }
+}
+
+#[test]
+fn a_row_of_totals_is_skipped_only_at_the_end() {
+    let names: Vec<String> = (0..32).map(|index| format!("e{index}")).collect();
+    let line = |row: &Row| format!("{},{}", row.text, joined(row, ","));
+    let total = format!("Total{}\n", ",1.5".repeat(32));
+    let report = fitted(lines(&format!("text,{}\n{total}", names.join(",")), line) + &total).json();
+    assert_eq!((&report["sample"], &report["left_out"]), (&json!(QUERY_COUNT + 1), &json!({ "totals": 1 })));
+    let lists = lines("text,embedding\n", |row| format!("total,{}", joined(row, " ")));
+    assert_eq!(fitted(lists + "Total,300\n").json()["rows"], QUERY_COUNT);
+}
+
 #[test]
 fn only_the_pairs_have_texts() {
     let fitted = fitted(json_lines());
@@ -116,6 +198,8 @@ fn a_bad_embedding_is_an_error_with_its_line() {
 fn a_missing_or_ambiguous_column_is_an_error() {
     assert!(error("text,label\nsecret,a\n").contains("there is no column `embedding`"));
     assert!(error("query_embedding,answer_embedding\n1 2,3 4\n").contains("several columns"));
+    let unknown = QueryImport::default().with_column("topic", "label");
+    assert!(matches!(unknown, Err(ImportError::UnknownQueryColumn(_))));
     let import = QueryImport::default().with_column("label", "topic").unwrap();
     assert!(run(&import, json_lines()).unwrap_err().to_string().contains("there is no column `topic`"));
 }
@@ -138,7 +222,11 @@ fn judgements_are_read_as_a_spreadsheet_saves_them() {
     };
     let expected = judged(["yes", "no", ""], ",").unwrap();
     assert_eq!(expected["evidence"], "pairs");
-    assert_eq!(judged(["TRUE", "0", "?"], ";").unwrap(), expected);
+    assert_eq!(judged(["TRUE", "0", "nan"], ";").unwrap(), expected);
+    let undecided = judged(["yes", "no", "Maybe"], ",").unwrap();
+    assert_eq!(undecided["thresholds"], expected["thresholds"]);
+    let warning = undecided["warnings"][0].as_str().unwrap();
+    assert!(warning.contains("pairs with a judgement such as `maybe`"), "{warning}");
     assert!(
         judged(["yes", "x", ""], ",").unwrap_err().contains("line 3: `same_answer` is neither yes nor no")
     );

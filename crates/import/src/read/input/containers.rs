@@ -101,6 +101,13 @@ pub(super) fn check_is_text(head: &[u8]) -> Result<(), FileError> {
             "unpack it with `tar -xf FILE`, and pass its directory",
         ));
     }
+    if head.starts_with(b"\x93NUMPY") {
+        return Err(FileError::foreign(
+            "this is a binary numpy array, but embeddings are read only from text",
+            "convert it with `np.savetxt(\"queries.txt\", np.load(FILE))`, or call \
+             `ceiling.import_queries(texts, embeddings=np.load(FILE))` in Python",
+        ));
+    }
     if utf_16(head).is_none() && head.iter().filter(|byte| **byte < b'\t').count() > 2 {
         let message = "the file is binary, but not OTLP protobuf with spans";
         return Err(FileError::foreign(message, "export the data as JSON, CSV or xlsx"));

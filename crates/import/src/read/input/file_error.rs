@@ -13,7 +13,7 @@ use crate::error::ImportError;
 #[derive(Debug)]
 pub(super) struct FileError {
     pub(super) message: String,
-    help: String,
+    pub(super) help: String,
     /// Whether the file may be skipped in a directory, and whether it seems to be no recording at all.
     pub(super) is_skippable: bool,
     pub(super) is_foreign: bool,

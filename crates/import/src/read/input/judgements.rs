@@ -32,47 +32,57 @@ const DIFFERENT: [&str; 13] = [
     "faux",
     "falso",
 ];
-const UNDECIDED: [&str; 9] = ["", "?", "-", "n/a", "na", "nan", "unsure", "maybe", "skip"];
+const UNDECIDED: [&str; 6] = ["?", "-", "n/a", "unsure", "maybe", "skip"];
+/// An empty cell, also as R and pandas write it.
+const EMPTY: [&str; 3] = ["", "na", "nan"];
+
+/// The contents of a file of pairs.
+#[derive(Debug, Default)]
+pub(crate) struct Judgements {
+    pub(crate) decided: Vec<Judgement>,
+    /// The pairs with a judgement such as "maybe".
+    pub(crate) undecided_count: u64,
+}
 
 /// The judgements in a file of pairs. A pair without one is skipped.
-pub(crate) fn read_judgements(path: &Path) -> Result<Vec<Judgement>, ImportError> {
-    let mut all = None;
+pub(crate) fn read_judgements(path: &Path) -> Result<Judgements, ImportError> {
+    let (mut all, mut has_table) = (Judgements::default(), false);
     containers::each_content(path, &mut |name, content, _| {
-        if let Some(judgements) = read(content).map_err(|error| error.at(name))? {
-            all.get_or_insert_with(Vec::new).extend(judgements);
-        }
+        has_table |= read(content, &mut all).map_err(|error| error.at(name))?;
         Ok(())
     })?;
     let help = "pass the file of pairs that the import wrote, as CSV or xlsx";
-    all.ok_or_else(|| {
+    has_table.then_some(all).ok_or_else(|| {
         FileError::new("there is no header with `pair` and `same_answer`", help).at(path.display())
     })
 }
 
-/// `None` if the content is no table of pairs.
-fn read(content: &mut dyn Content) -> Result<Option<Vec<Judgement>>, FileError> {
+/// Adds the judgements to `all`. Returns `false` if the content is no table of pairs.
+fn read(content: &mut dyn Content, all: &mut Judgements) -> Result<bool, FileError> {
     let position =
         |names: &[String], wanted: &str| names.iter().position(|name| folded(name) == folded(wanted));
     let columns = |names: &[String]| position(names, "pair").zip(position(names, "same_answer"));
     let mut lines = Lines::new(content.open()?);
     let mut table = match Table::open(&mut lines, |names| columns(names).map(|_| Vec::new())) {
-        Err(TableDefect::Empty | TableDefect::NoHeader { .. }) => return Ok(None),
+        Err(TableDefect::Empty | TableDefect::NoHeader { .. }) => return Ok(false),
         table => table?,
     };
-    let Some((id, answer)) = columns(table.names()) else { return Ok(None) };
-    let (text, mut judgements) = (position(table.names(), "query"), Vec::new());
+    let Some((id, answer)) = columns(table.names()) else { return Ok(false) };
+    let text = position(table.names(), "query");
     while table.advance(&mut lines).map_err(|defect| at_line(defect.into(), lines.line()))? {
         let word = table.field(answer).to_lowercase();
         let word = word.trim_end_matches(".0").trim_end_matches(",0").trim_end_matches(['.', '!']);
         if SAME.contains(&word) || DIFFERENT.contains(&word) {
             let text = text.map_or("", |index| table.field(index)).to_owned();
             let (id, is_same) = (table.field(id).to_owned(), SAME.contains(&word));
-            judgements.push(Judgement { line: lines.line(), id, text, is_same });
-        } else if !UNDECIDED.contains(&word) {
+            all.decided.push(Judgement { line: lines.line(), id, text, is_same });
+        } else if UNDECIDED.contains(&word) {
+            all.undecided_count += 1;
+        } else if !EMPTY.contains(&word) {
             let help =
                 "write `yes` if both queries have the same answer and `no` if not, or leave the cell empty";
             return Err(at_line(FileError::new("`same_answer` is neither yes nor no", help), lines.line()));
         }
     }
-    Ok(Some(judgements))
+    Ok(true)
 }

@@ -15,6 +15,7 @@ mod portions;
 mod protobuf;
 mod queries;
 mod query_fields;
+mod query_syntax;
 mod rows;
 mod workbook;
 
@@ -29,7 +30,7 @@ use self::detection::Syntax;
 pub use self::documents::has_more_values;
 use self::documents::{Documents, Flaw, Next};
 use self::file_error::FileError;
-pub(crate) use self::judgements::{PAIR_COLUMNS, read_judgements};
+pub(crate) use self::judgements::{Judgements, PAIR_COLUMNS, read_judgements};
 pub use self::protobuf::{BoundedError, decode_bounded};
 pub(crate) use self::queries::{QueryRows, are_only_queries, has_queries, read_queries};
 pub(crate) use self::query_fields::QueryColumns;
@@ -47,7 +48,7 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
         for file in &files {
             containers::each_content(file, &mut |name, content, is_member| {
                 let detected = detection::content_format(content, options);
-                match detected.map_err(|error| queries::explained(error, content)) {
+                match detected.map_err(|error| query_syntax::explained(error, content, options)) {
                     Err(error) if error.is_skippable && (is_member || file != path) => {
                         skipped.push((name.to_owned(), error));
                     }

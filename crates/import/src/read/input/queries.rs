@@ -10,17 +10,19 @@ use ceiling_tables::source::SourceError;
 use serde_json::Value;
 
 use super::containers::{self, Content};
-use super::detection::{content_format, first_byte};
+use super::detection::content_format;
 use super::documents::{Broken, Documents, Flaw, Next};
 use super::file_error::FileError;
-use super::query_fields::{Fields, QueryColumns, flattened};
+use super::query_fields::{Fields, QueryColumns, folded, rows_of};
+use super::query_syntax::{Syntax, no_column, no_embedding, syntax};
 use crate::error::ImportError;
 use crate::read::formats::ReadOptions;
 
-/// The number of documents in which an embedding is looked for.
-const PROBE_COUNT: usize = 20;
 /// The start of a file with queries that is checked for another format.
 const PROBE_BYTES: u64 = 1 << 20;
+/// The first cell of a spreadsheet's row of totals, folded.
+const TOTAL_NAMES: [&str; 9] =
+    ["total", "totals", "grandtotal", "sum", "average", "mean", "summe", "gesamt", "somme"];
 
 /// The sampled rows of all files.
 #[derive(Debug, Default)]
@@ -31,6 +33,8 @@ pub(crate) struct QueryRows {
     pub(crate) empty_count: u64,
     /// The lines of JSON that are no complete object.
     pub(crate) unreadable_count: u64,
+    /// The rows of totals at the end of a table, which `row_count` does not include.
+    pub(crate) total_count: u64,
     /// The files in directories and archives that have no embeddings.
     pub(crate) skipped_file_count: u64,
     /// The name of the column with the labels.
@@ -62,18 +66,6 @@ pub(crate) fn has_queries(path: &std::path::Path) -> bool {
     syntax(&mut content, &QueryColumns::default()).is_some()
 }
 
-/// Replaces the error of a content that is no recording, if it has queries.
-pub(super) fn explained(error: FileError, content: &mut dyn Content) -> FileError {
-    if !error.is_skippable || syntax(content, &QueryColumns::default()).is_none() {
-        return error;
-    }
-    FileError::foreign(
-        "the file has queries with embeddings, but no recording of a system",
-        "fit it by itself with `ceiling import FILE --out queries.toml`, or `ceiling.import_queries` in Python. Then use \
-         `ceiling run queries.toml`, or `ceiling plan RECORDING --queries queries.toml`",
-    )
-}
-
 /// Samples the queries of all files.
 pub(crate) fn read_queries(paths: &[PathBuf], columns: &QueryColumns) -> Result<QueryRows, ImportError> {
     let mut rows = QueryRows::default();
@@ -81,6 +73,7 @@ pub(crate) fn read_queries(paths: &[PathBuf], columns: &QueryColumns) -> Result<
         let read = match syntax(content, columns) {
             Some(Syntax::Json) => rows.read_documents(content, columns),
             Some(Syntax::Table(header)) => rows.read_table(content, &header, columns),
+            Some(Syntax::Bare) => rows.read_bare(content),
             None if is_member => {
                 rows.skipped_file_count += 1;
                 Ok(())
@@ -112,55 +105,6 @@ fn each_content(paths: &[PathBuf], visit: &mut containers::Visitor<'_>) -> Resul
     Ok(())
 }
 
-enum Syntax {
-    Json,
-    /// A table with this header.
-    Table(Vec<String>),
-}
-
-/// `None` if the content has no embeddings.
-fn syntax(content: &mut dyn Content, columns: &QueryColumns) -> Option<Syntax> {
-    containers::check_is_text(&containers::head(content.open().ok()?).ok()?).ok()?;
-    let first_byte = first_byte(Lines::new(content.open().ok()?)).ok()?;
-    // JSON may start with a comment or a Markdown fence, and so may a table.
-    if b"{[#/`".contains(&first_byte) {
-        let mut documents = Documents::new(Lines::new(content.open().ok()?));
-        for _ in 0..PROBE_COUNT {
-            match documents.advance().ok()? {
-                Next::Document(object) if Fields::find(&flattened(&object, columns).0, columns).is_some() => {
-                    return Some(Syntax::Json);
-                }
-                Next::Broken(Broken { flaw: Flaw::TooLarge, .. }) | Next::End => break,
-                _ => (),
-            }
-        }
-    }
-    if matches!(first_byte, b'{' | b'[') {
-        return None;
-    }
-    let headers = Table::headers(&mut Lines::new(content.open().ok()?)).into_iter();
-    let headers = headers.filter(|(_, names)| Fields::find(names, columns).is_some());
-    // A single field may be a title.
-    let is_single = |names: &[String]| names.iter().filter(|name| !name.is_empty()).count() == 1;
-    headers.min_by_key(|(line, names)| (is_single(names), *line)).map(|(_, names)| Syntax::Table(names))
-}
-
-fn no_embedding(content: &mut dyn Content, columns: &QueryColumns) -> FileError {
-    let head = content.open().and_then(containers::head);
-    match (head.and_then(|head| containers::check_is_text(&head)), &columns.embedding) {
-        (Err(error), _) => error,
-        (Ok(()), Some(name)) => no_column(name),
-        (Ok(()), None) => FileError::new(
-            "there is no column `embedding`, and there are no numbered columns such as `e0`, `e1`",
-            "name the column with `--column embedding=NAME`; `ceiling.import_queries` in Python can embed texts",
-        ),
-    }
-}
-
-fn no_column(name: &str) -> FileError {
-    FileError::new(format!("there is no column `{}`", excerpt(name)), "spell the name as in the file")
-}
-
 impl QueryRows {
     /// Rows that come from no file.
     pub(crate) fn of(sampler: Sampler, row_count: u64) -> QueryRows {
@@ -176,6 +120,8 @@ impl QueryRows {
         let fields = self.fields(header, columns)?.unwrap_or_default();
         let mut lines = Lines::new(content.open()?);
         let mut table = Table::open(&mut lines, |names| (names == header).then(Vec::new))?;
+        // Rows that are totals if no query follows them.
+        let mut totals = Vec::new();
         while table.advance(&mut lines).map_err(|defect| at_line(defect.into(), lines.line()))? {
             // Files that were concatenated repeat their header.
             if header
@@ -185,44 +131,74 @@ impl QueryRows {
             {
                 continue;
             }
-            if self.sampler.wants(self.row_count) {
-                let cell = |index: usize| Value::from(table.field(index));
-                let cells: Vec<Value> = (0..header.len()).map(cell).collect();
-                self.add(&fields, &cells.iter().collect::<Vec<&Value>>(), lines.line())?;
+            let cells = || (0..header.len()).map(|index| Value::from(table.field(index))).collect::<Vec<_>>();
+            if is_total(&table, &fields) && totals.len() < TOTAL_NAMES.len() {
+                totals.push((cells(), lines.line()));
+                continue;
             }
-            self.row_count += 1;
+            for (cells, line) in totals.drain(..) {
+                self.count(&fields, || cells, line)?;
+            }
+            self.count(&fields, cells, lines.line())?;
         }
+        self.total_count += totals.len() as u64;
+        Ok(())
+    }
+
+    fn read_bare(&mut self, content: &mut dyn Content) -> Result<(), FileError> {
+        let fields = Fields { embedding: vec![0], ..Fields::default() };
+        let mut lines = Lines::new(content.open()?);
+        while lines.advance()? {
+            if !lines.bytes().starts_with(b"#") {
+                self.count(&fields, || vec![Value::from(lines.text())], lines.line())?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Counts a row, and adds its cells if the sample wants it.
+    fn count(
+        &mut self,
+        fields: &Fields,
+        cells: impl FnOnce() -> Vec<Value>,
+        line: u64,
+    ) -> Result<(), FileError> {
+        if self.sampler.wants(self.row_count) {
+            self.add(fields, &cells().iter().collect::<Vec<&Value>>(), line)?;
+        }
+        self.row_count += 1;
         Ok(())
     }
 
     fn read_documents(&mut self, content: &mut dyn Content, columns: &QueryColumns) -> Result<(), FileError> {
         let mut documents = Documents::new(Lines::new(content.open()?));
         let (mut names, mut fields) = (Vec::new(), None);
+        // A line of a batch may have several queries, so it must be parsed to be counted.
+        let mut may_be_batch = true;
         loop {
-            let is_wanted = self.sampler.wants(self.row_count);
-            if is_wanted || !documents.skip_line()? {
-                match documents.advance()? {
-                    Next::End => return Ok(()),
-                    Next::Broken(Broken { flaw: Flaw::NotJson | Flaw::Truncated, .. }) => {
-                        self.unreadable_count += 1;
-                        continue;
-                    }
-                    Next::Broken(broken @ Broken { flaw: Flaw::Syntax(_), .. }) => {
-                        let help = "correct or remove that line. JSON has no NaN or Infinity, although Python writes them";
-                        return Err(FileError::new(FileError::from(broken).message, help));
-                    }
-                    Next::Broken(broken) => return Err(broken.into()),
-                    Next::Document(object) if is_wanted => {
-                        let (own_names, values) = flattened(&object, columns);
-                        if own_names != names {
-                            (fields, names) = (self.fields(&own_names, columns)?, own_names);
-                        }
-                        self.add(fields.as_ref().unwrap_or(&Fields::default()), &values, documents.line())?;
-                    }
-                    Next::Document(_) => (),
-                }
+            if !may_be_batch && !self.sampler.wants(self.row_count) && documents.skip_line()? {
+                self.row_count += 1;
+                continue;
             }
-            self.row_count += 1;
+            let object = match documents.advance()? {
+                Next::End => return Ok(()),
+                Next::Broken(Broken { flaw: Flaw::NotJson | Flaw::Truncated, .. }) => {
+                    self.unreadable_count += 1;
+                    continue;
+                }
+                Next::Broken(broken) => return Err(with_nan_hint(broken.into())),
+                Next::Document(object) => object,
+            };
+            may_be_batch = object["response"].is_object() || object.get("custom_id").is_some();
+            for (own_names, values) in rows_of(&object, columns) {
+                if self.sampler.wants(self.row_count) {
+                    if own_names != names {
+                        (fields, names) = (self.fields(&own_names, columns)?, own_names);
+                    }
+                    self.add(fields.as_ref().unwrap_or(&Fields::default()), &values, documents.line())?;
+                }
+                self.row_count += 1;
+            }
         }
     }
 
@@ -259,6 +235,22 @@ impl QueryRows {
         let query = Query { embedding: &embedding.map_err(invalid)?, text: &text, labels: &labels };
         self.sampler.add(self.row_count, query).map_err(invalid)
     }
+}
+
+/// Whether the current row starts with a word such as "total", and has no list of numbers in one cell.
+fn is_total(table: &Table, fields: &Fields) -> bool {
+    let first = (0..table.names().len()).map(|index| table.field(index)).find(|cell| !cell.is_empty());
+    let is_list = |index: &usize| parse_embedding(table.field(*index)).is_ok_and(|values| values.len() > 2);
+    TOTAL_NAMES.contains(&folded(first.unwrap_or_default()).trim_end_matches(':'))
+        && !fields.embedding.iter().any(is_list)
+}
+
+/// The error of invalid JSON. The parser does not name NaN or Infinity, so they are a guess.
+fn with_nan_hint(mut error: FileError) -> FileError {
+    if ["expected value", "invalid number"].iter().any(|cause| error.message.contains(cause)) {
+        error.help += ". If it has NaN or Infinity, remove it: Python writes them, but they are not JSON";
+    }
+    error
 }
 
 pub(super) fn at_line(mut error: FileError, line: u64) -> FileError {

@@ -67,7 +67,14 @@ impl Fields {
             None if columns.embedding.is_none() && !qualified.is_empty() => {
                 (vec![qualified[0]], qualified.len() > 1)
             }
-            None => numbered(&folded_names, columns.embedding.as_deref().map(folded).as_deref())?,
+            None => numbered(&folded_names, columns.embedding.as_deref().map(folded).as_deref()).or_else(
+                || {
+                    // As Pinecone names them. Without an ID, `values` could be anything.
+                    let index =
+                        position("id").and(position("values")).filter(|_| columns.embedding.is_none())?;
+                    Some((vec![index], false))
+                },
+            )?,
         };
         let (text, label) = (find(&columns.text, &TEXT_NAMES), find(&columns.label, &LABEL_NAMES));
         Some(Fields { embedding, is_ambiguous, text, label })
@@ -94,15 +101,36 @@ fn numbered(names: &[String], given_prefix: Option<&str>) -> Option<(Vec<usize>,
     Some((found.next()?.1.into_values().collect(), found.next().is_some()))
 }
 
+/// Whether `name` is that of a query's text, and unusual in a log.
+pub(super) fn is_query_text(name: &str) -> bool {
+    let name = folded(name);
+    TEXT_NAMES.contains(&&*name) && !["request", "input", "message", "content"].contains(&&*name)
+}
+
 /// `Answer ID`, `answer_id` and `answerId` are the same name.
 pub(super) fn folded(name: &str) -> String {
     let is_separator = |one: &char| one.is_whitespace() || "_-.[]".contains(*one);
     name.chars().filter(|one| !is_separator(one)).flat_map(char::to_lowercase).collect()
 }
 
+/// The rows in an object: one, or one for each embedding in a line of OpenAI's batch output.
+pub(super) fn rows_of<'v>(object: &'v Value, columns: &QueryColumns) -> Vec<(Vec<String>, Vec<&'v Value>)> {
+    let (names, values) = flattened(object, columns);
+    let entries = object["response"]["body"]["data"].as_array().into_iter().flatten();
+    let embeddings: Vec<&Value> = entries.filter_map(|entry| entry.get("embedding")).collect();
+    if embeddings.is_empty() || Fields::find(&names, columns).is_some() {
+        return vec![(names, values)];
+    }
+    let names = [names, vec!["embedding".to_owned()]].concat();
+    embeddings.into_iter().map(|embedding| (names.clone(), [&values[..], &[embedding]].concat())).collect()
+}
+
 /// The names and the values of an object's fields. A path that the user has named, such as `metadata.text`, is a field too.
-pub(super) fn flattened<'v>(object: &'v Value, columns: &QueryColumns) -> (Vec<String>, Vec<&'v Value>) {
-    let own = object.as_object().into_iter().flatten().map(|(key, value)| (key.clone(), value));
+fn flattened<'v>(object: &'v Value, columns: &QueryColumns) -> (Vec<String>, Vec<&'v Value>) {
+    // Pinecone has the text and the label in `metadata`.
+    let metadata = object["metadata"].as_object().filter(|_| object["values"].is_array());
+    let own =
+        object.as_object().into_iter().chain(metadata).flatten().map(|(key, value)| (key.clone(), value));
     let paths = [&columns.embedding, &columns.text, &columns.label].into_iter().flatten();
     let paths = paths.filter(|path| path.contains('.') && object.get(path).is_none());
     own.chain(paths.filter_map(|path| Some((path.clone(), crate::read::fields::at(object, path)?)))).unzip()
