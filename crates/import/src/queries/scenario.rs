@@ -48,7 +48,7 @@ impl FittedQueries {
     pub fn scenario(&self) -> String {
         let caveat =
             |clause: &String| format!("\n[[origin.caveat]]\ntext = {:?}\n", format!("Warning: {clause}."));
-        let caveats: String = self.warnings().iter().map(caveat).collect();
+        let caveats: String = self.all_warnings().iter().map(caveat).collect();
         let line = |(key, value, meaning): (&str, f64, &str)| {
             let assignment =
                 if value < 1e5 { format!("{key} = {value}") } else { format!("{key} = {value:e}") };
