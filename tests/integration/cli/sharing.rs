@@ -46,6 +46,9 @@ fn full_buckets_are_named_only_if_they_limit_reuse() {
         answer(&[queries, "topology.learning.outcome_routing.bucket_packets=1"]).contains("Full buckets")
     );
     assert!(!answer(&[queries]).contains("Full buckets"));
+    let generations = "workload.problems={ count = 50, families = 5, similar = 0.4, new = 0.4, turnover = 0.5, turnover_families = true }";
+    let small = "topology.learning.outcome_routing={ route = 'index', mode = 'pull', bands = '16x4', bucket_packets = 1 }";
+    assert!(answer(&[generations, small, "agents=[100]"]).contains("Full buckets"));
 }
 
 #[test]

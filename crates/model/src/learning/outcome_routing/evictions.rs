@@ -1,6 +1,6 @@
 //! Measures the matches that full buckets lose. It does not affect a run.
 //!
-//! Only the latest outcome of each family, or of each short stretch of queries, is checked. The count is a lower bound.
+//! Only the latest outcome of each group of similar problems is checked. The count is a lower bound.
 
 use ceiling_core::kernel::NumberTable;
 use ceiling_outcome::Outcome;
@@ -71,7 +71,8 @@ impl OutcomeRouting {
         let group = match self.matcher.radius() {
             Some(radius) => (problem.position() / radius.max(1.0)) as u64,
             None if problem.resembles_none() => return None,
-            None => fabric.topic(problem),
+            // Several generations of a family can be in use, and a byte of the signature distinguishes them.
+            None => fabric.topic(problem) << 8 | problem.signature.bits() & 0xff,
         };
         Some(group.min(u64::MAX - 2))
     }
