@@ -22,7 +22,9 @@ knowledge.time_to_live = "5 min"
 {workload}
 topology = [{{ name = "only", {planes} }}]
 """
-CATALOG = 'workload.problems = { new = "35 %", similar = "47 %", turnover = "20 %", turnover_families = true }'
+CATALOG = (
+    'workload.problems = { new = "35 %", similar = "47 %", turnover = "20 %", turnover_families = true }'
+)
 QUERIES = 'workload.queries.preset = "support_desk"'
 PEERS = "coordination.independent = {}"
 
@@ -59,7 +61,8 @@ def main() -> None:
     ceiling = parser.parse_args().ceiling
     for name, (agents, planes) in TOPOLOGIES.items():
         queries, catalog = (
-            SCENARIO.format(agents=agents, workload=workload, planes=planes) for workload in (QUERIES, CATALOG)
+            SCENARIO.format(agents=agents, workload=workload, planes=planes)
+            for workload in (QUERIES, CATALOG)
         )
         ratios = [cost(ceiling, queries) / cost(ceiling, catalog) for _ in range(ROUND_COUNT)]
         print(f"{name:<18}{statistics.median(ratios):.2f}")

@@ -33,11 +33,11 @@ fn labeled_queries_give_hits_and_wrong_hits_by_threshold() {
 
                sample: 1,000                                      forecast: 10,000
     threshold  hits           fitted  wrong hits          judged  hits              fitted  wrong hits
-    0.75       18 %           19 %    38 % (31 to 45)     180     44 % (33 to 55)   45 %    37 % (27 to 49)
-    0.80       15 %           15 %    26 % (19 to 33)     153     40 % (29 to 52)   40 %    25 % (16 to 37)
-    0.85       11 %           11 %    14 % (8.8 to 22)    112     33 % (22 to 44)   34 %    14 % (6.7 to 25)
-    0.90       7.5 %          6.9 %   2.7 % (0.7 to 9.2)  75      26 % (16 to 37)   27 %    3.2 % (0.2 to 12)
-    0.95       3.0 %          3.6 %   0 % (0 to 11)       30      14 % (6.1 to 24)  18 %    0.8 % (0 to 14)
+    0.75       18 %           19 %    38 % (31 to 45)     180     44 % (33 to 55)   45 %    33 % (25 to 49)
+    0.80       15 %           15 %    26 % (19 to 33)     153     40 % (29 to 52)   40 %    22 % (15 to 37)
+    0.85       11 %           11 %    14 % (8.8 to 22)    112     33 % (22 to 44)   34 %    12 % (6.7 to 25)
+    0.90       7.5 %          6.9 %   2.7 % (0.7 to 9.2)  75      26 % (16 to 37)   27 %    1.7 % (0.2 to 12)
+    0.95       3.0 %          3.6 %   0 % (0 to 11)       30      14 % (6.1 to 24)  18 %    0.4 % (0 to 18)
 
     Hits are a fraction of the queries, starting with an empty store, and wrong hits a fraction of the hits.
     `fitted` has the hits of the scenario's queries. Parentheses give 95 % intervals.
@@ -103,7 +103,7 @@ fn unlabeled_queries_have_unknown_wrong_hits_until_pairs_are_judged() {
     assert_snapshot!(again.data().split("\n\n").next().unwrap(), @"
     At a cosine of 0.85, 11 % of 1,000 queries match an earlier one; 0.9 % are identical to one. Wrong hits: 7.9 % (2.3 to 24).
     Input: embeddings of 32 values, with no labels, and 50 judged pairs.
-    Warning: the wrong hits at 0.85 rest on 30 judgements. The scenario has only the estimate, so read its wrong answers with the intervals.
+    Warning: the wrong answers rest on 30 judgements, by which 2.3 % to 24 % of the hits at 0.85 are wrong. Label more queries for a narrower interval.
     ");
     let scenario = read(&sandbox, "mine.toml");
     assert!(scenario.contains("\nreach = ") && !scenario.contains("\nanswers = "), "{scenario}");
