@@ -115,7 +115,9 @@ test("a slider reruns the scenario, and the stored results can be restored", asy
 });
 
 test("a sweep is drawn against any of its dimensions", async () => {
-  const shown = await opened(page("sweep.html", results("poisoned_outcomes")));
+  const small = ["--agents", "10,20", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
+  ceiling("run", join(ROOT, "scenarios/poisoned_outcomes.toml"), ...small, "--out", "sweep");
+  const shown = await opened(page("sweep.html", "sweep"));
   const drawn = async () => (await shown.locator(".chart").first().getAttribute("aria-label")) ?? "";
   assert.match(await drawn(), /against knowledge.misleading.share/);
   await shown.getByLabel("knowledge.aggregate", { exact: true }).selectOption("reputation");
