@@ -18,7 +18,10 @@ fn only_the_first_task_of_each_agent_is_solved_in_a_backlog_of_one_problem() {
              knowledge = {{ memory = 0, error_rate = 0, reuse = '0.35 s' }}\n\
              [[topology]]\nname = 'only'\ncoordination.independent = {{}}\nlearning.{learning}"
         );
-        assert_close(&run_of(&text, &[]), Reuse, 1.0 - f64::from(agent_count) / 100.0);
+        // The steps of a workflow wait for an idle agent, and not in its queue.
+        for settings in [&[][..], &["workload.workflow.step=[{ name = 'only' }]"]] {
+            assert_close(&run_of(&text, settings), Reuse, 1.0 - f64::from(agent_count) / 100.0);
+        }
     }
 }
 

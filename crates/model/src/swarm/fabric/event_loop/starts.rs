@@ -27,7 +27,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         if executor.defer_look_up(engine, task, agent.mind()) {
             return;
         }
-        let was_queued = executor.is_at_head(task);
+        let was_queued = executor.looks_up_after_wait(engine, task);
         if let Some(knowledge) = executor.knowledge.get_mut() {
             knowledge.apply_view(engine, agent, task);
             if was_queued {

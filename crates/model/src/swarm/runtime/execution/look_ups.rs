@@ -88,10 +88,10 @@ impl<P: Ports> Executor<P> {
         true
     }
 
-    /// Whether `task` looks up its outcomes after it has waited in its agent's queue.
+    /// Whether `task` looks up its outcomes after it has waited for its agent, in any queue.
     #[inline]
-    pub(in crate::swarm) fn is_at_head(&self, task: TaskId) -> bool {
-        self.look_ups.get().is_some_and(|look_ups| look_ups.get(task) == LookUp::AtHead)
+    pub(in crate::swarm) fn looks_up_after_wait(&self, engine: &Engine<P>, task: TaskId) -> bool {
+        self.look_ups.get().is_some() && engine.tasks.get(task).released_at < engine.now()
     }
 
     /// Ends the lookup of `task`, and returns the state that it was in. A deferred lookup stays deferred.
