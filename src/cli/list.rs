@@ -8,8 +8,9 @@ use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::workload::trace::TraceFormat;
 use ceiling_scenario::internal::{
-    AccountingFile, ActionFile, AdmissionFile, BodyFile, BreakerFile, CacheFile, CompactFile, ModelFile,
-    Preset, Presets, QuotaFile, RetryPolicyFile, RouteFile, ServerFile, SessionFile, TokenPricesFile,
+    AccountingFile, ActionFile, AdmissionFile, BodyFile, BreakerFile, CacheFile, CompactFile, HubPreset,
+    HubPresets, ModelFile, Preset, Presets, QuotaFile, RetryPolicyFile, RouteFile, ServerFile, SessionFile,
+    TokenPricesFile,
 };
 use ceiling_scenario::{
     ClosedFile, GammaFile, GateFile, PoissonFile, ProviderFile, RoleFile, StepFile, TraceFile, WorkflowFile,
@@ -196,7 +197,32 @@ fn presets() -> String {
     text.extend(provider.iter().map(preset_text));
     text += "\nClient presets: client = \"NAME\" in a [[model]] or [[route]]\n";
     text.extend(client.iter().map(preset_text));
+    let HubPresets { date, method, hub } = HubPresets::all();
+    let _ = writeln!(
+        text,
+        "\nMeasured hubs: preset = \"NAME\" in [workload.result]\n\n  {}",
+        method.replace(". ", ".\n  ")
+    );
+    text.extend(hub.iter().map(|preset| hub_text(preset, date)));
     text
+}
+
+/// The CPU time of a measured hub by the length of the history, and where it comes from.
+fn hub_text(
+    HubPreset { name, source, note, history, cpu_ms, database_ms, .. }: &HubPreset,
+    date: &str,
+) -> String {
+    let mut text = format!("\n  {name}:\n");
+    for (index, (count, cpu_ms)) in history.iter().zip(cpu_ms).enumerate() {
+        let database =
+            database_ms.get(index).map(|ms| format!(", database_cpu = \"{ms} ms\"")).unwrap_or_default();
+        let _ = writeln!(text, "    history = {count}: cpu = \"{cpu_ms} ms\"{database}");
+    }
+    text + &provenance(note, source, date)
+}
+
+fn provenance(note: &str, source: &str, date: &str) -> String {
+    format!("    note: {}\n    source: {source}\n    date: {date}\n", note.replace(". ", ".\n          "))
 }
 
 /// A preset's values, as dotted keys that can be copied into a scenario, and where they come from.
@@ -210,9 +236,7 @@ fn preset_text(Preset { name, source, date, note, values }: &Preset) -> String {
             None => _ = writeln!(text, "    {key} = {value}"),
         }
     }
-    let _ = writeln!(text, "    note: {}", note.replace(". ", ".\n          "));
-    let _ = writeln!(text, "    source: {source}\n    date: {date}");
-    text
+    text + &provenance(note, source, date)
 }
 
 fn distributions() -> String {

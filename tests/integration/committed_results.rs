@@ -33,6 +33,7 @@ macro_rules! directories {
 directories! {
     address_changes_mid_stream
     agent_churn
+    article_hub
     ceiling_coverage = "oracles/ceiling"
     coordination_ceiling
     desk
@@ -78,6 +79,7 @@ directories! {
     shared_lock
     shared_store_is_a_hub
     smarter_with_size
+    when_routing_wins
     where_they_cross
     workflows_across_hubs
 }

@@ -139,7 +139,8 @@ test("a run can be replayed", async () => {
 });
 
 test("nothing overflows, and no accessibility rule is violated", async () => {
-  const pages = [plan, address, page("all.html", results("every_topology"), results("polling_rate")), page("alone.html")];
+  ceiling("run", join(ROOT, "scenarios/polling_rate.toml"), "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]", "--out", "polling");
+  const pages = [plan, address, page("all.html", results("every_topology"), "polling"), page("alone.html")];
   for (const one of pages) {
     for (const settings of [{ width: 390 }, { width: 1400, colorScheme: "dark" as const }]) {
       const shown = await opened(one, settings);

@@ -35,11 +35,13 @@ mod map;
 mod paint;
 #[cfg(test)]
 mod samples;
+mod tiles;
 mod values;
 
 use canvas::scene::Scene;
 pub use description::*;
 use paint::{png_image, svg};
+pub use tiles::{Tile, TileChart};
 
 /// Renders a chart as SVG text at its nominal size. The output is deterministic.
 pub fn render_svg(chart: &Chart) -> Result<String, ChartError> {

@@ -22,7 +22,9 @@ pub mod internal {
     pub use crate::swarm::behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
     pub use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
     pub use crate::swarm::behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
-    pub use crate::swarm::behavior::{AdmissionConfig, Behavior, Queries, ReuseConfig, SessionConfig};
+    pub use crate::swarm::behavior::{
+        AdmissionConfig, Behavior, HostsConfig, Queries, ReuseConfig, SessionConfig,
+    };
     pub use crate::swarm::fabric::event_loop::totals::RunTotals;
     pub use crate::swarm::fabric::event_loop::{End, Run};
     pub use crate::swarm::features::{Configuration, Feature, Features};

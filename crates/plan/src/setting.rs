@@ -64,7 +64,8 @@ impl Setting {
                 }
                 ResourceKind::Coordinator => is_cores("coordination."),
                 ResourceKind::Store => is_cores("learning."),
-                ResourceKind::Inbox | ResourceKind::AgentsBroughtAlong => false,
+                ResourceKind::Inbox => resource.is_host() && label == "hosts.cores",
+                ResourceKind::AgentsBroughtAlong => false,
             }
         };
         let parameters = loaded.file.parameters(runner.topology);

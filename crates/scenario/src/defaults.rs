@@ -8,9 +8,11 @@ use ceiling_model::coordination::{CoordinationChoice, Fetch};
 use ceiling_model::internal::{VECTOR_GROWTH_RATIO, VECTOR_QUERY};
 use ceiling_model::learning::{LearningChoice, OutcomeRoutingParameters, Route};
 
+use super::cpu::{RESULT_KEY, hub_of};
 use super::document::Findings;
 use super::file::ScenarioFile;
 use super::file::body::BodyFile;
+use super::file::cpu::ResultFile;
 use super::file::knowledge::share;
 use super::file::workflow::{StepFile, WorkflowFile};
 
@@ -46,6 +48,7 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
         }
     }
     adjust_sharing(file, findings);
+    adjust_results(file, findings);
     if !findings.is_written("knowledge.top_k") {
         file.knowledge.top_k = file.knowledge.top_k.max(file.knowledge.quorum);
     }
@@ -57,6 +60,33 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
     }
     if file.workload.workflow.is_none() && needs_steps(file) {
         make_task_a_step(file);
+    }
+}
+
+/// Gives each hub the stated work for each result. A measured orchestrator is one process, which uses one core.
+fn adjust_results(file: &mut ScenarioFile, findings: &Findings) {
+    if let Some(measured) = file.measured.iter().find(|measured| measured.key == RESULT_KEY) {
+        let result = file.workload.result.get_or_insert_default();
+        let first =
+            measured.cpu.first().filter(|_| result.preset.is_none()).copied().map(Distribution::Constant);
+        result.cpu = result.cpu.take().or(first);
+    }
+    file.workload.result.iter_mut().for_each(ResultFile::fill_from_preset);
+    for (index, topology) in file.topology.iter_mut().enumerate() {
+        topology.result.iter_mut().for_each(ResultFile::fill_from_preset);
+        let (plane, result) =
+            (topology.coordination.name(), topology.result.as_ref().or(file.workload.result.as_ref()));
+        let table = if plane == "hub" { plane.to_owned() } else { format!("{plane}.hub") };
+        let is_default =
+            |key: &str| !findings.is_written(&format!("topology[{index}].coordination.{table}.{key}"));
+        let hub = hub_of(&mut topology.coordination).filter(|hub| hub.supervisor.is_none());
+        let Some((hub, result)) = hub.zip(result) else { continue };
+        if let Some(cpu) = result.cpu.as_ref().filter(|_| is_default("result")) {
+            hub.result = cpu.clone();
+        }
+        if result.preset.is_some() && is_default("cores") {
+            hub.cores = std::num::NonZeroU32::MIN;
+        }
     }
 }
 

@@ -5,6 +5,7 @@ pub(super) mod axis;
 pub(super) mod backlog;
 pub(super) mod body;
 pub(super) mod ceiling;
+pub(super) mod cpu;
 pub(super) mod fault;
 pub(super) mod kind;
 pub(super) mod knowledge;
@@ -34,12 +35,13 @@ use ceiling_core::quantities::{Bandwidth, Positive, Share};
 use ceiling_core::random::Distribution;
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
-use ceiling_model::swarm::{Assignment, ContextFlow};
+use ceiling_model::swarm::{Assignment, ContextFlow, Costs};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use self::body::BodyFile;
 use self::ceiling::CeilingFile;
+use self::cpu::{HostsFile, MeasuredFile, ResultFile};
 use self::fault::FaultFile;
 use self::knowledge::KnowledgeFile;
 use self::model::{ModelFile, QuotaFile};
@@ -92,6 +94,12 @@ pub struct ScenarioFile {
     /// CPU costs that apply to every agent.
     #[serde(default)]
     pub agent: AgentFile,
+    /// Hosts whose cores the agents share. Default: each agent has a core of its own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hosts: Option<HostsFile>,
+    /// CPU times that were measured at stated loads. Default: no CPU time depends on the load.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub measured: Vec<MeasuredFile>,
     /// Roles, which divide the agents among the steps of a workflow. Default: every agent can run every step.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub role: Vec<RoleFile>,
@@ -217,6 +225,12 @@ pub struct AgentFile {
     pub mind_cpu_ratio: Share,
 }
 
+impl AgentFile {
+    pub(crate) fn costs(self) -> Costs {
+        Costs { send: self.send, handle: self.handle, cpu_per_kib: self.cpu_per_kib, step_cpu: self.step_cpu }
+    }
+}
+
 impl Default for AgentFile {
     fn default() -> Self {
         AgentFile {
@@ -249,6 +263,9 @@ pub struct TopologyFile {
     pub name: String,
     /// The coordination strategy, which assigns work to agents. Write a table named after the strategy.
     pub coordination: CoordinationChoice,
+    /// The work for each result in this topology, to compare orchestrators. Default: `workload.result`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub result: Option<ResultFile>,
     /// How a step is assigned to one of the agents in its role. The default depends on the coordination strategy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assignment: Option<Assignment>,

@@ -18,12 +18,15 @@
 //!   Cells are numbered by combination, topology and agent count.
 
 mod assumed;
+mod cost_curve;
+mod cpu;
 mod defaults;
 mod distant;
 pub mod document;
 mod file;
 mod files;
 mod horizon;
+mod hub_presets;
 mod limit;
 mod load;
 mod model;
@@ -85,13 +88,16 @@ pub use varied_key::{VariedKey, number_and_unit};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::assumed::DefaultValue;
+    pub use crate::cost_curve::{CostCurve, load_at_other_end};
     pub use crate::document::spelling::Spelling;
     pub use crate::file::body::{ActionFile, BodyFile, CompactFile};
+    pub use crate::file::cpu::{HostsFile, MeasuredFile, ResultFile};
     pub use crate::file::model::{AccountingFile, CacheFile, ModelFile, QuotaFile, TokenPricesFile};
     pub use crate::file::recording::{CaveatFile, RecordingFile, RepetitionFile};
     pub use crate::file::route::{BreakerFile, RetryPolicyFile, RouteFile};
     pub use crate::file::server::{RouterFile, ServerFile};
     pub use crate::file::session::{AdmissionFile, SessionFile};
+    pub use crate::hub_presets::{HubPreset, HubPresets};
     pub use crate::presets::{Preset, Presets};
     pub use crate::recording::Recording;
     pub use crate::sweep::size::SweepSize;

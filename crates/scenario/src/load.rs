@@ -1,9 +1,13 @@
 //! Loads a scenario into its parsed file, its validated model, and its expectations and claims.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Share;
+use ceiling_core::random::Distribution;
 
+use super::cpu::hub_of;
 use super::document::{Draft, Mistakes, Sources};
 use super::file::ScenarioFile;
+use super::file::cpu::ResultFile;
 use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
 use super::model::Model;
@@ -77,9 +81,25 @@ impl Loaded {
         self
     }
 
-    /// Returns the scenario as TOML, with all defaults filled in. Loading that text gives the same scenario.
+    /// Returns the scenario as TOML, with all defaults filled in. Loading that text gives the same scenario. It omits the
+    /// values that follow from the work for each result, so that they follow an override of it too.
     pub fn as_toml(&self) -> String {
-        toml::to_string(&self.file).expect("a parsed scenario serializes to TOML")
+        let mut file = self.file.clone();
+        // A hub's `result` is not optional, so an impossible time marks the lines to drop.
+        let marker = SimDuration::MAX;
+        for topology in &mut file.topology {
+            let stated = topology
+                .result
+                .as_ref()
+                .or(file.workload.result.as_ref())
+                .and_then(|result| result.cpu.as_ref());
+            let hub = hub_of(&mut topology.coordination).filter(|hub| Some(&hub.result) == stated);
+            hub.into_iter().for_each(|hub| hub.result = Distribution::Constant(marker));
+            topology.result.iter_mut().for_each(ResultFile::forget_preset_values);
+        }
+        file.workload.result.iter_mut().for_each(ResultFile::forget_preset_values);
+        let text = toml::to_string(&file).expect("a parsed scenario serializes to TOML");
+        text.replace(&format!("\nresult = \"{marker}\"\n"), "\n")
     }
 }
 

@@ -4,6 +4,7 @@ use ceiling_model::internal::{Behavior, Configuration, Feature, Features, Hostin
 use ceiling_model::swarm::{AgentClass, Budget, Costs, FaultLaw, KnowledgeLaw, Role};
 use ceiling_model::workload::WorkloadPlan;
 
+use super::cpu::TopologyCpu;
 use super::document::{Mistakes, Sources};
 use super::origin::Origin;
 use super::recording::Recording;
@@ -31,6 +32,9 @@ pub struct Model {
     /// The CPU costs of messages and steps.
     #[doc(hidden)]
     pub costs: Costs,
+    /// The CPU times of the topologies that have a stated work for each result, or a measured time.
+    #[doc(hidden)]
+    pub cpu: Vec<TopologyCpu>,
     /// The CPU seconds that the cluster spends per second of a model call: 0 for a hosted model, 1 for a local one.
     #[doc(hidden)]
     pub mind_cpu_ratio: f64,
@@ -102,6 +106,8 @@ impl Model {
         .with(Feature::Phases, !workload.phases.is_empty())
         .with(Feature::History, workload.history.is_some())
         .with(Feature::Behavior, !self.behavior.is_empty())
+        .with(Feature::Hosts, self.behavior.hosts.is_some())
+        .with(Feature::MeasuredCosts, self.cpu.iter().any(|cpu| cpu.measured.is_some()))
     }
 
     /// Returns `true` if the load is constant and all work runs exactly once, as closed-form queueing results assume.

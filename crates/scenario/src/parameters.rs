@@ -80,6 +80,15 @@ impl ScenarioFile {
         collector.found.retain(|found| {
             !found.path.ends_with(".server.measured_calls") && !found.path.starts_with("workload.queries.")
         });
+        // A measured time replaces the value of its key.
+        let name = &self.topology[topology].name;
+        let measured =
+            || self.measured.iter().filter(|one| one.topology.as_ref().is_none_or(|own| own == name));
+        collector.found.retain(|found| {
+            let is_replaced =
+                |key: &str| found.label.starts_with(key.strip_prefix("topology.").unwrap_or(key));
+            !found.path.starts_with("measured") && !measured().any(|one| is_replaced(&one.key))
+        });
         if self.recording.is_some() {
             collector.found.retain(|found| !RECORDED_KEYS.iter().any(|key| found.path.contains(key)));
         }

@@ -2,6 +2,7 @@
 
 mod arrivals;
 mod behavior;
+mod cpu;
 mod fan_out;
 mod faults;
 mod gates;
@@ -28,7 +29,7 @@ mod workload;
 
 use ceiling_core::kernel::SimTime;
 use ceiling_model::internal::Behavior;
-use ceiling_model::swarm::{AgentClass, Budget, Costs};
+use ceiling_model::swarm::{AgentClass, Budget};
 use ceiling_model::workload::ArrivalPlan;
 
 use self::behavior::{Workload, behavior};
@@ -91,7 +92,8 @@ pub(super) fn resolve(
             drain: file.drain,
         },
         budget: Budget { events: file.budget.events, in_flight: file.budget.in_flight as usize },
-        costs: costs(file),
+        costs: file.agent.costs(),
+        cpu: Vec::new(),
         mind_cpu_ratio: file.agent.mind_cpu_ratio.get(),
         classes: classes(file),
         roles,
@@ -109,15 +111,12 @@ pub(super) fn resolve(
     check_cores(&model, findings);
     check_trace_length(&model, findings);
     check_clients(&model, findings);
+    model.cpu = cpu::of_topologies(file, &model, findings, files);
+    let hosts = cpu::hosts(file, findings);
     (model.behavior, model.recording) = behavior?;
-    model.behavior.reuse = reuse;
+    (model.behavior.reuse, model.behavior.hosts) = (reuse, hosts);
     queries::check_limits(&model, findings);
     findings.is_empty().then_some(model)
-}
-
-fn costs(file: &ScenarioFile) -> Costs {
-    let agent = &file.agent;
-    Costs { send: agent.send, handle: agent.handle, cpu_per_kib: agent.cpu_per_kib, step_cpu: agent.step_cpu }
 }
 
 fn classes(file: &ScenarioFile) -> Vec<AgentClass> {

@@ -181,12 +181,24 @@ impl Measurements<'_, '_> {
         let servers_s = busy_s(&mut stations.model_servers.iter().map(|account| account.busy_ns));
         let processing_s = if stations.model_servers.is_empty() { model_slots_s } else { servers_s };
         let local_s = self.remains.bodies.map_or(0.0, |bodies| bodies.cpu_ns as f64 / 1e9);
+        let database_s = scenario.cpu_of(self.request.topology).map_or(0.0, |cpu| cpu.database.as_s());
         metrics.set(
             ClusterCpu,
-            self.per_task(coordination_s + local_s + scenario.mind_cpu_ratio * processing_s),
+            self.per_task(
+                coordination_s
+                    + local_s
+                    + scenario.mind_cpu_ratio * processing_s
+                    + database_s * self.result_count(),
+            ),
         );
         metrics.set(StateBytesMean, self.remains.state_bytes.mean(self.window));
         metrics.set(StateBytesMax, self.remains.state_bytes.max() as f64);
+    }
+
+    /// The number of results in the window: one for each step.
+    fn result_count(&self) -> f64 {
+        let recorder = &self.remains.recorder;
+        recorder.step_count.max(recorder.whole.completed_in_window) as f64
     }
 
     /// Sets the metrics for the kinds of failure that the scenario enables.

@@ -22,7 +22,7 @@ pub fn run_pilot(request: &RunRequest<'_>) -> Result<LatencyBatches, RunError> {
 /// # Errors
 /// Returns an error if the workload cannot be read.
 pub fn pilot_with_end(request: &RunRequest<'_>) -> Result<(LatencyBatches, bool), RunError> {
-    request.with_spare_agents(|request| with_fastest_loop(request, Start { request }))
+    request.as_run(|request| with_fastest_loop(request, Start { request }))
 }
 
 struct Start<'r, 'a> {

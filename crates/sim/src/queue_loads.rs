@@ -76,7 +76,8 @@ impl Measurements<'_, '_> {
             Metered::Agents { role, .. } => {
                 scenario.roles.get(role).is_some_and(|role| resource.name == agents_name(scenario, role))
             }
-            Metered::Inboxes => resource.kind == ResourceKind::Inbox,
+            Metered::Inboxes => resource.kind == ResourceKind::Inbox && !resource.is_host(),
+            Metered::Hosts => resource.is_host(),
             Metered::Stations(name) => {
                 matches!(resource.kind, ResourceKind::Coordinator | ResourceKind::Store)
                     && resource.sort() == name

@@ -62,12 +62,16 @@ impl<'a, const IS_PLAIN: bool, R: Recorder> Ports for RunPorts<'a, IS_PLAIN, R> 
 }
 
 impl<'a> RunRequest<'a> {
-    /// Calls `simulate` with the request that is really run: a replay gets the agents that it needs.
-    pub(super) fn with_spare_agents<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {
+    /// Calls `simulate` with the request that is really run: a replay gets the agents that it needs, and measured CPU times
+    /// have their values at this load.
+    pub(super) fn as_run<T>(&self, simulate: impl FnOnce(&RunRequest<'_>) -> T) -> T {
         let spare = self.scenario.with_spare_agents(self.topology, self.agent_count);
         let (scenario, agent_count) =
             spare.as_ref().map_or((self.scenario, self.agent_count), |(model, count)| (model, *count));
-        simulate(&RunRequest { scenario, agent_count, ..*self })
+        let at_load = scenario.at_load(self.topology, self.agent_count);
+        let (scenario, topology) =
+            at_load.as_ref().map_or((scenario, self.topology), |(model, own)| (model, own));
+        simulate(&RunRequest { scenario, topology, agent_count, ..*self })
     }
 
     /// Whether the run has so many agents that their utilization means nothing.
@@ -124,7 +128,7 @@ impl<'a> RunRequest<'a> {
             coordinators: coordination.coordinators(self.agent_count),
             stores: learning.stores(self.agent_count),
             transport: self.topology.transport.clone(),
-            costs: self.scenario.costs,
+            costs: self.scenario.costs_of(self.topology),
             blueprint: self.scenario.workload.blueprint.clone(),
             teams,
             gates: gates.clone(),

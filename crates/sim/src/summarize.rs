@@ -28,7 +28,7 @@ const GROWTH_RATIO_MAX: f64 = 0.05;
 /// # Errors
 /// Returns an error if a conservation check fails or the workload cannot be read.
 pub fn run(request: &RunRequest<'_>) -> Result<RunSummary, RunError> {
-    request.with_spare_agents(|request| with_fastest_loop(request, Start { request }))
+    request.as_run(|request| with_fastest_loop(request, Start { request }))
 }
 
 /// Runs a request with custom planes instead of the topology's own. The topology's transport, assignment and context
@@ -41,7 +41,7 @@ pub fn run_planes<C: Coordination + Clone, L: Learning + Clone>(
     coordination: &C,
     learning: &L,
 ) -> Result<RunSummary, RunError> {
-    request.with_spare_agents(|request| Start { request }.visit::<C, L, false>(coordination, learning))
+    request.as_run(|request| Start { request }.visit::<C, L, false>(coordination, learning))
 }
 
 struct Start<'r, 'a> {

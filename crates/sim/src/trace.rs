@@ -81,9 +81,9 @@ impl Trace {
 /// # Errors
 /// Returns an error if the workload cannot be read.
 pub fn trace(request: &TraceRequest<'_>) -> Result<Option<Trace>, RunError> {
-    request.run.with_spare_agents(|run| {
-        with_planes(run.topology, Tracing { request: &TraceRequest { run: *run, ..*request } })
-    })
+    request
+        .run
+        .as_run(|run| with_planes(run.topology, Tracing { request: &TraceRequest { run: *run, ..*request } }))
 }
 
 struct Tracing<'r, 'a> {

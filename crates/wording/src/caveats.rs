@@ -1,9 +1,10 @@
 //! The sentences of an answer's caveats.
 
-use ceiling_study::internal::Caveat;
+use ceiling_numbers::{RateUnit, rounded};
+use ceiling_study::internal::{BeyondMeasured, Caveat};
 
 use crate::notation::Notation;
-use crate::phrases::{duration, limit_label, overload};
+use crate::phrases::{agents, duration, limit_label, overload};
 
 /// The caveats of the simulation, each after a space. Those of an import have [lines of their own](crate::replay::caveats).
 pub fn sentences(caveats: &[Caveat]) -> String {
@@ -39,6 +40,37 @@ pub fn sentence(caveat: &Caveat) -> String {
         Caveat::Fallbacks(ratio) => format!("A fallback answers {} of the model calls.", percent(ratio)),
         Caveat::SkippedSubagents(ratio) => format!("Because of `max_running`, {} of the subagents never start and add no load.", percent(ratio)),
         Caveat::OwnLimits(name) => format!("The model `{name}` has its own server or quota, in place of that of `[provider]`."),
+        Caveat::BeyondMeasured(beyond) => beyond_measured(beyond),
         Caveat::Imported(text) => text.replace(char::is_control, " "),
     }
+}
+
+/// States what the measurements of a CPU time leave open, and the range of the ceiling if the load is the ceiling.
+fn beyond_measured(beyond: &BeyondMeasured) -> String {
+    let (curve, load) = (&beyond.curves[0], beyond.load);
+    let named = |load: f64| match curve.is_by_rate {
+        true => RateUnit::fitting(beyond.load).format(load),
+        false => agents(load),
+    };
+    let (key, (lowest, highest)) = (&curve.key, curve.loads());
+    if lowest == highest {
+        let bound = if load > highest { "a lower" } else { "an upper" };
+        return format!(
+            "The ceiling is {bound} bound, because `{key}` was measured only at {}, and CPU per task often falls with load. \
+             Measure it at a second load.",
+            named(highest)
+        );
+    }
+    let [simulated_s, other_s] = curve.ends_s(load);
+    let [from, to] =
+        [simulated_s.min(other_s), simulated_s.max(other_s)].map(|cpu_s| Notation::Seconds.number(cpu_s, 2));
+    let near = |load: f64| named(if curve.is_by_rate { load } else { rounded(load, 2).round() });
+    let measured = format!("`{key}` was measured only from {} to {}", named(lowest), named(highest));
+    let time = if from == to { format!("about {to}") } else { format!("between {from} and {to}") };
+    let range = match beyond.other_load() {
+        _ if !beyond.is_ceiling || from == to => "is uncertain".to_owned(),
+        Some(other) => format!("lies between {} and {}", near(load.min(other)), near(load.max(other))),
+        None => format!("may be far {}", if other_s < simulated_s { "higher" } else { "lower" }),
+    };
+    format!("The ceiling {range}, because {measured}. By its trend, it is {time} at {}.", near(load))
 }

@@ -90,6 +90,7 @@ pub(super) const EXTRAS: &[Extra] = &[
         "reach = $(30..60)", r#"stray = "$(0..30) %""#, "answers = $(1..90)", "sample = $(100..9000)",
     ]),
     extra("knowledge", "workload.tokens", &["outcome_tokens = $(1..200)"]),
+    extra("knowledge", "", &[r#"scan = "$(0..900) ns""#]),
     extra("outcome_routing", "-split -split_above -bands", &[r#"route = "topic""#]),
     extra("outcome_routing", "", &[r#"growth = "$(0..9) %""#]),
     extra("knowledge", "", &[
@@ -175,6 +176,21 @@ pub(super) const EXTRAS: &[Extra] = &[
     ]),
     extra("shared_store", "-insert -query -growth", &[r#"profile = "$(redis|postgres|pgvector)""#]),
     extra("gossip", "", &[r#"header_bytes = "$(16..9000) B""#]),
+    // Where CPU time is spent.
+    extra("workload", "", &[concat!(
+        r#"result = { $(cpu = $(time 5), database_cpu = "$(0..9) ms"|"#,
+        r#"preset = "$(autogen|openai_agents|langgraph|langgraph_postgres|temporal)", history = $(1..90)) }"#,
+    )]),
+    extra("topology", "1/3", &[
+        r#"result = { $(cpu = $(time 5), database_cpu = "$(0..9) ms"|preset = "autogen", history = $(1..900)) }"#,
+    ]),
+    extra("", "!agent.mind_cpu_ratio", &["hosts = { cores = $(1..4)$(|, count = $(1..3)|, agents_each = $(2..9)) }"]),
+    extra("hosts", "!serial !supervisor !discipline", &[r#"runs = "$(agents|everything|everything)""#]),
+    extra("", "closed !backlog !measured", &[concat!(
+        r#"measured += { key = "$(agent.handle|workload.result.cpu)", topology = "drawn", agents = [$(1..5), $(6..40)], "#,
+        r#"cpu = ["$(900..2000) us", "$(800..1000) us"], beyond = "$(cautious|optimistic)" }"#,
+    )]),
+    extra("", "poisson.rate !backlog !measured", &[r#"measured += { key = "agent.send", rates = ["$(1..9) /s"], cpu = ["$(1..900) us"] }"#]),
     // The network.
     extra("topology", "", &[
         r#"transport.latency = "$(0..20000) us""#, r#"transport.bandwidth = "$(1..200) MB/s""#,
@@ -194,7 +210,7 @@ pub(super) const EXTRAS: &[Extra] = &[
         r#"sweep.axis = [{ key = "agent.step_cpu", values = ["1 ms", "2 ms", "9 ms"], label = "CPU" }]"#,
         concat!(
             r#"$(sweep.map = { metric = "mean task latency", contours = ["1 s"] }|sweep.skip = ["agent.step_cpu > 5 ms"]|"#,
-            r#"sweep.only = ["agent.step_cpu < 5 ms"])"#,
+            r#"sweep.only = ["agent.step_cpu < 5 ms"]|sweep.best = "throughput")"#,
         ),
         r#"expect += { metric = "throughput", topology = "drawn", above = "0.1 /s", at = { "agent.step_cpu" = "2 ms" } }"#,
     ]),

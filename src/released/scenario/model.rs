@@ -46,6 +46,7 @@ macro_rules! scenario {
                     ceiling: self.ceiling.to_current(),
                     topologies: self.topologies.to_current(),
                     behavior: Behavior::default(),
+                    cpu: Vec::new(),
                     recording: None,
                     origin: Default::default(),
                 }
@@ -53,12 +54,15 @@ macro_rules! scenario {
 
             fn try_from_current(model: &Model) -> Result<Scenario, TooNew> {
                 // The pattern names every field, so a new one cannot be dropped unnoticed.
-                let Model { $($same,)* step_model, ceiling, topologies, behavior, recording, origin: _ } = model;
+                let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, recording, origin: _ } = model;
                 if !behavior.is_empty() || recording.is_some() {
                     return Err(TooNew("models, bodies, recordings, sessions or admission control".to_owned()));
                 }
                 if behavior.reuse != Default::default() {
-                    return Err(TooNew("`workload.queries` or `knowledge.outcome_tokens`".to_owned()));
+                    return Err(TooNew("`workload.queries`, `knowledge.outcome_tokens` or `knowledge.scan`".to_owned()));
+                }
+                if behavior.hosts.is_some() || !cpu.is_empty() {
+                    return Err(TooNew("`workload.result`, `hosts` or `measured`".to_owned()));
                 }
                 Ok(Scenario {
                     $($same: $same.clone(),)*

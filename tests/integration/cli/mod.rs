@@ -24,6 +24,7 @@ mod dry_run;
 mod expectations;
 mod explain;
 mod failed_work;
+mod fair_comparison;
 mod find;
 mod find_agents;
 mod fuzz;

@@ -22,22 +22,28 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     two_forms!();
     let sandbox = comparison();
     // The agent counts lie around the ceilings of the hubs.
-    let hubs = ["--agents", "150,200,300", "--topology", "central hub,hub with memory"];
+    let hubs = ["--agents", "150,200,250", "--topology", "central hub,hub with memory"];
     let (cells, last_label) =
-        sized((&hubs[..], "hub with memory"), (&["--agents", "10,100,150,200,300"], "300 or more"));
+        sized((&hubs[..], "hub with memory"), (&["--agents", "10,100,150,200,250"], "250 or more"));
     let run = [&["run", "scenario.toml", "--out", "out", "--quiet"], cells].concat();
     let short = sandbox.ceiling(&run).stdout;
     assert!(short.lines().count() <= 24 && short.lines().all(|line| line.chars().count() <= 120), "{short}");
-    assert!(short.starts_with("central hub: supports about 200 agents. Bottleneck: hub CPU"), "{short}");
+    assert!(short.starts_with("central hub: supports about 230 agents. Bottleneck: hub CPU"), "{short}");
     let readme = fs::read_to_string(in_repository("README.md")).expect("README.md exists");
     assert!(
         short.lines().take(2).all(|verdict| readme.contains(verdict)),
         "README.md must show the first two lines of:\n{short}"
     );
     let chart = read_file(&sandbox, "out/ceiling.svg");
-    for label in
-        ["Latency", "CPU", "Redundant work", "Synthesis paths", "central hub: ceiling ≈ 200", last_label]
-    {
+    for label in [
+        "Latency",
+        "CPU",
+        "Avoidable work",
+        "Synthesis paths",
+        "central hub: ceiling ≈ 230",
+        "LangGraph",
+        last_label,
+    ] {
         assert!(chart.contains(label), "{label}");
     }
     assert!(sandbox.path("out/ceiling.png").is_file());

@@ -9,7 +9,7 @@ pub enum ResourceKind {
     Coordinator,
     /// A shared store of outcomes.
     Store,
-    /// The inbox of an agent.
+    /// The inbox of an agent, or a host that agents share.
     Inbox,
     /// The agents of a role, if work waits for them; not if each client has an agent of its own.
     Agents,
@@ -63,6 +63,16 @@ impl ResourceLoad {
     /// The name of admission control, whose kind is [`ResourceKind::Agents`].
     #[doc(hidden)]
     pub const ADMISSION: &'static str = "admission";
+
+    /// The name of a host, without its number. Its kind is [`ResourceKind::Inbox`].
+    #[doc(hidden)]
+    pub const HOST: &'static str = "host";
+
+    /// Whether the resource is a host.
+    #[doc(hidden)]
+    pub fn is_host(&self) -> bool {
+        self.kind == ResourceKind::Inbox && self.sort() == Self::HOST
+    }
 
     const SERVER_SUFFIX: &'static str = " (calls)";
 

@@ -310,7 +310,7 @@ impl Learning for OutcomeRouting {
         let sends = !matches!(message.kind, ANSWER | PUSH | FINGER);
         fabric.inbox_handling(message.bytes).is_zero()
             && (!sends || Self::sending(message.bytes, 1, fabric).is_zero())
-            && (message.kind != PULL || self.look_up.is_zero())
+            && (message.kind != PULL || (self.look_up.is_zero() && fabric.scan_demand(1).is_zero()))
     }
 
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {

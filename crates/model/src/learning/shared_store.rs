@@ -144,8 +144,14 @@ impl SharedStore {
             Some(demand) => demand,
             None => self.scaled_to_size(fabric.sample(&self.query, message.task, QUERY)),
         };
+        let own = own + self.scan_demand(self.contents.len(), fabric);
         message.tag = self.look_up(message.task, fabric).map_or(Tag::NONE, Tag);
         own + fabric.costs().sending(self.send, self.answer_bytes(message.tag))
+    }
+
+    /// CPU time to compare a query with `outcome_count` outcomes. A cache finds its entry by key.
+    fn scan_demand<P: Ports>(&self, outcome_count: usize, fabric: &Fabric<P>) -> SimDuration {
+        fabric.scan_demand(if self.parameters.kind == StoreKind::Cache { 0 } else { outcome_count })
     }
 
     /// Looks up outcomes for the problem of `task`. Returns the index of the answer, or `None` if nothing matches.
@@ -271,8 +277,8 @@ impl Learning for SharedStore {
         self.handle = self.parameters.handle.unwrap_or(costs.handle);
         self.send = self.parameters.send.unwrap_or(costs.send);
         let handles = self.handle.is_zero() && costs.cpu_per_kib.is_zero();
-        self.is_free =
-            [handles && self.insert.is_zero(), handles && self.query.is_zero() && self.send.is_zero()];
+        let is_search_free = self.query.is_zero() && self.scan_demand(1, fabric).is_zero();
+        self.is_free = [handles && self.insert.is_zero(), handles && is_search_free && self.send.is_zero()];
     }
 
     fn on_consult<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) -> Readiness {

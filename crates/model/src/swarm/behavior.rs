@@ -32,15 +32,39 @@ pub struct Behavior {
     pub admission: Option<AdmissionConfig>,
     /// The settings of reuse that the released [`KnowledgeLaw`](super::KnowledgeLaw) cannot hold.
     pub reuse: ReuseConfig,
+    /// The hosts whose cores the agents share. With `None`, each agent has a core of its own.
+    pub hosts: Option<HostsConfig>,
 }
 
-/// Where problems come from if not from a catalog, and what reading an outcome costs.
+/// The hosts whose cores the agents share.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct HostsConfig {
+    /// The number of hosts, unless `agents_each` determines it.
+    pub fixed_count: u32,
+    /// The most agents on one host, if the hosts grow with the agents.
+    pub agents_each: Option<u32>,
+    /// The cores of each host.
+    pub cores: u32,
+    /// Whether coordinators and stores use these cores too.
+    pub runs_servers: bool,
+}
+
+impl HostsConfig {
+    /// The number of hosts for `agent_count` agents.
+    pub fn count(self, agent_count: u32) -> u32 {
+        self.agents_each.map_or(self.fixed_count, |each| agent_count.div_ceil(each))
+    }
+}
+
+/// Where problems come from if not from a catalog, and what searching and reading outcomes cost.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct ReuseConfig {
     /// The queries that tasks answer. The similarity threshold is then a cosine.
     pub queries: Option<Queries>,
     /// The input tokens of each outcome that an agent reads.
     pub outcome_tokens: u32,
+    /// The CPU time of a search for each outcome that is stored where it searches.
+    pub scan: SimDuration,
 }
 
 /// A population of queries, and what is known about it.
@@ -100,7 +124,7 @@ impl AdmissionConfig {
 impl Behavior {
     /// Whether there are no models, bodies, sessions or admission control.
     pub fn is_empty(&self) -> bool {
-        let Behavior { models, bodies, sessions, admission, reuse: _ } = self;
+        let Behavior { models, bodies, sessions, admission, reuse: _, hosts: _ } = self;
         models.is_none() && bodies.is_none() && sessions.is_none() && admission.is_none()
     }
 

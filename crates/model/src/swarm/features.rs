@@ -39,6 +39,10 @@ pub enum Feature {
     History,
     /// Named models, bodies, sessions or admission control.
     Behavior,
+    /// Hosts whose cores the agents share.
+    Hosts,
+    /// CPU times that depend on the load.
+    MeasuredCosts,
 }
 
 impl Feature {
@@ -46,9 +50,9 @@ impl Feature {
     fn fits_plain_loop(self) -> bool {
         use Feature::*;
         match self {
-            Backlog | History => true,
+            Backlog | History | MeasuredCosts => true,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Knowledge
-            | Provider | CallFailures | Faults | Phases | Behavior => false,
+            | Provider | CallFailures | Faults | Phases | Behavior | Hosts => false,
         }
     }
 
@@ -59,7 +63,7 @@ impl Feature {
         match self {
             Steps | ContextChanges | Gates | Records | Knowledge | Provider => true,
             Kinds | Resources | RecordConflicts | CallFailures | Faults | Backlog | Phases | History
-            | Behavior => false,
+            | Behavior | Hosts | MeasuredCosts => false,
         }
     }
 }

@@ -12,6 +12,7 @@ pub use ceiling_charts as charts;
 mod claims;
 mod comparison;
 mod cost_note;
+mod cpu_notes;
 mod dataset;
 mod decisions;
 mod explanation;
@@ -36,6 +37,7 @@ mod panel_bars;
 #[cfg(feature = "charts")]
 pub(crate) mod pictures;
 mod plan;
+mod ranking;
 pub(crate) mod rate_unit;
 pub(crate) mod recorded;
 mod records;
@@ -53,6 +55,8 @@ mod spreadsheet_text;
 mod study;
 #[cfg(feature = "charts")]
 mod sweep_axis;
+#[cfg(feature = "charts")]
+mod sweep_best;
 #[cfg(feature = "charts")]
 mod sweep_map;
 #[cfg(feature = "charts")]

@@ -7,11 +7,12 @@ use ceiling_study::internal::Support;
 use ceiling_wording::columns::aligned;
 use ceiling_wording::notation::{Notation, count};
 
+use super::run_answer::answers;
 use super::table::{cost, wrong_by_reuse_note};
-use super::{Study, SweepStudy, run_answers};
+use super::{Study, SweepStudy};
 
 /// The size limits of the summary table.
-const TOPOLOGY_COUNT_MAX: usize = 4;
+const TOPOLOGY_COUNT_MAX: usize = 5;
 const ROW_COUNT_MAX: usize = 12;
 
 impl Study<'_> {
@@ -30,7 +31,7 @@ impl Study<'_> {
     }
 }
 
-/// The highest CPU utilization of any hub, store or agent inbox.
+/// The highest CPU utilization of any hub, store, host or agent inbox.
 pub(super) fn peak_cpu(cell: &CellResult) -> Option<Estimate> {
     let is_cpu = |load: &&ResourceLoad| {
         matches!(load.kind, ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox)
@@ -47,7 +48,7 @@ pub fn overview(study: &SweepStudy<'_>) -> Option<String> {
     let first = Some(study.first()).filter(|first| !study.is_swept() && first.has_overview())?;
     let statements =
         if first.loaded.statements.is_empty() { "" } else { ", and the verdicts on expectations and claims" };
-    let (answer, table) = (run_answers(study), overview_table(&first));
+    let (answer, table) = (answers(study, true), overview_table(&first));
     let cost = cost(&first).map(|table| format!("\n{table}\n")).unwrap_or_default();
     Some(format!(
         "{answer}\n{table}{cost}Use `--verbose` to see all agent counts with confidence intervals{statements}.\n"
@@ -56,19 +57,20 @@ pub fn overview(study: &SweepStudy<'_>) -> Option<String> {
 
 /// Formats the summary metrics of each topology at a few agent counts.
 fn overview_table(study: &Study<'_>) -> String {
-    let heading = [
-        "topology",
-        "agents",
-        "latency",
-        "peak CPU",
-        "redundant",
-        "simultaneous",
-        "avoidable",
-        "wrong reuse",
-        "paths",
-        "",
-    ];
-    let mut rows = vec![heading.map(str::to_owned).to_vec()];
+    // Queries are rarely identical, so their reuse says more than their redundant work.
+    let has_queries = study.loaded.scenario.behavior.reuse.queries.is_some();
+    let repeats: &[(&str, MetricKey)] = match has_queries {
+        true => &[("reuse", MetricKey::Reuse)],
+        false => {
+            &[("redundant", MetricKey::RedundantSolves), ("simultaneous", MetricKey::ConcurrentDuplicates)]
+        }
+    };
+    let ratios =
+        [repeats, &[("avoidable", MetricKey::AvoidableWork), ("wrong reuse", MetricKey::WrongByReuse)]]
+            .concat();
+    let heading = ["topology", "agents", "latency", "peak CPU", "cores"].into_iter();
+    let heading = heading.chain(ratios.iter().map(|(name, _)| *name)).chain(["paths", ""]);
+    let mut rows = vec![heading.map(str::to_owned).collect()];
     let shown = shown_sizes(study);
     for topology in study.topologies() {
         let sizes = study.supported_sizes(topology);
@@ -79,14 +81,13 @@ fn overview_table(study: &Study<'_>) -> String {
             let measures = [
                 mean(MetricKey::TaskLatencyMean).map(|latency_s| Notation::Seconds.number(latency_s, 3)),
                 peak_cpu(cell).map(|cpu| format!("{:.1} %", 100.0 * cpu.mean)),
-                percent(MetricKey::RedundantSolves),
-                percent(MetricKey::ConcurrentDuplicates),
-                percent(MetricKey::AvoidableWork),
-                percent(MetricKey::WrongByReuse),
-                mean(MetricKey::PathsRealised)
-                    .zip(mean(MetricKey::PathsPotential))
-                    .map(|(realized, potential)| format!("{} of {}", pairs(realized), pairs(potential))),
+                study.cores_of(cell),
             ];
+            let paths = mean(MetricKey::PathsRealised).zip(mean(MetricKey::PathsPotential));
+            let paths =
+                paths.map(|(realized, potential)| format!("{} of {}", pairs(realized), pairs(potential)));
+            let measures =
+                measures.into_iter().chain(ratios.iter().map(|(_, metric)| percent(*metric))).chain([paths]);
             let status = match size.judgement.support() {
                 Support::Supported => "",
                 Support::Unsupported => "unsupported",
@@ -99,11 +100,15 @@ fn overview_table(study: &Study<'_>) -> String {
         }
     }
     format!(
-        "{}\nredundant, simultaneous: tasks that solve a problem that an agent has solved, or is solving\n\
-         avoidable: tasks solved from scratch whose answer an agent has found or is finding, for any problem\n\
+        "{}\n{}avoidable: tasks solved from scratch whose answer an agent has found or is finding, for any problem\n\
          wrong reuse: {}\n\
          paths: pairs of agents in which one reused the other's outcome, of those in which one could\n",
         aligned(&rows, &[true]),
+        if has_queries {
+            ""
+        } else {
+            "redundant, simultaneous: tasks that solve a problem that an agent has solved, or is solving\n"
+        },
         wrong_by_reuse_note(study)
     )
 }
@@ -112,8 +117,7 @@ fn pairs(pair_count: f64) -> String {
     if pair_count < 1e3 { format!("{pair_count:.0}") } else { count(pair_count) }
 }
 
-/// Chooses the agent counts for the table, in this priority: the smallest and the largest, the largest that any
-/// topology supports below its ceiling, and then the rest in descending order.
+/// Chooses the agent counts for the table, in this priority: the largest, the largest below every ceiling, the smallest, and then the rest in descending order.
 fn shown_sizes(study: &Study<'_>) -> Vec<u32> {
     let all = &study.loaded.scenario.agent_counts;
     let topologies = study.topologies();
@@ -121,7 +125,7 @@ fn shown_sizes(study: &Study<'_>) -> Vec<u32> {
         let sizes = study.supported_sizes(*topology);
         Some(sizes.above().and(sizes.largest())?.agent_count())
     });
-    let wanted = all.first().into_iter().chain(all.last()).copied().chain(below_ceiling.max());
+    let wanted = all.last().copied().into_iter().chain(below_ceiling.min()).chain(all.first().copied());
     let mut shown = Vec::new();
     for size in wanted.chain(all.iter().rev().copied()) {
         if shown.len() < ROW_COUNT_MAX / topologies.len() && !shown.contains(&size) {

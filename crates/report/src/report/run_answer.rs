@@ -35,13 +35,19 @@ const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;
 const INBOX_UTILIZATION_MIN: f64 = 0.1;
 
 /// Returns a line per topology: the number of agents it supports, the time to finish a backlog, or the metric that the
-/// scenario's expectations and claims test. The notes on reuse follow.
+/// scenario's expectations and claims test. The notes on CPU and on reuse follow.
 pub fn run_answers(study: &SweepStudy<'_>) -> String {
+    answers(study, false)
+}
+
+/// Like [`run_answers`]. An answer that `has_overview` omits the reuse and the cores, which stand in that table.
+pub(super) fn answers(study: &SweepStudy<'_>, has_overview: bool) -> String {
     let first = study.first();
     let line = |topology: usize| {
         let name = &first.loaded.scenario.topologies[topology].name;
         let cost = cost(&first, topology).filter(|_| !study.is_swept()).unwrap_or_default();
-        let reuse = reuse_line(&first, topology).filter(|_| !study.is_swept()).unwrap_or_default();
+        let reuse =
+            reuse_line(&first, topology).filter(|_| !study.is_swept() && !has_overview).unwrap_or_default();
         let scenario = &first.loaded.scenario;
         let answer = match scenario.recording.is_some() && !study.is_swept() {
             true => replay_answer(&first, topology)?,
@@ -54,7 +60,12 @@ pub fn run_answers(study: &SweepStudy<'_>) -> String {
             if study.is_swept() { of_parameters(scenario) } else { notes_of_run(&first, topology) };
         Some(format!("{name}: {}\n", in_own_noun(scenario, format!("{answer}{of_servers}{reuse}{cost}"))))
     };
-    let notes = study.sharing_notes().into_iter().map(|note| note + "\n");
+    let notes = study
+        .ranking_note()
+        .into_iter()
+        .chain(study.cpu_notes(!has_overview))
+        .chain(study.sharing_notes())
+        .map(|note| note + "\n");
     first.topologies().into_iter().filter_map(line).chain(notes).collect()
 }
 

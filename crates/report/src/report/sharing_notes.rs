@@ -127,7 +127,7 @@ fn forecast(study: &Study<'_>, setting: &str) -> Option<String> {
         false => "Reuse".to_owned(),
     };
     Some(format!(
-        "{subject} is a forecast{setting}: the lifetime of an outcome spans more than the {} real queries of the fit.",
+        "{subject} is a forecast{setting}: the lifetime of an outcome spans more than the {} real queries.",
         integer(sample_count)
     ))
 }

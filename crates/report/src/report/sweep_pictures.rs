@@ -12,7 +12,7 @@ use ceiling_wording::phrases::agents;
 
 use super::charts::{
     Axis, Body, Chart, ChartError, Colour, Guide, Heading, Key, LineChart, Panel, Point, Reading, Sample,
-    Series, Size,
+    Series, Size, TileChart,
 };
 use super::headline_metric::HeadlineMetric;
 use super::panel_bars::sweep_bars;
@@ -20,6 +20,7 @@ use super::pictures::{marked, rendered, unsettled_key, with_question_as_title};
 use super::rate_unit::{convert_map, convert_panel};
 use super::replicates::replicates;
 use super::sweep_axis::SweepAxis;
+use super::sweep_best::sweep_best;
 use super::sweep_map::sweep_map;
 use super::sweep_panels::{SweepPanel, sweep_panels, x_of};
 use super::sweep_subjects::{Measure, SUBJECTS, Subject};
@@ -59,7 +60,13 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     let map = map.map(|map| convert_map(charts.rate_unit, map));
     let answer = map.clone().map(|map| Chart { heading: with_question_as_title(map.heading), ..map });
     let mut files = Vec::new();
-    if let Some(answer) = answer.or_else(|| charts.answer()) {
+    if let Some(best) = study.ranking_metric().and_then(|metric| charts.best(metric)) {
+        let (svg, png) = best.render()?;
+        files.extend(
+            [("answer.svg", svg.into_bytes()), ("answer.png", png)]
+                .map(|(name, bytes)| OutputFile { name: name.to_owned(), bytes }),
+        );
+    } else if let Some(answer) = answer.or_else(|| charts.answer()) {
         files.extend(rendered("answer", answer)?);
     }
     for (name, chart) in SUBJECTS.iter().flat_map(|subject| charts.charts(subject)) {
@@ -124,6 +131,14 @@ impl<'a> SweepCharts<'a> {
             Some((subject.file_name(measure), chart))
         };
         subject.measures.iter().filter_map(of_measure).collect()
+    }
+
+    /// The map of the best topology by `metric`.
+    fn best(&self, metric: MetricKey) -> Option<TileChart> {
+        let panels =
+            self.sweep_panels.iter().map(|panel| (panel.title.clone(), self.studies_of(panel))).collect();
+        let heading = self.heading("Which topology is best?");
+        sweep_best(panels, &self.axes[x_of(self.axes)], (metric, self.rate_unit), heading)
     }
 
     /// The chart of the headline metric, at the largest agent count.

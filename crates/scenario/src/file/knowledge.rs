@@ -109,6 +109,10 @@ pub struct KnowledgeFile {
     /// Default: 0.
     #[serde(skip_serializing_if = "is_zero")]
     pub outcome_tokens: u32,
+    /// The CPU time that an exact search adds for each outcome in the hub's memory, the vector store or the bucket, such
+    /// as `"0.1 us"`. Expired outcomes count until they are evicted. Default: 0 s, for an index.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scan: Option<SimDuration>,
     /// The probability that reusing a correct outcome of an identical problem succeeds. Default: 1.
     pub works_right: Share,
     /// The probability that reusing a wrong outcome of an identical problem appears to succeed, which gives a wrong
@@ -196,6 +200,7 @@ impl Default for KnowledgeFile {
             reuse: Distribution::Constant(SimDuration::from_ms(3_600)),
             reuse_output_tokens: 50,
             outcome_tokens: 0,
+            scan: None,
             works_right: Share::ONE,
             works_wrong: share(0.5),
             error_rate: share(0.05),

@@ -59,6 +59,18 @@ pub enum QueryPreset {
     SearchLog,
 }
 
+impl QueryPreset {
+    /// The name in sentences.
+    pub fn label(self) -> &'static str {
+        match self {
+            QueryPreset::SupportDesk => "a support desk's queries",
+            QueryPreset::Assistant => "requests to an assistant",
+            QueryPreset::FactualQuestions => "factual questions",
+            QueryPreset::SearchLog => "a search log",
+        }
+    }
+}
+
 const PRESET_SAMPLE_COUNT: u32 = 5_000;
 
 impl QueriesFile {

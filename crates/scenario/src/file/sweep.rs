@@ -1,10 +1,12 @@
 //! The `[sweep]` table and its validation.
 
+use ceiling_core::metrics::MetricKey;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::axis::{AxisFile, repeated};
 use super::sweep_map::SweepMapFile;
+use super::threshold::unknown_metric;
 use crate::document::spelling::Spelling;
 use crate::document::{Findings, Mistake};
 use crate::sweep::axes::{Axes, Axis, COMBINATIONS_MAX};
@@ -30,6 +32,10 @@ pub struct SweepFile {
     /// A heat map of a metric by agent count and sweep value. Requires a single axis. Default: no map.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<SweepMapFile>,
+    /// A metric, such as `mean task latency`, by which a map shows the best topology at each agent count and sweep
+    /// value. Default: no such map.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub best: Option<String>,
 }
 
 /// How the values of several axes are combined.
@@ -47,6 +53,13 @@ impl Combine {
     fn is_default(&self) -> bool {
         *self == Combine::default()
     }
+}
+
+/// The reason why topologies cannot be ranked by the metric with this `name`, if there is one.
+fn ranking_error(name: &str) -> Option<Mistake> {
+    let Some(metric) = MetricKey::from_words(name) else { return Some(unknown_metric(name)) };
+    let error = Mistake::new(format!("neither more nor less `{name}` is better"));
+    metric.better().is_none().then(|| error.help("use a metric such as `mean task latency` or `throughput`"))
 }
 
 impl SweepFile {
@@ -76,6 +89,7 @@ impl SweepFile {
             let help = "add a `[[sweep.axis]]` table with `key` and `values`";
             errors.push(Mistake::new("the sweep has no axis").at("sweep.axis").help(help));
         }
+        errors.extend(self.best.as_deref().and_then(ranking_error).map(|error| error.at("sweep.best")));
         if let Some(axes) = self.axes().filter(|_| errors.is_empty()) {
             errors.extend(self.cross_axis_errors(&axes));
         }

@@ -11,6 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::backlog::{BacklogFile, PhaseFile};
+use super::cpu::ResultFile;
 use super::kind::WorkKindFile;
 use super::knowledge::ProblemsFile;
 use super::positive;
@@ -44,6 +45,9 @@ pub struct WorkloadFile {
     pub start_within: Option<SimDuration>,
     /// The duration of a task and the resources that it needs.
     pub task: TaskFile,
+    /// The work for each result, which is the same in all topologies. Default: only a hub has such work, its `result`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub result: Option<ResultFile>,
     /// The steps of a workflow. Default: each workflow is a single task.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub workflow: Option<WorkflowFile>,

@@ -108,7 +108,8 @@ pub(super) fn check_time_advances(file: &ScenarioFile, findings: &mut Findings) 
         || file.provider.is_some()
         || !file.record.is_empty()
         || !workload.kind.is_empty()
-        || !file.agent.step_cpu.is_zero();
+        || !file.agent.step_cpu.is_zero()
+        || file.workload.result.as_ref().is_some_and(|result| result.cpu.as_ref() != Some(&zero));
     let is_silent = |topology: &TopologyFile| {
         topology.coordination.name() == "independent" && topology.learning.name() == "none"
     };

@@ -50,6 +50,14 @@ impl Axis {
         self.keys.to_string()
     }
 
+    /// Returns the name in sentences: the label, if the axis has one and its keys are too long to read.
+    #[doc(hidden)]
+    pub fn short_name(&self) -> String {
+        Some(self.name())
+            .filter(|name| self.keys.all().len() == 1 || name.len() <= 30)
+            .unwrap_or_else(|| self.label())
+    }
+
     /// Returns the label for charts.
     pub fn label(&self) -> String {
         self.label.clone().unwrap_or_else(|| self.name())

@@ -105,7 +105,7 @@ impl LoadedSweep {
     /// Formats a combination as `key = value, key = value`. The text is empty without a sweep.
     pub fn words(&self, combination: usize) -> String {
         let values = self.axes().iter().zip(self.values(combination));
-        let values = values.map(|(axis, value)| format!("{} = {}", axis.name(), value.text()));
+        let values = values.map(|(axis, value)| format!("{} = {}", axis.short_name(), value.text()));
         values.collect::<Vec<String>>().join(", ")
     }
 

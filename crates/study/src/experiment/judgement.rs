@@ -6,6 +6,7 @@
 //! 2. "No" needs a violated requirement, or a limit whose whole interval is violated in some queue and period.
 //! 3. "Yes" needs the whole interval of every limit to hold in every queue and period, and no [`Doubt`].
 
+mod beyond_measured;
 mod caveat;
 mod doubt;
 mod limits;
@@ -19,6 +20,7 @@ use super::RunResult;
 use super::queues::{IDLE_RATIO, QueueLoad, queue_loads};
 use super::results::judged_estimate;
 use crate::analysis::Estimate;
+pub use beyond_measured::BeyondMeasured;
 pub use caveat::Caveat;
 pub use doubt::Doubt;
 pub use limits::{LimitCheck, Standing, is_of_cost};

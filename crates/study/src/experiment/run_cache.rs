@@ -95,7 +95,8 @@ impl CacheKeys {
         }
         more.iter().for_each(|text| add(&mut common, text.as_bytes()));
         let topology_hash = |mut topology: toml::Value| {
-            if let Some(table) = topology.as_table_mut() {
+            // A measurement can select a topology by its name.
+            if let Some(table) = topology.as_table_mut().filter(|_| loaded.file.measured.is_empty()) {
                 table.remove("name");
             }
             let mut hasher = common.clone();
@@ -115,7 +116,9 @@ impl CacheKeys {
                 model.agent_counts.clear();
                 model.replicate_count = 0;
                 model.ceiling = NO_QUESTION;
-                model.topologies = vec![Topology { name: String::new(), ..topology.clone() }];
+                // The CPU times of a topology are found by its name.
+                let name = if model.cpu.is_empty() { String::new() } else { topology.name.clone() };
+                model.topologies = vec![Topology { name, ..topology.clone() }];
             });
             let mut hasher = Hasher::new();
             add(&mut hasher, SOURCES_BLAKE3.as_bytes());
@@ -184,7 +187,9 @@ mod tests {
 
     /// The scenario keys that affect runs, and are hashed as written. Every new key must be added here or to
     /// `UNHASHED_KEYS`.
-    const HASHED_KEYS: [&str; 20] = [
+    const HASHED_KEYS: [&str; 22] = [
+        "hosts",
+        "measured",
         "recording",
         "admission",
         "body",

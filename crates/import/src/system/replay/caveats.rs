@@ -2,7 +2,7 @@
 
 use ceiling_model::internal::RowKind;
 
-use super::deck::{Deck, SATURATED_RATIO};
+use super::deck::{Deck, Fall, SATURATED_RATIO};
 use super::structure::Structure;
 use crate::common::Sample;
 use crate::limits::spans::{Evidence, Limit, Response, Subject, is_lagging};
@@ -202,12 +202,19 @@ fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
 }
 
 fn fall(deck: &Deck, limits: &[Limit], names: &[String]) -> Option<Caveat> {
-    let (index, ratio) = deck.fall?;
+    let Fall { limit, ratio, exponent } = deck.fall?;
+    let utilization = deck.strains.iter().map(|strain| strain.utilization).fold(0.0, f64::max).min(1.0);
+    // Along the trend, utilization grows like the rate to the power of 1 − exponent.
+    let factor = libm::pow(utilization, -exponent / (1.0 - exponent));
+    let range = match exponent < 1.0 && factor < 100.0 {
+        true => format!("up to {:.0} % higher", (100.0 * (factor - 1.0)).ceil().max(1.0)),
+        false => "far higher".to_owned(),
+    };
     let what = format!(
         "the cost per request falls with load: at the highest recorded load, a request needs {:.0} % less of {}. The \
-         scenario replays only that recording, and the capacity is too low if the trend continues",
+         scenario replays only that recording, so its capacity is a lower bound, and is {range} if the trend continues",
         100.0 * ratio,
-        limits[index].name(names)
+        limits[limit].name(names)
     );
     Some(Caveat::warning(what, "record a load that is closer to the ceiling"))
 }
@@ -315,7 +322,7 @@ fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
             matches!(limit.subject, Subject::Cpu(_)),
             format!(
                 "the gaps between spans are all the work of {name}, and their cost does not change with load. The cost per \
-                 request often falls with load, because wake-ups are shared; the capacity is then too low"
+                 request often falls with load, because wake-ups are shared; the capacity is then higher, so this one is a lower bound"
             ),
             "compare with the CPU time of the process at a higher load",
         ),

@@ -49,12 +49,23 @@ pub(crate) struct Deck {
     pub(crate) cards: Vec<Card>,
     /// By recording.
     pub(crate) strains: Vec<Strain>,
-    /// The index of a limit whose demand per request is lower at the highest load, and by what fraction.
-    pub(crate) fall: Option<(usize, f64)>,
+    /// The limit whose demand per request is lower at the highest load.
+    pub(crate) fall: Option<Fall>,
     /// Whether requests of an overloaded recording had to be used.
     pub(crate) is_of_overload: bool,
     /// The number of requests from which the cards were sampled, if there were too many.
     pub(crate) sampled_from: Option<usize>,
+}
+
+/// A demand per request that falls with load.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Fall {
+    /// The index of the limit.
+    pub(crate) limit: usize,
+    /// The fraction by which the demand is lower at the highest load.
+    pub(crate) ratio: f64,
+    /// The demand is proportional to the rate to the power of minus this.
+    pub(crate) exponent: f64,
 }
 
 /// How close to its limits a recording was.
@@ -201,24 +212,24 @@ fn has_growing_latency(recording: &Recording) -> bool {
 }
 
 /// The limit whose demand per request is significantly lower at the highest load than in the lighter recordings.
-fn fall(
-    requests: &Requests,
-    recordings: &[Recording],
-    load: &Load,
-    limits: &[Limit],
-) -> Option<(usize, f64)> {
+fn fall(requests: &Requests, recordings: &[Recording], load: &Load, limits: &[Limit]) -> Option<Fall> {
     let peak = &recordings[load.peak_index];
     let is_lighter =
         |one: &&Recording| one.workflows.len() >= REQUEST_COUNT_MIN && 1.5 * one.rate_hz() <= peak.rate_hz();
     let of_limit = |(index, limit): (usize, &Limit)| {
         let high = demand(requests, peak, limit)?;
-        let fall = |low: Estimate| {
+        let fall = |lighter: &Recording| {
+            let low = demand(requests, lighter, limit)?;
             let is_significant = low.mean - high.mean > 1.5 * libm::hypot(low.half_width?, high.half_width?);
-            Some(1.0 - high.mean / low.mean).filter(|ratio| is_significant && *ratio >= FALL_RATIO_MIN)
+            let exponent = libm::log(low.mean / high.mean) / libm::log(peak.rate_hz() / lighter.rate_hz());
+            let ratio = 1.0 - high.mean / low.mean;
+            (is_significant && ratio >= FALL_RATIO_MIN).then_some(Fall { limit: index, ratio, exponent })
         };
-        let falls =
-            recordings.iter().filter(is_lighter).filter_map(|one| fall(demand(requests, one, limit)?));
-        Some((index, falls.reduce(f64::max)?))
+        recordings
+            .iter()
+            .filter(is_lighter)
+            .filter_map(fall)
+            .max_by(|one, other| one.ratio.total_cmp(&other.ratio))
     };
     limits.iter().enumerate().find_map(of_limit)
 }

@@ -19,11 +19,12 @@ impl OutcomeRouting {
         let address = self.address(fabric.task(task).work.problem, fabric);
         let count = self.remote_band_count(address, |holders| holders.has(agent));
         let mut demand = Self::sending(self.request_bytes, count, fabric);
-        if self.parameters.growth.is_some() && count < self.directory.band_count as usize {
+        let depends_on_size = self.parameters.growth.is_some() || !fabric.scan_demand(1).is_zero();
+        if depends_on_size && count < self.directory.band_count as usize {
             for band in 0..self.directory.band_count {
                 let bucket = self.directory.bucket(address, band);
                 if let Some(queue) = self.directory.queue(bucket, agent) {
-                    demand += self.search_demand(queue, fabric.task(task).work.key, band);
+                    demand += self.search_demand(queue, task, band, fabric);
                 }
             }
         }
@@ -86,8 +87,7 @@ impl OutcomeRouting {
         };
         self.directory.packets.prefetch_signatures(queue);
         self.directory.buckets[bucket].subscriptions.prefetch_for_adding();
-        let search =
-            self.search_demand(queue, fabric.task(fabric.asker(message.task)).work.key, message.tag.0);
+        let search = self.search_demand(queue, fabric.asker(message.task), message.tag.0, fabric);
         let bytes = match fabric.costs().cpu_per_kib.is_zero() {
             true => 0,
             // The size is based on the bucket's contents when the search starts. Changes before the answer is sent
@@ -98,13 +98,19 @@ impl OutcomeRouting {
         search + Self::sending(bytes, 1, fabric) + Self::sending(self.request_bytes, forwarded_count, fabric)
     }
 
-    /// CPU time to search the packets in `queue`, for the task with the random `key`.
+    /// CPU time to search the packets in `queue` for `task`.
     #[inline]
-    fn search_demand(&self, queue: usize, key: u64, band: u32) -> SimDuration {
-        let demand = self.look_up.duration(Stream::BUCKET_LOOK_UP.draw_at(key, band));
-        let at_size =
-            |growth: Share| search_cost::at_size(demand, growth.get(), self.directory.packets.len(queue));
-        self.parameters.growth.map_or(demand, at_size)
+    fn search_demand<P: Ports>(
+        &self,
+        queue: usize,
+        task: TaskId,
+        band: u32,
+        fabric: &Fabric<P>,
+    ) -> SimDuration {
+        let demand = self.look_up.duration(Stream::BUCKET_LOOK_UP.draw_at(fabric.task(task).work.key, band));
+        let count = self.directory.packets.len(queue);
+        let at_size = |growth: Share| search_cost::at_size(demand, growth.get(), count);
+        self.parameters.growth.map_or(demand, at_size) + fabric.scan_demand(count)
     }
 
     /// The bucket that a pull is for.

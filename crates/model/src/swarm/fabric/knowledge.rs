@@ -129,7 +129,14 @@ impl<P: Ports> Fabric<P> {
 
     /// Whether storing and looking up outcomes never cost CPU time.
     pub fn is_archive_free(&self) -> bool {
-        self.archive().is_none_or(Archive::is_free)
+        self.archive().is_none_or(|archive| archive.is_free() && self.scan_demand(1).is_zero())
+    }
+
+    /// The CPU time to compare a problem with each of `outcome_count` stored outcomes.
+    #[inline]
+    pub(crate) fn scan_demand(&self, outcome_count: usize) -> SimDuration {
+        let scan = self.executor.knowledge.get().map_or(SimDuration::ZERO, |knowledge| knowledge.scan);
+        if scan.is_zero() { scan } else { scan.scaled(outcome_count as f64) }
     }
 
     /// The bytes of the outcomes that travel with the result of `task`.
@@ -147,7 +154,9 @@ impl<P: Ports> Fabric<P> {
     /// The coordinator's CPU time to look up outcomes for `task`.
     #[inline]
     pub fn look_up_demand(&self, task: TaskId) -> SimDuration {
-        self.archive().map_or(SimDuration::ZERO, |archive| archive.look_up_demand(&self.task(task).work))
+        self.archive().map_or(SimDuration::ZERO, |archive| {
+            archive.look_up_demand(&self.task(task).work) + self.scan_demand(archive.outcome_count())
+        })
     }
 
     /// Stores the outcomes that came with the result of `task` in the archive.

@@ -9,6 +9,7 @@ use crate::swarm::features::{Configuration, Feature, Features};
 use crate::swarm::runtime::accounting::{Counters, LatencyAccounts};
 use crate::swarm::runtime::bodies::BodyRunner;
 use crate::swarm::runtime::calls::CallClient;
+use crate::swarm::runtime::engine::hosts::Hosts;
 use crate::swarm::runtime::engine::outages::Outages;
 use crate::swarm::runtime::engine::{Agents, Engine, Optional, Pending};
 use crate::swarm::runtime::execution::{Executor, PlainCall, Priorities};
@@ -108,7 +109,8 @@ impl<P: Ports> Fabric<P> {
         settings: RunSettings,
     ) -> Self {
         let features = parts.features(step_model.as_ref()).with(Feature::Behavior, !behavior.is_empty());
-        let Behavior { models, bodies, sessions, admission, reuse } = behavior;
+        let features = features.with(Feature::Hosts, behavior.hosts.is_some());
+        let Behavior { models, bodies, sessions, admission, reuse, hosts } = behavior;
         let plain_call = if models.is_some() { PlainCall::TimedByModel } else { PlainCall::TimedByStep };
         let models = models.or(step_model);
         let conversations = Conversations::new(models.as_ref().map_or(0, cached_model_count));
@@ -153,8 +155,13 @@ impl<P: Ports> Fabric<P> {
             tasks: Tasks::with_capacity(agent_count),
             latency: LatencyAccounts::new(),
             counters: Counters::new(settings.window),
-            simple_inbox_count: if parts.faults.is_empty() { parts.agent_count } else { 0 },
+            simple_inbox_count: if parts.faults.is_empty() && hosts.is_none() {
+                parts.agent_count
+            } else {
+                0
+            },
             locks: None,
+            hosts: Optional::new(hosts.map(|config| Box::new(Hosts::new(config, parts.agent_count)))),
             meter: Optional::new(None),
             outages: Optional::new(Outages::new(&parts.faults, stations.member_count())),
             changes: Optional::new(Changes::new(parts.blueprint.changes_hz)),

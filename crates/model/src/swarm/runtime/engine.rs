@@ -1,5 +1,6 @@
 //! The tables that all subsystems share: the event queue, stations, tasks and workflows.
 
+pub(in crate::swarm) mod hosts;
 mod inbox;
 pub(in crate::swarm) mod locks;
 pub(in crate::swarm) mod outages;
@@ -10,6 +11,7 @@ use std::collections::VecDeque;
 use ceiling_core::kernel::{Calendar, SimDuration, SimTime};
 use ceiling_core::stations::JobId;
 
+use self::hosts::Hosts;
 use self::locks::SerialLocks;
 use self::outages::Outages;
 use super::accounting::{Counters, LatencyAccounts};
@@ -38,12 +40,14 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) workflows: Workflows,
     pub(in crate::swarm) latency: LatencyAccounts<P>,
     pub(in crate::swarm) counters: Counters,
-    /// The number of agents, or 0 if the run has faults, serial locks, a meter or a trace log: see [`Engine::is_simple_inbox`].
+    /// The number of agents, or 0 if the run has faults, hosts, serial locks, a meter or a trace log: see
+    /// [`Engine::is_simple_inbox`].
     pub(in crate::swarm) simple_inbox_count: u32,
     /// Exists once a plane has asked for serial work.
     pub(in crate::swarm) locks: Option<Box<SerialLocks>>,
     /// Exists if the run measures its queues by period.
     pub(in crate::swarm) meter: Optional<P, Box<Meter>>,
+    pub(in crate::swarm) hosts: Optional<P, Box<Hosts>>,
     pub(in crate::swarm) outages: Optional<P, Outages>,
     pub(in crate::swarm) changes: Optional<P, Changes>,
     pub(in crate::swarm) conversations: Conversations,

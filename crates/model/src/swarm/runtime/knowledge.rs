@@ -79,6 +79,8 @@ pub(in crate::swarm) struct Knowledge {
     /// By agent: the outcomes of other agents that it has received since it last started a step. Empty if they are free.
     unread_counts: Vec<u32>,
     archive: Option<Archive>,
+    /// The CPU time of a search for each stored outcome.
+    pub(in crate::swarm) scan: SimDuration,
     /// The outcome that was published last, if agents have no memory.
     latest: Option<Packet>,
     /// By agent: whether it misleads others. Empty if no agent does.
@@ -119,6 +121,7 @@ impl Knowledge {
             memories: Memories::new(agent_count, &matcher, config.aggregation),
             found_answers: FoundAnswers::new(config.policy.time_to_live_ns.map(SimDuration::from_ns)),
             outcome_tokens: reuse.outcome_tokens,
+            scan: reuse.scan,
             unread_counts: vec![0; if reuse.outcome_tokens > 0 { agent_count } else { 0 }],
             archive: None,
             latest: None,

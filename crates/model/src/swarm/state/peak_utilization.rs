@@ -24,7 +24,7 @@ pub enum StationOwner {
     Learning,
     /// A model server, if it limits the number of concurrent calls.
     Provider,
-    /// An agent.
+    /// An agent, or a host of agents.
     Agent,
 }
 

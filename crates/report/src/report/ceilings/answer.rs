@@ -20,6 +20,7 @@ use super::deadlock::remedy;
 use super::{CeilingStudy, exact, hosted, in_agents, replayed};
 use crate::report::caveats::{assumptions, exhausted_quota};
 use crate::report::cost_note::cost_line;
+use crate::report::cpu_notes::{Side, cores_note, measured_hubs, unequal_work};
 
 /// Agents that are not a bottleneck are mentioned if their utilization reaches this value.
 const UTILIZATION_MIN: f64 = 0.8;
@@ -33,15 +34,24 @@ const BUDGET_EXHAUSTED: &str =
 
 /// States how many agents each topology supports or needs, and names its bottleneck.
 pub(super) fn answers(study: &CeilingStudy<'_>) -> String {
-    study
+    let lines = study.ceilings.iter().map(|row| {
+        answer(study, row) + &in_own_noun(&study.loaded.scenario, cost(study, &row.found).unwrap_or_default())
+    });
+    lines.chain(cpu_notes(study)).map(|line| line + "\n").collect()
+}
+
+/// The notes on CPU, from the runs that are nearest to each answer.
+fn cpu_notes(study: &CeilingStudy<'_>) -> impl Iterator<Item = String> {
+    let topologies: Vec<usize> = study.ceilings.iter().map(|row| row.topology).collect();
+    let nearest = study
         .ceilings
         .iter()
-        .map(|row| {
-            answer(study, row)
-                + &in_own_noun(&study.loaded.scenario, cost(study, &row.found).unwrap_or_default())
-                + "\n"
-        })
-        .collect()
+        .filter_map(|row| Some((row.topology, &row.found.nearest_evaluation()?.runs[..])));
+    let sides: Vec<Side<'_>> = nearest.collect();
+    measured_hubs(study.loaded, &topologies)
+        .into_iter()
+        .chain(cores_note(study.loaded, "near each topology's answer", &sides))
+        .chain(unequal_work(study.loaded, "", &sides))
 }
 
 /// An indented line with the cost at the simulated value that is nearest to the answer, if the scenario has named

@@ -1,9 +1,11 @@
-//! The overview chart: latency, CPU utilization, redundant work and synthesis paths by agent count, with a line at each
-//! topology's ceiling.
+//! The overview chart: latency, CPU utilization, avoidable or redundant work and synthesis paths by agent count, with a line at
+//! each topology's ceiling.
 
 use ceiling_charts::{Axis, Chart, Colour, Guide, Heading, Panel, Point, Series, Size, Unit};
 use ceiling_core::metrics::MetricKey;
-use ceiling_wording::phrases::limit_label;
+use ceiling_numbers::counted;
+use ceiling_wording::notation::Notation;
+use ceiling_wording::phrases::{agents, limit_label};
 
 use super::by_agent_count::{
     clamp_fractions, lines_over, point, points, run_keys, topology_series, without_reasons,
@@ -13,12 +15,16 @@ use super::supported::Finding;
 use crate::report::Study;
 use crate::report::headline_chart::limits;
 use crate::report::overview::peak_cpu;
+use crate::report::sharing_notes::agents_at_end_of_data;
 
 /// With more topologies than this, ceilings beyond the axis get no arrows.
 const ARROW_COUNT_MAX: usize = 4;
 
 /// The maximum length of the list of names that labels a ceiling.
 const LABEL_LENGTH_MAX: usize = 24;
+
+/// The most agents of a real swarm in `docs/validation.md`.
+const REAL_SWARM_SIZE: u32 = 3_000;
 
 /// More agents than any scenario can have.
 const BEYOND_ANY_SIZE: f64 = 1e12;
@@ -29,13 +35,26 @@ pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
     }
     let findings: Vec<Finding> =
         study.topologies().into_iter().map(|topology| Finding::of(study, topology)).collect();
-    let panels = [latency(study), cpu(study), redundant_work(study), synthesis_paths(study)];
+    let reuse = study.loaded.scenario.behavior.reuse;
+    let work = match reuse.queries.is_some() && reuse.knows_avoidable_work() {
+        true => avoidable_work(study),
+        false => redundant_work(study),
+    };
+    let end_of_data =
+        agents_at_end_of_data(study).map(|count| count.max(study.loaded.scenario.agent_counts[0].into()));
+    let forecast = |label: &str| end_of_data.map(|count| Guide::vertical(count, label, Colour::Guide));
+    let panels = [
+        latency(study),
+        cpu(study).with_guides(end_of_real_swarm(study)),
+        work.with_guides(forecast("real queries end; forecast →")),
+        synthesis_paths(study).with_guides(forecast("")),
+    ];
     let panels = panels.into_iter().filter(Panel::shows_something);
     let mut lines = lines_over(Axis::log("agents", Unit::Count), panels)?.with_keys(run_keys(study));
     for (index, panel) in lines.panels.iter_mut().enumerate() {
         panel.guides.extend(marks(study, &findings, index == 0));
     }
-    let panel_px = 190.max(40 + 18 * findings.len() as u32);
+    let panel_px = if reuse.queries.is_some() { 230 } else { 190 }.max(40 + 18 * findings.len() as u32);
     let size = Size { width_px: 1_000, height_px: 210 + panel_px * lines.panels.len().max(3) as u32 };
     let title = match study.loaded.scenario.grows_with_agents() {
         true => "How many agents does each topology support?",
@@ -59,7 +78,35 @@ fn subtitle(study: &Study<'_>, findings: &[Finding]) -> String {
     let groups = groups(&stated, summary)
         .into_iter()
         .map(|same| format!("{}: {}", names(&same, usize::MAX), summary(same[0])));
-    groups.chain([format!("limit: {limits}")]).collect::<Vec<_>>().join("  ·  ")
+    let parts = groups.chain([format!("limit: {limits}")]).chain(sources(study));
+    parts.collect::<Vec<_>>().join("  ·  ")
+}
+
+/// Names the measured hub, the queries and the hosts, if the scenario has them.
+fn sources(study: &Study<'_>) -> impl Iterator<Item = String> {
+    let file = &study.loaded.file;
+    let result = file.workload.result.as_ref().and_then(|result| result.measured_hub());
+    let result = result.filter(|_| file.topology.iter().all(|topology| topology.result.is_none()));
+    let result = result.map(|(preset, history)| {
+        let cpu = Notation::Seconds.number(preset.cpu_at(history).as_s(), 2);
+        format!("work per result: {cpu}, as measured in {}", preset.label)
+    });
+    let queries = file.workload.queries.and_then(|queries| queries.preset).map(|preset| {
+        let lifetime = file.knowledge.time_to_live.map(|lifetime| format!(", outcomes kept for {lifetime}"));
+        format!("workload: {}{}", preset.label(), lifetime.unwrap_or_default())
+    });
+    let hosts = study.loaded.scenario.behavior.hosts.map(|hosts| match hosts.agents_each {
+        Some(each) => format!("hosts: {} for {} each", counted(hosts.cores, "core"), agents(each)),
+        None => format!("hosts: {} × {}", hosts.fixed_count, counted(hosts.cores, "core")),
+    });
+    [result, queries, hosts].into_iter().flatten()
+}
+
+/// Marks the largest real swarm against which the sharing of queries was checked, if the chart goes beyond it.
+fn end_of_real_swarm(study: &Study<'_>) -> Option<Guide> {
+    let scenario = &study.loaded.scenario;
+    (scenario.behavior.reuse.queries.is_some() && scenario.agent_counts.last() > Some(&REAL_SWARM_SIZE))
+        .then(|| Guide::vertical(REAL_SWARM_SIZE.into(), "largest real swarm", Colour::Guide))
 }
 
 /// Groups the findings that have the same `summary`.
@@ -121,9 +168,24 @@ fn cpu(study: &Study<'_>) -> Panel {
         })
         .flat_map(|metric| limits(study.loaded, metric))
         .next();
-    let axis =
-        Axis::linear("utilization of the most loaded hub, store or inbox", Unit::Ratio).covering(0.0, 1.0);
+    let last = if study.loaded.scenario.behavior.hosts.is_some() { "host" } else { "inbox" };
+    let label = format!("utilization of the most loaded hub, store or {last}");
+    let axis = Axis::linear(label, Unit::Ratio).covering(0.0, 1.0);
     Panel::new("CPU", axis).with_series(clamp_fractions(series.collect())).with_guides(limit)
+}
+
+/// Plots the work that sharing could still save, and the most answers that it has made wrong in any topology.
+fn avoidable_work(study: &Study<'_>) -> Panel {
+    let wrong = largest(study, MetricKey::WrongByReuse, "wrong by reuse").map(Series::dashed);
+    let most = wrong.iter().flat_map(|series| &series.points).filter_map(Point::value).reduce(f64::max);
+    let price = most.map(|ratio| {
+        format!("; reuse makes up to {} of all answers wrong", Notation::Percent.number(ratio, 2))
+    });
+    let label =
+        format!("solved from scratch although an agent has or seeks the answer{}", price.unwrap_or_default());
+    let series = topology_series(study, MetricKey::AvoidableWork).into_iter().chain(wrong);
+    Panel::new("Avoidable work", Axis::linear(label, Unit::Ratio).covering(0.0, 1.0))
+        .with_series(clamp_fractions(series.collect()))
 }
 
 fn redundant_work(study: &Study<'_>) -> Panel {

@@ -62,8 +62,12 @@ fn over_sweep(
         if *others.get_or_insert_with(|| own.clone()) != own && !swept.loaded.is_zipped() {
             return;
         }
-        let settings =
-            swept.loaded.axes().iter().zip(values).map(|(axis, value)| format!("{} = {value}", axis.name()));
+        let settings = swept
+            .loaded
+            .axes()
+            .iter()
+            .zip(values)
+            .map(|(axis, value)| format!("{} = {value}", axis.short_name()));
         let setting = settings.collect::<Vec<_>>().join(", ");
         points.extend(
             study

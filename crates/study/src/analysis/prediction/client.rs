@@ -64,7 +64,7 @@ impl Cycle {
         let Bottleneck { result_bytes, instruction_bytes, is_instructed_ahead, further_s, .. } = *bottleneck;
         let wire_s = |bytes| wire_s(&topology.transport, bytes);
         let further_wire_s = bottleneck.further_bytes.iter().map(|bytes| wire_s(*bytes));
-        let costs = &scenario.costs;
+        let costs = &scenario.costs_of(topology);
         let handling_s = costs.handling(costs.handle, instruction_bytes).as_s();
         let sending = costs.sending(costs.send, result_bytes) + costs.step_cpu;
         let think_s = think.map_or(0.0, Sampler::mean);
@@ -86,13 +86,13 @@ impl Cycle {
     }
 
     /// Returns the cycle of agents without coordination.
-    pub(super) fn alone(scenario: &Model) -> Option<Cycle> {
+    pub(super) fn alone(scenario: &Model, topology: &Topology) -> Option<Cycle> {
         let ArrivalPlan::Closed { think, clients_per_agent: 1, agents_per_client: 1 } =
             &scenario.workload.arrivals
         else {
             return None;
         };
-        let (think_s, result_s) = (think.mean(), scenario.costs.step_cpu.as_s());
+        let (think_s, result_s) = (think.mean(), scenario.costs_of(topology).step_cpu.as_s());
         let class_times = class_times(scenario, Mix::InProportion);
         Some(Cycle { think_s, before_s: think_s, result_s, further_s: 0.0, class_times })
     }

@@ -87,7 +87,7 @@ pub(in crate::analysis) fn is_surely_steady(scenario: &Model, topology: &Topolog
     }
     let Some(rate_hz) = scenario.workload.arrivals.rate_hz(agent_count) else { return false };
     let Some(runs) = stations(scenario, topology, agent_count) else {
-        return independent_agents_keep_up(scenario, agent_count, rate_hz);
+        return independent_agents_keep_up(scenario, topology, agent_count, rate_hz);
     };
     // The Allen–Cunneen approximation of the wait for non-exponential interarrival times.
     let wait_s = |station: &Bottleneck| {
@@ -107,10 +107,10 @@ pub(in crate::analysis) fn is_surely_steady(scenario: &Model, topology: &Topolog
 }
 
 /// Returns `true` if, without a coordinator, the slowest agent and its inbox can keep up with their tasks.
-fn independent_agents_keep_up(scenario: &Model, agent_count: u32, rate_hz: f64) -> bool {
+fn independent_agents_keep_up(scenario: &Model, topology: &Topology, agent_count: u32, rate_hz: f64) -> bool {
     let slowest = scenario.classes.iter().map(|class| class.speed).fold(f64::INFINITY, f64::min);
     let decide_s = scenario.workload.solve_s_mean() / if slowest.is_finite() { slowest } else { 1.0 };
-    let costs = &scenario.costs;
+    let costs = &scenario.costs_of(topology);
     let message_s = (costs.send + costs.handle + costs.cpu_per_kib).as_s();
     let each_hz = rate_hz / f64::from(agent_count);
     each_hz * decide_s < 1.0 && each_hz * (costs.step_cpu.as_s() + INBOX_MARGIN * message_s) < 1.0

@@ -54,7 +54,12 @@ impl Excess {
         let by_agents = || {
             let source = scenario.workload.arrivals.source(agent_count);
             let largest = |seed| {
-                let station = topology.coordination.bottleneck(&scenario.costs, source, agent_count, seed)?;
+                let station = topology.coordination.bottleneck(
+                    &scenario.costs_of(topology),
+                    source,
+                    agent_count,
+                    seed,
+                )?;
                 station.agent_counts.into_iter().max().map(f64::from)
             };
             let (own, mean) = own_and_mean(scenario, topology, agent_count, replicate, largest)?;
@@ -105,7 +110,7 @@ fn load_of_placement(scenario: &Model, topology: &Topology, agent_count: u32, se
     if !has_only_simple_tasks(scenario) {
         return None;
     }
-    let (plane, costs) = (&topology.coordination, &scenario.costs);
+    let (plane, costs) = (&topology.coordination, &scenario.costs_of(topology));
     let source = scenario.workload.arrivals.source(agent_count);
     let load = match scenario.workload.arrivals.rate_hz(agent_count) {
         Some(rate_hz) => {

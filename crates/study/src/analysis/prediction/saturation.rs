@@ -169,7 +169,7 @@ fn saturation_of_provider(scenario: &Model, topology: &Topology) -> Option<f64> 
                 }
                 // The cycle time is unknown here, because no station accounts for the messages between peers.
                 None if !matches!(topology.coordination, CoordinationPlane::Independent(_)) => return None,
-                None => (Cycle::alone(scenario)?, 0.0),
+                None => (Cycle::alone(scenario, topology)?, 0.0),
             };
             let slowdowns = Slowdowns::of(scenario, cycle.decide_s())?;
             let mean = |of: &dyn Fn(f64) -> f64| slowdowns.mean(|slowdown| cycle.rate(slowdown, visit_s, of));

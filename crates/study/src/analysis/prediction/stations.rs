@@ -33,7 +33,8 @@ pub(super) fn bottlenecks(
     agent_count: u32,
 ) -> Option<Vec<Bottleneck>> {
     let source = scenario.workload.arrivals.source(agent_count);
-    let for_seed = |seed| topology.coordination.bottleneck(&scenario.costs, source, agent_count, seed);
+    let for_seed =
+        |seed| topology.coordination.bottleneck(&scenario.costs_of(topology), source, agent_count, seed);
     per_run(scenario, for_seed)
 }
 
@@ -41,7 +42,8 @@ pub(super) fn bottlenecks(
 pub(super) fn stations(scenario: &Model, topology: &Topology, agent_count: u32) -> Option<Vec<RunStations>> {
     let source = scenario.workload.arrivals.source(agent_count);
     let for_seed = |seed| {
-        let stations = topology.coordination.stations(&scenario.costs, source, agent_count, seed);
+        let stations =
+            topology.coordination.stations(&scenario.costs_of(topology), source, agent_count, seed);
         (!stations.is_empty()).then_some(stations)
     };
     per_run(scenario, for_seed)

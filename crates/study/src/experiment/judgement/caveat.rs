@@ -5,7 +5,7 @@ use ceiling_model::swarm::FaultSchedule;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Limit;
 
-use super::{LimitCheck, Sample, Standing};
+use super::{BeyondMeasured, LimitCheck, Sample, Standing};
 use crate::analysis::{start_up_bias, work_bias};
 use crate::experiment::deadlock::{DeadlockedRuns, may_deadlock};
 use crate::experiment::long_quotas::LongQuotas;
@@ -51,6 +51,8 @@ pub enum Caveat {
     SkippedSubagents(f64),
     /// A limit of `[provider]` does not apply to the model with this name, which has its own.
     OwnLimits(String),
+    /// The load lies outside those at which the CPU time of the bottleneck was measured.
+    BeyondMeasured(BeyondMeasured),
     /// A warning or an assumption of the import that wrote the scenario.
     Imported(String),
 }
@@ -70,6 +72,7 @@ impl Caveat {
             Caveat::Fallbacks(_) => "fallbacks",
             Caveat::SkippedSubagents(_) => "skipped_subagents",
             Caveat::OwnLimits(_) => "own_limits",
+            Caveat::BeyondMeasured(_) => "beyond_measured",
             Caveat::Imported(_) => "imported",
         }
     }
@@ -117,6 +120,11 @@ pub(super) fn of_scenario(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) ->
     let never_restored = LongQuotas::of(scenario).never_restored.into_iter().map(Caveat::NeverRestored);
     never_restored
         .chain(scenario.models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())))
+        .chain(
+            bottleneck
+                .and_then(|queue| BeyondMeasured::at(sample, queue, sample.agent_count.into(), false))
+                .map(Caveat::BeyondMeasured),
+        )
         .chain(imported.map(|one| Caveat::Imported(one.text.clone())))
         .collect()
 }

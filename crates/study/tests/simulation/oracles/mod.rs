@@ -26,6 +26,7 @@ mod faults;
 mod fork_join;
 mod gossip;
 mod hierarchy;
+mod hosts;
 mod hub_memory;
 mod kademlia;
 mod looping_agents;

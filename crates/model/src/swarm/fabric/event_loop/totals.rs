@@ -87,8 +87,10 @@ pub(super) fn close<P: Ports>(
     let meter = engine.close_meter();
     let stations =
         engine.stations.close(now, AgentGrouping { teams: &teams, speeds: engine.agents.speeds() })?;
+    let mut busiest = engine.stations.busiest(&stations);
+    busiest.extend(engine.hosts.get().map(|hosts| hosts.busiest(window)));
     Ok(RunTotals {
-        busiest: engine.stations.busiest(&stations),
+        busiest,
         calls: executor.calls.take().map(|calls| calls.close(&engine)),
         bodies: executor.bodies.get().map(BodyRunner::totals),
         admission: engine.admission.take().map(|admission| admission.close(now, window)),
@@ -137,6 +139,9 @@ fn charge_jobs<P: Ports>(engine: &mut Engine<P>, until: SimTime, agents_may_bloc
         (_, false) => Some(Part::StationWait),
     };
     for slot in 0..engine.stations.jobs.slot_count() {
+        if let Some((id, _)) = engine.stations.jobs.at(slot) {
+            engine.end_wait_for_host(id, until);
+        }
         if let Some((id, job)) = engine.stations.jobs.at(slot)
             && let Some(part) = part(&job, engine.is_at_gate(job.message.to))
         {

@@ -281,10 +281,11 @@ fn start_tool<P: Ports>(
 ) -> SimDuration {
     let key = frame.next_key();
     frame.state = State::UsingTool(tokens(tool.result.as_ref(), key, draw::OUTPUT));
-    use_tool(engine, frame, index, station, tool.time.duration(mixed(key, draw::TIME)))
+    use_tool(engine, frame, index, station, tool.time.duration(mixed(key, draw::TIME)), tool.is_cpu)
 }
 
-/// Lets a frame spend `time` at a tool, scaled by the speed of its agent. Returns the scaled time.
+/// Lets a frame spend `time` at a tool, scaled by the speed of its agent. Returns the scaled time. If that time
+/// `is_cpu`, the frame first waits for a core of its agent's host.
 #[inline]
 pub(super) fn use_tool<P: Ports>(
     engine: &mut Engine<P>,
@@ -292,6 +293,7 @@ pub(super) fn use_tool<P: Ports>(
     index: u32,
     station: StationId,
     time: SimDuration,
+    is_cpu: bool,
 ) -> SimDuration {
     let agent = engine.tasks.get(frame.account).agent();
     let fault_speed =
@@ -299,7 +301,9 @@ pub(super) fn use_tool<P: Ports>(
     let factor =
         engine.workload.slowdown(engine.now()) / engine.agents.speed(agent) / fault_speed.unwrap_or(1.0);
     let time = if factor == 1.0 { time } else { time.scaled(factor) };
-    work(engine, frame, index, station, time);
+    let begins_at = agent.filter(|_| is_cpu).map(|agent| engine.start_on_host(agent.inbox(), time));
+    let wait = begins_at.map_or(SimDuration::ZERO, |begins_at| begins_at - engine.now());
+    work(engine, frame, index, station, wait + time);
     time
 }
 

@@ -55,7 +55,7 @@ impl BodyRunner {
             ReplayOp::Work { tool, activity, time } => {
                 frame.state = State::UsingTool(0);
                 let station = StationId(self.first_tool.0 + u32::from(tool));
-                let time = use_tool(run.engine, frame, index, station, time);
+                let time = use_tool(run.engine, frame, index, station, time, activity == Activity::Cpu);
                 if run.engine.is_measuring() {
                     self.totals.tool_call_count += u64::from(activity == Activity::Tool);
                     self.totals.cpu_ns += if activity == Activity::Cpu { time.as_ns().into() } else { 0 };

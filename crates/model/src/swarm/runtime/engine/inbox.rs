@@ -1,4 +1,4 @@
-//! The service of messages at an agent's inbox, in runs without faults, serial locks or a trace log.
+//! The service of messages at an agent's inbox, in runs without faults, hosts, serial locks or a trace log.
 //!
 //! Nearly all events of a large swarm are of this kind. These methods have the same effect as those in `service`, but
 //! skip the checks for everything that cannot apply to such an inbox.
@@ -17,7 +17,7 @@ impl<P: Ports> Engine<P> {
         station.0.rotate_right(1) < self.simple_inbox_count
     }
 
-    /// Whether the run has no faults, serial locks, meter or trace log.
+    /// Whether the run has no faults, hosts, serial locks, meter or trace log.
     #[inline(always)]
     pub(in crate::swarm) fn has_simple_inboxes(&self) -> bool {
         self.simple_inbox_count > 0

@@ -65,13 +65,15 @@ impl<P: Ports> Engine<P> {
         let (station, kind, stage) = (entry.station(), entry.message.kind, entry.stage);
         let demand = self.locks.as_mut().map_or(demand, |locks| locks.parallel_part(job, demand));
         let demand = self.at_current_speed(station, job, demand);
+        let mut begins_at = now;
         if !stage.is_execution() {
             self.counters.add_cpu(now, kind, demand);
+            begins_at = self.start_on_host(station, demand);
         }
         self.with_load_reported(
             station,
             #[inline(always)]
-            |stations| stations.begin(now, station, job, demand),
+            |stations| stations.begin(begins_at, station, job, demand),
         )
     }
 
@@ -137,6 +139,7 @@ impl<P: Ports> Engine<P> {
 
     /// Interrupts a job in service at a FIFO station. Returns its remaining demand.
     pub(in crate::swarm) fn interrupt(&mut self, station: StationId, job: JobId) -> SimDuration {
+        self.end_wait_for_host(job, self.now());
         self.meter_service(station, job);
         self.stations.interrupt(self.now(), station, job)
     }
@@ -147,6 +150,7 @@ impl<P: Ports> Engine<P> {
     /// An event or a queue may still refer to the job's slot. The caller then moves the job to a new slot with
     /// `relocate`, and the old slot holds a tombstone until that event or queue reaches it.
     pub(in crate::swarm) fn withdraw(&mut self, station: StationId, job: JobId) -> bool {
+        self.end_wait_for_host(job, self.now());
         let entry = self.stations.jobs.get(job);
         let was_in_service = entry.visit.is_in_service();
         let part = match (entry.stage, was_in_service) {
@@ -189,7 +193,7 @@ impl<P: Ports> Engine<P> {
             return self.charge(task, Part::Decide);
         }
         self.latency.set_last_service(&visit);
-        // At a processor-sharing station, the wait of a job is known only now.
+        // At a processor-sharing station or on a host, the wait of a job is known only now.
         self.charge_until(task, visit.began_at, Part::StationWait);
         self.charge(task, Part::StationService);
         if let Some(index) = self.stations.coordinator_index(station) {

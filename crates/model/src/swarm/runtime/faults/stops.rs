@@ -167,6 +167,7 @@ fn interrupt<P: Ports>(
     keeps_work: bool,
 ) -> Interrupted {
     let Affected { engine, executor, .. } = run;
+    engine.end_wait_for_host(old_slot, engine.now());
     let (now, Job { stage, message, visit, .. }) = (engine.now(), *engine.stations.jobs.get(old_slot));
     let is_agent_step = stage == Stage::Executing && !engine.is_at_gate(station);
     let was_blocked = is_agent_step && executor.is_blocked(engine, old_slot);

@@ -72,6 +72,11 @@ impl Archive {
         self.shape.filing.is_zero() && self.shape.look_up.is_zero()
     }
 
+    /// The number of stored outcomes.
+    pub(in crate::swarm) fn outcome_count(&self) -> usize {
+        self.outcomes.len()
+    }
+
     /// The CPU time to store the outcomes that come with the result of `task`.
     pub(in crate::swarm) fn filing_demand(&self, task: TaskId, work: &Work) -> SimDuration {
         let streams = [Stream::FILING, Stream::SECOND_FILING].into_iter().take(self.carried(task).count());

@@ -16,6 +16,8 @@ pub enum Metered {
     Agents { role: usize, fault: Option<u16> },
     /// Inboxes of agents.
     Inboxes,
+    /// The cores of the hosts.
+    Hosts,
     /// Coordinators or stores with this name.
     Stations(&'static str),
     /// The people at the gate with this index.

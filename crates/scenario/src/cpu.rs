@@ -1,0 +1,176 @@
+//! The CPU times that differ between the topologies of a scenario, or between its loads.
+
+use std::sync::Arc;
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::ResourceLoad;
+use ceiling_core::random::Samplers;
+use ceiling_model::coordination::{CoordinationChoice, HubParameters};
+use ceiling_model::learning::LearningChoice;
+use ceiling_model::swarm::Costs;
+use serde::{Deserialize, Serialize};
+use toml::{Table, Value};
+
+use crate::cost_curve::CostCurve;
+use crate::file::cpu::ResultFile;
+use crate::file::{AgentFile, ScenarioFile};
+use crate::{Model, NoFiles, Topology};
+
+/// The key of the work for each result.
+pub(crate) const RESULT_KEY: &str = "workload.result.cpu";
+
+/// The CPU times of one topology that its strategies do not hold.
+#[derive(Clone, Debug, Default)]
+pub struct TopologyCpu {
+    /// The name of the topology.
+    pub(crate) topology: String,
+    /// The work for each result that an agent does, because there is no hub.
+    pub(crate) agent_result: SimDuration,
+    /// The work of a database for each result.
+    pub database: SimDuration,
+    /// The times that depend on the load, and the tables that they change.
+    pub(crate) measured: Option<Arc<(Vec<CostCurve>, CpuTables)>>,
+}
+
+/// The tables of one topology in which a measured key can stand.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct CpuTables {
+    agent: AgentFile,
+    pub(crate) result: ResultFile,
+    coordination: CoordinationChoice,
+    learning: LearningChoice,
+}
+
+/// The settings of the hubs of a strategy, if it has any.
+pub(crate) fn hub_of(coordination: &mut CoordinationChoice) -> Option<&mut HubParameters> {
+    match coordination {
+        CoordinationChoice::Hub(hub) => Some(hub),
+        CoordinationChoice::ShardedHub(shards) => Some(&mut shards.hub),
+        CoordinationChoice::Hierarchy(tree) => Some(&mut tree.hub),
+        _ => None,
+    }
+}
+
+impl ScenarioFile {
+    /// The stated work for each result in the topology at `index`.
+    pub fn result_of(&self, index: usize) -> Option<&ResultFile> {
+        self.topology[index].result.as_ref().or(self.workload.result.as_ref())
+    }
+
+    /// The settings of the hubs of the topology at `index`, if it has any.
+    pub fn hub_of(&self, index: usize) -> Option<HubParameters> {
+        hub_of(&mut self.topology[index].coordination.clone()).cloned()
+    }
+
+    /// The mean CPU seconds that a hub of the topology at `index` spends on a result, unless they stand in a file.
+    pub fn hub_result_s(&self, index: usize) -> Option<f64> {
+        let (hub, mut no_files) = (self.hub_of(index).filter(|hub| hub.supervisor.is_none())?, NoFiles);
+        let mut samplers = Samplers::of_table("", &mut no_files);
+        let mean_s = samplers.make("result", &hub.result).mean();
+        samplers.into_errors().is_empty().then_some(mean_s)
+    }
+}
+
+impl CpuTables {
+    pub(crate) fn of(file: &ScenarioFile, index: usize) -> CpuTables {
+        CpuTables {
+            agent: file.agent,
+            result: file.result_of(index).cloned().unwrap_or_default(),
+            coordination: file.topology[index].coordination.clone(),
+            learning: file.topology[index].learning.clone(),
+        }
+    }
+
+    /// Sets the mean of `key`. Returns `None` if the topology lacks the table of the key, and an error if the key is no time.
+    pub(crate) fn with(&self, key: &str, mean: SimDuration) -> Option<Result<CpuTables, toml::de::Error>> {
+        let path = key.strip_prefix("topology.").or(key.strip_prefix("workload.")).unwrap_or(key);
+        let (parents, name) = path.rsplit_once('.')?;
+        let mut root = Table::try_from(self).expect("a parsed scenario serializes to TOML");
+        let parent =
+            parents.split('.').try_fold(&mut root, |table, name| table.get_mut(name)?.as_table_mut())?;
+        let text = Value::String(mean.to_string());
+        let value = parent.entry(name).or_insert(text.clone());
+        // A distribution that is stated by its mean keeps its shape.
+        let shape = value.as_table_mut().and_then(|family| family.iter_mut().next()?.1.get_mut("mean"));
+        match shape {
+            Some(stated) => *stated = text,
+            None => *value = text,
+        }
+        Some(root.try_into().map(|mut changed: CpuTables| {
+            let hub = hub_of(&mut changed.coordination).filter(|_| key == RESULT_KEY);
+            let hub = hub.filter(|hub| Some(&hub.result) == self.result.cpu.as_ref());
+            hub.into_iter().zip(&changed.result.cpu).for_each(|(hub, cpu)| hub.result = cpu.clone());
+            changed
+        }))
+    }
+
+    /// The mean work for each result that an agent does.
+    pub(crate) fn agent_result(&mut self, samplers: &mut Samplers<'_>) -> SimDuration {
+        let mean_s = self.result.cpu.as_ref().map_or(0.0, |cpu| samplers.make("cpu", cpu).mean());
+        SimDuration::from_s(if hub_of(&mut self.coordination).is_none() { mean_s } else { 0.0 })
+    }
+
+    /// Builds the strategies of `topology` again, and returns the costs of its agents.
+    pub(crate) fn prepare(mut self, topology: &mut Topology, samplers: &mut Samplers<'_>) -> Costs {
+        topology.coordination = self.coordination.prepare(samplers);
+        topology.learning = self.learning.prepare(samplers);
+        let costs = self.agent.costs();
+        Costs { step_cpu: costs.step_cpu + self.agent_result(samplers), ..costs }
+    }
+}
+
+impl Model {
+    /// The CPU times of `topology` that its strategies do not hold, if it has any.
+    #[doc(hidden)]
+    pub fn cpu_of(&self, topology: &Topology) -> Option<&TopologyCpu> {
+        self.cpu.iter().find(|cpu| cpu.topology == topology.name)
+    }
+
+    /// The CPU costs of the agents in `topology`, including the work for each result if they do it.
+    #[doc(hidden)]
+    pub fn costs_of(&self, topology: &Topology) -> Costs {
+        let result = self.cpu_of(topology).map_or(SimDuration::ZERO, |cpu| cpu.agent_result);
+        Costs { step_cpu: self.costs.step_cpu + result, ..self.costs }
+    }
+
+    /// The load at `agent_count` agents, in the unit of `curve`.
+    #[doc(hidden)]
+    pub fn load_on(&self, curve: &CostCurve, agent_count: u32) -> f64 {
+        let rate_hz = self.workload.arrivals.rate_hz(agent_count).filter(|_| curve.is_by_rate);
+        rate_hz.map_or(agent_count.into(), |hz| hz * self.peak_load().unwrap_or(1.0))
+    }
+
+    /// The measured times that add to the utilization of `resource` in `topology`.
+    #[doc(hidden)]
+    pub fn curves_at(&self, topology: &Topology, resource: &ResourceLoad) -> Vec<CostCurve> {
+        let runs_servers = self.behavior.hosts.is_some_and(|hosts| hosts.runs_servers);
+        self.curves_of(topology)
+            .iter()
+            .filter(|curve| curve.affects(resource, runs_servers))
+            .cloned()
+            .collect()
+    }
+
+    /// The measured times of `topology`.
+    #[doc(hidden)]
+    pub fn curves_of(&self, topology: &Topology) -> &[CostCurve] {
+        self.cpu_of(topology).and_then(|cpu| cpu.measured.as_deref()).map_or(&[], |(curves, _)| curves)
+    }
+
+    /// The model and the topology with the measured CPU times at `agent_count` agents. Returns `None` if there are none.
+    #[doc(hidden)]
+    pub fn at_load(&self, topology: &Topology, agent_count: u32) -> Option<(Model, Topology)> {
+        let cpu = self.cpu_of(topology)?;
+        let (curves, tables) = cpu.measured.as_deref()?;
+        let tables = curves.iter().fold(tables.clone(), |tables, curve| {
+            // A rising trend must not overflow the clock.
+            let mean =
+                SimDuration::from_s(curve.cpu_s(self.load_on(curve, agent_count).max(1e-9)).min(3_600.0));
+            tables.with(&curve.key, mean).and_then(Result::ok).expect("validation has set this key")
+        });
+        let mut topology = topology.clone();
+        let costs = tables.prepare(&mut topology, &mut Samplers::of_table("", &mut NoFiles));
+        let cpu = vec![TopologyCpu { agent_result: SimDuration::ZERO, measured: None, ..cpu.clone() }];
+        Some((Model { costs, cpu, ..self.clone() }, topology))
+    }
+}

@@ -1,0 +1,99 @@
+//! The tables that say where CPU time is spent: `[workload.result]`, `[hosts]` and `[[measured]]`.
+
+use std::num::NonZeroU32;
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::quantities::Rate;
+use ceiling_core::random::Distribution;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The work for each result of a step, such as updating the state and choosing the next step. The hub does it, or the
+/// agent if the topology has no hub. Name a `preset`, or set `cpu`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+#[schemars(rename = "Result")]
+pub struct ResultFile {
+    /// A measured orchestrator, which provides the keys that are unset: `autogen`, `openai_agents`, `langgraph`,
+    /// `langgraph_postgres` or `temporal`. A hub is then one process with one core, unless it sets `cores`. Default: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub preset: Option<String>,
+    /// The mean number of messages in a conversation, with which the CPU time of a `preset` grows. Default: 50 (assumed).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub history: Option<NonZeroU32>,
+    /// The CPU time per result. A hub's own `result` replaces it, and an agent always spends the mean. Required without a
+    /// preset.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cpu: Option<Distribution<SimDuration>>,
+    /// The CPU time per result of a database or workflow server. It counts in the busy cores, but that server is assumed
+    /// to have enough of them. Default: 0 s.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub database_cpu: Option<SimDuration>,
+}
+
+/// Hosts whose cores the agents share. An agent needs a core to send or handle a message, to process a result, and for
+/// the `cpu` of its body, but not while it waits for a model. Agents are divided evenly among the hosts.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "Hosts")]
+pub struct HostsFile {
+    /// The cores of each host. A Python process is a host with one core.
+    pub cores: NonZeroU32,
+    /// The number of hosts. Default: 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub count: Option<NonZeroU32>,
+    /// The most agents on one host, instead of `count`: hosts are added with the agents. Default: unlimited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub agents_each: Option<NonZeroU32>,
+    /// What runs on the hosts. Default: `agents`.
+    #[serde(default)]
+    pub runs: HostsRun,
+}
+
+/// What runs on the hosts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum HostsRun {
+    /// Only the agents. Hubs, queues and stores have cores of their own.
+    #[default]
+    Agents,
+    /// Also hubs, queues and stores, so all topologies have the same hardware. Each of these runs on one host, and uses
+    /// at most its own `cores`.
+    Everything,
+}
+
+/// A CPU time that was measured at one or more loads. It replaces the mean of `key`, and is interpolated between the loads.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "Measured")]
+pub struct MeasuredFile {
+    /// `workload.result.cpu`, or a CPU time in `agent`, `topology.coordination` or `topology.learning`, such as
+    /// `topology.coordination.hub.result`.
+    pub key: String,
+    /// The name of the topology that was measured. Default: all that have the key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub topology: Option<String>,
+    /// The agent counts of the measurements, in ascending order. Set either this or `rates`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub agents: Vec<NonZeroU32>,
+    /// The arrival rates of the measurements, in ascending order, for open arrivals.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rates: Vec<Rate>,
+    /// The CPU time at each load.
+    pub cpu: Vec<SimDuration>,
+    /// Beyond the measured loads, the CPU time may stay as it is or follow its trend. This key selects which end of that
+    /// range is simulated. Default: `cautious`.
+    #[serde(default)]
+    pub beyond: Beyond,
+}
+
+/// An end of the range of a CPU time beyond its measurements.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Beyond {
+    /// The higher CPU time.
+    #[default]
+    Cautious,
+    /// The lower CPU time.
+    Optimistic,
+}

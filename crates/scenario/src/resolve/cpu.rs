@@ -1,0 +1,222 @@
+//! Validates the work for each result, the hosts and the measured CPU times.
+
+use std::sync::Arc;
+
+use ceiling_core::metrics::ResourceKind;
+use ceiling_core::random::Samplers;
+use ceiling_model::internal::HostsConfig;
+use ceiling_model::swarm::Discipline;
+
+use super::samplers::with_samplers;
+use crate::cost_curve::CostCurve;
+use crate::cpu::{CpuTables, RESULT_KEY, TopologyCpu};
+use crate::document::suggest::remedy;
+use crate::document::{Findings, Mistake};
+use crate::file::ScenarioFile;
+use crate::file::cpu::{HostsRun, MeasuredFile, ResultFile};
+use crate::files::ScenarioFiles;
+use crate::hub_presets::HubPresets;
+use crate::{Model, NoFiles};
+
+/// The beginnings of the keys that can be measured, other than [`RESULT_KEY`].
+const MEASURED_TABLES: [&str; 3] = ["agent.", "topology.coordination.", "topology.learning."];
+
+pub(super) fn hosts(file: &ScenarioFile, findings: &mut Findings) -> Option<HostsConfig> {
+    let hosts = file.hosts?;
+    let mut reject =
+        |message: &str, at: &str, help: &str| findings.report(Mistake::new(message).at(at).help(help));
+    if hosts.count.is_some() && hosts.agents_each.is_some() {
+        reject(
+            "`count` and `agents_each` both set the number of hosts",
+            "hosts.agents_each",
+            "remove one of them",
+        );
+    }
+    if file.agent.mind_cpu_ratio.get() > 0.0 {
+        let help = "remove it, and limit the local model with `provider.concurrency`";
+        reject("`mind_cpu_ratio` does not use the cores of `[hosts]`", "agent.mind_cpu_ratio", help);
+    }
+    let runs_servers = hosts.runs == HostsRun::Everything;
+    let mut hubs = (0..file.topology.len()).filter_map(|index| file.hub_of(index));
+    if runs_servers
+        && hubs
+            .any(|hub| hub.serial.is_some() || hub.supervisor.is_some() || hub.discipline != Discipline::Fifo)
+    {
+        let message = "a hub with `serial`, `supervisor` or `processor_sharing` cannot run on the hosts";
+        reject(message, "hosts.runs", "set `runs = \"agents\"`, which gives hubs cores of their own");
+    }
+    Some(HostsConfig {
+        fixed_count: hosts.count.map_or(1, std::num::NonZeroU32::get),
+        agents_each: hosts.agents_each.map(std::num::NonZeroU32::get),
+        cores: hosts.cores.get(),
+        runs_servers,
+    })
+}
+
+/// Returns the CPU times of the topologies that have a stated work for each result, or a measured time.
+pub(super) fn of_topologies(
+    file: &ScenarioFile,
+    model: &Model,
+    findings: &mut Findings,
+    files: &mut dyn ScenarioFiles,
+) -> Vec<TopologyCpu> {
+    file.workload.result.iter().for_each(|result| check_result(result, "workload.result", findings));
+    let mut curves = vec![Vec::new(); file.topology.len()];
+    for (index, measured) in file.measured.iter().enumerate() {
+        if let Err(error) = add_curves(file, model, measured, &format!("measured[{index}]"), &mut curves) {
+            findings.report(error);
+        }
+    }
+    let mut all = Vec::new();
+    for (index, (topology, curves)) in file.topology.iter().zip(curves).enumerate() {
+        let own_path = topology.result.as_ref().map(|result| {
+            let path = format!("topology[{index}].result");
+            check_result(result, &path, findings);
+            path
+        });
+        let (mut tables, path) =
+            (CpuTables::of(file, index), own_path.unwrap_or("workload.result".to_owned()));
+        if file.result_of(index).is_some() || !curves.is_empty() {
+            all.push(TopologyCpu {
+                topology: topology.name.clone(),
+                agent_result: with_samplers(path, findings, files, |samplers| tables.agent_result(samplers)),
+                database: tables.result.database_cpu.unwrap_or_default(),
+                measured: (!curves.is_empty()).then(|| Arc::new((curves, tables))),
+            });
+        }
+    }
+    all
+}
+
+fn check_result(result: &ResultFile, path: &str, findings: &mut Findings) {
+    let names: Vec<&str> = HubPresets::all().hub.iter().map(|preset| preset.name.as_str()).collect();
+    let error = match &result.preset {
+        Some(name) if result.named_preset().is_none() => Mistake::new(format!("there is no preset `{name}`"))
+            .at(format!("{path}.preset"))
+            .help(remedy(name, &names)),
+        None if result.history.is_some() => Mistake::new("`history` has no effect without a `preset`")
+            .at(format!("{path}.history"))
+            .help("remove it, or name a preset"),
+        None if result.cpu.is_none() && !findings.is_doubtful(path) => {
+            let help = format!("set `cpu`, such as \"40 ms\", or a `preset`: {}", names.join(", "));
+            Mistake::new("the work for each result is not stated").at(path).help(help)
+        }
+        _ => return,
+    };
+    findings.report(error);
+}
+
+/// Adds the measurements to the `curves` of each topology to which they apply.
+fn add_curves(
+    file: &ScenarioFile,
+    model: &Model,
+    measured: &MeasuredFile,
+    path: &str,
+    curves: &mut [Vec<CostCurve>],
+) -> Result<(), Mistake> {
+    let (key, points) = (&measured.key, points(measured, model, path)?);
+    let error = |message: String, help: &str| Mistake::new(message).at(format!("{path}.key")).help(help);
+    let example =
+        "use `workload.result.cpu`, or a CPU time in `agent`, `topology.coordination` or `topology.learning`";
+    let names: Vec<&str> = file.topology.iter().map(|topology| topology.name.as_str()).collect();
+    if let Some(name) = measured.topology.as_deref().filter(|name| !names.contains(name)) {
+        let error = Mistake::new(format!("there is no topology `{name}`")).at(format!("{path}.topology"));
+        return Err(error.help(remedy(name, &names)));
+    }
+    if key != RESULT_KEY && !MEASURED_TABLES.iter().any(|table| key.starts_with(table)) {
+        return Err(error(format!("`{key}` cannot depend on the load"), example));
+    }
+    let mut is_used = false;
+    for (index, curves) in curves.iter_mut().enumerate() {
+        let is_selected = measured.topology.as_deref().is_none_or(|name| name == names[index]);
+        let Some(tables) = CpuTables::of(file, index).with(key, measured.cpu[0]).filter(|_| is_selected)
+        else {
+            continue;
+        };
+        let tables = tables.map_err(|_| error(format!("`{key}` is not a CPU time"), example))?;
+        if curves.iter().any(|curve| curve.key == *key) {
+            return Err(error(
+                format!("`{key}` of `{}` is measured twice", names[index]),
+                "join the two tables",
+            ));
+        }
+        if curves.iter().any(|curve| curve.is_by_rate == measured.rates.is_empty()) {
+            let message = format!("`{}` has measurements by `agents` and by `rates`", names[index]);
+            return Err(error(message, "state all loads in one way"));
+        }
+        let mut no_files = NoFiles;
+        let mut samplers = Samplers::of_table("", &mut no_files);
+        tables.prepare(&mut model.topologies[index].clone(), &mut samplers);
+        if let Some((other, _)) = samplers.into_errors().first() {
+            let message = format!("`{key}` cannot be combined with the distribution of `{other}`");
+            return Err(error(message, "state that distribution by its parameters, without a file"));
+        }
+        let (is_by_rate, spent_at) = (!measured.rates.is_empty(), spent_at(file, model, index, key));
+        curves.push(CostCurve {
+            key: key.clone(),
+            is_by_rate,
+            points: points.clone(),
+            beyond: measured.beyond,
+            spent_at,
+        });
+        is_used = true;
+    }
+    if is_used { Ok(()) } else { Err(error(format!("no measured topology has `{key}`"), example)) }
+}
+
+/// The loads, each with its CPU time in seconds.
+fn points(measured: &MeasuredFile, model: &Model, path: &str) -> Result<Vec<(f64, f64)>, Mistake> {
+    let error = |message: &str, key: &str, help: &str| {
+        Err(Mistake::new(message).at(format!("{path}{key}")).help(help))
+    };
+    let (key, loads): (&str, Vec<f64>) = match (&measured.agents[..], &measured.rates[..]) {
+        ([_, ..], []) => (".agents", measured.agents.iter().map(|count| count.get().into()).collect()),
+        ([], [_, ..]) => (".rates", measured.rates.iter().map(|rate| rate.as_hz()).collect()),
+        _ => {
+            return error(
+                "the measured loads need either `agents` or `rates`",
+                "",
+                "set one, such as `agents = [10, 100]`",
+            );
+        }
+    };
+    let has_rate = model.workload.arrivals.rate_hz(1).is_some_and(|hz| hz > 0.0);
+    if key == ".rates" && !has_rate {
+        return error("the workload has no arrival rate", key, "state the measured loads as `agents`");
+    }
+    if key == ".agents" && has_rate && !model.grows_with_agents() {
+        return error(
+            "the load of this workload does not depend on the agents",
+            key,
+            "state the measured loads as `rates`",
+        );
+    }
+    if loads[0] <= 0.0 || !loads.is_sorted_by(|lower, higher| lower < higher) {
+        return error(
+            "the loads must be above zero and ascend",
+            key,
+            "sort them, and average repeated measurements",
+        );
+    }
+    if measured.cpu.len() != loads.len() || measured.cpu.iter().any(|cpu| cpu.is_zero()) {
+        return error(
+            "each load needs one CPU time above zero",
+            ".cpu",
+            &format!("list {} durations", loads.len()),
+        );
+    }
+    Ok(loads.into_iter().zip(measured.cpu.iter().map(|cpu| cpu.as_s())).collect())
+}
+
+/// The kind of station that spends the time of `key` in the topology at `index`.
+fn spent_at(file: &ScenarioFile, model: &Model, index: usize, key: &str) -> ResourceKind {
+    let is_at_coordinator = (key == RESULT_KEY && file.hub_of(index).is_some())
+        || key.starts_with("topology.learning.hub_memory.")
+        || (key.starts_with("topology.coordination.")
+            && model.topologies[index].coordination.coordinator_count(2) > 0);
+    match () {
+        () if is_at_coordinator => ResourceKind::Coordinator,
+        () if key.starts_with("topology.learning.shared_store.") => ResourceKind::Store,
+        () => ResourceKind::Inbox,
+    }
+}
