@@ -60,25 +60,17 @@ pub(super) fn defaults(
         ResourceKind::Held => parameter.label == format!("resource.{}.units", bottleneck.name),
         _ => false,
     };
+    let has_preset = loaded.file.result_of(topology).is_some_and(|result| result.preset.is_some());
     let unset = parameters.iter().filter(is_relevant);
-    let unset =
-        unset.filter(|parameter| !document.has(&parameter.path) && !is_derived(loaded, topology, parameter));
+    let unset = unset.filter(|parameter| {
+        !document.has(&parameter.path) && !(has_preset && parameter.label.ends_with("hub.cores"))
+    });
     let default = |parameter: &Parameter| {
         let table = if parameter.path.starts_with("topology") { "topology." } else { "" };
         DefaultValue { key: format!("{table}{}", parameter.label), value: parameter.text.clone() }
     };
     let of_models = model_defaults(document, loaded, bottleneck);
     unset.map(default).chain(task_time(document, loaded, bottleneck.kind)).chain(of_models).collect()
-}
-
-/// Whether a value comes from the stated work for each result, or from a measurement.
-fn is_derived(loaded: &Loaded, topology: usize, parameter: &Parameter) -> bool {
-    let (model, label) = (&loaded.scenario, &parameter.label);
-    let is_measured = |key: &str| key.strip_prefix("topology.").unwrap_or(key) == label;
-    model.curves_of(&model.topologies[topology]).iter().any(|curve| is_measured(&curve.key))
-        || loaded.file.result_of(topology).is_some_and(|result| {
-            label.ends_with("hub.result") || (result.preset.is_some() && label.ends_with("hub.cores"))
-        })
 }
 
 /// Returns the default latencies of the models whose calls take a time that affects the bottleneck, and the default

@@ -4,9 +4,6 @@ use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 
 use crate::file::cpu::Beyond;
 
-/// A ceiling is searched within this factor of the simulated one.
-const SEARCH_FACTOR: f64 = 100.0;
-
 /// The measurements of one key in one topology.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CostCurve {
@@ -58,23 +55,6 @@ impl CostCurve {
     }
 }
 
-/// The load at which the other ends of the `curves` give the utilization that their simulated ends give at `load`, if a
-/// task needs each time once. Returns `None` if no load nearby does.
-pub fn load_at_other_end(curves: &[CostCurve], load: f64) -> Option<f64> {
-    let work = |load: f64, end: usize| load * curves.iter().map(|one| one.ends_s(load)[end]).sum::<f64>();
-    let is_below = |other: f64| work(other, 1) < work(load, 0);
-    let (mut lower, mut upper) =
-        if is_below(load) { (load, load * SEARCH_FACTOR) } else { (load / SEARCH_FACTOR, load) };
-    if !is_below(lower) || is_below(upper) {
-        return None;
-    }
-    while upper > lower * 1.0001 {
-        let middle = libm::sqrt(lower * upper);
-        *(if is_below(middle) { &mut lower } else { &mut upper }) = middle;
-    }
-    Some(upper)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -105,13 +85,5 @@ mod tests {
     fn a_cost_that_rises_at_the_end_is_simulated_as_rising() {
         assert_near(curve(&[(1.0, 2.0), (10.0, 1.0), (100.0, 2.0)]).ends_s(1_000.0), [4.0, 2.0]);
         assert_near(curve(&[(10.0, 3.0)]).ends_s(1_000.0), [3.0, 3.0]);
-    }
-
-    #[test]
-    fn the_other_end_of_a_ceiling_has_the_same_work() {
-        // With a cost of 1 ÷ √load, twice the work takes four times the load.
-        let other = load_at_other_end(&[curve(&[(10.0, 8.0), (160.0, 2.0)])], 320.0).unwrap();
-        assert_near([other; 2], [640.0; 2]);
-        assert_eq!(load_at_other_end(&[curve(&[(10.0, 8.0), (20.0, 4.0)])], 40.0), None);
     }
 }

@@ -12,9 +12,10 @@ use serde::{Deserialize, Serialize};
 use toml::{Table, Value};
 
 use crate::cost_curve::CostCurve;
-use crate::file::cpu::ResultFile;
+use crate::file::cpu::{Beyond, MeasuredFile, ResultFile};
 use crate::file::{AgentFile, ScenarioFile};
-use crate::{Model, NoFiles, Topology};
+use crate::hub_presets::HubPreset;
+use crate::{Loaded, Model, NoFiles, Topology};
 
 /// The key of the work for each result.
 pub(crate) const RESULT_KEY: &str = "workload.result.cpu";
@@ -28,6 +29,8 @@ pub struct TopologyCpu {
     pub(crate) agent_result: SimDuration,
     /// The work of a database for each result.
     pub database: SimDuration,
+    /// With an exact search: the number of outcomes up to which searches get slower.
+    pub scanned_count_max: Option<u32>,
     /// The times that depend on the load, and the tables that they change.
     pub(crate) measured: Option<Arc<(Vec<CostCurve>, CpuTables)>>,
 }
@@ -39,6 +42,14 @@ pub(crate) struct CpuTables {
     pub(crate) result: ResultFile,
     coordination: CoordinationChoice,
     learning: LearningChoice,
+}
+
+/// Why a key cannot take a measured time.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum NotSet {
+    NoTime,
+    /// Its distribution is not stated by a mean.
+    NoMean,
 }
 
 /// The settings of the hubs of a strategy, if it has any.
@@ -57,6 +68,25 @@ impl ScenarioFile {
         self.topology[index].result.as_ref().or(self.workload.result.as_ref())
     }
 
+    /// Whether the topology at `index` does the stated work for each result, and has no hub that replaces it.
+    pub fn does_stated_work(&self, index: usize) -> bool {
+        let stated = self.result_of(index).and_then(|result| result.cpu.as_ref());
+        stated.is_some_and(|cpu| {
+            self.hub_of(index).is_none_or(|hub| hub.supervisor.is_none() && hub.result == *cpu)
+        })
+    }
+
+    /// Whether a measurement replaces the value at `label`, a path as in [`crate::Parameter::label`], in the topology at `index`.
+    pub(crate) fn is_measured(&self, index: usize, label: &str) -> bool {
+        let is_own =
+            |one: &&MeasuredFile| one.topology.as_ref().is_none_or(|name| *name == self.topology[index].name);
+        let label = label.strip_prefix("topology.").unwrap_or(label);
+        self.measured.iter().filter(is_own).any(|one| {
+            let rest = label.strip_prefix(one.key.strip_prefix("topology.").unwrap_or(&one.key));
+            rest.is_some_and(|rest| rest.is_empty() || rest.ends_with(".mean"))
+        })
+    }
+
     /// The settings of the hubs of the topology at `index`, if it has any.
     pub fn hub_of(&self, index: usize) -> Option<HubParameters> {
         hub_of(&mut self.topology[index].coordination.clone()).cloned()
@@ -71,6 +101,20 @@ impl ScenarioFile {
     }
 }
 
+impl Loaded {
+    /// The orchestrator and the history that give the work for each result in the topology at `index`, unless the
+    /// scenario replaces that time.
+    pub fn measured_hub(&self, index: usize) -> Option<(&'static HubPreset, u32)> {
+        let curves = self.scenario.curves_of(&self.scenario.topologies[index]);
+        let is_replaced =
+            curves.iter().any(|curve| curve.key == RESULT_KEY || curve.key.ends_with("hub.result"));
+        self.file
+            .result_of(index)
+            .filter(|_| self.file.does_stated_work(index) && !is_replaced)?
+            .measured_hub()
+    }
+}
+
 impl CpuTables {
     pub(crate) fn of(file: &ScenarioFile, index: usize) -> CpuTables {
         CpuTables {
@@ -81,8 +125,8 @@ impl CpuTables {
         }
     }
 
-    /// Sets the mean of `key`. Returns `None` if the topology lacks the table of the key, and an error if the key is no time.
-    pub(crate) fn with(&self, key: &str, mean: SimDuration) -> Option<Result<CpuTables, toml::de::Error>> {
+    /// Sets the mean of `key`. Returns `None` if the topology lacks the table of the key.
+    pub(crate) fn with(&self, key: &str, mean: SimDuration) -> Option<Result<CpuTables, NotSet>> {
         let path = key.strip_prefix("topology.").or(key.strip_prefix("workload.")).unwrap_or(key);
         let (parents, name) = path.rsplit_once('.')?;
         let mut root = Table::try_from(self).expect("a parsed scenario serializes to TOML");
@@ -90,13 +134,15 @@ impl CpuTables {
             parents.split('.').try_fold(&mut root, |table, name| table.get_mut(name)?.as_table_mut())?;
         let text = Value::String(mean.to_string());
         let value = parent.entry(name).or_insert(text.clone());
+        let is_distribution = value.is_table();
         // A distribution that is stated by its mean keeps its shape.
         let shape = value.as_table_mut().and_then(|family| family.iter_mut().next()?.1.get_mut("mean"));
         match shape {
             Some(stated) => *stated = text,
+            None if is_distribution => return Some(Err(NotSet::NoMean)),
             None => *value = text,
         }
-        Some(root.try_into().map(|mut changed: CpuTables| {
+        Some(root.try_into().map_err(|_: toml::de::Error| NotSet::NoTime).map(|mut changed: CpuTables| {
             let hub = hub_of(&mut changed.coordination).filter(|_| key == RESULT_KEY);
             let hub = hub.filter(|hub| Some(&hub.result) == self.result.cpu.as_ref());
             hub.into_iter().zip(&changed.result.cpu).for_each(|(hub, cpu)| hub.result = cpu.clone());
@@ -136,8 +182,7 @@ impl Model {
     /// The load at `agent_count` agents, in the unit of `curve`.
     #[doc(hidden)]
     pub fn load_on(&self, curve: &CostCurve, agent_count: u32) -> f64 {
-        let rate_hz = self.workload.arrivals.rate_hz(agent_count).filter(|_| curve.is_by_rate);
-        rate_hz.map_or(agent_count.into(), |hz| hz * self.peak_load().unwrap_or(1.0))
+        self.workload.arrivals.rate_hz(agent_count).filter(|_| curve.is_by_rate).unwrap_or(agent_count.into())
     }
 
     /// The measured times that add to the utilization of `resource` in `topology`.
@@ -155,6 +200,18 @@ impl Model {
     #[doc(hidden)]
     pub fn curves_of(&self, topology: &Topology) -> &[CostCurve] {
         self.cpu_of(topology).and_then(|cpu| cpu.measured.as_deref()).map_or(&[], |(curves, _)| curves)
+    }
+
+    /// The model in which each measured time takes the other end of its range beyond the measured loads.
+    #[doc(hidden)]
+    pub fn at_other_end(&self) -> Model {
+        self.changed(|model| {
+            let all = model.cpu.iter_mut().filter_map(|cpu| cpu.measured.as_mut());
+            for curve in all.flat_map(|measured| &mut Arc::make_mut(measured).0) {
+                curve.beyond =
+                    if curve.beyond == Beyond::Cautious { Beyond::Optimistic } else { Beyond::Cautious };
+            }
+        })
     }
 
     /// The model and the topology with the measured CPU times at `agent_count` agents. Returns `None` if there are none.

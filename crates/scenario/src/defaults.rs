@@ -65,11 +65,16 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
 
 /// Gives each hub the stated work for each result. A measured orchestrator is one process, which uses one core.
 fn adjust_results(file: &mut ScenarioFile, findings: &Findings) {
-    if let Some(measured) = file.measured.iter().find(|measured| measured.key == RESULT_KEY) {
-        let result = file.workload.result.get_or_insert_default();
-        let first =
-            measured.cpu.first().filter(|_| result.preset.is_none()).copied().map(Distribution::Constant);
-        result.cpu = result.cpu.take().or(first);
+    let is_stated = file.workload.result.is_some();
+    for measured in file.measured.iter().filter(|measured| measured.key == RESULT_KEY) {
+        let own = file
+            .topology
+            .iter_mut()
+            .find(|topology| Some(&topology.name) == measured.topology.as_ref() && !is_stated);
+        let result =
+            own.map_or(&mut file.workload.result, |topology| &mut topology.result).get_or_insert_default();
+        let first = measured.cpu.first().filter(|_| result.preset.is_none()).copied();
+        result.cpu = result.cpu.take().or(first.map(Distribution::Constant));
     }
     file.workload.result.iter_mut().for_each(ResultFile::fill_from_preset);
     for (index, topology) in file.topology.iter_mut().enumerate() {

@@ -77,12 +77,12 @@ impl ResultFile {
         HubPresets::all().hub.iter().find(|preset| Some(&preset.name) == self.preset.as_ref())
     }
 
-    /// Fills the unset keys from the preset.
+    /// Fills the unset keys from the preset. With another `cpu`, its database does not apply either.
     pub(crate) fn fill_from_preset(&mut self) {
         let Some(preset) = self.named_preset() else { return };
         let history = self.history.get_or_insert(HISTORY).get();
-        self.cpu.get_or_insert(Distribution::Constant(preset.cpu_at(history)));
-        if !preset.database_ms.is_empty() {
+        let measured = Distribution::Constant(preset.cpu_at(history));
+        if *self.cpu.get_or_insert(measured.clone()) == measured && !preset.database_ms.is_empty() {
             self.database_cpu.get_or_insert(preset.at(&preset.database_ms, history));
         }
     }
@@ -91,8 +91,9 @@ impl ResultFile {
     pub(crate) fn forget_preset_values(&mut self) {
         let mut preset = ResultFile { cpu: None, database_cpu: None, ..self.clone() };
         preset.fill_from_preset();
-        self.cpu.take_if(|cpu| Some(&*cpu) == preset.cpu.as_ref());
-        self.database_cpu.take_if(|cpu| Some(*cpu) == preset.database_cpu);
+        if self.cpu.take_if(|cpu| Some(&*cpu) == preset.cpu.as_ref()).is_some() {
+            self.database_cpu.take_if(|cpu| Some(*cpu) == preset.database_cpu);
+        }
     }
 
     /// The orchestrator and the history from which `cpu` comes, unless the scenario has replaced that value.

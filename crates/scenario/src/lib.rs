@@ -88,7 +88,7 @@ pub use varied_key::{VariedKey, number_and_unit};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::assumed::DefaultValue;
-    pub use crate::cost_curve::{CostCurve, load_at_other_end};
+    pub use crate::cost_curve::CostCurve;
     pub use crate::document::spelling::Spelling;
     pub use crate::file::body::{ActionFile, BodyFile, CompactFile};
     pub use crate::file::cpu::{HostsFile, MeasuredFile, ResultFile};

@@ -80,14 +80,11 @@ impl ScenarioFile {
         collector.found.retain(|found| {
             !found.path.ends_with(".server.measured_calls") && !found.path.starts_with("workload.queries.")
         });
-        // A measured time replaces the value of its key.
-        let name = &self.topology[topology].name;
-        let measured =
-            || self.measured.iter().filter(|one| one.topology.as_ref().is_none_or(|own| own == name));
+        // A measured time replaces the value of its key, and a hub has a copy of the stated work for each result.
         collector.found.retain(|found| {
-            let is_replaced =
-                |key: &str| found.label.starts_with(key.strip_prefix("topology.").unwrap_or(key));
-            !found.path.starts_with("measured") && !measured().any(|one| is_replaced(&one.key))
+            let is_copy = found.label.split('.').skip_while(|step| *step != "hub").nth(1) == Some("result")
+                && self.does_stated_work(topology);
+            !found.path.starts_with("measured") && !self.is_measured(topology, &found.label) && !is_copy
         });
         if self.recording.is_some() {
             collector.found.retain(|found| !RECORDED_KEYS.iter().any(|key| found.path.contains(key)));

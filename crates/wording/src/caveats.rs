@@ -41,13 +41,16 @@ pub fn sentence(caveat: &Caveat) -> String {
         Caveat::SkippedSubagents(ratio) => format!("Because of `max_running`, {} of the subagents never start and add no load.", percent(ratio)),
         Caveat::OwnLimits(name) => format!("The model `{name}` has its own server or quota, in place of that of `[provider]`."),
         Caveat::BeyondMeasured(beyond) => beyond_measured(beyond),
+        Caveat::SearchesGrow => "Searches still get slower during these runs, because their memory is not yet full, so the ceiling \
+                                 is too high. Lower its `capacity`, or increase `warm_up`."
+            .to_owned(),
         Caveat::Imported(text) => text.replace(char::is_control, " "),
     }
 }
 
 /// States what the measurements of a CPU time leave open, and the range of the ceiling if the load is the ceiling.
 fn beyond_measured(beyond: &BeyondMeasured) -> String {
-    let (curve, load) = (&beyond.curves[0], beyond.load);
+    let (curve, load) = (&beyond.curve, beyond.load);
     let named = |load: f64| match curve.is_by_rate {
         true => RateUnit::fitting(beyond.load).format(load),
         false => agents(load),
@@ -64,13 +67,15 @@ fn beyond_measured(beyond: &BeyondMeasured) -> String {
     let [simulated_s, other_s] = curve.ends_s(load);
     let [from, to] =
         [simulated_s.min(other_s), simulated_s.max(other_s)].map(|cpu_s| Notation::Seconds.number(cpu_s, 2));
-    let near = |load: f64| named(if curve.is_by_rate { load } else { rounded(load, 2).round() });
+    let near = |load: f64| named(if curve.is_by_rate { load } else { rounded(load, 3).round() });
     let measured = format!("`{key}` was measured only from {} to {}", named(lowest), named(highest));
     let time = if from == to { format!("about {to}") } else { format!("between {from} and {to}") };
-    let range = match beyond.other_load() {
-        _ if !beyond.is_ceiling || from == to => "is uncertain".to_owned(),
-        Some(other) => format!("lies between {} and {}", near(load.min(other)), near(load.max(other))),
-        None => format!("may be far {}", if other_s < simulated_s { "higher" } else { "lower" }),
+    let range = match beyond.other_ceiling {
+        None => "is uncertain".to_owned(),
+        Some((other, is_bound)) => {
+            let more = if is_bound { " or more" } else { "" };
+            format!("lies between {} and {}{more}", near(load.min(other)), near(load.max(other)))
+        }
     };
-    format!("The ceiling {range}, because {measured}. By its trend, it is {time} at {}.", near(load))
+    format!("The ceiling {range}, because {measured}. By its trend, that time is {time} at {}.", near(load))
 }

@@ -92,6 +92,27 @@ fn a_ceiling_beyond_the_measured_loads_is_a_range_or_a_lower_bound() {
         "The ceiling lies between 200 agents and 4",
     );
     assert_says(&find("agents = [10], cpu = ['40 ms']"), "The ceiling is a lower bound");
+    let measured = "measured=[{ key = 'topology.coordination.hub.result', agents = [25, 100], cpu = ['80 ms', '40 ms'] }]";
+    for (users, verdict) in [("300", "Unknown"), ("500", "No")] {
+        let plan = ceiling(
+            &["plan", "--users", users, "--quiet"],
+            &["topology.hub.coordination.hub.cores=1", measured],
+        );
+        assert!(plan.stdout.starts_with(verdict), "{}", plan.stdout);
+    }
+    assert_says(
+        &ceiling(&["check"], &[measured, "topology.coordination.hub.result=1ms"]).stderr,
+        "has no effect",
+    );
+    let unsupported = [
+        "topology.hub.coordination.hub.cores=1",
+        "measured=[{ key = 'workload.result.cpu', topology = 'hub', agents = [10], cpu = ['90 ms'] }]",
+    ];
+    let no = answer(&["run"], &unsupported);
+    assert!(
+        no.contains("does not support") && no.contains("lower bound") && no.contains("Nobody does"),
+        "{no}"
+    );
     assert!(!find("agents = [25, 400], cpu = ['40 ms', '40 ms']").contains("measured"));
 }
 
@@ -106,6 +127,15 @@ fn topologies_that_differ_only_in_their_measurements_do_not_share_cached_runs() 
         let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--set", &measured]);
         assert_says(output.data(), "2.0 in `hub`, 0.2");
     }
+}
+
+#[test]
+fn a_memory_that_is_still_filling_is_named_if_it_makes_searches_slower() {
+    let run = |memory: &str| {
+        answer(&["run", "--topology", "hub"], &["workload.problems.new=1", "knowledge.scan=1us", memory])
+    };
+    assert_says(&run("topology.hub.learning.hub_memory={}"), "Searches still get slower");
+    assert!(!run("topology.hub.learning.hub_memory.capacity=99").contains("slower"));
 }
 
 #[test]

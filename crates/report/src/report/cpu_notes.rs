@@ -17,18 +17,26 @@ use super::{Study, SweepStudy};
 const UNEQUAL_FACTOR: f64 = 2.0;
 const UNEQUAL_S: f64 = 0.000_5;
 
+/// The most measured hubs that the answer of a sweep names.
+const HUB_COUNT_MAX: usize = 5;
+
 /// A topology, and the runs by which it is compared.
 pub(super) type Side<'a> = (usize, &'a [RunResult]);
 
 impl SweepStudy<'_> {
     /// The notes on CPU. Those of a sweep describe its first combination, or the first in which the work is unequal.
     pub(super) fn cpu_notes(&self, shows_cores: bool) -> Vec<String> {
-        let first = self.first();
-        let (mut cores, mut unequal, mut index) = (None, None, 0);
+        let (mut hubs, mut cores, mut unequal, mut index) = (Vec::new(), None, None, 0);
         self.visit(|_, study| {
-            let setting =
-                if self.is_swept() { format!(" (at {})", self.loaded.words(index)) } else { String::new() };
+            let setting = if self.is_swept() {
+                format!(" (at {})", self.loaded.short_words(index))
+            } else {
+                String::new()
+            };
             index += 1;
+            for note in measured_hubs(study.loaded, &study.topologies()) {
+                hubs.extend((!hubs.contains(&note) && hubs.len() < HUB_COUNT_MAX).then_some(note));
+            }
             let Some(count) = unequal.is_none().then(|| compared_count(study)).flatten() else { return };
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == count);
             let sides: Vec<Side<'_>> = cells.map(|cell| (cell.cell.topology, &cell.runs[..])).collect();
@@ -37,7 +45,7 @@ impl SweepStudy<'_> {
             }
             unequal = unequal_work(study.loaded, &setting, &sides);
         });
-        measured_hubs(first.loaded, &first.topologies()).into_iter().chain(cores).chain(unequal).collect()
+        hubs.into_iter().chain(cores).chain(unequal).collect()
     }
 }
 
@@ -97,13 +105,18 @@ pub(super) fn cores_note(loaded: &Loaded, place: &str, sides: &[Side<'_>]) -> Op
         ))
     };
     let all: Vec<String> = sides.iter().filter_map(of_side).collect();
-    (sides.len() > 1 && !all.is_empty()).then(|| format!("Busy cores in total {place}: {}.", all.join(", ")))
+    let has_database = loaded.scenario.cpu.iter().any(|cpu| !cpu.database.is_zero());
+    let database = if has_database { ", including a separate database" } else { "" };
+    (sides.len() > 1 && !all.is_empty())
+        .then(|| format!("Busy cores in total {place}{database}: {}.", all.join(", ")))
 }
 
 /// Names the topologies with the most and the least coordination work per task, if they differ much.
 pub(super) fn unequal_work(loaded: &Loaded, setting: &str, sides: &[Side<'_>]) -> Option<String> {
     let work = |(topology, runs): &Side<'_>| {
-        Some((*topology, pooled_estimate(runs, MetricKey::CoordinationCpu)?.mean))
+        let cpu = loaded.scenario.cpu_of(&loaded.scenario.topologies[*topology]);
+        let database_s = cpu.map_or(0.0, |cpu| cpu.database.as_s());
+        Some((*topology, pooled_estimate(runs, MetricKey::CoordinationCpu)?.mean + database_s))
     };
     let by_work = |one: &(usize, f64), other: &(usize, f64)| one.1.total_cmp(&other.1);
     let (heavy, heavy_s) = sides.iter().filter_map(work).max_by(by_work)?;
@@ -121,6 +134,10 @@ pub(super) fn unequal_work(loaded: &Loaded, setting: &str, sides: &[Side<'_>]) -
             time(result_s)
         )
     });
+    let is_own = |index: &usize| file.result_of(*index).is_some() && !file.does_stated_work(*index);
+    let own = [heavy, light].into_iter().find(is_own).map(|index| &file.topology[index].name);
+    let cause =
+        cause.or(own.map(|name| format!("\n  The hub of `{name}` replaces the stated work with its own.")));
     Some(format!(
         "The coordination work per task is unequal{setting}: {} in `{heavy_name}`, but {} in `{light_name}`.{}",
         time(heavy_s),
@@ -132,10 +149,8 @@ pub(super) fn unequal_work(loaded: &Loaded, setting: &str, sides: &[Side<'_>]) -
 /// A sentence on each measured orchestrator whose work one of the `topologies` does.
 pub(super) fn measured_hubs(loaded: &Loaded, topologies: &[usize]) -> Vec<String> {
     let of_topology = |topology: &usize| {
-        let result = loaded.file.result_of(*topology)?;
-        let is_used =
-            loaded.file.hub_of(*topology).is_none_or(|hub| Some(&hub.result) == result.cpu.as_ref());
-        let (preset, history) = result.measured_hub().filter(|_| is_used)?;
+        let (result, (preset, history)) =
+            (loaded.file.result_of(*topology)?, loaded.measured_hub(*topology)?);
         let is_measured = preset.history.last() >= Some(&history);
         let time = |seconds: f64| Notation::Seconds.number(seconds, 2);
         let database = result.database_cpu.map(|cpu| format!(" (and {} in a database)", time(cpu.as_s())));

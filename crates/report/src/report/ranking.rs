@@ -21,12 +21,13 @@ pub(super) struct Ranking {
 }
 
 impl Ranking {
-    /// Returns `None` if no topology has the metric. Runs without a steady state rank last, because their values depend
-    /// on their length.
+    /// Returns `None` if no topology has the metric. The latencies of runs without a steady state are not
+    /// ranked, because they depend on the length of the runs.
     pub(super) fn of(study: &Study<'_>, metric: MetricKey, agent_count: u32) -> Option<Ranking> {
         let sign = if metric.better() == Some(Better::Higher) { -1.0 } else { 1.0 };
         let is_ranked = |cell: &&CellResult| {
-            cell.cell.agent_count == agent_count && cell.status() != RunStatus::NoSteadyState
+            cell.cell.agent_count == agent_count
+                && (cell.status() != RunStatus::NoSteadyState || !metric.is_of_latency())
         };
         let with_mean = |cell| Some((cell, study.estimate(cell, metric)?.mean));
         let mut all: Vec<(&CellResult, f64)> =

@@ -118,7 +118,8 @@ fn with_first_remedies(answer: Answer, swept: &SweepStudy<'_>, topology: usize) 
     let Some(index) = swept.results.iter().position(|cells| cells.iter().any(is_troubled)) else {
         return answer.text;
     };
-    let setting = if swept.is_swept() { format!(" at {}", swept.loaded.words(index)) } else { String::new() };
+    let setting =
+        if swept.is_swept() { format!(" at {}", swept.loaded.short_words(index)) } else { String::new() };
     let study = Study { loaded: &swept.loaded.combination(index), cells: &swept.results[index] };
     with_remedies(answer, &study, topology, &setting)
 }
@@ -150,7 +151,7 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
         });
         let first_combination = || {
             let answer = supported(swept, &sizes)?;
-            Some(Answer { text: format!("at {}: {}", swept.loaded.words(0), answer.text), ..answer })
+            Some(Answer { text: format!("at {}: {}", swept.loaded.short_words(0), answer.text), ..answer })
         };
         return subject
             .and_then(|subject| headline::ends(swept, topology, &subject))
@@ -193,10 +194,10 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Answe
         let count = if grows { "few" } else { "many" };
         text += &format!(" {} too {count}: {}.", agents_are(size.agent_count()), reason(&size.judgement));
     }
-    // A caveat qualifies a count that may be supported.
-    if reported.judgement.support() != Support::Unsupported {
-        text += &sentences(&reported.judgement.caveats);
-    }
+    let caveats = reported.judgement.caveats.iter().cloned();
+    let is_unsupported = reported.judgement.support() == Support::Unsupported;
+    text +=
+        &sentences(&caveats.filter(|caveat| !is_unsupported || caveat.qualifies_no()).collect::<Vec<_>>());
     let failing = boundary.unwrap_or(reported);
     if !failing.judgement.violations.iter().all(Violation::is_overload) {
         text += &exhausted_quota(&format!("With {}", agents(failing.agent_count())), &failing.cell.runs);

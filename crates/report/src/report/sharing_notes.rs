@@ -21,8 +21,11 @@ impl SweepStudy<'_> {
         let is_set = |key: &str| self.loaded.sets(key) || is_swept(key);
         let mut index = 0;
         self.visit(|_, study| {
-            let setting =
-                if self.is_swept() { format!(" (at {})", self.loaded.words(index)) } else { String::new() };
+            let setting = if self.is_swept() {
+                format!(" (at {})", self.loaded.short_words(index))
+            } else {
+                String::new()
+            };
             index += 1;
             for (first, note) in notes.iter_mut().zip(of_study(study, &setting, &is_set)) {
                 *first = first.take().or(note);

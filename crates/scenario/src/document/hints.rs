@@ -47,6 +47,12 @@ const REMEDIES: &[Hint] = &[
         &["budget"],
         "`[budget]` limits the simulation. For money, set `budget_per_day` in a `[[model]]`",
     ),
+    hint("agent", &["cores", "hosts"], "to let agents share cores, write a table `[hosts]` with `cores`"),
+    hint(
+        "topology.coordination.hub",
+        &["preset", "history"],
+        "name a measured hub in `[workload.result]`, or in the topology's `result`",
+    ),
     hint("model", &["cache"], "write `cache = {}` to turn the cache on, or remove the key"),
     hint("model", &["fallback", "fallbacks"], FALLBACK),
     hint("route", &["fallback", "fallbacks"], FALLBACK),

@@ -108,10 +108,12 @@ pub(super) fn check_time_advances(file: &ScenarioFile, findings: &mut Findings) 
         || file.provider.is_some()
         || !file.record.is_empty()
         || !workload.kind.is_empty()
-        || !file.agent.step_cpu.is_zero()
-        || file.workload.result.as_ref().is_some_and(|result| result.cpu.as_ref() != Some(&zero));
+        || !file.agent.step_cpu.is_zero();
     let is_silent = |topology: &TopologyFile| {
-        topology.coordination.name() == "independent" && topology.learning.name() == "none"
+        let result = topology.result.as_ref().or(workload.result.as_ref());
+        result.is_none_or(|result| result.cpu.as_ref() == Some(&zero))
+            && topology.coordination.name() == "independent"
+            && topology.learning.name() == "none"
     };
     let has_no_pause = matches!(&workload.arrivals, ArrivalsFile::Closed(closed) if closed.think == zero);
     if has_no_pause && is_instant && !has_other_times && file.topology.iter().any(is_silent) {

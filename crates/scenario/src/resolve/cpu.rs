@@ -5,11 +5,12 @@ use std::sync::Arc;
 use ceiling_core::metrics::ResourceKind;
 use ceiling_core::random::Samplers;
 use ceiling_model::internal::HostsConfig;
+use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Discipline;
 
 use super::samplers::with_samplers;
 use crate::cost_curve::CostCurve;
-use crate::cpu::{CpuTables, RESULT_KEY, TopologyCpu};
+use crate::cpu::{CpuTables, NotSet, RESULT_KEY, TopologyCpu};
 use crate::document::suggest::remedy;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
@@ -20,6 +21,23 @@ use crate::{Model, NoFiles};
 
 /// The beginnings of the keys that can be measured, other than [`RESULT_KEY`].
 const MEASURED_TABLES: [&str; 3] = ["agent.", "topology.coordination.", "topology.learning."];
+
+/// The keys of those tables that are durations, but no CPU times. So are those that end in `interval`.
+const OTHER_DURATIONS: [&str; 13] = [
+    "base",
+    "claim_gap",
+    "every",
+    "lease",
+    "longest",
+    "max_delay",
+    "oldest",
+    "per_input",
+    "per_output",
+    "replication",
+    "start",
+    "stop_after",
+    "wait",
+];
 
 pub(super) fn hosts(file: &ScenarioFile, findings: &mut Findings) -> Option<HostsConfig> {
     let hosts = file.hosts?;
@@ -66,6 +84,7 @@ pub(super) fn of_topologies(
         if let Err(error) = add_curves(file, model, measured, &format!("measured[{index}]"), &mut curves) {
             findings.report(error);
         }
+        check_not_varied(file, measured, index, findings);
     }
     let mut all = Vec::new();
     for (index, (topology, curves)) in file.topology.iter().zip(curves).enumerate() {
@@ -76,16 +95,33 @@ pub(super) fn of_topologies(
         });
         let (mut tables, path) =
             (CpuTables::of(file, index), own_path.unwrap_or("workload.result".to_owned()));
-        if file.result_of(index).is_some() || !curves.is_empty() {
+        let scanned_count_max = scanned_count_max(&topology.learning)
+            .filter(|_| file.knowledge.scan.is_some_and(|scan| !scan.is_zero()));
+        if file.result_of(index).is_some() || !curves.is_empty() || scanned_count_max.is_some() {
             all.push(TopologyCpu {
                 topology: topology.name.clone(),
                 agent_result: with_samplers(path, findings, files, |samplers| tables.agent_result(samplers)),
-                database: tables.result.database_cpu.unwrap_or_default(),
+                database: tables
+                    .result
+                    .database_cpu
+                    .filter(|_| file.does_stated_work(index))
+                    .unwrap_or_default(),
+                scanned_count_max,
                 measured: (!curves.is_empty()).then(|| Arc::new((curves, tables))),
             });
         }
     }
     all
+}
+
+/// The number of outcomes with which the memory of a strategy is full. Buckets are taken to be equally popular.
+fn scanned_count_max(learning: &LearningChoice) -> Option<u32> {
+    match learning {
+        LearningChoice::HubMemory(memory) => Some(memory.capacity.get()),
+        LearningChoice::SharedStore(store) if !store.is_cache() => Some(store.capacity.get()),
+        LearningChoice::OutcomeRouting(routing) => Some(routing.bucket_packets.saturating_mul(256)),
+        _ => None,
+    }
 }
 
 fn check_result(result: &ResultFile, path: &str, findings: &mut Findings) {
@@ -116,24 +152,33 @@ fn add_curves(
 ) -> Result<(), Mistake> {
     let (key, points) = (&measured.key, points(measured, model, path)?);
     let error = |message: String, help: &str| Mistake::new(message).at(format!("{path}.key")).help(help);
-    let example =
-        "use `workload.result.cpu`, or a CPU time in `agent`, `topology.coordination` or `topology.learning`";
+    let example = "use `workload.result.cpu`, or a CPU time in `agent`, `topology.coordination` or `topology.learning`; name a \
+                   topology with `topology = \"…\"`";
     let names: Vec<&str> = file.topology.iter().map(|topology| topology.name.as_str()).collect();
     if let Some(name) = measured.topology.as_deref().filter(|name| !names.contains(name)) {
         let error = Mistake::new(format!("there is no topology `{name}`")).at(format!("{path}.topology"));
         return Err(error.help(remedy(name, &names)));
     }
-    if key != RESULT_KEY && !MEASURED_TABLES.iter().any(|table| key.starts_with(table)) {
+    let name = key.rsplit('.').next().unwrap_or_default();
+    let is_no_cpu = name.ends_with("interval") || OTHER_DURATIONS.contains(&name);
+    if is_no_cpu || (key != RESULT_KEY && !MEASURED_TABLES.iter().any(|table| key.starts_with(table))) {
         return Err(error(format!("`{key}` cannot depend on the load"), example));
     }
     let mut is_used = false;
     for (index, curves) in curves.iter_mut().enumerate() {
-        let is_selected = measured.topology.as_deref().is_none_or(|name| name == names[index]);
+        let is_selected = measured.topology.as_deref().is_none_or(|name| name == names[index])
+            && (key != RESULT_KEY || file.does_stated_work(index));
         let Some(tables) = CpuTables::of(file, index).with(key, measured.cpu[0]).filter(|_| is_selected)
         else {
             continue;
         };
-        let tables = tables.map_err(|_| error(format!("`{key}` is not a CPU time"), example))?;
+        let tables = tables.map_err(|cause| match cause {
+            NotSet::NoTime => error(format!("`{key}` is not a CPU time"), example),
+            NotSet::NoMean => error(
+                format!("the distribution of `{key}` has no `mean` to replace"),
+                "state it by `mean` and `cv`",
+            ),
+        })?;
         if curves.iter().any(|curve| curve.key == *key) {
             return Err(error(
                 format!("`{key}` of `{}` is measured twice", names[index]),
@@ -161,7 +206,23 @@ fn add_curves(
         });
         is_used = true;
     }
-    if is_used { Ok(()) } else { Err(error(format!("no measured topology has `{key}`"), example)) }
+    if is_used { Ok(()) } else { Err(error(format!("no measured topology uses `{key}`"), example)) }
+}
+
+/// A measurement replaces the value of its key, so an override or a sweep of that key would have no effect.
+fn check_not_varied(file: &ScenarioFile, measured: &MeasuredFile, index: usize, findings: &mut Findings) {
+    let key = &measured.key;
+    let mut paths =
+        (0..file.topology.len()).map(|own| key.replacen("topology.", &format!("topology[{own}]."), 1));
+    let is_swept = file.sweep.iter().flat_map(|sweep| &sweep.axis).any(|axis| axis.key.all().contains(key));
+    if measured.topology.is_none() && (is_swept || paths.any(|path| findings.is_from_command_line(&path))) {
+        let error = Mistake::new(format!("another value of `{key}` has no effect, because it is measured"));
+        findings.report(
+            error
+                .at(format!("measured[{index}].key"))
+                .help(format!("change `measured[{index}].cpu` instead")),
+        );
+    }
 }
 
 /// The loads, each with its CPU time in seconds.
@@ -180,6 +241,15 @@ fn points(measured: &MeasuredFile, model: &Model, path: &str) -> Result<Vec<(f64
             );
         }
     };
+    if !model.workload.phases.is_empty() || (key == ".rates" && model.workload.backlog.is_some()) {
+        let help =
+            "a run has one CPU time for its whole duration: simulate each load as a scenario of its own";
+        return error(
+            "a measured time needs a constant load, without phases or a backlog besides arrivals",
+            key,
+            help,
+        );
+    }
     let has_rate = model.workload.arrivals.rate_hz(1).is_some_and(|hz| hz > 0.0);
     if key == ".rates" && !has_rate {
         return error("the workload has no arrival rate", key, "state the measured loads as `agents`");

@@ -105,6 +105,13 @@ impl LoadedSweep {
     /// Formats a combination as `key = value, key = value`. The text is empty without a sweep.
     pub fn words(&self, combination: usize) -> String {
         let values = self.axes().iter().zip(self.values(combination));
+        let values = values.map(|(axis, value)| format!("{} = {}", axis.name(), value.text()));
+        values.collect::<Vec<String>>().join(", ")
+    }
+
+    /// Like [`LoadedSweep::words`], with the names that axes have in sentences.
+    pub fn short_words(&self, combination: usize) -> String {
+        let values = self.axes().iter().zip(self.values(combination));
         let values = values.map(|(axis, value)| format!("{} = {}", axis.short_name(), value.text()));
         values.collect::<Vec<String>>().join(", ")
     }

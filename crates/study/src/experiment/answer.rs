@@ -1,6 +1,6 @@
 //! The one value that every command, chart, page and the Python module render.
 
-use super::judgement::{Doubt, Judgement, SizeJudgement, Standing, Support, SupportedSizes};
+use super::judgement::{Caveat, Doubt, Judgement, SizeJudgement, Standing, Support, SupportedSizes};
 use super::{FoundCeiling, SizeVerdict};
 
 /// What is known about one topology.
@@ -123,7 +123,27 @@ impl FoundCeiling {
             None if by_search == Support::Supported => return self.answer_within_ceiling(load),
             None => by_search,
         };
-        self.answer_with(verdict, Some(load), judgement)
+        match self.range_that_includes(load).filter(|_| verdict == Support::Unsupported) {
+            Some(range) => {
+                let mut judgement = judgement.unwrap_or_default();
+                judgement.caveats.retain(|caveat| !caveat.qualifies_no());
+                judgement.caveats.push(range.clone());
+                self.answer_with(Support::Unknown, Some(load), Some(judgement))
+            }
+            None => self.answer_with(verdict, Some(load), judgement),
+        }
+    }
+
+    /// The caveat by which the ceiling may reach `load`, because a CPU time was measured only at lower loads.
+    fn range_that_includes(&self, load: f64) -> Option<&Caveat> {
+        let factor = load / self.estimate.filter(|_| !self.is_need)?.mean;
+        self.check()?.judgement.caveats.iter().find(|caveat| match caveat {
+            Caveat::BeyondMeasured(one) if factor > 1.0 => match one.other_ceiling {
+                Some((other, is_bound)) => is_bound || factor * one.load <= other,
+                None => one.curve.points.len() == 1 && one.load > one.curve.loads().1,
+            },
+            _ => false,
+        })
     }
 
     /// The answer at a load that was not simulated, but lies within the ceiling. It has the doubt and the caveats there.

@@ -8,7 +8,7 @@ use crate::experiment::{
     Cell, Execution, ExperimentError, FoundCeiling, VariedScenario, find_ceiling, find_ceiling_and_law,
     find_crossover, find_enough_agents, find_load, find_need, fullest_resource, pooled_estimate,
 };
-use crate::internal::{SamplingError, is_of_cost, may_deadlock};
+use crate::internal::{Caveat, SamplingError, is_of_cost, may_deadlock};
 
 impl Study {
     /// Searches one topology for the value at which a limit is reached. `loaded` must be a combination of this study.
@@ -127,6 +127,29 @@ impl Study {
             }
         };
         let mut found = found?;
+        let (ceiling, is_need) = (found.estimate, found.is_need);
+        let caveats = found.check_mut().into_iter().flat_map(|check| &mut check.judgement.caveats);
+        for caveat in caveats.filter(|_| !is_need && !matches!(searched, Searched::Need(..))) {
+            let (Caveat::BeyondMeasured(beyond), Some(ceiling)) = (caveat, ceiling) else { continue };
+            let other = match searched {
+                _ if beyond.curve.points.len() == 1 => continue,
+                Searched::Load(key) if beyond.curve.is_by_rate => {
+                    let read = &|value| Some(read(key, value)?.at_other_end());
+                    let (is_whole, agent_count) = (key.is_whole, scenario.agent_counts[0]);
+                    find_load(
+                        VariedScenario { read, is_whole, agent_count, topology },
+                        ceiling.mean,
+                        question,
+                        execution,
+                    )?
+                }
+                Searched::Agents => find_ceiling(&scenario.at_other_end(), topology, question, execution)?,
+                _ => continue,
+            };
+            let value = other.estimate.map(|estimate| estimate.mean).or(other.holds_at);
+            beyond.other_ceiling =
+                value.map(|value| (beyond.load * value / ceiling.mean, other.estimate.is_none()));
+        }
         found.add_measurement_error(scenario);
         let nearest = found.nearest_evaluation().filter(|_| found.broke_first.is_some());
         let runs = nearest.map_or(&[][..], |nearest| &nearest.runs);

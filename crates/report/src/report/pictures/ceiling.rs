@@ -85,14 +85,16 @@ fn subtitle(study: &Study<'_>, findings: &[Finding]) -> String {
 /// Names the measured hub, the queries and the hosts, if the scenario has them.
 fn sources(study: &Study<'_>) -> impl Iterator<Item = String> {
     let file = &study.loaded.file;
-    let result = file.workload.result.as_ref().and_then(|result| result.measured_hub());
-    let result = result.filter(|_| file.topology.iter().all(|topology| topology.result.is_none()));
+    let hub_of = |topology| study.loaded.measured_hub(topology);
+    let name_of = |topology| hub_of(topology).map(|(preset, history)| (&preset.name, history));
+    let result = hub_of(0).filter(|_| (1..file.topology.len()).all(|other| name_of(other) == name_of(0)));
     let result = result.map(|(preset, history)| {
         let cpu = Notation::Seconds.number(preset.cpu_at(history).as_s(), 2);
         format!("work per result: {cpu}, as measured in {}", preset.label)
     });
     let queries = file.workload.queries.and_then(|queries| queries.preset).map(|preset| {
-        let lifetime = file.knowledge.time_to_live.map(|lifetime| format!(", outcomes kept for {lifetime}"));
+        let lifetime =
+            file.knowledge.time_to_live.map(|lifetime| format!(", outcomes retained for {lifetime}"));
         format!("workload: {}{}", preset.label(), lifetime.unwrap_or_default())
     });
     let hosts = study.loaded.scenario.behavior.hosts.map(|hosts| match hosts.agents_each {

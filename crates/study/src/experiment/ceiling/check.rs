@@ -166,11 +166,6 @@ impl FoundCeiling {
         });
         judgement.caveats.retain(|caveat| !is_of_length(caveat));
         judgement.caveats.splice(..0, of_length);
-        for caveat in &mut judgement.caveats {
-            if let Caveat::BeyondMeasured(beyond) = caveat {
-                beyond.is_ceiling = self.estimate.is_some() && !self.is_need;
-            }
-        }
         // If no value meets the limits, late work is only a consequence of the violated limit.
         judgement.violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
         self.evaluations[0].check = Some(Box::new(Check { value, judgement, ..Check::default() }));

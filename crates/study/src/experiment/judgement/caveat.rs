@@ -53,11 +53,18 @@ pub enum Caveat {
     OwnLimits(String),
     /// The load lies outside those at which the CPU time of the bottleneck was measured.
     BeyondMeasured(BeyondMeasured),
+    /// Exact searches still get slower, because the memory is not full when the measurement begins.
+    SearchesGrow,
     /// A warning or an assumption of the import that wrote the scenario.
     Imported(String),
 }
 
 impl Caveat {
+    /// Whether the caveat also matters for a load that is not supported. Most only weaken a "yes".
+    pub fn qualifies_no(&self) -> bool {
+        matches!(self, Caveat::BeyondMeasured(_))
+    }
+
     /// The name of the caveat's kind in JSON.
     pub fn name(&self) -> &'static str {
         match self {
@@ -73,6 +80,7 @@ impl Caveat {
             Caveat::SkippedSubagents(_) => "skipped_subagents",
             Caveat::OwnLimits(_) => "own_limits",
             Caveat::BeyondMeasured(_) => "beyond_measured",
+            Caveat::SearchesGrow => "searches_grow",
             Caveat::Imported(_) => "imported",
         }
     }
@@ -91,6 +99,7 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
     let of_runs = [
         short_runs(sample, bottleneck).filter(|_| limits_utilization),
         is_young.then_some(Caveat::YoungSessions),
+        searches_grow(sample),
         bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
         outage(sample).filter(|_| limits_utilization),
         is_unseen.then_some(Caveat::NoDeadlockSeen(closes_s * sample.runs.len() as f64)),
@@ -120,13 +129,17 @@ pub(super) fn of_scenario(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) ->
     let never_restored = LongQuotas::of(scenario).never_restored.into_iter().map(Caveat::NeverRestored);
     never_restored
         .chain(scenario.models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())))
-        .chain(
-            bottleneck
-                .and_then(|queue| BeyondMeasured::at(sample, queue, sample.agent_count.into(), false))
-                .map(Caveat::BeyondMeasured),
-        )
+        .chain(bottleneck.and_then(|queue| BeyondMeasured::at(sample, queue)).map(Caveat::BeyondMeasured))
         .chain(imported.map(|one| Caveat::Imported(one.text.clone())))
         .collect()
+}
+
+fn searches_grow(sample: Sample<'_>) -> Option<Caveat> {
+    let scenario = sample.scenario;
+    let count_max = scenario.cpu_of(&scenario.topologies[sample.topology])?.scanned_count_max?;
+    let stored_count =
+        sample.mean(MetricKey::Throughput)? * sample.mean(MetricKey::Solves)? * sample.window_s().0;
+    (stored_count < f64::from(count_max) && !scenario.lasts_until_done()).then_some(Caveat::SearchesGrow)
 }
 
 fn short_runs(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Option<Caveat> {

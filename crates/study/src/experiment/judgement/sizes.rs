@@ -3,7 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
 
-use super::{BeyondMeasured, Caveat, Judgement, Sample, Support, judge};
+use super::{Caveat, Judgement, Sample, Support, judge};
 use crate::experiment::CellResult;
 
 /// At or above this utilization, a resource is near saturation and its utilization no longer grows with the load.
@@ -64,21 +64,16 @@ impl<'a> SupportedSizes<'a> {
             (first, first + all[first..].iter().take_while(|size| is_supported(size)).count() - 1)
         });
         let mut sizes = SupportedSizes { all, range, grows: scenario.grows_with_agents() };
-        sizes.qualify_ceiling(scenario);
+        sizes.qualify_ceiling();
         sizes
     }
 
-    /// Makes the caveat on measured CPU times refer to the ceiling, if one lies above the largest supported count.
-    fn qualify_ceiling(&mut self, scenario: &Model) -> Option<()> {
-        let (above, ceiling) = (self.above().filter(|_| self.grows)?, self.ceiling());
-        let (topology, agent_count) = (above.cell.cell.topology, above.agent_count());
-        let sample = Sample { scenario, topology, agent_count, runs: &[], solo_throughput_hz: None };
-        let load = ceiling.unwrap_or(agent_count.into());
-        let beyond =
-            BeyondMeasured::at(sample, above.judgement.bottleneck.as_ref()?, load, ceiling.is_some())?;
+    /// Repeats the caveat on measured CPU times of the first count beyond the ceiling at the last one within it.
+    fn qualify_ceiling(&mut self) -> Option<()> {
+        let is_beyond = |caveat: &&Caveat| matches!(caveat, Caveat::BeyondMeasured(_));
+        let caveat = self.above().filter(|_| self.grows)?.judgement.caveats.iter().find(is_beyond)?.clone();
         let caveats = &mut self.all[self.range?.1].judgement.caveats;
-        caveats.retain(|caveat| !matches!(caveat, Caveat::BeyondMeasured(_)));
-        caveats.push(Caveat::BeyondMeasured(beyond));
+        caveats.extend(caveats.iter().all(|known| !is_beyond(&known)).then_some(caveat));
         Some(())
     }
 

@@ -129,7 +129,7 @@ impl<P: Ports> Engine<P> {
     }
 
     /// Treats a job that still waits for a core of its host as if it had just started. Call this before its service is
-    /// cut short. The host has counted its CPU time, so it does not wait again when it resumes.
+    /// cut short. The host has counted its CPU time, so it waits again only if it has to repeat its work.
     pub(in crate::swarm) fn end_wait_for_host(&mut self, job: JobId, until: SimTime) {
         if self.hosts.is_some() {
             let visit = self.stations.jobs.visit_mut(job);

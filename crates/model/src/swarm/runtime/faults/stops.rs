@@ -100,7 +100,7 @@ impl Stops {
             if !stop.keeps_work && run.engine.stage(entry.job) == Stage::Executing {
                 run.executor.read_record(run.engine, run.engine.message(entry.job).task);
             }
-            resume(run, station, entry);
+            resume(run, station, entry, stop.keeps_work);
         }
         self.freed_cores.extend(std::iter::repeat_n(station, stop.idle_core_count as usize));
     }
@@ -203,7 +203,12 @@ fn lose_queued_messages<P: Ports>(run: &mut Affected<'_, P>, station: StationId)
     }
 }
 
-fn resume<P: Ports>(run: &mut Affected<'_, P>, station: StationId, interrupted: Interrupted) {
+fn resume<P: Ports>(
+    run: &mut Affected<'_, P>,
+    station: StationId,
+    interrupted: Interrupted,
+    keeps_work: bool,
+) {
     let Affected { engine, executor, .. } = run;
     let Interrupted { job, demand, call } = interrupted;
     let (is_execution, task) = (engine.stage(job) == Stage::Executing, engine.message(job).task);
@@ -216,7 +221,9 @@ fn resume<P: Ports>(run: &mut Affected<'_, P>, station: StationId, interrupted: 
     let blocks = is_execution && executor.blocks_agent(engine, job);
     let demand = if blocks || (is_execution && engine.is_aborted(task)) { SimDuration::ZERO } else { demand };
     let demand = engine.at_current_speed(station, job, demand);
-    let ends_at = engine.stations.resume(engine.now(), station, job, demand);
+    let is_repeated = !keeps_work && !engine.stage(job).is_execution();
+    let begins_at = if is_repeated { engine.start_on_host(station, demand) } else { engine.now() };
+    let ends_at = engine.stations.resume(begins_at, station, job, demand);
     match (blocks, call) {
         (true, Some(rest)) => executor.resume_call(engine, job, rest),
         (true, None) => executor.begin_blocked(engine, job),
