@@ -62,7 +62,7 @@ impl Results {
     }
 
     fn cells<'a>(&'a self, cells: &'a [CellResult]) -> report::Study<'a> {
-        report::Study { loaded: self.study.base(), cells }
+        report::Study { loaded: self.study.base(), cells, found: &[] }
     }
 
     fn output(&self) -> Result<Vec<OutputFile>, StudyError> {

@@ -229,7 +229,8 @@ impl Study {
             let plan = SweepPlan::new(loaded, &topologies)?;
             let cells = execute_sweep(loaded, &plan, &execution, precision.as_ref()).map_err(failed)?;
             let uncounted = Execution { observer: &CancelOnly(watch), keeping: None, ..execution };
-            let searched = Searched::for_statements(loaded, &plan, &uncounted).map_err(failed)?;
+            let mut searched = Searched::for_statements(loaded, &plan, &uncounted).map_err(failed)?;
+            searched.ceilings = study.narrow(&cells, &uncounted).map_err(failed)?;
             Ok(Found::Runs { cells, searched, precision })
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))

@@ -20,8 +20,9 @@ use super::merge::MergeOptions;
     name = "ceiling",
     version,
     after_help = "Start here:\n  ceiling init                 write scenario.toml\n  \
-        ceiling run scenario.toml    simulate it, and write results/scenario/\n\n\
-        Run `ceiling help <COMMAND>` for a command's options and an example."
+        ceiling run scenario.toml    simulate it, and print the answer\n  \
+        ceiling init --example       list templates, such as a supervisor with workers\n\n\
+        `ceiling help <COMMAND>` has a command's options and examples; `ceiling help --all` lists all commands."
 )]
 pub(super) struct Arguments {
     #[command(subcommand)]
@@ -62,14 +63,16 @@ pub(super) enum CliCommand {
             Prints the plan, and writes its page to results/traces_plan/plan.html."
     )]
     Plan(super::plan::PlanOptions),
-    /// Simulate scenarios, and write tables, CSV files and charts.
-    #[command(
-        after_help = "Example:\n  ceiling run scenarios/hub_ceiling.toml --agents 10,100,1000 --replicates 3\n\
-            Simulates 10, 100 and 1,000 agents, three times each. Prints a table, and writes\n\
-            the result files to results/hub_ceiling/.\n\n\
-            Next:\n  ceiling find scenarios/hub_ceiling.toml\n\
-            Finds how many agents each topology supports."
-    )]
+    /// Simulate a scenario, and say how many agents it supports.
+    ///
+    /// Prints the ceiling and the bottleneck of each topology, and ranks the topologies. Writes a page, charts and CSV files.
+    #[command(after_help = "Example:\n  ceiling run scenario.toml --open\n\
+            Prints the answer, and shows results/scenario/report.html.\n\n  \
+            ceiling run scenario.toml --agents 2000\n\
+            Says which topology is fastest with 2,000 agents. To add an event bus, append to the file:\n  \
+            [[topology]]\n  name = \"bus\"\n  coordination.event_spine = {}\n\n  \
+            ceiling run scenario.toml --require \"hub latency <= 1.1 * bus\"\n\
+            Fails if the hub is more than 10 % slower than the bus.")]
     Run(RunOptions),
     /// Find how many agents each topology supports, and its bottleneck.
     ///
@@ -140,10 +143,14 @@ pub(super) enum CliCommand {
             Next:\n  ceiling run scenario.toml && ceiling report results/scenario\n\
             Writes the results as an HTML file that you can share.")]
     Watch(super::watch::WatchOptions),
-    /// Compare results with a baseline, and fail on a regression.
-    #[command(after_help = "Example:\n  ceiling compare baseline results/hub_ceiling --max-increase 3%\n\
-            Exits with code 98 if a metric got worse by more than 3 %, and with 97 if there is\n\
-            no comparable baseline. See docs/how-to/compare-in-ci.md.")]
+    /// Compare two results or topologies, and fail on a regression.
+    ///
+    /// Fails if a ceiling falls or a metric gets worse by more than the threshold, or if a supported load no longer is. It
+    /// reads the results of `run`, `find` and `plan`.
+    #[command(after_help = "Example:\n  ceiling compare baseline results/scenario --max-increase 3%\n\
+            Exits with code 98 on a regression, and with 97 if there is no comparable baseline.\n\n  \
+            ceiling compare results/scenario --topologies bus,hub --max-increase 10%\n\
+            Exits with code 98 if the hub is more than 10 % worse than the bus.")]
     Compare(super::compare::CompareOptions),
     /// Regenerate saved results, or check that they are up to date.
     #[command(after_help = "Example:\n  ceiling reproduce results --check\n\
@@ -265,6 +272,17 @@ pub(super) struct RunOptions {
     pub(super) topology: Vec<String>,
     #[command(flatten)]
     pub(super) changes: Changes,
+    /// Exit with code 99 unless a requirement holds: "hub ceiling >= 200", "hub p95 latency < 30 s at 100 agents", or
+    /// "hub latency <= 1.1 * bus". Without a topology it applies to all, and without "at" to every agent count. Can be repeated.
+    #[arg(long, value_name = "REQUIREMENT")]
+    pub(super) require: Vec<String>,
+    /// Write the verdicts on requirements and expectations to FILE as JUnit XML. If GITHUB_STEP_SUMMARY is set, they are
+    /// also appended to that file.
+    #[arg(long, value_name = "FILE")]
+    pub(super) junit: Option<PathBuf>,
+    /// Open the page of the results in a browser.
+    #[arg(long)]
+    pub(super) open: bool,
     /// Number of threads. Does not affect the results. [default: one per core]
     #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
     pub(super) jobs: Option<NonZeroUsize>,

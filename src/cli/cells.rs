@@ -8,6 +8,7 @@ use ceiling_study::experiment::{
 
 use super::exit::Failure;
 use super::failures::{failed, unknown_topology};
+use super::input::Input;
 
 /// Plans the cells of the named topologies, or of all if `topologies` is empty.
 pub(super) fn plan(loaded: &LoadedSweep, topologies: &[String]) -> Result<SweepPlan, Failure> {
@@ -25,14 +26,21 @@ pub(super) fn execute(
     execute_sweep(loaded, plan, execution, precision).map_err(|error| failure_at(loaded, &error))
 }
 
-/// Searches for the ceilings and crossovers that the scenario's expectations and claims refer to.
+/// Narrows the ceilings of `results`, and runs the searches that the scenario's expectations and claims refer to.
 pub(super) fn search(
-    loaded: &LoadedSweep,
+    input: &Input,
     plan: &SweepPlan,
+    results: &[Vec<CellResult>],
     execution: &Execution<'_>,
 ) -> Result<Searched, Failure> {
-    let execution = Execution { observer: &Unobserved, keeping: None, ..*execution };
-    Searched::for_statements(loaded, plan, &execution).map_err(|error| failure_at(loaded, &error))
+    let (loaded, execution) = (
+        &input.loaded,
+        Execution { observer: &Unobserved, keeping: None, logs_decisions: false, ..*execution },
+    );
+    let mut searched =
+        Searched::for_statements(loaded, plan, &execution).map_err(|error| failure_at(loaded, &error))?;
+    searched.ceilings = input.narrow(results, &execution).map_err(|error| failed(&error, ""))?;
+    Ok(searched)
 }
 
 /// Executes the cell with this index in plan order, counted from zero.

@@ -2,30 +2,23 @@
 
 mod ci_output;
 mod options;
-
-use std::collections::BTreeMap;
-use std::path::Path;
+mod side;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_report::report::{
-    ResultsError, comparison_json, comparison_lacking, comparison_table, recorded_studies,
-};
-use ceiling_study::analysis::{Comparison, ComparisonVerdict, Pair, RecordedStudy};
+use ceiling_report::internal::{CeilingChange, ComparisonReport};
+use ceiling_report::report::comparison_lacking;
+use ceiling_study::analysis::{Comparison, ComparisonVerdict};
 pub(super) use options::CompareOptions;
 
+use self::side::{Side, pairs};
 use super::exit::{Failure, Outcome};
 use super::output::{eprint, print};
-use super::shell_quote;
 
 /// Compares two sets of results and prints the comparison. Fails on a regression, or if there is no comparable
 /// baseline.
 pub(super) fn compare(options: &CompareOptions) -> Outcome {
     let scenarios = ci_output::topology_lines(options)?;
-    let new = recorded_studies(&options.new).map_err(|error| unreadable(&error, &options.new))?;
-    let base = match recorded_studies(&options.base) {
-        Err(ResultsError::Missing { .. }) => Vec::new(),
-        read => read.map_err(|error| unreadable(&error, &options.base))?,
-    };
+    let report = report(options)?;
     for metric in options.metric.iter().filter(|metric| metric.better().is_none()) {
         eprint(format_args!(
             "note: `{}` is shown but cannot fail the comparison, because neither direction counts as \
@@ -33,39 +26,75 @@ pub(super) fn compare(options: &CompareOptions) -> Outcome {
             metric.name()
         ));
     }
-    let comparison = Comparison::of(&pairs(base, new), options.gate());
-    if let Some(metric) = newer_than_baseline(&comparison, options).filter(|_| !options.json) {
+    let newer = report.metrics.as_ref().and_then(|metrics| newer_than_baseline(metrics, options));
+    if let Some(metric) = newer.filter(|_| !options.json) {
         print(&format!(
             "not compared: the baseline has no values of {}. For the other metrics:\n",
             metric.spoken()
         ))?;
     }
-    print(&if options.json { comparison_json(&comparison) } else { comparison_table(&comparison) })?;
-    ci_output::deliver(&comparison, options, &scenarios)?;
-    outcome(&comparison, options)
+    print(&if options.json { report.json() } else { report.text() })?;
+    ci_output::deliver(&report, options, &scenarios)?;
+    outcome(&report, newer, options)
 }
 
-fn outcome(comparison: &Comparison, options: &CompareOptions) -> Outcome {
-    let (base, new) = (options.base.display(), options.new.display());
-    match comparison.verdict() {
-        ComparisonVerdict::Identical | ComparisonVerdict::Within => {
-            match newer_than_baseline(comparison, options) {
-                None => Ok(()),
-                Some(metric) => {
-                    Err(Failure::no_baseline(format!("{base} has no values of `{}`", metric.name()))
-                        .help("an older version wrote the baseline; rerun its scenario with this version"))
-                }
-            }
+/// Reads both sides and compares them.
+fn report(options: &CompareOptions) -> Result<ComparisonReport, Failure> {
+    let (mut new, mut base) = (Side::read(options.new_folder(), false)?, Side::read(&options.base, true)?);
+    match &options.topologies[..] {
+        [] => (),
+        [first, second] => {
+            let name = format!("{first} → {second}");
+            (base, new) = (base.of_topology(first, &name)?, new.of_topology(second, &name)?);
         }
+        _ => {
+            return Err(Failure::usage("`--topologies` needs two names").help("write `--topologies BASE,NEW`"));
+        }
+    }
+    let metrics = (!new.runs.is_empty()).then(|| Comparison::of(&pairs(base.runs, new.runs), options.gate()));
+    let is_gated = metrics.as_ref().is_none_or(|metrics| {
+        options.metric.is_empty() && metrics.verdict() != ComparisonVerdict::NoBaseline
+    });
+    let (mut ceilings, mut lacking_count) = (Vec::new(), 0);
+    for (_, base, new) in pairs(base.ceilings, new.ceilings).into_iter().filter(|_| is_gated) {
+        let base = base.unwrap_or_default();
+        let changes = CeilingChange::all(&base, &new.unwrap_or_default(), options.max_increase);
+        lacking_count += base.topologies().count().saturating_sub(changes.len());
+        ceilings.extend(changes);
+    }
+    // Runs report their missing cells themselves.
+    let lacking_count = if metrics.is_some() || options.allow_missing { 0 } else { lacking_count };
+    Ok(ComparisonReport { ceilings, metrics, lacking_count })
+}
+
+fn outcome(report: &ComparisonReport, newer: Option<MetricKey>, options: &CompareOptions) -> Outcome {
+    let (base, new) = (options.base.display(), options.new_folder().display());
+    match report.verdict() {
+        ComparisonVerdict::Regressed if options.topologies.len() == 2 => Err(Failure::regression(format!(
+            "`{}` is worse than `{}`",
+            options.topologies[1], options.topologies[0]
+        ))),
+        ComparisonVerdict::Identical | ComparisonVerdict::Within => match newer {
+            None => Ok(()),
+            Some(metric) => Err(Failure::no_baseline(format!("{base} has no values of `{}`", metric.name()))
+                .help("an older version wrote the baseline; rerun its scenario with this version")),
+        },
         ComparisonVerdict::Regressed => Err(Failure::regression(format!("{new} regressed against {base}"))
             .help(format!("if the change is intended, update the baseline by replacing {base} with {new}"))),
         ComparisonVerdict::Incomplete => {
             let help = "if you removed them on purpose, make these results the new baseline, or pass \
                  `--allow-missing`";
-            Err(Failure::no_baseline(comparison_lacking(comparison)).help(help))
+            Err(Failure::no_baseline(
+                report.metrics.as_ref().map_or_else(|| report.sentence(), comparison_lacking),
+            )
+            .help(help))
         }
         ComparisonVerdict::NoBaseline => {
-            let reasons = comparison.studies.iter().filter_map(|study| study.outcome.as_ref().err());
+            let reasons = report
+                .metrics
+                .iter()
+                .flat_map(|metrics| &metrics.studies)
+                .filter_map(|study| study.outcome.as_ref().err());
             let reason = reasons.into_iter().next();
             let message = format!("{base} is not a comparable baseline for {new}");
             let message = reason.map_or(message.clone(), |reason| format!("{message}: {reason}"));
@@ -86,32 +115,4 @@ fn newer_than_baseline(comparison: &Comparison, options: &CompareOptions) -> Opt
             && comparison.changes().all(|change| change.metric != *metric)
     };
     options.metric.iter().copied().filter(|metric| metric.released().is_none()).find(is_only_new)
-}
-
-/// Pairs baseline and new studies by name. If each side has exactly one study, pairs them regardless of name.
-fn pairs(base: Vec<(String, RecordedStudy)>, new: Vec<(String, RecordedStudy)>) -> Vec<Pair> {
-    if let ([_], [(name, _)]) = (base.as_slice(), new.as_slice()) {
-        let name = name.clone();
-        let first =
-            |studies: Vec<(String, RecordedStudy)>| studies.into_iter().next().map(|(_, study)| study);
-        return vec![(name, first(base), first(new))];
-    }
-    let mut pairs: BTreeMap<String, (Option<RecordedStudy>, Option<RecordedStudy>)> = BTreeMap::new();
-    for (name, study) in base {
-        pairs.entry(name).or_default().0 = Some(study);
-    }
-    for (name, study) in new {
-        pairs.entry(name).or_default().1 = Some(study);
-    }
-    pairs.into_iter().map(|(name, (base, new))| (name, base, new)).collect()
-}
-
-fn unreadable(error: &ResultsError, folder: &Path) -> Failure {
-    let help = format!("pass the directory that `ceiling run … --out {}` writes", shell_quote::path(folder));
-    match error {
-        ResultsError::Missing { .. } | ResultsError::Unreadable { .. } => {
-            Failure::input_output(error).help(help)
-        }
-        ResultsError::Invalid { .. } => Failure::invalid(error).help(help),
-    }
 }

@@ -111,7 +111,7 @@ pub(super) fn searches(
 /// Builds `coverage.csv` and its manifest.
 pub(super) fn coverage_files(coverages: &[Coverage], input: &Input) -> Vec<OutputFile> {
     let records = OutputFile { name: "coverage.csv".to_owned(), bytes: coverage_csv(coverages) };
-    let without_cells = Study { loaded: input.loaded.base(), cells: &[] };
+    let without_cells = Study { loaded: input.loaded.base(), cells: &[], found: &[] };
     with_manifest(&without_cells, &input.traces, None, vec![records])
 }
 

@@ -2,13 +2,15 @@
 
 use std::path::Path;
 
-use ceiling_report::report::{Annotation, Judged, Severity};
+use ceiling_report::internal::ExpectationReport;
+use ceiling_report::report::{Annotation, Judged, Severity, SweepStudy};
 use ceiling_scenario::StatementKind;
 use ceiling_study::analysis::Verdict;
 
 use super::exit::{Failure, Outcome};
 use super::github;
-use super::output::{eprint, eprint_annotation};
+use super::output::{eprint, eprint_annotation, write_to};
+use super::overwrite::FileType;
 
 /// The verdicts on the expectations of the scenarios so far.
 #[derive(Debug, Default)]
@@ -26,11 +28,20 @@ pub(super) struct Expectations {
     undecided_search_count: usize,
     /// The replicate count that might settle the undecided expectations; `None` if no count would.
     deciding_count: Option<u32>,
+    /// The answers and the verdicts, for CI.
+    report: ExpectationReport,
 }
 
 impl Expectations {
     /// Adds the verdicts on the expectations of the scenario at `path`.
-    pub(super) fn note(&mut self, path: &Path, judged: &[Judged<'_>]) {
+    pub(super) fn note(&mut self, path: &Path, study: &SweepStudy<'_>) {
+        let judged = study.judged();
+        self.report.add(study, &judged);
+        self.count(path, &judged);
+    }
+
+    /// Adds verdicts without a report for CI.
+    pub(super) fn count(&mut self, path: &Path, judged: &[Judged<'_>]) {
         let expected = judged.iter().filter(|judged| judged.statement.kind == StatementKind::Expectation);
         for judged in expected {
             self.count += 1;
@@ -46,6 +57,16 @@ impl Expectations {
                 self.undecided_search_count += usize::from(judged.statement.measure.is_searched());
                 self.deciding_count = self.deciding_count.max(judged.deciding_count());
             }
+        }
+    }
+
+    /// Writes the file of `--junit`, and the step summary if there is any expectation.
+    pub(super) fn deliver(&self, junit: Option<&Path>) -> Outcome {
+        junit.map_or(Ok(()), |path| write_to(path, &self.report.junit(), FileType::Junit, "--junit"))?;
+        if self.count == 0 {
+            Ok(())
+        } else {
+            github::add_to_summary(|free_bytes| self.report.markdown(free_bytes))
         }
     }
 

@@ -101,7 +101,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     };
     let cells = execute(&plan, &execution).map_err(|error| failed(&error, ""))?;
     progress.finish();
-    let study = Study { loaded: &loaded, cells: &cells };
+    let study = Study { loaded: &loaded, cells: &cells, found: &[] };
     let sensitivities = if options.no_sensitivity {
         Vec::new()
     } else {

@@ -87,9 +87,9 @@ pub(super) struct QuestionOptions {
     /// Search only the named topologies. [default: all]
     #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
     pub(super) topology: Vec<String>,
-    /// A limit that must hold at the ceiling, such as "p99 coordination latency < 30 s". Can be repeated. Replaces all
-    /// of the scenario's limits.
-    #[arg(long, value_name = "LIMIT")]
+    /// A requirement that must hold at the ceiling, such as "p99 coordination latency < 30 s". Can be repeated. Replaces all
+    /// of the scenario's requirements.
+    #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
     limit: Vec<String>,
     /// Stop when the 95 % confidence interval is within FRACTION of the ceiling, such as 2%.
     #[arg(long, value_name = "FRACTION")]
@@ -223,7 +223,7 @@ fn check_backlog_has_deadline(scenario: &Model) -> Outcome {
     }
     let message = "the backlog has no time limit, so one agent is always enough";
     Err(Failure::usage(message).help(
-        "set a time limit with `--set workload.backlog.deadline=1h` or `--limit \"backlog done <= 1 \
+        "set a time limit with `--set workload.backlog.deadline=1h` or `--require \"backlog done <= 1 \
              h\"`",
     ))
 }
@@ -248,7 +248,7 @@ fn check_prices(scenario: &Model) -> Outcome {
             format!("model.{name}.prices_per_million = {{ input = 3, output = 15 }}"),
         ),
     };
-    Err(Failure::usage(format!("the limit \"{limit}\" needs prices, but {subject} has none"))
+    Err(Failure::usage(format!("the requirement \"{limit}\" needs prices, but {subject} has none"))
         .help(format!("set your prices, such as `--set '{setting}'`")))
 }
 

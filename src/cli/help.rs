@@ -3,26 +3,40 @@
 //! clap has a single heading for all subcommands, so the list is part of a help template. No command is hidden, which
 //! keeps completions, the man page and `ceiling help <COMMAND>` complete.
 
+use std::ffi::OsString;
 use std::fmt::Write;
 
-use clap::{Command, CommandFactory};
+use clap::{ArgMatches, Command, CommandFactory};
 
 use super::arguments::Arguments;
 
-/// The headings and their commands, in the order of the help.
+/// The headings and their commands, in the order of the help. Only `help --all` shows more than the first.
 const GROUPS: [(&str, &[&str]); 6] = [
-    ("Everyday commands", &["init", "record", "plan", "run", "find", "explain", "import", "report"]),
-    ("Scenarios and inspection", &["check", "show", "list", "trace", "watch"]),
-    ("CI and reproducibility", &["compare", "reproduce", "exit-codes"]),
+    ("Commands", &["init", "run", "compare", "reproduce", "record", "plan"]),
+    ("More questions", &["find", "explain", "trace", "import"]),
+    ("Scenarios and results", &["check", "show", "list", "report", "watch"]),
     ("Batch systems", &["cell", "merge"]),
     ("Checking the simulator", &["verify", "fuzz", "coverage"]),
-    ("Shell and editor", &["completions", "man", "schema"]),
+    ("Shell and editor", &["completions", "man", "schema", "exit-codes"]),
 ];
 
-/// The definition of the command line, with grouped help.
+/// The definition of the command line, whose help has the first group.
 pub(super) fn command() -> Command {
+    with_groups(&GROUPS[..1])
+}
+
+/// Parses `args`. `help --all` prints all commands and exits.
+pub(super) fn matches(args: Vec<OsString>) -> ArgMatches {
+    let has = |words: &[&str]| args.iter().skip(1).any(|arg| words.iter().any(|word| arg == word));
+    match args.len() == 3 && has(&["--all", "-a"]) && has(&["help", "--help", "-h"]) {
+        true => with_groups(&GROUPS).get_matches_from([&args[0], &"--help".into()]),
+        false => command().get_matches_from(args),
+    }
+}
+
+fn with_groups(groups: &[(&str, &[&str])]) -> Command {
     let command = Arguments::command();
-    let (groups, header) = (grouped_commands(&command), command.get_styles().get_header());
+    let (groups, header) = (grouped_commands(&command, groups), command.get_styles().get_header());
     let template = format!(
         "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{groups}\
          {header}Options:{header:#}\n{{options}}{{after-help}}"
@@ -31,11 +45,11 @@ pub(super) fn command() -> Command {
 }
 
 /// Lists each group's commands under its heading, with the names and summaries that `command` defines.
-fn grouped_commands(command: &Command) -> String {
+fn grouped_commands(command: &Command, groups: &[(&str, &[&str])]) -> String {
     let (header, literal) = (command.get_styles().get_header(), command.get_styles().get_literal());
     let width = command.get_subcommands().map(|subcommand| subcommand.get_name().len()).max().unwrap_or(0);
     let mut text = String::new();
-    for (heading, names) in GROUPS {
+    for (heading, names) in groups {
         let _ = writeln!(text, "{header}{heading}:{header:#}");
         for subcommand in names.iter().filter_map(|name| command.find_subcommand(name)) {
             let name = subcommand.get_name();
@@ -63,11 +77,11 @@ mod tests {
 
     #[test]
     fn every_way_to_ask_for_help_lists_the_groups() {
-        let groups = anstream::adapter::strip_str(&grouped_commands(&command())).to_string();
-        assert!(groups.starts_with("Everyday commands:\n  init "), "{groups}");
+        let groups = anstream::adapter::strip_str(&grouped_commands(&command(), &GROUPS[..1])).to_string();
+        assert!(groups.starts_with("Commands:\n  init "), "{groups}");
         for args in [&["ceiling"][..], &["ceiling", "-h"], &["ceiling", "--help"], &["ceiling", "help"]] {
             let help = command().try_get_matches_from(args).expect_err("clap returns the help").to_string();
-            assert!(help.contains(&groups), "{args:?}: {help}");
+            assert!(help.contains(&groups) && !help.contains("explain"), "{args:?}: {help}");
         }
     }
 
@@ -75,13 +89,13 @@ mod tests {
     fn the_help_of_a_command_does_not_list_the_groups() {
         let help = command().try_get_matches_from(["ceiling", "help", "run"]);
         let help = help.expect_err("clap returns the help").to_string();
-        assert!(help.contains("--replicates") && !help.contains("Everyday commands"), "{help}");
+        assert!(help.contains("--replicates") && !help.contains("Commands:"), "{help}");
     }
 
     /// clap does not wrap the text of a template.
     #[test]
     fn summaries_fit_in_80_columns() {
-        let groups = anstream::adapter::strip_str(&grouped_commands(&command())).to_string();
+        let groups = anstream::adapter::strip_str(&grouped_commands(&command(), &GROUPS)).to_string();
         assert_eq!(groups.lines().find(|line| line.chars().count() > 80), None);
     }
 }

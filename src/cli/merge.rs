@@ -121,7 +121,7 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
         keeping: Some(Keeping { keeper: &runs, files: &input.files }),
     };
     let results = execute(&input.loaded, &plan, &execution, None)?;
-    let searched = search(&input.loaded, &plan, &execution)?;
+    let searched = search(&input, &plan, &results, &execution)?;
     progress.finish();
     let (done_count, _) = progress.counts();
     if done_count > 0 && !options.quiet {
@@ -138,7 +138,7 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
         format: options.format,
         is_quiet: options.quiet,
         is_verbose: true,
-        next: None,
+        opens_page: false,
     };
     let mut expectations = Expectations::default();
     let finished = Finished { results: &results, searched: &searched, precision: None };

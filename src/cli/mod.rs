@@ -41,6 +41,7 @@ mod recordings;
 mod replacement_warning;
 mod report;
 mod reproduce;
+mod require;
 mod results;
 mod run;
 mod run_cache;
@@ -72,7 +73,7 @@ pub fn main() -> ExitCode {
 /// sends its runs to `cluster`.
 pub fn execute(args: impl IntoIterator<Item = OsString>, cluster: Option<&dyn Cluster>) -> u8 {
     interrupt::handle_signals_as_pid_1();
-    let matches = help::command().get_matches_from(args);
+    let matches = help::matches(args.into_iter().collect());
     let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     if let Err(failure) = thousands::check_agents(&matches) {
         return failure.report();

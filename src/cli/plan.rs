@@ -39,9 +39,9 @@ pub(super) struct PlanOptions {
     files: Vec<PathBuf>,
     #[command(flatten)]
     target: TargetOptions,
-    /// A limit that must hold at the target, such as "p95 latency < 30 s". Can be repeated. Replaces all of the
-    /// scenario's limits. [default: "peak utilization <= 80 %"]
-    #[arg(long, value_name = "LIMIT")]
+    /// A requirement that must hold at the target, such as "p95 latency < 30 s". Can be repeated. Replaces all of the
+    /// scenario's requirements. [default: "peak utilization <= 80 %"]
+    #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
     limit: Vec<String>,
     /// The topology in use. The scenario's others are tried as changes. [default: the first]
     #[arg(long, value_name = "NAME")]

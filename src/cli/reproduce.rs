@@ -110,7 +110,7 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
             let statements = &input.loaded.base().statements;
             if let Some(file) = files.iter().find(|file| file.name == VERDICTS) {
                 let judged = Judged::recorded(statements, &file.bytes);
-                expectations.note(
+                expectations.count(
                     &saved.scenario,
                     &judged.expect("the verdicts were just computed from these checks"),
                 );

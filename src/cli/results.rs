@@ -1,9 +1,10 @@
 //! Writes the files of a finished scenario, prints its table, and evaluates its expectations.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use ceiling_report::internal::overview;
+use ceiling_report::internal::{overview, scan_result_folders};
 use ceiling_report::outputs;
+use ceiling_report::page::{Page, Shown};
 use ceiling_report::report::{OutputFolder, SweepStudy, run_answers, summary};
 use ceiling_study::analysis::Precision;
 use ceiling_study::experiment::{CellResult, Searched};
@@ -17,7 +18,9 @@ use super::input::Input;
 use super::interrupt::Interrupt;
 use super::missing_glyphs::note_missing_glyphs;
 use super::notes::note_empty_cells;
-use super::output::{eprint, print};
+use super::output::{eprint, print, write_to};
+use super::overwrite::FileType;
+use super::report::show;
 
 /// The source, destination and print options of a scenario's results.
 pub(super) struct Target<'a> {
@@ -29,8 +32,8 @@ pub(super) struct Target<'a> {
     pub(super) is_quiet: bool,
     /// Whether to print the full table even if there is a short summary.
     pub(super) is_verbose: bool,
-    /// The command to suggest as the next step.
-    pub(super) next: Option<String>,
+    /// Whether to show the page in a browser.
+    pub(super) opens_page: bool,
 }
 
 /// The results of a scenario.
@@ -50,16 +53,16 @@ pub(super) fn write_results(
     target: &Target<'_>,
     expectations: &mut Expectations,
 ) -> Outcome {
-    let Target { path, folder, interrupt, format, is_quiet, is_verbose, next } = target;
+    let Target { path, folder, interrupt, format, is_quiet, is_verbose, opens_page } = target;
     let Finished { results, searched, precision } = *finished;
     let study = SweepStudy { loaded: &input.loaded, results, searched: Some(searched) };
     let files = outputs::run_files(input, &study, precision, memory_bytes_max());
     let (files, note) = files.map_err(Failure::internal)?;
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
+    let page = write_page(folder.path());
     print(&match *format {
-        Format::Table => {
-            overview(&study).filter(|_| !is_verbose).unwrap_or_else(|| answer(&study) + &study.table())
-        }
+        Format::Table if *is_verbose => answer(&study) + &study.table(),
+        Format::Table => overview(&study),
         Format::Csv => String::from_utf8_lossy(&study.dataset(&summary).to_csv()).into_owned(),
         Format::Json => study.summary_json(),
     })?;
@@ -75,11 +78,32 @@ pub(super) fn write_results(
             eprint(format_args!("{note}"));
         }
         note_missing_glyphs(&input.loaded);
-        let next = next.as_ref().map(|command| format!("; next: {command}")).unwrap_or_default();
-        eprint(format_args!("wrote {} files to {}{next}", files.len(), folder.path().display()));
+        let see = page.as_ref().map(|page| format!("; the page is {}", page.display())).unwrap_or_default();
+        eprint(format_args!(
+            "wrote {} files to {}{see}",
+            files.len() + usize::from(page.is_ok()),
+            folder.path().display()
+        ));
     }
-    expectations.note(path, &study.judged());
+    match page {
+        Ok(page) if *opens_page => show(&page)?,
+        Err(failure) if *opens_page => return Err(failure),
+        Err(_) if !*is_quiet => {
+            eprint("note: the page was not written; `ceiling report` says why, and takes another path")
+        }
+        _ => (),
+    }
+    expectations.note(path, &study);
     Ok(())
+}
+
+/// Writes the page of the results in `folder`, beside them. It is not among the files of the manifest, because it embeds
+/// the simulator, and so differs between versions that give the same results.
+fn write_page(folder: &Path) -> Result<PathBuf, Failure> {
+    let (scan, path) =
+        (scan_result_folders(folder).map_err(Failure::input_output)?, folder.join("report.html"));
+    let page = Page::of(scan.folders.into_iter().map(Shown::of_folder));
+    write_to(&path, &page.to_html(), FileType::Html, "--out").map(|()| path)
 }
 
 /// The answer to the scenario's question, which is printed above the full table.

@@ -21,15 +21,22 @@ use super::interrupt::Interrupt;
 use super::memory::Capacity;
 use super::notes::note_trace_issues;
 use super::output::{eprint, print};
-use super::overwrite::check_folder;
+use super::overwrite::{FileType, check_folder};
 use super::progress::Progress;
 use super::replacement_warning::warn_of_replacement;
+use super::require::with_requirements;
 use super::results::{Finished, Target, write_results};
-use super::{cluster, run_cache, shell_quote};
+use super::{cluster, run_cache};
 
 /// Runs every scenario. All are validated before the first starts.
 pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
     let inputs = load_all(&options.scenarios, &options.changes, &options.topology)?;
+    let inputs = inputs
+        .into_iter()
+        .zip(&options.scenarios)
+        .map(|(input, path)| with_requirements(input, path, &options.require));
+    let inputs = inputs.collect::<Result<Vec<Input>, Failure>>()?;
+    options.junit.iter().try_for_each(|path| FileType::Junit.check(path, "--junit"))?;
     if options.list_cells {
         return inputs.iter().try_for_each(|input| list_cells(input, options));
     }
@@ -78,7 +85,9 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
         run_cache::report_failure(store);
         store.clear_away();
     }
-    outcome.and_then(|()| expectations.outcome(options.quiet))
+    outcome?;
+    expectations.deliver(options.junit.as_deref())?;
+    expectations.outcome(options.quiet)
 }
 
 /// Prints the cells that would be run.
@@ -131,7 +140,7 @@ fn run_one(
     };
     let precision = options.precision();
     let results = execute(&input.loaded, &plan, &execution, precision.as_ref())?;
-    let searched = search(&input.loaded, &plan, &execution)?;
+    let searched = search(input, &plan, &results, &execution)?;
     progress.finish();
     let is_silent = options.quiet || options.dask.is_some();
     if let (Some(store), 1.., false) = (store, progress.cached_count(), is_silent) {
@@ -142,9 +151,6 @@ fn run_one(
                  them"
         ));
     }
-    let changes = shell_quote::model_options(&options.changes);
-    let file = &input.loaded.base().file;
-    let asks_for_ceiling = file.workload.queries.is_none() || file.ceiling.is_some();
     let target = Target {
         path,
         folder,
@@ -152,7 +158,7 @@ fn run_one(
         format: options.format,
         is_quiet: options.quiet,
         is_verbose: options.verbose,
-        next: asks_for_ceiling.then(|| format!("ceiling find {}{changes}", shell_quote::path(path))),
+        opens_page: options.open,
     };
     let finished = Finished { results: &results, searched: &searched, precision: precision.as_ref() };
     write_results(input, &finished, &target, expectations)

@@ -3,8 +3,6 @@
 use std::fmt::Display;
 use std::path::Path;
 
-use super::arguments::Changes;
-
 /// Quotes an argument if a shell would split or expand it.
 pub(super) fn argument(text: impl Display) -> String {
     let text = text.to_string();
@@ -19,14 +17,6 @@ pub(super) fn argument(text: impl Display) -> String {
 pub(super) fn path(path: &Path) -> String {
     let text = path.display().to_string();
     if text.starts_with('-') { argument(format!("./{text}")) } else { argument(text) }
-}
-
-/// Formats the overrides in `changes` as options, each with a leading space. Omits agent counts and replicates.
-pub(super) fn model_options(changes: &Changes) -> String {
-    let seed = changes.seed.map(|seed| format!(" --seed {seed}"));
-    let trace = changes.trace.as_deref().map(|trace| format!(" --trace {}", path(trace)));
-    let set = changes.set.iter().map(|assignment| format!(" --set {}", argument(assignment)));
-    seed.into_iter().chain(trace).chain(set).collect()
 }
 
 #[cfg(test)]

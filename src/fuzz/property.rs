@@ -300,7 +300,7 @@ fn output_is_deterministic(trial: &ModelTrial<'_>) -> Result<(), String> {
         run.summary = RunSummary { status, is_growing, ..summary.clone() };
     }
     let bytes = |cells: &[CellResult]| {
-        let study = Study { loaded: trial.loaded, cells };
+        let study = Study { loaded: trial.loaded, cells, found: &[] };
         runs_csv(&study, &study.kinds())
     };
     let (one, other) = (bytes(&on_one), bytes(&on_two));

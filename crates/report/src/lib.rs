@@ -8,6 +8,10 @@ pub mod report;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::report::ceilings::verbose_ceiling_table;
+    pub use crate::report::comparison::ceiling_change::CeilingChange;
+    pub use crate::report::comparison::report::ComparisonReport;
+    pub use crate::report::comparison::saved_ceilings::{SavedCeilings, saved_ceilings};
+    pub use crate::report::expectation_report::ExpectationReport;
     pub use crate::report::manifest::{file_hashes, with_version};
     #[cfg(feature = "files")]
     pub use crate::report::overview::overview;

@@ -127,9 +127,8 @@ impl Limit {
     /// Fails if the operator is missing, or the metric or threshold is invalid. The error has no source location.
     pub fn from_text(text: &str) -> Result<Limit, Mistake> {
         let Some((at, sign, relation)) = find_operator(text) else {
-            return Err(
-                Mistake::new(format!("the limit {text:?} has no comparison operator")).help(SYNTAX_HELP)
-            );
+            return Err(Mistake::new(format!("the requirement {text:?} has no comparison operator"))
+                .help(SYNTAX_HELP));
         };
         let (words, level) = (text[..at].trim(), text[at + sign.len()..].trim());
         let limited = limited(words)?;
@@ -141,7 +140,7 @@ impl Limit {
         let level =
             if metric.unit() == "currency" { level.trim_matches(['$', '€', '£', ' ']) } else { level };
         let level = LevelFile::from_text(level).value_for(metric).map_err(|error| {
-            let message = format!("invalid limit for {words}: {}", error.message());
+            let message = format!("invalid requirement for {words}: {}", error.message());
             Mistake::new(message).help(help_for_limit(&error.help(), &format!("{words} {sign} ")))
         })?;
         Ok(Limit { limited, relation, level, text: text.trim().to_owned() })
@@ -206,12 +205,12 @@ mod tests {
         let parse = |text| Limit::from_text(text).map_err(|error| error.message().to_owned());
         assert_eq!(
             parse("hub CPU 80 %"),
-            Err("the limit \"hub CPU 80 %\" has no comparison operator".to_owned())
+            Err("the requirement \"hub CPU 80 %\" has no comparison operator".to_owned())
         );
         assert_eq!(parse("hup CPU <= 80 %"), Err("unknown metric `hup CPU`".to_owned()));
         assert!(
             parse("hub CPU <= 80 ms")
-                .is_err_and(|message| message.starts_with("invalid limit for hub CPU: "))
+                .is_err_and(|message| message.starts_with("invalid requirement for hub CPU: "))
         );
     }
 }

@@ -35,6 +35,14 @@ pub struct Statement {
     pub line: Option<usize>,
 }
 
+impl Statement {
+    /// Returns whether the command line states it.
+    #[doc(hidden)]
+    pub fn is_from_command_line(&self) -> bool {
+        self.line.is_none()
+    }
+}
+
 /// Distinguishes expectations from claims.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StatementKind {

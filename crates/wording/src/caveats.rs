@@ -24,10 +24,10 @@ pub fn sentence(caveat: &Caveat) -> String {
         Caveat::YoungSessions => "The runs are short relative to the sessions, which all start at their first turn, so the \
                                   load may be too low. Increase `duration` and `warm_up`."
             .to_owned(),
-        Caveat::Overloaded(load) => format!("The limits allow that {}.", overload(load)),
+        Caveat::Overloaded(load) => format!("The requirements allow that {}.", overload(load)),
         Caveat::Outage(Some(ratio)) => format!("Faults reduce availability to {}.", Notation::Percent.number(*ratio, 3)),
-        Caveat::Outage(None) => "Utilization does not show how long work waits in an outage. To size for that, add a latency limit.".to_owned(),
-        Caveat::Pooled(limit) => format!("The limit \"{}\" is judged over all phases and faults together.", limit_label(&limit.text)),
+        Caveat::Outage(None) => "Utilization does not show how long work waits in an outage. To size for that, require a latency.".to_owned(),
+        Caveat::Pooled(limit) => format!("The requirement \"{}\" is judged over all phases and faults together.", limit_label(&limit.text)),
         Caveat::NoDeadlockSeen(seconds) => format!(
             "A deadlock is possible, because work waits while it holds an agent or a resource. None occurred in {} of simulated time.",
             duration(*seconds)

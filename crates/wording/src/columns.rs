@@ -20,6 +20,39 @@ pub fn aligned(rows: &[Vec<String>], is_left: &[bool]) -> String {
     rows.iter().map(|row| format!("{}\n", line(row).trim_end())).collect()
 }
 
+/// Breaks the lines of `text` at spaces, so that none is wider than `width_max`. A continuation is indented by four spaces.
+/// A number stays with its unit and its interval.
+pub fn wrapped(text: &str, width_max: usize) -> String {
+    const ATTACHED: [&str; 8] = ["%", "±", "s", "ms", "µs", "min", "h", "/s"];
+    let mut result = String::new();
+    for line in text.lines() {
+        let mut groups: Vec<String> = Vec::new();
+        for word in line.split(' ') {
+            let is_attached = |last: &&mut String| {
+                last.is_empty()
+                    || last.ends_with('±')
+                    || ATTACHED.contains(&word.trim_end_matches(['.', ',', ';', ':', ')', '"']))
+            };
+            match groups.last_mut().filter(is_attached) {
+                Some(last) => *last += &format!(" {word}"),
+                None => groups.push(word.to_owned()),
+            }
+        }
+        let mut used = 0;
+        for group in groups {
+            let separator = match used {
+                0 => "",
+                _ if used + 1 + width(&group) > width_max => "\n    ",
+                _ => " ",
+            };
+            used = if separator.len() > 1 { 4 } else { used + separator.len() } + width(&group);
+            result.extend([separator, &group]);
+        }
+        result.push('\n');
+    }
+    result
+}
+
 /// The width of `text` in terminal columns. A CJK character takes two.
 pub fn width(text: &str) -> usize {
     UnicodeWidthStr::width(text)

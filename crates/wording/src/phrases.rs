@@ -217,7 +217,7 @@ pub fn measured(check: &LimitCheck) -> String {
 }
 
 fn broken(check: &LimitCheck) -> String {
-    format!("{} violates the limit \"{}\"", measured(check), limit_label(&check.limit.text))
+    format!("{} violates the requirement \"{}\"", measured(check), limit_label(&check.limit.text))
 }
 
 /// The reason for a verdict, as a clause.
@@ -238,13 +238,15 @@ pub fn reason(judgement: &Judgement) -> String {
         (None, Some(cause), _) => doubt(cause),
         (None, None, Some(check)) => {
             let limit = limit_label(&check.limit.text);
-            format!("{} is within the margin of error of the limit \"{limit}\"", measured(check))
+            format!("{} is within the margin of error of the requirement \"{limit}\"", measured(check))
         }
         (None, None, None) => {
             let is_used = |check: &&LimitCheck| check.queue.is_some() || !check.limit.limited.is_busy_share();
             let values: Vec<String> = judgement.checks.iter().filter(is_used).map(measured).collect();
             match values.is_empty() {
-                true if judgement.checks.is_empty() && peak.is_none() => "no limit is violated".to_owned(),
+                true if judgement.checks.is_empty() && peak.is_none() => {
+                    "no requirement is violated".to_owned()
+                }
                 true => peak.unwrap_or_else(|| "no shared resource is in use".to_owned()),
                 false => values.join(", "),
             }
@@ -273,7 +275,7 @@ pub fn doubt(doubt: Doubt) -> String {
             "some work is unfinished, so latencies are only lower bounds; increase `drain`".to_owned()
         }
         Doubt::NoSmallestSwarm => {
-            "an efficiency limit needs the smallest possible agent count in `agents` as its baseline"
+            "a requirement on efficiency needs the smallest possible agent count in `agents` as its baseline"
                 .to_owned()
         }
         Doubt::Unmeasured => "a run ended without any metrics".to_owned(),
@@ -281,7 +283,7 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::NearSaturation => "a queue is so near saturation that it may grow without bound".to_owned(),
         Doubt::PeakNotReached => "the runs do not include each phase with a high load; increase `duration`".to_owned(),
         Doubt::FaultNotReached => "the runs do not measure each fault; move it between `warm_up` and `duration`".to_owned(),
-        Doubt::Batches => "the work arrives in batches, and the mean utilization does not show how long they take; set a limit on the latency".to_owned(),
+        Doubt::Batches => "the work arrives in batches, and the mean utilization does not show how long they take; require a latency".to_owned(),
         Doubt::NoLimitKnown => "no limit seen; capacity unknown".to_owned(),
         Doubt::SignsOfLimit => "the known limits hold, but the recording shows signs of another".to_owned(),
         Doubt::MoreCallsThanRecorded => "the known limits hold, but a model without a known limit gets more calls at once than were recorded".to_owned(),

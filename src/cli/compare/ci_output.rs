@@ -2,10 +2,9 @@
 
 use std::path::Path;
 
-use ceiling_report::report::{comparison_annotations, comparison_junit, comparison_markdown};
+use ceiling_report::internal::ComparisonReport;
 use ceiling_scenario::TopologyLines;
 use ceiling_scenario::document::Sources;
-use ceiling_study::analysis::Comparison;
 
 use super::CompareOptions;
 use crate::cli::exit::{Failure, Outcome};
@@ -23,17 +22,17 @@ pub(super) fn topology_lines(options: &CompareOptions) -> Result<Vec<TopologyLin
 
 /// Writes the `--markdown` and `--junit` files and, under GitHub Actions, the step summary and annotations.
 pub(super) fn deliver(
-    comparison: &Comparison,
+    comparison: &ComparisonReport,
     options: &CompareOptions,
     scenarios: &[TopologyLines],
 ) -> Outcome {
     if let Some(path) = &options.markdown {
-        write_to(path, &comparison_markdown(comparison, usize::MAX), FileType::Markdown, "--markdown")?;
+        write_to(path, &comparison.markdown(usize::MAX), FileType::Markdown, "--markdown")?;
     }
     if let Some(path) = &options.junit {
-        write_to(path, &comparison_junit(comparison), FileType::Junit, "--junit")?;
+        write_to(path, &comparison.junit(), FileType::Junit, "--junit")?;
     }
-    github::add_to_summary(|free_bytes| comparison_markdown(comparison, free_bytes))?;
+    github::add_to_summary(|free_bytes| comparison.markdown(free_bytes))?;
     if github::is_active() {
         annotate(comparison, options.json, scenarios)?;
     }
@@ -41,12 +40,12 @@ pub(super) fn deliver(
 }
 
 /// Prints the annotations on stdout, or on stderr if stdout carries JSON: GitHub reads both.
-fn annotate(comparison: &Comparison, is_json_on_stdout: bool, scenarios: &[TopologyLines]) -> Outcome {
+fn annotate(comparison: &ComparisonReport, is_json_on_stdout: bool, scenarios: &[TopologyLines]) -> Outcome {
     let locate = |scenario: &str, topology: &str| {
         let lines = scenarios.iter().find(|lines| lines.scenario == scenario)?;
         Some((github::from_root(Path::new(&lines.file)), lines.line(topology)?))
     };
-    for annotation in comparison_annotations(comparison, locate) {
+    for annotation in comparison.annotations(locate) {
         if is_json_on_stdout {
             eprint_annotation(&annotation);
         } else {

@@ -1,6 +1,6 @@
 //! The options of `ceiling compare`, and the regression thresholds (`Gate`) that they define.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::{Quantity, QuantityError, Share, closest, split_help};
@@ -14,18 +14,23 @@ pub(in crate::cli) struct CompareOptions {
     /// Baseline results: a result directory, or a directory that contains several.
     pub(super) base: PathBuf,
     /// New results: a result directory, or a directory that contains several, which are matched with the baseline by
-    /// name.
-    pub(super) new: PathBuf,
-    /// Fail if a metric gets worse by more than FRACTION of its baseline value.
-    #[arg(long, value_name = "FRACTION", default_value = "5%", value_parser = fraction)]
+    /// name. [default with --topologies: BASE]
+    #[arg(required_unless_present = "topologies")]
+    new: Option<PathBuf>,
+    /// Compare two topologies, of which the first is the baseline. The default metrics are then those that users notice:
+    /// throughput, latency, cost and failures.
+    #[arg(long, alias = "topology", value_name = "BASE,NEW", value_delimiter = ',')]
+    pub(super) topologies: Vec<String>,
+    /// Fail if a ceiling or a metric gets worse by more than FRACTION of its baseline value.
+    #[arg(long, alias = "threshold", value_name = "FRACTION", default_value = "5%", value_parser = fraction)]
     pub(super) max_increase: f64,
     /// Ignore absolute changes smaller than CHANGE. "1 ms" applies to all metrics that measure time, and "p99 task
     /// latency=1 ms" to that metric only. Can be repeated.
     #[arg(long, value_name = "[METRIC=]CHANGE", value_parser = deltas)]
     pub(super) min_delta: Vec<Deltas>,
-    /// Compare METRIC, given as a column name or in words, such as "p99 task latency". Can be repeated.
+    /// Compare only METRIC, and no ceilings. It is given as a column name or in words, such as "p99 task latency". Can be repeated.
     ///
-    /// The default metrics are throughput, task and coordination latency (mean and p99), hub CPU, station utilization,
+    /// The default metrics are throughput, task and coordination latency (mean and p99), hub CPU, utilization,
     /// coordination CPU, redundant solves, cost, late starts, backlog completion time, lost and abandoned work,
     /// availability, and wrong answers caused by reuse.
     #[arg(long, value_name = "METRIC", value_parser = metric)]
@@ -53,9 +58,15 @@ pub(in crate::cli) struct CompareOptions {
 pub(super) struct Deltas(Vec<(MetricKey, f64)>);
 
 impl CompareOptions {
+    /// The directory of the new results.
+    pub(super) fn new_folder(&self) -> &Path {
+        self.new.as_ref().unwrap_or(&self.base)
+    }
+
     /// The gate that the options describe.
     pub(super) fn gate(&self) -> Gate {
-        let defaults = Gate::usual_metrics();
+        let defaults =
+            if self.topologies.is_empty() { Gate::usual_metrics() } else { Gate::metrics_of_topologies() };
         let asked = if self.metric.is_empty() { &defaults } else { &self.metric };
         let mut metrics = Vec::new();
         for metric in asked {

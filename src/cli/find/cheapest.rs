@@ -141,7 +141,7 @@ fn cost_report(needs: &[Need]) -> String {
             last = Some(&need.topology);
             text += &match need.needed.zip(cost) {
                 Some((needed, _)) if needed == need.current => {
-                    format!("{}: already meets all limits.\n", need.topology)
+                    format!("{}: already meets all requirements.\n", need.topology)
                 }
                 Some((needed, cost)) => format!(
                     "{}: the cheapest option is {} = {} (currently {}), at an added cost of {}.\n",

@@ -33,11 +33,12 @@ pub(super) fn files(
         Kind::Runs => {
             let plan = plan(&input.loaded, &[])?;
             let results = execute(&input.loaded, &plan, execution, None)?;
-            let searched = search(&input.loaded, &plan, execution)?;
+            let searched = search(input, &plan, &results, execution)?;
             let study = SweepStudy { loaded: &input.loaded, results: &results, searched: Some(&searched) };
             let files =
                 outputs::run_files(input, &study, None, memory_bytes_max()).map_err(Failure::internal)?;
-            let overview = overview(&study).map(|overview| overview + "\n");
+            let overview =
+                (!study.is_swept() && study.first().has_overview()).then(|| overview(&study) + "\n");
             (files.0, overview.unwrap_or_default() + &study.table())
         }
         Kind::Ceilings => {

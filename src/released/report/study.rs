@@ -21,7 +21,7 @@ pub struct Study<'a> {
 )]
 impl<'a> Study<'a> {
     pub(crate) fn with_current<T>(&self, call: impl FnOnce(&current::Study<'_>) -> T) -> T {
-        call(&current::Study { loaded: &self.loaded.to_current(), cells: self.cells })
+        call(&current::Study { loaded: &self.loaded.to_current(), cells: self.cells, found: &[] })
     }
 
     pub fn topology_name(&self, cell: &CellResult) -> &'a str {

@@ -42,8 +42,38 @@ pub(crate) fn ticks(range: &Mapping, unit: &Unit, fits: impl Fn(&[Tick]) -> bool
     let mut enough: Vec<Vec<Tick>> = labeled.filter(|ticks| ticks.len() >= 2).collect();
     let sparsest = enough.pop().unwrap_or_default();
     let major = enough.into_iter().find(|ticks| fits(ticks)).unwrap_or(sparsest);
+    let major = if is_linear { major } else { with_ends(major, range, unit, &fits) };
     let minor = if is_linear { Vec::new() } else { minor_values(range, unit, &major) };
     Ticks { major, minor }
+}
+
+/// Adds a tick near each end of a log axis that would otherwise have a long stretch without a label.
+fn with_ends(
+    mut major: Vec<Tick>,
+    range: &Mapping,
+    unit: &Unit,
+    fits: impl Fn(&[Tick]) -> bool,
+) -> Vec<Tick> {
+    const UNLABELED_RATIO_MAX: f64 = 0.15;
+    let round = on_axis(
+        range,
+        |decade| [1.0, 2.0, 3.0, 5.0].map(|digit| digit * power_of_ten(decade)).to_vec(),
+        unit,
+    );
+    let is_far = |one: f64, other: f64| {
+        libm::log(one / other).abs() > UNLABELED_RATIO_MAX * libm::log(range.upper / range.lower)
+    };
+    for (end, value, is_first) in [(range.lower, round.first(), true), (range.upper, round.last(), false)] {
+        let mut values: Vec<f64> = major.iter().map(|tick| tick.value).collect();
+        let nearest = if is_first { values.first() } else { values.last() };
+        let Some((nearest, value)) = nearest.copied().zip(value.copied()) else { continue };
+        values.insert(if is_first { 0 } else { values.len() }, value);
+        let extended = labeled_ticks(&values, unit, false);
+        if is_far(end, nearest) && value != nearest && fits(&extended) {
+            major = extended;
+        }
+    }
+    major
 }
 
 fn labeled_ticks(values: &[f64], unit: &Unit, is_linear: bool) -> Vec<Tick> {
@@ -141,6 +171,11 @@ mod tests {
     #[test]
     fn short_log_axis_has_ticks_at_1_2_5() {
         assert_eq!(labels(Scale::Log, 10.0, 200.0, &Unit::Count, 6), ["10", "20", "50", "100", "200"]);
+    }
+
+    #[test]
+    fn a_log_axis_is_labeled_near_both_ends() {
+        assert_eq!(labels(Scale::Log, 4.0, 400.0, &Unit::Seconds, 4), ["5 s", "10 s", "1 min", "5 min"]);
     }
 
     #[test]

@@ -7,6 +7,8 @@ use ceiling_study::analysis::Precision;
 use ceiling_study::experiment::Sensitivity;
 use ceiling_study::session::{Study, StudyError};
 
+use crate::report::comparison::saved_ceilings::CEILINGS_KEY;
+use crate::report::manifest::with_value;
 use crate::report::models::{MODELS, models};
 use crate::report::rate_unit::manifest_value;
 use crate::report::{
@@ -35,6 +37,7 @@ pub fn run_files(
     let (charts, note) = run_charts(runs, &for_charts(study, runs.loaded.base()))?;
     files.extend(charts);
     let files = with_manifest(&runs.first(), &study.traces, precision, files);
+    let files = with_value(files, CEILINGS_KEY, serde_json::json!(runs.saved_ceilings()));
     let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());
     Ok((with_overrides(study, with_text(files, "answer", run_answers(runs).trim_end())), note))
 }
@@ -47,7 +50,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
     let mut files = written(ceiling_tables(found));
     let loaded = &for_charts(study, found.loaded);
     files.extend(ceiling_charts(&CeilingStudy { loaded, ..found.clone() })?);
-    let without_cells = Cells { loaded: found.loaded, cells: &[] };
+    let without_cells = Cells { loaded: found.loaded, cells: &[], found: &[] };
     Ok(with_overrides(study, with_manifest(&without_cells, &study.traces, None, files)))
 }
 

@@ -95,7 +95,7 @@ impl Shown {
 
     /// Uses the results of a search.
     pub fn from_search(study: &CeilingStudy<'_>) -> Shown {
-        let runs = Study { loaded: study.loaded, cells: &[] };
+        let runs = Study { loaded: study.loaded, cells: &[], found: &[] };
         Shown::of_study(
             &runs,
             [("ceilings.csv", ceilings_csv(study)), ("evaluations.csv", evaluations_csv(study))],

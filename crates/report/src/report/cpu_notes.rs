@@ -6,7 +6,7 @@ use ceiling_numbers::significant;
 use ceiling_scenario::Loaded;
 use ceiling_scenario::internal::HubPresets;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{CellResult, RunResult, pooled_estimate};
+use ceiling_study::experiment::{RunResult, pooled_estimate};
 use ceiling_study::internal::Support;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{agents, integer};
@@ -25,7 +25,7 @@ pub(super) type Side<'a> = (usize, &'a [RunResult]);
 
 impl SweepStudy<'_> {
     /// The notes on CPU. Those of a sweep describe its first combination, or the first in which the work is unequal.
-    pub(super) fn cpu_notes(&self, shows_cores: bool) -> Vec<String> {
+    pub(super) fn cpu_notes(&self) -> Vec<String> {
         let (mut hubs, mut cores, mut unequal, mut index) = (Vec::new(), None, None, 0);
         self.visit(|_, study| {
             let setting = if self.is_swept() {
@@ -40,7 +40,7 @@ impl SweepStudy<'_> {
             let Some(count) = unequal.is_none().then(|| compared_count(study)).flatten() else { return };
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == count);
             let sides: Vec<Side<'_>> = cells.map(|cell| (cell.cell.topology, &cell.runs[..])).collect();
-            if index == 1 && shows_cores {
+            if index == 1 {
                 cores = cores_note(study.loaded, &format!("with {}{setting}", agents(count)), &sides);
             }
             unequal = unequal_work(study.loaded, &setting, &sides);
@@ -77,13 +77,6 @@ pub(super) fn busy_cores(loaded: &Loaded, (topology, runs): Side<'_>) -> Option<
     };
     let cores = runs.iter().map(of_run).collect::<Option<Vec<f64>>>()?;
     Estimate::of(&cores).filter(|_| loaded.file.hub_of(topology).is_none_or(|hub| hub.supervisor.is_none()))
-}
-
-impl Study<'_> {
-    /// The busy cores of a cell, as text.
-    pub(super) fn cores_of(&self, cell: &CellResult) -> Option<String> {
-        busy_cores(self.loaded, (cell.cell.topology, &cell.runs)).map(|cores| core_count(cores.mean))
-    }
 }
 
 fn core_count(count: f64) -> String {

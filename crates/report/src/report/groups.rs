@@ -22,7 +22,7 @@ pub fn groups(study: &Study<'_>) -> Option<Dataset> {
     let mut joined: Option<Dataset> = None;
     for (group, name) in study.loaded.scenario.workload.groups().into_iter().enumerate() {
         let cells: Vec<CellResult> = study.cells.iter().map(|cell| cell.of_group(group)).collect();
-        let table = summary(&Study { loaded: study.loaded, cells: &cells });
+        let table = summary(&Study { loaded: study.loaded, cells: &cells, found: &[] });
         joined.get_or_insert_default().append(table.with_leading_columns(&["of".to_owned()], &[name]));
     }
     joined

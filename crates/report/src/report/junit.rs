@@ -5,16 +5,19 @@
 
 use std::fmt::Write;
 
+#[derive(Debug)]
 pub(crate) struct Suite {
     pub(crate) name: String,
     pub(crate) cases: Vec<Case>,
 }
 
+#[derive(Debug)]
 pub(crate) struct Case {
     pub(crate) name: String,
     pub(crate) outcome: CaseOutcome,
 }
 
+#[derive(Debug)]
 pub(crate) enum CaseOutcome {
     Passed,
     /// The type of the failure, and at least one line that describes it.

@@ -110,7 +110,7 @@ pub fn with_text(files: Vec<OutputFile>, key: &str, text: &str) -> Vec<OutputFil
     if text.is_empty() { files } else { with_value(files, key, json!(text)) }
 }
 
-fn with_value(mut files: Vec<OutputFile>, key: &str, value: Value) -> Vec<OutputFile> {
+pub(crate) fn with_value(mut files: Vec<OutputFile>, key: &str, value: Value) -> Vec<OutputFile> {
     if let Some(file) = files.iter_mut().find(|file| file.name == MANIFEST)
         && let Ok(mut document) = serde_json::from_slice::<Value>(&file.bytes)
     {

@@ -10,11 +10,12 @@ mod cell_list;
 #[cfg(feature = "charts")]
 pub use ceiling_charts as charts;
 mod claims;
-mod comparison;
+pub(crate) mod comparison;
 mod cost_note;
 mod cpu_notes;
 mod dataset;
 mod decisions;
+pub(crate) mod expectation_report;
 mod explanation;
 mod file;
 mod groups;

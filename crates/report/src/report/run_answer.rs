@@ -5,6 +5,7 @@
 
 mod backlog;
 mod headline;
+mod ranking;
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::percent;
@@ -20,7 +21,9 @@ use ceiling_wording::phrases::{
 };
 use ceiling_wording::replay;
 
+use self::ranking::ranking_sentence;
 use super::caveats::exhausted_quota;
+use super::ceilings::narrowed;
 use super::cost_note::cost_line;
 use super::headline_metric::HeadlineMetric;
 use super::hosting::notes_of_run;
@@ -40,14 +43,14 @@ pub fn run_answers(study: &SweepStudy<'_>) -> String {
     answers(study, false)
 }
 
-/// Like [`run_answers`]. An answer that `has_overview` omits the reuse and the cores, which stand in that table.
-pub(super) fn answers(study: &SweepStudy<'_>, has_overview: bool) -> String {
+/// Like [`run_answers`]. An answer omits the reuse if a table `has_reuse`.
+pub(super) fn answers(study: &SweepStudy<'_>, has_reuse: bool) -> String {
     let first = study.first();
     let line = |topology: usize| {
         let name = &first.loaded.scenario.topologies[topology].name;
         let cost = cost(&first, topology).filter(|_| !study.is_swept()).unwrap_or_default();
         let reuse =
-            reuse_line(&first, topology).filter(|_| !study.is_swept() && !has_overview).unwrap_or_default();
+            reuse_line(&first, topology).filter(|_| !study.is_swept() && !has_reuse).unwrap_or_default();
         let scenario = &first.loaded.scenario;
         let answer = match scenario.recording.is_some() && !study.is_swept() {
             true => replay_answer(&first, topology)?,
@@ -62,8 +65,9 @@ pub(super) fn answers(study: &SweepStudy<'_>, has_overview: bool) -> String {
     };
     let notes = study
         .ranking_note()
+        .or_else(|| (!study.is_swept()).then(|| ranking_sentence(&first))?)
         .into_iter()
-        .chain(study.cpu_notes(!has_overview))
+        .chain(study.cpu_notes())
         .chain(study.sharing_notes())
         .map(|note| note + "\n");
     first.topologies().into_iter().filter_map(line).chain(notes).collect()
@@ -83,7 +87,8 @@ impl Study<'_> {
 
     /// Judges each agent count of a topology against the limits.
     pub(super) fn supported_sizes(&self, topology: usize) -> SupportedSizes<'_> {
-        SupportedSizes::of(&self.loaded.scenario, self.of_topology(topology))
+        let found = self.found.iter().find(|(index, _)| *index == topology).map(|(_, found)| found);
+        SupportedSizes::of(&self.loaded.scenario, self.of_topology(topology)).narrowed(found)
     }
 }
 
@@ -120,7 +125,7 @@ fn with_first_remedies(answer: Answer, swept: &SweepStudy<'_>, topology: usize) 
     };
     let setting =
         if swept.is_swept() { format!(" at {}", swept.loaded.short_words(index)) } else { String::new() };
-    let study = Study { loaded: &swept.loaded.combination(index), cells: &swept.results[index] };
+    let study = Study { loaded: &swept.loaded.combination(index), cells: &swept.results[index], found: &[] };
     with_remedies(answer, &study, topology, &setting)
 }
 
@@ -160,7 +165,9 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
     if let Some(metric) = backlog.filter(|metric| !backlog::has_other_limit(loaded, *metric)) {
         return backlog::time_of_backlog(study, &sizes, metric);
     }
-    let has_checks = !loaded.statements.is_empty() || loaded.file.knowledge.misleading.is_some();
+    // A requirement on the command line does not change the question of the scenario.
+    let has_checks = loaded.statements.iter().any(|one| !one.is_from_command_line())
+        || loaded.file.knowledge.misleading.is_some();
     let has_throughput = |size: &SizeJudgement<'_>| {
         size.cell.estimate_of(MetricKey::Throughput).is_some_and(|hz| hz.mean > 0.0)
     };
@@ -177,7 +184,10 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Answe
     let clause = |size: &SizeJudgement<'_>| verdict(&size.judgement, size.agent_count(), grows);
     let (boundary, opposite) =
         if grows { (sizes.above(), sizes.below()) } else { (sizes.below(), sizes.above()) };
+    // With one agent count, or none that is supported, the verdict on that count comes first.
+    let replacing = sizes.found.filter(|_| supported.is_some() && sizes.all.len() > 1);
     let mut text = match boundary {
+        _ if replacing.is_some() => narrowed(replacing?),
         Some(above) if grows => ceiling(sizes, reported, above),
         Some(below) => format!("{}; {}.", clause(reported), clause(below)),
         None if grows && supported.is_some() && sizes.all.len() > 1 => {
@@ -189,12 +199,20 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Answe
         }
         None => format!("{}.", clause(reported)),
     };
+    if let Some(found) = sizes.found.filter(|_| replacing.is_none()) {
+        text += &format!(" It {}", narrowed(found));
+    }
     let opposite = opposite.filter(|size| size.judgement.support() == Support::Unsupported);
     if let Some(size) = opposite {
         let count = if grows { "few" } else { "many" };
         text += &format!(" {} too {count}: {}.", agents_are(size.agent_count()), reason(&size.judgement));
     }
-    let caveats = reported.judgement.caveats.iter().cloned();
+    // Only a search knows the range of a ceiling beyond the measured loads.
+    let of_search =
+        sizes.found.and_then(|found| found.check()).into_iter().flat_map(|check| &check.judgement.caveats);
+    let of_runs =
+        reported.judgement.caveats.iter().filter(|caveat| sizes.found.is_none() || !caveat.qualifies_no());
+    let caveats = of_runs.chain(of_search.filter(|caveat| caveat.qualifies_no())).cloned();
     let is_unsupported = reported.judgement.support() == Support::Unsupported;
     text +=
         &sentences(&caveats.filter(|caveat| !is_unsupported || caveat.qualifies_no()).collect::<Vec<_>>());
@@ -215,7 +233,7 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Answe
         );
     }
     // An estimated ceiling names only the bottleneck.
-    let boundary = boundary.filter(|_| !grows || sizes.ceiling().is_none());
+    let boundary = boundary.filter(|_| replacing.is_none() && (!grows || sizes.ceiling().is_none()));
     Some(Answer::about(text, [Some(reported), boundary, opposite].into_iter().flatten()))
 }
 
@@ -236,7 +254,7 @@ fn ceiling(sizes: &SupportedSizes<'_>, largest: &SizeJudgement<'_>, above: &Size
             if high.limit.level == DEFAULT_UTILIZATION_LIMIT {
                 String::new()
             } else {
-                format!("; the limit is {}", Notation::Percent.level(high.limit.level))
+                format!("; the requirement is {}", Notation::Percent.level(high.limit.level))
             }
         ),
         (.., Support::Unknown) => {

@@ -111,7 +111,7 @@ impl Sample {
     }
 
     pub(super) fn study(&self) -> Study<'_> {
-        Study { loaded: &self.loaded, cells: &self.cells }
+        Study { loaded: &self.loaded, cells: &self.cells, found: &[] }
     }
 
     fn of(text: &str, summary: impl Fn(usize, Run) -> RunSummary) -> Sample {

@@ -233,12 +233,13 @@ fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
             .to_owned();
     }
     let (largest, noun) = (study.loaded.scenario.ceiling.agent_count_max, study.size_noun());
-    let limit = base.broke_first.as_ref().map(|first| format!(" Limit: {}.", limit_label(first.text())));
+    let limit =
+        base.broke_first.as_ref().map(|first| format!(" Requirement: {}.", limit_label(first.text())));
     let limit = limit.unwrap_or_default();
     let bottleneck = bottleneck(base).map(|name| format!(" Bottleneck: {name}.")).unwrap_or_default();
     if let Some(check) = base.check().filter(|check| !check.judgement.violations.is_empty()) {
         let failure = failing(&agents(check.value), &violations(&check.judgement.violations));
-        return format!("{failure}. The changes in the ceiling consider only the limits.");
+        return format!("{failure}. The changes in the ceiling consider only the requirements.");
     }
     if let Some((deadlocked, count)) =
         base.deadlocked().zip(base.breaks_at).filter(|_| base.estimate.is_none())

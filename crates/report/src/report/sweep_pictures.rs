@@ -43,7 +43,11 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     };
     let variants: Vec<Loaded> =
         (0..study.results.len()).map(|index| study.loaded.combination(index)).collect();
-    let studies = variants.iter().zip(study.results).map(|(loaded, cells)| Study { loaded, cells }).collect();
+    let studies = variants
+        .iter()
+        .zip(study.results)
+        .map(|(loaded, cells)| Study { loaded, cells, found: &[] })
+        .collect();
     let x = &axes[x_of(axes)];
     let charts = SweepCharts {
         first: study.loaded.base(),

@@ -4,7 +4,7 @@
 //! one study and no axis values.
 
 use ceiling_scenario::{Axis, Loaded, LoadedSweep, SweptValue};
-use ceiling_study::experiment::{CellResult, Searched};
+use ceiling_study::experiment::{CellResult, FoundCeiling, Searched};
 use serde_json::{Map, Value};
 
 use super::dataset::Dataset;
@@ -30,7 +30,12 @@ impl<'a> SweepStudy<'a> {
     /// The study at the first combination. The name, seed and agent counts cannot be swept, so they apply to all
     /// combinations.
     pub fn first(&self) -> Study<'a> {
-        Study { loaded: self.loaded.base(), cells: &self.results[0] }
+        Study { loaded: self.loaded.base(), cells: &self.results[0], found: self.found() }
+    }
+
+    /// The narrowed ceilings. A sweep has none.
+    fn found(&self) -> &'a [(usize, FoundCeiling)] {
+        self.searched.map_or(&[], |searched| &searched.ceilings)
     }
 
     /// Whether anything is swept.
@@ -45,7 +50,7 @@ impl<'a> SweepStudy<'a> {
             let variant: Loaded = self.loaded.combination(combination);
             let values: Vec<String> =
                 self.loaded.values(combination).into_iter().map(SweptValue::text).collect();
-            visit(&values, &Study { loaded: &variant, cells });
+            visit(&values, &Study { loaded: &variant, cells, found: self.found() });
         }
     }
 

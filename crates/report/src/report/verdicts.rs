@@ -12,6 +12,8 @@ use serde_json::{Value, json};
 use super::SweepStudy;
 use super::dataset::{Dataset, Rows};
 use super::spreadsheet_text::unescaped;
+use super::table::VerdictFields;
+use ceiling_numbers::RateUnit;
 
 /// An expectation or claim with its verdict.
 #[derive(Clone, Debug)]
@@ -65,7 +67,22 @@ impl<'a> Judged<'a> {
 
     /// Returns `true` for an expectation that does not hold or has no data.
     pub fn is_failure(&self) -> bool {
-        self.statement.kind == StatementKind::Expectation && self.judgement.verdict.fails()
+        // A requirement on the command line must not pass because its runs were excluded.
+        let is_skipped = self.judgement.verdict == Verdict::NotRun && self.statement.is_from_command_line();
+        self.statement.kind == StatementKind::Expectation && (self.judgement.verdict.fails() || is_skipped)
+    }
+
+    /// The statement, with the measured value and where it was measured.
+    pub fn sentence(&self, rate_unit: RateUnit) -> String {
+        let VerdictFields { setting, found, .. } = VerdictFields::of(self, rate_unit);
+        let found = match self.judgement.verdict {
+            Verdict::NotRun => "not run".to_owned(),
+            Verdict::NoData => "no data".to_owned(),
+            Verdict::Undecided { .. } => format!("undecided, {found}"),
+            Verdict::Holds | Verdict::DoesNotHold => found,
+        };
+        let setting = if setting.is_empty() { setting } else { format!(" ({setting})") };
+        format!("{}: {found}{setting}", self.statement.says)
     }
 
     /// The number of replicates that would settle an undecided verdict. `None` for checks based on a search, which

@@ -7,6 +7,7 @@
 //! - In an array of tables, a step may be an element's index or `name`. Any other step applies to every element that
 //!   has the tables leading to the last key: `topology.coordination.hub.cores=16` affects only the topologies with a
 //!   hub.
+//! - The index after the last expectation adds one.
 //! - A table that is in effect by default, such as `transport`, counts as present even if it is not written. An
 //!   optional table is created if no element has it.
 
@@ -82,6 +83,10 @@ pub(super) fn put(
         }
         Content::Array(elements) => match tree.child(id, step) {
             Some(element) => put(tree, element, rest, value, reach),
+            None if step.index == Some(elements.len()) && rest.is_empty() && tree.header(id) == "expect" => {
+                tree.append(id, value);
+                Ok(())
+            }
             None if step.index.is_some() => Err(no_element(tree, id, elements.len(), step)),
             None => put_in_each(tree, id, &elements, steps, value, reach),
         },

@@ -16,7 +16,8 @@ pub struct Spelling {
 
 impl Spelling {
     /// Every key with two spellings.
-    pub const ALL: [Spelling; 5] = [
+    pub const ALL: [Spelling; 6] = [
+        Spelling { standard: "requirements", old: "limits", tables: &["ceiling"] },
         Spelling {
             standard: "queue_capacity",
             old: "queue_places",

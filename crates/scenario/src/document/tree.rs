@@ -116,6 +116,14 @@ impl Tree {
         node
     }
 
+    /// Appends a copy of `original` to the array `id`.
+    pub(super) fn append(&mut self, id: NodeId, original: NodeId) {
+        let copy = self.add_copy(id, original);
+        if let Content::Array(elements) = &mut self.node_mut(id).content {
+            elements.push(copy);
+        }
+    }
+
     /// Replaces the node `id` with a copy of `original`. The span of its key is unchanged.
     pub(super) fn replace(&mut self, id: NodeId, original: NodeId) {
         let copy = self.add_copy(id, original);

@@ -13,15 +13,16 @@ use crate::limit::Limit;
 /// The maximum number of agents. It leaves space in the event calendar for a few events per agent.
 pub(crate) const AGENT_COUNT_MAX: u32 = 4_000_000;
 
-/// The limits that define the ceiling (the largest load within all limits), and the settings of the search for it.
+/// The requirements that define the ceiling (the largest load that meets them all), and the settings of the search for it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Ceiling")]
 pub struct CeilingFile {
-    /// The limits. Each is a metric, an operator (`<`, `<=`, `>` or `>=`) and a value, such as `"p99 coordination
+    /// The requirements. Each is a metric, an operator (`<`, `<=`, `>` or `>=`) and a value, such as `"p99 coordination
     /// latency < 30 s"`. In `"efficiency >= 50 %"`, efficiency is the throughput of N agents divided by N times the
     /// throughput per agent at the smallest possible agent count. Default: peak utilization of at most 80 %, or the
     /// deadline of the backlog if it has one.
+    #[serde(rename(deserialize = "requirements"), alias = "limits")]
     pub limits: Vec<String>,
     /// Also require a stable system, in which the backlog does not grow. Default: true.
     pub stable: bool,
@@ -81,9 +82,10 @@ pub(crate) fn question(scenario: &ScenarioFile, findings: &mut Findings) -> Ceil
         }
     }
     if file.limits.is_empty() && !file.stable {
-        let error = Mistake::new("the ceiling has no limits").at("ceiling.limits");
-        findings
-            .report(error.help("add a limit such as \"peak utilization <= 80 %\", or set `stable = true`"));
+        let error = Mistake::new("the ceiling has no requirements").at("ceiling.limits");
+        findings.report(
+            error.help("add a requirement such as \"peak utilization <= 80 %\", or set `stable = true`"),
+        );
     }
     if file.precision.get() <= 0.0 {
         let error = Mistake::new("`precision` must be above zero").at("ceiling.precision");

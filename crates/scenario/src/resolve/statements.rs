@@ -255,10 +255,14 @@ impl Resolver<'_> {
         from > to
     }
 
-    /// Resolves the range to search. The search is skipped if the command line overrides `agents`.
+    /// Resolves the range to search. The search of the file is skipped if the command line overrides `agents`.
     fn searched_sizes(&mut self) -> Option<Sizes> {
         match &self.stated.agents {
-            _ if self.findings.is_from_command_line("agents") => Some(Sizes::None),
+            _ if self.findings.is_from_command_line("agents")
+                && !self.findings.is_from_command_line(&self.path) =>
+            {
+                Some(Sizes::None)
+            }
             None => Some(Sizes::Between(1, u32::MAX)),
             Some(StatedSizes::Range(SizeRange { from: Some(_), .. }))
                 if self.stated.aggregation == Some(Aggregation::Ceiling) =>

@@ -64,17 +64,18 @@ impl SupportedSizes<'_> {
             .filter(|size| size.judgement.support() == Support::Unsupported)
             .map(count);
         let breaks_at = broken.reduce(if self.grows { f64::min } else { f64::max });
+        let estimate = self.found.and_then(|found| found.estimate);
         Some(Answer {
             verdict: reported.judgement.support(),
             load: Some(count(reported)),
             ceiling: Bounds {
-                value: self.ceiling(),
-                half_width: None,
+                value: estimate.map(|estimate| estimate.mean).or_else(|| self.ceiling()),
+                half_width: estimate.and_then(|estimate| estimate.half_width),
                 holds_at: self.last().map(count),
                 breaks_at,
             },
             is_need: !self.grows,
-            capacity: None,
+            capacity: self.found.and_then(FoundCeiling::capacity),
             judgement: Some(reported.judgement.clone()),
         })
     }

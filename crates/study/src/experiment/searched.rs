@@ -14,14 +14,19 @@ use super::{
 };
 use crate::analysis::{Estimate, Side};
 
-/// The evidence for each check that requires a search, keyed by check index and combination.
+/// The results of the searches that follow the runs of a scenario.
 #[derive(Clone, Debug, Default)]
-pub struct Searched(BTreeMap<(usize, usize), Evidence>);
+pub struct Searched {
+    /// The evidence for each check that requires a search, keyed by check index and combination.
+    evidence: BTreeMap<(usize, usize), Evidence>,
+    /// The ceilings that were narrowed, each with the index of its topology.
+    pub ceilings: Vec<(usize, FoundCeiling)>,
+}
 
 impl Searched {
     /// All evidence, by the indices of its check and its combination.
     pub fn all(&self) -> &BTreeMap<(usize, usize), Evidence> {
-        &self.0
+        &self.evidence
     }
 
     /// Runs the searches for all checks whose topologies are in `plan`.
@@ -47,12 +52,12 @@ impl Searched {
                 );
             }
         }
-        Ok(Searched(found))
+        Ok(Searched { evidence: found, ceilings: Vec::new() })
     }
 
     /// Returns the evidence for the check with index `statement` at a combination.
     pub fn evidence(&self, statement: usize, combination: usize) -> Option<&Evidence> {
-        self.0.get(&(statement, combination))
+        self.evidence.get(&(statement, combination))
     }
 }
 

@@ -1,5 +1,6 @@
 //! Opens a scenario, runs it and searches it, for every front end. It prints nothing and writes no file.
 
+mod narrow;
 mod search;
 mod searched;
 mod study;

@@ -105,7 +105,10 @@ fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     let unconfirmed = judgement.and_then(|one| one.doubt).map(|cause| match cause.is_of_scenario() {
         true => format!("undecided: {}. Judged only by the known limits: ", doubt(cause)),
         false => {
-            format!("it is unknown whether the work succeeds: {}. Judged only by the limits: ", doubt(cause))
+            format!(
+                "it is unknown whether the work succeeds: {}. Judged only by the requirements: ",
+                doubt(cause)
+            )
         }
     });
     let is_of_failures = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.figure() == Some(MetricKey::GivenUp));
@@ -162,17 +165,17 @@ pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<
     let origin = match (&found.broke_first, found.holds_at) {
         _ if is_deadlock && found.remedy().is_some() => String::new(),
         _ if found.ending == Ending::BudgetSpent && found.estimate.is_none() => cut_off(found),
-        (_, None) => " No value meets the limits.".to_owned(),
+        (_, None) => " No value meets the requirements.".to_owned(),
         (Some(criterion), _) => format!(
-            " The search chose that value based only on the limit \"{}\".",
+            " The search chose that value based only on the requirement \"{}\".",
             limit_label(criterion.text())
         ),
-        (None, _) => " The search ended at that value without violating any limit.".to_owned(),
+        (None, _) => " The search ended at that value without violating any requirement.".to_owned(),
     };
     let metric =
         check.judgement.violations.first().and_then(Violation::metric).filter(|_| found.holds_at.is_some());
     let advice = metric.map(|metric| {
-        format!(" To make the search avoid this, add the limit \"{} <= 1 %\".", metric.words().0)
+        format!(" To make the search avoid this, add the requirement \"{} <= 1 %\".", metric.words().0)
     });
     let advice = advice.unwrap_or_default() + &remedy(study, found);
     Some(format!("{}.{origin}{advice}", failing(&setting, &violation(found))))
@@ -184,7 +187,7 @@ fn all_holds(study: &CeilingStudy<'_>) -> &'static str {
     let covers_all_resources = |limit: &Limit| {
         matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
     };
-    if limits.iter().any(covers_all_resources) { "no bottleneck" } else { "meets all limits" }
+    if limits.iter().any(covers_all_resources) { "no bottleneck" } else { "meets all requirements" }
 }
 
 fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
@@ -207,6 +210,18 @@ fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
     }
 }
 
+/// The estimate of a search with its cause, for the answer of `ceiling run`.
+pub(in crate::report) fn narrowed(found: &FoundCeiling) -> String {
+    match found.estimate.filter(|_| !found.is_need) {
+        Some(estimate) => format!(
+            "supports {} agents. {}",
+            ceiling_estimate(in_agents(found, estimate)),
+            cause(found, " agents")
+        ),
+        None => needed(&FoundCeiling { too_many: None, ..found.clone() }),
+    }
+}
+
 /// The verdict on the scenario's agent count, if it has only one, as with `--agents 200`.
 fn own_size(found: &FoundCeiling) -> String {
     let answer = found.answer();
@@ -217,7 +232,7 @@ fn own_size(found: &FoundCeiling) -> String {
     let is_few = found.is_need
         && found.too_many.as_ref().is_none_or(|upper| upper.holds_at.is_none_or(|holds_at| size <= holds_at));
     let verdict = match (answer.verdict, &answer.judgement) {
-        (Support::Supported, _) => "within the limits".to_owned(),
+        (Support::Supported, _) => "within the requirements".to_owned(),
         (Support::Unsupported, Some(one)) if !one.violations.iter().all(Violation::is_overload) => {
             format!("not supported: {}", reason(one))
         }
@@ -264,19 +279,19 @@ fn needed(found: &FoundCeiling) -> String {
             format!("needs more than {}. {}", agents(breaks_at), cause(found, ""))
         }
         (None, None, None) if found.ending == Ending::BudgetSpent => "undecided.".to_owned(),
-        (None, None, _) => format!("no number of agents meets the limits. {}", cause(found, "")),
+        (None, None, _) => format!("no number of agents meets the requirements. {}", cause(found, "")),
     };
     let too_many = found.too_many.as_ref().map(|too_many| match (too_many.estimate, too_many.ending) {
         (Some(estimate), _) => {
             let estimate = ceiling_estimate(in_agents(too_many, estimate));
             format!(
-                " With more than {estimate} agents, a limit is violated again. {}",
+                " With more than {estimate} agents, a requirement is violated again. {}",
                 cause(too_many, " agents")
             )
         }
         (None, Ending::HoldsThroughout) if too_many.failed_work().is_none() => {
             format!(
-                " The limits are still met at the search limit of {}.",
+                " The requirements are still met at the search limit of {}.",
                 agents(too_many.holds_at.unwrap_or_default())
             )
         }
@@ -310,14 +325,14 @@ fn enough(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling) -> String {
     match crossing.or_else(|| found.reported_setting().map(exact)) {
         Some(value) if found.breaks_at > found.holds_at => format!("{key} can be as high as {value}{unit}."),
         Some(value) if found.ending == Ending::HoldsThroughout => {
-            format!("{key} = {value}{unit} is enough. All limits are met over the whole range.")
+            format!("{key} = {value}{unit} is enough. All requirements are met over the whole range.")
         }
         Some(value) => format!("{key} = {value}{unit} is enough."),
         None if found.ending == Ending::BudgetSpent => match found.breaks_at.map(exact) {
             Some(value) => format!("{key} = {value}{unit} is not enough. {}", cause(found, &unit)),
             None => "undecided.".to_owned(),
         },
-        None => format!("no value of {key} in this range meets the limits. {}", cause(found, &unit)),
+        None => format!("no value of {key} in this range meets the requirements. {}", cause(found, &unit)),
     }
 }
 

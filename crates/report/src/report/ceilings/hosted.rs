@@ -30,7 +30,7 @@ pub(super) fn notes(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
         text = format!("\n  {}", collapse(peak.top, peak.beyond, load));
         let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
         if ceiling.is_some_and(|ceiling| ceiling > peak.top.value + peak.half_width) {
-            text += " The limits allow a load beyond the peak, at which less work gets done.";
+            text += " The requirements allow a load beyond the peak, at which less work gets done.";
         }
         if is_closed && study.searched == Searched::Agents && scenario.behavior.admission.is_none() {
             let count = scenario.workload.arrivals.client_count(peak.top.value as u32);

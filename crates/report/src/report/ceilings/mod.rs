@@ -20,7 +20,7 @@ use ceiling_study::session::{CeilingRow, CrossoverRow, Searched};
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
 
-pub(super) use answer::bottleneck;
+pub(super) use answer::{bottleneck, narrowed};
 pub use coverage::{Coverage, Trial, coverage_csv, coverage_table};
 #[cfg(feature = "charts")]
 pub use pictures::ceiling_pictures;

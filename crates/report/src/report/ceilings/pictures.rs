@@ -11,6 +11,7 @@ use super::super::charts::{
 };
 use super::super::pictures::{heading_of_search, rendered, with_question_as_title};
 use super::{CeilingStudy, exact};
+use crate::report::cpu_notes::busy_cores;
 use crate::report::rate_unit::convert_panel;
 
 /// If the largest ceiling exceeds the smallest by this factor, they are drawn as dots on a log axis.
@@ -56,7 +57,7 @@ fn ceilings(study: &CeilingStudy<'_>) -> Option<Chart> {
         Searched::Agents => (axis("agents".to_owned(), Unit::Count), title.to_owned()),
         Searched::Load(key) | Searched::Need(key, _) => (
             axis(key.key.clone(), Unit::Named(key.unit.clone())),
-            format!("Value of {} at which a limit is reached", key.key),
+            format!("Value of {} at which a requirement is reached", key.key),
         ),
     };
     let rows = study.ceilings.iter().map(|row| {
@@ -85,9 +86,18 @@ fn needs_log_axis(study: &CeilingStudy<'_>) -> bool {
     ends.0 > 0.0 && ends.1 > BAR_SPAN_MAX * ends.0
 }
 
+/// Names the cores that a topology keeps busy near its ceiling, because more cores may be the reason for a longer bar.
+fn cores(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
+    let nearest = row.found.nearest_evaluation().filter(|_| study.ceilings.len() > 1);
+    let busy = nearest.and_then(|one| busy_cores(study.loaded, (row.topology, &one.runs)));
+    let several = busy.filter(|cores| cores.mean >= 1.5);
+    several.map(|cores| format!(", {:.0} busy cores", cores.mean)).unwrap_or_default()
+}
+
 fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
     let (found, colour) = (&row.found, Colour::Topology(row.topology));
-    let at = found.station.as_ref().map(|station| format!(", {station}")).unwrap_or_default();
+    let at =
+        found.station.as_ref().map(|station| format!(", {station}")).unwrap_or_default() + &cores(study, row);
     if let Some(check) = found.check().filter(|check| !check.judgement.violations.is_empty()) {
         let value = format!("{}{}", exact(check.value), study.unit());
         return IntervalBar::absent(format!("the work fails at {value}"), colour);
@@ -105,7 +115,7 @@ fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
         }
         (None, Ending::BudgetSpent, Some(up_to)) => IntervalBar::beyond(up_to, colour)
             .with_note(format!("at least {} (event budget exhausted)", exact(up_to))),
-        (None, Ending::NeverHolds, _) => IntervalBar::absent("limits never met", colour),
+        (None, Ending::NeverHolds, _) => IntervalBar::absent("requirements never met", colour),
         (None, ..) => IntervalBar::absent("no estimate", colour),
     }
 }

@@ -26,7 +26,7 @@ pub fn verbose_ceiling_table(study: &CeilingStudy<'_>) -> String {
 fn main_table(study: &CeilingStudy<'_>) -> String {
     // The trailing empty column keeps the capacity right-aligned.
     let heading =
-        ["topology", &value_heading(study), "limit", "bottleneck", "capacity", ""].map(str::to_owned);
+        ["topology", &value_heading(study), "requirement", "bottleneck", "capacity", ""].map(str::to_owned);
     let rows = study.ceilings.iter().map(|row| {
         let limit = row.found.broke_first.as_ref();
         vec![
@@ -116,7 +116,7 @@ fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         (Ending::NeverHolds, Searched::Agents) if !found.is_need => {
             format!("below {}", at(found.breaks_at))
         }
-        (Ending::NeverHolds, _) => format!("limits not met at {}", at(found.breaks_at)),
+        (Ending::NeverHolds, _) => format!("requirements not met at {}", at(found.breaks_at)),
         (Ending::Precise | Ending::WholeNumbers, _) => at(found.holds_at),
         (Ending::BudgetSpent | Ending::OutOfRange | Ending::NoCurve, _) if found.breaks_at.is_some() => {
             format!("between {} and {}", at(found.holds_at), at(found.breaks_at))
@@ -132,7 +132,7 @@ fn ending_label(ending: Ending) -> &'static str {
         Ending::Precise => "precision reached",
         Ending::BudgetSpent => "event budget exhausted",
         Ending::HoldsThroughout => "no crossing in range",
-        Ending::NeverHolds => "limits never met",
+        Ending::NeverHolds => "requirements never met",
         Ending::WholeNumbers => "resolved to an integer",
         Ending::OutOfRange => "next value is invalid",
         Ending::NoCurve => "no estimate",
@@ -254,7 +254,7 @@ fn notes(study: &CeilingStudy<'_>) -> String {
         // A run that deadlocks has no metrics.
         for limit in row.found.unmeasured.iter().filter(|_| !row.found.has_deadlocked()) {
             notes.push(format!(
-                "{}: the limit {limit:?} was not checked, because no run has a value for its metric",
+                "{}: the requirement {limit:?} was not checked, because no run has a value for its metric",
                 study.name(row.topology),
                 limit = limit_label(&limit.text)
             ));

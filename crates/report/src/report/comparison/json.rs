@@ -13,12 +13,17 @@ use super::sentences::verdict;
 /// Returns every compared cell and metric as JSON. An infinite number, such as a relative change from zero, becomes
 /// `null`.
 pub fn comparison_json(comparison: &Comparison) -> String {
+    serde_json::to_string_pretty(&document(comparison)).expect("numbers and names can be written as JSON")
+        + "\n"
+}
+
+pub(super) fn document(comparison: &Comparison) -> Value {
     let gate = &comparison.gate;
     let deltas = gate.metrics.iter().map(|metric| (*metric, gate.delta_min(*metric)));
     let deltas = deltas.filter(|(_, delta)| *delta > 0.0);
     let deltas: Map<String, Value> =
         deltas.map(|(metric, delta)| (metric.name().to_owned(), json!(delta))).collect();
-    let document = json!({
+    json!({
         "verdict": name(comparison.verdict()),
         "sentence": verdict(comparison),
         "max_increase": gate.increase_max,
@@ -27,12 +32,11 @@ pub fn comparison_json(comparison: &Comparison) -> String {
         "missing_cells": comparison.lacking_count(),
         "tests": comparison.test_count,
         "studies": comparison.studies.iter().map(study).collect::<Vec<Value>>(),
-    });
-    serde_json::to_string_pretty(&document).expect("numbers and names can be written as JSON") + "\n"
+    })
 }
 
 /// The verdict as a JSON value.
-fn name(verdict: ComparisonVerdict) -> String {
+pub(super) fn name(verdict: ComparisonVerdict) -> String {
     match verdict {
         ComparisonVerdict::Within => "changed".to_owned(),
         verdict => verdict_name(verdict).replace(' ', "_"),

@@ -15,7 +15,7 @@ fn missing_cell() -> CaseOutcome {
     CaseOutcome::Failed("missing", vec!["the cell is missing from the new results".to_owned()])
 }
 
-fn suites(comparison: &Comparison) -> Vec<Suite> {
+pub(super) fn suites(comparison: &Comparison) -> Vec<Suite> {
     let mut suites = Vec::new();
     let allows_missing = comparison.gate.allows_missing;
     for study in &comparison.studies {

@@ -5,7 +5,7 @@ use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
 
 use super::rows::{Row, rows};
 use super::sentences::{lacking, notes, verdict};
-use crate::report::markdown_text::escaped;
+use crate::report::markdown_text::{escaped, truncated};
 
 /// Returns the verdict, the changes and the notes as GitHub-flavored Markdown of at most `bytes_max` bytes. Lines that
 /// do not fit are counted instead. Changes within the threshold are collapsed.
@@ -47,29 +47,8 @@ const TABLE_HEADER: &str =
     "\n| | cell | metric | baseline | new | change | |\n|---|---|---|---:|---:|---:|---|\n";
 /// An upper bound on the markup around the rows: two table headers and the `<details>` element.
 const FRAME_BYTES: usize = 320;
-/// An upper bound on the size of the line that counts omitted lines.
-const OMISSION_NOTE_BYTES: usize = 60;
 
-/// Joins as many lines as fit in `available_bytes`, and appends the number of omitted lines.
-fn truncated(lines: &[String], available_bytes: usize, noun: &str) -> String {
-    if lines.iter().map(String::len).sum::<usize>() <= available_bytes {
-        return lines.concat();
-    }
-    let mut text = String::new();
-    let available_bytes = available_bytes.saturating_sub(OMISSION_NOTE_BYTES);
-    let fits = |text: &String, line: &&String| text.len() + line.len() <= available_bytes;
-    let mut remaining = lines.iter();
-    while let Some(line) = remaining.next() {
-        if !fits(&text, &line) {
-            text += &format!("\n{} omitted to fit the size limit\n", counted(remaining.len() + 1, noun));
-            break;
-        }
-        text += line;
-    }
-    text
-}
-
-fn mark(verdict: ComparisonVerdict) -> &'static str {
+pub(super) fn mark(verdict: ComparisonVerdict) -> &'static str {
     match verdict {
         ComparisonVerdict::Identical | ComparisonVerdict::Within => "✅",
         ComparisonVerdict::NoBaseline => "⚠️",
@@ -88,21 +67,4 @@ fn line(row: &Row<'_>, has_studies: bool) -> String {
     let fields = [cell, row.metric_label(), base, new, row.relative_change(), row.judgement()];
     let fields: Vec<String> = fields.iter().map(|field| escaped(field)).collect();
     format!("| {mark} | {} |\n", fields.join(" | "))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn lines_that_do_not_fit_are_counted() {
-        let lines: Vec<String> = (0..100).map(|index| format!("| {index:>8} |\n")).collect();
-        assert_eq!(truncated(&lines, 1300, "change").lines().count(), 100);
-        let text = truncated(&lines, 500, "change");
-        // Each line takes 13 bytes, so 33 lines fit in addition to the note on omitted lines.
-        assert!(
-            text.len() <= 500 && text.ends_with("\n\n67 changes omitted to fit the size limit\n"),
-            "{text}"
-        );
-    }
 }

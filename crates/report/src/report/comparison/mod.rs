@@ -1,10 +1,13 @@
 //! Reports a comparison with a baseline as a table, Markdown, JSON, JUnit XML or GitHub annotations.
 
 mod annotations;
+pub(crate) mod ceiling_change;
 mod json;
 mod junit;
 mod markdown;
+pub(crate) mod report;
 mod rows;
+pub(crate) mod saved_ceilings;
 mod sentences;
 mod table;
 

@@ -16,7 +16,7 @@ use crate::report::rate_unit::convert_panel;
 const CEILING_LINE_COUNT_MAX: usize = 3;
 
 /// With more topologies than this, lines are hard to distinguish, so the largest agent count is drawn as bars.
-const LINE_COUNT_MAX: usize = 6;
+pub(super) const LINE_COUNT_MAX: usize = 6;
 
 /// Draws the ceilings if the scenario asks for those of many topologies, and the headline metric otherwise.
 pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
@@ -39,7 +39,10 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
         [_, .., largest] if topology_count > LINE_COUNT_MAX => {
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == largest);
             let cells: Vec<CellResult> = cells.cloned().collect();
-            Some(as_bars(headline(&Study { loaded, cells: &cells })?, &super::size(study, largest)))
+            Some(as_bars(
+                headline(&Study { loaded, cells: &cells, found: &[] })?,
+                &super::size(study, largest),
+            ))
         }
         _ => headline(study),
     }
@@ -59,7 +62,7 @@ fn headline(study: &Study<'_>) -> Option<Chart> {
     // The agent counts that were run may only bracket a ceiling, which then gets no mark.
     let findings = study.topologies().into_iter().map(|topology| Finding::of(study, topology));
     let findings: Vec<Finding> = findings.filter_map(Finding::into_point).collect();
-    let study = &Study { loaded: study.loaded, cells: &cells };
+    let study = &Study { loaded: study.loaded, cells: &cells, found: &[] };
     let series = match subject.is_share() {
         true => clamp_fractions(topology_series(study, subject.metric)),
         false => topology_series(study, subject.metric),

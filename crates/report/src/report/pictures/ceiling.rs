@@ -7,6 +7,7 @@ use ceiling_numbers::counted;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{agents, limit_label};
 
+use super::answer::LINE_COUNT_MAX;
 use super::by_agent_count::{
     clamp_fractions, lines_over, point, points, run_keys, topology_series, without_reasons,
 };
@@ -32,6 +33,9 @@ const BEYOND_ANY_SIZE: f64 = 1e12;
 pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
     if !study.is_comparison() {
         return None;
+    }
+    if study.topologies().len() > LINE_COUNT_MAX {
+        return Some(super::supported::supported(study));
     }
     let findings: Vec<Finding> =
         study.topologies().into_iter().map(|topology| Finding::of(study, topology)).collect();
@@ -78,7 +82,7 @@ fn subtitle(study: &Study<'_>, findings: &[Finding]) -> String {
     let groups = groups(&stated, summary)
         .into_iter()
         .map(|same| format!("{}: {}", names(&same, usize::MAX), summary(same[0])));
-    let parts = groups.chain([format!("limit: {limits}")]).chain(sources(study));
+    let parts = groups.chain([format!("requirement: {limits}")]).chain(sources(study));
     parts.collect::<Vec<_>>().join("  ·  ")
 }
 

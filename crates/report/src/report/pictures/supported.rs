@@ -2,10 +2,12 @@
 
 use ceiling_charts::{Axis, BarRow, Chart, Colour, IntervalBar, IntervalBars, Key, Sample, Unit};
 use ceiling_study::internal::{Bounds, SizeJudgement, Support};
+use ceiling_wording::notation::ceiling_estimate;
 use ceiling_wording::phrases::{integer, limit_label, queue};
 
 use super::heading;
 use crate::report::Study;
+use crate::report::ceilings::in_agents;
 
 /// The ceiling of one topology, as charts show it.
 pub(super) struct Finding {
@@ -31,7 +33,10 @@ impl Finding {
             sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
         let is_unknown = sizes.all.iter().any(|size| size.judgement.support() == Support::Unknown);
         let summary = match (estimate, last, until) {
-            (Some(estimate), ..) => format!("≈ {}", integer(estimate)),
+            (Some(estimate), ..) => match sizes.found.and_then(|found| Some((found, found.estimate?))) {
+                Some((found, estimate)) => ceiling_estimate(in_agents(found, estimate)),
+                None => format!("≈ {}", integer(estimate)),
+            },
             (None, Some(last), Some(until)) => {
                 format!("{} to {}", integer(last.min(until)), integer(last.max(until)))
             }

@@ -166,7 +166,7 @@ fn footnotes(judged: &[Judged<'_>]) -> String {
         ),
         (
             is_bounded(true, &[Side::AtLeast]),
-            "≥ no limit was violated up to this value, which is the largest that the search tested.",
+            "≥ no requirement was violated up to this value, which is the largest that the search tested.",
         ),
         (is_bounded(true, &[Side::AtMost]), "≤ even this agent count is not supported."),
     ];

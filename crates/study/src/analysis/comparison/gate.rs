@@ -32,9 +32,10 @@ impl Gate {
         MetricKey::Cost,
     ];
 
-    /// Additional default metrics for late starts, backlogs, failures and reuse. They are compared if the scenario produces
+    /// Additional default metrics for quotas and pools, late starts, backlogs, failures and reuse. They are compared if the scenario produces
     /// them.
-    const SERVICE_LEVEL: [MetricKey; 7] = [
+    const SERVICE_LEVEL: [MetricKey; 8] = [
+        MetricKey::BusiestResource,
         MetricKey::LateStarts,
         MetricKey::BacklogDoneMax,
         MetricKey::CaughtUp,
@@ -47,6 +48,14 @@ impl Gate {
     /// Returns the metrics that are compared unless the user selects others.
     pub fn usual_metrics() -> Vec<MetricKey> {
         [&Gate::HEADLINE[..], &Gate::SERVICE_LEVEL].concat()
+    }
+
+    /// Returns the default metrics between two topologies: those that their users notice. Utilization and coordination
+    /// work differ by design.
+    pub fn metrics_of_topologies() -> Vec<MetricKey> {
+        let speed =
+            [MetricKey::Throughput, MetricKey::TaskLatencyMean, MetricKey::TaskLatencyP99, MetricKey::Cost];
+        [&speed[..], &Gate::SERVICE_LEVEL[1..]].concat()
     }
 
     /// Returns the verdict for new results that lack a cell of the baseline. It is never `Identical`.

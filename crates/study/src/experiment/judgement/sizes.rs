@@ -4,7 +4,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
 
 use super::{Caveat, Judgement, Sample, Support, judge};
-use crate::experiment::CellResult;
+use crate::experiment::{CellResult, FoundCeiling};
 
 /// At or above this utilization, a resource is near saturation and its utilization no longer grows with the load.
 const SATURATED: f64 = 0.97;
@@ -34,6 +34,8 @@ pub struct SupportedSizes<'a> {
     range: Option<(usize, usize)>,
     /// Whether the load grows with the agent count. Otherwise the question is how few agents are enough.
     pub grows: bool,
+    /// The search that has narrowed the ceiling, if its result agrees with these runs.
+    pub found: Option<&'a FoundCeiling>,
 }
 
 impl SizeJudgement<'_> {
@@ -63,7 +65,7 @@ impl<'a> SupportedSizes<'a> {
         let range = all.iter().position(is_supported).map(|first| {
             (first, first + all[first..].iter().take_while(|size| is_supported(size)).count() - 1)
         });
-        let mut sizes = SupportedSizes { all, range, grows: scenario.grows_with_agents() };
+        let mut sizes = SupportedSizes { all, range, grows: scenario.grows_with_agents(), found: None };
         sizes.qualify_ceiling();
         sizes
     }
@@ -75,6 +77,28 @@ impl<'a> SupportedSizes<'a> {
         let caveats = &mut self.all[self.range?.1].judgement.caveats;
         caveats.extend(caveats.iter().all(|known| !is_beyond(&known)).then_some(caveat));
         Some(())
+    }
+
+    /// Adds the result of a search, unless it has no estimate, is in doubt, or contradicts the verdict on an agent count.
+    #[must_use]
+    pub fn narrowed(self, found: Option<&'a FoundCeiling>) -> Self {
+        let agrees = |found: &&FoundCeiling| {
+            let (Some(estimate), Some(check)) = (found.estimate, found.check()) else { return false };
+            let is_on_its_side = |size: &SizeJudgement<'_>| {
+                let excess =
+                    (f64::from(size.agent_count()) - estimate.mean) * if self.grows { 1.0 } else { -1.0 };
+                match size.judgement.support() {
+                    Support::Supported => excess <= 0.0,
+                    Support::Unsupported => excess > 0.0,
+                    Support::Unknown => true,
+                }
+            };
+            found.is_need != self.grows
+                && check.judgement.violations.is_empty()
+                && check.judgement.doubt.is_none()
+                && self.reported().into_iter().chain(self.beyond()).all(is_on_its_side)
+        };
+        SupportedSizes { found: found.filter(agrees), ..self }
     }
 
     /// Returns the smallest supported agent count.

@@ -1,0 +1,174 @@
+//! The small table of the screen of `ceiling run`. Rows and columns that do not fit are left to `--verbose`.
+
+use ceiling_core::metrics::{MetricKey, RunCounts, RunStatus};
+use ceiling_numbers::{RateUnit, price};
+use ceiling_study::experiment::CellResult;
+use ceiling_study::internal::{SizeJudgement, Support};
+use ceiling_wording::columns::{aligned, width, wrapped};
+use ceiling_wording::notation::{Notation, count};
+
+use super::WIDTH;
+use crate::report::table::wrong_by_reuse_note;
+use crate::report::{Study, SweepStudy};
+
+const ROW_COUNT_MAX: usize = 12;
+
+/// A longer name or swept value is cut.
+const NAME_LENGTH_MAX: usize = 28;
+
+/// The text of the table.
+pub(super) struct Table {
+    pub(super) text: String,
+    /// Whether it shows the reuse.
+    pub(super) has_reuse: bool,
+}
+
+/// A column of values. If the table is too wide, the last are dropped.
+type Column = (&'static str, MetricKey);
+
+const WRONG: Column = ("wrong", MetricKey::WrongByReuse);
+
+/// Returns `None` if even one row for each topology and swept value would be too many.
+pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
+    let (first, rate_unit) = (swept.first(), swept.rate_unit());
+    let line_count = first.topologies().len() * swept.results.len();
+    let shown = shown_sizes(&first, ROW_COUNT_MAX.checked_div(line_count).filter(|count| *count > 0)?);
+    let mut columns = columns(swept, rate_unit);
+    loop {
+        let names = swept.loaded.axes().iter().map(|axis| cut(&axis.label())).chain(["topology".to_owned()]);
+        let headings =
+            [first.size_noun()].into_iter().chain(columns.iter().map(|column| column.0)).chain([""]);
+        let mut rows = vec![names.chain(headings.map(str::to_owned)).collect::<Vec<String>>()];
+        swept.visit(|values, study| {
+            for topology in study.topologies() {
+                let sizes = study.supported_sizes(topology);
+                let sizes = sizes.all.iter().filter(|size| shown.contains(&size.agent_count()));
+                rows.extend(sizes.map(|size| row(study, values, size, &columns, rate_unit)));
+            }
+        });
+        let text = aligned(&rows, &vec![true; swept.loaded.axes().len() + 1]);
+        if text.lines().all(|line| width(line) <= WIDTH) {
+            let has_reuse = columns.contains(&WRONG);
+            let legend = has_reuse.then(|| legend(&first)).unwrap_or_default();
+            return Some(Table { text: text + &legend, has_reuse });
+        }
+        columns.pop()?;
+    }
+}
+
+fn legend(study: &Study<'_>) -> String {
+    let text = format!(
+        "avoidable: solved from scratch although an agent has found the answer, or is finding it\nwrong: {}\n",
+        wrong_by_reuse_note(study)
+    );
+    wrapped(&text, WIDTH)
+}
+
+/// The columns that have values, in order of importance.
+fn columns(swept: &SweepStudy<'_>, rate_unit: RateUnit) -> Vec<Column> {
+    let first = swept.first();
+    let has_queries = first.loaded.scenario.behavior.reuse.queries.is_some();
+    let is_positive = |metric| {
+        swept.results.iter().flatten().any(|cell| cell.estimate_of(metric).is_some_and(|one| one.mean > 0.0))
+    };
+    let mut all = vec![
+        ("all done", MetricKey::BacklogDoneMax),
+        ("latency", MetricKey::TaskLatencyMean),
+        ("utilization", MetricKey::BusiestResource),
+    ];
+    all.extend([
+        ("late starts", MetricKey::LateStarts),
+        ("failed", MetricKey::GivenUp),
+        ("cost/request", MetricKey::CostPerRequest),
+    ]);
+    if is_positive(MetricKey::AvoidableWork) || is_positive(MetricKey::Reuse) {
+        all.extend([("reuse", MetricKey::Reuse), ("avoidable", MetricKey::AvoidableWork), WRONG]);
+        // Queries are rarely identical.
+        all.extend((!has_queries).then_some(("simultaneous", MetricKey::ConcurrentDuplicates)));
+        all.push(("paths", MetricKey::PathsRealised));
+    } else {
+        all.extend([("p99", MetricKey::TaskLatencyP99), (rate_unit.tasks_label(), MetricKey::Throughput)]);
+    }
+    all.retain(|column| is_positive(column.1) || (*column == WRONG && first.has_values(WRONG.1)));
+    all
+}
+
+fn row(
+    study: &Study<'_>,
+    values: &[String],
+    size: &SizeJudgement<'_>,
+    columns: &[Column],
+    rate_unit: RateUnit,
+) -> Vec<String> {
+    let status = match size.judgement.support() {
+        Support::Supported => "",
+        Support::Unsupported => "unsupported",
+        Support::Unknown => "undecided",
+    };
+    let names = values
+        .iter()
+        .map(|value| cut(value))
+        .chain([cut(study.topology_name(size.cell)), study.size_label(size.cell)]);
+    let fields = columns
+        .iter()
+        .map(|column| field(study, size, column.1, rate_unit).unwrap_or_else(|| "–".to_owned()));
+    names.chain(fields).chain([status.to_owned()]).collect()
+}
+
+fn field(
+    study: &Study<'_>,
+    size: &SizeJudgement<'_>,
+    metric: MetricKey,
+    rate_unit: RateUnit,
+) -> Option<String> {
+    let mean = study.estimate(size.cell, metric)?.mean;
+    Some(match metric {
+        // The verdict rests on the worst queue and period.
+        MetricKey::BusiestResource => format!(
+            "{:.1} %",
+            100.0 * size.judgement.bottleneck.as_ref().map_or(mean, |queue| queue.resource.busy_ratio)
+        ),
+        MetricKey::Throughput => Notation::BareRate(rate_unit).number(mean, 3),
+        MetricKey::CostPerRequest => price(mean),
+        MetricKey::PathsRealised if mean < 1e3 => format!("{mean:.0}"),
+        MetricKey::PathsRealised => count(mean),
+        _ if metric.unit() == "s" => format!(
+            "{}{}",
+            if is_lower_bound(size.cell) { "≥ " } else { "" },
+            Notation::Seconds.number(mean, 3)
+        ),
+        _ => format!("{:.1} %", 100.0 * mean),
+    })
+}
+
+/// Whether so much work was unfinished or still piling up that the latencies are too low.
+fn is_lower_bound(cell: &CellResult) -> bool {
+    let sum = |of: fn(&RunCounts) -> u64| cell.runs.iter().map(|run| of(&run.summary.counts)).sum::<u64>();
+    cell.status() == RunStatus::NoSteadyState
+        || 200 * sum(|counts| counts.censored) > sum(|counts| counts.released)
+}
+
+fn cut(name: &str) -> String {
+    match name.char_indices().nth(NAME_LENGTH_MAX) {
+        Some(_) => name.chars().take(NAME_LENGTH_MAX - 1).chain(['…']).collect(),
+        None => name.to_owned(),
+    }
+}
+
+/// Chooses at most `count_max` agent counts, in this priority: the largest, the nearest within every ceiling, the smallest,
+/// and then the rest in descending order.
+fn shown_sizes(study: &Study<'_>, count_max: usize) -> Vec<u32> {
+    let all = &study.loaded.scenario.agent_counts;
+    let within = study.topologies().into_iter().filter_map(|topology| {
+        let sizes = study.supported_sizes(topology);
+        Some(sizes.beyond().and(sizes.last())?.agent_count())
+    });
+    let wanted = all.last().copied().into_iter().chain(within.min()).chain(all.first().copied());
+    let mut shown = Vec::new();
+    for size in wanted.chain(all.iter().rev().copied()) {
+        if shown.len() < count_max && !shown.contains(&size) {
+            shown.push(size);
+        }
+    }
+    shown
+}

@@ -1,0 +1,72 @@
+//! Narrows the ceilings that the agent counts of a run only bracket, with a bounded number of further events.
+
+use super::{Searched, Study};
+use crate::experiment::{CellResult, Execution, ExperimentError, FoundCeiling, find_ceiling};
+use crate::internal::{SizeJudgement, SupportedSizes};
+
+/// A search may simulate as many events as the runs of its topology did, or this multiple up to [`SMALL_EVENT_COUNT`].
+const SMALL_FACTOR: u64 = 10;
+const SMALL_EVENT_COUNT: u64 = 4_000_000;
+
+/// If all agent counts are supported, the search goes at most this multiple beyond the largest.
+const BEYOND_FACTOR: u64 = 10;
+
+/// It also needs the events for this many runs at the count that it reaches.
+const RUN_COUNT_MIN: u64 = 8;
+
+impl Study {
+    /// Searches for the ceiling of each topology in `results`. A sweep gets no searches, and neither does a scenario whose
+    /// load is not searched by its agents.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn narrow(
+        &self,
+        results: &[Vec<CellResult>],
+        execution: &Execution<'_>,
+    ) -> Result<Vec<(usize, FoundCeiling)>, ExperimentError> {
+        let (base, mut found) = (self.base(), Vec::new());
+        let only_finishes =
+            base.scenario.workload.backlog.is_some() && base.scenario.ceiling.is_of_busy_shares();
+        if !self.loaded.axes().is_empty() || Searched::load_of(base) != Searched::Agents || only_finishes {
+            return Ok(found);
+        }
+        for cells in results[0].chunk_by(|one, other| one.cell.topology == other.cell.topology) {
+            let (sizes, mut loaded) = (SupportedSizes::of(&base.scenario, cells), base.clone());
+            let Some((start, agent_count_max, event_count_max)) = range(&sizes, cells) else { continue };
+            let question = &mut loaded.scenario.ceiling;
+            question.agent_count_max = question.agent_count_max.min(agent_count_max);
+            question.event_count_max = question.event_count_max.min(event_count_max);
+            loaded.scenario.agent_counts = vec![start.min(question.agent_count_max)];
+            let topology = cells[0].cell.topology;
+            found.push((
+                topology,
+                self.search_with(find_ceiling, &loaded, topology, &Searched::Agents, execution)?.found,
+            ));
+        }
+        Ok(found)
+    }
+}
+
+/// The agent count at which a search starts, the largest that it may try, and its events. Returns `None` if a search
+/// cannot add to the runs, or would cost too much.
+fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, u64)> {
+    let events_of = |cell: &CellResult| cell.runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
+    let event_count: u64 = cells.iter().map(events_of).sum();
+    let budget = event_count.max((SMALL_FACTOR * event_count).min(SMALL_EVENT_COUNT));
+    let (reported, largest) = (sizes.reported()?, cells.last()?);
+    // More runs of the same kind would neither remove a doubt, nor make failing work succeed.
+    let is_settled = |size: &&SizeJudgement<'_>| {
+        size.judgement.doubt.is_some() || size.judgement.violations.iter().any(|one| !one.is_overload())
+    };
+    if Some(reported).iter().chain(&sizes.beyond()).any(is_settled) {
+        return None;
+    }
+    let count = u64::from(largest.cell.agent_count);
+    let is_within =
+        if sizes.grows { sizes.last().is_none() || sizes.beyond().is_some() } else { sizes.last().is_some() };
+    let affordable = count * budget / (RUN_COUNT_MIN * events_of(largest) / largest.runs.len() as u64).max(1);
+    let max = if is_within { count } else { affordable.min(BEYOND_FACTOR * count) };
+    (is_within || max > count)
+        .then(|| (reported.agent_count(), u32::try_from(max).unwrap_or(u32::MAX), budget))
+}
