@@ -130,49 +130,10 @@ fn the_tables_of_the_agent_guide_form_a_valid_scenario() {
     assert_success(&checked.expect("the program starts"), &scenario);
 }
 
-/// Parses a YAML block of the CI guide. Index 0 is the GitHub Actions workflow, and index 1 is the GitLab job.
+/// Parses a YAML block of the CI guide. Index 0 is the workflow that `packaging/test` runs, and 1 is the GitLab job.
 fn yaml(index: usize) -> YamlOwned {
     let block = blocks_in("docs/how-to/compare-in-ci.md", "yaml").swap_remove(index);
     YamlOwned::load_from_str(&block).expect("the block is valid YAML").remove(0)
-}
-
-/// Returns the name and script of each workflow step that needs neither GitHub nor the network.
-fn steps() -> Vec<(String, String)> {
-    let workflow = yaml(0);
-    let steps = workflow["jobs"]["compare"]["steps"].as_sequence().expect("a list of steps");
-    let text =
-        |step: &YamlOwned, key: &str| step.as_mapping_get(key).and_then(YamlOwned::as_str).map(str::to_owned);
-    let named = steps.iter().filter_map(|step| Some((text(step, "name")?, text(step, "run")?)));
-    named.filter(|(_, script)| !script.contains("cargo install")).collect()
-}
-
-#[test]
-#[ignore = "needs bash and GNU sed"]
-fn the_documented_github_workflow_detects_a_regression_with_tools() {
-    let directory = temp_directory();
-    assert_success(&run(directory.path(), "ceiling init"), "ceiling init");
-    let steps = steps();
-    let names: Vec<&str> = steps.iter().map(|(name, _)| name.as_str()).collect();
-    assert_eq!(names, ["Run", "Compare"]);
-    assert_success(&run(directory.path(), &steps[0].1), "Run");
-    let compared = run(directory.path(), &steps[1].1);
-    assert_eq!(compared.status.code(), Some(97), "a missing baseline must fail the job");
-    // Create the baseline as it would be committed, without the files that the guide adds to `.gitignore`.
-    let baseline = "ceiling run scenario.toml --replicates 5 --out baseline/scenario --quiet
-        rm -r baseline/*.cells baseline/scenario/*.png baseline/scenario/*.svg baseline/scenario/timing.csv";
-    assert_success(&run(directory.path(), baseline), baseline);
-    for (name, script) in &steps {
-        assert_success(&run(directory.path(), script), name);
-    }
-    // Simulate a pull request that makes the hub slower.
-    let slower = "sed -i 's/150 ms/165 ms/' scenario.toml";
-    assert_success(&run(directory.path(), slower), slower);
-    assert_success(&run(directory.path(), &steps[0].1), "Run");
-    let compared = run(directory.path(), &steps[1].1);
-    assert_eq!(compared.status.code(), Some(98), "{}", String::from_utf8_lossy(&compared.stderr));
-    for file in ["compare.md", "compare.xml"] {
-        assert!(directory.path().join(file).is_file(), "{file} must be written even if the comparison fails");
-    }
 }
 
 #[test]

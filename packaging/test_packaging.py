@@ -1,0 +1,336 @@
+"""Tests the artifacts in $DIST, and runs the steps of action.yml as a runner would. See packaging/test."""
+
+import functools
+import hashlib
+import http.server
+import os
+import platform
+import re
+import shutil
+import subprocess
+import sys
+import tarfile
+import threading
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+ROOT = Path(__file__).resolve().parent.parent
+DIST = Path(os.environ["DIST"])
+TARGET = f"{platform.machine()}-unknown-linux-gnu"
+ARCHIVE = DIST / f"coordination-ceiling-{TARGET}.tgz"
+ACTION = yaml.safe_load((ROOT / "action.yml").read_text())
+INSTALL, RUN = ACTION["runs"]["steps"]
+MANIFEST = (ROOT / "Cargo.toml").read_text()
+# All that the action finds on the path: no Rust, and no other compiler.
+TOOLS = "basename bash cat cp curl dirname env git gzip head mkdir mktemp realpath sed sha256sum tar uname"
+SCENARIO = """\
+agents = [10]
+replicates = 3
+duration = "60 s"
+warm_up = "10 s"
+[workload.task]
+solve = { empirical = { file = "solve.csv", column = "seconds", unit = "s" } }
+[workload.arrivals.closed]
+think = { exponential = { mean = "1 s" } }
+[workload.result]
+cpu = "40 ms"
+[[topology]]
+name = "hub"
+[topology.coordination.hub]
+cores = 1
+"""
+FAILING_EXPECTATION = '[[expect]]\nmetric = "hub CPU"\ntopology = "hub"\nat_most = "0.1 %"\n'
+
+Process = subprocess.CompletedProcess[str]
+
+
+def manifest_value(key: str) -> str:
+    (value,) = re.findall(rf'^{key} = "(.*)"$', MANIFEST, re.MULTILINE)
+    return str(value)
+
+
+def execute(*command: str | Path, cwd: Path, env: dict[str, str] | None = None) -> Process:
+    return subprocess.run(
+        command, cwd=cwd, env=env, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False
+    )
+
+
+def expect(process: Process, code: int, text: str = "") -> str:
+    assert process.returncode == code, process.stdout
+    assert text in process.stdout
+    return process.stdout
+
+
+def documented_workflow() -> str:
+    page = (ROOT / "docs/how-to/compare-in-ci.md").read_text()
+    return page.split("## GitHub Actions")[1].split("```yaml\n")[1].split("```")[0]
+
+
+class Job:
+    """A job's workspace and environment."""
+
+    def __init__(self, directory: Path) -> None:
+        self.workspace = directory / "work space"
+        self.summary = directory / "summary"
+        self.added_path = directory / "path"
+        self.context = {"github.action_repository": "", "github.action_ref": ""}
+        for name in ["work space", "tools", "temp"]:
+            (directory / name).mkdir()
+        for tool in TOOLS.split():
+            (directory / "tools" / tool).symlink_to(shutil.which(tool) or pytest.fail(f"{tool} is missing"))
+        self.added_path.touch()
+        self.environment = {
+            "PATH": str(directory / "tools"),
+            "HOME": str(directory),
+            "GITHUB_ACTIONS": "true",
+            "GITHUB_ACTION_PATH": str(ROOT),
+            "GITHUB_PATH": str(self.added_path),
+            "GITHUB_STEP_SUMMARY": str(self.summary),
+            "RUNNER_OS": "Linux",
+            "RUNNER_TEMP": str(directory / "temp"),
+        }
+
+    def step(self, step: dict[str, Any], **inputs: str) -> Process:
+        given = {name.replace("_", "-"): value for name, value in inputs.items()}
+        assert given.keys() <= ACTION["inputs"].keys()
+        values = self.context | {
+            f"inputs.{name}": given.get(name, declared.get("default", ""))
+            for name, declared in ACTION["inputs"].items()
+        }
+        variables = {name: values[expression.strip("${} ")] for name, expression in step["env"].items()}
+        return self.run("bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", step["run"], **variables)
+
+    def run(self, *command: str, **variables: str) -> Process:
+        path = ":".join([*self.added_path.read_text().splitlines(), self.environment["PATH"]])
+        return execute(*command, cwd=self.workspace, env=self.environment | variables | {"PATH": path})
+
+    def git(self, *arguments: str) -> str:
+        return expect(self.run("git", "-c", "user.name=test", "-c", "user.email=test", *arguments), 0)
+
+    def write(self, name: str, scenario: str = SCENARIO, solve_s: int = 1) -> None:
+        path = self.workspace / name
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(scenario)
+        path.with_name("solve.csv").write_text(f"seconds\n{solve_s}\n{2 * solve_s}\n")
+
+    def check_out(self, *options: str) -> None:
+        """Commit the workspace to `main` of a new origin, and continue in a clone with a later commit."""
+        self.git("init", "--initial-branch=main")
+        self.git("add", ".")
+        self.git("commit", "--allow-empty", "--message=first")
+        self.git("commit", "--allow-empty", "--message=second")
+        self.git("switch", "--create", "change")
+        self.git("commit", "--allow-empty", "--message=change")
+        self.git("clone", *options, self.workspace.as_uri(), "../clone")
+        self.workspace = self.workspace.with_name("clone")
+
+
+@pytest.fixture
+def bare_job(tmp_path: Path) -> Job:
+    return Job(tmp_path)
+
+
+@pytest.fixture(scope="session")
+def installed(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    job = Job(tmp_path_factory.mktemp("install"))
+    expect(job.step(INSTALL, archive=str(ARCHIVE)), 0, f"ceiling {manifest_value('version')}")
+    return Path(job.added_path.read_text().strip())
+
+
+@pytest.fixture
+def job(bare_job: Job, installed: Path) -> Job:
+    bare_job.added_path.write_text(f"{installed}\n")
+    return bare_job
+
+
+@pytest.fixture(scope="session")
+def small_archive(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Package `true`, which downloads and unpacks faster than the real program."""
+    directory = tmp_path_factory.mktemp("small")
+    environment = os.environ | {"DIST": str(directory)}
+    expect(execute(ROOT / "packaging/build", "archive", "/bin/true", cwd=directory, env=environment), 0)
+    return directory / ARCHIVE.name
+
+
+@pytest.fixture
+def server(tmp_path: Path) -> Iterator[str]:
+    handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory=tmp_path)
+    with http.server.HTTPServer(("127.0.0.1", 0), handler) as server:
+        threading.Thread(target=server.serve_forever, args=[0.01]).start()
+        yield f"http://127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
+@pytest.mark.parametrize(
+    ("ref", "tag"), [("v7.8.9", "v7.8.9"), ("a" * 40, f"v{manifest_value('version')}")], ids=["tag", "commit"]
+)
+def test_the_action_installs_its_own_release(
+    bare_job: Job, server: str, small_archive: Path, tmp_path: Path, *, ref: str, tag: str
+) -> None:
+    bare_job.environment["GITHUB_SERVER_URL"] = server
+    bare_job.context = {"github.action_repository": "owner/name", "github.action_ref": ref}
+    expect(bare_job.step(INSTALL), 74, "use a released version")
+    shutil.copytree(small_archive.parent, tmp_path / "owner/name/releases/download" / tag)
+    expect(bare_job.step(INSTALL), 0)
+    expect(bare_job.run("ceiling"), 0)
+
+
+def test_an_archive_is_installed_only_with_the_right_checksum(
+    bare_job: Job, server: str, small_archive: Path, tmp_path: Path
+) -> None:
+    shutil.copy(small_archive, tmp_path / "a.tgz")
+    url = f"{server}/a.tgz"
+    expect(bare_job.step(INSTALL), 2, "set the input 'archive'")
+    expect(bare_job.step(INSTALL, archive=url), 74, "no checksum file")
+    for wrong in ["", "0" * 64]:
+        (tmp_path / "a.tgz.sha256").write_text(wrong)
+        expect(bare_job.step(INSTALL, archive=url), 65, "is expected")
+    assert not bare_job.added_path.read_text()
+    expect(
+        bare_job.step(INSTALL, archive=url, sha256=hashlib.sha256(small_archive.read_bytes()).hexdigest()), 0
+    )
+    expect(bare_job.run("ceiling"), 0)
+
+
+def test_the_archive_is_where_binstall_looks(small_archive: Path) -> None:
+    values = {"repo": "REPOSITORY", "version": "1.2.3", "name": "coordination-ceiling", "target": TARGET}
+    values |= {"bin": "ceiling", "binary-ext": "", "archive-suffix": f".{manifest_value('pkg-fmt')}"}
+
+    def expanded(key: str) -> str:
+        return re.sub(r"{ (\S+) }", lambda match: values[match[1]], manifest_value(key))
+
+    assert expanded("pkg-url") == f"REPOSITORY/releases/download/v1.2.3/{small_archive.name}"
+    with tarfile.open(small_archive) as archive:
+        assert archive.getmember(expanded("bin-dir")).mode == 0o755
+        assert {"LICENSE", "OFL.txt", "echarts-NOTICE.txt"} <= {
+            Path(name).name for name in archive.getnames()
+        }
+
+
+def test_a_regression_against_a_baseline_fails(job: Job) -> None:
+    job.write("a.toml")
+    expect(job.step(RUN, scenario="a.toml", baseline="baseline"), 97)
+    (job.workspace / "ceiling-results").rename(job.workspace / "baseline")
+    # The results of another scenario must not make the comparison incomplete.
+    job.write("b.toml")
+    expect(job.step(RUN, scenario="b.toml", out="baseline"), 0)
+    expect(job.step(RUN, scenario="a.toml", baseline="baseline"), 0, "identical")
+    job.write("a.toml", SCENARIO.replace("40 ms", "48 ms"))
+    expect(job.step(RUN, scenario="a.toml", baseline="baseline/a"), 98)
+    assert "regressed" in job.summary.read_text().lower()
+    expect(job.step(RUN, scenario="a.toml", baseline="baseline", max_increase="90%"), 0)
+
+
+@pytest.mark.parametrize("options", [["--depth=1"], []], ids=["shallow", "full"])
+def test_a_regression_against_the_base_branch_fails(job: Job, options: list[str]) -> None:
+    job.write("load/a.toml")
+    job.check_out(*options)
+    history = job.git("log")
+    expect(job.step(RUN, scenario="load/a.toml", base="main", replicates="4"), 0, "identical")
+    # Only a file that the scenario refers to changes.
+    job.write("load/a.toml", solve_s=2)
+    expect(job.step(RUN, scenario="load/a.toml", base="main"), 98)
+    assert job.git("log") == history
+    assert len(job.git("worktree", "list").splitlines()) == 1
+
+
+def test_only_the_expectations_of_the_new_scenario_count(job: Job) -> None:
+    job.write("a.toml", SCENARIO + FAILING_EXPECTATION)
+    job.check_out()
+    expect(job.step(RUN, scenario="a.toml", base="main"), 99, "identical")
+    job.write("a.toml")
+    assert "error" not in expect(job.step(RUN, scenario="a.toml", base="main"), 0, "identical")
+
+
+def test_a_base_without_a_usable_scenario_is_reported(job: Job) -> None:
+    job.write("broken.toml", "agents = [")
+    job.check_out()
+    job.write("broken.toml")
+    job.write("new.toml")
+    expect(job.step(RUN, scenario="new.toml", base="main"), 0, "::warning::not compared")
+    expect(job.step(RUN, scenario="broken.toml", base="main"), 65, "the scenario of 'main' does not run")
+    expect(job.step(RUN, scenario="new.toml", base="absent"), 97, "cannot fetch 'absent'")
+
+
+@pytest.mark.parametrize(
+    ("inputs", "message"),
+    [
+        ({"scenario": ""}, "is not a file"),
+        ({"base": "main", "baseline": "old"}, "exclude each other"),
+        ({"base": "main:other"}, "must be a branch"),
+        ({"base": "--all"}, "must be a branch"),
+        ({"baseline": "./old/a", "out": "old"}, "would overwrite the baseline"),
+        ({"baseline": "old", "out": "old"}, "would overwrite the baseline"),
+        ({"replicates": "2 --seed 3"}, "invalid value"),
+    ],
+)
+def test_invalid_inputs_are_usage_errors(job: Job, inputs: dict[str, str], message: str) -> None:
+    job.write("a.toml")
+    expect(job.step(RUN, **{"scenario": "a.toml"} | inputs), 2, message)
+
+
+def test_inputs_never_run_as_code(job: Job) -> None:
+    assert not any("${{" in step["run"] for step in [INSTALL, RUN])
+    text = "-$(mkdir ran) `mkdir ran`; '\" *"
+    job.write(f"{text}.toml")
+    expect(job.step(RUN, scenario=f"{text}.toml", out=text), 0)
+    assert (job.workspace / text / text / "manifest.json").is_file()
+    assert job.step(INSTALL, archive=text, sha256=text).returncode == 74
+    assert not (job.workspace / "ran").exists()
+
+
+def test_the_documented_workflow_detects_a_regression(job: Job) -> None:
+    steps = yaml.safe_load(documented_workflow())["jobs"]["ceiling"]["steps"]
+    (given,) = [step["with"] for step in steps if "scenario" in step.get("with", {})]
+    inputs = {name: str(value).replace("${{ github.base_ref }}", "main") for name, value in given.items()}
+    job.write(inputs["scenario"])
+    job.check_out("--depth=1")
+    expect(job.step(RUN, **inputs), 0, "identical")
+    job.write(inputs["scenario"], SCENARIO.replace("40 ms", "48 ms"))
+    expect(job.step(RUN, **inputs), 98)
+
+
+@pytest.mark.lint
+def test_the_workflows_pass_actionlint(tmp_path: Path) -> None:
+    # actionlint checks an action's metadata and inputs only where a workflow uses a local copy.
+    shutil.copy(ROOT / "action.yml", tmp_path)
+    workflows = shutil.copytree(ROOT / ".github/workflows", tmp_path / ".github/workflows")
+    (workflows / "documented.yml").write_text(
+        re.sub(r"uses: (?!actions/)\S+", "uses: ./", documented_workflow())
+    )
+    (tmp_path / ".git").mkdir()
+    expect(execute("actionlint", "-verbose", cwd=tmp_path), 0, "Found 0 errors in 2 files")
+
+
+@pytest.mark.lint
+@pytest.mark.parametrize("step", [INSTALL, RUN], ids=["install", "run"])
+def test_the_scripts_of_the_action_pass_shellcheck(step: dict[str, Any], tmp_path: Path) -> None:
+    assert step.keys() == {"name", "shell", "env", "run"}, "`Job.step` implements only these keys"
+    assert step["shell"] == "bash"
+    (tmp_path / "script").write_text(step["run"])
+    expect(execute("shellcheck", "--shell=bash", "script", cwd=tmp_path), 0)
+
+
+@pytest.mark.release
+def test_the_binary_is_static_and_stripped(installed: Path) -> None:
+    headers = expect(execute("readelf", "--headers", "--dynamic", "ceiling", cwd=installed), 0, ".text")
+    assert not re.search(r"INTERP|NEEDED|\.symtab|\.debug_info", headers)
+
+
+@pytest.mark.release
+def test_the_wheel_gives_the_same_results_as_the_binary(job: Job, tmp_path: Path) -> None:
+    (wheel,) = DIST.glob(f"*-{manifest_value('version')}-*-abi3-*manylinux2014_{platform.machine()}*.whl")
+    expect(execute("sha256sum", "--check", f"{wheel.name}.sha256", cwd=DIST), 0)
+    expect(execute(sys.executable, "-m", "venv", "venv", cwd=tmp_path), 0)
+    scripts = tmp_path / "venv/bin"
+    expect(job.run(str(scripts / "pip"), "install", "--no-index", str(wheel)), 0)
+    expect(job.run("ceiling", "init"), 0)
+    expect(job.run("ceiling", "run", "scenario.toml", "--out", "binary"), 0)
+    expect(job.run(str(scripts / "ceiling"), "run", "scenario.toml", "--out", "wheel"), 0)
+    assert (job.workspace / "wheel/runs.csv").read_text() == (job.workspace / "binary/runs.csv").read_text()
+    version = "import ceiling; print(ceiling.__version__)"
+    expect(job.run(str(scripts / "python"), "-c", version), 0, manifest_value("version"))
