@@ -1,0 +1,62 @@
+# A version tag publishes a release. A manual run only builds and tests the artifacts.
+name: release
+on:
+  push:
+    tags: ["v[0-9]+.[0-9]+.[0-9]+*"]
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  build:
+    strategy:
+      matrix:
+        include:
+          - { runner: ubuntu-24.04, processor: x86_64 }
+          - { runner: ubuntu-24.04-arm, processor: aarch64 }
+    runs-on: ${{ matrix.runner }}
+    env:
+      RUSTUP_TOOLCHAIN: "1.95"
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Check the tag
+        if: github.ref_type == 'tag'
+        run: |
+          if ! grep -qxF "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml; then
+            echo "::error::the tag $GITHUB_REF_NAME is not the version in Cargo.toml"
+            exit 1
+          fi
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - run: packaging/build archive
+      - run: packaging/build wheel
+      - run: packaging/test target/dist
+      - name: Try the action on a real runner
+        uses: ./
+        with:
+          archive: target/dist/coordination-ceiling-${{ matrix.processor }}-unknown-linux-gnu.tgz
+          scenario: scenarios/hub_ceiling.toml
+          base: ${{ github.sha }}
+      - uses: actions/upload-artifact@v7
+        with:
+          name: ${{ matrix.processor }}
+          path: target/dist
+          if-no-files-found: error
+
+  publish:
+    if: github.event_name == 'push'
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          path: dist
+          merge-multiple: true
+      - name: Create the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes dist/*
