@@ -238,6 +238,20 @@ def test_a_regression_against_the_base_branch_fails(job: Job, options: list[str]
     assert len(job.git("worktree", "list").splitlines()) == 1
 
 
+def test_a_failed_requirement_fails_after_the_comparison(job: Job) -> None:
+    job.write("a.toml")
+    job.check_out()
+    holds = "hub ceiling >= 5\n\n  hub latency <= 60 s\n"
+    expect(job.step(RUN, scenario="a.toml", require=holds), 0)
+    assert "hub latency <= 60 s" in job.summary.read_text().replace("&lt;", "<").replace("\\", "")
+    fails = f"{holds}hub latency <= 1 ms"
+    expect(job.step(RUN, scenario="a.toml", require=fails, base="main", junit="reports"), 99, "identical")
+    assert (job.workspace / "reports/run.xml").read_text().count("<failure") == 1
+    compared = (job.workspace / "reports/compare.xml").read_text()
+    assert "<testcase" in compared
+    assert "<failure" not in compared
+
+
 def test_only_the_expectations_of_the_new_scenario_count(job: Job) -> None:
     job.write("a.toml", SCENARIO + FAILING_EXPECTATION)
     job.check_out()
