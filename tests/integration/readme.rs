@@ -77,10 +77,8 @@ fn every_scenario_key_is_documented() {
     let tables = definitions.chain([&schema]).filter_map(|table| table["properties"].as_object());
     let keys: Vec<&String> = tables.flat_map(serde_json::Map::keys).collect();
     assert!(keys.len() > 150, "{keys:?}");
-    let pages =
-        ["reference/scenarios", "reference/results", "explanation/ceilings", "how-to/replay-a-request-log"];
-    let pages = pages.map(|page| text(&format!("docs/{page}.md")));
-    let is_documented = |key: &str| pages.iter().any(|page| identifiers(page).any(|name| name == key));
+    let page = text("docs/reference/keys.md");
+    let is_documented = |key: &str| identifiers(&page).any(|name| name == key);
     let undocumented: Vec<&&String> = keys.iter().filter(|key| !is_documented(key)).collect();
     assert!(undocumented.is_empty(), "undocumented keys: {undocumented:?}");
 }
@@ -98,11 +96,7 @@ fn every_metric_is_documented() {
         list.lines().filter_map(|line| line.strip_prefix("  ")?.split_once(" [").map(|parts| parts.0));
     let metrics: Vec<&str> = metrics.filter(|metric| !metric.starts_with(' ')).collect();
     assert!(metrics.len() > 50, "{metrics:?}");
-    // The mean and the percentiles of one quantity share an entry.
-    let is_defined = |metric: &str| {
-        let family = metric.rsplit_once('_').map_or(metric, |(family, _)| family);
-        page.contains(&format!("`{metric}`")) || page.contains(&format!("`{family}_…`"))
-    };
+    let is_defined = |metric: &str| page.contains(&format!("`{metric}`"));
     let undocumented: Vec<&&str> = metrics.iter().filter(|metric| !is_defined(metric)).collect();
     assert!(undocumented.is_empty(), "undocumented metrics: {undocumented:?}");
 }
