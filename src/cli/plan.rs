@@ -130,7 +130,7 @@ impl PlanOptions {
         for limit in &self.limit {
             Limit::from_text(limit).map_err(|error| {
                 let help = "write a metric, an operator and a value, such as \"p95 latency < 30 s\" or \"abandoned < 1 %\"; `ceiling list metrics` lists the metrics";
-                Failure::usage(format!("`--limit {limit:?}`: {}", error.message())).help(help)
+                Failure::usage(format!("`--require {limit:?}`: {}", error.message())).help(help)
             })?;
         }
         if self.changes.agents.len() > 1 {

@@ -97,13 +97,13 @@ impl<'a> Trial<'a> {
         Ok(Some(self.holds(&point) && self.is_before_peak(variant)? && self.is_confirmed(variant)?))
     }
 
-    /// Whether a plan of the variant would find no limit exceeded at the target, also within the margin of error.
+    /// Whether a plan of the variant would find no requirement violated at the target, also within the margin of error.
     fn is_confirmed(&self, variant: &Variant) -> Result<bool, StudyError> {
         let point = self.survey.runner.run_as_written(variant, self.survey.target, self.pace())?;
         Ok(point.is_none_or(|point| point.judgement.exceeded().is_none()))
     }
 
-    /// Whether throughput still rises at the load of which a limit on utilization allows this one.
+    /// Whether throughput still rises at the load of which a requirement on utilization allows this one.
     fn is_before_peak(&self, variant: &Variant) -> Result<bool, StudyError> {
         let Some(level) = self.survey.peak().and(self.survey.runner.utilization_max()) else {
             return Ok(true);
@@ -115,7 +115,7 @@ impl<'a> Trial<'a> {
         Ok(points.is_none_or(|(lower, upper)| upper.throughput_hz >= lower.throughput_hz))
     }
 
-    /// Whether the limits hold on average at the load of a trial. Its distance from the target is the margin of error.
+    /// Whether the requirements hold on average at the load of a trial. Its distance from the target is the margin of error.
     fn holds(&self, point: &Point) -> bool {
         let judgement = &point.judgement;
         let is_decided =
@@ -187,7 +187,11 @@ pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
         return Ok(None);
     }
     let describe = |raise: &Raise<'_>| {
-        format!("{} from {} to {}", raise.new.key, raise.written.amount(), raise.new.amount())
+        let key = &raise.new.key;
+        let label =
+            rows.iter().find(|row| row.key.as_ref() == Some(key)).and_then(|row| row.size_label.as_ref());
+        let (old, new) = (raise.written.amount(), raise.new.amount());
+        format!("the {} from {old} to {new} (`{key}`)", label.unwrap_or(key))
     };
     let mut parts: Vec<String> = raises.changed().map(describe).collect();
     if let [_, .., last] = &mut parts[..] {
@@ -198,7 +202,7 @@ pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
     let next = rows.iter().filter(|row| !is_raised(row)).find_map(|row| {
         let load = row.saturates_at.filter(|load| load.value <= NEXT_FACTOR_MAX * survey.target)?.value;
         let factor = times(ceiling_numbers::rounded(load / survey.today, 2));
-        Some(format!("Then {} is next: it saturates at {factor} today's load.", row.name))
+        Some(format!("The next limit, {}, is reached at {factor} today's load.", row.label))
     });
     let change = trial.change(what, raises.variant(), reaches_target)?;
     let remark =

@@ -30,7 +30,7 @@ pub(crate) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
     let scenario = survey.runner.scenario();
     let limits = || survey.demands.iter().map(|demand| &demand.resource).zip(rows);
     let limit = |(resource, row): (&ResourceLoad, &LimitRow), layer, from| Node {
-        name: row.name.clone(),
+        name: row.label.clone(),
         detail: row.setting.as_ref().map(|setting| format!("limit {}", setting.amount())).unwrap_or_default(),
         layer,
         from,

@@ -7,6 +7,7 @@ use ceiling_study::internal::SamplingError;
 use ceiling_wording::phrases;
 use serde::Serialize;
 
+use crate::names;
 use crate::performance::Interval;
 use crate::runner::Point;
 use crate::setting::Setting;
@@ -120,6 +121,12 @@ pub(crate) struct LimitRow {
     pub(crate) saturates_at: Option<Interval>,
     #[serde(skip)]
     pub(crate) setting: Option<Setting>,
+    /// The plain name of the limit.
+    #[serde(skip)]
+    pub(crate) label: String,
+    /// The plain name of the number that `key` sets.
+    #[serde(skip)]
+    pub(crate) size_label: Option<String>,
 }
 
 /// A row for each of the survey's demands.
@@ -142,6 +149,8 @@ pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
             utilization_today: survey.utilization(demand, survey.today),
             utilization_at_target: survey.utilization(demand, survey.target),
             saturates_at: demand.saturation,
+            label: names::of_limit(&demand.resource),
+            size_label: setting.as_ref().map(|setting| names::of_size(&demand.resource, &setting.key)),
             setting,
         }
     };

@@ -8,6 +8,7 @@ mod changes;
 mod diagram;
 mod headroom;
 mod load;
+mod names;
 mod performance;
 mod query_fit;
 mod runner;
@@ -73,7 +74,7 @@ pub struct CapacityPlan {
     today: f64,
     target: f64,
     ceiling: Option<Interval>,
-    /// The limit that sets the ceiling.
+    /// The requirement that sets the ceiling.
     limited_by: Option<String>,
     capacity: Option<Interval>,
     /// The load at which throughput peaks, if a KV cache collapses beyond it.
@@ -92,10 +93,13 @@ pub struct CapacityPlan {
     curve: Vec<Performance>,
     /// The answer in the form that `run` and `find` have too.
     answers: [AnswerRecord; 1],
-    /// The highest utilization that the limits allow.
+    /// The plain name of the bottleneck.
+    #[serde(skip)]
+    bottleneck_label: Option<String>,
+    /// The highest utilization that the requirements allow.
     #[serde(skip)]
     utilization_max: Option<f64>,
-    /// The limits on latency, each with its level in seconds.
+    /// The requirements on latency, each with its level in seconds.
     #[serde(skip)]
     latency_limits: Vec<(String, f64)>,
     /// Whether the runs have several periods.
@@ -136,10 +140,14 @@ impl CapacityPlan {
                 changes.extend(alternatives::tried(&survey, sharing.as_ref())?);
             }
         }
+        for change in &mut changes {
+            change.remark = change.remark.as_deref().map(|remark| names::plain(&survey, remark));
+        }
+        let text = names::plain(&survey, &verdict::text(&survey, &answer));
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
         Ok(CapacityPlan {
             verdict: answer.verdict.into(),
-            answer: ceiling_wording::phrases::in_own_noun(runner.scenario(), verdict::text(&survey, &answer)),
+            answer: ceiling_wording::phrases::in_own_noun(runner.scenario(), text),
             scenario: runner.scenario().name.clone(),
             topology: runner.scenario().topologies[runner.topology].name.clone(),
             unit: runner.axis.unit,
@@ -153,6 +161,7 @@ impl CapacityPlan {
             capacity: survey.capacity(),
             peak: survey.peak(),
             bottleneck: survey.bottleneck().map(ceiling_wording::phrases::resource),
+            bottleneck_label: survey.bottleneck().map(names::of_limit),
             cost_per_request: at_target.cost_per_request,
             thresholds: thresholds::at_target(&survey, &answer),
             unknowns: unknowns::of(&survey, &answer, &at_target),
@@ -192,7 +201,7 @@ impl CapacityPlan {
         (&self.scenario, &self.topology)
     }
 
-    /// The verdict on each limit at the target.
+    /// The verdict on each requirement at the target.
     pub fn thresholds(&self) -> &[Threshold] {
         &self.thresholds
     }

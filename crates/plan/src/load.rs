@@ -50,7 +50,7 @@ pub(crate) struct LoadAxis {
 }
 
 impl Unit {
-    /// Formats a load: `6 users`, `5.84 users`, `1.20 requests/s`.
+    /// Formats a load: `6 users`, `1.20 requests/s`. A count is rounded down.
     pub(crate) fn format(self, load: f64) -> String {
         let noun = if self == Unit::Users { "user" } else { "agent" };
         match self {
@@ -58,21 +58,29 @@ impl Unit {
                 let (unit_s, symbol) = rate_unit(load);
                 format!("{} requests/{symbol}", amount(load * unit_s))
             }
-            _ if load.fract() == 0.0 => counted(load, noun),
-            _ => format!("{} {noun}s", amount(load)),
+            _ if load > 0.0 && whole(load) == 0.0 => format!("less than 1 {noun}"),
+            _ => counted(whole(load), noun),
         }
     }
 
-    /// Formats the ends of an interval, in the unit of its value: `5.56 to 6.12`.
-    pub(crate) fn range(self, load: Interval) -> String {
-        let factor = if self == Unit::Rate { rate_unit(load.value).0 } else { 1.0 };
-        format!("{} to {}", amount(factor * load.lower), amount(factor * load.upper))
+    /// Formats the ends of an interval, in the unit of its value: `5 to 6`. Returns `None` if they read the same.
+    pub(crate) fn range(self, load: Interval) -> Option<String> {
+        let [lower, upper] = [load.lower, load.upper].map(|end| match self {
+            Unit::Rate => amount(rate_unit(load.value).0 * end),
+            _ => integer(whole(end)),
+        });
+        (lower != upper).then(|| format!("{lower} to {upper}"))
     }
 
     /// The nearest load that can be simulated.
     pub(crate) fn nearest(self, load: f64) -> f64 {
         if self == Unit::Rate { ceiling_numbers::rounded(load, 6) } else { load.round().max(1.0) }
     }
+}
+
+/// Rounds a count down, unless only a floating-point error keeps it below a whole number.
+fn whole(count: f64) -> f64 {
+    (count.max(0.0) + 1e-9).floor()
 }
 
 /// The seconds and the symbol of the unit in which a rate is written.

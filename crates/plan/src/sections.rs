@@ -59,8 +59,7 @@ impl CapacityPlan {
     pub fn loads(&self) -> [[String; 3]; 4] {
         let estimate = |name: &str, load: Option<Interval>, cause: Option<String>| match load {
             Some(load) => {
-                let interval = self.unit.range(load);
-                let remarks = [(load.upper > 0.0).then_some(interval), cause];
+                let remarks = [self.unit.range(load), cause];
                 [
                     name.to_owned(),
                     self.unit.format(load.value),
@@ -82,25 +81,19 @@ impl CapacityPlan {
             estimate(
                 "ceiling",
                 self.ceiling,
-                self.limited_by.as_ref().map(|limit| format!("limited by {limit}")),
+                self.limited_by.as_ref().map(|limit| format!("set by {limit}")),
             ),
             estimate(
                 "capacity",
                 self.capacity,
-                self.bottleneck.as_ref().map(|name| format!("bottleneck: {name}")),
+                self.bottleneck_label.as_ref().map(|name| format!("bottleneck: {name}")),
             ),
         ]
     }
 
-    /// The sections that follow the verdict.
-    pub fn sections(&self) -> [Section; 5] {
-        [
-            self.headroom(),
-            self.comparison(),
-            self.what_to_change(),
-            self.sharing_outcomes(),
-            self.what_is_unknown(),
-        ]
+    /// The evidence that follows the loads and the requirements.
+    pub fn sections(&self) -> [Section; 4] {
+        [self.headroom(), self.comparison(), self.sharing_outcomes(), self.what_is_unknown()]
     }
 
     pub(crate) fn headroom(&self) -> Section {
@@ -112,11 +105,11 @@ impl CapacityPlan {
             };
             let saturation = limit.saturates_at.map(|load| load.value);
             vec![
-                limit.name.clone(),
+                limit.label.clone(),
                 or_missing(limit.value.map(integer)),
                 rough_percent(limit.utilization_today),
                 rough_percent(limit.utilization_at_target),
-                or_missing(saturation.map(|load| self.unit.format(ceiling_numbers::rounded(load, 3)))),
+                or_missing(saturation.map(|load| self.unit.format(load))),
                 or_missing(saturation.map(|load| times(ceiling_numbers::rounded(load / self.today, 2)))),
                 source.to_owned(),
             ]
@@ -178,7 +171,8 @@ impl CapacityPlan {
         Section::new("Today and the target", header, rows.into_iter().flatten().collect(), sentences)
     }
 
-    pub(crate) fn what_to_change(&self) -> Section {
+    /// The section that follows the verdict.
+    pub fn what_to_change(&self) -> Section {
         let sentence = |change: &Change| {
             let outcome = match change.reaches_target {
                 Verdict::Yes => " A run confirms that this reaches the target.",
@@ -207,7 +201,7 @@ impl CapacityPlan {
         Section::of_sentences("What to change", sentences)
     }
 
-    /// What the models must allow at the target, so that they stay within the limit on utilization.
+    /// What the models must allow at the target, so that they stay within the requirement on utilization.
     fn needs(&self) -> Option<String> {
         let (performance, level) = (&self.at_target, self.utilization_max.unwrap_or(1.0));
         let least = |value: f64| integer(ceiling_numbers::rounded((value / level).ceil(), 3));

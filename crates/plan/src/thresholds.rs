@@ -10,13 +10,14 @@ use ceiling_wording::phrases;
 use ceiling_wording::phrases::limit_label;
 use serde::Serialize;
 
+use crate::names::plain;
 use crate::survey::Survey;
 use crate::verdict::Verdict;
 
-/// One condition, and what the target does to it.
+/// One requirement, and what the target does to it.
 #[derive(Clone, Debug, Serialize)]
 pub struct Threshold {
-    /// The condition, in words.
+    /// The requirement, in words.
     pub limit: String,
     /// Whether it holds at the target.
     pub holds: Verdict,
@@ -29,7 +30,7 @@ const SATURATED_RATIO: f64 = 0.97;
 
 const NOT_SIMULATED: &str = "too large to simulate";
 
-/// The text and the level of each limit on the percentiles of latency that a plan shows.
+/// The text and the level of each requirement on the percentiles of latency that a plan shows.
 pub(crate) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
     let is_shown = |limit: &&Limit| {
         matches!(limit.figure(), Some(MetricKey::TaskLatencyP50 | MetricKey::TaskLatencyP95))
@@ -46,7 +47,8 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Vec<Threshold> 
     // Closed-loop clients wait for their responses, so their queues cannot grow.
     let is_asked =
         question.is_stability_asked && (!survey.runner.is_closed() || survey.is_overloaded(survey.target));
-    of_limits.chain(is_asked.then(|| stability(survey, answer))).chain(failures(answer)).collect()
+    let all = of_limits.chain(is_asked.then(|| stability(survey, answer))).chain(failures(answer));
+    all.map(|one| Threshold { observed: plain(survey, &one.observed), ..one }).collect()
 }
 
 fn observe(survey: &Survey<'_>, answer: &Answer, limit: &Limit) -> (Verdict, String) {
@@ -97,7 +99,7 @@ fn peak_utilization(survey: &Survey<'_>, check: Option<&LimitCheck>) -> Option<S
         .iter()
         .map(|demand| (survey.utilization(demand, survey.target), survey.label(&demand.resource)));
     let (ratio, queue) = measured.or_else(|| needed.max_by(|one, other| one.0.total_cmp(&other.0)))?;
-    Some(format!("{} of {queue}", rough_percent(ratio)))
+    Some(format!("{} ({queue})", rough_percent(ratio)))
 }
 
 fn stability(survey: &Survey<'_>, answer: &Answer) -> Threshold {
@@ -118,7 +120,7 @@ fn stability(survey: &Survey<'_>, answer: &Answer) -> Threshold {
     Threshold { limit: Criterion::Stability.text().to_owned(), holds, observed: observed.to_owned() }
 }
 
-/// The work that fails at the target in a way that no limit covers.
+/// The work that fails at the target in a way that no requirement covers.
 fn failures(answer: &Answer) -> Option<Threshold> {
     let all = answer.judgement.as_ref()?.violations.iter();
     let others: Vec<Violation> = all.filter(|one| !one.is_overload()).cloned().collect();

@@ -12,6 +12,7 @@ use serde::Serialize;
 
 use crate::headroom::defaults;
 use crate::load::times;
+use crate::names::plain;
 use crate::performance::Performance;
 use crate::survey::Survey;
 use crate::verdict::{failures_of_test, sentence_case};
@@ -80,7 +81,7 @@ pub(crate) fn of(survey: &Survey<'_>, answer: &Answer, at_target: &Performance) 
     let has_batches = answer.judgement.as_ref().is_some_and(|one| one.doubt == Some(Doubt::Batches));
     let batches = has_batches.then(|| {
         let what = "the work arrives in batches, and the mean utilization does not show how long they take";
-        Unknown::new(what, "set a limit on the latency, such as `--limit \"p99 latency < 1 h\"`")
+        Unknown::new(what, "set a requirement on the latency, such as `--require \"p99 latency < 1 h\"`")
     });
     failures
         .into_iter()
@@ -99,6 +100,7 @@ pub(crate) fn of(survey: &Survey<'_>, answer: &Answer, at_target: &Performance) 
         .chain(no_prices)
         .chain(of_input.map(|clause| Unknown::new(clause, "check whether this affects the target")))
         .chain(cache.filter(|text| !text.is_empty()).map(|text| Unknown::of_warning(&text)))
+        .map(|one| Unknown { what: plain(survey, &one.what), ..one })
         .collect()
 }
 

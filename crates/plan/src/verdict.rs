@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use crate::survey::Survey;
 
-/// Whether the system, or one of its limits, holds at the target.
+/// Whether the system, or one of the requirements, holds at the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
@@ -87,12 +87,17 @@ fn reason(survey: &Survey<'_>, answer: &Answer) -> String {
             let least =
                 survey.runner.unreachable_limit().map(|(_, least_s)| Notation::Seconds.number(least_s, 3));
             let least = least.map(|least| format!(": even if nothing waits, that latency is {least}"));
-            format!("no load meets the limit \"{}\"{}", limit.unwrap_or_default(), least.unwrap_or_default())
+            format!(
+                "no load meets the requirement \"{}\"{}",
+                limit.unwrap_or_default(),
+                least.unwrap_or_default()
+            )
         }
         Support::Unsupported if target > ceiling.value && is_of_load => stated_ceiling(survey, ceiling.value),
         Support::Supported if target <= ceiling.value => stated_ceiling(survey, ceiling.value),
         Support::Unknown if !is_doubted && ceiling.lower < target && target <= ceiling.upper => {
-            format!("the target is within the margin of error of the ceiling, {}", unit.range(ceiling))
+            let range = unit.range(ceiling).unwrap_or_else(|| unit.format(ceiling.value));
+            format!("the target is within the margin of error of the ceiling, {range}")
         }
         _ => by_runs(survey, answer),
     }

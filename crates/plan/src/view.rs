@@ -7,11 +7,13 @@ use crate::CapacityPlan;
 impl CapacityPlan {
     /// The numbers for the charts, and the tables and sentences as the terminal has them.
     pub fn view(&self) -> Value {
+        let labels: Vec<_> = self.limits.iter().map(|limit| (&limit.label, &limit.size_label)).collect();
         json!({
             "plan": self,
             "loads": self.loads(),
             "utilization_max": self.utilization_max,
             "latency_limits": self.latency_limits,
+            "limit_labels": labels,
             "diagram": self.diagram,
             "waterfalls": self.waterfalls,
             "headroom": self.headroom(),

@@ -1,9 +1,10 @@
 //! Traces a typical and a slow request, for the page.
 
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
-use ceiling_model::internal::LOCAL_CPU;
-use ceiling_model::swarm::{CompletedTask, Fate, Part};
+use ceiling_model::internal::{LOCAL_CPU, PROVIDER};
+use ceiling_model::swarm::{CompletedTask, Fate, Part, TraceEntry};
 use ceiling_numbers::upper_quantile;
+use ceiling_scenario::Model;
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
 use ceiling_wording::metrics::component_label;
 use serde::Serialize;
@@ -63,7 +64,7 @@ pub(crate) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
     let waterfall = |(name, ratio): (&str, f64)| {
         let task = upper_quantile(&tasks, ratio)?.task;
         let traced = trace(&TraceRequest { task: Some(task), ..request }).ok()??;
-        Some(Waterfall::of(format!("{name} at {load}"), &traced))
+        Some(Waterfall::of(format!("{name} at {load}"), scenario, &traced))
     };
     [("A typical request (p50)", 0.5), ("A slow request (p95)", 0.95)]
         .into_iter()
@@ -72,22 +73,15 @@ pub(crate) fn typical_and_slow(survey: &Survey<'_>) -> Vec<Waterfall> {
 }
 
 impl Waterfall {
-    fn of(title: String, trace: &Trace) -> Waterfall {
+    fn of(title: String, scenario: &Model, trace: &Trace) -> Waterfall {
         let (mut rows, mut start_s): (Vec<Row>, f64) = (Vec::new(), 0.0);
         for entry in &trace.entries {
             let until_s = (entry.until - trace.task.released_at).as_s();
             let is_work =
                 matches!(entry.part, Part::Decide | Part::StationService | Part::Wire | Part::Human);
-            let station = entry.station.filter(|_| !matches!(entry.part, Part::WaitForAgent | Part::Wire));
-            let name = match station.map(|station| trace.station(station)) {
-                Some(LOCAL_CPU) => "between calls",
-                Some("provider") => "model call",
-                Some(name) if name.starts_with("mind ") => "agent",
-                Some(name) => name.strip_prefix("tool ").unwrap_or(name),
-                None => component_label(entry.part),
-            };
+            let name = row_name(scenario, trace, entry);
             if rows.last().is_none_or(|last| last.name != name || last.work_s > 0.0) {
-                rows.push(Row { name: name.to_owned(), start_s, wait_s: 0.0, work_s: 0.0 });
+                rows.push(Row { name, start_s, wait_s: 0.0, work_s: 0.0 });
             }
             if let Some(row) = rows.last_mut() {
                 *(if is_work { &mut row.work_s } else { &mut row.wait_s }) += until_s - start_s;
@@ -101,4 +95,36 @@ impl Waterfall {
         rows.sort_by(|one, other| one.start_s.total_cmp(&other.start_s));
         Waterfall { title, latency_s, wait_s, rows }
     }
+}
+
+/// Names an entry by the user's step, tool or model: `review: large`.
+fn row_name(scenario: &Model, trace: &Trace, entry: &TraceEntry) -> String {
+    // The steps of a recording have no names from the user.
+    let steps =
+        Some(&scenario.workload.blueprint.steps).filter(|all| all.len() > 1 && scenario.recording.is_none());
+    let step = entry.step.and_then(|step| Some(steps?.get(usize::from(step))?.name.as_str()));
+    let station = entry.station.filter(|_| !matches!(entry.part, Part::WaitForAgent | Part::Wire));
+    let place = match station.map(|station| trace.station(station)) {
+        Some(LOCAL_CPU) => "between calls",
+        Some(PROVIDER) => only_model_of_provider(scenario).unwrap_or("model call"),
+        Some(name) if name.starts_with("mind ") => return step.unwrap_or("agent").to_owned(),
+        Some(name) if name.starts_with("gate ") => return step.unwrap_or("person").to_owned(),
+        Some(name) if name.starts_with("inbox ") => "agent CPU",
+        Some("shared_store") => "shared store",
+        Some(name) => name.strip_prefix("tool ").or(name.strip_prefix("model ")).unwrap_or(name),
+        None => component_label(entry.part),
+    };
+    step.map_or_else(|| place.to_owned(), |step| format!("{step}: {place}"))
+}
+
+fn only_model_of_provider(scenario: &Model) -> Option<&str> {
+    let models = scenario.behavior.models.as_ref()?;
+    let mut own = models
+        .list
+        .iter()
+        .filter(|model| model.name != PROVIDER && models.servers[usize::from(model.server)].name == PROVIDER);
+    let first = own.next()?;
+    // A body may also call the provider without naming a model.
+    let is_only = own.next().is_none() && (scenario.recording.is_some() || models.list.len() == 1);
+    is_only.then_some(first.name.as_str())
 }

@@ -67,7 +67,7 @@ fn the_limits_the_cost_and_the_change_match_arithmetic() {
     assert!(planned["at_target"]["p95_s"].is_null(), "an overloaded system has no latency");
 
     let change = &planned["changes"][0];
-    assert!(change["remark"].as_str().is_some_and(|text| text.contains("db is next")), "{change}");
+    assert!(change["remark"].as_str().is_some_and(|text| text.contains("The next limit, db,")), "{change}");
     let values: Vec<Value> =
         settings(change).iter().filter_map(|one| one.split_once('=')?.1.parse().ok()).collect();
     assert_near(&values[0], 26.5, 0.06);

@@ -1,15 +1,21 @@
 //! Formats a plan for the terminal, as JSON, as Markdown and as JUnit XML.
 
-use ceiling_plan::{CapacityPlan, Threshold, Verdict};
+use ceiling_plan::{CapacityPlan, Section, Threshold, Verdict};
 use ceiling_wording::columns::aligned;
 
 use super::junit;
 use super::junit::{Case, CaseOutcome, Suite};
 use super::markdown_text::escaped;
 
-/// The text that `ceiling plan` prints.
+const LOADS: &str = "Load";
+const REQUIREMENTS: &str = "Requirements at the target";
+
+/// The text that `ceiling plan` prints: the verdict, what to change, and the evidence.
 pub fn plan_text(plan: &CapacityPlan) -> String {
-    let indented = |text: &str| text.lines().map(|line| format!("  {line}\n")).collect::<String>();
+    let titled = |title: &str, body: &str| {
+        let lines: String = body.lines().map(|line| format!("  {line}\n")).collect();
+        if lines.is_empty() { lines } else { format!("\n{title}\n{lines}") }
+    };
     let threshold = |one: &Threshold| {
         let holds = match one.holds {
             Verdict::Yes => "holds",
@@ -18,16 +24,17 @@ pub fn plan_text(plan: &CapacityPlan) -> String {
         };
         vec![holds.to_owned(), one.limit.clone(), one.observed.clone()]
     };
-    let rows: Vec<Vec<String>> =
-        plan.loads().map(Vec::from).into_iter().chain(plan.thresholds().iter().map(threshold)).collect();
-    let mut text = format!("{}\n{}", plan.answer(), indented(&aligned(&rows, &[true, true])));
-    for section in plan.sections() {
+    let worded = |section: Section| {
         // The last column is aligned to the left, so an empty one follows the numbers.
         let table: Vec<Vec<String>> =
             section.table.iter().map(|row| [&row[..], &[String::new()]].concat()).collect();
-        let body = aligned(&table, &[true]) + &section.sentences.join("\n");
-        text += &format!("\n{}\n{}", section.title, indented(&body));
-    }
+        titled(section.title, &(aligned(&table, &[true]) + &section.sentences.join("\n")))
+    };
+    let requirements: Vec<Vec<String>> = plan.thresholds().iter().map(threshold).collect();
+    let mut text = format!("{}\n{}", plan.answer(), worded(plan.what_to_change()));
+    text += &titled(LOADS, &aligned(&plan.loads().map(Vec::from), &[true, true]));
+    text += &titled(REQUIREMENTS, &aligned(&requirements, &[true, true]));
+    text.extend(plan.sections().map(worded));
     text
 }
 
@@ -44,20 +51,27 @@ pub fn plan_markdown(plan: &CapacityPlan) -> String {
         Verdict::Unknown => "⚠️",
     };
     let mut text = format!("### {} ceiling: {}\n", mark(plan.verdict()), escaped(plan.answer()));
+    text += &markdown_section(plan.what_to_change());
+    text += &format!("\n#### {LOADS}\n");
     let header = ["", "load", "95 % interval and cause"].map(str::to_owned);
     text += &table(&[header].into_iter().chain(plan.loads()).map(Vec::from).collect::<Vec<_>>(), 3);
-    text += "\n";
+    if !plan.thresholds().is_empty() {
+        text += &format!("\n#### {REQUIREMENTS}\n\n");
+    }
     for one in plan.thresholds() {
         text += &format!("- {} {}: {}\n", mark(one.holds), escaped(&one.limit), escaped(&one.observed));
     }
-    for section in plan.sections() {
-        text += &format!("\n#### {}\n{}", section.title, table(&section.table, section.text_column_count));
-        text.extend(section.sentences.iter().map(|sentence| format!("\n{}\n", escaped(sentence))));
-    }
+    text.extend(plan.sections().map(markdown_section));
     text
 }
 
-/// A JUnit report with a test case for the verdict and for each threshold. Only the verdict fails if it is unknown.
+fn markdown_section(section: Section) -> String {
+    let mut text = format!("\n#### {}\n{}", section.title, table(&section.table, section.text_column_count));
+    text.extend(section.sentences.into_iter().map(|sentence| format!("\n{}\n", escaped(&sentence))));
+    text
+}
+
+/// A JUnit report with a test case for the verdict and for each requirement. Only the verdict fails if it is unknown.
 pub fn plan_junit(plan: &CapacityPlan) -> String {
     let outcome = match plan.verdict() {
         Verdict::Yes => CaseOutcome::Passed,
