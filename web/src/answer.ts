@@ -21,17 +21,28 @@ function agents(cell: Cell): string {
 
 /** The answers of `find`, or else of `run`. Older results store no answer, so they get metric values without a verdict. */
 export function answers(study: Study, metrics: Metric[]): string[] {
+  const { answer: printed } = study.results.manifest;
   if (study.ceilings.length > 0) {
     return study.ceilings.map((row) => {
+      // If a search ends where the runs end, their answer also has the utilization at that load.
+      const isWithinRuns = !row["ceiling"] && !row["breaks_at"] && row["searched"] === "agents"
+        && Number(row["holds_at"]) === Math.max(...study.cells.map((cell) => cell.agents));
+      const ofRuns = printed?.split("\n").find((line) => line.startsWith(`${row["topology"]}: supports`));
+      if (isWithinRuns && ofRuns) return ofRuns;
       if (row["answer"]) return row["answer"];
       const [value, name] = [Number(row["ceiling"]), row["topology"]];
       return row["ceiling"]
         ? `${name}: ${count(value)} ${row["unit"] || row["searched"]}. Limited by "${row["broke_first"]}".`
-        : `${name}: meets all limits up to ${count(Number(row["holds_at"]))}.`;
+        : `${name}: meets all requirements up to ${count(Number(row["holds_at"]))}.`;
     });
   }
-  const { answer: printed } = study.results.manifest;
   if (printed) return printed.split("\n");
   const metric = metrics.find(({ name }) => name === (study.subject ?? "task_latency_s_mean"));
   return metric ? study.series.map((series) => endValues(study, series, metric)).filter((sentence) => sentence !== "") : [];
+}
+
+/** The first sentence of the answer for a topology, without its name. It is empty unless there is exactly one answer. */
+export function briefAnswer(sentences: string[], topology: string): string {
+  const own = sentences.filter((sentence) => sentence.startsWith(`${topology}: `));
+  return own.length === 1 ? (own[0]?.slice(topology.length + 2).split(/\.\s|\.$| \(/)[0] ?? "") : "";
 }

@@ -19,6 +19,6 @@ export function utilizationBars(groups: BarGroup[], level: number | null): HTMLE
     return h("div", { class: "bar" }, h("span", {}, label), h("span", { class: "track" }, fill, mark), h("span", {}, percent(ratio)));
   };
   const group = ({ name, bars }: BarGroup) => h("div", { class: "bars" }, h("h3", {}, name), ...bars.map(bar));
-  const note = `A full bar is 100 % utilization.${level === null ? "" : ` The line marks the limit of ${percent(level)}.`}`;
+  const note = `A full bar is 100 % utilization.${level === null ? "" : ` The line marks the requirement of at most ${percent(level)}.`}`;
   return h("div", {}, ...groups.map(group), h("p", { class: "quiet" }, note));
 }

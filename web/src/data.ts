@@ -34,6 +34,19 @@ export interface Results {
   figure?: string;
 }
 
+/** The simulator's summary of a valid scenario. */
+export interface Contents {
+  name: string;
+  agents: number[];
+  agents_min: number;
+  grows_with_agents: boolean;
+  topologies: string[];
+  /** For each topology, whether it has a hub. */
+  has_hub: boolean[];
+  /** The scenario with all defaults, as TOML. */
+  resolved: string;
+}
+
 export interface PageData {
   version: string;
   metrics: Metric[];
@@ -48,9 +61,21 @@ export interface PageData {
   plan: PlanView | null;
 }
 
-export async function unpacked(id: string): Promise<ArrayBuffer> {
+export async function unpacked(id: "data" | "simulator"): Promise<ArrayBuffer> {
   const text = document.getElementById(id)?.textContent?.trim() ?? "";
-  return gunzipped(bytesOf(text));
+  return gunzipped(id === "simulator" ? bytesOfBase85(text) : bytesOf(text));
+}
+
+/** Decodes what `base85` in `crates/report/src/page/html.rs` writes. */
+function bytesOfBase85(text: string): Uint8Array<ArrayBuffer> {
+  const padded = text.replaceAll("~", "<").padEnd(5 * Math.ceil(text.length / 5), "w");
+  const words = new DataView(new ArrayBuffer((padded.length / 5) * 4));
+  for (let at = 0; at < padded.length; at += 5) {
+    let value = 0;
+    for (let digit = at; digit < at + 5; digit += 1) value = 85 * value + padded.charCodeAt(digit) - 35;
+    words.setUint32((at / 5) * 4, value);
+  }
+  return new Uint8Array(words.buffer, 0, words.byteLength - (padded.length - text.length));
 }
 
 export function bytesOf(base64: string): Uint8Array<ArrayBuffer> {

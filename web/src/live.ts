@@ -1,22 +1,11 @@
 /** The scenario editor, which runs and searches a scenario in the embedded simulator. */
 
-import { packedText, type Results } from "./data";
+import { type Contents, packedText, type Results } from "./data";
 import { button, h, saveAs, section } from "./dom";
 import { count, quoted } from "./notation";
-import { type Simulator, STOPPED } from "./simulator";
-
-interface Parameter {
-  path: string;
-  label: string;
-  text: string;
-  topology: string;
-}
-
-interface Contents {
-  name: string;
-  agents: number[];
-  replicates: number;
-}
+import { type Parameter, parameterSlider } from "./parameters";
+import { Simulator, STOPPED } from "./simulator";
+import { keepingInPlace, withAnswer } from "./slider";
 
 /** The limits of the quick runs that follow a slider change. */
 const QUICK = { agentsMax: 1000, sizeCount: 5, replicates: 2 };
@@ -24,54 +13,16 @@ const QUICK = { agentsMax: 1000, sizeCount: 5, replicates: 2 };
 /** The error that the simulator reports if a scenario reads a file. */
 const NO_FILES = "operation not supported on this platform";
 
-/** Sliders range from the value divided by this factor to the value multiplied by it. */
-const RANGE_FACTOR = 10;
-
-/** Splits a quantity such as `150 ms` into its number and its unit. */
-function parseQuantity(text: string): [number, string] | undefined {
-  const parts = /^\s*([\d.]+(?:e[+-]?\d+)?)\s*(.*)$/i.exec(text);
-  return parts ? [Number(parts[1]), parts[2] ?? ""] : undefined;
-}
-
-/** A short label for a slider. The tooltip has the parameter's full path. */
-function shortLabel({ label, topology }: Parameter): string {
-  const short = label
-    .replace(/^(workload|coordination|learning)\./, "")
-    .replace(/\.(exponential|lognormal|gamma)\.(mean|median)$/, "")
-    .replace(/\.(do|loop|one_of|parallel)\.(\d+)/g, (_, __, index: string) => ` #${Number(index) + 1}`)
-    .replace(/[._]/g, " ");
-  return topology === "" ? short : `${short} (${topology})`;
-}
-
-function slider(parameter: Parameter, onChange: (assignment: string | undefined) => void): HTMLElement | undefined {
-  const parts = parseQuantity(parameter.text);
-  if (!parts || parts[0] === 0) return undefined;
-  const [value, unit] = parts;
-  const isWhole = unit === "" && Number.isInteger(value);
-  const output = h("output", {}, parameter.text);
-  const input = h("input", {
-    type: "range",
-    min: -100,
-    max: 100,
-    value: 0,
-    "aria-valuetext": parameter.text,
-    input: () => {
-      output.textContent = text();
-      input.setAttribute("aria-valuetext", text());
-    },
-    change: () => onChange(input.value === "0" ? undefined : `${parameter.path}=${text()}`),
-  });
-  const text = () => {
-    if (input.value === "0") return parameter.text;
-    const moved = value * RANGE_FACTOR ** (Number(input.value) / 100);
-    const number = isWhole ? Math.max(1, Math.round(moved)) : Number(moved.toPrecision(3));
-    return unit === "" ? String(number) : `${number} ${unit}`;
-  };
-  return h("label", { class: "slider", title: parameter.path }, h("span", {}, shortLabel(parameter)), input, output);
+interface Simulated {
+  results: Results;
+  /** The command that reproduces them. */
+  command: string;
+  began: number;
 }
 
 export class Live {
   readonly element: HTMLElement;
+  private readonly simulator = new Simulator();
   private readonly text = h("textarea", {
     id: "scenario-text",
     spellcheck: "false",
@@ -83,6 +34,10 @@ export class Live {
     },
   });
   private readonly sliders = h("fieldset", { class: "sliders", hidden: true }, h("legend", {}, "Most influential parameters"));
+  private readonly answer = h("div");
+  /** A copy of the status, in view of the sliders. */
+  private readonly progress = h("p", { class: "quiet", "aria-hidden": "true" });
+  private readonly tuning = withAnswer(this.sliders, this.progress, this.answer);
   private readonly errors = h("pre", { role: "alert", class: "errors", hidden: true });
   private readonly status = h("p", { role: "status", class: "quiet" });
   private readonly stopButton = button("Stop", () => this.simulator.stop(), { hidden: true });
@@ -91,20 +46,20 @@ export class Live {
   private typing = 0;
   private turn = 0;
 
-  constructor(private readonly simulator: Simulator, private readonly show: (results: Results, command: string) => void) {
+  constructor(private readonly show: (results: Results, command: string) => void) {
     const file = h("input", { type: "file", class: "file", "aria-label": "Open a scenario file", change: () => void this.open(file) });
     this.element = section(
       "Try it",
       h("p", {}, "The simulator runs in your browser and sends no data anywhere. Its results are identical to those of the command line."),
-      this.sliders,
+      this.tuning,
       h("label", { for: "scenario-text" }, "Scenario"),
       this.text,
       this.errors,
       h(
         "div",
         { class: "controls" },
-        button("Run", () => void this.run([]), { class: "first" }),
-        button("Find the ceiling", () => void this.find()),
+        button("Run", () => void this.request("run", []), { class: "first" }),
+        button("Find the ceiling", () => void this.request("find", [])),
         this.stopButton,
         button("Copy link", () => void this.copyLink()),
         button("Save", () => void this.save()),
@@ -120,9 +75,19 @@ export class Live {
     await this.check();
   }
 
-  /** Runs the scenario at a few small agent counts, for a quick result. */
+  setAnswer(sentences: string[]): void {
+    this.answer.replaceChildren(...sentences.map((sentence) => h("p", {}, sentence)));
+  }
+
+  /** Runs the scenario at a few small agent counts, and narrows the ceilings between them, for a quick result. */
   async tryOut(): Promise<void> {
-    await this.run(this.quickOverrides());
+    const sizes = this.quickSizes();
+    const quick = [`agents=[${sizes.join(", ")}]`, `replicates=${QUICK.replicates}`];
+    const ran = await this.request("run", quick);
+    const canNarrow = this.contents?.grows_with_agents && sizes.length > 1 && !/^\[+sweep/m.test(this.contents.resolved);
+    if (ran && canNarrow && !ran.results.tables["ceilings.csv"]) {
+      await this.request("find", [...quick, `ceiling.agents_max=${Math.max(...sizes)}`], ran);
+    }
   }
 
   /** Validates the scenario, and shows its errors or its sliders. */
@@ -137,7 +102,7 @@ export class Live {
     while (found.mistakes === STOPPED && text === this.text.value) found = await this.simulator.ask(question);
     if (text !== this.text.value) return;
     const sliders = ((found["numbers"] ?? []) as Parameter[]).flatMap((parameter) => {
-      const made = slider(parameter, (assignment) => {
+      const made = parameterSlider(parameter, (assignment) => {
         if (assignment === undefined) this.changes.delete(parameter.path);
         else this.changes.set(parameter.path, assignment);
         void this.tryOut();
@@ -148,38 +113,38 @@ export class Live {
     this.sliders.hidden = sliders.length === 0;
   }
 
-  private quickOverrides(): string[] {
+  private quickSizes(): number[] {
     const { agents = [100] } = this.contents ?? {};
     const small = agents.filter((size) => size <= QUICK.agentsMax);
     const step = Math.max(1, Math.ceil(small.length / QUICK.sizeCount));
     const sizes = small.filter((_, index) => (small.length - 1 - index) % step === 0);
-    return [`agents=[${(sizes.length > 0 ? sizes : agents.slice(0, 1)).join(", ")}]`, `replicates=${QUICK.replicates}`];
+    return sizes.length > 0 ? sizes : agents.slice(0, 1);
   }
 
-  private async run(overrides: string[]): Promise<void> {
-    await this.request("run", "running …", [...this.changes.values(), ...overrides]);
-  }
-
-  private async find(): Promise<void> {
-    await this.request("find", "searching …", [...this.changes.values()]);
-  }
-
-  private async request(ask: "run" | "find", progress: string, set: string[]): Promise<void> {
-    this.status.textContent = progress;
+  /** Simulates the scenario and shows the results. If there are `earlier` ones, only adds its tables to them. */
+  private async request(ask: "run" | "find", overrides: string[], earlier?: Simulated): Promise<Simulated | undefined> {
+    const set = [...this.changes.values(), ...overrides];
+    this.setStatus(ask === "run" ? "running …" : "searching …");
     this.stopButton.hidden = false;
-    const [turn, began] = [++this.turn, performance.now()];
-    const answer = await this.simulator.askNow({ ask, text: this.text.value, set });
-    if (turn !== this.turn) return;
+    const [turn, began] = [++this.turn, earlier?.began ?? performance.now()];
+    const question = { ask, text: this.text.value, set };
+    const answer = await (earlier ? this.simulator.ask(question) : this.simulator.askNow(question));
+    if (turn !== this.turn) return undefined;
     this.stopButton.hidden = true;
-    const seconds = (performance.now() - began) / 1000;
-    if (answer.mistakes === STOPPED) {
-      this.status.textContent = "stopped";
-      return;
-    }
-    this.status.textContent = answer.mistakes ? "" : `done in ${count(seconds)} s`;
-    if (this.showErrors(answer.mistakes)) return;
-    const options = set.map((change) => ` --set ${quoted(change)}`).join("");
-    this.show(answer["results"] as Results, `ceiling ${ask} ${this.contents?.name ?? "scenario"}.toml${options}`);
+    const hasFailed = answer.mistakes !== undefined && !earlier;
+    const outcome = hasFailed ? "failed: see the errors below" : `done in ${count((performance.now() - began) / 1000)} s`;
+    this.setStatus(answer.mistakes === STOPPED ? "stopped" : outcome);
+    if (answer.mistakes === STOPPED || (answer.mistakes && earlier) || this.showErrors(answer.mistakes)) return undefined;
+    const own = answer["results"] as Results;
+    const results = earlier ? { ...earlier.results, tables: { ...earlier.results.tables, ...own.tables } } : own;
+    const line = `ceiling ${ask} ${this.contents?.name ?? "scenario"}.toml${set.map((change) => ` --set ${quoted(change)}`).join("")}`;
+    const command = earlier ? `${earlier.command}; ${line}` : line;
+    keepingInPlace(this.element, () => this.show(results, command));
+    return { results, command, began };
+  }
+
+  private setStatus(text: string): void {
+    this.status.textContent = this.progress.textContent = text;
   }
 
   private showErrors(message: string | undefined): boolean {

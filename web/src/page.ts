@@ -1,6 +1,7 @@
 /** The entry point of the page, which shows the answer, the supporting charts and the scenario editor. */
 
-import { answers } from "./answer";
+import { Animation } from "./animation/section";
+import { answers, briefAnswer } from "./answer";
 import { ceilings, isOfKnob } from "./ceilings";
 import { cost } from "./cost";
 import { type PageData, type Results, unpacked, unpackedText } from "./data";
@@ -10,8 +11,6 @@ import { searchedLatency, timeline, utilization } from "./history";
 import { Live } from "./live";
 import { quoted, withRateUnit } from "./notation";
 import { showPlan } from "./plan/page";
-import { replay } from "./replay";
-import { Simulator } from "./simulator";
 import { Study } from "./study";
 import type { Slice } from "./sweep";
 import { timeParts } from "./time";
@@ -33,10 +32,10 @@ function overrides({ manifest }: Results): HTMLElement[] {
 }
 
 class Page {
-  private readonly simulator = new Simulator();
+  private readonly animation = new Animation();
   private readonly head = h("header");
   private readonly shown = h("div");
-  private readonly live = new Live(this.simulator, (results, command) => this.show(results, command, true));
+  private readonly live = new Live((results, command) => this.show(results, command, true));
   private readonly view: View = { hidden: new Set(), hasLogValues: false };
   private slice: Slice = { held: new Map() };
   private scenario = "";
@@ -88,18 +87,20 @@ class Page {
     const metrics = withRateUnit(this.data.metrics, results.manifest.rate_unit);
     const sweep = study.sweep.controls(() => this.show(results, command, isLive));
     const opening = [...this.choices(results, isLive), ...overrides(results), ...sweep];
-    this.title(results.question || results.name, answers(study, metrics), ...opening);
+    const sentences = answers(study, metrics);
+    this.title(results.question || results.name, sentences, ...opening);
+    this.live.setAnswer(sentences);
     const hasRuns = study.cells.length > 0;
     const found = [
       verdicts(study, metrics),
       ...figure(results),
+      this.animated(results, sentences),
       ceilings(study),
       hasRuns ? explore(study, metrics, this.view) : searchedLatency(study),
       hasRuns ? timeParts(study, parts) : undefined,
       cost(study),
       utilization(study),
       timeline(study),
-      this.replayed(results),
       this.origin(study, command),
     ];
     this.shown.replaceChildren(...found.filter((part) => part !== undefined));
@@ -130,17 +131,12 @@ class Page {
     return [choice("Results", names, String(stored.indexOf(results)), (index) => open(Number(index)))];
   }
 
-  private replayed(results: Results): HTMLElement | undefined {
-    const text = results.manifest.resolved_scenario;
-    if (!text || results.manifest.trace || /^file = /m.test(text)) return undefined;
-    const names = [...text.matchAll(/^\[\[topology\]\]\nname = (".*")$/gm)].map((match) => {
-      try {
-        return JSON.parse(match[1] ?? '""') as string;
-      } catch {
-        return match[1] ?? "";
-      }
-    });
-    return replay(this.simulator, () => text, names);
+  /** The animation, unless the scenario reads a file. */
+  private animated({ manifest }: Results, sentences: string[]): HTMLElement | undefined {
+    const text = manifest.resolved_scenario;
+    if (!text || manifest.trace || /^file = /m.test(text)) return undefined;
+    this.animation.load(text, (topology) => briefAnswer(sentences, topology));
+    return this.animation.element;
   }
 
   /** The inputs of the results, and the command that reproduces them. */

@@ -36,6 +36,9 @@ function work(): void {
 /** The error with which canceled requests resolve. */
 export const STOPPED = "stopped";
 
+/** The WebAssembly code, which all workers share. */
+let unpackedCode: Promise<ArrayBuffer> | undefined;
+
 export class Simulator {
   private worker: Worker | undefined;
   private stopped: (() => void) | undefined;
@@ -67,7 +70,9 @@ export class Simulator {
   private async answer(question: Record<string, unknown>): Promise<Answer> {
     let code: ArrayBuffer | undefined;
     if (!this.worker) {
-      code = await unpacked("simulator");
+      const asked = this.stopCount;
+      code = (await (unpackedCode ??= unpacked("simulator"))).slice(0);
+      if (asked !== this.stopCount) return { mistakes: STOPPED };
       const address = URL.createObjectURL(new Blob([`(${work})()`], { type: "text/javascript" }));
       this.worker = new Worker(address);
       URL.revokeObjectURL(address);

@@ -1,4 +1,4 @@
-/** Lists thresholds: the limits that a search has met, and the verdicts on expectations and claims. */
+/** Lists requirements: those that set a ceiling, and the verdicts on expectations and claims. */
 
 import { h, section } from "./dom";
 import { formatValue } from "./notation";
@@ -13,7 +13,7 @@ const MARKS: Record<string, [string, string]> = {
   no_data: ["–", "no data"],
 };
 
-/** One line of a list of thresholds. `standing` is a key of `MARKS`. */
+/** One line of a list of requirements. `standing` is a key of `MARKS`. */
 export function threshold(standing: string, name: string, ...details: (string | undefined)[]): HTMLElement {
   const [mark, label] = MARKS[standing] ?? ["–", standing || "not measured"];
   const lines = details.map((detail) => detail && h("p", { class: "quiet" }, detail));
@@ -21,7 +21,7 @@ export function threshold(standing: string, name: string, ...details: (string | 
   return h("li", { class: `verdict ${standing}` }, sign, h("div", {}, h("p", {}, name), ...lines));
 }
 
-/** The limit that sets the ceiling of a topology. */
+/** The requirement that sets the ceiling of a topology. */
 function reached(row: Row): HTMLElement[] {
   const { topology, broke_first: limit = "", ceiling, station } = row;
   const detail = `sets the ceiling of ${topology}${station ? `; most utilized resource: ${station}` : ""}`;
@@ -58,5 +58,5 @@ export function verdicts(study: Study, metrics: Metric[]): HTMLElement | undefin
   const others = all.filter((item) => !shown.includes(item));
   const holdCount = others.filter((item) => item.matches(".holds")).length;
   const summary = h("summary", {}, `${others.length} ${shown.length > 0 ? "more" : "in all"}, of which ${holdCount} hold`);
-  return section("Thresholds", shown.length > 0 && list(shown), others.length > 0 && h("details", {}, summary, list(others)));
+  return section("Requirements", shown.length > 0 && list(shown), others.length > 0 && h("details", {}, summary, list(others)));
 }

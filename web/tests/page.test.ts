@@ -1,10 +1,10 @@
 /** Browser tests: the page opens from disk, draws its charts, and is accessible. */
 
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { after, afterEach, test } from "node:test";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { ceiling, failingPlan, page, ROOT, write } from "./program";
 
@@ -15,13 +15,20 @@ const browser: Browser = await chromium.launch({
   args: ["--no-sandbox", "--no-first-run", ...quiet],
 });
 after(() => browser.close());
+afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
 
 const results = (name: string) => join(ROOT, "results", name);
 
+interface Settings {
+  width?: number;
+  colorScheme?: "dark" | "light";
+  reducedMotion?: "reduce" | "no-preference";
+}
+
 /** Opens a page. Any console error, dialog or network request fails the test. */
-async function opened(address: string, settings: { width?: number; colorScheme?: "dark" | "light" } = {}): Promise<Page> {
-  const { width = 1400, colorScheme = "light" } = settings;
-  const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme, reducedMotion: "reduce" });
+async function opened(address: string, settings: Settings = {}): Promise<Page> {
+  const { width = 1400, colorScheme = "light", reducedMotion = "reduce" } = settings;
+  const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme, reducedMotion });
   const shown = await context.newPage();
   const fail = (what: string) => assert.fail(`${address}: ${what}`);
   shown.on("console", (message) => message.type() === "error" && fail(message.text()));
@@ -42,6 +49,33 @@ async function violations(shown: Page): Promise<string[]> {
   });
 }
 
+/** The answer next to the sliders, which must be on the screen. */
+async function answerInView(shown: Page): Promise<string> {
+  const answer = shown.getByRole("group", { name: "Answer" });
+  const box = await answer.boundingBox();
+  assert.ok(box && box.y >= 0 && box.y + box.height <= (shown.viewportSize()?.height ?? 0), JSON.stringify(box));
+  return answer.innerText();
+}
+
+/** Waits for the animation, after setting its agent slider with `key`. */
+async function animate(shown: Page, key?: "Home" | "End"): Promise<void> {
+  await shown.locator(".animation").scrollIntoViewIfNeeded();
+  if (key) await shown.getByRole("slider", { name: "Number of agents" }).press(key, { timeout: 120_000 });
+  await shown.locator('.stage[aria-busy="false"]').waitFor({ timeout: 120_000 });
+}
+
+/** The number that each side of the animation shows. */
+async function counts(shown: Page, of: "queue" | "completed"): Promise<number[]> {
+  return (await shown.locator(`.side .${of} strong`).allTextContents()).map((text) => Number(text.replaceAll(",", "")));
+}
+
+/** The page of the headline scenario, from its cheapest runs. */
+function headline(): string {
+  const small = ["--agents", "10,100,400", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
+  ceiling("run", join(ROOT, "scenarios/coordination_ceiling.toml"), ...small, "--out", "headline");
+  return page("headline.html", "headline");
+}
+
 const address = page("hub.html", results("hub_ceiling"), results("hub_ceiling_ceilings"));
 
 const recording = join(ROOT, "tests/data/recordings/langgraph_openinference_6users.jsonl.gz");
@@ -52,18 +86,22 @@ test("a plan leads with its verdict, and has all its parts", async () => {
   const shown = await opened(plan);
   assert.match((await shown.locator(".answer").textContent()) ?? "", /^No: the system does not support 18 users/);
   const titles = await shown.locator("h2").allTextContents();
-  assert.deepEqual(titles.slice(0, 4), ["Thresholds at the target", "Latency against load", "Cost against load", "Limits, by headroom"]);
+  const evidence = ["Load", "Requirements at the target", "Latency against load", "Cost against load", "Limits, by headroom"];
+  assert.deepEqual(titles.slice(0, 6), ["What to change", ...evidence]);
+  assert.doesNotMatch(await shown.locator("main").innerText(), /provider \(|\d\.\d+ users/);
+  assert.match((await shown.locator(".waterfall").first().textContent()) ?? "", /gpt-4o-mini/);
   assert.ok(titles.includes("Backtest"), String(titles));
   for (const chart of await shown.locator(".chart").all()) assert.match((await chart.textContent()) ?? "", /today: 6.*target: 18.*capacity: /);
-  assert.match((await shown.locator(".bottleneck").textContent()) ?? "", /provider \(calls\)/);
+  assert.match((await shown.locator(".bottleneck").textContent()) ?? "", /calls at once/);
   assert.equal(await shown.locator(".waterfall").count(), 2);
 });
 
 test("the sliders of a plan simulate the imported system", async () => {
   const shown = await opened(plan);
-  await shown.getByRole("slider", { name: /provider.concurrency/ }).focus();
+  await shown.getByRole("slider", { name: "calls at once" }).focus();
   await shown.keyboard.press("End");
   await shown.locator(".banner.yes").waitFor({ timeout: 120_000 });
+  assert.match(await answerInView(shown), /^Yes: /);
   await shown.getByRole("button", { name: "Back to the stored plan" }).click();
   await shown.locator(".banner.no").waitFor();
 });
@@ -106,7 +144,7 @@ test("a topology can be hidden, and another metric can be selected", async () =>
 
 test("a slider reruns the scenario, and the stored results can be restored", async () => {
   const shown = await opened(address);
-  await shown.locator(".slider input").first().focus();
+  await shown.locator(".sliders input").first().focus();
   await shown.keyboard.press("PageUp");
   await shown.getByText("These results were simulated in your browser.").waitFor({ timeout: 120_000 });
   assert.match((await shown.locator("code").first().textContent()) ?? "", /^ceiling run .* --set '/);
@@ -132,10 +170,48 @@ test("a backlog is judged by its deadline, not by agent utilization", async () =
   assert.match((await shown.locator(".answer").textContent()) ?? "", /^workers: 90 agents are enough for a deadline of 1 h/);
 });
 
-test("a run can be replayed", async () => {
-  const shown = await opened(address);
+test("the hub's queue is empty below the ceiling and grows above it, while the peers have none", async () => {
+  const one = headline();
+  assert.ok(statSync(new URL(one)).size < 4e6);
+  const shown = await opened(one, { reducedMotion: "no-preference" });
+  await animate(shown);
+  assert.deepEqual(await shown.locator(".side option:checked").allTextContents(), ["central hub", "outcome routing"]);
+  await shown.waitForFunction(() => Number(document.querySelector(".queue strong")?.textContent) > 400, undefined, { timeout: 5000 });
+  const at = async (progress: string) => {
+    await shown.getByRole("slider", { name: "Simulated time" }).fill(progress);
+    return counts(shown, "queue");
+  };
+  const [[early = NaN], [late = NaN, ofPeers = NaN]] = [await at("50"), await at("1000")];
+  assert.ok(early < late / 2 && late > 600 && ofPeers < 10, `${early}, ${late}, ${ofPeers}`);
+  const [ofHub = NaN, ofRouting = NaN] = await counts(shown, "completed");
+  assert.ok(ofRouting > 3 * ofHub, `${ofHub}, ${ofRouting}`);
+  await animate(shown, "Home");
+  for (const progress of ["250", "500", "750", "1000"]) assert.deepEqual(await at(progress), [0, 0]);
+  await shown.getByLabel("Right").selectOption("shared store");
+  await shown.getByText("waiting for the store").waitFor({ timeout: 120_000 });
+});
+
+test("with reduced motion, the page without results shows the end of the animation until it is played", async () => {
+  const shown = await opened(page("alone.html"), { width: 390 });
+  await shown.getByText(/^done in/).first().waitFor({ timeout: 120_000 });
+  await animate(shown);
+  assert.ok(((await counts(shown, "queue"))[0] ?? 0) > 500);
+  assert.match((await shown.locator(".supports").first().textContent()) ?? "", /^supports \d+/);
+  assert.equal(await shown.getByRole("slider", { name: "Simulated time" }).inputValue(), "1000");
   await shown.getByRole("button", { name: "Play" }).click();
-  await shown.getByText(/s simulated/).waitFor({ timeout: 120_000 });
+  await shown.getByRole("button", { name: "Pause" }).waitFor();
+});
+
+test("on a phone, the answer stays in view and follows the work for each result", async () => {
+  const shown = await opened(page("alone.html"), { width: 390 });
+  const done = () => shown.locator(".pinned").getByText(/^done in/).waitFor({ timeout: 120_000 });
+  const hub = async () => Number(/hub: supports (\d+)/.exec(await answerInView(shown))?.[1]);
+  await done();
+  await shown.locator(".sliders input").last().scrollIntoViewIfNeeded();
+  const before = await hub();
+  await shown.getByRole("slider", { name: "CPU time per result" }).press("End");
+  await done();
+  assert.ok((await hub()) < before / 5, `${before}, ${await hub()}`);
 });
 
 test("nothing overflows, and no accessibility rule is violated", async () => {
@@ -144,6 +220,7 @@ test("nothing overflows, and no accessibility rule is violated", async () => {
   for (const one of pages) {
     for (const settings of [{ width: 390 }, { width: 1400, colorScheme: "dark" as const }]) {
       const shown = await opened(one, settings);
+      if (one === address) await animate(shown);
       const overflow = await shown.evaluate(() => document.documentElement.scrollWidth - innerWidth);
       assert.ok(overflow <= 0, `${one} at ${settings.width}: ${overflow} pixels too wide`);
       assert.deepEqual(await violations(shown), [], `${one} at ${settings.width}`);

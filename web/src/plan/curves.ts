@@ -13,7 +13,10 @@ function marks(plan: Plan): Mark[] {
     ["ceiling", plan.ceiling?.value, "--warn"],
     ["capacity", plan.capacity?.value, "--bad"],
   ];
-  return all.flatMap(([name, at, variable]) => (at ? [{ name: `${name}: ${count(at)}`, at, color: styleOf(variable) }] : []));
+  const isCount = plan.unit !== "requests/s";
+  const shown = (load: number) => (isCount && load >= 1 ? Math.floor(load + 1e-9) : load);
+  const text = (load: number) => (isCount && load < 1 ? "less than 1" : count(shown(load)));
+  return all.flatMap(([name, at, variable]) => (at ? [{ name: `${name}: ${text(at)}`, at: shown(at), color: styleOf(variable) }] : []));
 }
 
 function line(name: string, index: number, all: (AtLoad | null | undefined)[], value: (performance: AtLoad) => number | null | undefined): Line[] {

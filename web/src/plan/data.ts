@@ -78,8 +78,10 @@ export interface PlanView {
   /** Today's load, the target, the ceiling and the capacity. */
   loads: [name: string, value: string, remark: string][];
   utilization_max: number | null;
-  /** The limits on p50 and p95 latency. */
+  /** The requirements on p50 and p95 latency. */
   latency_limits: [text: string, seconds: number][];
+  /** For each limit of the plan, its plain name, and that of the number that its key sets. */
+  limit_labels: [limit: string, size: string | null][];
   diagram: Component[];
   waterfalls: Waterfall[];
   headroom: Section;

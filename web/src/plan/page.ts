@@ -1,4 +1,4 @@
-/** The page of `ceiling plan`: the verdict and the thresholds first, then the evidence. */
+/** The page of `ceiling plan`: the verdict, what to change, and then the evidence. */
 
 import { utilizationBars } from "../bars";
 import { type Child, h, section, table } from "../dom";
@@ -25,23 +25,26 @@ function worded({ title, table: rows, text_column_count, sentences }: Section, .
   return section(title, ...before, ...(isText ? [...paragraphs, cells] : [cells, ...paragraphs]));
 }
 
-function verdict({ plan, loads }: PlanView): HTMLElement[] {
+function verdict({ plan }: PlanView): HTMLElement {
   const [, heading = plan.answer, reason = ""] = /^(.*?\.) (.*)$/.exec(plan.answer) ?? [];
-  const tile = ([name, value, remark]: PlanView["loads"][number]) =>
-    h("div", { class: "tile" }, h("dt", {}, name), h("dd", {}, h("strong", {}, value), h("span", { class: "quiet" }, remark)));
-  const all = plan.thresholds.map(({ limit, holds, observed }) => threshold(STANDINGS[holds], limit, observed));
-  const terms = "The ceiling is the largest load within all thresholds. At the capacity, the bottleneck saturates. Ranges are 95 % intervals.";
-  return [
-    h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason))),
-    h("dl", { class: "tiles" }, ...loads.map(tile)),
-    h("p", { class: "quiet" }, terms),
-    section("Thresholds at the target", h("ul", { class: "verdicts" }, ...all)),
-  ];
+  return h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason)));
 }
 
-function headroom({ plan, utilization_max, headroom: words }: PlanView): HTMLElement {
-  const groups = plan.limits.map(({ name, utilization_today, utilization_at_target }) => ({
-    name,
+function loads({ loads: all }: PlanView): HTMLElement {
+  const tile = ([name, value, remark]: PlanView["loads"][number]) =>
+    h("div", { class: "tile" }, h("dt", {}, name), h("dd", {}, h("strong", {}, value), h("span", { class: "quiet" }, remark)));
+  const terms = "The ceiling is the largest load that meets all requirements. At the capacity, the bottleneck saturates. Ranges are 95 % intervals.";
+  return section("Load", h("dl", { class: "tiles" }, ...all.map(tile)), h("p", { class: "quiet" }, terms));
+}
+
+function requirements({ plan }: PlanView): HTMLElement {
+  const all = plan.thresholds.map(({ limit, holds, observed }) => threshold(STANDINGS[holds], limit, observed));
+  return section("Requirements at the target", h("ul", { class: "verdicts" }, ...all));
+}
+
+function headroom({ plan, limit_labels, utilization_max, headroom: words }: PlanView): HTMLElement {
+  const groups = plan.limits.map(({ name, utilization_today, utilization_at_target }, index) => ({
+    name: limit_labels[index]?.[0] ?? name,
     bars: [{ label: "today", ratio: utilization_today }, { label: "target", ratio: utilization_at_target }],
   }));
   return worded(words, groups.length > 0 && utilizationBars(groups, utilization_max));
@@ -53,11 +56,10 @@ export function showPlan(root: HTMLElement, stored: PlanView): void {
     const isStored = view === stored;
     const note = !isStored && h("p", { class: "note" }, "This plan was simulated in your browser, with the settings of the sliders.");
     const fill = (part: HTMLElement, ...children: Child[]) => part.replaceChildren(h("div", {}, ...children));
-    fill(above, note, ...verdict(view), ...curves(view), headroom(view));
+    fill(above, note, verdict(view), isStored && worded(view.changes), loads(view), requirements(view), ...curves(view), headroom(view));
     fill(
       below,
       worded(view.comparison),
-      isStored && worded(view.changes),
       isStored && worded(view.sharing),
       diagram(view.diagram),
       waterfalls(view.waterfalls),
@@ -66,7 +68,7 @@ export function showPlan(root: HTMLElement, stored: PlanView): void {
     );
   };
   const sliders = stored.question
-    ? new Sliders(stored.plan, stored.question, show).element
+    ? new Sliders(stored, stored.question, show).element
     : h("p", { class: "quiet" }, "This page has no sliders, because it does not include the request log that the scenario replays.");
   root.append(h("h1", {}, document.title), above, sliders, below);
   show();

@@ -3,9 +3,10 @@
 import { button, h, section } from "../dom";
 import { count, quoted } from "../notation";
 import { Simulator, STOPPED } from "../simulator";
+import { keepingInPlace, slider, steps, withAnswer } from "../slider";
 import type { Plan, PlanView, Question } from "./data";
 
-interface Slider {
+interface Range {
   label: string;
   /** The current value, or `undefined` for a limit that is not set. */
   value: number | undefined;
@@ -14,43 +15,30 @@ interface Slider {
   isWhole: boolean;
 }
 
-/** The values of a slider: round numbers at about equal ratios, and the current value. */
-function steps({ value, min, max, isWhole }: Slider): (number | undefined)[] {
-  const rounded = (raw: number) => (isWhole && raw < 10 ? Math.max(1, Math.round(raw)) : Number(raw.toPrecision(2)));
-  const grid = Array.from({ length: 81 }, (_, index) => rounded(min * (max / min) ** (index / 80)));
-  const sorted = [...new Set([...grid, ...(value === undefined ? [] : [value])])].sort((one, other) => one - other);
-  return value === undefined ? [...sorted, undefined] : sorted;
+function rangeSlider({ label, value, min, max, isWhole }: Range, title: string, onChange: (value: number | undefined) => void): HTMLElement {
+  const values = [...steps(min, max, isWhole, value), ...(value === undefined ? [undefined] : [])];
+  return slider({ label, title, values, value, text: (one) => (one === undefined ? "not set" : count(one)) }, onChange);
 }
 
-function slider(settings: Slider, onChange: (value: number | undefined) => void): HTMLElement {
-  const values = steps(settings);
-  const chosen = () => values[Number(input.value)];
-  const output = h("output");
-  const show = () => {
-    const value = chosen();
-    output.textContent = value === undefined ? "not set" : count(value);
-    input.setAttribute("aria-valuetext", output.textContent);
-  };
-  const change = () => onChange(chosen());
-  const input = h("input", { type: "range", min: 0, max: values.length - 1, value: values.indexOf(settings.value), input: show, change });
-  show();
-  return h("label", { class: "slider" }, h("span", {}, settings.label), input, output);
-}
-
-/** A slider for each limit of the plan, and for each limit of the provider that is not set. */
-function limitSliders({ limits, at_today: performance, today, target }: Plan): Slider[] {
-  const scale = Math.max(1, target / today);
-  const byKey = new Map(limits.flatMap(({ key, value, utilization_at_target: ratio }): [string, Slider][] =>
-    key && value ? [[key, { label: key, value, min: value / 4, max: 4 * value * Math.max(1, ratio), isWhole: Number.isInteger(value) }]] : [],
-  ));
-  const needs = { concurrency: performance.calls_at_once, requests_per_minute: performance.calls_per_minute, tokens_per_minute: performance.tokens_per_minute };
-  for (const [name, need] of Object.entries(needs)) {
-    const label = `provider.${name}`;
-    // The provider's limits do not apply to a model that has its own.
-    if (!need || [...byKey.keys()].some((key) => key === label || key.startsWith("model."))) continue;
-    byKey.set(label, { label, value: undefined, min: need / 2, max: 8 * need * scale, isWhole: true });
+/** The range of each limit of the plan, and of each limit of the provider that is not set, by key. */
+function limitRanges({ plan: { limits, at_today: performance, today, target }, limit_labels }: PlanView): Map<string, Range> {
+  const byKey = new Map<string, Range>();
+  limits.forEach(({ key, value, utilization_at_target: ratio }, index) => {
+    if (!key || !value) return;
+    const label = limit_labels[index]?.[1] ?? key;
+    byKey.set(key, { label, value, min: value / 4, max: 4 * value * Math.max(1, ratio), isWhole: Number.isInteger(value) });
+  });
+  // The provider's limits do not apply to a model that has its own.
+  if ([...byKey.keys()].some((key) => key.startsWith("model."))) return byKey;
+  const needs: [key: string, label: string, need: number | null][] = [
+    ["provider.concurrency", "calls at once", performance.calls_at_once],
+    ["provider.requests_per_minute", "requests per minute", performance.calls_per_minute],
+    ["provider.tokens_per_minute", "tokens per minute", performance.tokens_per_minute],
+  ];
+  for (const [key, label, need] of needs) {
+    if (need && !byKey.has(key)) byKey.set(key, { label, value: undefined, min: need / 2, max: 8 * need * Math.max(1, target / today), isWhole: true });
   }
-  return [...byKey.values()];
+  return byKey;
 }
 
 export class Sliders {
@@ -60,33 +48,36 @@ export class Sliders {
   private readonly status = h("p", { role: "status" });
   private readonly flags = h("p", { class: "quiet" });
   private readonly changes = new Map<string, number>();
+  private readonly plan: Plan;
   private target: number;
   private turn = 0;
 
   /** `show` gets each new plan, or nothing to return to the stored one. */
-  constructor(private readonly plan: Plan, private readonly question: Question, private readonly show: (view?: PlanView) => void) {
-    this.target = plan.target;
+  constructor(private readonly stored: PlanView, private readonly question: Question, private readonly show: (view?: PlanView) => void) {
+    this.plan = stored.plan;
+    this.target = this.plan.target;
     const intro = "Move a slider, and the simulator repeats the plan in your browser, with fewer runs. Nothing is sent anywhere.";
     const reset = button("Back to the stored plan", () => this.reset());
-    this.element = section("Try other loads and limits", h("p", {}, intro), this.fields, this.status, this.flags, h("div", { class: "controls" }, reset));
+    this.element = section("Try other loads and limits", h("p", {}, intro), withAnswer(this.fields, this.status), this.flags, h("div", { class: "controls" }, reset));
     this.fill();
   }
 
   private fill(): void {
     const { today, target, unit } = this.plan;
     const range = { min: Math.min(today, target) / 4, max: 4 * Math.max(today, target), isWhole: unit !== "requests/s" };
-    const load = slider({ label: `target (${unit})`, value: target, ...range }, (value) => {
+    const load = rangeSlider({ label: `target (${unit})`, value: target, ...range }, "the load to plan for", (value) => {
       this.target = value ?? target;
       void this.run();
     });
-    const limits = limitSliders(this.plan).map((settings) =>
-      slider(settings, (value) => {
-        if (value === undefined || value === settings.value) this.changes.delete(settings.label);
-        else this.changes.set(settings.label, value);
+    const limits = [...limitRanges(this.stored)].map(([key, own]) =>
+      rangeSlider(own, key, (value) => {
+        if (value === undefined || value === own.value) this.changes.delete(key);
+        else this.changes.set(key, value);
         void this.run();
       }),
     );
     this.fields.replaceChildren(h("legend", {}, "Load and limits"), load, ...limits);
+    this.status.textContent = this.plan.answer;
   }
 
   private reset(): void {
@@ -94,9 +85,9 @@ export class Sliders {
     this.simulator.stop();
     this.changes.clear();
     this.target = this.plan.target;
-    this.status.textContent = this.flags.textContent = "";
+    this.flags.textContent = "";
     this.fill();
-    this.show();
+    keepingInPlace(this.element, () => this.show());
   }
 
   private async run(): Promise<void> {
@@ -111,6 +102,6 @@ export class Sliders {
     this.status.textContent = answer.mistakes ?? view.plan.answer;
     const flags = [`--${kind} ${this.target}`, ...set.map((change) => `--set ${quoted(change)}`)];
     this.flags.replaceChildren("For the full plan, repeat ", h("code", {}, "ceiling plan"), " with ", h("code", {}, flags.join(" ")));
-    if (!answer.mistakes) this.show(view);
+    if (!answer.mistakes) keepingInPlace(this.element, () => this.show(view));
   }
 }

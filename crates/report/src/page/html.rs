@@ -79,7 +79,7 @@ impl Page {
             style: STYLE,
             script: SCRIPT,
             data: compressed(&self.data()),
-            simulator: STANDARD.encode(SIMULATOR),
+            simulator: base85(SIMULATOR),
         };
         template.render().expect("the template renders to a string")
     }
@@ -111,4 +111,21 @@ fn compressed(data: &Value) -> String {
     let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
     encoder.write_all(data.to_string().as_bytes()).expect("writing to memory cannot fail");
     STANDARD.encode(encoder.finish().expect("writing to memory cannot fail"))
+}
+
+/// Encodes four bytes as five characters from `#` to `w`, which is 6 % shorter than Base64. `~` stands for `<`, which
+/// could end the element. A last group of `n` bytes has `n + 1` characters.
+fn base85(bytes: &[u8]) -> String {
+    let mut text = Vec::with_capacity(bytes.len() / 4 * 5 + 5);
+    for group in bytes.chunks(4) {
+        let mut padded = [0; 4];
+        padded[..group.len()].copy_from_slice(group);
+        let (mut value, mut digits) = (u32::from_be_bytes(padded), [0; 5]);
+        for digit in digits.iter_mut().rev() {
+            let character = b'#' + (value % 85) as u8;
+            (*digit, value) = (if character == b'<' { b'~' } else { character }, value / 85);
+        }
+        text.extend_from_slice(&digits[..=group.len()]);
+    }
+    String::from_utf8(text).expect("the digits are ASCII")
 }

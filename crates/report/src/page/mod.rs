@@ -6,12 +6,12 @@
 //! Stored and new results are the same tables, which a test compares byte by byte. The assets are committed, so
 //! installing needs neither npm nor a WebAssembly toolchain. `web/build` rebuilds them.
 
+mod animation;
 #[cfg(feature = "files")]
 mod html;
 #[cfg(feature = "files")]
 mod plan;
 mod question;
-mod replay;
 mod shown;
 mod sliders;
 

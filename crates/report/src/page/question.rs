@@ -15,7 +15,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::Shown;
-use super::replay::replay;
+use super::animation::Animation;
 use super::sliders::slider_parameters;
 use crate::outputs::Results;
 use crate::report::CeilingStudy;
@@ -29,9 +29,11 @@ struct Question {
     /// Overrides, in the syntax of `--set`.
     #[serde(default)]
     set: Vec<String>,
-    /// The index of the topology to replay.
+    /// The index of the topology to animate.
     #[serde(default)]
     topology: usize,
+    /// The number of agents to animate. The default is the scenario's first.
+    agents: Option<u32>,
     /// The tables that the scenario reads, by name.
     #[serde(default)]
     files: BTreeMap<String, String>,
@@ -50,7 +52,7 @@ enum Ask {
     Run,
     /// Search for the ceiling of each topology.
     Find,
-    /// Record the jobs of a short run for the animation.
+    /// Record the start of a run for the animation.
     Replay,
     /// Plan the capacity.
     Plan,
@@ -88,7 +90,11 @@ impl Question {
                 let found = CeilingStudy::new(study.base(), rows.map_err(|error| error.to_string())?);
                 Ok(json!({ "results": Shown::from_search(&found) }))
             }
-            Ask::Replay => replay(&study, self.topology),
+            Ask::Replay => {
+                let scenario = &study.base().scenario;
+                let agent_count = self.agents.unwrap_or(scenario.agent_counts[0]);
+                Animation::of(scenario, self.topology, agent_count).map(|animation| json!(animation))
+            }
             Ask::Plan => CapacityPlan::of(&study, &self.plan, &execution(), &|_| ())
                 .map(|plan| plan.view())
                 .map_err(|error| error.to_string()),
@@ -99,11 +105,15 @@ impl Question {
 fn contents(study: &Study) -> Value {
     let scenario = &study.base().scenario;
     let topologies: Vec<&str> = scenario.topologies.iter().map(|topology| topology.name.as_str()).collect();
+    let file = &study.base().file;
     json!({
         "name": scenario.name,
         "agents": scenario.agent_counts,
         "replicates": scenario.replicate_count,
         "topologies": topologies,
+        "has_hub": (0..topologies.len()).map(|index| file.hub_of(index).is_some()).collect::<Vec<bool>>(),
+        "grows_with_agents": scenario.grows_with_agents() && !scenario.lasts_until_done(),
+        "agents_min": scenario.agent_count_min(),
         "resolved": study.base().as_toml(),
     })
 }
@@ -133,12 +143,33 @@ body = [
     fn a_replay_covers_several_requests_with_bodies_and_shows_their_model() {
         let replay = ask("replay");
         assert!(replay["seconds"].as_f64() > Some(300.0), "{}", replay["seconds"]);
-        assert!(replay["stations"].to_string().contains("model large"), "{}", replay["stations"]);
+        assert!(replay["services"].to_string().contains("model large"), "{}", replay["services"]);
     }
 
     #[test]
     fn the_actions_of_a_body_get_sliders() {
         let sliders = ask("numbers").to_string();
-        assert!(sliders.contains("body[1].do[0].time"), "{sliders}");
+        assert!(
+            sliders.contains("body[1].do[0].time") && sliders.contains(r#"["call","large"]"#),
+            "{sliders}"
+        );
+    }
+
+    #[test]
+    fn the_work_for_each_result_has_one_slider_and_the_hosts_have_theirs() {
+        let text = r#"agents = [20]
+duration = "100 s"
+warm_up = "10 s"
+hosts = { count = 2, cores = 4 }
+workload.result = { preset = "langgraph", history = 50 }
+topology = [{ name = "hub", coordination.hub = {} }, { name = "alone", coordination.independent = {} }]
+"#;
+        let response = answer(&json!({ "ask": "numbers", "text": text }).to_string());
+        let response: Value = serde_json::from_str(&response).expect("a response is JSON");
+        let sliders = response["numbers"].as_array().expect("the scenario is valid");
+        let paths: Vec<&str> = sliders.iter().filter_map(|slider| slider["path"].as_str()).collect();
+        let of_result: Vec<&str> = paths.iter().copied().filter(|path| path.contains("result")).collect();
+        assert_eq!(of_result, ["workload.result.cpu"]);
+        assert!(paths.contains(&"hosts.cores") && paths.contains(&"hosts.count"), "{paths:?}");
     }
 }

@@ -2,73 +2,147 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::internal::Spelling;
-use ceiling_scenario::{Model, Parameter};
+use ceiling_scenario::{Loaded, Model, Parameter};
 use ceiling_study::experiment::{Cell, Plan, execute};
 use ceiling_study::session::{Study, execution};
 use serde_json::{Value, json};
 
 /// The number of sliders.
-const COUNT: usize = 6;
+const COUNT: usize = 8;
 
 /// The largest agent count at which parameters are tested.
 const AGENT_COUNT_MAX: u32 = 100;
 
-/// Testing stops after this many events or this many parameters, because the user is waiting.
+/// Testing stops after this many events or this many runs, because the user is waiting.
 const EVENT_COUNT_MAX: u64 = 2_000_000;
-const TRIED_COUNT_MAX: usize = 40;
+const TRIED_COUNT_MAX: usize = 30;
+
+/// The least effect of a slider: the relative change of the headline values per relative change of the parameter.
+const EFFECT_MIN: f64 = 0.1;
+
+/// The ends of the keys that get no slider. The slider of `cpu` replaces the time that `history` selects. The others
+/// shape a distribution, change only the cost, or multiply the agent count.
+const SKIPPED_KEYS: [&str; 7] =
+    ["result.history", "result.database_cpu", ".cv", ".sigma", ".lower", ".upper", ".clients_per_agent"];
 
 /// Returns the parameters with the largest effect on latency, throughput and utilization, each with its written value.
 ///
-/// Each parameter is raised slightly for one run. A parameter that topologies share is tested on the first topology
-/// only.
+/// Each parameter is changed for one run.
 pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
     let loaded = study.base();
-    let (mut event_count, mut tried) = (0, Vec::new());
-    let mut found: Vec<(f64, Parameter, &str)> = Vec::new();
-    for (topology, tested) in loaded.scenario.topologies.iter().enumerate() {
-        let Some(base) = headline_values(&loaded.scenario, topology, &mut event_count) else { continue };
-        let mut parameters = loaded.file.parameters(topology);
-        parameters.sort_by_key(|parameter| rank(&parameter.path, &loaded.scenario));
-        for parameter in parameters {
-            let is_budget_spent = event_count > EVENT_COUNT_MAX || tried.len() >= TRIED_COUNT_MAX;
-            if is_budget_spent || tried.contains(&parameter.path) {
-                continue;
-            }
-            tried.push(parameter.path.clone());
-            let effect = parameter.variations.last().and_then(|variation| {
-                let headline_values = headline_values(
-                    &study.with_assignment(loaded, &variation.assignment)?.scenario,
-                    topology,
-                    &mut event_count,
-                )?;
-                let changes = headline_values.iter().zip(base).map(|(new, old)| relative_change(*new, old));
-                Some(changes.sum::<f64>() / variation.change)
-            });
-            if let Some(effect) = effect.filter(|effect| *effect > 0.0) {
-                let is_topology_parameter = parameter.path.starts_with("topology");
-                found.push((effect, parameter, if is_topology_parameter { &tested.name } else { "" }));
-            }
+    let written = toml::Value::Table(loaded.as_toml().parse().unwrap_or_default());
+    let (mut event_count, mut tried_count) = (0, 0);
+    let mut bases = vec![None; loaded.scenario.topologies.len()];
+    let mut found: Vec<(f64, usize, Parameter)> = Vec::new();
+    for (topology, parameter) in candidates(loaded, &written) {
+        if event_count > EVENT_COUNT_MAX || tried_count >= TRIED_COUNT_MAX {
+            break;
         }
+        if found.iter().any(|(.., known)| known.path == parameter.path) {
+            continue;
+        }
+        let base = bases[topology]
+            .get_or_insert_with(|| headline_values(&loaded.scenario, topology, &mut event_count));
+        let effect = base.zip(trial(&parameter)).and_then(|(base, (assignment, change))| {
+            tried_count += 1;
+            let varied = study.with_assignment(loaded, &assignment)?;
+            let values = headline_values(&varied.scenario, topology, &mut event_count)?;
+            let changes = values.iter().zip(base).map(|(new, old)| relative_change(*new, old));
+            Some(changes.sum::<f64>() / change)
+        });
+        found.extend(
+            effect.filter(|effect| *effect >= EFFECT_MIN).map(|effect| (effect, topology, parameter)),
+        );
     }
     found.sort_by(|(one, ..), (other, ..)| other.total_cmp(one));
     found.truncate(COUNT);
-    let to_json = |(_, parameter, topology): &(f64, Parameter, &str)| {
-        let Parameter { path, label, text, .. } = parameter;
-        json!({ "path": path, "label": Spelling::standard_path(label), "text": text, "topology": topology })
+    let to_json = |(_, topology, Parameter { path, label, text, .. }): &(f64, usize, Parameter)| {
+        let topology =
+            if path.starts_with("topology") { &loaded.scenario.topologies[*topology].name } else { "" };
+        let label = Spelling::standard_path(label);
+        json!({ "path": path, "label": label, "text": text, "topology": topology, "action": action(&written, path) })
     };
     found.iter().map(to_json).collect()
 }
 
-/// The order in which parameters are tested. The likeliest come first, because long runs use up the event budget after
-/// a few parameters.
-fn rank(path: &str, scenario: &Model) -> usize {
-    let prefixes: &[&str] = match scenario.behavior.is_empty() {
-        true => &["workload"],
-        false => &["workload.arrivals", "admission", "quota", "resource", "model", "body", "workload"],
+/// The parameters to test, each with a topology. The likeliest come first, because long runs use up the event budget
+/// after a few. A parameter that topologies share is tested on the first, and on the first without a hub.
+fn candidates(loaded: &Loaded, written: &toml::Value) -> Vec<(usize, Parameter)> {
+    let topologies = 0..loaded.scenario.topologies.len();
+    let without_hub = topologies.clone().find(|topology| loaded.file.hub_of(*topology).is_none());
+    let is_candidate = |(topology, Parameter { path, .. }): &(usize, Parameter)| {
+        let is_tested = path.starts_with("topology") || *topology == 0 || Some(*topology) == without_hub;
+        // A slider for a hub's `result` would cut it off from the slider for `workload.result`.
+        let follows = path.contains(".coordination.")
+            && path.contains(".result")
+            && along(written, path).count() < segments(path).count();
+        is_tested && !follows && !SKIPPED_KEYS.iter().any(|key| path.ends_with(key))
     };
-    let rank = prefixes.iter().position(|prefix| path.starts_with(prefix));
-    // Prices do not affect the headline values.
-    rank.filter(|_| !path.contains("prices_per_million")).unwrap_or(prefixes.len())
+    let own = |topology: usize| loaded.file.parameters(topology).into_iter().map(move |one| (topology, one));
+    let mut all: Vec<(usize, Parameter)> = topologies.flat_map(own).filter(is_candidate).collect();
+    all.sort_by_key(|(_, parameter)| rank(&parameter.path, &loaded.scenario));
+    all
+}
+
+fn rank(path: &str, scenario: &Model) -> usize {
+    let parts: &[&str] = match scenario.behavior.is_empty() {
+        true => &[
+            ".result",
+            "workload.",
+            "provider.",
+            "hosts.",
+            ".cores",
+            "resource",
+            ".coordination.",
+            ".learning.",
+        ],
+        false => &[
+            "workload.arrivals",
+            "admission",
+            "quota",
+            "resource",
+            "model",
+            "provider.",
+            ".result",
+            "body",
+            "hosts.",
+            ".cores",
+            "workload.",
+        ],
+    };
+    let is_unlikely = ["price", "_bytes", "workload.tokens"].iter().any(|part| path.contains(part));
+    let rank = parts.iter().position(|part| path.contains(part)).unwrap_or(parts.len());
+    if is_unlikely { parts.len() + 1 } else { rank }
+}
+
+/// The override that tests a parameter, and the size of its relative change. Spare cores have no effect until most are
+/// gone, so the hosts are tested at the lower end of their sliders.
+fn trial(parameter: &Parameter) -> Option<(String, f64)> {
+    let is_of_hosts = ["hosts.cores", "hosts.count"].contains(&parameter.path.as_str());
+    match parameter.text.parse::<f64>() {
+        Ok(value) if is_of_hosts && value > 1.0 => Some((format!("{}=1", parameter.path), value - 1.0)),
+        _ => parameter.variations.last().map(|variation| (variation.assignment.clone(), variation.change)),
+    }
+}
+
+/// The action of a body to which `path` belongs, as its kind and its subject: `["tool", "search"]`.
+fn action<'a>(written: &'a toml::Value, path: &'a str) -> Option<[&'a str; 2]> {
+    let of_table = |table: &'a toml::Value| {
+        ["call", "tool", "spawn"].into_iter().find_map(|kind| Some([kind, table.get(kind)?.as_str()?]))
+    };
+    along(written, path).filter_map(of_table).last()
+}
+
+fn segments(path: &str) -> impl Iterator<Item = &str> {
+    path.split(['.', '[', ']']).filter(|segment| !segment.is_empty())
+}
+
+/// The values that `path` passes, as far as they exist.
+fn along<'a>(root: &'a toml::Value, path: &'a str) -> impl Iterator<Item = &'a toml::Value> {
+    segments(path).scan(root, |value, segment| {
+        *value = segment.parse::<usize>().map_or_else(|_| value.get(segment), |index| value.get(index))?;
+        Some(*value)
+    })
 }
 
 /// Runs one replicate, and returns its mean latency, throughput and peak utilization.
