@@ -22,7 +22,7 @@ from outcome import Outcome
 CASES = ("given", "found", "overloaded", "quiet")
 COVERAGE_SYSTEMS = ("react", "supervisor", "quota_tpm")
 MIN_COVERAGE_RATIO = 0.9
-DOCUMENT = Path(__file__).resolve().parents[2] / "docs" / "validation.md"
+DOCUMENT = Path(__file__).with_name("README.md")
 MARKED_TEXT = re.compile(r"(?<=<!-- forecasts -->).*?(?=<!-- /forecasts -->)", re.DOTALL)
 
 SYSTEMS = {system.name: system for system in (*design_systems.SYSTEMS, *blind_systems.SYSTEMS)}
@@ -91,7 +91,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument(
         "--keep", type=absolute_path, metavar="DIR", help="write scenarios and logs to this directory"
     )
-    parser.add_argument("--write", action="store_true", help="replace the table in docs/validation.md")
+    parser.add_argument("--write", action="store_true", help="replace the table in README.md")
     parser.add_argument(
         "--check", action="store_true", help="exit with 1 after a miss, except of a blind system"
     )
@@ -105,7 +105,7 @@ def parse_arguments() -> argparse.Namespace:
     if options.write and (options.only or options.cases or options.coverage):
         parser.error("--write needs the whole table: remove --only, --cases and --coverage")
     if options.write and not MARKED_TEXT.search(DOCUMENT.read_text("utf-8")):
-        parser.error("docs/validation.md lacks the markers <!-- forecasts --> and <!-- /forecasts -->")
+        parser.error("README.md lacks the markers <!-- forecasts --> and <!-- /forecasts -->")
     all_names = [*SYSTEMS, *RECORDINGS]
     names = ",".join(options.only or (COVERAGE_SYSTEMS if options.coverage else all_names)).split(",")
     cases = ",".join(options.cases or CASES).split(",")
