@@ -111,6 +111,18 @@ fn every_scenario_is_listed() {
     }
 }
 
+#[test]
+fn the_readme_and_the_manual_stay_within_their_word_limits() {
+    let count = |page: &str| page.split_whitespace().count();
+    let readme = count(&text("README.md"));
+    assert!(readme <= 700, "README.md has {readme} words");
+    let paths = pages().into_iter().filter(|path| path.starts_with(in_repository("docs")));
+    let texts = paths.map(|path| fs::read_to_string(path).expect("the page can be read"));
+    let written = texts.filter(|page| !page.starts_with("<!-- Generated from "));
+    let manual: usize = written.map(|page| count(&page)).sum();
+    assert!((1..=25_000).contains(&manual), "the manual has {manual} words without its generated pages");
+}
+
 /// Returns the paths of the documentation pages.
 pub(crate) fn pages() -> Vec<PathBuf> {
     let directories =
