@@ -1,0 +1,5 @@
+/** The bundler imports a compressed file as Base64. */
+declare module "*.gz" {
+  const base64: string;
+  export default base64;
+}
