@@ -59,7 +59,7 @@ pub(super) enum CliCommand {
     #[command(
         mut_arg("agents", |arg| arg.help("Today's number of users, workers or agents. [default: the recorded number, or the scenario's first]").long_help(None).value_name("N")),
         mut_arg("set", |arg| arg.help("Set any scenario key, such as provider.requests_per_minute=500. Can be repeated.").long_help(None)),
-        after_help = "Example:\n  ceiling plan traces.jsonl --scale 10 --limit \"p95 latency < 30 s\" --set provider.requests_per_minute=500\n\
+        after_help = "Example:\n  ceiling plan traces.jsonl --scale 10 --require \"p95 latency < 30 s\" --set provider.requests_per_minute=500\n\
             Prints the plan, and writes its page to results/traces_plan/plan.html."
     )]
     Plan(super::plan::PlanOptions),
@@ -80,7 +80,7 @@ pub(super) enum CliCommand {
     /// load instead, or --knob to find the setting that a given load needs. For imported traces, it searches the users or the
     /// requests per second.
     #[command(
-        after_help = "Example:\n  ceiling find scenarios/hub_ceiling.toml --limit \"hub CPU <= 80 %\" --precision 2%\n\
+        after_help = "Example:\n  ceiling find scenarios/hub_ceiling.toml --require \"hub CPU <= 80 %\" --precision 2%\n\
             Prints the ceiling of each topology with its 95 % confidence interval, and writes\n\
             the result files to results/hub_ceiling_ceilings/."
     )]
@@ -149,8 +149,9 @@ pub(super) enum CliCommand {
     /// reads the results of `run`, `find` and `plan`.
     #[command(after_help = "Example:\n  ceiling compare baseline results/scenario --max-increase 3%\n\
             Exits with code 98 on a regression, and with 97 if there is no comparable baseline.\n\n  \
-            ceiling compare results/scenario --topologies bus,hub --max-increase 10%\n\
-            Exits with code 98 if the hub is more than 10 % worse than the bus.")]
+            ceiling compare results/scenario --topologies bus,hub --metric latency --max-increase 10%\n\
+            Exits with code 98 if the hub is more than 10 % slower than the bus. Without --metric, it also\n\
+            does if the hub has a lower ceiling, or does not support a load that the bus does.")]
     Compare(super::compare::CompareOptions),
     /// Regenerate saved results, or check that they are up to date.
     #[command(after_help = "Example:\n  ceiling reproduce results --check\n\

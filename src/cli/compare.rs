@@ -44,12 +44,19 @@ fn report(options: &CompareOptions) -> Result<ComparisonReport, Failure> {
     match &options.topologies[..] {
         [] => (),
         [first, second] => {
+            let (first, second) = (first.trim(), second.trim());
             let name = format!("{first} → {second}");
             (base, new) = (base.of_topology(first, &name)?, new.of_topology(second, &name)?);
         }
         _ => {
-            return Err(Failure::usage("`--topologies` needs two names").help("write `--topologies BASE,NEW`"));
+            return Err(
+                Failure::usage("`--topologies` needs two names").help("write `--topologies BASE,NEW`")
+            );
         }
+    }
+    if new.runs.is_empty() && !options.metric.is_empty() {
+        let failure = Failure::usage("`--metric` needs the results of `run`, and these have only ceilings");
+        return Err(failure.help("omit `--metric` to compare the ceilings"));
     }
     let metrics = (!new.runs.is_empty()).then(|| Comparison::of(&pairs(base.runs, new.runs), options.gate()));
     let is_gated = metrics.as_ref().is_none_or(|metrics| {
@@ -59,12 +66,13 @@ fn report(options: &CompareOptions) -> Result<ComparisonReport, Failure> {
     for (_, base, new) in pairs(base.ceilings, new.ceilings).into_iter().filter(|_| is_gated) {
         let base = base.unwrap_or_default();
         let changes = CeilingChange::all(&base, &new.unwrap_or_default(), options.max_increase);
-        lacking_count += base.topologies().count().saturating_sub(changes.len());
+        // Runs report their missing cells themselves.
+        if !(options.allow_missing || (base.has_runs && metrics.is_some())) {
+            lacking_count += base.topologies().count().saturating_sub(changes.len());
+        }
         ceilings.extend(changes);
     }
-    // Runs report their missing cells themselves.
-    let lacking_count = if metrics.is_some() || options.allow_missing { 0 } else { lacking_count };
-    Ok(ComparisonReport { ceilings, metrics, lacking_count })
+    Ok(ComparisonReport { ceilings, metrics, lacking_count, gate: options.gate() })
 }
 
 fn outcome(report: &ComparisonReport, newer: Option<MetricKey>, options: &CompareOptions) -> Outcome {
@@ -84,10 +92,9 @@ fn outcome(report: &ComparisonReport, newer: Option<MetricKey>, options: &Compar
         ComparisonVerdict::Incomplete => {
             let help = "if you removed them on purpose, make these results the new baseline, or pass \
                  `--allow-missing`";
-            Err(Failure::no_baseline(
-                report.metrics.as_ref().map_or_else(|| report.sentence(), comparison_lacking),
-            )
-            .help(help))
+            let metrics = report.metrics.as_ref().filter(|_| report.lacking_count == 0);
+            Err(Failure::no_baseline(metrics.map_or_else(|| report.sentence(), comparison_lacking))
+                .help(help))
         }
         ComparisonVerdict::NoBaseline => {
             let reasons = report
@@ -96,7 +103,12 @@ fn outcome(report: &ComparisonReport, newer: Option<MetricKey>, options: &Compar
                 .flat_map(|metrics| &metrics.studies)
                 .filter_map(|study| study.outcome.as_ref().err());
             let reason = reasons.into_iter().next();
-            let message = format!("{base} is not a comparable baseline for {new}");
+            let state = if options.base.exists() {
+                "is not a comparable baseline"
+            } else {
+                "does not exist as a baseline"
+            };
+            let message = format!("{base} {state} for {new}");
             let message = reason.map_or(message.clone(), |reason| format!("{message}: {reason}"));
             let failure = Failure::no_baseline(message);
             Err(match reason {

@@ -26,9 +26,9 @@ macro_rules! examples {
 }
 
 /// Templates of common systems, with placeholder numbers. Each runs in about two seconds.
-const TEMPLATES: [Example; 10] = examples![
+const TEMPLATES: [Example; 11] = examples![
     "scenarios/templates":
-    "react_agent" "subagents" "coding_agent" "self_hosted"
+    "react_agent" "supervisor" "subagents" "coding_agent" "self_hosted"
     "orchestrator" "task_queue" "debate" "merge_queue" "model_supervisor" "log_pipeline"
 ];
 

@@ -52,7 +52,7 @@ impl Expectations {
                     self.annotations.push(annotation(path, judged));
                 }
             }
-            if matches!(judged.judgement.verdict, Verdict::Undecided { .. }) {
+            if matches!(judged.judgement.verdict, Verdict::Undecided { .. }) && !judged.is_failure() {
                 self.undecided_count += 1;
                 self.undecided_search_count += usize::from(judged.statement.measure.is_searched());
                 self.deciding_count = self.deciding_count.max(judged.deciding_count());
@@ -62,6 +62,8 @@ impl Expectations {
 
     /// Writes the file of `--junit`, and the step summary if there is any expectation.
     pub(super) fn deliver(&self, junit: Option<&Path>) -> Outcome {
+        // If the directory cannot be created, writing the file reports the cause.
+        _ = junit.and_then(Path::parent).map(std::fs::create_dir_all);
         junit.map_or(Ok(()), |path| write_to(path, &self.report.junit(), FileType::Junit, "--junit"))?;
         if self.count == 0 {
             Ok(())

@@ -67,13 +67,17 @@ fn expectations(text: &str, loaded: &Loaded) -> Result<Vec<Table>, String> {
             );
         }
     }
-    let other = other_topology(right, &names);
+    let other = other_topology(right, &names, metric);
+    if other.is_some_and(|(other, _)| topology.map_or(names.len() == 1, |own| own == other)) {
+        return Err("it compares a topology with itself".to_owned());
+    }
     if let Some(count) = at_left.or(at_right) {
         let counts = &loaded.scenario.agent_counts;
-        if metric.is_none() || !counts.contains(&count) {
-            return Err(format!(
-                "{count} agents are not simulated for this requirement; a metric can use those of `--agents`"
-            ));
+        if metric.is_none() {
+            return Err("`at` applies only to a metric".to_owned());
+        }
+        if !counts.contains(&count) {
+            return Err(format!("{count} agents are not simulated; add that count with `--agents`"));
         }
         set("agents", i64::from(count).into());
     }
@@ -149,8 +153,11 @@ fn subject<'n>(text: &str, names: &[&'n str]) -> Result<(Option<&'n str>, Option
     let named = names.iter().copied().filter_map(with_name).max_by_key(|(name, _)| name.map(str::len));
     named.or_else(|| Some((None, measure(text)?))).ok_or_else(|| {
         let words = names.iter().find_map(|name| after(text, name)).unwrap_or(text).trim();
-        let known: Vec<String> =
-            MetricKey::ALL.iter().map(|metric| metric.spoken()).chain(["ceiling".to_owned()]).collect();
+        let known: Vec<String> = MetricKey::ALL
+            .iter()
+            .map(|metric| metric.spoken())
+            .chain(["ceiling", "latency"].map(String::from))
+            .collect();
         let hint =
             closest(words, known.iter().map(String::as_str)).map(|name| format!("; did you mean `{name}`?"));
         format!(
@@ -167,8 +174,8 @@ fn after<'t>(text: &'t str, name: &str) -> Option<&'t str> {
     (start.eq_ignore_ascii_case(name) && !rest.starts_with(char::is_alphanumeric)).then_some(rest)
 }
 
-/// The topology that the right side names, and the factor on its value.
-fn other_topology<'n>(text: &str, names: &[&'n str]) -> Option<(&'n str, f64)> {
+/// The topology that the right side names, and the factor on its value. That side may repeat the `metric` of the left.
+fn other_topology<'n>(text: &str, names: &[&'n str], metric: Option<MetricKey>) -> Option<(&'n str, f64)> {
     let times = |text: &str| {
         text.trim().trim_matches(['*', '×', 'x', ' ']).trim_end_matches("times").trim().parse::<f64>().ok()
     };
@@ -180,7 +187,8 @@ fn other_topology<'n>(text: &str, names: &[&'n str]) -> Option<(&'n str, f64)> {
             .char_indices()
             .find_map(|(index, _)| Some((&text[..index], after(&text[index..], name)?)))?;
         let (rest, is_plain) = (rest.trim_start_matches("'s").trim(), before.trim().is_empty());
-        let repeats_measure = rest.is_empty() || rest == "ceiling" || MetricKey::from_words(rest).is_some();
+        let repeats_measure =
+            rest.is_empty() || metric.map_or(rest == "ceiling", |_| MetricKey::from_words(rest) == metric);
         let factor = match (is_plain, repeats_measure) {
             (true, true) => 1.0,
             (true, false) if rest.starts_with(['+', '-']) => percent(rest)?,
@@ -212,6 +220,8 @@ mod tests {
 
     #[test]
     fn a_factor_stands_before_or_after_the_other_topology() {
+        let other_topology = |text, names| other_topology(text, names, Some(MetricKey::TaskLatencyMean));
+        assert_eq!(other_topology("bus p99 latency", &NAMES), None);
         for text in ["1.25 * bus", "1.25x bus latency", "1.25 times bus", "bus * 1.25", "bus + 25 %"] {
             assert_eq!(other_topology(text, &NAMES), Some(("bus", 1.25)), "{text}");
         }

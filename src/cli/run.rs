@@ -40,6 +40,7 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
     if options.list_cells {
         return inputs.iter().try_for_each(|input| list_cells(input, options));
     }
+    options.junit.as_deref().map_or(Ok(()), |path| FileType::Junit.check(path, "--junit"))?;
     let folders: Vec<OutputFolder> = inputs.iter().map(|input| folder(input, options)).collect();
     if let Some((one, other)) = same_folder(&folders) {
         return Err(output_collision(

@@ -51,6 +51,7 @@ scenarios! {
     react_agent = "templates/react_agent"
     self_hosted = "templates/self_hosted"
     subagents = "templates/subagents"
+    supervisor = "templates/supervisor"
     task_queue = "templates/task_queue"
 }
 

@@ -48,7 +48,7 @@ impl Writer<'_> {
                     "all batches are equal and evenly spaced; the {burst_count} recorded batches had \
                      {smallest} to {largest} jobs"
                 ),
-                "pass the longest acceptable wait to `find` as a `--limit`; mean utilization is not \
+                "pass the longest acceptable wait to `find` as a `--require`; mean utilization is not \
                      enough to size for batches",
             );
         }
@@ -107,7 +107,7 @@ impl Writer<'_> {
         }
         self.assume(
             "no resource may exceed 80 % utilization at the peak",
-            "pass the longest acceptable wait at the peak to `find` as a `--limit`",
+            "pass the longest acceptable wait at the peak to `find` as a `--require`",
         );
         if profile.period_ns.is_none() {
             self.assume("the recorded load pattern repeats", "record several whole days or weeks");

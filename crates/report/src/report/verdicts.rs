@@ -67,9 +67,13 @@ impl<'a> Judged<'a> {
 
     /// Returns `true` for an expectation that does not hold or has no data.
     pub fn is_failure(&self) -> bool {
-        // A requirement on the command line must not pass because its runs were excluded.
-        let is_skipped = self.judgement.verdict == Verdict::NotRun && self.statement.is_from_command_line();
-        self.statement.kind == StatementKind::Expectation && (self.judgement.verdict.fails() || is_skipped)
+        // A requirement on the command line must not pass because its runs were excluded, or were too few to refute it.
+        let is_unmet = match self.judgement.verdict {
+            Verdict::Undecided { .. } => self.judgement.margin.is_none_or(|margin| margin < 0.0),
+            verdict => verdict == Verdict::NotRun,
+        };
+        let fails = self.judgement.verdict.fails() || (is_unmet && self.statement.is_from_command_line());
+        self.statement.kind == StatementKind::Expectation && fails
     }
 
     /// The statement, with the measured value and where it was measured.

@@ -83,7 +83,10 @@ pub(super) fn several_variants(tree: &Tree, id: NodeId, first: &Entry, second: &
     let help = if tree.is_in_file(&second.key_span) {
         "remove one of them".to_owned()
     } else {
-        format!("to replace the file's choice, override the whole table: `{name}={{ {other} = {{ … }} }}`")
+        format!(
+            "to replace the file's choice, override the whole table: `{}={{ {other} = {{ … }} }}`",
+            tree.header(id)
+        )
     };
     Mistake::new(format!("`{name}` cannot be both `{one}` and `{other}`"))
         .at(second.key_span.clone())

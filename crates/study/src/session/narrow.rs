@@ -1,17 +1,24 @@
 //! Narrows the ceilings that the agent counts of a run only bracket, with a bounded number of further events.
 
+use ceiling_core::metrics::MetricKey;
+
 use super::{Searched, Study};
 use crate::experiment::{CellResult, Execution, ExperimentError, FoundCeiling, find_ceiling};
 use crate::internal::{SizeJudgement, SupportedSizes};
 
 /// A search may simulate as many events as the runs of its topology did, or this multiple up to [`SMALL_EVENT_COUNT`].
-const SMALL_FACTOR: u64 = 10;
+const SMALL_FACTOR: u64 = 40;
 const SMALL_EVENT_COUNT: u64 = 4_000_000;
+/// The events that any search may simulate.
+const EVENT_COUNT_MIN: u64 = 1_000_000;
 
 /// If all agent counts are supported, the search goes at most this multiple beyond the largest.
 const BEYOND_FACTOR: u64 = 10;
 
-/// It also needs the events for this many runs at the count that it reaches.
+/// Below this utilization, no resource saturates within that multiple.
+const IDLE_UTILIZATION: f64 = 0.05;
+
+/// A search also needs the events for this many runs at the count that it reaches.
 const RUN_COUNT_MIN: u64 = 8;
 
 impl Study {
@@ -53,7 +60,7 @@ impl Study {
 fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, u64)> {
     let events_of = |cell: &CellResult| cell.runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
     let event_count: u64 = cells.iter().map(events_of).sum();
-    let budget = event_count.max((SMALL_FACTOR * event_count).min(SMALL_EVENT_COUNT));
+    let budget = event_count.max((SMALL_FACTOR * event_count).clamp(EVENT_COUNT_MIN, SMALL_EVENT_COUNT));
     let (reported, largest) = (sizes.reported()?, cells.last()?);
     // More runs of the same kind would neither remove a doubt, nor make failing work succeed.
     let is_settled = |size: &&SizeJudgement<'_>| {
@@ -65,6 +72,10 @@ fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, 
     let count = u64::from(largest.cell.agent_count);
     let is_within =
         if sizes.grows { sizes.last().is_none() || sizes.beyond().is_some() } else { sizes.last().is_some() };
+    let peak = largest.runs.first().and_then(|run| run.summary.figures.value(MetricKey::BusiestResource));
+    if !is_within && sizes.grows && peak.is_some_and(|peak| peak < IDLE_UTILIZATION) {
+        return None;
+    }
     let affordable = count * budget / (RUN_COUNT_MIN * events_of(largest) / largest.runs.len() as u64).max(1);
     let max = if is_within { count } else { affordable.min(BEYOND_FACTOR * count) };
     (is_within || max > count)

@@ -68,11 +68,14 @@ impl CeilingChange {
             format!(" ({}{})", Notation::Percent.signed(change.mean), interval.unwrap_or_default())
         });
         let values = match change {
+            None if before == after && self.new.ceiling.is_none() => format!("{after} {unit} in both"),
             None if before == after => format!("{after} {unit}, unchanged"),
             change => format!("{before} → {after} {unit}{}", change.unwrap_or_default()),
         };
-        let flipped =
-            self.flipped.map(|load| format!("; {} no longer supported", number(load))).unwrap_or_default();
+        let flipped = self
+            .flipped
+            .map(|load| format!("; {} {unit} no longer supported", number(load)))
+            .unwrap_or_default();
         let standing = match self.standing {
             Standing::Regressed => ": regressed",
             Standing::Unproven => ": inconclusive",
@@ -121,6 +124,14 @@ fn standing(base: &SavedCeiling, new: &SavedCeiling, change: Option<Estimate>, t
         {
             Standing::Unproven
         }
+        // The baseline's ceiling may have been anywhere up to its first unsupported load.
+        (None, Some(_), Some(after))
+            if base.ceiling.is_none()
+                && (new.ceiling.is_some() || base.breaks_at != new.breaks_at)
+                && base.breaks_at.is_none_or(|before| loss(after / before - 1.0) > threshold) =>
+        {
+            Standing::Unproven
+        }
         (None, ..) => Standing::Within,
     }
 }
@@ -128,16 +139,16 @@ fn standing(base: &SavedCeiling, new: &SavedCeiling, change: Option<Estimate>, t
 impl SavedCeiling {
     /// The ceiling, or what bounds it.
     fn text(&self) -> String {
-        let (good, bad) = if self.is_needed { ("at most", "more than") } else { ("at least", "fewer than") };
+        let (good, bad) = if self.is_needed { ("or fewer", "more than") } else { ("or more", "fewer than") };
         match (self.ceiling, self.holds_at, self.breaks_at) {
             (Some(ceiling), ..) if matches!(&*self.unit, "agents" | "users") && ceiling >= 10.0 => {
-                number(ceiling.round())
+                number(if self.is_needed { ceiling.ceil() } else { ceiling.floor() })
             }
             (Some(ceiling), ..) => number(ceiling),
             (None, Some(holds_at), Some(breaks_at)) => {
                 format!("{} to {}", number(holds_at.min(breaks_at)), number(holds_at.max(breaks_at)))
             }
-            (None, Some(holds_at), None) => format!("{good} {}", number(holds_at)),
+            (None, Some(holds_at), None) => format!("{} {good}", number(holds_at)),
             (None, None, Some(breaks_at)) => format!("{bad} {}", number(breaks_at)),
             (None, None, None) => "an unknown number of".to_owned(),
         }

@@ -1,7 +1,7 @@
 //! A whole comparison in each of its forms: the ceilings first, and then the metrics of the runs.
 
 use ceiling_numbers::counted;
-use ceiling_study::analysis::{Comparison, ComparisonVerdict, Standing};
+use ceiling_study::analysis::{Comparison, ComparisonVerdict, Gate, Standing};
 use serde_json::{Value, json};
 
 use super::annotations::comparison_annotations;
@@ -25,6 +25,8 @@ pub struct ComparisonReport {
     pub metrics: Option<Comparison>,
     /// The number of ceilings in a baseline without runs that the new results must have, but lack.
     pub lacking_count: usize,
+    /// The thresholds.
+    pub gate: Gate,
 }
 
 impl ComparisonReport {
@@ -82,7 +84,11 @@ impl ComparisonReport {
         match &self.metrics {
             Some(metrics) if metrics.verdict() == self.verdict() => lines + &comparison_table(metrics),
             Some(metrics) => {
-                format!("{lines}{}\nOf the metrics alone: {}", self.sentence(), comparison_table(metrics))
+                format!(
+                    "{lines}{}\n\nMetrics, without the ceilings:\n{}",
+                    self.sentence(),
+                    comparison_table(metrics)
+                )
             }
             None => format!("{lines}{}\n", self.sentence()),
         }
@@ -112,7 +118,7 @@ impl ComparisonReport {
         };
         let mut cases: Vec<Case> = self.ceilings.iter().map(case).collect();
         cases.extend(
-            (self.metrics.is_none()
+            ((self.metrics.is_none() || self.lacking_count > 0)
                 && self.verdict() != ComparisonVerdict::Regressed
                 && self.verdict() > ComparisonVerdict::Within)
                 .then(|| Case {
@@ -127,7 +133,8 @@ impl ComparisonReport {
 
     /// The comparison as JSON.
     pub fn json(&self) -> String {
-        let mut document = self.metrics.as_ref().map_or_else(|| json!({}), document);
+        let mut document =
+            self.metrics.as_ref().map_or_else(|| document(&Comparison::of(&[], self.gate.clone())), document);
         let of_change = |change: &CeilingChange| {
             json!({
                 "study": change.study,

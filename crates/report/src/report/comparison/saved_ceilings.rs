@@ -50,6 +50,8 @@ pub(crate) struct SavedCeiling {
 pub struct SavedCeilings {
     /// The name of the scenario or, among several results, of the directory.
     pub name: String,
+    /// Whether the directory also has the runs of `ceiling run`.
+    pub has_runs: bool,
     pub(super) seed: Option<u64>,
     pub(super) all: Vec<SavedCeiling>,
 }
@@ -137,8 +139,10 @@ fn of_folder(folder: &Path) -> Result<Option<SavedCeilings>, ResultsError> {
             .map_err(|error| ResultsError::Invalid { path, what: error.to_string() })
     };
     let (manifest, plan) = (json(MANIFEST)?, json("plan.json")?);
+    // The runs come first, so that a search into their directory does not change what is compared.
+    let has_runs = !manifest[CEILINGS_KEY].is_null() || folder.join(RUNS_MANIFEST).is_file();
     let (all, source) = match &manifest[HASHED]["ceilings.csv"] {
-        Value::String(_) => (of_search(folder, &manifest)?, manifest),
+        Value::String(_) if !has_runs => (of_search(folder, &manifest)?, manifest),
         _ if manifest.is_null() && !plan.is_null() => (vec![of_plan(&plan)], plan),
         _ => {
             let manifest = if manifest[CEILINGS_KEY].is_null() { json(RUNS_MANIFEST)? } else { manifest };
@@ -146,7 +150,7 @@ fn of_folder(folder: &Path) -> Result<Option<SavedCeilings>, ResultsError> {
         }
     };
     let name = source["scenario"].as_str().unwrap_or_default().to_owned();
-    Ok((!all.is_empty()).then(|| SavedCeilings { name, seed: source["seed"].as_u64(), all }))
+    Ok((!all.is_empty()).then(|| SavedCeilings { name, has_runs, seed: source["seed"].as_u64(), all }))
 }
 
 fn of_plan(plan: &Value) -> SavedCeiling {

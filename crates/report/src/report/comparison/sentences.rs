@@ -126,8 +126,8 @@ fn metrics_without_values(comparison: &Comparison) -> Vec<String> {
         comparison.changes().all(|change| change.metric != **metric)
             && one_sided().all(|one| one.metric != **metric)
     };
-    let is_usual =
-        comparison.gate.metrics == Gate::HEADLINE || comparison.gate.metrics == Gate::usual_metrics();
+    let is_usual = [Gate::HEADLINE.to_vec(), Gate::usual_metrics(), Gate::metrics_of_topologies()]
+        .contains(&comparison.gate.metrics);
     if is_usual || comparison.cells().next().is_none() {
         return Vec::new();
     }

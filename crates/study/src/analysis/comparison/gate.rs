@@ -55,7 +55,8 @@ impl Gate {
     pub fn metrics_of_topologies() -> Vec<MetricKey> {
         let speed =
             [MetricKey::Throughput, MetricKey::TaskLatencyMean, MetricKey::TaskLatencyP99, MetricKey::Cost];
-        [&speed[..], &Gate::SERVICE_LEVEL[1..]].concat()
+        let service = Gate::SERVICE_LEVEL.into_iter().filter(|metric| *metric != MetricKey::BusiestResource);
+        speed.into_iter().chain(service).collect()
     }
 
     /// Returns the verdict for new results that lack a cell of the baseline. It is never `Identical`.
