@@ -46,6 +46,9 @@ pub(super) struct MergeOptions {
     /// Format of the results on stdout.
     #[arg(long, value_enum, default_value_t = Format::Table)]
     format: Format,
+    /// Print every agent count and metric, and the verdict on each expectation and claim, instead of a summary.
+    #[arg(long)]
+    verbose: bool,
     /// Do not print progress or notes.
     #[arg(long, short)]
     quiet: bool,
@@ -137,7 +140,7 @@ pub(super) fn merge(options: &MergeOptions) -> Outcome {
         interrupt: &interrupt,
         format: options.format,
         is_quiet: options.quiet,
-        is_verbose: true,
+        is_verbose: options.verbose,
         opens_page: false,
     };
     let mut expectations = Expectations::default();

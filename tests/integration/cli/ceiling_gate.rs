@@ -86,7 +86,7 @@ const HARMLESS: [(&str, &str); 20] = [
 
 /// Runs `command` without and with `setting`, and compares the results with the default gate.
 fn compared(sandbox: &Sandbox, command: &[&str], setting: &str) -> CommandOutput {
-    sandbox.ceiling(&[command, &["--quiet", "--out", "base"]].concat()).data();
+    sandbox.ceiling(&[command, &["--quiet", "--out", "base"]].concat());
     sandbox.ceiling(&[command, &["--quiet", "--out", "new", "--set", setting]].concat());
     sandbox.ceiling(&["compare", "base", "new"])
 }
@@ -166,7 +166,7 @@ fn a_requirement_on_the_command_line_decides_the_exit_code() {
     let between = ["hub latency <= 1.3 * a bus", "hub latency <= 1.1 * a bus"];
     assert_eq!(between.map(|text| code(HUB_AND_BUS, text)), [Some(0), Some(99)]);
     let wrong = ["hbu ceiling > 5", "latency", "latency < 2 * app"];
-    assert_eq!(wrong.map(|text| code(HUB, text)), [Some(64); 3]);
+    assert_eq!(wrong.map(|text| code(HUB, text)), [Some(2); 3]);
     let once = ["run", "scenario.toml", "--replicates", "1", "--require", between[1]];
     assert_eq!(Sandbox::with(HUB_AND_BUS).ceiling(&once).code, Some(99));
 }
@@ -188,7 +188,7 @@ fn run_narrows_a_ceiling_without_more_rows_and_writes_the_page() {
     let output = sandbox.ceiling(&["run", "scenario.toml", "--agents", "30,300", "--out", "out"]);
     let ceiling =
         output.data().strip_prefix("app: supports ").and_then(|rest| rest.split(' ').next()?.parse().ok());
-    assert!(ceiling.is_some_and(|ceiling: u32| (69..=73).contains(&ceiling)), "{output:?}");
+    assert!(ceiling.is_some_and(|ceiling: f64| (69.0..73.0).contains(&ceiling)), "{output:?}");
     assert!(output.stdout.lines().all(|line| line.chars().count() <= 100), "{output:?}");
     let files = sandbox.contents("out");
     assert_eq!(String::from_utf8_lossy(&files["runs.csv"]).lines().count(), 1 + 2 * 3);

@@ -62,7 +62,8 @@ fn a_slower_hub_is_a_regression_and_a_different_thread_count_is_identical() {
     let sandbox = with_baseline();
     run(&sandbox, "threads", &["--jobs", "2"]);
     let output = compare(&sandbox, "threads", &["--max-increase", "3%"]);
-    assert_eq!(output.data(), "identical: no metric changed in 4 cells (20 pairs of runs)\n");
+    assert!(output.data().starts_with("hub: 107 agents, unchanged\n"), "{output:?}");
+    assert_eq!(first_line(&output), "identical: no metric changed in 4 cells (20 pairs of runs)");
     run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let output = compare(&sandbox, "slower", &["--max-increase", "3%"]);
     assert_eq!(output.code, Some(98), "{}", output.stdout);
@@ -132,7 +133,7 @@ fn an_unusable_baseline_is_reported_with_the_reason_and_a_fix() {
     ");
     insta::assert_snapshot!(sandbox.ceiling(&["compare", "nothing", "base"]).code_and_stderr(), @"
     exit code: 97
-    error: nothing is not a comparable baseline for base: the baseline has no results for this study
+    error: nothing does not exist as a baseline for base: the baseline has no results for this study
       = help: save these results as the study's baseline
     ");
     insta::assert_snapshot!(compare(&sandbox, "nothing", &[]).failure(), @"
@@ -148,6 +149,8 @@ fn missing_cells_are_listed_first_and_fail_without_allow_missing() {
     run(&sandbox, "sizes", &["--agents", "20,40"]);
     let output = compare(&sandbox, "sizes", &[]);
     insta::assert_snapshot!(output.stdout, @"
+    independent: 80 or more → 40 or more agents: inconclusive
+    hub: 107 agents, unchanged
     incomplete: the new results are missing 2 cells of the baseline; no metric worsened significantly by more than 5 % in 2 cells (10 pairs of runs)
 
     missing: hub: hub (80 agents)
@@ -226,6 +229,8 @@ fn result_directories_are_matched_by_name() {
     let output = compare(&sandbox, "new", &[]);
     assert_eq!(output.code, Some(97), "{}", output.stdout);
     insta::assert_snapshot!(output.stdout, @"
+    hub: 107 agents, unchanged
+    independent: 20 or more agents in both
     incomplete: the new results are missing 2 cells of the baseline; no metric worsened significantly by more than 5 % in 2 cells (4 pairs of runs)
 
     missing: one: 2 cells: only the baseline has results for this study; run the study again, or remove it from the baseline
@@ -326,7 +331,7 @@ fn a_baseline_may_have_different_line_endings_and_encoding() {
         [utf_16(&windows), format!("\u{feff}{runs}\n").into(), runs.trim_end().into(), windows.into()];
     for bytes in saved {
         sandbox.write("base/runs.csv", bytes);
-        assert!(compare(&sandbox, "new", &[]).data().starts_with("identical"));
+        assert!(compare(&sandbox, "new", &[]).data().contains("\nidentical"));
     }
     sandbox.write("base/runs.csv", runs.replace(',', ";"));
     assert!(compare(&sandbox, "new", &[]).stderr.contains("was saved by a spreadsheet"));

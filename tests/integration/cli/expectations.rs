@@ -27,7 +27,7 @@ fn run(checks: &str, arguments: &[&str]) -> (Sandbox, CommandOutput) {
 
 fn run_scenario(scenario: &str, arguments: &[&str]) -> (Sandbox, CommandOutput) {
     let sandbox = Sandbox::with(scenario);
-    let output = sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out", "-q"], arguments].concat());
+    let output = sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out", "-q", "--verbose"], arguments].concat());
     (sandbox, output)
 }
 
@@ -91,7 +91,7 @@ fn a_false_claim_is_printed_with_its_source_and_does_not_fail_the_run() {
 #[test]
 fn an_undecided_expectation_passes_and_suggests_more_replicates() {
     let sandbox = Sandbox::with(format!("{GOOD}{FAILS}"));
-    let output = sandbox.ceiling(&["run", "scenario.toml", "--replicates", "1"]);
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--replicates", "1", "--verbose"]);
     assert_eq!(output.code, Some(0), "{}", output.stderr);
     assert!(output.stdout.contains("try 2 replicates"), "{}", output.stdout);
     let note = "1 of 1 expectation is undecided, which is not a failure; `--replicates 2` may give a verdict";

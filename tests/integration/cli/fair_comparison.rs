@@ -19,7 +19,7 @@ fn ceiling(command: &[&str], settings: &[&str]) -> super::CommandOutput {
 /// The lines above the first table.
 fn answer(command: &[&str], settings: &[&str]) -> String {
     let output = ceiling(&[command, &["--quiet"]].concat(), settings);
-    output.data().split("\n\n").next().unwrap_or_default().to_owned()
+    output.data().split("\n\n").next().unwrap_or_default().replace("\n    ", " ")
 }
 
 #[track_caller]
@@ -89,7 +89,7 @@ fn a_ceiling_beyond_the_measured_loads_is_a_range_or_a_lower_bound() {
     // At 40 ms the ceiling is 200. Along 1 ÷ √agents, twice the work takes four times the agents.
     assert_says(
         &find("agents = [25, 100], cpu = ['80 ms', '40 ms']"),
-        "The ceiling lies between 200 agents and 4",
+        "The ceiling lies between 201 agents and 4",
     );
     assert_says(&find("agents = [10], cpu = ['40 ms']"), "The ceiling is a lower bound");
     let measured = "measured=[{ key = 'topology.coordination.hub.result', agents = [25, 100], cpu = ['80 ms', '40 ms'] }]";

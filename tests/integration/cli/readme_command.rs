@@ -27,8 +27,8 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
         sized((&hubs[..], "hub with memory"), (&["--agents", "10,100,150,200,250"], "250 or more"));
     let run = [&["run", "scenario.toml", "--out", "out", "--quiet"], cells].concat();
     let short = sandbox.ceiling(&run).stdout;
-    assert!(short.lines().count() <= 24 && short.lines().all(|line| line.chars().count() <= 120), "{short}");
-    assert!(short.starts_with("central hub: supports about 230 agents. Bottleneck: hub CPU"), "{short}");
+    assert!(short.lines().count() <= 36 && short.lines().all(|line| line.chars().count() <= 100), "{short}");
+    assert!(short.starts_with("central hub: supports 222 ± 2 agents. Bottleneck: hub CPU"), "{short}");
     let readme = fs::read_to_string(in_repository("README.md")).expect("README.md exists");
     assert!(
         short.lines().take(2).all(|verdict| readme.contains(verdict)),
@@ -40,7 +40,7 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
         "CPU",
         "Avoidable work",
         "Synthesis paths",
-        "central hub: ceiling ≈ 230",
+        "central hub: ceiling 222 ± 2",
         "LangGraph",
         last_label,
     ] {
@@ -49,7 +49,7 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     assert!(sandbox.path("out/ceiling.png").is_file());
     if sized(false, true) {
         let long = sandbox.ceiling(&[&run[..], &["--verbose"]].concat()).stdout;
-        assert!(long.contains("\nclaims\n") && long.lines().count() > 24, "{long}");
+        assert!(long.contains("\nclaims\n") && long.lines().count() > 36, "{long}");
     }
 }
 

@@ -84,7 +84,7 @@ fn an_override_that_adds_a_second_variant_is_rejected() {
     10 | [topology.coordination.hub]
        |                        --- conflicts with this
        |
-       = help: to replace the file's choice, override the whole table: `coordination={ spine = { … } }`
+       = help: to replace the file's choice, override the whole table: `topology.coordination={ spine = { … } }`
     ");
 }
 
