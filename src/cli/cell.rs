@@ -10,7 +10,7 @@ use ceiling_study::cache::{Opening, Origin, RunStore};
 use ceiling_study::experiment::{Execution, Keeping, SweepCell};
 use clap::Args;
 
-use super::arguments::{Changes, job_count, whole};
+use super::arguments::Changes;
 use super::cells::{execute_one, plan};
 use super::clock::wall_ns;
 use super::exit::{Failure, Outcome};
@@ -20,6 +20,7 @@ use super::memory::Capacity;
 use super::output::eprint;
 use super::progress::Progress;
 use super::run_cache;
+use super::values::{job_count, whole};
 
 pub(super) const EXAMPLE: &str = "Example:\n  ceiling cell --plan scenarios/hub_ceiling.toml --index 3 --out parts\n  \
      ceiling merge parts\nRuns the fourth cell. Once all cells are done, `merge` writes the same files as `run`.";

@@ -13,7 +13,7 @@ use ceiling_study::experiment::{Execution, Keeping, find_ceiling};
 use ceiling_study::internal::each_on_threads;
 use clap::Args;
 
-use super::arguments::{Changes, job_count, one_or_more};
+use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
 use super::failures::{failed, unwritable};
 use super::find::{QuestionOptions, execution, topologies};
@@ -22,6 +22,7 @@ use super::interrupt::Interrupt;
 use super::output::{eprint, print};
 use super::progress::Progress;
 use super::run_cache;
+use super::values::{job_count, one_or_more};
 
 /// Options of `coverage`.
 #[derive(Args, Clone, Debug)]

@@ -15,7 +15,7 @@ use ceiling_study::experiment::{Execution, Keeping, Plan, Sensitivity, execute, 
 use clap::{Arg, Args};
 use serde_json::json;
 
-use super::arguments::{Changes, Format, job_count};
+use super::arguments::{Changes, Format};
 use super::clock::wall_ns;
 use super::exit::{Failure, Outcome};
 use super::failures::{failed, unknown_topology, unwritable};
@@ -28,6 +28,7 @@ use super::overwrite::check_folder;
 use super::progress::Progress;
 use super::replacement_warning::warn_of_replacement;
 use super::run_cache;
+use super::values::job_count;
 
 /// Options of `explain`.
 #[derive(Args, Debug)]

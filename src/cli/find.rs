@@ -21,7 +21,7 @@ use ceiling_study::session::{Searched, crossovers, metric_named};
 use clap::Args;
 
 use self::files::write_results;
-use super::arguments::{Changes, Format, job_count, whole};
+use super::arguments::{Changes, Format};
 use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::failures::{failed, unknown_topology, unwritable};
@@ -32,6 +32,7 @@ use super::output::eprint;
 use super::progress::Progress;
 use super::replacement_warning::warn_of_replacement;
 use super::run_cache;
+use super::values::{job_count, whole};
 
 /// Options of `find`.
 #[derive(Args, Clone, Debug)]
@@ -40,13 +41,13 @@ pub(super) struct FindOptions {
     pub(super) scenario: PathBuf,
     #[command(flatten)]
     pub(super) question: QuestionOptions,
-    /// Search for the largest value of the scenario key KEY that stays within the limits, at a fixed agent count.
+    /// Search for the largest value of the scenario key KEY that meets the requirements, at a fixed agent count.
     ///
     /// For example, `--over workload.arrivals.rate --agents 50` finds the highest arrival rate that 50 agents support.
     /// This key works with any arrival process that has a rate.
     #[arg(long, value_name = "KEY", conflicts_with = "knob")]
     over: Option<String>,
-    /// Find the value of KEY in FROM..TO that is needed to meet the limits, such as
+    /// Find the value of KEY in FROM..TO that is needed to meet the requirements, such as
     /// topology.coordination.hub.cores=1..256.
     ///
     /// The agent count stays fixed unless KEY is `agents`. To compare options, repeat the flag and add a price per

@@ -5,11 +5,11 @@ use std::{io, panic};
 
 use clap::Args;
 
-use super::arguments::{job_count, one_or_more, whole};
 use super::clock::{default_job_count, wall_ns};
 use super::exit::{Failure, Outcome};
 use super::output::print;
 use super::progress::Progress;
+use super::values::{job_count, one_or_more, whole};
 use crate::fuzz;
 use crate::fuzz::verdicts::Tally;
 use crate::fuzz::{Finding, Fuzzing, Property, verdicts};

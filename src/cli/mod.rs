@@ -52,6 +52,7 @@ mod spellings;
 mod thousands;
 mod time_left;
 mod trace;
+mod values;
 mod verify;
 mod watch;
 

@@ -19,7 +19,7 @@ use ceiling_tables::internal::reason;
 use clap::{Args, ValueEnum};
 
 use self::system::System;
-use super::arguments::{Changes, job_count, one_or_more};
+use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
 use super::failures::unwritable;
 use super::find::execution;
@@ -29,6 +29,7 @@ use super::output::{eprint, eprint_annotation, print, write_to};
 use super::overwrite::FileType;
 use super::progress::Progress;
 use super::recordings::ReadingOptions;
+use super::values::{job_count, one_or_more};
 use super::{github, report, shell_quote};
 
 /// Options of `plan`.

@@ -18,7 +18,7 @@ use ceiling_study::experiment::{Execution, Keeping};
 use ceiling_tables::internal::reason;
 use clap::Args;
 
-use super::arguments::{Changes, job_count};
+use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
 use super::expectations::Expectations;
 use super::failures::unwritable;
@@ -27,6 +27,7 @@ use super::input::{Input, load};
 use super::interrupt::Interrupt;
 use super::output::{eprint, print};
 use super::progress::Progress;
+use super::values::job_count;
 use super::{run_cache, shell_quote};
 use check::Checked;
 use saved::{Kind, SavedResults, find_saved};

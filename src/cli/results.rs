@@ -89,7 +89,7 @@ pub(super) fn write_results(
         Ok(page) if *opens_page => show(&page)?,
         Err(failure) if *opens_page => return Err(failure),
         Err(_) if !*is_quiet => {
-            eprint("note: the page was not written; `ceiling report` says why, and takes another path")
+            eprint("note: the page was not written; `ceiling report` says why, and takes another path");
         }
         _ => (),
     }

@@ -63,7 +63,7 @@ pub(super) fn defaults(
     let has_preset = loaded.file.result_of(topology).is_some_and(|result| result.preset.is_some());
     let unset = parameters.iter().filter(is_relevant);
     let unset = unset.filter(|parameter| {
-        !document.has(&parameter.path) && !(has_preset && parameter.label.ends_with("hub.cores"))
+        !(document.has(&parameter.path) || (has_preset && parameter.label.ends_with("hub.cores")))
     });
     let default = |parameter: &Parameter| {
         let table = if parameter.path.starts_with("topology") { "topology." } else { "" };

@@ -53,8 +53,10 @@ fn replace_runs(sandbox: &Sandbox, directory: &str, text: &str) {
     sandbox.write(&runs, text);
 }
 
-fn first_line(output: &CommandOutput) -> &str {
-    output.stdout.lines().next().unwrap_or_default()
+/// The line that follows those of the ceilings.
+fn verdict_line(output: &CommandOutput) -> &str {
+    let is_of_ceiling = |line: &&str| line.starts_with("hub: ") || line.starts_with("independent: ");
+    output.stdout.lines().find(|line| !is_of_ceiling(line)).unwrap_or_default()
 }
 
 #[test]
@@ -63,13 +65,13 @@ fn a_slower_hub_is_a_regression_and_a_different_thread_count_is_identical() {
     run(&sandbox, "threads", &["--jobs", "2"]);
     let output = compare(&sandbox, "threads", &["--max-increase", "3%"]);
     assert!(output.data().starts_with("hub: 107 agents, unchanged\n"), "{output:?}");
-    assert_eq!(first_line(&output), "identical: no metric changed in 4 cells (20 pairs of runs)");
+    assert_eq!(verdict_line(&output), "identical: no metric changed in 4 cells (20 pairs of runs)");
     run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let output = compare(&sandbox, "slower", &["--max-increase", "3%"]);
     assert_eq!(output.code, Some(98), "{}", output.stdout);
-    insta::assert_snapshot!(first_line(&output), @"regressed: 9 changes worse than the 3 % threshold in 4 cells (20 pairs of runs)");
+    insta::assert_snapshot!(verdict_line(&output), @"regressed: 9 changes worse than the 3 % threshold in 4 cells (20 pairs of runs)");
     assert!(
-        !output.stdout.contains("independent"),
+        !output.stdout.contains("independent ("),
         "the independent topology is unchanged: {}",
         output.stdout
     );
@@ -167,12 +169,12 @@ fn missing_cells_are_listed_first_and_fail_without_allow_missing() {
     let output = compare(&sandbox, "sizes", &["--allow-missing"]);
     let verdict =
         "no regression: no metric worsened significantly by more than 5 % in 2 cells (10 pairs of runs)";
-    assert_eq!((output.code, first_line(&output)), (Some(0), verdict));
+    assert_eq!((output.code, verdict_line(&output)), (Some(0), verdict));
     assert!(output.stdout.contains("missing: hub: hub (80 agents)"), "{}", output.stdout);
     // Cells that exist only in the new results do not fail the comparison.
     run(&sandbox, "more", &["--agents", "20,40,80", "--jobs", "2"]);
     assert!(
-        first_line(&compare(&sandbox, "more", &[])).starts_with("identical: no metric changed in 4 cells")
+        verdict_line(&compare(&sandbox, "more", &[])).starts_with("identical: no metric changed in 4 cells")
     );
 }
 

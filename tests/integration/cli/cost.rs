@@ -41,7 +41,10 @@ do = [{ call = "provider", time = "10 s" }]
 "#;
 
 fn run(sandbox: &Sandbox, options: &[&str]) -> String {
-    sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out", "--verbose"], options].concat()).data().to_owned()
+    sandbox
+        .ceiling(&[&["run", "scenario.toml", "--out", "out", "--verbose"], options].concat())
+        .data()
+        .to_owned()
 }
 
 fn assert_has(text: &str, expected: &str) {

@@ -27,7 +27,8 @@ fn run(checks: &str, arguments: &[&str]) -> (Sandbox, CommandOutput) {
 
 fn run_scenario(scenario: &str, arguments: &[&str]) -> (Sandbox, CommandOutput) {
     let sandbox = Sandbox::with(scenario);
-    let output = sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out", "-q", "--verbose"], arguments].concat());
+    let output =
+        sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out", "-q", "--verbose"], arguments].concat());
     (sandbox, output)
 }
 

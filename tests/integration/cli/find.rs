@@ -55,7 +55,9 @@ fn a_priced_continuous_knob_needs_the_same_value_as_without_a_price() {
 #[test]
 fn the_answer_says_whether_the_given_agent_count_is_supported() {
     let sandbox = Sandbox::with(GOOD);
-    for (agents, verdict) in [("1", " 1 agent is within the requirements."), ("500", " 500 agents are too many.")] {
+    for (agents, verdict) in
+        [("1", " 1 agent is within the requirements."), ("500", " 500 agents are too many.")]
+    {
         let output = sandbox.ceiling(&["find", "scenario.toml", "--precision", "5%", "--agents", agents]);
         let answer = output.data().lines().next().unwrap_or_default();
         assert!(answer.contains(verdict), "{}", output.stdout);

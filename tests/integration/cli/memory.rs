@@ -76,8 +76,7 @@ fn a_sweep_with_too_many_results_is_rejected_before_its_combinations_are_validat
 
 #[test]
 fn a_queue_that_outgrows_the_memory_ends_the_run_as_unstable() {
-    let arguments =
-        "run scenario.toml --verbose --jobs 1 --set 'workload.arrivals.poisson.rate=100000 /s' --set 'duration=100 s'";
+    let arguments = "run scenario.toml --verbose --jobs 1 --set 'workload.arrivals.poisson.rate=100000 /s' --set 'duration=100 s'";
     let output = run_with_memory_limit(&Sandbox::with(QUEUE), 500_000, arguments);
     assert!(output.stdout.contains("unstable") && output.stdout.contains("memory"), "{output:?}");
 }

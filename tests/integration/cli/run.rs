@@ -53,7 +53,10 @@ fn the_table_goes_to_stdout_and_progress_to_stderr() {
     assert!(output.data().contains("\n\ntopology "), "{}", output.stdout);
     let lines: Vec<&str> = output.stderr.lines().collect();
     assert!(lines[0].starts_with("1 of 4 runs done, "), "{}", output.stderr);
-    assert_eq!(lines.last(), Some(&"wrote 21 files to results/scenario; next: ceiling find scenario.toml"));
+    assert_eq!(
+        lines.last(),
+        Some(&"wrote 22 files to results/scenario; the page is results/scenario/report.html")
+    );
 }
 
 #[test]

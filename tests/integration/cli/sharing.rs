@@ -21,7 +21,7 @@ fn ceiling(command: &[&str], settings: &[&str]) -> super::CommandOutput {
 /// The lines above the table of `run`.
 fn answer(settings: &[&str]) -> String {
     let output = ceiling(&["run", "--quiet"], settings);
-    output.data().split("\n\n").next().unwrap_or_default().to_owned()
+    output.data().split("\n\n").next().unwrap_or_default().replace("\n    ", " ")
 }
 
 #[test]

@@ -163,7 +163,8 @@ fn a_requested_map_is_drawn_only_with_at_least_two_agent_counts() {
 
 #[test]
 fn a_table_is_printed_for_each_value() {
-    let output = Sandbox::with(swept()).ceiling(&["run", "scenario.toml", "--quiet", "--agents", "5"]);
+    let output =
+        Sandbox::with(swept()).ceiling(&["run", "scenario.toml", "--quiet", "--verbose", "--agents", "5"]);
     let prefixes = output.data().lines().map(|line| line.split("  ").next().unwrap_or_default());
     assert_snapshot!(prefixes.collect::<Vec<_>>().join("\n"), @"
     hub: peak utilization is 5.95 % at topology.coordination.hub.cores = 1, and 1.49 % at topology.coordination.hub.cores = 4.
@@ -241,7 +242,7 @@ fn an_axis_with_several_keys_names_all_of_them_in_the_output() {
     let sandbox = Sandbox::with(format!("{GOOD}{MULTI_KEY_SWEEP}"));
     let shown = sandbox.ceiling(&["show", "scenario.toml"]).data().to_owned();
     assert!(shown.contains("key = [\"agent.send\", \"agent.handle\"]\n"), "{shown}");
-    let run = ["run", "scenario.toml", "--quiet", "--agents", "5"];
+    let run = ["run", "scenario.toml", "--quiet", "--verbose", "--agents", "5"];
     let output = sandbox.ceiling(&run);
     assert!(output.data().contains("\n\nagent.send = agent.handle = 1 ms\n"), "{}", output.data());
     let json = sandbox.ceiling(&[&run, &["--format", "json"] as &[&str]].concat());

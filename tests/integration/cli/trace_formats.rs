@@ -212,7 +212,7 @@ fn a_run_without_arrivals_is_reported() {
     let poisson = "agents = [5]\nreplicates = 1\nduration = \"10 s\"\nwarm_up = \"0 s\"\n\
                    [workload.arrivals.poisson]\nrate = \"0.000001 /s\"\n\
                    [[topology]]\nname = \"hub\"\n[topology.coordination.hub]\n";
-    let output = Sandbox::with(poisson).ceiling(&["run", "scenario.toml"]);
+    let output = Sandbox::with(poisson).ceiling(&["run", "scenario.toml", "--verbose"]);
     assert!(output.data().contains("no arrivals"), "{}", output.stdout);
     assert!(output.stderr.contains("note: no tasks arrived in"), "{}", output.stderr);
 }

@@ -21,7 +21,7 @@ fn answer(sandbox: &Sandbox, command: &str, options: &[&str]) -> String {
     let output =
         sandbox.ceiling(&[&[command, "scenario.toml", "--quiet", "--out", command], options].concat());
     assert_eq!(output.code, Some(0), "{}", output.stderr);
-    output.stdout.split("\n\n").next().unwrap_or_default().to_owned()
+    output.stdout.split("\n\n").next().unwrap_or_default().replace("\n    ", " ")
 }
 
 fn first_sentence(answer: &str) -> &str {

@@ -253,7 +253,7 @@ name = "workers"
 coordination.work_queue = {}
 "#;
     let Answer { sentence, found, station, .. } = answer(text, &[]);
-    assert!(sentence.starts_with("workers: no number of agents meets the limits"), "{sentence}");
+    assert!(sentence.starts_with("workers: no number of agents meets the requirements"), "{sentence}");
     assert!(found.is_nan() && station == "gate (reviewers)", "{found}, {station}");
 }
 

@@ -65,7 +65,8 @@ fn lines_of(scene: &Scene, topology: usize) -> Vec<Vec<Position>> {
 #[test]
 fn coinciding_lines_are_not_offset_and_diverge_in_order_of_value() {
     let scene = scene_of("edge_coincident");
-    let lines: Vec<Vec<Position>> = (0..6).map(|topology| lines_of(&scene, topology).pop().unwrap()).collect();
+    let lines: Vec<Vec<Position>> =
+        (0..6).map(|topology| lines_of(&scene, topology).pop().unwrap()).collect();
     assert!(lines.iter().all(|line| line[..4] == lines[0][..4]));
     assert!(lines.windows(2).all(|pair| pair[1][5].y < pair[0][5].y));
     // Only the line on top has no rim.

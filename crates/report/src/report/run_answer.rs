@@ -174,7 +174,12 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
     let subject =
         subject.filter(|subject| has_checks && loaded.file.ceiling.is_none() && !is_default(subject));
     let subject = subject.filter(|_| sizes.all.iter().any(has_throughput));
-    subject.and_then(|subject| headline::ends(swept, topology, &subject)).or_else(|| supported(swept, &sizes))
+    let with_ceiling = |answer: Answer| match sizes.found {
+        Some(found) => Answer { text: format!("{} It {}", answer.text, narrowed(found)), ..answer },
+        None => answer,
+    };
+    let of_metric = subject.and_then(|subject| headline::ends(swept, topology, &subject));
+    of_metric.map(with_ceiling).or_else(|| supported(swept, &sizes))
 }
 
 /// States how many agents are supported or needed, with caveats and the defaults that the result depends on.

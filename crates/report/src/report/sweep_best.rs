@@ -15,7 +15,7 @@ pub(super) type BestPanel<'a> = (String, Vec<Option<Study<'a>>>);
 
 /// Builds the map. `heading` has the scenario's question as its subtitle.
 pub(super) fn sweep_best(
-    panels: Vec<BestPanel<'_>>,
+    panels: &[BestPanel<'_>],
     axis: &Axis,
     (metric, rate_unit): (MetricKey, RateUnit),
     heading: Heading,

@@ -139,10 +139,10 @@ impl<'a> SweepCharts<'a> {
 
     /// The map of the best topology by `metric`.
     fn best(&self, metric: MetricKey) -> Option<TileChart> {
-        let panels =
+        let panels: Vec<_> =
             self.sweep_panels.iter().map(|panel| (panel.title.clone(), self.studies_of(panel))).collect();
         let heading = self.heading("Which topology is best?");
-        sweep_best(panels, &self.axes[x_of(self.axes)], (metric, self.rate_unit), heading)
+        sweep_best(&panels, &self.axes[x_of(self.axes)], (metric, self.rate_unit), heading)
     }
 
     /// The chart of the headline metric, at the largest agent count.

@@ -32,7 +32,7 @@ macro_rules! statement_table {
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility why: Option<String>,
             /// The metric, as a label (`p99 coordination latency`) or a column name (`coordination_latency_s_p99`).
-            /// Required, except with `aggregation = "ceiling"`, which uses the limits in `[ceiling]`.
+            /// Required, except with `aggregation = "ceiling"`, which uses the requirements in `[ceiling]`.
             #[serde(skip_serializing_if = "Option::is_none")]
             $visibility metric: Option<String>,
             /// The value to check: a statistic of the metric, its `slope` over the agent count, the `crossover` of two
@@ -158,7 +158,7 @@ enum WrittenAggregation {
     Max,
     /// The least-squares slope of log(metric) against log(agent count). A slope of 1 means linear growth.
     Slope,
-    /// The largest agent count within the limits in `[ceiling]`, found by the same search as `ceiling find`.
+    /// The largest agent count within the requirements in `[ceiling]`, found by the same search as `ceiling find`.
     Ceiling,
     /// The agent count at which the two topologies in `difference` swap rank on the metric, found by a search.
     Crossover,
@@ -180,7 +180,7 @@ pub enum Aggregation {
     Max,
     /// The least-squares slope of log(metric) against log(agent count). A slope of 1 means linear growth.
     Slope,
-    /// The largest agent count within the limits in `[ceiling]`, found by the same search as `ceiling find`.
+    /// The largest agent count within the requirements in `[ceiling]`, found by the same search as `ceiling find`.
     Ceiling,
     /// The agent count at which the two topologies in `difference` swap rank on the metric, found by a search.
     Crossover,

@@ -257,12 +257,9 @@ impl Resolver<'_> {
 
     /// Resolves the range to search. The search of the file is skipped if the command line overrides `agents`.
     fn searched_sizes(&mut self) -> Option<Sizes> {
+        let is_overridden = |path: &str| self.findings.is_from_command_line(path);
         match &self.stated.agents {
-            _ if self.findings.is_from_command_line("agents")
-                && !self.findings.is_from_command_line(&self.path) =>
-            {
-                Some(Sizes::None)
-            }
+            _ if is_overridden("agents") && !is_overridden(&self.path) => Some(Sizes::None),
             None => Some(Sizes::Between(1, u32::MAX)),
             Some(StatedSizes::Range(SizeRange { from: Some(_), .. }))
                 if self.stated.aggregation == Some(Aggregation::Ceiling) =>

@@ -4,7 +4,7 @@ use ceiling_core::metrics::MetricKey;
 
 use super::{Searched, Study};
 use crate::experiment::{CellResult, Execution, ExperimentError, FoundCeiling, find_ceiling};
-use crate::internal::{SizeJudgement, SupportedSizes};
+use crate::internal::{SizeJudgement, Support, SupportedSizes};
 
 /// A search may simulate as many events as the runs of its topology did, or this multiple up to [`SMALL_EVENT_COUNT`].
 const SMALL_FACTOR: u64 = 40;
@@ -77,7 +77,13 @@ fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, 
         return None;
     }
     let affordable = count * budget / (RUN_COUNT_MIN * events_of(largest) / largest.runs.len() as u64).max(1);
-    let max = if is_within { count } else { affordable.min(BEYOND_FACTOR * count) };
+    // The ceiling may lie just beyond a largest count that is within the margin of error.
+    let is_close = sizes.all.last().is_some_and(|size| size.judgement.support() == Support::Unknown);
+    let max = if is_within {
+        count + if is_close { count / 2 } else { 0 }
+    } else {
+        affordable.min(BEYOND_FACTOR * count)
+    };
     (is_within || max > count)
         .then(|| (reported.agent_count(), u32::try_from(max).unwrap_or(u32::MAX), budget))
 }

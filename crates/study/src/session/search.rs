@@ -80,26 +80,10 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<CeilingRow, ExperimentError> {
         let scenario = &loaded.scenario;
-        let is_of_load = matches!(searched, Searched::Agents) || *searched == Searched::load_of(loaded);
-        // Such a limit is violated at any load.
-        let is_below_work = |limit: &Limit| {
-            let least = SamplingError::of(scenario)
-                .zip(limit.figure())
-                .and_then(|(one, metric)| one.latency_without_waits(metric));
-            least.is_some_and(|least| least.mean > limit.level)
-        };
-        if is_of_load
-            && scenario.replays_without_limit(&scenario.topologies[topology])
-            && !scenario.ceiling.limits.iter().any(|limit| is_of_cost(limit) || is_below_work(limit))
-        {
+        if has_nothing_to_find(loaded, topology, searched) {
             return Ok(CeilingRow { topology, found: FoundCeiling::unknown() });
         }
-        let mut question = scenario.ceiling.clone();
-        // A backlog saturates some resource at any setting. Without a time limit, it only has to finish.
-        if may_deadlock(scenario) && scenario.lasts_until_done() && question.is_of_busy_shares() {
-            question.limits.clear();
-        }
-        let question = &question;
+        let question = &question_of(scenario);
         let read = |key: &VariedKey, value: f64| {
             if self.loaded.combination_count() > 1 {
                 return Some(self.with_assignment(loaded, &key.assignment(value))?.scenario);
@@ -185,4 +169,30 @@ pub fn crossovers(
         }
     }
     Ok(rows)
+}
+
+/// The requirements and settings of a search.
+fn question_of(scenario: &Model) -> CeilingQuestion {
+    let mut question = scenario.ceiling.clone();
+    // A backlog saturates some resource at any setting. Without a time limit, it only has to finish.
+    if may_deadlock(scenario) && scenario.lasts_until_done() && question.is_of_busy_shares() {
+        question.limits.clear();
+    }
+    question
+}
+
+/// Returns `true` for a search of the load of a replay in which no load can violate a requirement.
+fn has_nothing_to_find(loaded: &Loaded, topology: usize, searched: &Searched) -> bool {
+    let scenario = &loaded.scenario;
+    let is_of_load = matches!(searched, Searched::Agents) || *searched == Searched::load_of(loaded);
+    // Such a requirement is violated at any load.
+    let is_below_work = |limit: &Limit| {
+        let least = SamplingError::of(scenario)
+            .zip(limit.figure())
+            .and_then(|(one, metric)| one.latency_without_waits(metric));
+        least.is_some_and(|least| least.mean > limit.level)
+    };
+    is_of_load
+        && scenario.replays_without_limit(&scenario.topologies[topology])
+        && !scenario.ceiling.limits.iter().any(|limit| is_of_cost(limit) || is_below_work(limit))
 }

@@ -110,14 +110,14 @@ impl<P: Ports> Fabric<P> {
     ) -> Self {
         let features = parts.features(step_model.as_ref()).with(Feature::Behavior, !behavior.is_empty());
         let features = features.with(Feature::Hosts, behavior.hosts.is_some());
+        let has_simple_inboxes = parts.faults.is_empty() && behavior.hosts.is_none();
         let Behavior { models, bodies, sessions, admission, reuse, hosts } = behavior;
         let plain_call = if models.is_some() { PlainCall::TimedByModel } else { PlainCall::TimedByStep };
         let models = models.or(step_model);
         let conversations = Conversations::new(models.as_ref().map_or(0, cached_model_count));
         let body_list = bodies.as_ref().map_or(&[][..], |bodies| &bodies.list);
-        let (body_count, has_sessions) =
-            (body_list.len(), sessions.is_some() || body_list.iter().any(|body| body.continues_session));
-        let agent_count = parts.agent_count as usize;
+        let has_sessions = sessions.is_some() || body_list.iter().any(|body| body.continues_session);
+        let (body_count, agent_count) = (body_list.len(), parts.agent_count as usize);
         let servers = models.as_ref().map_or(&[][..], |models| &models.servers);
         let tools = bodies.as_ref().map_or(&[][..], |bodies| &bodies.tools);
         let stations = Stations::new(&parts, servers, tools, settings.window);
@@ -155,11 +155,7 @@ impl<P: Ports> Fabric<P> {
             tasks: Tasks::with_capacity(agent_count),
             latency: LatencyAccounts::new(),
             counters: Counters::new(settings.window),
-            simple_inbox_count: if parts.faults.is_empty() && hosts.is_none() {
-                parts.agent_count
-            } else {
-                0
-            },
+            simple_inbox_count: if has_simple_inboxes { parts.agent_count } else { 0 },
             locks: None,
             hosts: Optional::new(hosts.map(|config| Box::new(Hosts::new(config, parts.agent_count)))),
             meter: Optional::new(None),

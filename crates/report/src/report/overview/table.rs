@@ -49,7 +49,7 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
         let text = aligned(&rows, &vec![true; swept.loaded.axes().len() + 1]);
         if text.lines().all(|line| width(line) <= WIDTH) {
             let has_reuse = columns.contains(&WRONG);
-            let legend = has_reuse.then(|| legend(&first)).unwrap_or_default();
+            let legend = if has_reuse { legend(&first) } else { String::new() };
             return Some(Table { text: text + &legend, has_reuse });
         }
         columns.pop()?;
