@@ -20,8 +20,8 @@ fn ceiling(command: &[&str], settings: &[&str]) -> super::CommandOutput {
 
 /// The lines above the table of `run`.
 fn answer(settings: &[&str]) -> String {
-    let output = ceiling(&["run", "--quiet"], settings);
-    output.data().split("\n\n").next().unwrap_or_default().replace("\n    ", " ")
+    let output = ceiling(&["run", "--quiet", "--verbose"], settings);
+    output.data().split("\n\n").next().unwrap_or_default().to_owned()
 }
 
 #[test]
