@@ -28,7 +28,8 @@ HUB: dict[str, Any] = {
 
 
 def without_timing(files: dict[str, bytes]) -> dict[str, bytes]:
-    return {name: content for name, content in files.items() if name != "timing.csv"}
+    """Also omits the page, which only the command writes with the results."""
+    return {name: content for name, content in files.items() if name not in ("timing.csv", "report.html")}
 
 
 @pytest.mark.parametrize(
