@@ -35,7 +35,7 @@ def without_timing(files: dict[str, bytes]) -> dict[str, bytes]:
 @pytest.mark.parametrize(
     ("verb", "results"),
     [
-        ("run --agents 10,30 --replicates 2", lambda study: study.run([10, 30], replicates=2)),
+        ("run --agents 10,30 --replicates 2 --verbose", lambda study: study.run([10, 30], replicates=2)),
         ("find --agents-max 200", lambda study: study.find(agents_max=200)),
         ("explain --agents 30 --no-sensitivity", lambda study: study.explain(30, sensitivity=False)),
     ],
