@@ -41,5 +41,7 @@ pub mod internal {
     pub use crate::swarm::runtime::meter::{Meter, MeteredQueue};
     pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;
     pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
-    pub use crate::workload::recorded::{NameUse, RECORDED_COLUMNS, RecordedRequests, RowKind};
+    pub use crate::workload::recorded::{
+        Lanes, NameUse, OPTIONAL_COLUMNS, RECORDED_COLUMNS, RecordedRequests, RowKind,
+    };
 }

@@ -93,6 +93,7 @@ pub mod internal {
     pub use crate::file::body::{ActionFile, BodyFile, CompactFile};
     pub use crate::file::cpu::{HostsFile, MeasuredFile, ResultFile};
     pub use crate::file::model::{AccountingFile, CacheFile, ModelFile, QuotaFile, TokenPricesFile};
+    pub use crate::file::origin::{EvidenceCheck, OriginFile, ReachedFile};
     pub use crate::file::recording::{CaveatFile, RecordingFile, RepetitionFile};
     pub use crate::file::route::{BreakerFile, RetryPolicyFile, RouteFile};
     pub use crate::file::server::{RouterFile, ServerFile};

@@ -4,6 +4,7 @@ use ceiling_core::metrics::ResourceLoad;
 
 use crate::Model;
 use crate::file::ScenarioFile;
+use crate::file::origin::OriginFile;
 use crate::file::recording::CaveatFile;
 
 /// The load at which a system was recorded, and the warnings and assumptions of its import.
@@ -13,6 +14,8 @@ pub struct Origin {
     pub load: Option<f64>,
     /// What every answer repeats.
     pub caveats: Vec<CaveatFile>,
+    /// The table as it is written.
+    pub written: OriginFile,
 }
 
 impl Origin {
@@ -27,6 +30,7 @@ impl Origin {
         Origin {
             load: recording.and_then(|one| Some(one.load?.get())).or(of_origin),
             caveats: caveats.cloned().collect(),
+            written: origin.cloned().unwrap_or_default(),
         }
     }
 }

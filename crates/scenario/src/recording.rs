@@ -16,6 +16,8 @@ const SPARE_FACTOR: f64 = 10.0;
 const EARLY_BINDING_SPARE_FACTOR: f64 = 100.0;
 /// A run with open arrivals also has the agents for this many of the largest requests.
 const BURST_REQUEST_COUNT: f64 = 20.0;
+/// A run has the agents for at most this many requests that wait for a worker. More wait for an agent instead.
+const WAITING_COUNT_MAX: f64 = 2_000.0;
 /// The most agents that a run is given.
 const AGENT_COUNT_MAX: f64 = 1e6;
 
@@ -28,6 +30,13 @@ pub struct Recording {
     pub peak_call_count: u32,
     /// Whether this is the model of a single run, which has been given spare agents.
     pub has_spare_agents: bool,
+    /// Whether the requests are those of a job log.
+    pub has_jobs: bool,
+    /// The index of the resource that stands for the workers, if only some spans occupy one. The agent count is then its
+    /// number of units.
+    pub worker_pool: Option<usize>,
+    /// The names of the spans that are no model calls, by the index of their station.
+    pub names: Vec<String>,
     pub(crate) assumed_agent_count: Option<u32>,
     /// The step that runs a subagent, if any request has one.
     pub(crate) subagent: Option<SubagentStep>,
@@ -57,13 +66,14 @@ impl Model {
         let Some(recording) = &self.recording else { return false };
         let is_limit = |op: &ReplayOp| match op {
             ReplayOp::Call { route, .. } => self.is_route_limited(*route),
-            op => matches!(op, ReplayOp::Acquire { .. }),
+            ReplayOp::Acquire { resource, .. } => recording.worker_pool != Some((*resource).into()),
+            _ => false,
         };
         (self.counts_users() || self.agent_counts.iter().all(|count| self.assumes_agents(*count)))
             && matches!(topology.coordination, CoordinationPlane::Independent(_))
             && matches!(topology.learning, LearningPlane::None(_))
             && self.behavior.admission.is_none()
-            && self.workload.held.laws.is_empty()
+            && self.workload.held.laws.len() == usize::from(recording.worker_pool.is_some())
             && !recording.replay.has(is_limit)
     }
 
@@ -102,7 +112,7 @@ impl Model {
     #[doc(hidden)]
     pub fn with_spare_agents(&self, topology: &Topology, agent_count: u32) -> Option<(Model, u32)> {
         let recording = self.recording.as_ref().filter(|recording| !recording.has_spare_agents)?;
-        if !self.counts_users() && !self.assumes_agents(agent_count) {
+        if !self.counts_users() && !self.assumes_agents(agent_count) && recording.worker_pool.is_none() {
             return None;
         }
         let has_messages = !matches!(topology.coordination, CoordinationPlane::Independent(_));
@@ -141,9 +151,19 @@ impl Model {
                 ArrivalPlan::Bursts { count, .. } => count,
                 _ => self.workload.backlog.map_or(0, |backlog| backlog.job_count),
             };
-            (factor * rate_hz * agent_s + (BURST_REQUEST_COUNT + f64::from(at_once)) * peak)
-                .min(AGENT_COUNT_MAX) as u32
+            // A request that waits for a worker keeps its agent.
+            let waiting_count = match recording.worker_pool {
+                Some(_) => rate_hz * self.closes_at(agent_count).as_s(),
+                None => 0.0,
+            };
+            (factor * rate_hz * agent_s
+                + (BURST_REQUEST_COUNT + f64::from(at_once)) * peak
+                + waiting_count.min(WAITING_COUNT_MAX))
+            .min(AGENT_COUNT_MAX) as u32
         };
+        if let Some(pool) = recording.worker_pool {
+            model.workload.held.laws[pool].units = agent_count;
+        }
         model.behavior.bodies.as_mut()?.list[0].subagent = subagent;
         model.recording.as_mut()?.has_spare_agents = true;
         Some((model, count))

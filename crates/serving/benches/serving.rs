@@ -12,6 +12,7 @@ const ROUND_COUNT: usize = 5;
 
 /// Four replicas of Llama-3.1-70B.
 const FLEET: FleetConfig = FleetConfig {
+    caches_answers: true,
     replica_count: 4,
     kv_tokens: Some(461_376),
     running_max: None,

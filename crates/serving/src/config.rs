@@ -14,6 +14,8 @@ pub struct FleetConfig {
     pub running_max: Option<u32>,
     /// How a call's replica is chosen.
     pub router: Router,
+    /// Whether an answer stays cached as the end of its context, so that the next prompt hits it.
+    pub caches_answers: bool,
     /// The speed of each replica.
     pub timing: Timing,
 }
@@ -55,6 +57,7 @@ impl FleetConfig {
             kv_tokens: None,
             running_max: None,
             router: Router::LeastLoaded,
+            caches_answers: true,
             timing,
         }
     }

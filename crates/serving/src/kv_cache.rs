@@ -93,6 +93,18 @@ impl KvCache {
         }
     }
 
+    /// Appends `tokens` to a pinned prefix. Returns `false` if another call uses its entry, and may continue it otherwise.
+    pub(crate) fn extend(&mut self, prefix: Prefix, tokens: u32) -> bool {
+        let slot = (prefix.tokens > 0).then(|| self.slots.get(table_key(prefix.key))).flatten();
+        let entry = slot.map(|slot| &mut self.entries[slot as usize]);
+        let Some(entry) = entry.filter(|entry| entry.pin_count == 1 && entry.tokens == prefix.tokens) else {
+            return false;
+        };
+        entry.tokens += tokens;
+        self.pinned_tokens += u64::from(tokens);
+        true
+    }
+
     /// Takes the first `tokens` out of an unpinned entry, if it exists. No call can hit the rest.
     pub(crate) fn take(&mut self, key: u64, tokens: u32) {
         if let Some(slot) = self.slots.remove(table_key(key)) {

@@ -50,6 +50,15 @@ enum Activity {
     Decode(u64),
 }
 
+/// Why a call stops running.
+#[derive(Clone, Copy, Debug)]
+enum Leaving {
+    Finished,
+    Canceled,
+    /// The call finds its private tokens again under this key.
+    Preempted(u64),
+}
+
 /// A replica with its calls.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Replica {
@@ -122,7 +131,7 @@ impl Replica {
         if self.calls[slot as usize].queued_at.is_some() {
             self.dequeue(now, slot);
         } else {
-            self.stop(shared, slot, None);
+            self.stop(shared, slot, Leaving::Canceled);
         }
         self.calls.release(slot);
         if !self.is_prefilling() {
@@ -260,7 +269,7 @@ impl Replica {
     fn finish(&mut self, shared: &mut Shared, now: SimTime, slot: u32) {
         let served = self.calls[slot as usize].served;
         let ends_at = delivery(&self.batch, shared, now).max(served.first_token_at.unwrap_or(now));
-        self.stop(shared, slot, None);
+        self.stop(shared, slot, Leaving::Finished);
         self.calls.release(slot);
         shared.notices.push_back(Notice::Finished(Served { ends_at, ..served }));
     }
@@ -270,15 +279,15 @@ impl Replica {
         let slot = self.batch.newest().expect("running calls have filled the cache");
         self.preemption_count += 1;
         self.usage.preemption_count += u64::from(shared.window.contains(now));
-        let own_key = Some(mixed(u64::MAX, self.preemption_count));
-        self.stop(shared, slot, own_key);
+        let own_key = mixed(u64::MAX, self.preemption_count);
+        self.stop(shared, slot, Leaving::Preempted(own_key));
         let call = &mut self.calls[slot as usize];
-        (call.own_key, call.queued_at) = (own_key, Some(now));
+        (call.own_key, call.queued_at) = (Some(own_key), Some(now));
         self.waiting.push_first(slot);
     }
 
     /// Unpins the memory of a running call. The end of its chain is evicted first.
-    fn stop(&mut self, shared: &Shared, slot: u32, own_key: Option<u64>) {
+    fn stop(&mut self, shared: &Shared, slot: u32, leaving: Leaving) {
         let call = &mut self.calls[slot as usize];
         self.private_tokens -= u64::from(call.private_tokens());
         if self.activity == Activity::Prefill(Some(slot)) {
@@ -286,9 +295,14 @@ impl Replica {
         } else {
             call.produced_tokens += self.batch.leave(slot);
         }
-        // No call can hit an entry without a key, which matters only if it takes limited memory.
-        if own_key.is_some() || call.private_tokens() > 0 && shared.config.kv_tokens.is_some() {
-            self.cache.store(own_key, call.private_tokens());
+        let (context, tokens) = (call.request.prompt.context, call.private_tokens());
+        let ends_context = shared.config.caches_answers && tokens == call.produced_tokens;
+        match leaving {
+            Leaving::Preempted(key) => self.cache.store(Some(key), tokens),
+            Leaving::Finished if ends_context && self.cache.extend(context, tokens) => (),
+            // No call can hit an entry without a key, which matters only if it takes limited memory.
+            _ if tokens > 0 && shared.config.kv_tokens.is_some() => self.cache.store(None, tokens),
+            _ => (),
         }
         self.cache.unpin(call.request.prompt.context);
         self.cache.unpin(call.request.prompt.shared);

@@ -2,7 +2,7 @@
 
 use ceiling_core::internal::QueueReport;
 use ceiling_core::kernel::SimTime;
-use ceiling_core::metrics::{Figures, KindTraffic, MetricKey};
+use ceiling_core::metrics::{Figures, KindTraffic, MetricKey, ResourceLoad};
 use ceiling_core::stations::Window;
 use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::internal::{BusyStation, Growth, Models, RunTotals};
@@ -175,7 +175,9 @@ impl Measurements<'_, '_> {
         let gates_busy = stations.gates.iter().map(|gate| gate.utilisation(self.window));
         metrics.set(GateBusy, gates_busy.reduce(f64::max));
         let agents_ratio = model_slots_s / (agent_count * self.window.length().as_s());
-        metrics.set(AgentsBusy, Some(agents_ratio).filter(|_| !self.request.has_spare_agents()));
+        let of_workers = self.held().find(ResourceLoad::is_of_agents).map(|load| load.busy_ratio);
+        metrics
+            .set(AgentsBusy, of_workers.or(Some(agents_ratio).filter(|_| !self.request.has_spare_agents())));
         metrics.set(CoordinationCpu, self.per_task(coordination_s));
         // A model slot uses no CPU while it waits for the provider.
         let servers_s = busy_s(&mut stations.model_servers.iter().map(|account| account.busy_ns));

@@ -24,6 +24,8 @@ const UP_UNIT_COUNT_MIN: f64 = 0.02;
 struct Span<'a> {
     name: Option<&'a str>,
     load: f64,
+    /// The window of the recorded requests. Only the loads of spans with the same window can be compared.
+    window: Option<u16>,
     from_ns: f64,
     length_ns: f64,
 }
@@ -73,6 +75,7 @@ impl Measurements<'_, '_> {
             |index: usize| calls.is_some_and(|calls| calls.servers[index].batch_utilization.is_some());
         let is_held = |name: &str| resource.kind == ResourceKind::Held && resource.name == name;
         match of {
+            Metered::Agents { .. } if self.request.has_spare_agents() => false,
             Metered::Agents { role, .. } => {
                 scenario.roles.get(role).is_some_and(|role| resource.name == agents_name(scenario, role))
             }
@@ -83,7 +86,11 @@ impl Measurements<'_, '_> {
                     && resource.sort() == name
             }
             Metered::Gate(index) => resource.name == gate_name(&scenario.workload.gates[index]),
-            Metered::Resource(index) => is_held(&scenario.workload.held.laws[index].name),
+            Metered::Resource(index) => {
+                let name = &scenario.workload.held.laws[index].name;
+                is_held(name)
+                    || self.request.has_spare_agents() && resource.is_of_agents() && resource.name == *name
+            }
             Metered::Server(index) => !is_batching(index) && resource.server() == Some(server(index)),
             Metered::Batch(index) => is_batching(index) && resource.server() == Some(server(index)),
             Metered::Replicas { server: index, amount } => {
@@ -233,9 +240,11 @@ fn is_endless(scenario: &Model, fault: u16) -> bool {
 }
 
 fn spans(scenario: &Model, cycle_ns: u64) -> Vec<Span<'_>> {
-    let phases = scenario.workload.phases.spans_ns().filter(|(_, span)| !span.is_empty());
+    let phases = scenario.workload.phases.spans_ns().enumerate().filter(|(_, (_, span))| !span.is_empty());
+    let windows = scenario.recording.as_ref().map_or(&[][..], |recording| &recording.replay.schedule.1);
     let mut spans: Vec<Span<'_>> = phases
-        .map(|(phase, span)| Span {
+        .map(|(index, (phase, span))| Span {
+            window: windows.get(index).copied(),
             name: Some(&phase.name),
             load: phase.load,
             from_ns: span.start as f64,
@@ -244,6 +253,7 @@ fn spans(scenario: &Model, cycle_ns: u64) -> Vec<Span<'_>> {
         .collect();
     spans.extend(spans.is_empty().then_some(Span {
         name: None,
+        window: None,
         load: 1.0,
         from_ns: 0.0,
         length_ns: cycle_ns as f64,
@@ -255,11 +265,12 @@ fn spans(scenario: &Model, cycle_ns: u64) -> Vec<Span<'_>> {
 fn peaks<'s, 'a>(spans: &'s [Span<'a>], measured: &QueueInState<'_>) -> Vec<(&'s Span<'a>, bool)> {
     let is_measured = |span: &&Span<'_>| measured.between(span.from_ns, span.length_ns).1 >= 1.0;
     let all: Vec<&Span<'_>> = spans.iter().filter(is_measured).collect();
+    let exceeds = |one: &Span<'_>, other: &Span<'_>| one.window == other.window && one.load > other.load;
     let is_peak = |(index, span): &(usize, &&Span<'_>)| {
-        [1, all.len() - 1].iter().all(|step| all[(index + step) % all.len()].load <= span.load)
+        [1, all.len() - 1].iter().all(|step| !exceeds(all[(index + step) % all.len()], span))
     };
     let is_highest =
-        |span: &Span<'_>| all.iter().all(|other| other.load <= span.load || other.length_ns < span.length_ns);
+        |span: &Span<'_>| all.iter().all(|other| !exceeds(other, span) || other.length_ns < span.length_ns);
     all.iter().enumerate().filter(is_peak).map(|(_, span)| (*span, is_highest(span))).collect()
 }
 

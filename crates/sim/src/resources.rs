@@ -122,14 +122,21 @@ impl Measurements<'_, '_> {
     }
 
     /// Returns the load of the locks and pools (`[[resource]]`) that steps acquire.
-    fn held(&self) -> impl Iterator<Item = ResourceLoad> {
+    pub(super) fn held(&self) -> impl Iterator<Item = ResourceLoad> {
         let configs = &self.request.scenario.workload.held.laws;
         let accounts = self.remains.stations.resources.iter().zip(configs).enumerate();
-        accounts.map(|(index, (account, config))| ResourceLoad {
-            kind: ResourceKind::Held,
-            name: config.name.clone(),
-            busy_ratio: account.utilisation(self.window),
-            wait_s: self.remains.recorder.units.get(index).and_then(GateVisits::wait_s_mean),
+        let workers = self.request.scenario.recording.as_ref().and_then(|recording| recording.worker_pool);
+        // Workers whose number is only assumed are no limit.
+        let is_limit = move |index: usize| {
+            workers != Some(index) || !self.request.scenario.assumes_agents(configs[index].units)
+        };
+        accounts.filter(move |(index, _)| is_limit(*index)).map(move |(index, (account, config))| {
+            ResourceLoad {
+                kind: if workers == Some(index) { ResourceKind::Agents } else { ResourceKind::Held },
+                name: config.name.clone(),
+                busy_ratio: account.utilisation(self.window),
+                wait_s: self.remains.recorder.units.get(index).and_then(GateVisits::wait_s_mean),
+            }
         })
     }
 

@@ -10,7 +10,7 @@ mod read;
 use ceiling_core::internal::ByToken;
 use ceiling_core::kernel::SimDuration;
 
-pub use self::compile::NameUse;
+pub use self::compile::{Lanes, NameUse};
 
 /// The columns of the table.
 pub const RECORDED_COLUMNS: [&str; 17] = [
@@ -32,6 +32,9 @@ pub const RECORDED_COLUMNS: [&str; 17] = [
     "cache_read_tokens",
     "output_tokens",
 ];
+
+/// The columns that follow if the requests differ between windows of time, or a limit applies per replica.
+pub const OPTIONAL_COLUMNS: [&str; 2] = ["window", "replica"];
 
 /// The contents of the table.
 #[derive(Debug, Default)]
@@ -67,6 +70,8 @@ struct Row {
     name: u16,
     /// The process that runs the gaps between the span's children.
     process: u16,
+    /// The instance of its service that ran the span, counted from 0.
+    replica: u16,
     /// The time before the span starts.
     gap: SimDuration,
     /// The duration of a span without children, or the time after the last child.
@@ -78,6 +83,8 @@ struct Row {
 struct RequestRows {
     first_row: usize,
     continues_session: bool,
+    /// The window of its session, counted from 0.
+    window: u16,
     think: Option<SimDuration>,
 }
 
@@ -96,6 +103,11 @@ impl RowKind {
 }
 
 impl RecordedRequests {
+    /// The number of windows. Each has at least one request.
+    pub fn window_count(&self) -> usize {
+        self.requests.last().map_or(0, |last| usize::from(last.window) + 1)
+    }
+
     /// The distinct names of the spans whose kind `is_wanted`.
     pub fn span_names(&self, is_wanted: impl Fn(RowKind) -> bool) -> Vec<&str> {
         self.distinct(self.rows.iter().filter(|row| is_wanted(row.kind)).map(|row| row.name))

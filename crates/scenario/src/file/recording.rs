@@ -1,11 +1,13 @@
 //! The `[recording]` table.
 
 use std::collections::BTreeMap;
-use std::num::NonZeroU32;
+use std::num::{NonZeroU16, NonZeroU32};
 
-use ceiling_core::quantities::{Number, Positive, Rate, Share};
+use ceiling_core::quantities::{Number, Positive, Share};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use super::origin::EvidenceCheck;
 
 /// Recorded requests, which `ceiling import` writes. Each arrival replays one of them, or a whole session.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -18,8 +20,18 @@ pub struct RecordingFile {
     /// model with its recorded name.
     pub model: Option<String>,
     /// With open arrivals: the value of `agents` that stands for as many agents as the load needs. Any other value is a
-    /// number of workers, each of which runs one request at a time. Default: every value is a number of workers.
+    /// number of workers. Default: every value is a number of workers.
     pub assumed_agents: Option<NonZeroU32>,
+    /// With open arrivals: the names of the spans that occupy a worker. Default: a worker runs a whole request.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub workers: Vec<String>,
+    /// Whether the requests are those of a job log. `[provider]` then limits the jobs, and `ceiling find` searches the
+    /// number of workers. Default: false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub jobs: bool,
+    /// For each phase: the `window` of the requests that it replays. Default: all phases replay all requests.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub windows: Vec<NonZeroU16>,
     /// The most model calls that were in progress at once. An answer reports if it needs more of a model without a
     /// limit. Default: 0.
     pub peak_calls: Option<u32>,
@@ -31,6 +43,10 @@ pub struct RecordingFile {
     /// For the name of a span: the resource of which it holds one unit. Default: none.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub holds: BTreeMap<String, String>,
+    /// For the name of a resource in `holds`: the number of replicas between which its units are divided. A span waits
+    /// for the units of its own `replica`. Default: 1.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub replicas: BTreeMap<String, NonZeroU16>,
     /// For the name of a span, such as `connect`: the resource of which it acquires one unit, which is held until its
     /// parent ends. Default: none.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -82,22 +98,13 @@ pub struct CaveatFile {
     /// Whether requests failed without a cause in the scenario. No load is then confirmed. Default: false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_failures: bool,
-}
-
-/// What the import of a job log, a load test or queries has left unknown. It does not affect any run.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-#[schemars(rename = "Origin")]
-pub struct OriginFile {
-    /// The recorded number of agents or users, if the load grows with it. Default: unknown.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub agents: Option<NonZeroU32>,
-    /// The recorded value of the arrival rate, which the phases multiply. Default: unknown.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub rate: Option<Rate>,
-    /// The warnings that every answer repeats. Default: none.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub caveat: Vec<CaveatFile>,
+    /// Whether the scenario may underestimate the capacity, as if the size of the resource `about` is only assumed. A
+    /// plan then gives no "no" for that cause. Default: false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub underestimates: bool,
+    /// The check of the forecast that fails for this reason. No load is then confirmed. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fails: Option<EvidenceCheck>,
 }
 
 impl RecordingFile {

@@ -23,6 +23,9 @@ pub struct ServerFile {
     pub max_running: Option<NonZeroU32>,
     /// How the replica of a call is chosen. Default: `least_loaded`.
     pub router: Option<RouterFile>,
+    /// Whether an answer stays cached, so that the next prompt of its conversation hits it, as in vLLM. Set it to false
+    /// if the client rewrites answers, such as by removing their reasoning. Default: true.
+    pub caches_answers: Option<bool>,
     /// The fixed part of a decode step, which gives each running call one token.
     pub step: SimDuration,
     /// The part of a decode step that is multiplied by the square root of the number of running calls. Default: 0 s.

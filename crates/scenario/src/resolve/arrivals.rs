@@ -14,9 +14,7 @@ use super::workload::token_law;
 use crate::document::{Findings, Mistake};
 use crate::file::backlog::PhaseFile;
 use crate::file::workflow::StepFile;
-use crate::file::workload::{
-    ArrivalsFile, BurstsFile, ClosedFile, GammaFile, PoissonFile, TraceFile, WorkloadFile,
-};
+use crate::file::workload::{ArrivalsFile, BurstsFile, ClosedFile, GammaFile, PoissonFile, TraceFile};
 use crate::file::{ScenarioFile, TopologyFile};
 use crate::files::{ScenarioFiles, TraceOpener};
 
@@ -64,10 +62,15 @@ pub(crate) fn backlog(scenario: &ScenarioFile, findings: &mut Findings) -> Optio
 }
 
 /// Validates the phases, which vary the arrival rate.
-pub(crate) fn phases(file: &WorkloadFile, findings: &mut Findings) -> Phases {
+pub(crate) fn phases(scenario: &ScenarioFile, findings: &mut Findings) -> Phases {
     const AT: &str = "workload.phase";
+    let file = &scenario.workload;
     let has_rate = matches!(file.arrivals, ArrivalsFile::Poisson(_) | ArrivalsFile::Gamma(_));
-    if !file.phase.is_empty() && !has_rate {
+    // The phases of closed-loop users only choose among the recorded requests.
+    let has_windows = scenario.recording.as_ref().is_some_and(|recording| !recording.windows.is_empty())
+        && matches!(file.arrivals, ArrivalsFile::Closed(_))
+        && file.phase.iter().all(|phase| phase.load.get() == 1.0);
+    if !file.phase.is_empty() && !has_rate && !has_windows {
         let error = Mistake::new("phases require `poisson` or `gamma` arrivals").at(AT);
         findings.report(
             error

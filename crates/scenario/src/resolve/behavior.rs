@@ -8,6 +8,7 @@ mod hosting;
 mod models;
 mod quotas;
 mod recording;
+mod recording_limits;
 mod routes;
 mod sessions;
 mod steps;
@@ -42,7 +43,7 @@ pub(super) struct Workload<'a> {
 pub(super) fn behavior(
     file: &ScenarioFile,
     provider: Option<&Models>,
-    workload: Option<Workload<'_>>,
+    mut workload: Option<Workload<'_>>,
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Option<(Behavior, Option<Recording>)> {
@@ -50,7 +51,8 @@ pub(super) fn behavior(
     let models = models::models(context, provider);
     let bodies = match &file.recording {
         Some(written) => {
-            recording::bodies(context, written, models.as_ref().and_then(Option::as_ref)).map(Some)
+            let plan = workload.as_mut().map(|workload| &mut *workload.plan);
+            recording::bodies(context, written, models.as_ref().and_then(Option::as_ref), plan).map(Some)
         }
         None => bodies::bodies(context, models.as_ref()),
     };
@@ -67,7 +69,7 @@ pub(super) fn behavior(
         hosting::check_recorded_calls(context, models, bodies.as_ref());
     }
     let recording = file.recording.as_ref().zip(bodies.as_mut());
-    let recording = recording.and_then(|(written, bodies)| recording::recording(written, bodies));
+    let recording = recording.and_then(|(written, bodies)| recording::recording(written, bodies, plan));
     let sessions = sessions.or_else(|| {
         recording::sessions(context, &recording.as_ref()?.replay, plan, hosting::has_servers(file))
     });

@@ -27,7 +27,7 @@ pub(crate) fn workload(
 ) -> Option<(WorkloadPlan, Vec<usize>)> {
     let file = &scenario.workload;
     let arrivals = arrivals(scenario, findings, files);
-    let (backlog, phases) = (backlog(scenario, findings), phases(file, findings));
+    let (backlog, phases) = (backlog(scenario, findings), phases(scenario, findings));
     let task = task_config(file, findings, files);
     let workflows = workflows(scenario, findings, files);
     let catalogue = file.problems.as_ref().map(|problems| catalogue(problems, findings));

@@ -113,7 +113,7 @@ proptest! {
         replica_count in 1..3_u32,
         running_max in prop::option::of(1..5_u32),
     ) {
-        let config = FleetConfig { replica_count, kv_tokens: Some(600), running_max, router: Router::PrefixAffinity, timing: TIMING };
+        let config = FleetConfig { replica_count, kv_tokens: Some(600), running_max, router: Router::PrefixAffinity, ..FleetConfig::unlimited(TIMING) };
         let mut fleet = Fleet::new(config, Window::new(SimTime::ZERO, SimTime::MAX));
         let (mut now, mut wakes, mut open) = (SimTime::ZERO, Vec::new(), Vec::new());
         let mut run_until = |fleet: &mut Fleet, open: &mut Vec<(u32, _)>, end: SimTime| loop {

@@ -9,7 +9,7 @@ mod repetition;
 mod skipped;
 mod subagents;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 pub(crate) use self::generation::{CALL_COUNT_MAX, GeneratedCall, Generation, Lengths, Tool, levels};
@@ -123,6 +123,14 @@ pub(crate) struct Detail {
     pub(crate) is_client: bool,
     /// Whether it has failed with HTTP status 429 or a rate limit error.
     pub(crate) is_rate_limited: bool,
+    /// Whether a queue has delivered the span's work to a worker, so that the time before its start is a wait in that queue.
+    pub(crate) is_queued: bool,
+    /// For a model call: the name of its provider's preset.
+    pub(crate) preset: Option<&'static str>,
+    /// For a model call: its `max_tokens`, or 0.
+    pub(crate) max_tokens: u32,
+    /// The number of traces that the span's trace stands for, if the span states a sampling rate. Otherwise 0.
+    pub(crate) weight: f32,
 }
 
 impl Detail {
@@ -215,6 +223,10 @@ pub struct Record {
     pub(crate) refusal: Option<(String, String)>,
     /// The column from which the links were read, if only its name suggests that it identifies a run.
     pub(crate) guessed_parent: Option<String>,
+    /// Whether the spans show that traces were sampled, but not at which rate.
+    pub(crate) has_unstated_sampling: bool,
+    /// The frameworks that have recorded spans, such as `fastapi`.
+    pub(crate) frameworks: BTreeSet<&'static str>,
     /// Whether notes must omit names.
     pub is_anonymous: bool,
 }

@@ -3,8 +3,10 @@
 use std::ops::Range;
 
 use ceiling_core::internal::ByToken;
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::below;
+
+use crate::swarm::phases::Phases;
 
 /// The requests of a recording. All runs of a scenario share them.
 #[derive(Debug, Default)]
@@ -15,6 +17,10 @@ pub struct Replay {
     pub requests: Vec<ReplayedRequest>,
     /// For each session, the indices of its requests.
     pub sessions: Vec<Range<u32>>,
+    /// For each window of the recording, the indices of its sessions.
+    pub windows: Vec<Range<u32>>,
+    /// The phases, and the index of the window that each replays. Without any, all times have the same requests.
+    pub schedule: (Phases, Vec<u16>),
     /// The length of the prompt that sessions share, such as a system prompt.
     pub shared_tokens: u32,
 }
@@ -103,14 +109,32 @@ pub enum Activity {
 }
 
 impl Replay {
-    /// The requests of the session for a random draw.
-    pub(crate) fn draw_session(&self, draw: u64) -> Range<u32> {
-        self.sessions[below(draw, self.sessions.len() as u64) as usize].clone()
+    /// The requests of the session for a random draw, among those that arrive at `instant`.
+    pub(crate) fn draw_session(&self, draw: u64, instant: SimTime) -> Range<u32> {
+        let sessions = self.sessions_of_phase(self.schedule.0.at(instant));
+        sessions[below(draw, sessions.len() as u64) as usize].clone()
     }
 
-    /// The index of the request for a random draw.
-    pub(crate) fn draw_request(&self, draw: u64) -> u32 {
-        below(draw, self.requests.len() as u64) as u32
+    /// The index of the request for a random draw, among those that arrive at `instant`.
+    pub(crate) fn draw_request(&self, draw: u64, instant: SimTime) -> u32 {
+        let sessions = self.sessions_of_phase(self.schedule.0.at(instant));
+        let (first, end) = (sessions[0].start, sessions[sessions.len() - 1].end);
+        first + below(draw, (end - first).into()) as u32
+    }
+
+    /// The sessions that arrive in the phase with this index, or all of them.
+    pub fn sessions_of_phase(&self, phase: Option<usize>) -> &[Range<u32>] {
+        let window = phase.and_then(|phase| self.schedule.1.get(phase));
+        window.map_or(&self.sessions, |window| {
+            let Range { start, end } = self.windows[usize::from(*window)];
+            &self.sessions[start as usize..end as usize]
+        })
+    }
+
+    /// The requests that arrive in the phase with this index, or all of them.
+    pub fn requests_of_phase(&self, phase: Option<usize>) -> &[ReplayedRequest] {
+        let sessions = self.sessions_of_phase(phase);
+        &self.requests[sessions[0].start as usize..sessions[sessions.len() - 1].end as usize]
     }
 
     /// The sum of `amount` over the instructions of a request.

@@ -276,7 +276,8 @@ fn join_session<P: Ports>(engine: &mut Engine<P>, task: TaskId, session: Option<
         sessions.set(task, session);
         return 0;
     }
-    sessions.begin(&mut engine.conversations, task, engine.tasks.get(task).work.key)
+    let first = engine.tasks.get(task);
+    sessions.begin(&mut engine.conversations, task, first.work.key, first.released_at)
 }
 
 /// Measures the admitted requests up to now. Call this before their number changes.

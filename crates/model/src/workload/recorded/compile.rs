@@ -18,11 +18,32 @@ pub struct NameUse {
     /// The station of the other spans with this name.
     pub tool: u16,
     /// The resource that the spans hold.
-    pub holds: Option<u16>,
+    pub holds: Option<Lanes>,
+    /// The resource that stands for the workers, if the spans occupy one.
+    pub worker: Option<u16>,
+    /// Whether the spans count as model calls if they have no children.
+    pub is_call: bool,
     /// The resource that the spans acquire, and that is held until their parent ends.
     pub opens: Option<u16>,
     /// The resource that the gaps of the process with this name hold.
     pub cpu: Option<u16>,
+}
+
+/// A resource whose units may be divided between replicas. Each part is a resource of its own.
+#[derive(Clone, Copy, Debug)]
+pub struct Lanes {
+    /// The index of the first part.
+    pub first: u16,
+    /// The index of the second part, which the others follow.
+    pub second: u16,
+    /// The number of parts.
+    pub count: u16,
+}
+
+impl Lanes {
+    fn of_replica(self, replica: u16) -> u16 {
+        (replica % self.count).checked_sub(1).map_or(self.first, |index| self.second + index)
+    }
 }
 
 /// The spans of one request, linked in the order of execution.
@@ -94,6 +115,11 @@ impl RecordedRequests {
             match replay.sessions.last_mut().filter(|_| request.continues_session) {
                 Some(session) => session.end += 1,
                 None => replay.sessions.push(index..index + 1),
+            }
+            let session_count = replay.sessions.len() as u32;
+            match replay.windows.get_mut(usize::from(request.window)) {
+                Some(sessions) => sessions.end = session_count,
+                None => replay.windows.push(session_count - 1..session_count),
             }
         }
         replay.with_first_calls_marked()
@@ -229,8 +255,11 @@ impl Compiler<'_> {
 
     fn add_span<'g>(&mut self, graph: &'g Graph<'_>, span: usize, stack: &mut Vec<Pending<'g>>) {
         let (row, length) = (&graph.rows[span], graph.lengths[span]);
-        if self.acquire(self.uses[usize::from(row.name)].holds, length) {
-            stack.push(Pending::Release);
+        let NameUse { worker, holds, .. } = self.uses[usize::from(row.name)];
+        for resource in [worker, holds.map(|lanes| lanes.of_replica(row.replica))] {
+            if self.acquire(resource, length) {
+                stack.push(Pending::Release);
+            }
         }
         if graph.is_subagent(span) {
             stack.extend([Pending::Close(self.emit(ReplayOp::Subagent { end: 0 })), Pending::End]);
@@ -244,8 +273,8 @@ impl Compiler<'_> {
 
     fn add_own_time(&mut self, graph: &Graph<'_>, span: usize) {
         let row = &graph.rows[span];
-        let (NameUse { route, tool, .. }, time) = (self.uses[usize::from(row.name)], row.duration);
-        self.emit(match row.kind {
+        let (NameUse { route, tool, is_call, .. }, time) = (self.uses[usize::from(row.name)], row.duration);
+        self.emit(match if is_call { RowKind::Model } else { row.kind } {
             RowKind::Model => ReplayOp::Call {
                 route,
                 time,

@@ -10,7 +10,7 @@ use ceiling_tables::column::ColumnDefect;
 use ceiling_tables::internal::{Lines, Table, TableDefect, excerpt, is_same_name};
 use ceiling_tables::source::decompressed;
 
-use super::{RECORDED_COLUMNS, RecordedRequests, RequestRows, Row, RowKind};
+use super::{OPTIONAL_COLUMNS, RECORDED_COLUMNS, RecordedRequests, RequestRows, Row, RowKind};
 
 const ROW_COUNT_MAX: usize = 5_000_000;
 const NAME_COUNT_MAX: usize = 1_000;
@@ -18,7 +18,7 @@ const DEPTH_MAX: u8 = 100;
 /// The longest time in a row: 400 days.
 const SECONDS_MAX: f64 = 400.0 * 86_400.0;
 
-/// The columns, in the order of [`RECORDED_COLUMNS`].
+/// The columns, in the order of [`RECORDED_COLUMNS`] and [`OPTIONAL_COLUMNS`].
 #[derive(Clone, Copy)]
 enum Column {
     Request,
@@ -38,12 +38,14 @@ enum Column {
     CacheWrite,
     CacheRead,
     Output,
+    Window,
+    Replica,
 }
 
 /// The current row of the table.
 struct Fields<'a> {
     table: &'a Table,
-    positions: &'a [usize],
+    positions: &'a [Option<usize>],
 }
 
 #[derive(Default)]
@@ -85,7 +87,11 @@ impl Reader {
         let required = |column: &&str| {
             position(table.names(), column).ok_or_else(|| format!("there is no column `{column}`"))
         };
-        let positions = RECORDED_COLUMNS.iter().map(required).collect::<Result<Vec<usize>, String>>()?;
+        let mut positions = RECORDED_COLUMNS
+            .iter()
+            .map(|column| required(column).map(Some))
+            .collect::<Result<Vec<_>, _>>()?;
+        positions.extend(OPTIONAL_COLUMNS.map(|column| position(table.names(), column)));
         self.name("")?;
         while table.advance(lines).map_err(defect)? {
             if self.read.rows.len() == ROW_COUNT_MAX {
@@ -99,11 +105,15 @@ impl Reader {
     fn add(&mut self, fields: &Fields<'_>) -> Result<(), String> {
         if self.read.rows.is_empty() || fields.text(Column::Request) != self.labels.0 {
             let session = fields.text(Column::Session);
-            self.read.requests.push(RequestRows {
-                first_row: self.read.rows.len(),
-                continues_session: !session.is_empty() && session == self.labels.1,
-                think: fields.time(Column::Think)?,
-            });
+            let continues_session = !session.is_empty() && session == self.labels.1;
+            let previous = self.read.requests.last().map(|last| last.window);
+            let window =
+                previous.filter(|_| continues_session).map_or_else(|| fields.index(Column::Window), Ok)?;
+            if Some(window) != previous && usize::from(window) != self.read.window_count() {
+                return Err("the requests must be sorted by `window`, which counts from 1".to_owned());
+            }
+            let (first_row, think) = (self.read.rows.len(), fields.time(Column::Think)?);
+            self.read.requests.push(RequestRows { first_row, continues_session, window, think });
             self.labels = (fields.text(Column::Request).to_owned(), session.to_owned());
             self.depths.clear();
         }
@@ -122,6 +132,7 @@ impl Reader {
             kind: known.ok_or_else(|| format!("`{}` is not agent, model, tool or span", excerpt(kind)))?,
             name: self.name(fields.text(Column::Name))?,
             process: self.name(fields.text(Column::Process))?,
+            replica: fields.index(Column::Replica)?,
             gap: fields.time(Column::Gap)?.unwrap_or_default(),
             duration: fields.time(Column::Duration)?.unwrap_or_default(),
             tokens: ByToken {
@@ -172,7 +183,13 @@ impl Reader {
 
 impl Fields<'_> {
     fn text(&self, column: Column) -> &str {
-        self.table.field(self.positions[column as usize])
+        self.positions[column as usize].map_or("", |position| self.table.field(position))
+    }
+
+    /// The index of a number that counts from 1, which is also the default.
+    fn index(&self, column: Column) -> Result<u16, String> {
+        let parse = |text: &str| text.parse::<u16>().ok()?.checked_sub(1);
+        Ok(self.optional(column, "a whole number from 1 to 65,535", parse)?.unwrap_or(0))
     }
 
     fn count(&self, column: Column) -> Result<Option<u32>, String> {
@@ -200,12 +217,13 @@ impl Fields<'_> {
         expected: &str,
         parse: impl FnOnce(&'f str) -> Option<T>,
     ) -> Result<Option<T>, String> {
-        let (text, name) = (self.text(column), RECORDED_COLUMNS[column as usize]);
+        let text = self.text(column);
+        let name = || RECORDED_COLUMNS.iter().chain(&OPTIONAL_COLUMNS).nth(column as usize).unwrap_or(&"");
         if text.is_empty() {
             return Ok(None);
         }
         parse(text)
             .map(Some)
-            .ok_or_else(|| format!("`{}` in column `{name}` is not {expected}", excerpt(text)))
+            .ok_or_else(|| format!("`{}` in column `{}` is not {expected}", excerpt(text), name()))
     }
 }

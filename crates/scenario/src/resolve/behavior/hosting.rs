@@ -64,6 +64,7 @@ pub(super) fn hosting(context: &mut Context<'_>, path: &str, model: &ModelFile) 
             Some(RouterFile::LeastLoaded) | None => Router::LeastLoaded,
             Some(RouterFile::PrefixAffinity) => Router::PrefixAffinity,
         },
+        caches_answers: file.caches_answers.unwrap_or(true),
         timing,
     };
     let measured_call_count = file.measured_calls.map(Positive::get);

@@ -1,6 +1,5 @@
 //! Validates the `[recording]` table, and makes a body of its requests.
 
-use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 
@@ -11,10 +10,11 @@ use ceiling_model::internal::{
     Action, Bodies, Body, DrawnCount, LOCAL_CPU, Models, NameUse, PROVIDER, Replay, ReplayOp, RowKind,
     SessionConfig,
 };
-use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
+use ceiling_model::workload::{ArrivalPlan, Phases, WorkloadPlan};
 
+use super::recording_limits::Limits;
 use super::{Context, hosting};
-use crate::document::suggest::remedy;
+
 use crate::file::recording::RecordingFile;
 use crate::recording::Recording;
 
@@ -26,6 +26,7 @@ pub(super) fn bodies(
     context: &mut Context<'_>,
     file: &RecordingFile,
     models: Option<&Models>,
+    plan: Option<&mut WorkloadPlan>,
 ) -> Option<Bodies> {
     check_other_tables(context)?;
     let requests = match context.files.recorded_requests(&file.file) {
@@ -47,27 +48,26 @@ pub(super) fn bodies(
         return None;
     }
     let spans = requests.span_names(|_| true);
-    if called.is_empty() && context.file.provider.is_some() {
+    if called.is_empty() && context.file.provider.is_some() && !file.jobs {
         let help = format!(
             "limit a span instead: `resource = [{{ name = \"pool\", units = 8 }}]` and `recording.holds = {{ {:?} = \"pool\" }}`",
             spans[spans.len() - 1]
         );
         context.reject(PROVIDER, "`[provider]` has no effect: the recording has no model calls", help);
     }
-    let holds = resources(context, "holds", &file.holds, ("span", &spans));
-    let opens = resources(context, "opens", &file.opens, ("span", &spans));
-    let cpu = resources(context, "cpu", &file.cpu, ("process", &requests.process_names()));
+    let (plan, are_calls) = (plan?, file.jobs && context.file.provider.is_some());
+    let limits = Limits::resolve(context, file, &requests, &mut plan.held.laws);
     let tools = requests.span_names(|kind| kind != RowKind::Model);
     let index =
         |names: &[&str], name: &str| names.iter().position(|known| *known == name).unwrap_or(0) as u16;
     let use_of = |name: &str| NameUse {
         route: index(&routes, file.model.as_deref().unwrap_or(name)),
         tool: index(&tools, name),
-        holds: holds.get(name).copied(),
-        opens: opens.get(name).copied(),
-        cpu: cpu.get(name).copied(),
+        is_call: are_calls,
+        ..limits.of_name(name)
     };
-    let replay = requests.compile(use_of, tools.len() as u16);
+    let mut replay = requests.compile(use_of, tools.len() as u16);
+    replay.schedule = schedule(context, file, requests.window_count(), &plan.phases);
     if replay.requests.iter().all(|request| request.latency.is_zero()) {
         context.reject(
             "recording.file",
@@ -109,22 +109,24 @@ fn check_other_tables(context: &mut Context<'_>) -> Option<()> {
     None
 }
 
-/// Resolves the table `recording.{key}`, whose keys must be among the `known` names of a `noun`.
-fn resources<'f>(
+/// The phases and the index of the window that each replays, if they differ.
+fn schedule(
     context: &mut Context<'_>,
-    key: &str,
-    table: &'f BTreeMap<String, String>,
-    (noun, known): (&str, &[&str]),
-) -> BTreeMap<&'f str, u16> {
-    let names: Vec<&str> = context.file.resource.iter().map(|resource| resource.name.as_str()).collect();
-    let at = format!("recording.{key}");
-    let resolve = |(name, resource): (&'f String, &String)| {
-        if !known.contains(&name.as_str()) {
-            context.reject(&at, format!("the recording has no {noun} `{name}`"), remedy(name, known));
-        }
-        Some((name.as_str(), context.index_of("resource", &names, resource, &at)?))
+    file: &RecordingFile,
+    window_count: usize,
+    phases: &Phases,
+) -> (Phases, Vec<u16>) {
+    let (count, phase_count) = (file.windows.len(), context.file.workload.phase.len());
+    let message = match file.windows.iter().find(|window| usize::from(window.get()) > window_count) {
+        _ if count == 0 => return Default::default(),
+        Some(window) => format!("the recorded requests have no window {window}"),
+        None if count != phase_count => format!("there are {count} windows for {phase_count} phases"),
+        None => return (phases.clone(), file.windows.iter().map(|window| window.get() - 1).collect()),
     };
-    table.iter().filter_map(resolve).collect()
+    let help =
+        "list one window for each phase, or set `recording.windows = []` to replay all requests at all times";
+    context.reject("recording.windows", message, help);
+    Default::default()
 }
 
 /// The recorded sessions, if arrivals are open and any session has several requests. Closed-loop users draw single
@@ -151,11 +153,14 @@ pub(super) fn sessions(
 }
 
 /// Describes the recording of `bodies`. Their subagents then run in process until a run has spare agents.
-pub(super) fn recording(file: &RecordingFile, bodies: &mut Bodies) -> Option<Recording> {
+pub(super) fn recording(file: &RecordingFile, bodies: &mut Bodies, plan: &WorkloadPlan) -> Option<Recording> {
     Some(Recording {
         replay: Arc::clone(bodies.replay()?),
         peak_call_count: file.peak_calls.unwrap_or(0),
         has_spare_agents: false,
+        has_jobs: file.jobs,
+        worker_pool: plan.held.laws.len().checked_sub(1).filter(|_| !file.workers.is_empty()),
+        names: bodies.tools.iter().filter_map(|tool| Some(tool.strip_prefix("tool ")?.to_owned())).collect(),
         assumed_agent_count: file.assumed_agents.map(NonZeroU32::get),
         subagent: bodies.list[0].subagent.take(),
     })

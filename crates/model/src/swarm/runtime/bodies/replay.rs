@@ -16,7 +16,8 @@ impl BodyRunner {
     pub(super) fn choose_request<P: Ports>(&mut self, engine: &Engine<P>, index: u32) {
         let (frame, replay) = (self.table.get(index), &self.program.replay);
         let of_session = engine.sessions.get().and_then(|sessions| sessions.recorded_request(frame.account));
-        let request = of_session.unwrap_or_else(|| replay.draw_request(frame.next_key()));
+        let arrived_at = engine.tasks.get(frame.account).released_at;
+        let request = of_session.unwrap_or_else(|| replay.draw_request(frame.next_key(), arrived_at));
         frame.next_op = self.program.position_of_recorded(replay.requests[request as usize].ops.start);
     }
 

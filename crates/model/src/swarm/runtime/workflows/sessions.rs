@@ -1,7 +1,7 @@
 //! Sessions: consecutive requests that share a conversation and a home agent.
 
 use ceiling_core::internal::{Pool, Stream};
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{SimDuration, SimTime};
 
 use crate::swarm::TaskId;
 use crate::swarm::behavior::SessionConfig;
@@ -49,10 +49,11 @@ impl Sessions {
         conversations: &mut Conversations,
         task: TaskId,
         key: u64,
+        arrived_at: SimTime,
     ) -> u32 {
         let draw = Stream::SESSION_TURNS.draw(key);
         let requests = match &self.config {
-            Some(SessionConfig { recorded: Some(replay), .. }) => replay.draw_session(draw),
+            Some(SessionConfig { recorded: Some(replay), .. }) => replay.draw_session(draw, arrived_at),
             Some(config) => 0..config.turns.draw(draw),
             None => 0..1,
         };
