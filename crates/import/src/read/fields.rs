@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use super::clock::parse_in_unit;
 use super::record::id_of;
+use super::repair::json_of;
 
 /// Returns the value of the first of `names` that is present and not null. A name with dots is tried as a literal key
 /// first, then as a path.
@@ -95,10 +96,10 @@ pub(crate) fn decoded(text: &str) -> Option<Value> {
     let of_python = || {
         let words = [("'", "\""), (": None", ": null"), (": True", ": true"), (": False", ": false")];
         let json = words.iter().fold(text.to_owned(), |text, (python, json)| text.replace(python, json));
-        serde_json::from_str(&json).ok()
+        json_of(json.as_bytes()).ok()
     };
     let is_small = text.len() <= DECODED_BYTES_MAX;
-    (is_small && text.starts_with(['{', '['])).then(|| serde_json::from_str(text).ok().or_else(of_python))?
+    (is_small && text.starts_with(['{', '['])).then(|| json_of(text.as_bytes()).ok().or_else(of_python))?
 }
 
 /// A decoded text takes up to 40 times its size.

@@ -6,6 +6,7 @@ pub(crate) mod formats;
 pub(crate) mod input;
 mod privacy;
 pub(crate) mod record;
+mod repair;
 pub(crate) mod vocabulary;
 
 use std::path::PathBuf;
@@ -15,6 +16,7 @@ use self::formats::ReadOptions;
 pub use self::privacy::without_free_text;
 pub(crate) use self::privacy::{Naming, public_name, public_span_name};
 use self::record::{KnownServer, Record};
+pub use self::repair::repaired_json;
 use crate::error::ImportError;
 
 /// Reads `files`. The values of `known_server` take precedence over those in the files.

@@ -136,11 +136,11 @@ fn the_error_of_texts_or_a_binary_array_names_the_embeddings() {
 }
 
 #[test]
-fn only_what_may_be_nan_is_blamed_on_it() {
-    for (list, is_blamed) in [("[1, 2,]", false), ("[NaN, 1]", true), ("[-Infinity, 1]", true)] {
-        let text = format!("{}{{\"embedding\": {list}}}\n", json_lines());
+fn a_value_that_is_not_finite_is_named() {
+    for (list, is_blamed) in [("1,", false), ("NaN", true), ("-Infinity", true)] {
+        let text = format!("{}{{\"embedding\": [{}{list}]}}\n", json_lines(), "1,".repeat(31));
         let error = run(&QueryImport::default(), text).unwrap_err();
-        assert_eq!(error.help().unwrap().contains("NaN"), is_blamed, "{error:?}");
+        assert_eq!(error.to_string().contains("NaN"), is_blamed, "{error:?}");
         assert_eq!(error.to_string().contains("trailing comma"), !is_blamed, "{error}");
     }
 }

@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use super::generated::Calls;
-use super::load_timeline::Outcome;
 use super::load_totals::{Times, Totals};
+use super::outcome::Outcome;
 use super::{Parser, ReadOptions, Reader};
 use crate::read::fields::{field, is_true, list, number, text};
 use crate::read::record::{GeneratedCall, Generation, LeftOut, Lengths, LoadTest, Pacing, Record, Tool};
@@ -41,10 +41,9 @@ impl Parser for AiPerf {
         };
         let calls = self.calls.get_or_insert_default();
         if field(document, &["error"]).is_some() || is_true(document, &["metadata.was_cancelled"]) {
-            return calls.add_failure(Outcome::from_http(
-                &text(document, &["error.code"]).unwrap_or_default(),
-                Some(false),
-            ));
+            let outcome =
+                Outcome::from_http(&text(document, &["error.code"]).unwrap_or_default(), Some(false));
+            return calls.add_request(outcome, Some(start_ns / 1e9), None, record);
         }
         let metric = |name: &str| number(document, &[&format!("metrics.{name}.value")]);
         let latency_s = metric("request_latency").map(|ms| ms / 1e3);
@@ -60,7 +59,7 @@ impl Parser for AiPerf {
 
     fn finish(&mut self, record: &mut Record) {
         if let Some(calls) = self.calls.take() {
-            LoadTest { lacks_settings: true, ..calls.into_test(Tool::AiPerf) }.add_to(record);
+            LoadTest { lacks_settings: true, ..calls.into_test(Tool::AiPerf, record) }.add_to(record);
         }
     }
 }

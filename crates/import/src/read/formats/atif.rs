@@ -84,6 +84,11 @@ fn add_call(
     }
     let Some(call) = transcript.answer(ns, index, record) else { return };
     call.set(Field::Model, text(step, &["model_name"]).or_else(|| text(trajectory, &["agent.model_name"])));
+    let providers = [("claude-code", "anthropic"), ("codex", "openai"), ("gemini-cli", "gemini")];
+    call.set(
+        Field::Provider,
+        providers.iter().find(|(tool, _)| trajectory["agent"]["name"] == *tool).map(|one| one.1),
+    );
     call.set(Field::Cost, text(step, &["metrics.cost_usd"]));
     call.set(
         Field::CacheWrite,

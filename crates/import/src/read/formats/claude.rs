@@ -80,6 +80,11 @@ fn on_response(line: &Value, ns: i64, transcript: &mut Transcript, record: &mut 
     }
     let response = text(line, &["message.id", "requestId"]).map_or(ns as u64, |id| id_of(&format!("={id}")));
     let Some(call) = transcript.answer(ns, response, record) else { return };
+    // The ID of a response shows the cloud that has served it.
+    let cloud = [("msg_bdrk", "bedrock"), ("msg_vrtx", "vertex")]
+        .into_iter()
+        .find(|(prefix, _)| line["message"]["id"].as_str().is_some_and(|id| id.starts_with(prefix)));
+    call.set(Field::Provider, Some(cloud.map_or("anthropic", |(_, name)| name)));
     if is_error {
         call.set(Field::Error, text(line, &["apiErrorStatus", "error"]).or(Some("error".into())));
         return call.add_message(text(line, &["message.content.0.text"]));

@@ -21,6 +21,7 @@ const COPY_GAP_NS: i64 = 250_000_000;
 struct Codex {
     transcript: Transcript,
     model: String,
+    provider: Option<String>,
     /// Responses have no IDs, so they are counted. The next output after an input starts a new one.
     response: u64,
     /// The latest `token_count`. Codex repeats it when only the rate limits change.
@@ -107,6 +108,7 @@ impl Codex {
             transcript: parent
                 .into_iter()
                 .fold(Transcript::new(&id), |own, parent| own.for_subagent(&parent, &id)),
+            provider: text(meta, &["model_provider"]).map(String::from),
             own_from: number(meta, &["subagent_history_start_ordinal"]),
             copied_ns: field(meta, &["forked_from_id"]).map(|_| ns),
             ..Codex::default()
@@ -125,6 +127,7 @@ impl Codex {
     fn answer(&mut self, ns: i64, record: &mut Record) -> Option<&mut Facts<'static>> {
         let call = self.transcript.answer(ns, self.response, record)?;
         call.set(Field::Model, Some(&self.model));
+        call.set(Field::Provider, self.provider.as_deref().or(Some("openai")));
         Some(call)
     }
 

@@ -1,17 +1,18 @@
 //! Collects the single calls of a test of a language model.
 
-use super::load_timeline::{Outcome, quantiles};
-use super::load_totals::{Times, Totals};
+use super::load_timeline::{Request, Timeline};
+use super::outcome::Outcome;
 use crate::read::record::{
-    CALL_COUNT_MAX, GeneratedCall, Generation, LeftOut, LoadTest, Record, Resolution, Tool,
+    CALL_COUNT_MAX, GeneratedCall, Generation, LeftOut, LoadTest, Pacing, Record, Tool,
 };
 
 /// The calls of one file. Only the first [`CALL_COUNT_MAX`] are used.
 #[derive(Debug, Default)]
 pub(super) struct Calls {
     list: Vec<GeneratedCall>,
-    failed_count: u64,
-    rejected_count: u64,
+    timeline: Timeline,
+    /// The failures without a time.
+    untimed: Vec<Outcome>,
 }
 
 impl Calls {
@@ -25,47 +26,50 @@ impl Calls {
             _ if self.list.len() == CALL_COUNT_MAX => {
                 record.warn("only the first 100,000 requests of a file are used");
             }
-            Some(call) if is_ordered(&call) => self.list.push(call),
+            Some(call) if is_ordered(&call) => {
+                self.list.push(call);
+                self.add_request(Outcome::Answered, Some(call.start_s), call.latency_s, record);
+            }
             Some(_) => record.skip(LeftOut::Backwards),
             None => record.skip(LeftOut::WithoutTime),
         }
     }
 
     pub(super) fn count(&self) -> u64 {
-        self.list.len() as u64 + self.failed_count
+        (self.timeline.request_count() + self.untimed.len()) as u64
     }
 
-    pub(super) fn add_failure(&mut self, outcome: Outcome) {
-        if self.list.len() < CALL_COUNT_MAX {
-            self.failed_count += 1;
-            self.rejected_count += u64::from(outcome == Outcome::Rejected);
+    /// Adds a request without its tokens, as a failure is.
+    pub(super) fn add_request(
+        &mut self,
+        outcome: Outcome,
+        start_s: Option<f64>,
+        seconds: Option<f64>,
+        record: &mut Record,
+    ) {
+        let seconds = seconds.unwrap_or(0.0).max(0.0);
+        match start_s {
+            _ if self.list.len() == CALL_COUNT_MAX && outcome != Outcome::Answered => (),
+            Some(start_s) => {
+                self.timeline.is_fine |= start_s.fract() != 0.0;
+                self.timeline
+                    .add(Request { end_ns: ((start_s + seconds) * 1e9) as i64, seconds, outcome }, record);
+            }
+            None => self.untimed.push(outcome),
         }
     }
 
     /// The test, without its pacing.
-    pub(super) fn into_test(self, tool: Tool) -> LoadTest {
-        let latencies_s = || self.list.iter().filter_map(|call| call.latency_s);
-        let first_s = self.list.iter().map(|call| call.start_s).fold(f64::MAX, f64::min);
-        let end_s =
-            self.list.iter().filter_map(|call| Some(call.start_s + call.latency_s?)).fold(first_s, f64::max);
-        let times = Times {
-            mean_s: latencies_s().sum::<f64>() / self.list.len().max(1) as f64,
-            quantiles_s: quantiles(latencies_s().map(|seconds| seconds as f32).collect()),
-        };
-        let (count, failed_count) = (self.count(), self.failed_count);
-        let totals = Totals {
-            count,
-            failed_count,
-            request_hz: count as f64 / (end_s - first_s).max(1e-3),
-            times: times.clone(),
-        };
-        let mut whole = totals.with_answers(times).with_users(None);
-        (whole.rejected_count, whole.failure_s) = (self.rejected_count, 0.0);
-        LoadTest {
-            resolution: Resolution::Requests,
-            whole,
-            generation: Generation::from_calls(tool, self.list),
-            ..LoadTest::default()
+    pub(super) fn into_test(mut self, tool: Tool, record: &mut Record) -> LoadTest {
+        let is_timed = std::mem::replace(&mut self.timeline.is_fine, true) && self.untimed.is_empty();
+        let end_ns = self.timeline.seconds.keys().last().map_or(0, |at_s| at_s.saturating_mul(1_000_000_000));
+        self.untimed.iter().for_each(|outcome| {
+            self.timeline.add(Request { end_ns, seconds: 0.0, outcome: *outcome }, record)
+        });
+        let mut test = self.timeline.into_test(Pacing::Unclear);
+        if !is_timed {
+            (test.requests, test.whole.level_at_rejection) = (Vec::new(), None);
         }
+        LoadTest { stages: Vec::new(), generation: Generation::from_calls(tool, self.list), ..test }
     }
 }

@@ -3,8 +3,8 @@
 use ceiling_tables::internal::{Lines, Table, TableDefect};
 use serde_json::{Map, Value, json};
 
-use super::load_timeline::Outcome;
 use super::load_totals::{Times, Totals, column, decimal};
+use super::outcome::Outcome;
 use super::reader::advance;
 use super::{ReadOptions, Reader, Tables};
 use crate::read::fields::{field, list, number, text};

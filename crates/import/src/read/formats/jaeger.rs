@@ -44,8 +44,9 @@ fn add(span: &Value, trace: &Value, record: &mut Record) {
     }
     // A link to another trace is a reference too, but no parent.
     let references = list(span, &["references"]).unwrap_or_default().iter();
-    let inside = references.filter(|one| [0, hex_id(span, "traceID")].contains(&hex_id(one, "traceID")));
-    let parent = inside.min_by_key(|one| one["refType"] != "CHILD_OF");
+    let (inside, links): (Vec<&Value>, Vec<&Value>) =
+        references.partition(|one| [0, hex_id(span, "traceID")].contains(&hex_id(one, "traceID")));
+    let parent = inside.iter().min_by_key(|one| one["refType"] != "CHILD_OF");
     let start_ns = scaled(span, &["startTime"], 1_000);
     SourceSpan {
         trace: hex_id(span, "traceID").max(1),
@@ -56,7 +57,12 @@ fn add(span: &Value, trace: &Value, record: &mut Record) {
             .zip(scaled(span, &["duration"], 1_000))
             .map(|(start_ns, ns)| start_ns.saturating_add(ns)),
         name: text(span, &["operationName"]).unwrap_or_default(),
-        is_client: tags.text(&["span.kind"]).is_some_and(|kind| kind == "client"),
+        transport: tags.text(&["span.kind"]).unwrap_or_default(),
+        links: links
+            .iter()
+            .filter(|_| parent.is_none())
+            .map(|one| (hex_id(one, "traceID"), hex_id(one, "spanID")))
+            .collect(),
         origin,
         input: None,
         facts,

@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 
 use ceiling_tables::internal::{LineError, Lines, Table, TableDefect};
 
-use super::load_timeline::{Outcome, Request, Timeline};
+use super::load_timeline::{Request, Timeline};
 use super::load_totals::{column, whole};
+use super::outcome::Outcome;
 use super::reader::advance;
 use super::{ReadOptions, Reader, Tables};
 use crate::read::clock::Clock;
@@ -177,11 +178,8 @@ impl Results {
             );
         }
         let end_ns = start_ns.saturating_add((ms * 1e6) as i64);
-        let request = Request {
-            end_ns,
-            seconds: (ms / 1e3) as f32,
-            outcome: Outcome::from_http(status, truth(success)),
-        };
+        let request =
+            Request { end_ns, seconds: ms / 1e3, outcome: Outcome::from_http(status, truth(success)) };
         if self.requests.is_over_at(start_ns) {
             self.end_test(record);
         }
@@ -270,7 +268,7 @@ impl Run {
             (thread.from_ns, thread.until_ns) =
                 (thread.from_ns.min(start_ns), thread.until_ns.max(request.end_ns));
             (thread.request_count, thread.label) = (thread.request_count + 1.0, id_of(label));
-            thread.busy_s += f64::from(request.seconds);
+            thread.busy_s += request.seconds;
         }
         let (from_ns, until_ns) = self.period_ns.unwrap_or((start_ns, request.end_ns));
         self.period_ns = Some((from_ns.min(start_ns), until_ns.max(request.end_ns)));

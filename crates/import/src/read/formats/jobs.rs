@@ -19,9 +19,10 @@ use super::job_names::{ATTEMPT, JOB_IDS, PIPELINE};
 use super::job_numbers::DecimalMarks;
 use super::job_units::folded;
 use super::lifecycle::Lifecycle;
+use super::outcome::{OUTCOME_FIELDS, Outcome};
 use super::reader::advance;
 use crate::read::clock::{Clock, Instant, slash_date_prefix};
-use crate::read::record::{JobLink, LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
+use crate::read::record::{Detail, JobLink, LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
 
 /// A job, independent of the input format.
 #[derive(Clone, Copy, Debug, Default)]
@@ -34,10 +35,14 @@ pub(super) struct Job<'t> {
     pub(super) was_taken: Option<bool>,
     pub(super) kind: &'t str,
     pub(super) outcome: &'t str,
+    /// What further columns, such as `status_code` or `error`, say about the outcome.
+    pub(super) cause: Outcome,
     /// The ID of the round of jobs that started together with this one, or zero if there is none.
     pub(super) round: u64,
     /// The job's ID, or a hash of its whole row.
     pub(super) id: u64,
+    /// Whether the log states an ID for the job.
+    pub(super) has_id: bool,
     pub(super) link: JobLink,
     /// Whether the job is listed under a later attempt of its run.
     pub(super) is_of_rerun: bool,
@@ -64,20 +69,8 @@ const NO_WORKER: [&str; 6] = ["", "-", "null", "none", "none assigned", "n/a"];
 const SKIPPED: [&str; 2] = ["skipped", "upstream_failed"];
 /// The prefixes of the outcome of a canceled job. Slurm appends the user who canceled it.
 const CANCELLED: [&str; 5] = ["cancelled", "canceled", "aborted", "abgebrochen", "storniert"];
-/// The outcomes of failed jobs.
-const FAILED: [&str; 11] = [
-    "failure",
-    "failed",
-    "up_for_retry",
-    "error",
-    "timed_out",
-    "timeout",
-    "node_fail",
-    "out_of_memory",
-    "false",
-    "fehler",
-    "fehlgeschlagen",
-];
+/// The outcomes after which an error is that of an earlier attempt.
+const SUCCEEDED: [&str; 5] = ["success", "succeeded", "ok", "done", "200"];
 const CANCELED_JOBS_NOTE: &str = "skipped canceled jobs that have no worker and whose start time equals \
     their queue time; if they did run, the scenario underestimates worker utilization";
 
@@ -105,8 +98,15 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     if has_run != Some(true) {
         return record.skip(LeftOut::Cancelled);
     }
-    let Some(started) = job.started else { return record.skip(LeftOut::NeverBegan) };
-    let Some(ended) = job.ended else { return record.skip(LeftOut::NeverEnded) };
+    let result = if SUCCEEDED.contains(&&*outcome) {
+        Outcome::Answered
+    } else {
+        Outcome::from_status(&outcome).max(job.cause)
+    };
+    // A rejected job may have only one time.
+    let rejected = job.ended.or(job.started).or(job.queued).filter(|_| result == Outcome::Rejected);
+    let Some(started) = job.started.or(rejected) else { return record.skip(LeftOut::NeverBegan) };
+    let Some(ended) = job.ended.or(rejected) else { return record.skip(LeftOut::NeverEnded) };
     let queued_ns = job.queued.map(|queued| queued.ns);
     // A re-run of the failed jobs lists the others again, with the times of the attempt in which they ran.
     if job.is_of_rerun && queued_ns.is_some_and(|queued_ns| queued_ns >= ended.ns && queued_ns > started.ns) {
@@ -115,15 +115,15 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     }
     let start_ns = started.not_before(queued_ns.unwrap_or(i64::MIN));
     let end_ns = ended.not_before(start_ns);
-    // A worker runs one job at a time, so identical rows are duplicates. That does not follow if the job has no worker,
-    // or is shorter than the clock's resolution.
-    let is_known = !job.worker.is_empty() && job.id != 0 && start_ns != end_ns;
+    // Identical rows are duplicates if they have an ID, or a worker, which runs one job at a time. The latter does not
+    // follow for a job that is shorter than the clock's resolution.
+    let is_known = job.id != 0 && (job.has_id || !job.worker.is_empty() && start_ns != end_ns);
     let id = if is_known { job.id } else { record.read_count };
     let (kind, worker) = (record.names.of(job.kind), record.names.of("worker"));
     if job.link != JobLink::default() {
         record.job_links.insert(id, job.link);
     }
-    record.add(Span {
+    let span = Span {
         trace: if job.round == 0 { id } else { job.round },
         id,
         parent: 0,
@@ -134,7 +134,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         start_ns,
         end_ns,
         kind: SpanKind::Job,
-        has_failed: FAILED.contains(&outcome.as_str()),
+        has_failed: result != Outcome::Answered,
         agent: worker,
         service: Name::NONE,
         name: kind,
@@ -142,7 +142,8 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         tool: Name::NONE,
         tokens: (0, 0),
         file: 0,
-    });
+    };
+    record.add_detailed(span, Detail { is_rate_limited: result == Outcome::Rejected, ..Detail::default() });
 }
 
 /// Returns `true` if a table with these column names is a job log.
@@ -182,6 +183,7 @@ pub(crate) fn read_jobs(
     let mut rows: Option<(Rows, Clock)> = None;
     let index = |name: &str| table.names().iter().position(|header| folded(header) == folded(name));
     let link_indices = [JOB_IDS.into_iter().find_map(index), index(PIPELINE), index(ATTEMPT)];
+    let cause_indices: Vec<usize> = OUTCOME_FIELDS.into_iter().filter_map(index).collect();
     while advance(&mut table, lines, record)? {
         let (rows, clock) = rows.get_or_insert_with(|| {
             report_guesses(&columns, &table, named, record);
@@ -207,8 +209,7 @@ pub(crate) fn read_jobs(
         let Some(Times { queued, started, ended, round }) =
             rows.job(&columns, &table, times).filter(|_| !is_step)
         else {
-            record.read_count += 1;
-            record.skip(if times.ended.is_some() { LeftOut::Aside } else { LeftOut::WithoutTime });
+            record.skip_entry(if times.ended.is_some() { LeftOut::Aside } else { LeftOut::WithoutTime });
             continue;
         };
         let text = |column: JobColumn| columns.text(&table, column);
@@ -220,23 +221,19 @@ pub(crate) fn read_jobs(
         }
         let [key, pipeline, attempt] =
             link_indices.map(|index| index.map_or("", |index| table.field(index).trim()));
+        let [worker, kind, outcome, parent] =
+            [JobColumn::Worker, JobColumn::Kind, JobColumn::Outcome, JobColumn::Parent].map(text);
         let is_linked = columns.has(JobColumn::Parent) && !matches!(rows, Rows::Events(_));
-        let link = if is_linked {
-            link(key, text(JobColumn::Parent), pipeline, attempt)
-        } else {
-            JobLink::default()
-        };
-        let (worker, kind, outcome) =
-            (text(JobColumn::Worker), text(JobColumn::Kind), text(JobColumn::Outcome));
+        let link = if is_linked { link(key, parent, pipeline, attempt) } else { JobLink::default() };
         // When daylight saving time ends, an identical row one hour later is a different job, so the ID includes the
         // resolved time.
         let resolved_ns = queued.or(started).map_or(0, |instant| instant.ns.cast_unsigned());
         let id = (0..table.names().len()).fold(resolved_ns, |id, index| mixed(id, id_of(table.field(index))));
+        let causes = cause_indices.iter().map(|index| Outcome::from_status(table.field(*index).trim()));
+        let (cause, has_id) = (causes.max().unwrap_or_default(), !key.is_empty() && key != kind);
         let (was_taken, is_of_rerun) = (rows.was_taken(&columns), is_rerun(attempt));
-        add_job(
-            &Job { queued, started, ended, worker, was_taken, kind, outcome, round, id, link, is_of_rerun },
-            record,
-        );
+        let job = Job { queued, started, ended, worker, was_taken, kind, outcome, cause, ..Job::default() };
+        add_job(&Job { round, id, has_id, link, is_of_rerun, ..job }, record);
     }
     Ok(dates)
 }
@@ -343,8 +340,7 @@ fn has_unreadable_end(columns: &Columns, table: &Table, record: &mut Record) -> 
         return false;
     };
     note_unreadable(column, columns.text(table, column), record);
-    record.read_count += 1;
-    record.skip(LeftOut::WithoutTime);
+    record.skip_entry(LeftOut::WithoutTime);
     true
 }
 

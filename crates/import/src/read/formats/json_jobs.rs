@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use ceiling_core::random::mixed;
 use ceiling_tables::internal::excerpt;
 use serde_json::Value;
 
@@ -10,14 +11,14 @@ use super::job_columns::{JobColumn, NamedColumn};
 use super::job_names::{ATTEMPT, JOB_IDS, PIPELINE, USUAL_NAMES};
 use super::job_units::{column_of, duration_ns, lacks_unit, unit_warning};
 use super::jobs::{Job, add_job, is_rerun, link};
+use super::outcome::Outcome;
 use super::{Parser, ReadOptions};
-use crate::read::clock::Clock;
-use crate::read::fields::{field, plain_text, text};
+use crate::read::fields::{entries, field, plain_text, text};
 use crate::read::record::{Record, id_of};
 
 impl Parser for JobKeys {
     fn read(&mut self, document: &Value, options: &ReadOptions, record: &mut Record) {
-        add_jobs(document, &options.columns, &options.clock, self, record);
+        entries(document, &["jobs"]).iter().for_each(|job| add(job, options, self, record));
     }
 }
 
@@ -28,71 +29,65 @@ pub(super) fn is_job(document: &Value, named: &[NamedColumn]) -> bool {
     (has(JobColumn::Started) || has(JobColumn::Queued)) && (has(JobColumn::Ended) || has(JobColumn::Duration))
 }
 
-/// Adds one job, or all the jobs of a GitHub Actions run.
-pub(super) fn add_jobs(
-    document: &Value,
-    named: &[NamedColumn],
-    clock: &Clock,
-    keys: &mut JobKeys,
-    record: &mut Record,
-) {
-    let jobs = field(document, &["jobs"]).and_then(Value::as_array);
-    let single = std::slice::from_ref(document);
-    for job in jobs.map_or(single, Vec::as_slice) {
-        let fields = keys.fields(job, named);
-        let at = |column: JobColumn| clock.read(&best_field(&fields, column)?.1);
-        let mut duration_of = |column: JobColumn| {
-            let (name, text) = best_field(&fields, column)?;
-            if lacks_unit(name, &text) && record.warnings.len() < WARNINGS_MAX {
-                record.warn(unit_warning(&[excerpt(name)], record.is_anonymous));
-            }
-            duration_ns(name, &text)
-        };
-        let text_of =
-            |column: JobColumn| best_field(&fields, column).map(|(_, text)| text).unwrap_or_default();
-        // In GitHub's format, `status` says whether a job has finished, and `conclusion` gives the outcome.
-        let outcome = text(job, &["conclusion"]).unwrap_or_else(|| text_of(JobColumn::Outcome));
-        let is_in_progress = text(job, &["status"]).as_deref() == Some("in_progress");
-        let (queued, started) = (at(JobColumn::Queued), at(JobColumn::Started));
-        let started = started.or_else(|| Some(queued?.later(duration_of(JobColumn::Wait)?)));
-        let ended = at(JobColumn::Ended);
-        let started = started.or_else(|| Some(ended?.later(-duration_of(JobColumn::Duration)?)));
-        let started = started.or_else(|| queued.filter(|_| duration_of(JobColumn::Duration).is_some()));
-        let ended = ended.or_else(|| Some(started?.later(duration_of(JobColumn::Duration)?)));
-        let attempt = text(job, &[ATTEMPT, "runAttempt"]).unwrap_or_default();
-        // GitHub's `run_id` is no guess.
-        if record.guessed_parent.is_none()
-            && job.get("conclusion").is_none()
-            && named.iter().all(|(column, _)| *column != JobColumn::Parent)
-        {
-            record.guessed_parent = best_field(&fields, JobColumn::Parent).map(|(key, _)| excerpt(key));
+fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Record) {
+    let (named, clock) = (&options.columns, &options.clock);
+    let fields = keys.fields(job, named);
+    let at = |column: JobColumn| clock.read(&best_field(&fields, column)?.1);
+    let mut duration_of = |column: JobColumn| {
+        let (name, text) = best_field(&fields, column)?;
+        if lacks_unit(name, &text) && record.warnings.len() < WARNINGS_MAX {
+            record.warn(unit_warning(&[excerpt(name)], record.is_anonymous));
         }
-        // GitHub lists steps once a runner has taken the job. GitLab describes the runner in an object.
-        let has_steps = field(job, &["steps"]).and_then(Value::as_array).map(|steps| !steps.is_empty());
-        let workers = fields.iter().filter(|field| field.column == JobColumn::Worker);
-        let was_taken = workers.map(|worker| worker.value.is_object()).max().or(has_steps);
-        add_job(
-            &Job {
-                queued,
-                started,
-                ended: ended.filter(|_| !is_in_progress),
-                worker: &text_of(JobColumn::Worker),
-                was_taken,
-                kind: &text_of(JobColumn::Kind),
-                outcome: &outcome,
-                round: 0,
-                link: link(
-                    &text(job, &JOB_IDS).unwrap_or_default(),
-                    &text_of(JobColumn::Parent),
-                    &text(job, &[PIPELINE]).unwrap_or_default(),
-                    &attempt,
-                ),
-                is_of_rerun: is_rerun(&attempt),
-                id: text(job, &["id", "databaseId", "job_id", "jobId"]).map_or(0, |id| id_of(&id)),
-            },
-            record,
-        );
+        duration_ns(name, &text)
+    };
+    let text_of = |column: JobColumn| best_field(&fields, column).map(|(_, text)| text).unwrap_or_default();
+    // In GitHub's format, `status` says whether a job has finished, and `conclusion` gives the outcome.
+    let outcome = text(job, &["conclusion"]).unwrap_or_else(|| text_of(JobColumn::Outcome));
+    let is_in_progress = text(job, &["status"]).as_deref() == Some("in_progress");
+    let (queued, started) = (at(JobColumn::Queued), at(JobColumn::Started));
+    let started = started.or_else(|| Some(queued?.later(duration_of(JobColumn::Wait)?)));
+    let ended = at(JobColumn::Ended);
+    let started = started.or_else(|| Some(ended?.later(-duration_of(JobColumn::Duration)?)));
+    let started = started.or_else(|| queued.filter(|_| duration_of(JobColumn::Duration).is_some()));
+    let ended = ended.or_else(|| Some(started?.later(duration_of(JobColumn::Duration)?)));
+    let attempt = text(job, &[ATTEMPT, "runAttempt"]).unwrap_or_default();
+    // GitHub's `run_id` is no guess.
+    if record.guessed_parent.is_none()
+        && job.get("conclusion").is_none()
+        && named.iter().all(|(column, _)| *column != JobColumn::Parent)
+    {
+        record.guessed_parent = best_field(&fields, JobColumn::Parent).map(|(key, _)| excerpt(key));
     }
+    // GitHub lists steps once a runner has taken the job. GitLab describes the runner in an object.
+    let has_steps = field(job, &["steps"]).and_then(Value::as_array).map(|steps| !steps.is_empty());
+    let workers = fields.iter().filter(|field| field.column == JobColumn::Worker);
+    let was_taken = workers.map(|worker| worker.value.is_object()).max().or(has_steps);
+    // Another attempt of a job, or another day's job, may have the same ID.
+    let start_ns = started.or(queued).map_or(0, |at| at.ns.cast_unsigned());
+    let id = text(job, &["id", "databaseId", "job_id", "jobId"]).map_or(0, |id| mixed(id_of(&id), start_ns));
+    add_job(
+        &Job {
+            queued,
+            started,
+            ended: ended.filter(|_| !is_in_progress),
+            worker: &text_of(JobColumn::Worker),
+            was_taken,
+            kind: &text_of(JobColumn::Kind),
+            outcome: &outcome,
+            cause: Outcome::from_fields(job, false),
+            round: 0,
+            link: link(
+                &text(job, &JOB_IDS).unwrap_or_default(),
+                &text_of(JobColumn::Parent),
+                &text(job, &[PIPELINE]).unwrap_or_default(),
+                &attempt,
+            ),
+            is_of_rerun: is_rerun(&attempt),
+            id,
+            has_id: id != 0,
+        },
+        record,
+    );
 }
 
 /// A key can be spelled in any number of ways, each of which would add a warning.

@@ -3,8 +3,9 @@
 use ceiling_tables::internal::{Lines, Table, TableDefect};
 use serde_json::Value;
 
-use super::load_timeline::{Outcome, Request, Timeline};
+use super::load_timeline::{Request, Timeline};
 use super::load_totals::{Times, Totals, column, decimal};
+use super::outcome::Outcome;
 use super::reader::advance;
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::read::fields::{field, number, number_of, text};
@@ -186,9 +187,7 @@ impl K6 {
             (_, "8") => Outcome::Rejected,
             _ => Outcome::Failed,
         };
-        if let Some(request) =
-            self.pending.replace(Request { end_ns, seconds: (value / 1e3) as f32, outcome })
-        {
+        if let Some(request) = self.pending.replace(Request { end_ns, seconds: value / 1e3, outcome }) {
             self.timeline.add(request, record);
         }
     }

@@ -84,6 +84,7 @@ fn add(observation: &Value, trace: &Value, options: &ReadOptions, record: &mut R
     }
     facts.set(Field::Input, own(&["prompt_tokens", "input_usage"]));
     facts.set(Field::Output, own(&["completion_tokens", "output_usage"]));
+    facts.add_parameters(field(observation, &["model_parameters"]));
     facts.set(Field::Kind, own(&["type"]));
     facts.set(Field::Model, own(&["model"]).or_else(|| own(&["provided_model_name"])));
     facts.set(Field::Cost, own(&["cost_details.total", "total_cost", "calculated_total_cost"]));

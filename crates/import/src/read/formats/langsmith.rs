@@ -33,6 +33,7 @@ fn add(run: &Value, outer_trace: u64, options: &ReadOptions, record: &mut Record
     for name in ["prompt_tokens", "completion_tokens", "prompt_token_details"] {
         field(run, &[name]).into_iter().for_each(|value| facts.add(&format!("usage.{name}"), value));
     }
+    facts.add_parameters(field(run, &["extra.invocation_params"]));
     facts.set(Field::Kind, text(run, &["run_type"]));
     facts.set(
         Field::Model,

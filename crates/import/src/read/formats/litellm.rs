@@ -3,12 +3,15 @@
 use ceiling_core::random::mixed;
 use serde_json::Value;
 
+use super::outcome::Outcome;
 use super::{ReadOptions, Reader, Tables};
 use crate::read::fields::{decoded, entries, field, id, is_true, text};
 use crate::read::record::{LeftOut, Record};
 use crate::read::vocabulary::{Facts, Field, SourceSpan};
 
 const LISTS: &[&str] = &["data"];
+/// The parts of the call types that generate nothing while the client waits.
+const NOT_LIVE: [&str; 8] = ["batch", "file", "fine_tuning", "retrieve", "get_", "list_", "delete", "cancel"];
 
 pub(super) const READER: &Reader = &Reader {
     lists: LISTS,
@@ -28,6 +31,11 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
         if is_true(row, &["cache_hit"])
             || text(row, &["api_key"]).as_deref() == Some("litellm-internal-health-check")
         {
+            record.skip_entry(LeftOut::Aside);
+        } else if text(row, &["call_type"])
+            .is_some_and(|kind| NOT_LIVE.iter().any(|word| kind.contains(word)))
+        {
+            record.warn("rows that bill a batch, or manage files or stored responses, are skipped: they are no live calls");
             record.skip_entry(LeftOut::Aside);
         } else {
             add(row, options, record);
@@ -52,15 +60,24 @@ fn add(row: &Value, options: &ReadOptions, record: &mut Record) {
     facts.set(Field::Cost, text(row, &["spend", "response_cost"]));
     facts.set(Field::Session, text(row, &["session_id"]));
     facts.set(Field::User, text(row, &["end_user"]));
-    for section in [row, metadata] {
-        facts.set(Field::Status, text(section, &["status"]));
-        facts.add_message(text(section, &["error_information.error_code"]));
-        facts.add_message(text(section, &["error_information.error_class"]));
-    }
+    facts.set(Field::Provider, text(row, &["custom_llm_provider"]));
+    facts.set(Field::Address, text(row, &["api_base"]));
+    facts.add_parameters(field(row, &["model_parameters", "proxy_server_request"]));
+    let causes = ["error_information.error_code", "error_information.error_class"];
+    let outcome = |section: &Value| {
+        let causes = causes.iter().filter_map(|name| Some(Outcome::from_status(&text(section, &[name])?)));
+        causes.fold(Outcome::from_fields(section, false), Outcome::max)
+    };
+    let outcome = outcome(row).max(outcome(metadata));
+    facts.set(Field::Error, (outcome != Outcome::Answered).then_some("error"));
+    facts.names_rate_limit = outcome == Outcome::Rejected;
     let start_ns = options.time(row, &["startTime"]);
     // Some servers give all responses the same ID.
     let id = mixed(id(row, &["request_id", "id"]), start_ns.unwrap_or(0) as u64).max(1);
-    let (end_ns, input) = (options.time(row, &["endTime"]), field(row, &["messages"]));
+    let (end_ns, input) = (
+        options.time(row, &["endTime"]).or(start_ns.filter(|_| facts.names_rate_limit)),
+        field(row, &["messages"]),
+    );
     let name = if is_tool { call_type } else { "chat".into() };
     SourceSpan { trace: id, id, start_ns, end_ns, name, input, facts, ..SourceSpan::default() }
         .add_entry(record);

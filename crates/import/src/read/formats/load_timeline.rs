@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use ceiling_numbers::{nearest_rank, upper_median};
 
+use super::outcome::Outcome;
 use crate::read::record::{
-    DURATION_S_MAX, LeftOut, Load, LoadTest, MeasuredLoad, Pacing, Record, Resolution, is_near,
+    DURATION_S_MAX, LeftOut, Load, LoadTest, MeasuredLoad, Pacing, Record, Resolution, TimedRequest, is_near,
 };
-use crate::read::vocabulary::is_rate_limit;
 
 /// The quantiles of the response time that are retained.
 const QUANTILES: [f64; 11] = [0.0, 0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 1.0];
@@ -15,45 +15,20 @@ const QUANTILES: [f64; 11] = [0.0, 0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 
 const REQUEST_COUNT_MAX: usize = 20_000_000;
 /// The most seconds of one test in which something has happened.
 const SECOND_COUNT_MAX: usize = 1_000_000;
+/// The most single requests that a test retains.
+const TIMED_COUNT_MAX: usize = 50_000;
 const SECOND_NS: i64 = 1_000_000_000;
-
-/// How a request has ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Outcome {
-    Answered,
-    /// The server has declined the request for lack of capacity.
-    Rejected,
-    Failed,
-}
-
-impl Outcome {
-    /// The outcome of a request with this HTTP status. An overloaded or broken server gives no answer, even if the
-    /// test expects that status.
-    pub(super) fn from_http(status: &str, is_expected: Option<bool>) -> Outcome {
-        match (status.parse::<u16>(), is_expected) {
-            (Ok(429 | 503 | 529), _) => Outcome::Rejected,
-            (Ok(500..600), _) | (_, Some(false)) | (Ok(0 | 400..500), None) => Outcome::Failed,
-            _ => Outcome::Answered,
-        }
-    }
-
-    /// The outcome of a request that has failed with this message.
-    pub(super) fn from_error(message: &str) -> Outcome {
-        let is_rejected = is_rate_limit(message) || message.to_lowercase().contains("service unavailable");
-        if is_rejected { Outcome::Rejected } else { Outcome::Failed }
-    }
-}
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Request {
     pub(super) end_ns: i64,
-    pub(super) seconds: f32,
+    pub(super) seconds: f64,
     pub(super) outcome: Outcome,
 }
 
 impl Request {
     pub(super) fn start_ns(&self) -> i64 {
-        self.end_ns.saturating_sub((f64::from(self.seconds) * 1e9) as i64)
+        self.end_ns.saturating_sub((self.seconds * 1e9).round() as i64)
     }
 }
 
@@ -96,7 +71,7 @@ impl Timeline {
     }
 
     pub(super) fn add(&mut self, request: Request, record: &mut Record) {
-        let seconds = f64::from(request.seconds);
+        let seconds = request.seconds;
         if !(0.0..=DURATION_S_MAX).contains(&seconds) {
             return record.skip(LeftOut::Unreadable);
         }
@@ -162,8 +137,21 @@ impl Timeline {
             derived_think_s: mean_users.map(|users| (users * length_s - total.total_s()) / total.count()),
             whole: self.load(all, length_s).with_users(users),
             stages: stages.iter().map(|stage| self.load(*stage, stage.length_s())).collect(),
+            requests: if self.is_fine { self.into_timed() } else { Vec::new() },
             ..LoadTest::default()
         }
+    }
+
+    fn into_timed(mut self) -> Vec<TimedRequest> {
+        self.requests.sort_by_key(Request::start_ns);
+        let middle = self.requests.iter().skip(self.requests.len().saturating_sub(TIMED_COUNT_MAX) / 2);
+        let timed = |request: &Request| TimedRequest {
+            start_ns: request.start_ns(),
+            end_ns: request.end_ns,
+            is_failed: request.outcome != Outcome::Answered,
+            is_rejected: request.outcome == Outcome::Rejected,
+        };
+        middle.take(TIMED_COUNT_MAX).map(timed).collect()
     }
 
     fn load(&self, period: Period<'_>, length_s: f64) -> Load {
@@ -193,9 +181,9 @@ impl Timeline {
 const SHORTEN: &str = "import the summary of the test, or a part of the file";
 
 /// Returns the [`QUANTILES`] of the durations.
-pub(super) fn quantiles(mut seconds: Vec<f32>) -> Vec<(f64, f64)> {
-    seconds.sort_unstable_by(f32::total_cmp);
-    let at = |ratio: &f64| Some((*ratio, f64::from(nearest_rank(&seconds, *ratio)?)));
+pub(super) fn quantiles(mut seconds: Vec<f64>) -> Vec<(f64, f64)> {
+    seconds.sort_unstable_by(f64::total_cmp);
+    let at = |ratio: &f64| Some((*ratio, nearest_rank(&seconds, *ratio)?));
     QUANTILES.iter().filter_map(at).collect()
 }
 

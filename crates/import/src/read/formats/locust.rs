@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 use ceiling_tables::internal::{Lines, Table, TableDefect};
 use serde_json::Value;
 
-use super::load_timeline::{Outcome, Second, Timeline};
+use super::load_timeline::{Second, Timeline};
 use super::load_totals::{Times, Totals, column, decimal, whole};
+use super::outcome::Outcome;
 use super::reader::advance;
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::read::fields::{number, number_of};

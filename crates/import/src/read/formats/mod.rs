@@ -28,6 +28,7 @@ mod locust;
 mod mlflow;
 mod openhands;
 mod otel;
+mod outcome;
 mod phoenix;
 mod reader;
 mod request_records;

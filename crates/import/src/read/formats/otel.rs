@@ -65,6 +65,8 @@ pub(crate) fn otlp_origin(resource: &Value, scope: &Value, record: &mut Record) 
         &text(scope, &["name"]).unwrap_or_default(),
         record,
     )
+    .sampled(resource.get("attributes"), record)
+    .sampled(scope.get("attributes"), record)
 }
 
 pub(crate) fn add_otlp_span(span: &Value, origin: Origin, options: &ReadOptions, record: &mut Record) {
@@ -93,7 +95,9 @@ pub(super) fn plain_span<'v>(value: &'v Value, options: &ReadOptions, record: &m
 
 /// Whether a kind is one of OpenTelemetry's own, which say nothing about agents.
 fn is_transport_kind(kind: &str) -> bool {
-    ["client", "server", "internal"].iter().any(|word| kind.to_lowercase().ends_with(word))
+    ["client", "server", "internal", "consumer", "producer"]
+        .iter()
+        .any(|word| kind.to_lowercase().ends_with(word))
 }
 
 fn span_of<'v>(value: &'v Value, attributes: Attributes<'v>, options: &ReadOptions) -> SourceSpan<'v> {
@@ -107,18 +111,23 @@ fn span_of<'v>(value: &'v Value, attributes: Attributes<'v>, options: &ReadOptio
     for event in list(value, &["events"]).unwrap_or_default() {
         facts.add_event(&Attributes::read(event.get("attributes")));
     }
-    let kind = text(value, &["kind", "span_kind"]).unwrap_or_default();
+    facts.set(Field::TraceState, text(value, &["trace_state", "context.trace_state"]));
+    let key = |span: &Value| {
+        (id(span, &["trace_id", "context.trace_id"]), id(span, &["span_id", "context.span_id", "id"]))
+    };
+    let parent =
+        parent_id(value, &["parent_span_id", "parent_id", "parent.span_id", "parent_span_context.span_id"]);
+    let links = (parent == 0).then(|| list(value, &["links"])).flatten().unwrap_or_default();
+    let (trace, id) = key(value);
     SourceSpan {
-        trace: id(value, &["trace_id", "context.trace_id"]),
-        id: id(value, &["span_id", "context.span_id", "id"]),
-        parent: parent_id(
-            value,
-            &["parent_span_id", "parent_id", "parent.span_id", "parent_span_context.span_id"],
-        ),
+        trace,
+        id,
+        parent,
+        links: links.iter().map(key).collect(),
         start_ns: time("start_time_unix_nano", &["start_time", "start_timestamp", "start_time_ns"]),
         end_ns: time("end_time_unix_nano", &["end_time", "end_timestamp", "end_time_ns"]),
         name: text(value, &["name", "span_name"]).unwrap_or_default(),
-        is_client: kind == "3" || kind.to_lowercase().ends_with("client"),
+        transport: text(value, &["kind", "span_kind"]).unwrap_or_default(),
         facts,
         ..SourceSpan::default()
     }

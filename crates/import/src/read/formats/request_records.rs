@@ -4,9 +4,9 @@ use serde_json::Value;
 
 use super::generated::Calls;
 use super::job_units::parse_duration_s;
-use super::load_timeline::Outcome;
+use super::outcome::Outcome;
 use super::{Parser, ReadOptions, Reader, Tables};
-use crate::read::fields::{number, text};
+use crate::read::fields::{id, number, text};
 use crate::read::record::{CALL_COUNT_MAX, GeneratedCall, KnownServer, Lengths, Pacing, Record, Tool};
 
 const INPUT: &str = "input_toks|input_tokens|prompt_tokens|input_length";
@@ -19,8 +19,6 @@ const LAST_TOKEN: &str = "last_token_ts|last_token_time|finished_time|end_time";
 /// A duration in seconds, in milliseconds, and without a unit.
 const TTFT: &str = "ttft_s|ttft(s)|ttft_ms|ttft(ms)|ttft";
 const LATENCY: &str = "latency_s|latency(s)|latency_ms|latency(ms)|latency";
-/// The values of `error` that mean that there was none.
-const NO_ERROR: [&str; 8] = ["", "0", "false", "no", "none", "null", "n/a", "-"];
 
 pub(super) const READER: &Reader = &Reader {
     tables: Tables::AsObjects,
@@ -41,6 +39,7 @@ pub(super) const READER: &Reader = &Reader {
 struct Records {
     calls: Calls,
     record_count: u64,
+    model: Option<u64>,
 }
 
 impl Parser for Records {
@@ -49,36 +48,34 @@ impl Parser for Records {
             return read_settings(document, record);
         }
         (self.record_count, record.read_count) = (self.record_count + 1, record.read_count + 1);
-        if let Some(error) =
-            text(document, &["error"]).filter(|error| !NO_ERROR.contains(&&*error.trim().to_lowercase()))
-        {
-            return self.calls.add_failure(Outcome::from_error(&error));
-        }
         let names = |names: &'static str| names.split('|').collect::<Vec<&str>>();
         let time_ns = |columns| options.time(document, &names(columns));
-        let call = || {
-            let start_ns =
-                time_ns(START).or_else(|| Some((1e6 * number(document, &names(START_MS))?) as i64))?;
-            let seconds = |columns, durations| {
-                let durations = names(durations);
-                let of_times = time_ns(columns).map(|ns| ns.saturating_sub(start_ns) as f64 / 1e9);
-                let of_ms = || Some(number(document, &durations[2..4])? / 1e3);
-                let with_unit = || parse_duration_s(&text(document, &durations)?);
-                of_times.or_else(|| number(document, &durations[..2])).or_else(of_ms).or_else(with_unit)
-            };
-            let [input, output] = [INPUT, OUTPUT].map(|columns| number(document, &names(columns)));
-            Some(GeneratedCall {
-                start_s: start_ns as f64 / 1e9,
-                lengths: Lengths::new(
-                    input,
-                    number(document, &["cached_tokens", "num_cached_tokens"]),
-                    output,
-                )?,
-                first_token_s: seconds(FIRST_TOKEN, TTFT),
-                latency_s: Some(seconds(LAST_TOKEN, LATENCY)?),
-            })
+        let start_ns = time_ns(START).or_else(|| Some((1e6 * number(document, &names(START_MS))?) as i64));
+        let seconds = |columns, durations| {
+            let durations = names(durations);
+            let of_times =
+                time_ns(columns).zip(start_ns).map(|(ns, start_ns)| ns.saturating_sub(start_ns) as f64 / 1e9);
+            let of_ms = || Some(number(document, &durations[2..4])? / 1e3);
+            let with_unit = || parse_duration_s(&text(document, &durations)?);
+            of_times.or_else(|| number(document, &durations[..2])).or_else(of_ms).or_else(with_unit)
         };
-        self.calls.add(call(), record);
+        let (start_s, latency_s) = (start_ns.map(|ns| ns as f64 / 1e9), seconds(LAST_TOKEN, LATENCY));
+        let model = id(document, &["model", "model_id", "model_name"]);
+        if model != 0 && *self.model.get_or_insert(model) != model {
+            record.warn(
+                "the records name different models, but count as those of one server; import each by itself",
+            );
+        }
+        let [input, output, cached] = [INPUT, OUTPUT, "cached_tokens|num_cached_tokens"]
+            .map(|columns| number(document, &names(columns)));
+        let call = || {
+            let (lengths, first_token_s) = (Lengths::new(input, cached, output)?, seconds(FIRST_TOKEN, TTFT));
+            Some(GeneratedCall { start_s: start_s?, lengths, first_token_s, latency_s: Some(latency_s?) })
+        };
+        match Outcome::from_fields(document, true) {
+            Outcome::Answered => self.calls.add(call(), record),
+            outcome => self.calls.add_request(outcome, start_s, latency_s, record),
+        }
     }
 
     fn finish(&mut self, record: &mut Record) {
@@ -94,7 +91,7 @@ impl Parser for Records {
             let help = "write plain numbers with a decimal point, and put the unit in the name: `ttft_ms`, `latency_s`";
             return record.refuse(message, help);
         }
-        let mut test = std::mem::take(&mut self.calls).into_test(Tool::default());
+        let mut test = std::mem::take(&mut self.calls).into_test(Tool::default(), record);
         if test.generation.is_none() {
             record.warn("no model server is fitted, because no record has a time to first token");
         }
@@ -103,7 +100,8 @@ impl Parser for Records {
             if last.start_s < 1e9 && calls.iter().all(|call| call.start_s.fract() == 0.0) {
                 record.warn("the arrival times are read as seconds; if they are milliseconds, name their field `arrival_ms`");
             }
-            test.offered_hz = (calls.len() - 1) as f64 / (last.start_s - first.start_s).max(1e-3);
+            let answer_hz = (calls.len() - 1) as f64 / (last.start_s - first.start_s).max(1e-3);
+            test.offered_hz = answer_hz / (1.0 - test.whole.failure_ratio());
         }
         test.pacing = Pacing::Open("the records do not show whether clients wait for their responses");
         test.add_to(record);

@@ -2,8 +2,9 @@
 
 use serde_json::Value;
 
-use super::load_timeline::{Outcome, Request, Timeline, quantiles};
+use super::load_timeline::{Request, Timeline, quantiles};
 use super::load_totals::{Times, Totals};
+use super::outcome::Outcome;
 use super::{ReadOptions, Reader};
 use crate::read::fields::{field, number, number_of, text};
 use crate::read::record::{GeneratedCall, Generation, Lengths, LoadTest, Pacing, Record, Resolution, Tool};
@@ -26,7 +27,7 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     let times = match answered().count() {
         0 => summarized_times(document, answer_count).or((answer_count == 0.0).then(Times::default)),
         count => Some(Times {
-            mean_s: answered().map(|request| f64::from(request.seconds)).sum::<f64>() / count as f64,
+            mean_s: answered().map(|request| request.seconds).sum::<f64>() / count as f64,
             quantiles_s: quantiles(answered().map(|request| request.seconds).collect()),
         }),
     };
@@ -54,6 +55,7 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
         requests.iter().for_each(|request| timeline.add(*request, record));
         let timed = timeline.into_test(test.pacing);
         test.whole.level_at_rejection = timed.whole.level_at_rejection;
+        test.requests = timed.requests;
         test.stages = if is_ramp(document) { timed.stages } else { Vec::new() };
     }
     if is_ramp(document) && test.stages.is_empty() {
@@ -75,7 +77,7 @@ fn generation(document: &Value, requests: &[Request], answer_count: f64) -> Opti
             start_s: value(starts).filter(|_| request.outcome == Outcome::Answered)?,
             lengths: Lengths::new(value(inputs), None, value(outputs))?,
             first_token_s: value(first_tokens),
-            latency_s: Some(request.seconds.into()),
+            latency_s: Some(request.seconds),
         })
     };
     Generation::from_calls(Tool::Vllm, requests.iter().enumerate().filter_map(call).collect()).or_else(|| {
@@ -127,7 +129,7 @@ fn requests(document: &Value) -> Vec<Request> {
             error => Outcome::from_error(error),
         };
         let end_ns = ((value(starts).unwrap_or(0.0) + seconds) * 1e9) as i64;
-        Request { end_ns, seconds: seconds.max(0.0) as f32, outcome }
+        Request { end_ns, seconds: seconds.max(0.0), outcome }
     };
     (0..latencies.len().max(first_tokens.len())).map(request).collect()
 }

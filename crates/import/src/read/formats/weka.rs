@@ -130,6 +130,7 @@ impl Weka {
                 (start_ns.saturating_add(length_ns.max(0)), request["stop"] == "tool_use");
             if let Some(call) = transcript.answer(end_ns, index as u64, record) {
                 call.set(Field::Model, text(request, &["model"]));
+                call.set(Field::Provider, Some("anthropic"));
                 call.set(Field::Input, text(request, &["in"]));
                 call.set(Field::Output, text(request, &["out"]));
                 call.set(Field::CacheRead, Some(session.cached_tokens(request).to_string()));

@@ -62,10 +62,10 @@ impl Parser for Zipkin {
                 .zip(scaled(span, &["duration"], 1_000))
                 .map(|(start_ns, ns)| start_ns.saturating_add(ns)),
             name: text(span, &["name"]).unwrap_or_default(),
-            is_client: span["kind"] == "CLIENT",
+            transport: text(span, &["kind"]).unwrap_or_default(),
             origin,
-            input: None,
             facts,
+            ..SourceSpan::default()
         }
         .add_entry(record);
     }

@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::otlp_line;
 use super::portions::{Portion, joined, portions};
+use crate::read::repair::{json_of, repaired_json};
 
 /// The maximum size of a document, in bytes. The whole text of a document is held in memory.
 pub(super) const DOCUMENT_BYTES_MAX: usize = 512 << 20;
@@ -145,7 +146,9 @@ impl<'bytes> Documents<'bytes> {
         }
         text.shrink_to_fit();
         if let Err(error) = serde_json::from_slice::<IgnoredAny>(&text) {
-            return self.invalid(&error);
+            let Some(repaired) = repaired_json(&text) else { return self.invalid(&error) };
+            drop(text);
+            return self.begin(repaired);
         }
         self.portions = portions(&text, PORTION_BYTES_MAX).into_iter();
         self.large = text;
@@ -282,7 +285,7 @@ fn value_of(text: &str) -> serde_json::Result<Value> {
     let is_long = |digits: &[u8]| digits.len() >= 20 && digits[0].is_ascii_digit();
     let runs = || text.as_bytes().chunk_by(|one, other| one.is_ascii_digit() && other.is_ascii_digit());
     if !runs().any(is_long) {
-        return serde_json::from_str(text);
+        return serde_json::from_str(text).or_else(|_| json_of(text.as_bytes()));
     }
     let (mut scanner, mut quoted, mut runs) =
         (Scanner::default(), Vec::with_capacity(text.len()), runs().peekable());
@@ -293,7 +296,7 @@ fn value_of(text: &str) -> serde_json::Result<Value> {
         [quote, run, quote].iter().for_each(|part| quoted.extend_from_slice(part));
         scanner.step(run[0]);
     }
-    serde_json::from_slice(&quoted)
+    json_of(&quoted)
 }
 
 #[cfg(test)]

@@ -186,7 +186,7 @@ impl QueryRows {
                     self.unreadable_count += 1;
                     continue;
                 }
-                Next::Broken(broken) => return Err(with_nan_hint(broken.into())),
+                Next::Broken(broken) => return Err(broken.into()),
                 Next::Document(object) => object,
             };
             may_be_batch = object["response"].is_object() || object.get("custom_id").is_some();
@@ -243,14 +243,6 @@ fn is_total(table: &Table, fields: &Fields) -> bool {
     let is_list = |index: &usize| parse_embedding(table.field(*index)).is_ok_and(|values| values.len() > 2);
     TOTAL_NAMES.contains(&folded(first.unwrap_or_default()).trim_end_matches(':'))
         && !fields.embedding.iter().any(is_list)
-}
-
-/// The error of invalid JSON. The parser does not name NaN or Infinity, so they are a guess.
-fn with_nan_hint(mut error: FileError) -> FileError {
-    if ["expected value", "invalid number"].iter().any(|cause| error.message.contains(cause)) {
-        error.help += ". If it has NaN or Infinity, remove it: Python writes them, but they are not JSON";
-    }
-    error
 }
 
 pub(super) fn at_line(mut error: FileError, line: u64) -> FileError {

@@ -36,6 +36,18 @@ pub(crate) struct LoadTest {
     pub(crate) generation: Option<Generation>,
     /// Whether the file has only requests, and leaves the pacing and the shared prompt to the test's summary.
     pub(crate) lacks_settings: bool,
+    /// Up to 50,000 consecutive requests from the middle of the test, by their start. Empty if its timestamps are coarse.
+    pub(crate) requests: Vec<TimedRequest>,
+}
+
+/// One request of a test.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct TimedRequest {
+    pub(crate) start_ns: i64,
+    pub(crate) end_ns: i64,
+    /// Whether the request got no answer. This includes rejections.
+    pub(crate) is_failed: bool,
+    pub(crate) is_rejected: bool,
 }
 
 /// How much a file shows of a test, in ascending order.

@@ -16,7 +16,7 @@ pub(crate) use self::generation::{CALL_COUNT_MAX, GeneratedCall, Generation, Len
 pub(crate) use self::known_server::KnownServer;
 pub(crate) use self::load_test::{
     DURATION_S_MAX, DURATION_S_MIN, FAILURE_RATIO_MIN, Failures, KEPT_RATIO, LOAD_MAX, Load, LoadTest,
-    Pacing, Resolution, interpolated, is_near, refuse_empty,
+    Pacing, Resolution, TimedRequest, interpolated, is_near, refuse_empty,
 };
 use self::repetition::Inputs;
 pub(crate) use self::repetition::Problem;
@@ -207,6 +207,7 @@ pub struct Record {
     pub(crate) job_links: BTreeMap<u64, JobLink>,
     /// The calls and the turns of subagents, until they are joined.
     pub(crate) subagents: Subagents,
+    pub(crate) pending: Pending,
     /// Whether the input has whole sessions, so that no request is missing at its ends.
     pub(crate) has_whole_sessions: bool,
     /// If one user has several sessions: their starts, in ascending order.
@@ -227,8 +228,25 @@ pub struct Record {
     pub(crate) has_unstated_sampling: bool,
     /// The frameworks that have recorded spans, such as `fastapi`.
     pub(crate) frameworks: BTreeSet<&'static str>,
+    /// By file: the most clients of the probe that it has recorded.
+    pub(crate) probe_clients: BTreeMap<u16, u32>,
     /// Whether notes must omit names.
     pub is_anonymous: bool,
+}
+
+/// The trace and the ID of a span.
+pub(crate) type SpanKey = (u64, u64);
+
+/// What spans state that applies only when all files have been read.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Pending {
+    /// The spans that state tokens but are no model calls, converted to calls.
+    pub(crate) totals: Vec<(Span, Detail)>,
+    /// The roots of consumers, each with the span that it links to.
+    pub(crate) links: Vec<(SpanKey, SpanKey)>,
+    pub(crate) health_checks: BTreeSet<u64>,
+    /// By trace: the hash of its HTTP route.
+    pub(crate) routes: BTreeMap<u64, u64>,
 }
 
 /// The summary of one load test.
@@ -296,6 +314,14 @@ impl Record {
             self.details.push(Detail { trace: span.trace, id: span.id, ..detail });
         }
         self.add(span);
+    }
+
+    /// Sorts the spans by trace and ID, and removes duplicates.
+    pub(crate) fn sort_spans(&mut self) {
+        let count = self.spans.len();
+        self.spans.sort_unstable_by_key(|span| (span.trace, span.id, span.start_ns, span.end_ns));
+        self.spans.dedup_by_key(|span| (span.trace, span.id));
+        (self.spans.len()..count).for_each(|_| self.skip(LeftOut::Twice));
     }
 
     /// Prepares [`Record::detail`].

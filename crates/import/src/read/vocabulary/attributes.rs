@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use serde_json::Value;
 
 use crate::read::fields::{at, field, plain_text};
+use crate::read::repair::json_of;
 
 /// Names with their values. A value may be an object, or JSON inside a string.
 #[derive(Clone, Debug, Default)]
@@ -70,5 +71,5 @@ fn untyped(value: &Value) -> Option<&Value> {
 /// Decodes JSON inside a string, which is how some tools write every attribute.
 pub(super) fn unquoted(value: &Value) -> Cow<'_, Value> {
     let inner = value.as_str().filter(|text| text.starts_with(['"', '{']));
-    inner.and_then(|text| serde_json::from_str(text).ok()).map_or(Cow::Borrowed(value), Cow::Owned)
+    inner.and_then(|text| json_of(text.as_bytes()).ok()).map_or(Cow::Borrowed(value), Cow::Owned)
 }

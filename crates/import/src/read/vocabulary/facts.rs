@@ -16,7 +16,7 @@ pub(crate) struct Facts<'v> {
     values: Vec<(Field, u16, String)>,
     has_failed: bool,
     is_control_flow: bool,
-    pub(super) names_rate_limit: bool,
+    pub(crate) names_rate_limit: bool,
 }
 
 impl<'v> Facts<'v> {
@@ -59,6 +59,11 @@ impl<'v> Facts<'v> {
     /// Takes the token counts in the usage object of any provider or tool.
     pub(crate) fn add_usage(&mut self, usage: Option<&Value>) {
         self.add_all(USAGE, usage);
+    }
+
+    /// Takes the parameters of a model call.
+    pub(crate) fn add_parameters(&mut self, parameters: Option<&Value>) {
+        self.add_all("llm.invocation_parameters.", parameters);
     }
 
     /// Like [`Facts::add_usage`], but drops all earlier counts, which may follow another convention or be preliminary.
@@ -123,7 +128,7 @@ impl<'v> Facts<'v> {
     }
 
     pub(crate) fn has_tokens(&self) -> bool {
-        self.tokens() != Tokens::default()
+        self.values.iter().any(|(field, ..)| field.counts_tokens()) && self.tokens() != Tokens::default()
     }
 
     pub(super) fn tokens(&self) -> Tokens {
@@ -131,12 +136,29 @@ impl<'v> Facts<'v> {
         let [cache_read, cache_write, output, reasoning, total] =
             [Field::CacheRead, Field::CacheWrite, Field::Output, Field::Reasoning, Field::Total]
                 .map(|field| count(field).unwrap_or(0));
+        if let Some(uncached) =
+            count(Field::Uncached).or_else(|| count(Field::Input).filter(|_| self.omits_cache()))
+        {
+            let input = uncached + cache_read + cache_write;
+            return Stated { input, cache_read, cache_write, output, reasoning, ..Stated::default() }
+                .tokens();
+        }
         let (input, is_split) =
             (count(Field::NewInput).or(count(Field::Input)), count(Field::NewInput).is_some());
         // The spans of Claude Code count as Anthropic's API does.
         let is_split = is_split || self.text(Field::Kind).is_some_and(|kind| kind.ends_with("llm_request"));
         Stated { input: input.unwrap_or(0), cache_read, cache_write, output, reasoning, total, is_split }
             .tokens()
+    }
+
+    /// Whether the counts are those of the Vercel AI SDK 5 for Anthropic or Bedrock, whose input and total omit the cache.
+    fn omits_cache(&self) -> bool {
+        let is_of_sdk_5 = |(field, rank, _): &(Field, u16, String)| {
+            *field == Field::CacheRead
+                && matches!(names::meaning("ai.usage.cachedinputtokens"), Meaning::Field(_, own) if own == *rank)
+        };
+        self.text(Field::Provider).is_some_and(|name| name.contains("anthropic") || name.contains("bedrock"))
+            && self.values.iter().any(is_of_sdk_5)
     }
 
     /// The hash of a field. `0` is a valid ID of a session or a user, so the text gets a prefix.

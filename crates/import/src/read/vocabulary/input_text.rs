@@ -6,6 +6,7 @@ use serde_json::{Map, Value};
 
 use super::attributes::Attributes;
 use crate::read::fields::field;
+use crate::read::repair::json_of;
 
 const ATTRIBUTES: [&str; 9] = [
     "ai.prompt",
@@ -59,7 +60,7 @@ pub(super) fn span_text(own: Option<&Value>, attributes: &Attributes<'_>) -> Opt
 /// The text of the last message from the user in `input`, or else all its text.
 pub(super) fn value_text(input: &Value) -> Option<String> {
     let encoded = input.as_str().filter(|text| text.starts_with(['[', '{']));
-    let parsed: Option<Value> = encoded.and_then(|text| serde_json::from_str(text).ok());
+    let parsed: Option<Value> = encoded.and_then(|text| json_of(text.as_bytes()).ok());
     if parsed.is_none() && encoded.is_some_and(|text| STRUCTURED.iter().any(|start| text.starts_with(start)))
     {
         return None;

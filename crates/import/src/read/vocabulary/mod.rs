@@ -3,10 +3,13 @@
 //! A reader maps the fields of its tool to a [`SourceSpan`], or its lines to the events of a [`Transcript`], which makes
 //! such spans. The conventions for kinds, sessions, tokens and failures are applied here.
 
+mod agent_totals;
 mod attributes;
+mod deployment;
 mod duplicates;
 mod facts;
 mod input_text;
+mod links;
 mod names;
 mod source_span;
 mod strays;
@@ -20,11 +23,14 @@ pub use self::names::{SIGNATURE_ATTRIBUTE, has_read_members, is_rate_limit, is_r
 pub(crate) use self::source_span::{Origin, SourceSpan};
 pub use self::source_span::{input_signature, is_model_call};
 pub(crate) use self::transcript::{Transcript, Transcripts};
-use super::record::Record;
+use super::record::{Pending, Record};
 
 /// Joins the spans that belong together, and removes those that belong to no request. All files must have been read.
 pub(crate) fn complete(record: &mut Record) {
+    let Pending { totals, links, health_checks, routes } = std::mem::take(&mut record.pending);
+    agent_totals::distribute(totals, record);
+    links::join(&links, record);
     std::mem::take(&mut record.subagents).join(record);
     duplicates::join(record);
-    strays::remove(record);
+    strays::remove(&health_checks, &routes, record);
 }

@@ -27,6 +27,21 @@ pub(crate) enum Field {
     Step,
     WaitSeconds,
     Signature,
+    Provider,
+    /// The host or the URL of a model's server. It is only compared with those of providers.
+    Address,
+    MaxTokens,
+    /// What a span does with a message, such as `process`.
+    Messaging,
+    /// The route or the path of an HTTP request.
+    Route,
+    UserAgent,
+    TraceState,
+    Sampler,
+    SamplerArgument,
+    SampledRatio,
+    SampledPercent,
+    SampledOneIn,
     /// The type of an error. Its presence means a failure.
     Error,
     /// A status or a level. Only some values mean a failure.
@@ -35,6 +50,8 @@ pub(crate) enum Field {
     Input,
     /// Input tokens, by convention without the cached ones. The output then excludes reasoning too.
     NewInput,
+    /// The input tokens that no cache has read or written. It overrules the other counts of the input.
+    Uncached,
     CacheRead,
     CacheWrite,
     Output,
@@ -53,10 +70,11 @@ pub const SIGNATURE_ATTRIBUTE: &str = "ceiling.input.signature";
 pub(super) const SERVICE: &str = "service.name";
 /// The attributes of a resource that together identify a process. Only their hash is kept.
 pub(super) const HOST: [&str; 4] = ["service.instance.id", "k8s.pod.name", "host.name", "process.pid"];
+pub(super) const PROBE_CLIENTS: &str = "ceiling.probe.clients";
 pub(super) const EXCEPTION_TYPE: &str = "exception.type";
 
 /// The names of each field, separated by whitespace. An earlier name has priority.
-const NAMES: [(Field, &str); 16] = [
+const NAMES: &[(Field, &str)] = &[
     (
         Field::Kind,
         "langsmith.span.kind gen_ai.operation.name openinference.span.kind mlflow.spanType traceloop.span.kind llm.request.type \
@@ -86,6 +104,36 @@ const NAMES: [(Field, &str); 16] = [
     (Field::Step, "ceiling.step"),
     (Field::WaitSeconds, "ceiling.wait_s"),
     (Field::Signature, SIGNATURE_ATTRIBUTE),
+    (
+        Field::Provider,
+        "llm.provider gen_ai.provider.name ls_provider ai.model.provider gen_ai.system llm.system mlflow.llm.provider",
+    ),
+    (Field::Address, "server.address gen_ai.openai.api_base"),
+    (
+        Field::MaxTokens,
+        "gen_ai.request.max_tokens gen_ai.request.max_completion_tokens gen_ai.request.max_output_tokens ls_max_tokens \
+         ai.settings.maxOutputTokens ai.settings.maxTokens llm.invocation_parameters.max_completion_tokens \
+         llm.invocation_parameters.max_tokens llm.invocation_parameters.max_output_tokens llm.invocation_parameters.maxTokens \
+         llm.invocation_parameters.maxOutputTokens langfuse.observation.model.parameters.max_tokens max_tokens \
+         langfuse.observation.model.parameters.max_completion_tokens max_completion_tokens max_output_tokens",
+    ),
+    (Field::Messaging, "messaging.operation.type messaging.operation"),
+    (Field::Route, "http.route url.path http.target"),
+    (Field::UserAgent, "user_agent.original http.user_agent"),
+    (Field::TraceState, "w3c.tracestate"),
+    (Field::Sampler, "tailsampling.policy tailsampling.composite_policy sampler.type otel.traces.sampler"),
+    (Field::SamplerArgument, "sampler.param otel.traces.sampler.arg"),
+    (Field::SampledRatio, "sampling.probability sentry.sample_rate _dd.rule_psr _dd.agent_psr _sample_rate"),
+    (Field::SampledPercent, "_MS.sampleRate"),
+    (Field::SampledOneIn, "SampleRate"),
+    (Field::Uncached, "ai.response.providerMetadata.anthropic.usage.input_tokens"),
+    (Field::CacheRead, "ai.response.providerMetadata.anthropic.usage.cache_read_input_tokens"),
+    (
+        Field::CacheWrite,
+        "ai.response.providerMetadata.anthropic.usage.cache_creation_input_tokens \
+         ai.response.providerMetadata.anthropic.cacheCreationInputTokens \
+         ai.response.providerMetadata.bedrock.usage.cacheWriteInputTokens",
+    ),
     (Field::Error, "error.type"),
     (
         Field::Status,
@@ -97,15 +145,16 @@ const PREFIXES: &str = "metadata. attributes. metadata.attributes. traceloop.ass
     langsmith.metadata. langfuse.observation.metadata. ai.telemetry.metadata.";
 
 /// The keys of a usage object.
-const USAGE_NAMES: [(Field, &str); 7] = [
+const USAGE_NAMES: [(Field, &str); 8] = [
+    (Field::Uncached, "inputTokenDetails.noCacheTokens"),
     (Field::NewInput, "input"),
     (Field::Input, "input_tokens prompt_tokens prompt inputTokens promptTokens"),
     (
         Field::CacheRead,
         "cache_read.input_tokens cache_read_input_tokens cache_read_tokens prompt_details.cache_read cached_tokens \
-         cached_input_tokens cachedInputTokens input_cached_tokens input_cache_read input_tokens.cached \
+         cached_input_tokens input_cached_tokens input_cache_read input_tokens.cached \
          prompt_tokens_details.cached_tokens input_tokens_details.cached_tokens input_token_details.cache_read prompt_token_details.cache_read \
-         inputTokenDetails.cacheReadTokens details.cache_read_tokens details.cache_read_input_tokens",
+         inputTokenDetails.cacheReadTokens details.cache_read_tokens details.cache_read_input_tokens cachedInputTokens",
     ),
     (
         Field::CacheWrite,
@@ -144,7 +193,7 @@ static FIELDS: LazyLock<BTreeMap<String, (Field, u16)>> = LazyLock::new(|| {
     // Without a prefix, `input` and `prompt` are texts.
     usage.retain(|(_, name)| name.contains('.') || name.ends_with("_tokens"));
     usage.sort_by_key(|(_, name)| !USAGE_PREFIXES.split_whitespace().any(|prefix| name.starts_with(prefix)));
-    let others = prefixed(PREFIXES, NAMES.into_iter().flat_map(words).collect());
+    let others = prefixed(PREFIXES, NAMES.iter().copied().flat_map(words).collect());
     (0..)
         .zip(usage.into_iter().chain(others))
         .map(|(rank, (field, name))| (name.to_lowercase(), (field, rank)))
@@ -177,11 +226,14 @@ pub(super) fn meaning(name: &str) -> Meaning {
 }
 
 /// Returns `true` if the import reads the attribute `name`, for another purpose than to compare inputs. The keys inside
-/// an attribute that holds an object count as `attribute.key`.
+/// an attribute that holds an object count as `attribute.key`. Paths and user agents are excluded, because they may
+/// identify a user, and health checks are recognized without them.
 pub fn is_read_attribute(name: &str) -> bool {
-    matches!(meaning(name), Meaning::Field(..))
-        || HOST.contains(&name)
-        || [SERVICE, EXCEPTION_TYPE].contains(&name)
+    match meaning(name) {
+        Meaning::Field(Field::Route, _) => name.ends_with("route"),
+        Meaning::Field(field, _) => !matches!(field, Field::UserAgent | Field::TraceState),
+        _ => HOST.contains(&name) || [SERVICE, EXCEPTION_TYPE, PROBE_CLIENTS].contains(&name),
+    }
 }
 
 /// Returns `true` if the import reads keys inside the attribute `name`, as it does in `metadata`.

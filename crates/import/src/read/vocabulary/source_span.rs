@@ -5,9 +5,10 @@ use std::borrow::Cow;
 use serde_json::Value;
 
 use super::attributes::Attributes;
+use super::deployment::{self, FRAMEWORKS};
 use super::facts::Facts;
 use super::input_text;
-use super::names::{Field, HOST, SERVICE, kind_of};
+use super::names::{Field, HOST, PROBE_CLIENTS, SERVICE, kind_of};
 use crate::read::fields::text;
 use crate::read::record::{Detail, LeftOut, Name, Problem, Record, Span, SpanKind, id_of};
 
@@ -20,8 +21,10 @@ pub(crate) struct SourceSpan<'v> {
     pub(crate) start_ns: Option<i64>,
     pub(crate) end_ns: Option<i64>,
     pub(crate) name: Cow<'v, str>,
-    /// Whether the span is the caller's side of a call to another service.
-    pub(crate) is_client: bool,
+    /// OpenTelemetry's kind of the span, as a name or a number.
+    pub(crate) transport: Cow<'v, str>,
+    /// The traces and the IDs of the spans that a root links to.
+    pub(crate) links: Vec<(u64, u64)>,
     pub(crate) origin: Origin,
     /// The input, if the tool stores it outside the attributes.
     pub(crate) input: Option<&'v Value>,
@@ -34,6 +37,7 @@ pub(crate) struct Origin {
     service: Name,
     host: u32,
     scope: u32,
+    weight: f32,
 }
 
 impl Origin {
@@ -54,11 +58,19 @@ impl Origin {
             .iter()
             .filter_map(|name| resource.text(&[name]))
             .fold(String::new(), |all, part| all + "=" + &part);
-        Origin {
-            service: record.names.of(service),
-            host: (id_of(&host) >> 16) as u32,
-            scope: (id_of(scope) >> 16) as u32,
+        record.frameworks.extend(FRAMEWORKS.into_iter().find(|name| scope.contains(name)));
+        if let Some(count) = resource.text(&[PROBE_CLIENTS]).and_then(|count| count.parse().ok()) {
+            let most = record.probe_clients.entry(record.file_count).or_default();
+            *most = u32::max(*most, count);
         }
+        let [host, scope] = [&host, scope].map(|text| (id_of(text) >> 16) as u32);
+        Origin { service: record.names.of(service), host, scope, weight: 0.0 }
+    }
+
+    /// Takes the sampling that the attributes of a resource or a scope state for all their spans.
+    pub(crate) fn sampled(self, attributes: Option<&Value>, record: &mut Record) -> Origin {
+        let weight = deployment::weight(&Facts::from_attributes(Attributes::read(attributes)), record);
+        Origin { weight: weight.max(self.weight), ..self }
     }
 }
 
@@ -86,7 +98,33 @@ impl SourceSpan<'_> {
             record.inputs.offer(self.trace, (start_ns, end_ns), || self.problem());
         }
         record.users.extend(Some((self.trace, facts.id(Field::User))).filter(|(_, user)| *user != 0));
-        let is_call = kind == SpanKind::Model;
+        let (span, mut detail) = self.compact(kind, start_ns, end_ns, record);
+        let framework = deployment::framework_of_span(&self.name);
+        record.frameworks.extend(framework.map(|(name, _)| name));
+        detail.weight = deployment::weight(facts, record).max(self.origin.weight);
+        detail.is_queued = self.is_transport("5", "consumer")
+            || framework.is_some_and(|(_, is_worker)| is_worker)
+            || facts.text(Field::Messaging) == Some("process");
+        if let ([link], true) = (&self.links[..], detail.is_queued) {
+            record.pending.links.push(((self.trace, self.id), *link));
+        }
+        if self.parent == 0 {
+            let route = facts.text(Field::Route);
+            if deployment::is_health_check(route.unwrap_or(&self.name), facts) {
+                record.pending.health_checks.insert(self.trace);
+            }
+            record.pending.routes.extend(route.map(|route| (self.trace, id_of(route))));
+        }
+        if kind != SpanKind::Model && facts.has_tokens() {
+            let (call, detail) = self.compact(SpanKind::Model, start_ns, end_ns, record);
+            let name = if detail.model == Name::NONE { record.names.of("model") } else { detail.model };
+            record.pending.totals.push((Span { name, queued_ns: None, ..call }, detail));
+        }
+        record.add_detailed(span, detail);
+    }
+
+    fn compact(&self, kind: SpanKind, start_ns: i64, end_ns: i64, record: &mut Record) -> (Span, Detail) {
+        let (facts, is_call) = (&self.facts, kind == SpanKind::Model);
         let (tokens, model) =
             if is_call { (facts.tokens(), facts.text(Field::Model)) } else { Default::default() };
         let operation =
@@ -122,13 +160,20 @@ impl SourceSpan<'_> {
             cost: facts.number(Field::Cost).filter(|_| is_call).unwrap_or(0.0) as f32,
             host: self.origin.host,
             scope: if is_call { self.origin.scope } else { 0 },
-            is_client: self.is_client,
+            is_client: self.is_transport("3", "client"),
+            preset: is_call.then(|| deployment::preset(facts)).flatten(),
+            max_tokens: facts.number(Field::MaxTokens).filter(|_| is_call).unwrap_or(0.0) as u32,
             is_rate_limited: facts.has_failed() && facts.names_rate_limit,
             awaits_tools: is_call && self.name.ends_with(".doStream"),
             is_graph_node: facts.text(Field::Node) == Some(&self.name),
             ..Detail::default()
         };
-        record.add_detailed(span, detail);
+        (span, detail)
+    }
+
+    fn is_transport(&self, number: &str, name: &str) -> bool {
+        let ending = self.transport.get(self.transport.len().saturating_sub(name.len())..);
+        self.transport == number || ending.is_some_and(|ending| ending.eq_ignore_ascii_case(name))
     }
 
     /// Classifies the span by its declared kind, or else by its name or its token counts.
@@ -154,7 +199,7 @@ impl SourceSpan<'_> {
                 named.or(text(Field::Node)).or(Some(&self.name))
             }
             // A client span is attributed to the called service, which may record no spans itself.
-            SpanKind::Other if self.is_client => text(Field::Peer).or(Some(&self.name)),
+            SpanKind::Other if self.is_transport("3", "client") => text(Field::Peer).or(Some(&self.name)),
             _ => None,
         })
     }

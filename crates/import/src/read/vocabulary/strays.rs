@@ -1,16 +1,26 @@
 //! Removes the traces that are no requests to the agents, such as health checks and the creation of an agent.
 //!
-//! Such a trace has no model call, tool or agent. Its root also has a name that no trace with such work has, so that a
-//! request that fails early or is answered from a cache stays.
+//! Such a trace has no model call, tool or agent. It also differs from the requests with such work: by the name of its
+//! root, by being a known health check, or by taking almost no time on a route that they do not state. So a request
+//! that fails early stays.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ceiling_numbers::upper_median;
+
 use crate::read::record::{LeftOut, Name, Record, Span, SpanKind};
 
-pub(super) fn remove(record: &mut Record) {
+/// A trace without work is no request if the median request with work takes this many times as long.
+const DURATION_FACTOR: f64 = 100.0;
+
+/// `routes` has the hash of the route for each trace that states one.
+pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>, record: &mut Record) {
     let is_work = |span: &&Span| !matches!(span.kind, SpanKind::Other | SpanKind::Job);
     let mut kept: BTreeSet<u64> = record.spans.iter().filter(is_work).map(|span| span.trace).collect();
-    if kept.is_empty() {
+    let has_work = !kept.is_empty();
+    if !has_work
+        && (health_checks.is_empty() || record.spans.iter().all(|span| health_checks.contains(&span.trace)))
+    {
         return;
     }
     let roots = || record.spans.iter().filter(|span| span.parent == 0);
@@ -20,9 +30,34 @@ pub(super) fn remove(record: &mut Record) {
     let have_ids = entries.len() > 2.max(kept.len() / 2);
     let mut counts: BTreeMap<Name, usize> = BTreeMap::new();
     roots().for_each(|root| *counts.entry(root.name).or_default() += 1);
-    let is_request = |root: &&Span| entries.contains(&root.name) || have_ids && counts[&root.name] == 1;
-    kept.extend(roots().filter(is_request).map(|root| root.trace));
-    if record.spans.iter().any(|span| span.kind == SpanKind::Job) {
+    let working = roots().filter(|root| kept.contains(&root.trace));
+    let working_routes: BTreeSet<&u64> = working.clone().filter_map(|root| routes.get(&root.trace)).collect();
+    let mut durations_s: Vec<f64> = working.map(Span::seconds).collect();
+    durations_s.sort_unstable_by(f64::total_cmp);
+    let least_s = upper_median(&durations_s).unwrap_or(0.0) / DURATION_FACTOR;
+    let failed: BTreeSet<u64> =
+        record.spans.iter().filter(|span| span.has_failed).map(|span| span.trace).collect();
+    let is_trivial = |root: &&Span| {
+        let is_served = routes.get(&root.trace).is_some_and(|route| working_routes.contains(route));
+        health_checks.contains(&root.trace)
+            || root.seconds() < least_s
+                && entries.contains(&root.name)
+                && !is_served
+                && !failed.contains(&root.trace)
+    };
+    let is_alike =
+        |root: &&Span| !has_work || entries.contains(&root.name) || have_ids && counts[&root.name] == 1;
+    let (trivial, requests): (Vec<&Span>, Vec<&Span>) =
+        roots().filter(|root| !kept.contains(&root.trace)).filter(is_alike).partition(is_trivial);
+    kept.extend(requests.iter().map(|root| root.trace));
+    if !trivial.is_empty() {
+        record.warnings.push(format!(
+            "{} requests without a model call or tool are skipped as health checks, by their route, their client or \
+             their short duration",
+            trivial.len()
+        ));
+    }
+    if has_work && record.spans.iter().any(|span| span.kind == SpanKind::Job) {
         record.warnings.push(
             "the jobs are skipped, because the input also has spans; import them separately".to_owned(),
         );

@@ -1,0 +1,140 @@
+//! Recognizes how a system is deployed: its provider, its frameworks, its health checks and the sampling of its traces.
+
+use super::{Facts, Field};
+use crate::read::record::Record;
+
+/// The parts of a host name that identify a provider.
+const HOSTS: [(&str, &str); 7] = [
+    ("api.openai.com", "openai"),
+    ("api.anthropic.com", "anthropic"),
+    ("generativelanguage.", "gemini"),
+    ("bedrock", "bedrock"),
+    ("ai.azure.", "azure"),
+    (".cognitive", "azure"),
+    ("aiplatform.", "vertex"),
+];
+/// The parts of a name that identify an open model, or that of a provider without a preset.
+const OTHER_MODELS: &str =
+    "llama qwen mistral mixtral deepseek gemma glm kimi minimax grok gpt-oss phi- nemotron";
+
+/// The preset of the provider that has served a call. A client library names its own maker for any compatible server.
+pub(super) fn preset(facts: &Facts<'_>) -> Option<&'static str> {
+    let address = facts.text(Field::Address);
+    let host = HOSTS.iter().find(|(part, _)| address.is_some_and(|address| address.contains(part)));
+    let provider = host.map(|(_, provider)| *provider).or(facts.text(Field::Provider))?.to_lowercase();
+    let model = facts.text(Field::Model).unwrap_or_default().to_lowercase();
+    let is = |words: &str| words.split(' ').any(|word| provider.contains(word));
+    let is_model = |words: &str| words.split(' ').any(|word| model.contains(word));
+    match () {
+        () if is("vertex") || is_model("@") => None,
+        () if is("bedrock aws") || is_model("anthropic.claude") => Some("bedrock"),
+        () if is_model(OTHER_MODELS) => None,
+        () if is("azure az.ai") => (!is_model("claude")).then_some("azure_openai"),
+        () if is("anthropic") => Some("anthropic"),
+        () if is("gemini google gcp.gen_ai") => (!is_model("claude")).then_some("gemini"),
+        () if address.is_some() && host.is_none() || is_model("claude gemini /") => None,
+        () => provider.starts_with("openai").then_some("openai"),
+    }
+}
+
+/// The number of traces that a sampled one stands for, or 0 if no rate is stated. Notes a sampler without a rate.
+pub(super) fn weight(facts: &Facts<'_>, record: &mut Record) -> f32 {
+    let sampler = facts.text(Field::Sampler);
+    let is_random = sampler.is_some_and(|name| name == "probabilistic" || name.ends_with("traceidratio"));
+    let ratio = (facts.text(Field::TraceState).and_then(ratio_of_state))
+        .or_else(|| facts.number(Field::SampledRatio))
+        .or_else(|| facts.number(Field::SamplerArgument).filter(|_| is_random))
+        .or_else(|| Some(facts.number(Field::SampledPercent)? / 100.0))
+        // From 8,000, a `sampleRate` is that of audio.
+        .or_else(|| Some(1.0 / facts.number(Field::SampledOneIn).filter(|count| *count < 8e3)?))
+        .filter(|ratio| (1e-9..=1.0).contains(ratio));
+    let is_explained =
+        |name: &str| name == "const" || name.ends_with("always_on") || is_random && ratio.is_some();
+    record.has_unstated_sampling |= !sampler.is_none_or(is_explained);
+    ratio.map_or(0.0, |ratio| (1.0 / ratio) as f32)
+}
+
+/// The probability in a W3C trace state: `th` is the rejected fraction in hexadecimal, and `p` a negative power of two.
+fn ratio_of_state(state: &str) -> Option<f64> {
+    let entry = state.split(',').find_map(|entry| entry.trim().strip_prefix("ot="))?;
+    entry.split(';').find_map(|pair| match pair.split_once(':')? {
+        ("th", hex) => {
+            Some(1.0 - u64::from_str_radix(hex, 16).ok()? as f64 / libm::exp2(4.0 * hex.len() as f64))
+        }
+        ("p", power) => Some(libm::exp2(-f64::from(power.parse::<u8>().ok()?))),
+        _ => None,
+    })
+}
+
+/// The frameworks that are recognized in the name of an instrumentation.
+pub(super) const FRAMEWORKS: [&str; 9] =
+    ["fastapi", "celery", "temporal", "sqlalchemy", "httpx", "aiohttp", "gunicorn", "flask", "django"];
+
+/// The framework that gives a span this name, and whether the span is the work of a queue's worker.
+pub(super) fn framework_of_span(name: &str) -> Option<(&'static str, bool)> {
+    match name.split_at(name.bytes().position(|byte| b":/.".contains(&byte))? + 1) {
+        ("RunActivity:", _) => Some(("temporal", true)),
+        ("StartActivity:" | "RunWorkflow:", _) => Some(("temporal", false)),
+        ("run/", _) => Some(("celery", true)),
+        ("apply_async/", _) => Some(("celery", false)),
+        (first, rest) => (first == "fastapi." || rest.ends_with(" http send")).then_some(("fastapi", false)),
+    }
+}
+
+/// Whether a request with this route or name comes from a health check or a scraper of metrics.
+pub(super) fn is_health_check(route: &str, facts: &Facts<'_>) -> bool {
+    const PATHS: &str = "health healthz healthcheck health_check health-check live livez liveness ready readyz \
+        readiness ping metrics";
+    const CLIENTS: [&str; 5] = ["kube-probe", "HealthCheck", "Health Check", "GoogleHC", "Prometheus"];
+    let last = route.split('?').next().and_then(|path| path.trim_end_matches('/').rsplit_once('/'));
+    last.is_some_and(|(_, last)| PATHS.split(' ').any(|path| path == last.trim_start_matches('_')))
+        || facts.text(Field::UserAgent).is_some_and(|client| CLIENTS.iter().any(|name| client.contains(name)))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::read::vocabulary::Attributes;
+
+    fn facts(attributes: &Value) -> Facts<'_> {
+        Facts::from_attributes(Attributes::read(Some(attributes)))
+    }
+
+    #[test]
+    fn the_server_and_the_model_overrule_the_client_library() {
+        for (provider, address, model, expected) in [
+            ("openai", "", "gpt-5", Some("openai")),
+            ("openai", "eu.openai.azure.com", "prod", Some("azure_openai")),
+            ("openai", "localhost", "gpt-5", None),
+            ("openai", "", "Qwen3-8B", None),
+            ("anthropic.messages", "", "m", Some("anthropic")),
+            ("anthropic", "", "us.anthropic.claude-sonnet-4", Some("bedrock")),
+            ("anthropic", "", "claude-sonnet-4@20250514", None),
+            ("gcp.gemini", "", "gemini-2.5-pro", Some("gemini")),
+        ] {
+            let all =
+                json!({ "gen_ai.system": provider, "server.address": address, "llm.model_name": model });
+            assert_eq!(preset(&facts(&all)), expected, "{all}");
+        }
+    }
+
+    #[test]
+    fn each_convention_gives_its_weight() {
+        for (attributes, expected, is_unstated) in [
+            (json!({ "w3c.tracestate": "dd=p:1,ot=rv:ab;th:c" }), 4.0, false),
+            (json!({ "w3c.tracestate": "ot=p:3" }), 8.0, false),
+            (json!({ "sampler.type": "probabilistic", "sampler.param": 0.1 }), 10.0, false),
+            (json!({ "sampler.type": "ratelimiting", "sampler.param": 0.5 }), 0.0, true),
+            (json!({ "sampler.type": "const", "sampler.param": 1 }), 0.0, false),
+            (json!({ "_MS.sampleRate": 25 }), 4.0, false),
+            (json!({ "SampleRate": 20 }), 20.0, false),
+            (json!({ "sampleRate": 16_000 }), 0.0, false),
+        ] {
+            let mut record = Record::default();
+            let found = (weight(&facts(&attributes), &mut record), record.has_unstated_sampling);
+            assert_eq!(found, (expected, is_unstated), "{attributes}");
+        }
+    }
+}
