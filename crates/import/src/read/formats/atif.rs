@@ -2,29 +2,20 @@
 
 use serde_json::Value;
 
-use super::{Parser, ReadOptions, Reader};
+use super::{ReadOptions, Reader};
 use crate::read::fields::{field, is_true, list, number, text};
-use crate::read::record::{LeftOut, Record};
+use crate::read::record::{LeftOut, Record, id_of};
 use crate::read::vocabulary::{Field, Transcript};
 
 pub(super) const READER: &Reader =
-    &Reader::new("atif", "agent trajectories (ATIF)", &[&["schema_version", "steps.0.source"]], |name| {
-        Box::new(Atif { file: name.to_owned(), count: 0 })
+    &Reader::new("atif", "agent trajectories (ATIF)", &[&["schema_version", "steps.0.source"]], |_| {
+        Box::new(read)
     });
 
-struct Atif {
-    /// The name of the file and the number of trajectories identify a session without an ID.
-    file: String,
-    count: u64,
-}
-
-impl Parser for Atif {
-    fn read(&mut self, trajectory: &Value, options: &ReadOptions, record: &mut Record) {
-        self.count += 1;
-        let own = format!("{} {}", self.file, self.count);
-        let session = text(trajectory, &["session_id"]).unwrap_or(own.into());
-        add(trajectory, &session, Transcript::new(&session), options, record);
-    }
+fn read(trajectory: &Value, options: &ReadOptions, record: &mut Record) {
+    let of_steps = || id_of(&trajectory["steps"].to_string()).to_string().into();
+    let session = text(trajectory, &["session_id"]).unwrap_or_else(of_steps);
+    add(trajectory, &session, Transcript::new(&session), options, record);
 }
 
 fn add(

@@ -1,10 +1,12 @@
 //! Reads the transcripts of Claude Code: a file for each session, and one for each of its subagents.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
 use super::json_jobs::is_job;
 use super::{Parser, ReadOptions, Reader};
-use crate::read::fields::{field, is_true, list, scaled, text};
+use crate::read::fields::{field, id, is_true, list, scaled, text};
 use crate::read::record::{LeftOut, Record, id_of};
 use crate::read::vocabulary::{Field, Transcript, Transcripts};
 
@@ -30,7 +32,12 @@ pub(super) const READER: &Reader = &Reader {
 };
 
 #[derive(Default)]
-struct Claude(Transcripts);
+struct Claude {
+    transcripts: Transcripts,
+    /// By the ID of a subagent's line: that of its first line. Early versions do not name their subagents.
+    chains: BTreeMap<u64, u64>,
+    latest_chain: u64,
+}
 
 impl Parser for Claude {
     fn read(&mut self, line: &Value, options: &ReadOptions, record: &mut Record) {
@@ -44,11 +51,21 @@ impl Parser for Claude {
                 LeftOut::Aside
             });
         };
-        let transcript = match is_true(line, &["isSidechain"]) {
-            true => self.0.get_or_insert(&format!("{session} {agent}"), |new| {
+        let is_subagent = is_true(line, &["isSidechain"]);
+        if text_of("data.type") == "agent_progress" && line["data"]["message"]["message"].is_object() {
+            return self.on_progress(
+                line,
+                options.time(line, &["data.message.timestamp"]).unwrap_or(ns),
+                &session,
+                record,
+            );
+        }
+        let chain = if is_subagent && agent.is_empty() { self.chain_of(line) } else { 0 };
+        let transcript = match is_subagent {
+            true => self.transcripts.get_or_insert(&format!("{session} {agent} {chain}"), |new| {
                 new.with_unique_responses().for_subagent(&session, &agent).in_family_of_caller()
             }),
-            false => self.0.get_or_insert(&session, Transcript::with_unique_responses),
+            false => self.transcripts.get_or_insert(&session, Transcript::with_unique_responses),
         };
         match &*kind {
             "assistant" => on_response(line, ns, transcript, record),
@@ -68,7 +85,37 @@ impl Parser for Claude {
     }
 
     fn finish(&mut self, record: &mut Record) {
-        self.0.finish(record);
+        self.transcripts.finish(record);
+    }
+}
+
+impl Claude {
+    fn chain_of(&mut self, line: &Value) -> u64 {
+        let is_prompt =
+            line["type"] == "user" && parts(line).iter().all(|part| part.get("tool_use_id").is_none());
+        let (own, known) = (id(line, &["uuid"]), self.chains.get(&id(line, &["parentUuid"])).copied());
+        self.latest_chain = known.unwrap_or(if is_prompt { own } else { self.latest_chain });
+        self.chains.extend((own != 0).then_some((own, self.latest_chain)));
+        self.latest_chain
+    }
+
+    /// Reads a subagent's message that its caller's transcript repeats. The subagent starts with the call of its tool.
+    fn on_progress(&mut self, line: &Value, ns: i64, session: &str, record: &mut Record) {
+        let [call, agent] =
+            ["parentToolUseID", "data.agentId"].map(|name| text(line, &[name]).unwrap_or_default());
+        let start_ns =
+            self.transcripts.get_or_insert(session, Transcript::with_unique_responses).start_of(&call);
+        let transcript = self.transcripts.get_or_insert(&format!("{session} {call} inline"), |new| {
+            new.with_unique_responses().for_subagent(session, &agent).in_family_of_caller().inline()
+        });
+        let message = &line["data"]["message"];
+        if message["type"] != "assistant" {
+            return on_message(message, ns, transcript, record);
+        }
+        if !transcript.has_turn() {
+            transcript.prompt(start_ns.unwrap_or(ns), None, record);
+        }
+        on_response(message, ns, transcript, record);
     }
 }
 

@@ -1,13 +1,17 @@
 //! Reads the runs of LangSmith, from its SDK, its API or a bulk export.
+//!
+//! The SDK posts a run when it starts, and patches it when it ends. Such rows are joined by their ID.
+
+use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use super::{ReadOptions, Reader, Tables};
-use crate::read::fields::{entries, field, id, list, parent_id, text};
+use super::{Parser, ReadOptions, Reader, Tables};
+use crate::read::fields::{field, id, list, parent_id, text};
 use crate::read::record::{Record, id_of};
 use crate::read::vocabulary::{Facts, Field, SourceSpan};
 
-const LISTS: &[&str] = &["runs"];
+const LISTS: &[&str] = &["runs", "post", "patch"];
 
 pub(super) const READER: &Reader = &Reader {
     lists: LISTS,
@@ -15,13 +19,63 @@ pub(super) const READER: &Reader = &Reader {
     ..Reader::new(
         "langsmith",
         "LangSmith runs",
-        &[&["id", "run_type", "start_time", "trace_id|dotted_order|parent_run_id"]],
-        |_| Box::new(read),
+        &[
+            &["id", "run_type", "start_time", "trace_id|dotted_order|parent_run_id"],
+            &["id", "dotted_order", "end_time"],
+        ],
+        |_| Box::<Runs>::default(),
     )
 };
 
-fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
-    entries(document, LISTS).iter().for_each(|run| add(run, 0, options, record));
+#[derive(Default)]
+struct Runs {
+    /// The runs that lack their start or their end so far, by ID.
+    open: BTreeMap<u64, Value>,
+    options: Option<ReadOptions>,
+}
+
+impl Parser for Runs {
+    fn read(&mut self, document: &Value, options: &ReadOptions, record: &mut Record) {
+        let is_whole = |run: &Value| {
+            ["run_type", "start_time", "end_time"].iter().all(|name| field(run, &[name]).is_some())
+        };
+        self.options.get_or_insert_with(|| options.clone());
+        let lists: Vec<&[Value]> = LISTS.iter().filter_map(|name| list(document, &[name])).collect();
+        for row in lists.iter().copied().flatten().chain(lists.is_empty().then_some(document)) {
+            let id = id(row, &["id"]);
+            let mut earlier = self.open.remove(&id);
+            record.read_count += u64::from(earlier.is_some());
+            earlier.iter_mut().for_each(|run| merge(run, row));
+            match earlier.as_ref().unwrap_or(row) {
+                run if id == 0 || is_whole(run) || self.open.len() == OPEN_COUNT_MAX => {
+                    add(run, 0, options, record)
+                }
+                run => _ = self.open.insert(id, run.clone()),
+            }
+        }
+    }
+
+    fn continues(&self, _: &str) -> bool {
+        !self.open.is_empty()
+    }
+
+    fn finish(&mut self, record: &mut Record) {
+        let Some(options) = &self.options else { return };
+        std::mem::take(&mut self.open).values().for_each(|run| add(run, 0, options, record));
+    }
+}
+
+/// The most runs that wait for their other row.
+const OPEN_COUNT_MAX: usize = 200_000;
+
+fn merge(run: &mut Value, patch: &Value) {
+    match (run, patch) {
+        (_, Value::Null) => (),
+        (Value::Object(own), Value::Object(new)) => {
+            new.iter().for_each(|(key, value)| merge(own.entry(key).or_insert(Value::Null), value));
+        }
+        (own, new) => *own = new.clone(),
+    }
 }
 
 /// Adds a run, and those nested in it. `outer_trace` is the trace of the run around it, or zero.

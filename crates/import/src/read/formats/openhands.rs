@@ -94,7 +94,8 @@ impl Parser for OpenHands {
 
     fn finish(&mut self, record: &mut Record) {
         self.conversation_count += 1;
-        let mut transcript = Transcript::new(&format!("{} {}", self.file, self.conversation_count));
+        let mut transcript =
+            Transcript::new(&format!("{} {}", self.file, self.conversation_count)).with_unique_responses();
         let (mut before, mut is_delegating) = ([0.0; 4], false);
         for ((ns, _, own_id), event) in std::mem::take(&mut self.events) {
             match event {

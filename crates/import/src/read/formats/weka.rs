@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::{Parser, ReadOptions, Reader};
 use crate::common::Sample;
 use crate::read::fields::{list, number, scaled, text};
-use crate::read::record::{LeftOut, Record};
+use crate::read::record::{LeftOut, Record, id_of};
 use crate::read::vocabulary::{Field, Transcript};
 
 pub(super) const READER: &Reader = &Reader::new(
@@ -34,6 +34,8 @@ struct Weka {
     estimated_count: u64,
     /// The pauses before prompts, in seconds.
     pauses: Sample,
+    /// A hash of the ID and the last request of each session.
+    sessions: BTreeSet<u64>,
 }
 
 /// What the calls of a session share.
@@ -48,6 +50,11 @@ impl Parser for Weka {
         let Some(requests) = list(document, &["requests"]) else {
             return record.skip_entry(LeftOut::Unreadable);
         };
+        if !self.sessions.insert(id_of(&format!("{} {:?}", document["id"], requests.last())))
+            && document["id"].is_string()
+        {
+            return record.skip_entry(LeftOut::Twice);
+        }
         let block_tokens = number(document, &["block_size"]).unwrap_or(64.0);
         let mut session = Session { start_ns: self.next_ns, block_tokens, blocks: BTreeSet::new() };
         let mut lead = Transcript::new(USER);
@@ -97,14 +104,15 @@ impl Weka {
                 continue;
             };
             if request["type"] == "subagent" {
-                end_ns = end_ns.max(self.add_subagent(
-                    request,
-                    at_ns,
-                    subagent.unwrap_or(USER),
-                    transcript,
-                    session,
-                    record,
-                ));
+                let start_ns = subagent_start_ns(request, at_ns);
+                if !transcript.has_turn()
+                    || subagent.is_none() && start_ns.saturating_sub(end_ns) > TOOL_NS_MAX
+                {
+                    self.prompt(end_ns, start_ns, transcript, record);
+                }
+                let caller = subagent.unwrap_or(USER);
+                end_ns =
+                    end_ns.max(self.add_subagent(request, start_ns, caller, transcript, session, record));
                 continue;
             }
             // Starts are rounded to seconds, so a call may seem to overlap the previous one.
@@ -113,10 +121,7 @@ impl Weka {
                 .map_or(has_called_tool, |kinds| kinds.iter().any(|kind| kind == "tool_result"));
             let is_new = !continues || start_ns.saturating_sub(end_ns) > TOOL_NS_MAX;
             if !transcript.has_turn() || subagent.is_none() && is_new {
-                if transcript.has_turn() {
-                    self.pauses.push(start_ns.saturating_sub(end_ns) as f64 / 1e9);
-                }
-                transcript.prompt(start_ns, None, record);
+                self.prompt(end_ns, start_ns, transcript, record);
             } else {
                 transcript.call_tool(end_ns, "", "tool", false);
                 transcript.tool_result(start_ns, "", None);
@@ -140,42 +145,47 @@ impl Weka {
         end_ns
     }
 
+    fn prompt(&mut self, idle_from_ns: i64, ns: i64, transcript: &mut Transcript, record: &mut Record) {
+        if transcript.has_turn() {
+            self.pauses.push(ns.saturating_sub(idle_from_ns) as f64 / 1e9);
+        }
+        transcript.prompt(ns, None, record);
+    }
+
     /// Returns the time at which the caller continues.
     fn add_subagent(
         &mut self,
         marker: &Value,
-        at_ns: i64,
+        start_ns: i64,
         caller: &str,
         transcript: &mut Transcript,
         session: &mut Session,
         record: &mut Record,
     ) -> i64 {
         let requests = list(marker, &["requests"]).unwrap_or_default();
-        let length_ns = scaled(marker, &["duration_ms"], 1_000_000).unwrap_or(0);
-        // Either its times count from its own start, and the marker is at its end, or they count from the session's start.
-        let is_relative = number(marker, &["requests.0.t"]) < number(marker, &["t"]);
-        let start_ns = if is_relative { at_ns.saturating_sub(length_ns) } else { at_ns };
-        let (end_ns, zero_ns) =
-            (start_ns.saturating_add(length_ns), if is_relative { start_ns } else { session.start_ns });
+        let end_ns = start_ns.saturating_add(scaled(marker, &["duration_ms"], 1_000_000).unwrap_or(0));
+        let zero_ns = if is_relative(marker) { start_ns } else { session.start_ns };
         self.subagent_count += 1;
         let id = format!("subagent {}", self.subagent_count);
-        transcript.call_tool(
-            start_ns,
-            &id,
-            &text(marker, &["subagent_type"]).unwrap_or("subagent".into()),
-            true,
-        );
+        let name = text(marker, &["subagent_type"]).unwrap_or("subagent".into());
+        transcript.call_tool(start_ns, &id, &name, true);
         transcript.tool_result(end_ns, &id, Some(&id));
-        self.add(
-            requests,
-            zero_ns,
-            Some(&id),
-            &mut Transcript::new(&id).for_subagent(caller, &id),
-            session,
-            record,
-        );
+        let mut own = Transcript::new(&id).for_subagent(caller, &id);
+        self.add(requests, zero_ns, Some(&id), &mut own, session, record);
         end_ns
     }
+}
+
+/// Whether the times of a subagent count from its own start, and its marker is at its end. Otherwise they count from the
+/// session's start.
+fn is_relative(marker: &Value) -> bool {
+    number(marker, &["requests.0.t"]) < number(marker, &["t"])
+}
+
+fn subagent_start_ns(marker: &Value, at_ns: i64) -> i64 {
+    at_ns.saturating_sub(
+        scaled(marker, &["duration_ms"], 1_000_000).filter(|_| is_relative(marker)).unwrap_or(0),
+    )
 }
 
 impl Session {

@@ -95,7 +95,7 @@ pub(super) fn head(source: impl Read) -> Result<Vec<u8>, FileError> {
 
 /// Rejects binary data.
 pub(super) fn check_is_text(head: &[u8]) -> Result<(), FileError> {
-    if head.get(257..262) == Some(b"ustar") {
+    if head.get(257..262) == Some(b"ustar") && head[..257].contains(&0) {
         return Err(FileError::unreadable(
             "this is a tar archive",
             "unpack it with `tar -xf FILE`, and pass its directory",

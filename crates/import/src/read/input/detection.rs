@@ -17,6 +17,7 @@ use crate::read::formats::{
 
 /// The search gives up after this many documents or lines that fit no format.
 const ATTEMPT_COUNT_MAX: usize = 10_000;
+const HEADER_LINE_MAX: u64 = 100;
 
 /// How the entries of a file are encoded.
 #[derive(Clone, Copy, Debug)]
@@ -45,8 +46,13 @@ pub(super) fn content_format(
     if let Some(found) = READERS.iter().find_map(of_xml).filter(|_| first_byte == b'<') {
         return Ok(found);
     }
-    let of_table =
-        if first_byte == b'{' { None } else { Some(table_format(Lines::new(content.open()?), options)) };
+    // The words of a prompt may look like a header, so a table must start before any JSON.
+    let json_line = first_json_line(Lines::new(content.open()?));
+    let of_table = if first_byte == b'{' {
+        None
+    } else {
+        Some(table_format(Lines::new(content.open()?), json_line, options))
+    };
     let of_json = match of_table {
         Some(Ok(reader)) => return Ok((Syntax::Table, reader)),
         Some(Err(error)) if first_byte != b'[' => document_format(Lines::new(content.open()?), options)
@@ -66,6 +72,17 @@ pub(super) fn first_byte(mut lines: Lines<'_>) -> Result<u8, FileError> {
         }
     }
     Err(FileError::foreign("the file is empty", "use a file with at least one job or span"))
+}
+
+/// The number of the first line that starts a JSON object, if it is among those that may be a header.
+fn first_json_line(mut lines: Lines<'_>) -> u64 {
+    while lines.line() < HEADER_LINE_MAX && lines.advance_in_parts().unwrap_or(false) {
+        let mut bytes = lines.bytes().iter().filter(|byte| !byte.is_ascii_whitespace() && **byte != b'[');
+        if matches!((bytes.next(), bytes.next()), (Some(b'{'), None | Some(b'"'))) {
+            return lines.line();
+        }
+    }
+    u64::MAX
 }
 
 /// The format of the first JSON document that fits any.
@@ -109,10 +126,17 @@ fn document_format(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static R
     Err(broken.or(unknown).unwrap_or_else(empty))
 }
 
-/// The format of the first row that is the header of any.
-fn table_format(mut lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Reader, FileError> {
+/// The format of the first row that is the header of any, and precedes `end_line`.
+fn table_format(
+    mut lines: Lines<'_>,
+    end_line: u64,
+    options: &ReadOptions,
+) -> Result<&'static Reader, FileError> {
     let mut headers = Table::headers(&mut lines);
-    for (line, names) in &headers {
+    // Under another separator, a later row may look like a header too.
+    let mut candidates: Vec<_> = headers.iter().filter(|(line, _)| *line < end_line).collect();
+    candidates.sort_by_key(|(line, _)| *line);
+    for (line, names) in candidates {
         if let Some(reader) = only(|reader| is_header(reader, names, options), *line, options)? {
             return Ok(reader);
         }

@@ -35,11 +35,20 @@ pub(crate) struct Subagents {
     /// The responses of leads, and those of subagents with their traces and spans, if responses have unique IDs.
     pub(crate) lead_responses: BTreeSet<u64>,
     pub(crate) responses: Vec<(u64, u64, u64)>,
+    /// The turns that were read from the copies in their caller's transcript.
+    pub(crate) inline_traces: BTreeSet<u64>,
 }
 
 impl Subagents {
     pub(crate) fn join(mut self, record: &mut Record) {
         self.remove_copies(record);
+        if self.turns.len() < self.calls.len() {
+            record.warn(format!(
+                "{} of {} subagents have no transcript, so their model calls are missing; import the whole directory",
+                self.calls.len() - self.turns.len(),
+                self.calls.len()
+            ));
+        }
         // Without the transcript of any lead, each subagent is a request.
         let own: BTreeSet<u64> = self.turns.iter().map(|turn| turn.trace).collect();
         if own.is_empty()
@@ -81,13 +90,18 @@ impl Subagents {
         record.move_traces(&traces);
     }
 
-    /// Removes the calls that a subagent has inherited from the lead, and the turns that have no others.
+    /// Removes the calls that a subagent has inherited from the lead, the turns that have no others, and inline copies.
     fn remove_copies(&mut self, record: &mut Record) {
         let (copies, own): (Vec<_>, Vec<_>) =
             self.responses.iter().copied().partition(|(response, ..)| self.lead_responses.contains(response));
+        let (inline, originals): (Vec<_>, Vec<_>) =
+            own.iter().copied().partition(|(_, trace, _)| self.inline_traces.contains(trace));
+        let originals: BTreeSet<u64> = originals.into_iter().map(|(response, ..)| response).collect();
+        let inline = inline.into_iter().filter(|(response, ..)| originals.contains(response));
         let own: BTreeSet<u64> = own.into_iter().map(|(_, trace, _)| trace).collect();
-        let copied: BTreeSet<u64> =
+        let mut copied: BTreeSet<u64> =
             copies.iter().map(|(_, trace, id)| if own.contains(trace) { *id } else { *trace }).collect();
+        copied.extend(inline.map(|(_, trace, _)| trace));
         let count = record.spans.len();
         record.spans.retain(|span| !copied.contains(&span.id) && !copied.contains(&span.trace));
         (record.spans.len()..count).for_each(|_| record.skip(LeftOut::Twice));
@@ -119,8 +133,10 @@ impl Subagents {
                 call.start_ns.abs_diff(turn.start_ns).saturating_add(call.end_ns.abs_diff(turn.end_ns)),
             )
         };
-        let call =
-            calls.into_iter().filter(|call| call.agent == 0 || call.agent == turn.agent).min_by_key(rank);
+        let call = calls
+            .into_iter()
+            .filter(|call| call.agent == 0 || [0, call.agent].contains(&turn.agent))
+            .min_by_key(rank);
         call.or(callers.first().copied())
     }
 }

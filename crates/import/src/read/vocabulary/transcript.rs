@@ -48,6 +48,7 @@ pub(crate) struct Transcript {
     input_ns: i64,
     has_answered: bool,
     has_unique_responses: bool,
+    is_inline: bool,
 }
 
 #[derive(Debug, Default)]
@@ -99,6 +100,17 @@ impl Transcript {
     /// as a duplicate.
     pub(crate) fn with_unique_responses(self) -> Transcript {
         Transcript { has_unique_responses: true, ..self }
+    }
+
+    /// Declares that this is a partial copy of a subagent's transcript, which applies only if the original is missing.
+    pub(crate) fn inline(self) -> Transcript {
+        Transcript { is_inline: true, ..self }
+    }
+
+    /// The start of the tool call `id` in the current turn.
+    pub(crate) fn start_of(&self, id: &str) -> Option<i64> {
+        let turn = self.turn.as_ref()?;
+        turn.spans[*turn.tools.get(id)?].start_ns
     }
 
     pub(crate) fn has_turn(&self) -> bool {
@@ -222,6 +234,7 @@ impl Transcript {
             (None, true) => record.inputs.add_follow_up(trace, start_ns),
             (None, false) => record.inputs.offer(trace, (start_ns, end_ns), || problem),
         }
+        record.subagents.inline_traces.extend(self.is_inline.then_some(trace));
         if self.caller.is_none_or(|(family, _)| family != self.family) {
             record.subagents.callers.push(link);
         }
