@@ -29,6 +29,8 @@ pub(crate) fn record(
     let mut record = Record { is_anonymous, ..Record::default() };
     input::read(files, options, &mut record)?;
     record.known_server = known_server.or(record.known_server);
+    record::remove_repeated_jobs(&mut record);
+    record::remove_unlike_tests(&mut record);
     vocabulary::complete(&mut record);
     if record.spans.is_empty() && record.loads.is_empty() {
         return Err(ImportError::NothingUsed { counts: record.counts_with_times() });

@@ -15,6 +15,7 @@ mod job_logs;
 mod known_system;
 mod limits;
 mod load_tests;
+mod misreadings;
 mod office_log;
 #[path = "../../../queries/tests/queries/population.rs"]
 mod population;

@@ -1,5 +1,27 @@
 //! Small valid inputs for the readers that the root package's `tests/integration/readers/samples.rs` does not cover.
 
+pub(crate) const LANGSMITH: &str = r#"{"id":"a","trace_id":"a","run_type":"llm","start_time":1790000000,"end_time":null}
+{"id":"a","dotted_order":"1Za","end_time":1790000003,"outputs":{"usage_metadata":{"input_tokens":800,"output_tokens":5}}}"#;
+
+pub(crate) const CLAUDE_INLINE: &str = r#"{"type":"user","sessionId":"s","timestamp":1790000000}
+{"type":"assistant","sessionId":"s","timestamp":1790000004,"message":{"id":"m","usage":{"input_tokens":100},"content":[{"type":"tool_use","id":"t","name":"Task"}]}}
+{"type":"progress","sessionId":"s","timestamp":1790000009,"parentToolUseID":"t","data":{"type":"agent_progress","agentId":"g","message":{"type":"assistant","message":{"id":"n","usage":{"input_tokens":700}}}}}
+{"type":"user","sessionId":"s","timestamp":1790000010,"message":{"content":[{"tool_use_id":"t"}]}}"#;
+
+/// Tables of three requests, of which the second was rejected.
+pub(crate) const REJECTIONS: [&str; 4] = [
+    "queued,started,ended,status\n1,2,5,ok\n3,,,rate limited\n7,8,12,ok\n",
+    "queued,started,ended,status,error\n1,2,5,ok,\n3,,,failed,HTTP 529\n7,8,12,ok,\n",
+    "arrival_time,input_tokens,output_tokens,ttft_ms,latency_ms,status_code\n1.5,9,9,5,90,200\n1.55,9,0,,,429\n4,9,9,5,90,200\n",
+    "request_id,spend,prompt_tokens,startTime,endTime,status\na,1,9,1,3,success\nb,0,0,2,,503\nc,1,9,5,8,success\n",
+];
+
+/// Spans with the tokens on an agent, a link, a sampling rate, a health check and values that JSON forbids.
+const AGENT_SPANS: &str = r#"{"trace_id":"t","span_id":"a","name":"invoke_agent a","start_time":1,"end_time":9,"trace_state":"ot=th:8","attributes":{"gen_ai.system":"openai","gen_ai.usage.input_tokens":90,"x":NaN,"y":"\ud83d"}}
+{"trace_id":"t","span_id":"b","parent_id":"a","name":"execute_tool t","start_time":3,"end_time":6}
+{"trace_id":"u","span_id":"c","name":"run/t","kind":5,"start_time":4,"end_time":5,"links":[{"trace_id":"t","span_id":"b"}]}
+{"trace_id":"v","span_id":"d","name":"GET","start_time":4,"end_time":4,"attributes":{"url.path":"/healthz"}}"#;
+
 pub(crate) fn records() -> Vec<Vec<u8>> {
     let codex = r#"{"timestamp":"2026-05-21T08:00:00Z","type":"event_msg","payload":{"type":"user_message"}}
 {"timestamp":"2026-05-21T08:00:04Z","type":"response_item","payload":{"type":"function_call","call_id":"c"}}
@@ -51,5 +73,6 @@ pub(crate) fn records() -> Vec<Vec<u8>> {
         &runs,
         &rush,
     ];
-    texts.map(|text| text.as_bytes().to_vec()).to_vec()
+    let others = [LANGSMITH, CLAUDE_INLINE, AGENT_SPANS];
+    texts.iter().chain(&others).chain(&REJECTIONS).map(|text| text.as_bytes().to_vec()).collect()
 }

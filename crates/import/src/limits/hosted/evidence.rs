@@ -69,8 +69,9 @@ impl Evidence {
     /// Adds a test of which only the means are known.
     pub(crate) fn add_summary(&mut self, test: &LoadTest, generation: &Generation) {
         let (answers, lengths) = (&test.whole.answers, generation.lengths);
-        let rate_hz =
-            matches!(test.pacing, Pacing::Open(_)).then_some(test.offered_hz.max(test.whole.request_hz));
+        // Users who pause are replayed at the rate that they have reached.
+        let is_paced = test.pacing != Pacing::Unclear && !test.is_back_to_back();
+        let rate_hz = is_paced.then_some(test.offered_hz.max(test.whole.request_hz));
         let concurrency = (rate_hz.is_none() || answers.is_concurrency_told).then(|| test.whole.user_count());
         let needed = match rate_hz {
             Some(_) => u64::MAX,

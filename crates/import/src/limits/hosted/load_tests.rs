@@ -150,7 +150,7 @@ impl FittedServer {
 /// The number of calls in progress in a test.
 fn level((test, generation): Test<'_>) -> f64 {
     match test.pacing {
-        Pacing::Closed => test.whole.user_count().into(),
+        _ if test.is_back_to_back() => test.whole.user_count().into(),
         _ if generation.calls.is_empty() => test.whole.pressure(),
         _ => levels(&generation.calls, 0.5).mean_s(),
     }
@@ -163,7 +163,7 @@ fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
         let own = test.1.lengths;
         let is_alike = is_near(own.input, lengths.input, 0.1) && is_near(own.output, lengths.output, 0.1);
         let concurrency = level(*test) / replica_count;
-        (test.0.pacing == Pacing::Closed && is_alike && own.cached == 0.0 && concurrency >= 1.0).then_some(
+        (test.0.is_back_to_back() && is_alike && own.cached == 0.0 && concurrency >= 1.0).then_some(
             CurvePoint {
                 concurrency,
                 first_token_s: test.1.first_token_s,

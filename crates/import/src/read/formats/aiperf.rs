@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::generated::Calls;
-use super::load_totals::{Times, Totals};
+use super::load_totals::{Times, Totals, labels};
 use super::outcome::Outcome;
 use super::{Parser, ReadOptions, Reader};
 use crate::read::fields::{field, is_true, list, number, text};
@@ -22,6 +22,13 @@ pub(super) const READER: &Reader = &Reader::new(
 
 const QUANTILES: [(f64, &str); 6] =
     [(0.25, "p25"), (0.5, "p50"), (0.75, "p75"), (0.9, "p90"), (0.95, "p95"), (0.99, "p99")];
+
+const DELAYS: [&str; 4] = [
+    "input_config.datasets.0.turn_delay.mean",
+    "input_config.datasets.0.turn_delay.value",
+    "input_config.datasets.0.turn_delay",
+    "input_config.input.conversation.turn.delay.mean",
+];
 
 struct AiPerf {
     is_warm_up: bool,
@@ -113,7 +120,12 @@ fn summary(document: &Value) -> LoadTest {
     LoadTest {
         pacing,
         offered_hz: rate_hz.unwrap_or(0.0),
-        timed_think_s: (pacing == Pacing::Closed).then_some(0.0),
+        // Only some turns have a delay, so Little's law gives the mean.
+        timed_think_s: (pacing == Pacing::Closed && number(document, &DELAYS) <= Some(0.0)).then_some(0.0),
+        labels: labels(
+            &document["input_config"],
+            "models.items endpoint.model_names endpoint.urls endpoint.url",
+        ),
         whole,
         generation: Generation::from_means(
             Tool::AiPerf,

@@ -3,7 +3,7 @@
 use ceiling_tables::internal::{Lines, Table, TableDefect};
 use serde_json::{Map, Value, json};
 
-use super::load_totals::{Times, Totals, column, decimal};
+use super::load_totals::{Times, Totals, column, decimal, labels};
 use super::outcome::Outcome;
 use super::reader::advance;
 use super::{ReadOptions, Reader, Tables};
@@ -166,6 +166,10 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
         timed_think_s: (pacing == Pacing::Closed).then_some(0.0),
         whole,
         generation,
+        labels: labels(
+            benchmark,
+            "config.backend.model worker.backend_model config.backend.target worker.backend_target",
+        ),
         ..LoadTest::default()
     }
 }

@@ -1,8 +1,18 @@
 //! Reads the columns of a load test's table, and separates the answers from the failures in its totals.
 
 use ceiling_tables::internal::Table;
+use serde_json::Value;
 
-use crate::read::record::{Load, MeasuredLoad, interpolated};
+use crate::read::fields::field;
+use crate::read::record::{Load, MeasuredLoad, id_of, interpolated};
+
+/// The labels of a test: those of the fields in `names`, separated by whitespace, that `document` has.
+pub(super) fn labels(document: &Value, names: &'static str) -> Vec<(&'static str, u64)> {
+    names
+        .split_whitespace()
+        .filter_map(|name| Some((name, id_of(&field(document, &[name])?.to_string()))))
+        .collect()
+}
 
 /// Returns the index of the first of the `wanted` columns. These are given in lowercase letters and digits only.
 pub(super) fn column(names: &[String], wanted: &[&str]) -> Option<usize> {

@@ -2,8 +2,7 @@
 //!
 //! Locust's users wait for their responses. Its times include the failed requests.
 
-use std::collections::BTreeMap;
-
+use ceiling_numbers::nearest_rank;
 use ceiling_tables::internal::{Lines, Table, TableDefect};
 use serde_json::Value;
 
@@ -13,7 +12,7 @@ use super::outcome::Outcome;
 use super::reader::advance;
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::read::fields::{number, number_of};
-use crate::read::record::{Failures, LeftOut, LoadTest, Pacing, Record, Resolution, refuse_empty};
+use crate::read::record::{Failures, LeftOut, Load, LoadTest, Pacing, Record, Resolution, interpolated};
 
 pub(super) const READER: &Reader = &Reader {
     tables: Tables::Own { is_header, read: read_table },
@@ -47,7 +46,7 @@ fn read_table(
     let index = |wanted: &[&str]| column(&names, wanted).unwrap_or(usize::MAX);
     let [name, method, stamp, users] = ["name", "type", "timestamp", "usercount"].map(|name| index(&[name]));
     let Some(columns) = Columns::find(&names) else { return read_failures(table, lines, record) };
-    let (mut history, mut total, mut parts) = (History::default(), None, Totals::default());
+    let (mut history, mut total, mut parts) = (History::default(), None, Vec::new());
     while advance(&mut table, lines, record)? {
         record.read_count += 1;
         let Some(totals) = columns.totals(&table) else {
@@ -60,7 +59,7 @@ fn read_table(
             || method != usize::MAX && matches!(table.field(method), "" | "None");
         match (is_total, stamp == usize::MAX) {
             (true, true) => total = Some(totals),
-            (false, true) => add_part(&mut parts, totals),
+            (false, true) => parts.push(totals),
             (false, false) => record.skip(LeftOut::Aside),
             (true, false) => {
                 let stamp = table.field(stamp);
@@ -72,7 +71,7 @@ fn read_table(
         }
     }
     if stamp == usize::MAX {
-        add_totals(&total.unwrap_or(parts), Resolution::Summary, record);
+        add_totals(total, parts, Resolution::Summary, record);
     } else {
         history.into_test().add_to(record);
     }
@@ -141,24 +140,57 @@ impl Columns {
     }
 }
 
-/// Adds the requests of one name to those of the others. The quantiles are those of the largest part.
-fn add_part(all: &mut Totals, part: Totals) {
-    let count = all.count.saturating_add(part.count);
-    all.times.mean_s += (part.times.mean_s - all.times.mean_s) * part.count as f64 / count.max(1) as f64;
-    if part.count > all.count {
-        all.times.quantiles_s = part.times.quantiles_s;
+/// Adds a test with a part for each name of a request. The parts show better than the total which requests have failed.
+fn add_totals(total: Option<Totals>, mut parts: Vec<Totals>, resolution: Resolution, record: &mut Record) {
+    parts.retain(|part| part.count > 0);
+    let count = parts.iter().fold(0, |count, part| part.count.saturating_add(count));
+    let request_hz =
+        total.as_ref().map_or(parts.iter().map(|part| part.request_hz).sum(), |total| total.request_hz);
+    if let Some(total) = total.filter(|total| total.failed_count == 0 || total.count != count) {
+        parts = vec![total];
     }
-    (all.count, all.failed_count) = (count, all.failed_count.saturating_add(part.failed_count));
-    all.request_hz += part.request_hz;
-}
-
-fn add_totals(totals: &Totals, resolution: Resolution, record: &mut Record) {
-    if totals.count > 0 && totals.request_hz <= 0.0 {
+    if parts.iter().any(|part| part.count > 0) && request_hz <= 0.0 {
         return record.refuse("the results have no request rate", "import the file as Locust has written it");
     }
-    let (load, guess) = totals.separated();
-    let (whole, guesses) = (load.with_users(None), guess.into_iter().collect());
+    let (loads, guesses): (Vec<Load>, Vec<_>) = parts.iter().map(Totals::separated).unzip();
+    let (whole, guesses) =
+        (mixed(&loads, request_hz).with_users(None), guesses.into_iter().flatten().collect());
     LoadTest { resolution, pacing: Pacing::Closed, whole, guesses, ..LoadTest::default() }.add_to(record);
+}
+
+/// The number of values by which the response times of several names are mixed.
+const MIXED_COUNT: f64 = 2_000.0;
+
+/// The load that consists of `parts`.
+fn mixed(parts: &[Load], request_hz: f64) -> Load {
+    let sum = |value: fn(&Load) -> f64| parts.iter().map(value).sum::<f64>();
+    let (count, answer_count) =
+        (sum(|part| part.request_count() as f64), sum(|part| part.answers.count as f64));
+    let values = |part: &Load| {
+        interpolated(
+            &part.answers.quantiles_s,
+            (MIXED_COUNT * part.answers.count as f64 / answer_count) as usize,
+        )
+    };
+    let mut values_s: Vec<f64> = parts.iter().flat_map(values).collect();
+    values_s.sort_unstable_by(f64::total_cmp);
+    let quantile = |percent: u8| {
+        Some((f64::from(percent) / 100.0, nearest_rank(&values_s, f64::from(percent) / 100.0)?))
+    };
+    let answers = Times {
+        mean_s: sum(|part| part.answers.count as f64 * part.answers.mean_s) / answer_count.max(1.0),
+        quantiles_s: if let [only] = parts {
+            only.answers.quantiles_s.clone()
+        } else {
+            (0..=100).filter_map(quantile).collect()
+        },
+    };
+    let times = Times {
+        mean_s: sum(|part| part.request_count() as f64 * part.mean_s()) / count.max(1.0),
+        ..Times::default()
+    };
+    Totals { count: count as u64, failed_count: (count - answer_count) as u64, request_hz, times }
+        .with_answers(answers)
 }
 
 /// The rows of a history so far. Each has the totals since the start.
@@ -209,9 +241,7 @@ impl History {
 /// The reader of the output of `--json`, which has an object for each name of a request.
 #[derive(Debug, Default)]
 struct Locust {
-    totals: Option<Totals>,
-    /// The number of requests for each rounded time in microseconds.
-    histogram: BTreeMap<u64, f64>,
+    parts: Vec<Totals>,
     /// The start of the test and the time of its last request, in seconds since 1970.
     period_s: Option<(f64, f64)>,
 }
@@ -224,15 +254,9 @@ impl Parser for Locust {
             return record.skip(LeftOut::Unreadable);
         };
         let mean_s = total_ms / 1e3 / (count - value("num_none_requests").unwrap_or(0.0)).max(1.0);
-        let (failed_count, times) =
-            (value("num_failures").unwrap_or(0.0) as u64, Times { mean_s, ..Times::default() });
-        let part = Totals { count: count as u64, failed_count, request_hz: 0.0, times };
-        add_part(self.totals.get_or_insert_default(), part);
-        for (ms, count) in entry.get("response_times").and_then(Value::as_object).into_iter().flatten() {
-            if let Some((ms, count)) = ms.parse::<f64>().ok().zip(number_of(count)) {
-                *self.histogram.entry((ms * 1e3) as u64).or_default() += count.max(0.0);
-            }
-        }
+        let times = Times { mean_s, quantiles_s: quantiles_of(&entry["response_times"]) };
+        let failed_count = value("num_failures").unwrap_or(0.0) as u64;
+        self.parts.push(Totals { count: count as u64, failed_count, request_hz: 0.0, times });
         if let Some((from_s, until_s)) = value("start_time").zip(value("last_request_timestamp")) {
             let (first_s, last_s) = self.period_s.unwrap_or((from_s, until_s));
             self.period_s = Some((first_s.min(from_s), last_s.max(until_s)));
@@ -240,23 +264,32 @@ impl Parser for Locust {
     }
 
     fn finish(&mut self, record: &mut Record) {
-        let Locust { totals, histogram, period_s } = std::mem::take(self);
-        let Some(mut totals) = totals else { return };
-        if totals.count == 0 {
-            return refuse_empty(record);
-        }
+        let Locust { mut parts, period_s } = std::mem::take(self);
         let length_s = period_s.map(|(first_s, last_s)| last_s - first_s).filter(|length_s| *length_s > 0.0);
-        totals.request_hz = length_s.map_or(0.0, |length_s| totals.count as f64 / length_s);
-        let count: f64 = histogram.values().sum();
-        let quantile = |percent: u8| {
-            let (ratio, mut below) = (f64::from(percent) / 100.0, 0.0);
-            let (us, _) = histogram.iter().find(|(_, own)| {
-                below += **own;
-                below >= ratio * count
-            })?;
-            Some((ratio, *us as f64 / 1e6))
-        };
-        totals.times.quantiles_s = (0..=100).filter_map(quantile).collect();
-        add_totals(&totals, Resolution::Histogram, record);
+        parts
+            .iter_mut()
+            .for_each(|part| part.request_hz = length_s.map_or(0.0, |length_s| part.count as f64 / length_s));
+        if !parts.is_empty() {
+            add_totals(None, parts, Resolution::Histogram, record);
+        }
     }
+}
+
+/// The percentiles of an object that has the number of requests for each rounded time in milliseconds.
+fn quantiles_of(histogram: &Value) -> Vec<(f64, f64)> {
+    let bin = |(ms, count): (&String, &Value)| {
+        Some((number_of(&ms.as_str().into())? / 1e3, number_of(count)?.max(0.0)))
+    };
+    let mut bins: Vec<(f64, f64)> = histogram.as_object().into_iter().flatten().filter_map(bin).collect();
+    bins.sort_by(|one, other| one.0.total_cmp(&other.0));
+    let count: f64 = bins.iter().map(|(_, count)| count).sum();
+    let quantile = |percent: u8| {
+        let (ratio, mut below) = (f64::from(percent) / 100.0, 0.0);
+        let (seconds, _) = bins.iter().find(|(_, own)| {
+            below += own;
+            below >= ratio * count
+        })?;
+        Some((ratio, *seconds))
+    };
+    (0..=100).filter_map(quantile).collect()
 }

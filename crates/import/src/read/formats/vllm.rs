@@ -3,10 +3,10 @@
 use serde_json::Value;
 
 use super::load_timeline::{Request, Timeline, quantiles};
-use super::load_totals::{Times, Totals};
+use super::load_totals::{Times, Totals, labels};
 use super::outcome::Outcome;
 use super::{ReadOptions, Reader};
-use crate::read::fields::{field, number, number_of, text};
+use crate::read::fields::{field, number, number_of};
 use crate::read::record::{GeneratedCall, Generation, Lengths, LoadTest, Pacing, Record, Resolution, Tool};
 
 pub(super) const READER: &Reader = &Reader::new(
@@ -15,6 +15,9 @@ pub(super) const READER: &Reader = &Reader::new(
     &[&["request_throughput", "completed|num_prompts|mean_e2el_ms|mean_ttft_ms|ttfts"]],
     |_| Box::new(read),
 );
+
+/// The fields that identify the server. All but the first come from `--metadata`.
+const LABELS: &str = "model_id deployment server hardware hw gpu tp tensor_parallel_size base_url host";
 
 fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     record.read_count += 1;
@@ -49,7 +52,9 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     whole.rejected_count = requests.iter().filter(|one| one.outcome == Outcome::Rejected).count() as u64;
     let resolution = if requests.is_empty() { Resolution::Summary } else { Resolution::Requests };
     let generation = generation(document, &requests, answer_count);
-    let mut test = LoadTest { resolution, whole, generation, ..paced(document) };
+    let mut test =
+        LoadTest { resolution, whole, generation, labels: labels(document, LABELS), ..paced(document) };
+    test.is_burst = test.pacing == Pacing::Closed && value("max_concurrency").is_none_or(|cap| cap >= count);
     if !list(document, "start_times").is_empty() {
         let mut timeline = Timeline::fine();
         requests.iter().for_each(|request| timeline.add(*request, record));
@@ -110,7 +115,7 @@ fn paced(document: &Value) -> LoadTest {
         };
     }
     let is_unpaced =
-        text(document, &["request_rate"]).is_some() || number(document, &["max_concurrency"]).is_some();
+        document.get("request_rate").is_some() || number(document, &["max_concurrency"]).is_some();
     let pacing = if is_unpaced { Pacing::Closed } else { Pacing::Unclear };
     LoadTest { pacing, timed_think_s: is_unpaced.then_some(0.0), ..LoadTest::default() }
 }

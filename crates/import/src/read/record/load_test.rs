@@ -36,6 +36,10 @@ pub(crate) struct LoadTest {
     pub(crate) generation: Option<Generation>,
     /// Whether the file has only requests, and leaves the pacing and the shared prompt to the test's summary.
     pub(crate) lacks_settings: bool,
+    /// Whether all requests were sent at once.
+    pub(crate) is_burst: bool,
+    /// The fields that identify the tested system, each with a hash of its value.
+    pub(crate) labels: Vec<(&'static str, u64)>,
     /// Up to 50,000 consecutive requests from the middle of the test, by their start. Empty if its timestamps are coarse.
     pub(crate) requests: Vec<TimedRequest>,
 }
@@ -118,13 +122,19 @@ impl LoadTest {
             && self.whole.failure_ratio() < FAILURE_RATIO_MIN
     }
 
+    /// Whether each user sends the next request as soon as the previous one has ended.
+    pub(crate) fn is_back_to_back(&self) -> bool {
+        self.pacing == Pacing::Closed && self.timed_think_s == Some(0.0)
+    }
+
     fn take_settings(&mut self, summary: &LoadTest) {
         (self.pacing, self.offered_hz, self.timed_think_s) =
             (summary.pacing, summary.offered_hz, summary.timed_think_s);
         let answers = &summary.whole.answers;
         self.whole =
             self.whole.clone().with_users(answers.is_concurrency_told.then_some(answers.concurrency));
-        self.lacks_settings = summary.lacks_settings;
+        (self.lacks_settings, self.labels) = (summary.lacks_settings, summary.labels.clone());
+        self.guesses.extend(&summary.guesses);
         let uncached = self.generation.as_mut().filter(|own| own.lengths.cached == 0.0);
         if let Some((own, other)) = uncached.zip(summary.generation.as_ref()) {
             let all = own.calls.iter_mut().map(|call| &mut call.lengths).chain([&mut own.lengths]);
@@ -138,8 +148,10 @@ impl LoadTest {
             return refuse_empty(record);
         }
         std::iter::once(&mut self.whole).chain(&mut self.stages).for_each(Load::bound);
+        self.check_think_time();
+        self.check_labels(record);
         let is_full = record.load_tests.len() == TEST_COUNT_MAX;
-        match record.load_tests.iter_mut().find(|other| other.is_same_test(&self)) {
+        match record.load_tests.iter_mut().rfind(|other| other.is_same_test(&self)) {
             Some(other) => {
                 if self.resolution > other.resolution {
                     std::mem::swap(other, &mut self);
@@ -147,9 +159,8 @@ impl LoadTest {
                 if other.lacks_settings {
                     other.take_settings(&self);
                 }
-                // The percentiles of a history may cover only its last seconds.
-                if other.resolution == Resolution::Seconds && !self.whole.answers.quantiles_s.is_empty() {
-                    other.whole.answers.quantiles_s = self.whole.answers.quantiles_s;
+                if other.resolution == Resolution::Seconds && self.resolution < Resolution::Seconds {
+                    other.take_times(self);
                 }
             }
             None if is_full => {
@@ -157,7 +168,53 @@ impl LoadTest {
             }
             None => record.load_tests.push(self),
         }
-        record.loads = record.load_tests.iter().map(|test| test.whole.answers.clone()).collect();
+    }
+
+    /// A tool may pause between the turns of a conversation. The users are then idle for longer than the last responses
+    /// explain, and Little's law gives the think time.
+    fn check_think_time(&mut self) {
+        let (load, users) = (&self.whole, f64::from(self.whole.user_count()));
+        let slowest_s =
+            load.answers.quantiles_s.last().map_or(0.0, |last| last.1).max(2.0 * load.answers.mean_s);
+        let has_paused = load.pressure() < KEPT_RATIO * users && load.idle_s() > 2.0 * users * slowest_s;
+        if self.timed_think_s == Some(0.0) && has_paused {
+            self.timed_think_s = None;
+            self.guesses.push("the users of a test were often idle, which is read as think time");
+        }
+    }
+
+    fn check_labels(&self, record: &mut Record) {
+        let earlier = record.load_tests.iter().flat_map(|test| &test.labels);
+        let differs =
+            |(name, value): &&(&str, u64)| self.labels.iter().any(|own| own.0 == *name && own.1 != *value);
+        let is_address = |name: &&str| ["url", "host", "target"].iter().any(|word| name.contains(word));
+        match earlier.filter(differs).map(|(name, _)| *name).min_by_key(is_address) {
+            Some(name) if is_address(&name) => {
+                record.warn("the tests have different addresses, but count as tests of one server")
+            }
+            Some(name) => record.refuse(
+                format!("the tests are of different servers, because they differ in `{name}`"),
+                "import the tests of each server separately",
+            ),
+            None => (),
+        }
+    }
+
+    /// Completes a history, whose percentiles may cover only its last seconds, and which does not time failures apart.
+    fn take_times(&mut self, summary: LoadTest) {
+        let Load { answers, failure_s, failed_count, .. } = summary.whole;
+        if failed_count > 0 && answers.count > 0 {
+            for load in std::iter::once(&mut self.whole).chain(&mut self.stages) {
+                let expected_s = answers.mean_s + load.failure_ratio() * (failure_s - answers.mean_s);
+                let scale = load.mean_s() / expected_s.max(DURATION_S_MIN);
+                (load.answers.mean_s, load.failure_s) = (scale * answers.mean_s, scale * failure_s);
+                load.bound();
+            }
+            self.guesses = summary.guesses;
+        }
+        if !answers.quantiles_s.is_empty() {
+            self.whole.answers.quantiles_s = answers.quantiles_s;
+        }
     }
 
     /// The totals of two files of one test may differ slightly, because one can end a few seconds earlier.
@@ -168,13 +225,24 @@ impl LoadTest {
                 && is_near(own.mean_s(), others.mean_s(), 1e-6)
                 && is_near(own.request_hz, others.request_hz, 0.1);
         }
-        is_near(own.request_count() as f64, others.request_count() as f64, 0.05)
-            && is_near(own.mean_s(), others.mean_s(), 0.05)
+        let (coarse, fine) = if self.resolution < other.resolution { (self, other) } else { (other, self) };
+        let count = coarse.whole.request_count() as f64;
+        let last_hz = fine
+            .loads()
+            .last()
+            .filter(|_| fine.resolution == Resolution::Seconds)
+            .map_or(0.0, |last| last.request_hz);
+        let missing_count = count - fine.whole.request_count() as f64;
+        (-0.05 * count..=(0.05 * count).max(UNWRITTEN_S_MAX * last_hz).min(0.5 * count))
+            .contains(&missing_count)
+            && is_near(own.mean_s(), others.mean_s(), 0.05 + missing_count.max(0.0) / count)
             && is_near(own.request_hz, others.request_hz, 0.25)
     }
 }
 
 const TEST_COUNT_MAX: usize = 1_000;
+/// Locust flushes its history at this interval, so the last rows may be missing.
+const UNWRITTEN_S_MAX: f64 = 10.0;
 
 /// Refuses the results of a test without requests.
 pub(crate) fn refuse_empty(record: &mut Record) {
@@ -203,6 +271,11 @@ impl Load {
     /// The mean number of requests that would be in progress if all succeeded. It orders loads of any pacing.
     pub(crate) fn pressure(&self) -> f64 {
         (self.request_hz * self.answers.mean_s).min(LOAD_MAX)
+    }
+
+    /// The total time in which the users had no request in progress.
+    pub(super) fn idle_s(&self) -> f64 {
+        self.request_count() as f64 * (f64::from(self.user_count()) / self.request_hz - self.mean_s())
     }
 
     /// Sets the number of users, if it is known.

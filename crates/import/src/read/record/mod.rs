@@ -5,9 +5,11 @@
 mod generation;
 mod known_server;
 mod load_test;
+mod overlap;
 mod repetition;
 mod skipped;
 mod subagents;
+mod unlike_tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -18,12 +20,14 @@ pub(crate) use self::load_test::{
     DURATION_S_MAX, DURATION_S_MIN, FAILURE_RATIO_MIN, Failures, KEPT_RATIO, LOAD_MAX, Load, LoadTest,
     Pacing, Resolution, TimedRequest, interpolated, is_near, refuse_empty,
 };
+pub(crate) use self::overlap::remove_repeated_jobs;
 use self::repetition::Inputs;
 pub(crate) use self::repetition::Problem;
 pub use self::skipped::LeftOut;
 pub(crate) use self::skipped::UNREADABLE;
 pub(crate) use self::subagents::Link;
 use self::subagents::Subagents;
+pub(crate) use self::unlike_tests::remove_unlike_tests;
 
 /// The type of activity that a span represents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

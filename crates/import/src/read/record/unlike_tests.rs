@@ -1,0 +1,72 @@
+//! Keeps load tests apart that are not of one system, or not of one kind.
+
+use super::{FAILURE_RATIO_MIN, LoadTest, Pacing, Record, is_near};
+
+/// Two tests of one system at one load differ by at most this fraction, plus their sampling error.
+const DIFFERENCE_RATIO_MAX: f64 = 0.15;
+
+/// Removes the bursts among tests with a rate, and the faster tests if tests at one load disagree.
+pub(crate) fn remove_unlike_tests(record: &mut Record) {
+    let mut tests = std::mem::take(&mut record.load_tests);
+    if tests.iter().any(|test| test.is_burst)
+        && tests.iter().any(|test| matches!(test.pacing, Pacing::Open(_)))
+    {
+        tests.retain(|test| !test.is_burst);
+        record.warn(
+            "a test that sends all its requests in one burst is skipped, because other tests state a rate",
+        );
+    }
+    let faster = |test: &LoadTest| {
+        let slower =
+            tests.iter().filter(|other| has_same_load(test, other)).map(|other| &other.whole.answers);
+        let (own, slowest) =
+            (&test.whole.answers, slower.max_by(|one, other| one.mean_s.total_cmp(&other.mean_s))?);
+        let error_ratio = 1.5 / (own.count.min(slowest.count) as f64).sqrt();
+        let disagrees = !is_near(own.mean_s, slowest.mean_s, DIFFERENCE_RATIO_MAX + error_ratio);
+        (own.mean_s < slowest.mean_s).then_some((disagrees, slowest.mean_s / own.mean_s))
+    };
+    let gaps: Vec<Option<(bool, f64)>> = tests.iter().map(faster).collect();
+    if let Some(factor) = gaps.iter().flatten().filter(|gap| gap.0).map(|gap| gap.1).reduce(f64::max) {
+        record.warn(format!(
+            "tests at the same load differ by {:.0} %, so they may be of different servers; only the slowest at each \
+             load is used",
+            100.0 * (factor - 1.0)
+        ));
+        tests = tests.into_iter().zip(gaps).filter(|(_, gap)| gap.is_none()).map(|(test, _)| test).collect();
+    }
+    record.loads = tests.iter().map(|test| test.whole.answers.clone()).collect();
+    record.load_tests = tests;
+}
+
+fn has_same_load(one: &LoadTest, other: &LoadTest) -> bool {
+    let is_steady =
+        |test: &LoadTest| test.stages.is_empty() && test.whole.failure_ratio() < FAILURE_RATIO_MIN;
+    let [lengths, others] =
+        [one, other].map(|test| test.generation.as_ref().map(|own| own.lengths).unwrap_or_default());
+    let tokens =
+        [(lengths.input, others.input), (lengths.cached, others.cached), (lengths.output, others.output)];
+    let [users, other_users] = [one, other]
+        .map(|test| Some(test.whole.user_count()).filter(|_| test.whole.answers.is_concurrency_told));
+    let [think_s, other_think_s] =
+        [one, other].map(|test| test.whole.idle_s() / test.whole.request_count() as f64);
+    let is_same = match (one.pacing, other.pacing) {
+        (Pacing::Closed, Pacing::Closed) => {
+            let slack_s = 0.2 * one.whole.mean_s().min(other.whole.mean_s());
+            users.is_some()
+                && users == other_users
+                && (is_near(think_s, other_think_s, 0.2) || think_s.max(other_think_s) < slack_s)
+        }
+        // Under overload, the response time grows with the length of the test.
+        (Pacing::Open(_), Pacing::Open(_)) => {
+            one.offered_hz > 0.0
+                && is_near(one.offered_hz, other.offered_hz, 0.02)
+                && is_near(one.whole.request_count() as f64, other.whole.request_count() as f64, 0.2)
+                && (one.generation.is_none() || users == other_users)
+        }
+        _ => false,
+    };
+    is_same
+        && is_steady(one)
+        && is_steady(other)
+        && tokens.iter().all(|(own, other)| is_near(*own, *other, 0.1))
+}
