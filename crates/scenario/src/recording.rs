@@ -162,7 +162,10 @@ impl Model {
             .min(AGENT_COUNT_MAX) as u32
         };
         if let Some(pool) = recording.worker_pool {
-            model.workload.held.laws[pool].units = agent_count;
+            // Workers whose number is only assumed are as many as the agents that a run can have.
+            let units = if self.assumes_agents(agent_count) { AGENT_COUNT_MAX as u32 } else { agent_count };
+            model.workload.held.laws[pool].units = units;
+            model.recording.as_mut()?.assumed_agent_count = self.assumes_agents(agent_count).then_some(units);
         }
         model.behavior.bodies.as_mut()?.list[0].subagent = subagent;
         model.recording.as_mut()?.has_spare_agents = true;

@@ -14,7 +14,6 @@ use ceiling_model::workload::{ArrivalPlan, Phases, WorkloadPlan};
 
 use super::recording_limits::Limits;
 use super::{Context, hosting};
-
 use crate::file::recording::RecordingFile;
 use crate::recording::Recording;
 
@@ -120,7 +119,9 @@ fn schedule(
     let message = match file.windows.iter().find(|window| usize::from(window.get()) > window_count) {
         _ if count == 0 => return Default::default(),
         Some(window) => format!("the recorded requests have no window {window}"),
-        None if count != phase_count => format!("there are {count} windows for {phase_count} phases"),
+        None if count != phase_count => {
+            format!("the number of windows is {count}, but that of phases is {phase_count}")
+        }
         None => return (phases.clone(), file.windows.iter().map(|window| window.get() - 1).collect()),
     };
     let help =

@@ -39,6 +39,7 @@ mod polling;
 mod priorities;
 mod provider;
 mod queueing_networks;
+mod recordings;
 mod records;
 mod redundancy;
 mod rendezvous;
