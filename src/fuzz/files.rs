@@ -60,9 +60,11 @@ const FILES: [File; 6] = [
 ];
 
 const REQUESTS_HEADER: &str = "request,session,think_s,span,parent,stage,after,background,kind,name,process,gap_s,\
-                               duration_s,input_tokens,cache_write_tokens,cache_read_tokens,output_tokens\n";
+                               duration_s,input_tokens,cache_write_tokens,cache_read_tokens,output_tokens,\
+                               window,replica\n";
 
-/// A request with a connection, a model call, a subagent beside two tools, and a background tool. A session has three.
+/// A request with a connection, a model call, a subagent beside two tools, and a background tool. A session has three,
+/// and a window has two sessions.
 fn rows_of_request(request: u64) -> String {
     let think_s = if request.is_multiple_of(3) { "" } else { "0.5" };
     let (call_s, tokens) = (size(request, 9) as f64 / 10.0, size(request, 900));
@@ -76,7 +78,7 @@ fn rows_of_request(request: u64) -> String {
         ",,7,1,3,6,,tool,fetch,,0,0.2,,,,".to_owned(),
         ",,8,1,3,,1,tool,log,,0,2,,,,".to_owned(),
     ];
-    spans.map(|span| format!("{},{span}", request + 1)).join("\n")
+    spans.map(|span| format!("{},{span},{},{}", request + 1, 1 + request / 6, size(request, 3))).join("\n")
 }
 
 /// A pseudo-random number from 1 to `max`.

@@ -26,10 +26,16 @@ const BREAKER: &str = concat!(
 const CLIENT: &str = r#"client = "$(openai_sdk|anthropic_sdk|google_sdk|litellm)""#;
 
 const SERVER: &str = concat!(
-    r#"server = { replicas = $(1..4), step = "$(100..5000) us", prefill_per_1k_tokens = "$(0..90) ms"$(|, delay = "$(1..90) ms")"#,
+    "server = { $(||caches_answers = $(true|false), )",
+    r#"replicas = $(1..4), step = "$(100..5000) us", prefill_per_1k_tokens = "$(0..90) ms"$(|, delay = "$(1..90) ms")"#,
     r#"$(|, step_per_sqrt_call = "$(1..500) us", step_per_1k_context = "$(1..50) us")$(|, max_running = $(1..9))"#,
     r#"$(|, kv_tokens = $(12000..20000))$(|, router = "$(random|least_loaded|prefix_affinity)")"#,
     "$(||, measured_calls = $(1..9), prefill_is_guessed = $(true|false)) }",
+);
+
+const CAVEAT: &str = concat!(
+    r#"caveat += { text = "Warning: the evidence is drawn.", underestimates = $(true|false)"#,
+    r#"$(|, fails = "$(reproduces|consistent|complete|at_the_peak|reached)") }"#,
 );
 
 const SANDBOX: &str = r#"resource += { name = "sandbox", units = $(1..12)$(|||, asks_again = $(time 100)) }"#;
@@ -201,4 +207,20 @@ pub(super) const RECORDING: &[Extra] = &[
     extra("", "2/3 recording", &[
         r#"resource += { name = "slots", units = $(1..12) }"#, r#"recording.$(holds.search|holds.helper|opens.connect|cpu.app) = "slots""#,
     ]),
+    extra("recording", "1/2 .holds", &["replicas.slots = $(1..4)"]),
+    extra("recording", "1/2 !closed", &[r#"workers = [$("lead"|"helper"|"search", "log"|"helper", "fetch")]"#]),
+    extra("recording", "1/4", &["jobs = true"]),
+    extra("recording", "workload.phase", &["windows = [$(1..2), $(1..2)]"]),
+    // Closed-loop users can have phases only with windows, and only at their full load.
+    extra("", "1/3 recording !workload.phase !workload.backlog !bursts", &[
+        r#"workload.phase = [{ duration = "$(1..20) s", load = 1 }, { duration = "5 s", load = 1 }]"#,
+        "recording.windows = [$(1..2), $(1..2)]",
+    ]),
+    extra("recording", "1/2", &[CAVEAT]),
+    extra("", "1/3 recording", &["origin.no_other_limits = $(true|false)"]),
+    extra("origin", "1/2", &[
+        r#"$(measured|assumed) = { "provider.concurrency" = $(1..40) }"#, r#"frameworks = ["fastapi"]"#, r#"timeline = "timeline.csv""#,
+        "reached = { requests = $(0..40), sustained = $(0..20), calls = { search = $(0..40) } }",
+    ]),
+    extra("origin", "1/2", &[CAVEAT]),
 ];

@@ -80,6 +80,7 @@ pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
         for table in [&mut recording.holds, &mut recording.opens, &mut recording.cpu] {
             resources.update(table.values_mut());
         }
+        resources.update_keys(&mut recording.replicas);
     }
     resources.update(&mut workload.task.holds);
     resources.update_keys(&mut workload.task.holds_for);

@@ -5,10 +5,13 @@ use std::num::NonZeroU64;
 
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
+use ceiling_scenario::Loaded;
+use ceiling_scenario::document::Sources;
 use ceiling_study::experiment::Observer;
 use ceiling_testing::{in_repository, record, sized, two_forms};
 use coordination_ceiling::fuzz::{
-    Extent, Finding, Fuzzed, Fuzzing, Property, Trial, complaint_about, drawn_scenario, fuzz,
+    DrawnFiles, Extent, Finding, Fuzzed, Fuzzing, Property, Trial, complaint_about, drawn_scenario, fuzz,
+    scenario_texts,
 };
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
@@ -46,6 +49,20 @@ fn every_property_holds_for_random_scenarios() {
         fuzzed.full_count
     );
     record(fuzzed.event_count);
+}
+
+/// Few scenarios have a recording, so the test above rarely combines its keys.
+#[test]
+fn every_property_holds_for_random_recordings() {
+    two_forms!();
+    let is_valid = |text: &String| {
+        Loaded::from_sources(Sources::from_text("drawn", text), "drawn", &mut DrawnFiles).is_ok()
+    };
+    let texts = scenario_texts(3).filter(|text| text.contains("requests.csv")).filter(is_valid);
+    for text in texts.take(sized(3, 20)) {
+        assert_eq!(complaint_about(&text), None, "{text}");
+        record(text);
+    }
 }
 
 /// Each file is a regression case that the fuzzer generates too rarely for the test above to cover.
