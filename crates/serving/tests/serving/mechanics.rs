@@ -60,8 +60,33 @@ fn a_hit_ends_where_the_prompt_has_changed() {
     edited.prompt.changed_tokens = 80;
     assert_eq!(
         hits(&simple(1_000), &[call(0.0, 50, 1, 100, 1), edited, call(20.0, 50, 1, 130, 1)]),
-        [0, 90, 170]
+        [0, 90, 171]
     );
+}
+
+#[test]
+fn the_next_prompt_hits_an_answer_unless_answers_are_not_cached() {
+    let arrivals = [call(0.0, 50, 1, 100, 20), call(50.0, 50, 1, 130, 20), call(100.0, 50, 1, 160, 1)];
+    assert_eq!(hits(&simple(1_000), &arrivals), [0, 170, 200]);
+    assert_eq!(hits(&FleetConfig { caches_answers: false, ..simple(1_000) }, &arrivals), [0, 150, 180]);
+}
+
+#[test]
+fn an_answer_is_hit_only_by_a_prompt_that_continues_with_it() {
+    let (first, longer) = (call(0.0, 0, 1, 100, 20), call(100.0, 0, 1, 150, 1));
+    // A repeated prompt replaces the answer with its own.
+    assert_eq!(hits(&simple(1_000), &[first, call(50.0, 0, 1, 100, 5), longer]), [0, 100, 105]);
+    let edited = Arrival { prompt: Prompt { changed_tokens: 50, ..longer.prompt }, ..longer };
+    assert_eq!(hits(&simple(1_000), &[first, edited]), [0, 100]);
+    // This answer follows text that is not part of the context.
+    let with_suffix = Arrival { prompt: Prompt { tokens: 110, ..first.prompt }, ..first };
+    assert_eq!(hits(&simple(1_000), &[with_suffix, longer]), [0, 100]);
+}
+
+#[test]
+fn the_answer_of_a_preempted_call_is_cached_in_full() {
+    let arrivals = [call(0.0, 0, 1, 100, 21), call(0.0, 0, 2, 100, 21), call(100.0, 0, 2, 130, 1)];
+    assert_eq!(hits(&simple(220), &arrivals), [0, 0, 121]);
 }
 
 #[test]
@@ -112,8 +137,9 @@ proptest! {
         calls in prop::collection::vec((0..400_u64, 0..2_u32, 0..4_u64, 0..300_u32, 0..200_u32, 0..150_u32, 0..8_u8), 1..60),
         replica_count in 1..3_u32,
         running_max in prop::option::of(1..5_u32),
+        caches_answers in any::<bool>(),
     ) {
-        let config = FleetConfig { replica_count, kv_tokens: Some(600), running_max, router: Router::PrefixAffinity, ..FleetConfig::unlimited(TIMING) };
+        let config = FleetConfig { replica_count, kv_tokens: Some(600), running_max, router: Router::PrefixAffinity, caches_answers, timing: TIMING };
         let mut fleet = Fleet::new(config, Window::new(SimTime::ZERO, SimTime::MAX));
         let (mut now, mut wakes, mut open) = (SimTime::ZERO, Vec::new(), Vec::new());
         let mut run_until = |fleet: &mut Fleet, open: &mut Vec<(u32, _)>, end: SimTime| loop {

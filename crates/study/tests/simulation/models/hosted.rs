@@ -61,10 +61,20 @@ fn closed_clients_have_the_latency_and_the_throughput_of_the_closed_forms() {
 }
 
 #[test]
-fn a_context_is_prefilled_once_and_its_last_answer_again() {
+fn a_tool_loop_prefills_only_its_first_prompt_and_the_results_of_its_tools() {
+    let body = "body = [{ name = 'agent', prompt = 1000, do = [{ count = 10, loop = [\
+                { call = 'own', output = 1000 }, { tool = 'read', time = '2 s', result = 100 }] }] }]";
+    // The ten prompts have 59,500 tokens. Nine of them end with a result, which follows an answer.
+    assert_metrics(&simple(body, &[]), &[(CacheHits, 1.0 - 1_900.0 / 59_500.0)]);
+    let uncached = simple(body, &["model.server.caches_answers=false"]);
+    assert_metrics(&uncached, &[(CacheHits, 1.0 - 10_900.0 / 59_500.0)]);
+}
+
+#[test]
+fn an_answer_is_prefilled_again_if_answers_are_not_cached() {
     let summary = simple(
         "body = [{ name = 'agent', prompt = 1000, do = [{ count = 2, loop = [{ call = 'own', output = 101 }] }] }]",
-        &[],
+        &["model.server.caches_answers=false"],
     );
     // Each call takes its prefill, 100 steps, and two steps of delivery.
     let expected = [
@@ -82,7 +92,7 @@ fn parallel_subagents_share_their_prefix_and_evict_the_context_of_their_parent()
         { name = 'lead', prompt = 10000, do = [{ call = 'own', output = 1 }, { spawn = 'helper', count = 4, in_process = true }, { call = 'own', output = 1 }] },\
         { name = 'helper', shared_prompt = 6000, prompt = 2000, do = [{ call = 'own', output = 100 }] }]";
     let input_tokens = 20_001.0 + 4.0 * 8_000.0;
-    assert_metrics(&simple(text, &["model.server.kv_tokens=30000"]), &[(CacheHits, 28_000.0 / input_tokens)]);
+    assert_metrics(&simple(text, &["model.server.kv_tokens=30000"]), &[(CacheHits, 28_001.0 / input_tokens)]);
     // The subagents hold 6,000 + 4 × 2,100 tokens, which leaves 5,600 of the parent's context.
     assert_metrics(&simple(text, &[]), &[(CacheHits, 23_600.0 / input_tokens), (Preemptions, 0.0)]);
 }
