@@ -35,6 +35,8 @@ const COLUMNS: [([&str; 3], &str); 9] = [
     (["Token Metrics", "Successful Output Tokens", "Mean"], "metrics.output_token_count.successful.mean"),
 ];
 
+const LABELS: &str = "config.backend.model worker.backend_model config.backend.target worker.backend_target";
+
 const QUANTILES: [(f64, &str); 6] = [
     (0.25, "percentiles.p25"),
     (0.5, "median"),
@@ -166,10 +168,7 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
         timed_think_s: (pacing == Pacing::Closed).then_some(0.0),
         whole,
         generation,
-        labels: labels(
-            benchmark,
-            "config.backend.model worker.backend_model config.backend.target worker.backend_target",
-        ),
+        labels: labels(benchmark, LABELS),
         ..LoadTest::default()
     }
 }

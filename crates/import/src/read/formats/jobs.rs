@@ -19,7 +19,7 @@ use super::job_names::{ATTEMPT, JOB_IDS, PIPELINE};
 use super::job_numbers::DecimalMarks;
 use super::job_units::folded;
 use super::lifecycle::Lifecycle;
-use super::outcome::{OUTCOME_FIELDS, Outcome};
+use super::outcome::{OUTCOME_FIELDS, Outcome, SUCCEEDED};
 use super::reader::advance;
 use crate::read::clock::{Clock, Instant, slash_date_prefix};
 use crate::read::record::{Detail, JobLink, LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
@@ -69,8 +69,6 @@ const NO_WORKER: [&str; 6] = ["", "-", "null", "none", "none assigned", "n/a"];
 const SKIPPED: [&str; 2] = ["skipped", "upstream_failed"];
 /// The prefixes of the outcome of a canceled job. Slurm appends the user who canceled it.
 const CANCELLED: [&str; 5] = ["cancelled", "canceled", "aborted", "abgebrochen", "storniert"];
-/// The outcomes after which an error is that of an earlier attempt.
-const SUCCEEDED: [&str; 5] = ["success", "succeeded", "ok", "done", "200"];
 const CANCELED_JOBS_NOTE: &str = "skipped canceled jobs that have no worker and whose start time equals \
     their queue time; if they did run, the scenario underestimates worker utilization";
 

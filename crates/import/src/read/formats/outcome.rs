@@ -23,6 +23,8 @@ pub(super) const OUTCOME_FIELDS: [&str; 13] = [
 ];
 /// The values of an error's field that mean that there was none.
 const NO_ERROR: [&str; 10] = ["", "0", "false", "no", "none", "null", "n/a", "-", "{}", "[]"];
+/// The statuses after which an error is that of an earlier attempt.
+pub(super) const SUCCEEDED: [&str; 5] = ["success", "succeeded", "ok", "done", "200"];
 /// The statuses of failures.
 const FAILED: &str =
     "failure failed up_for_retry error timed_out timeout node_fail out_of_memory false fehler fehlgeschlagen";
@@ -61,6 +63,9 @@ impl Outcome {
 
     /// The outcome for a status that is a word or an HTTP code. An unknown one is a success.
     pub(super) fn from_status(status: &str) -> Outcome {
+        if status.is_empty() || SUCCEEDED.contains(&status) {
+            return Outcome::Answered;
+        }
         let is_failure = FAILED.split(' ').any(|word| word.eq_ignore_ascii_case(status));
         match status.parse::<f64>() {
             Ok(code) if (400.0..600.0).contains(&code) => Outcome::from_http(&code.to_string(), None),

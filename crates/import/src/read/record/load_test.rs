@@ -212,6 +212,8 @@ impl LoadTest {
             }
             self.guesses = summary.guesses;
         }
+        self.whole.answers.count = self.whole.answers.count.max(answers.count);
+        self.whole.failed_count = self.whole.failed_count.max(failed_count);
         if !answers.quantiles_s.is_empty() {
             self.whole.answers.quantiles_s = answers.quantiles_s;
         }
@@ -221,6 +223,10 @@ impl LoadTest {
     fn is_same_test(&self, other: &LoadTest) -> bool {
         let (own, others) = (&self.whole, &other.whole);
         if self.resolution == other.resolution {
+            // A summary may have corrected the totals of a history.
+            if self.resolution == Resolution::Seconds {
+                return own.request_hz == others.request_hz && self.derived_think_s == other.derived_think_s;
+            }
             return own.request_count() == others.request_count()
                 && is_near(own.mean_s(), others.mean_s(), 1e-6)
                 && is_near(own.request_hz, others.request_hz, 0.1);
