@@ -76,6 +76,6 @@ pub mod internal {
         SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_model_call, is_rate_limit,
         is_read_attribute,
     };
-    pub use crate::read::{repaired_json, without_free_text};
+    pub use crate::read::{repaired_json, without_credentials, without_free_text};
     pub use crate::system::replay::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 }

@@ -1,5 +1,9 @@
 //! Removes private data from span names, which often contain addresses, files, queries or prompts.
 
+mod credentials;
+
+use std::borrow::Cow;
+
 use super::record::{Names, id_of};
 
 /// A name with more words is treated as free text, and dropped entirely.
@@ -9,6 +13,10 @@ const CHARACTERS_MAX: usize = 60;
 const UNSPACED_COUNT_MAX: usize = 8;
 /// A longer word is no name of a model or a function.
 const WORD_BYTES_MAX: usize = 200;
+/// A longer text is no name.
+const NAME_BYTES_MAX: usize = 2000;
+/// A text with more credentials is hashed as a whole, which bounds the memory.
+const CREDENTIAL_COUNT_MAX: usize = 10_000;
 /// The words that start a span name, and whether a name of several words may follow.
 const OPERATIONS: [(&str, bool); 6] = [
     ("chat", false),
@@ -45,11 +53,17 @@ pub(crate) fn public_span_name(name: &str) -> Option<String> {
     })
 }
 
-/// Replaces the part of a name or an ID that may be a prompt, a key or an email address with a hash, for a recording.
+/// Replaces the part of a name or an ID that may be a prompt, a credential or an email address with a hash, for a recording.
 ///
 /// Different names stay different. Hosts and paths remain, because the import needs them to tell models and processes
 /// apart. It truncates a name no later than at the hash.
 pub fn without_free_text(name: &str) -> String {
+    if name.len() > NAME_BYTES_MAX {
+        let operation =
+            OPERATIONS.into_iter().find(|(operation, _)| name.split(' ').next() == Some(operation));
+        return operation
+            .map_or_else(|| hashed(name), |(operation, _)| format!("{operation} {}", hashed(name)));
+    }
     let all: Vec<&str> = name.split_whitespace().collect();
     let operation = OPERATIONS.into_iter().find(|(operation, _)| all.first() == Some(operation));
     let (operation_words, words) = all.split_at(usize::from(operation.is_some()));
@@ -59,13 +73,44 @@ pub fn without_free_text(name: &str) -> String {
         _ if words.len() > WORDS_MAX || name.trim_end().ends_with('?') => 0,
         _ => WORDS_MAX,
     };
+    let before_count = before_credentials(name).split_whitespace().count();
+    let count_max = count_max.min(before_count.saturating_sub(operation_words.len()));
     let public: Vec<&str> =
         words.iter().copied().take(count_max).take_while(|word| !is_free_text(word)).collect();
     if public.len() == words.len() {
         return name.to_owned();
     }
-    let hash = format!("id={:016x}", id_of(&words.join(" ")));
-    [operation_words, &public, &[&hash]].concat().join(" ")
+    [operation_words, &public, &[&hashed(&words.join(" "))]].concat().join(" ")
+}
+
+/// Replaces each credential in the value of the attribute `key` with a hash, and leaves the rest of the text.
+pub fn without_credentials<'t>(key: &str, text: &'t str) -> Cow<'t, str> {
+    let mut found: Vec<_> = credentials::stated(text).take(CREDENTIAL_COUNT_MAX).collect();
+    if found.len() == CREDENTIAL_COUNT_MAX || credentials::is_label(key) {
+        return hashed(text).into();
+    }
+    if found.is_empty() {
+        return text.into();
+    }
+    found.sort_by_key(|range| range.start);
+    let (mut public, mut end) = (String::new(), 0);
+    for range in found {
+        if range.start >= end {
+            public.extend([&text[end..range.start], &hashed(&text[range.clone()])]);
+        }
+        end = end.max(range.end);
+    }
+    (public + &text[end..]).into()
+}
+
+fn hashed(text: &str) -> String {
+    format!("id={:016x}", id_of(text))
+}
+
+/// The words of a name before the first one with a credential.
+fn before_credentials(name: &str) -> &str {
+    credentials::first_in_name(name)
+        .map_or(name, |start| name[..start].trim_end_matches(|character: char| !character.is_whitespace()))
 }
 
 fn is_free_text(word: &str) -> bool {
@@ -78,11 +123,14 @@ fn is_free_text(word: &str) -> bool {
 }
 
 fn truncated(name: &str, is_private: impl Fn(&str) -> bool) -> Option<String> {
-    let words = name.split(|character: char| character.is_whitespace() || character.is_control());
-    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-    let public: Vec<&str> = words.iter().copied().take_while(|word| !is_private(word)).collect();
+    let is_gap = |character: char| character.is_whitespace() || character.is_control();
+    if name.split(is_gap).filter(|word| !word.is_empty()).nth(WORDS_MAX).is_some() {
+        return None;
+    }
+    let words = before_credentials(name).split(is_gap).filter(|word| !word.is_empty());
+    let public: Vec<&str> = words.take_while(|word| !is_private(word)).collect();
     let name: String = public.join(" ").chars().take(CHARACTERS_MAX).collect();
-    (!name.is_empty() && words.len() <= WORDS_MAX).then(|| name.trim_end().to_owned())
+    (!name.is_empty()).then(|| name.trim_end().to_owned())
 }
 
 fn is_private(word: &str) -> bool {
@@ -167,6 +215,53 @@ mod tests {
             assert_eq!(without_free_text(name).split_once("id=").map(|(start, _)| start), Some(start));
         }
         assert_ne!(without_free_text("ann@example.com"), without_free_text("bob@example.com"));
+    }
+
+    /// Invented credentials, in parts so that no scanner takes them for real ones.
+    const CREDENTIALS: [[&str; 2]; 14] = [
+        ["AK", "IAFAKE0EXAMPLE0KEY"],
+        ["h", "f_FakeExampleTokenNotReal"],
+        ["(gh", "p_fake)"],
+        ["key_xo", "xb-1-fake"],
+        ["ey", "JhbGciOiJub25lIn0.fake.x"],
+        ["postgres://app:", "fake@db:5432/main"],
+        ["redis://:", "fake@cache"],
+        ["app:", "fake@10.0.0.1"],
+        ["Bearer ", "fake"],
+        ["Authorization: Basic ", "fakeOnB3"],
+        ["password: ", "fake"],
+        ["x-api-key:", "fake"],
+        ["--password ", "fake"],
+        ["/v1?token=", "fake&page=2"],
+    ];
+
+    #[test]
+    fn no_name_or_text_retains_a_credential() {
+        for credential in CREDENTIALS.map(|parts| parts.concat()) {
+            let name = format!("use {credential}");
+            let json =
+                serde_json::json!({ "text": format!("a\n{credential} b"), "next_token": 5 }).to_string();
+            let text = without_credentials("input.value", &json).into_owned();
+            assert!(serde_json::from_str::<serde_json::Value>(&text).is_ok(), "{text}");
+            for public in [without_free_text(&name), public_name(&name).expect("a word remains"), text] {
+                assert!(!public.to_lowercase().contains("fake"), "{public}");
+            }
+        }
+        for random in ["qZxWvbTnMkLpRsdYhGfJ", "a1b2c3d4e5f6a7b8", "aB3/xY7+kLm9/Qr2sT/uV4wX+yZ6"] {
+            assert_eq!(public_name(&format!("use {random}")).as_deref(), Some("use"));
+        }
+    }
+
+    #[test]
+    fn names_that_resemble_credentials_remain() {
+        let names = "hf_hub_download,token refresh,auth:login,reset password,task-runner,Basic Agent,xai-grok-4,\
+            ChatPromptTemplateWithHistory,Qwen3-235B-A22B-Instruct-2507-FP8,RunActivity:call_model,apiGatewayHandler";
+        for name in names.split(',') {
+            assert_eq!(
+                (without_free_text(name), public_name(name)),
+                (name.to_owned(), Some(name.to_owned()))
+            );
+        }
     }
 
     #[test]
