@@ -3,9 +3,13 @@
 //! The recorder keeps text by an allowlist that the import owns, and acknowledges an export only after it is synced.
 
 mod application;
+mod batch;
+mod budget;
+mod credentials;
 mod otlp;
 mod receiver;
 mod redaction;
+mod size;
 mod status;
 mod tally;
 mod trace_file;
@@ -53,7 +57,7 @@ pub(super) struct RecordOptions {
     /// Write a signature in place of each input, so that `ceiling plan` can measure repetition.
     #[arg(long)]
     signatures: bool,
-    /// Write the spans as they arrive, with prompts, answers and all other text.
+    /// Write the spans with prompts, answers and all other text. Only credentials are hashed.
     #[arg(long, conflicts_with = "signatures")]
     keep_text: bool,
     /// Print only warnings and errors.

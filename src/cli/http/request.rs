@@ -118,10 +118,12 @@ impl Head {
     }
 
     /// Reads the body that follows this head. Writes to `writer` only if the client waits for permission to send it.
+    /// `reserve` is asked for the memory of each part, in bytes, before it is read.
     pub(in crate::cli) fn read_body(
         &self,
         reader: &mut impl BufRead,
         writer: &mut impl Write,
+        mut reserve: impl FnMut(u64) -> Result<(), Rejection>,
     ) -> Result<Vec<u8>, ReadError> {
         let length = match (self.header("transfer-encoding"), self.header("content-length")) {
             (Some("chunked"), _) => None,
@@ -133,27 +135,29 @@ impl Head {
         if length.is_some_and(|length| length > BODY_BYTES_MAX) {
             return Err(Rejection::too_large().into());
         }
+        length.map_or(Ok(()), &mut reserve)?;
         if self.header("expect") == Some("100-continue") {
             writer.write_all(b"HTTP/1.1 100 Continue\r\n\r\n")?;
         }
-        let mut body = Vec::new();
+        let mut body = Vec::with_capacity(length.unwrap_or(0) as usize);
         match length {
             Some(length) => append(reader, length, &mut body)?,
-            None => append_chunks(reader, &mut body)?,
+            None => append_chunks(reader, &mut body, reserve)?,
         }
         Ok(body)
     }
 }
 
 fn append(reader: &mut impl BufRead, length: u64, body: &mut Vec<u8>) -> Result<(), ReadError> {
-    if length > BODY_BYTES_MAX - body.len() as u64 {
-        return Err(Rejection::too_large().into());
-    }
     let read = reader.take(length).read_to_end(body)?;
     if read as u64 == length { Ok(()) } else { Err(ReadError::Disconnected) }
 }
 
-fn append_chunks(reader: &mut impl BufRead, body: &mut Vec<u8>) -> Result<(), ReadError> {
+fn append_chunks(
+    reader: &mut impl BufRead,
+    body: &mut Vec<u8>,
+    mut reserve: impl FnMut(u64) -> Result<(), Rejection>,
+) -> Result<(), ReadError> {
     let invalid = || malformed("the chunked encoding is invalid");
     loop {
         let Ok(httparse::Status::Complete((_, length))) = httparse::parse_chunk_size(&line(reader)?) else {
@@ -164,6 +168,10 @@ fn append_chunks(reader: &mut impl BufRead, body: &mut Vec<u8>) -> Result<(), Re
             while line(reader)? != b"\r\n" {}
             return Ok(());
         }
+        if length > BODY_BYTES_MAX - body.len() as u64 {
+            return Err(Rejection::too_large().into());
+        }
+        reserve(length)?;
         append(reader, length, body)?;
         if line(reader)? != b"\r\n" {
             return Err(invalid());
@@ -187,7 +195,7 @@ mod tests {
         b"POST /v1/traces?a HTTP/1.1\r\nTransfer-Encoding: Chunked\r\n\r\n2;x=y\r\nab\r\n1\r\nc\r\n0\r\nT: 1\r\n\r\n";
 
     fn body(mut bytes: &[u8]) -> Result<Vec<u8>, ReadError> {
-        Head::read(&mut bytes)?.read_body(&mut bytes, &mut io::sink())
+        Head::read(&mut bytes)?.read_body(&mut bytes, &mut io::sink(), |_| Ok(()))
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use ceiling_import::internal::{BoundedError, decode_bounded, has_more_values};
+use ceiling_import::internal::{BoundedError, decode_bounded, has_more_values, repaired_json};
 use flate2::read::MultiGzDecoder;
 use opentelemetry_proto::tonic::collector::trace::v1::{
     ExportTracePartialSuccess, ExportTraceServiceRequest, ExportTraceServiceResponse,
@@ -13,6 +13,7 @@ use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, Span};
 use prost::Message;
 use serde_json::{Map, Value, json};
 
+use super::size::{JSON_VALUE_COUNT_MAX, READ_COUNT_MAX, check_outline, too_many_values};
 use crate::cli::http::{BODY_BYTES_MAX, Rejection};
 
 pub(super) const INVALID_IDS: &str = "a span needs a trace ID of 16 bytes and a span ID of 8 bytes";
@@ -23,9 +24,6 @@ pub(super) enum Encoding {
     Protobuf,
     Json,
 }
-
-/// Bounds the memory of a decoded export. It allows about 300,000 attributes.
-const PART_COUNT_MAX: usize = 3_000_000;
 
 /// `google.rpc.Status`, the body of every failure. OTLP uses only its message.
 #[derive(Message)]
@@ -49,21 +47,17 @@ impl Encoding {
         }
     }
 
-    pub(super) fn decode(self, body: &[u8]) -> Result<Vec<ResourceSpans>, Rejection> {
-        let too_large = || {
-            Rejection::new(
-                413,
-                "the export has too many spans or attributes; send smaller batches".to_owned(),
-            )
-        };
+    pub(super) fn decode(self, body: Vec<u8>) -> Result<Vec<ResourceSpans>, Rejection> {
         let request = match self {
-            Encoding::Protobuf => match decode_bounded::<ExportTraceServiceRequest>(body, PART_COUNT_MAX) {
-                Err(BoundedError::TooLarge) => return Err(too_large()),
+            Encoding::Protobuf => match check_outline(&body)
+                .and_then(|()| decode_bounded::<ExportTraceServiceRequest>(&body, READ_COUNT_MAX))
+            {
+                Err(BoundedError::TooLarge) => return Err(too_many_values()),
                 decoded => {
                     decoded.map_err(|_| "the body is not an ExportTraceServiceRequest in protobuf".to_owned())
                 }
             },
-            Encoding::Json if has_more_values(body, 2 * PART_COUNT_MAX) => return Err(too_large()),
+            Encoding::Json if has_more_values(&body, JSON_VALUE_COUNT_MAX) => return Err(too_many_values()),
             Encoding::Json => decode_json(body),
         };
         request.map(|request| request.resource_spans).map_err(|message| Rejection::new(400, message))
@@ -97,9 +91,10 @@ impl Encoding {
 }
 
 pub(super) fn decompressed(body: &[u8]) -> Result<Vec<u8>, Rejection> {
-    let mut plain = Vec::new();
-    match MultiGzDecoder::new(body).take(BODY_BYTES_MAX + 1).read_to_end(&mut plain) {
-        Ok(length) if length as u64 > BODY_BYTES_MAX => Err(Rejection::too_large()),
+    let (mut plain, mut decoder) = (Vec::new(), MultiGzDecoder::new(body));
+    let read = decoder.by_ref().take(BODY_BYTES_MAX).read_to_end(&mut plain);
+    match read.and_then(|_| decoder.read(&mut [0])) {
+        Ok(1..) => Err(Rejection::too_large()),
         Ok(_) => Ok(plain),
         Err(_) => Err(Rejection::new(400, "the body is not valid gzip")),
     }
@@ -125,8 +120,12 @@ pub(super) fn spans(resources: &[ResourceSpans]) -> impl Iterator<Item = &Span> 
 }
 
 /// The messages of serde quote values, which may be prompts, so they are not passed on.
-fn decode_json(body: &[u8]) -> Result<ExportTraceServiceRequest, String> {
-    let value: Value = serde_json::from_slice(body).map_err(|error| {
+fn decode_json(body: Vec<u8>) -> Result<ExportTraceServiceRequest, String> {
+    let parsed = serde_json::from_slice::<Value>(&body).or_else(|error| {
+        repaired_json(&body).map_or(Err(error), |repaired| serde_json::from_slice(&repaired))
+    });
+    drop(body);
+    let value = parsed.map_err(|error| {
         format!("the body is not valid JSON (line {}, column {})", error.line(), error.column())
     })?;
     let request = value.is_object().then(|| serde_json::from_value(normalized("", value)).ok());
@@ -193,8 +192,8 @@ fn camel_case(name: String) -> String {
 mod tests {
     use ceiling_tables::internal::mutations;
 
+    use super::super::batch::Batch;
     use super::super::redaction::{Privacy, redact};
-    use super::super::trace_file::Batch;
     use super::*;
 
     /// Uses the alternative forms of the JSON mapping, and fields of a future version.
@@ -213,7 +212,7 @@ mod tests {
 
     #[test]
     fn every_form_of_the_json_mapping_is_accepted() {
-        let resources = Encoding::Json.decode(LENIENT.as_bytes()).expect("the request is valid");
+        let resources = Encoding::Json.decode(LENIENT.into()).expect("the request is valid");
         let span = json!(spans(&resources).next());
         assert_eq!(span["traceId"], "5b8efff798038103d269b633813fc60c");
         assert_eq!([&span["kind"], &span["flags"], &span["status"]["code"]], [3, 256, 2]);
@@ -225,27 +224,28 @@ mod tests {
             (0..6).map(|index| span["attributes"][index]["value"].to_string()).collect();
         let expected = r#"{"intValue":"7"} {"intValue":"-7"} {"doubleValue":1e+21} {} {"doubleValue":0.5} {"arrayValue":{"values":[]}}"#;
         assert_eq!(values.join(" "), expected);
-        assert_eq!(Encoding::Json.decode(b"{}"), Ok(Vec::new()));
+        assert_eq!(Encoding::Json.decode("{}".into()), Ok(Vec::new()));
     }
 
     #[test]
     fn an_error_does_not_quote_the_body() {
         for body in [r#"{"resourceSpans": "SECRET"}"#, r#"{"SECRET"#, r#"["SECRET"]"#] {
-            let rejection = Encoding::Json.decode(body.as_bytes()).expect_err("the request is invalid");
+            let rejection = Encoding::Json.decode(body.into()).expect_err("the request is invalid");
             assert!(rejection.status == 400 && !rejection.message.contains("SECRET"), "{rejection:?}");
         }
     }
 
     #[test]
     fn a_damaged_body_is_rejected_or_written_as_valid_otlp() {
-        let resource_spans = Encoding::Json.decode(LENIENT.as_bytes()).expect("the request is valid");
+        let resource_spans = Encoding::Json.decode(LENIENT.into()).expect("the request is valid");
         let protobuf = ExportTraceServiceRequest { resource_spans }.encode_to_vec();
         for (encoding, sample) in [(Encoding::Json, LENIENT.as_bytes()), (Encoding::Protobuf, &protobuf)] {
             let mut accepted_count = 0;
-            for mut resources in mutations(sample, 1, 2000).filter_map(|body| encoding.decode(&body).ok()) {
+            for mut resources in mutations(sample, 1, 2000).filter_map(|body| encoding.decode(body).ok()) {
                 remove_invalid(&mut resources);
                 redact(&mut resources, Privacy::Signatures);
-                let written = Encoding::Json.decode(Batch::of(&resources).lines.as_bytes());
+                let written =
+                    Encoding::Json.decode(Batch::of(&resources).expect("the export is small").lines);
                 assert_eq!(spans(&written.expect("the line is valid")).count(), spans(&resources).count());
                 accepted_count += 1;
             }

@@ -1,18 +1,22 @@
 //! The OTLP/HTTP server. An export is acknowledged only after it is on disk.
+//!
+//! The memory is bounded: the bodies share a [`Budget`], and one thread decodes and writes them in turn.
 
 use std::io::{BufRead, Write};
 use std::net::TcpListener;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc};
 use std::time::Duration;
 use std::{io, thread};
 
 use ceiling_tables::internal::reason;
 
+use super::batch::Batch;
+use super::budget::Budget;
 use super::otlp::Encoding;
 use super::redaction::{Privacy, redact};
 use super::tally::Tally;
-use super::trace_file::{Batch, TraceFile};
+use super::trace_file::TraceFile;
 use super::{POLL_INTERVAL, otlp};
 use crate::cli::http;
 use crate::cli::http::{Head, ReadError, Rejection, Response};
@@ -28,12 +32,36 @@ pub(super) struct Receiver {
     tally: Mutex<Tally>,
     /// The number of requests that have begun and have no response yet.
     open_count: AtomicUsize,
+    budget: Budget,
+    exports: mpsc::Sender<Export>,
+}
+
+/// The body of a request, on its way to the thread that decodes it.
+struct Export {
+    body: Vec<u8>,
+    encoding: Encoding,
+    is_gzip: bool,
+    /// Receives the number of invalid spans.
+    reply: mpsc::Sender<Result<usize, Rejection>>,
 }
 
 impl Receiver {
     pub(super) fn start(listener: TcpListener, file: TraceFile, privacy: Privacy) -> Arc<Receiver> {
-        let file = Mutex::new(Some(file));
-        let receiver = Arc::new(Receiver { privacy, file, tally: Mutex::default(), open_count: 0.into() });
+        let (exports, queue) = mpsc::channel();
+        let receiver = Arc::new(Receiver {
+            privacy,
+            file: Mutex::new(Some(file)),
+            tally: Mutex::default(),
+            open_count: 0.into(),
+            budget: Budget::default(),
+            exports,
+        });
+        let decoder = Arc::clone(&receiver);
+        thread::spawn(move || {
+            for Export { body, encoding, is_gzip, reply } in queue {
+                let _ = reply.send(decoder.decode_and_store(body, encoding, is_gzip));
+            }
+        });
         let shared = Arc::clone(&receiver);
         thread::spawn(move || {
             http::serve(
@@ -62,6 +90,7 @@ impl Receiver {
         if self.open_count.load(Ordering::SeqCst) > 0 {
             tally.warn("the recording ended in the middle of an export".to_owned());
         }
+        tally.rejected_count += std::mem::take(&mut tally.deferred).len() as u64;
         tally.clone()
     }
 
@@ -121,20 +150,41 @@ impl Receiver {
         writer: &mut impl Write,
     ) -> Result<usize, ReadError> {
         let (encoding, is_gzip) = negotiate(head)?;
-        let mut body = head.read_body(reader, writer)?;
+        let length = head.header("content-length").and_then(|length| length.parse().ok());
+        let mut reservation = self.budget.reservation();
+        let body = head.read_body(reader, writer, |bytes| {
+            if reservation.grow(bytes) {
+                return Ok(());
+            }
+            if other_signal(head).is_none() {
+                self.tally().defer(length);
+            }
+            Err(Rejection::new(503, "too many exports arrive at once; send this one again"))
+        })?;
         if let Some(signal) = other_signal(head) {
             self.tally().other_signals.insert(signal);
             return Ok(0);
         }
+        self.tally().deferred.remove(&length);
+        let (reply, result) = mpsc::channel();
+        let _ = self.exports.send(Export { body, encoding, is_gzip, reply });
+        Ok(result.recv().unwrap_or_else(|_| Err(Rejection::new(500, "the export cannot be decoded")))?)
+    }
+
+    fn decode_and_store(
+        &self,
+        mut body: Vec<u8>,
+        encoding: Encoding,
+        is_gzip: bool,
+    ) -> Result<usize, Rejection> {
         if is_gzip {
             body = otlp::decompressed(&body)?;
         }
-        let mut resources = encoding.decode(&body)?;
-        drop(body);
+        let mut resources = encoding.decode(body)?;
         let invalid_count = otlp::remove_invalid(&mut resources);
         if !resources.is_empty() {
             redact(&mut resources, self.privacy);
-            self.store(&Batch::of(&resources))?;
+            self.store(&Batch::of(&resources)?)?;
         }
         if invalid_count > 0 {
             self.tally().reject(otlp::INVALID_IDS);
@@ -146,7 +196,7 @@ impl Receiver {
         // The lock is held until the batch is counted, so that the final counts match the file.
         let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
         let file = file.as_mut().ok_or_else(|| Rejection::new(503, "the recording has ended"))?;
-        match file.append(batch.lines.as_bytes()) {
+        match file.append(&batch.lines) {
             Ok(()) => {
                 self.tally().add(batch);
                 Ok(())

@@ -6,8 +6,8 @@
 use std::mem::take;
 
 use ceiling_import::internal::{
-    SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_rate_limit, is_read_attribute,
-    without_free_text,
+    SIGNATURE_ATTRIBUTE, has_more_values, has_read_members, input_signature, is_rate_limit,
+    is_read_attribute, without_free_text,
 };
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::common::v1::{
@@ -16,13 +16,19 @@ use opentelemetry_proto::tonic::common::v1::{
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use opentelemetry_proto::tonic::trace::v1::span::{Event, Link};
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, Status};
+use prost::Message;
 use serde_json::{Map, Value, json};
+
+use super::credentials::hash_credentials;
+use super::size::{VALUE_COUNT_MAX, span_value_count};
 
 /// What replaces an error message that names a rate limit.
 const RATE_LIMIT: &str = "rate limit";
 /// The numbers and booleans under these names measure a call. Any others may be the application's data.
 const MEASUREMENTS: [&str; 5] =
     ["gen_ai.usage.", "gen_ai.request.", "gen_ai.response.", "gen_ai.server.", "llm.token_count."];
+/// A larger span gets no signature, which bounds the memory.
+const SIGNED_BYTES_MAX: usize = 4 << 20;
 
 /// What happens to the text in a span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +41,7 @@ pub(super) enum Privacy {
 
 pub(super) fn redact(resources: &mut Vec<ResourceSpans>, privacy: Privacy) {
     if privacy == Privacy::KeepText {
-        return;
+        return hash_credentials(resources);
     }
     let scope = |scope: ScopeSpans| ScopeSpans {
         scope: scope.scope.map(|library| InstrumentationScope {
@@ -58,13 +64,17 @@ pub(super) fn redact(resources: &mut Vec<ResourceSpans>, privacy: Privacy) {
 }
 
 fn span(span: Span, privacy: Privacy) -> Span {
-    let signature = (privacy == Privacy::Signatures).then(|| input_signature(&json!(span))).flatten();
+    let is_signed = privacy == Privacy::Signatures
+        && span.encoded_len() <= SIGNED_BYTES_MAX
+        && span_value_count(&span) <= VALUE_COUNT_MAX;
+    let signature = is_signed.then(|| input_signature(&json!(span))).flatten();
     let mut retained = attributes(span.attributes);
     retained
         .extend(signature.map(|text| attribute(SIGNATURE_ATTRIBUTE.to_owned(), Typed::StringValue(text))));
     let link = |link: Link| Link {
         trace_id: link.trace_id,
         span_id: link.span_id,
+        trace_state: sampling_state(&link.trace_state),
         flags: link.flags,
         attributes: attributes(link.attributes),
         ..Link::default()
@@ -73,6 +83,7 @@ fn span(span: Span, privacy: Privacy) -> Span {
         trace_id: span.trace_id,
         span_id: span.span_id,
         parent_span_id: span.parent_span_id,
+        trace_state: sampling_state(&span.trace_state),
         flags: span.flags,
         name: without_free_text(&span.name),
         kind: span.kind,
@@ -87,6 +98,20 @@ fn span(span: Span, privacy: Privacy) -> Span {
         }),
         ..Span::default()
     }
+}
+
+/// The part of a `tracestate` that gives the sampling rate, such as `ot=th:c`. Vendors' entries may hold anything.
+fn sampling_state(state: &str) -> String {
+    let is_sampling = |field: &&str| {
+        field.split_once(':').is_some_and(|(key, value)| {
+            ["th", "rv", "p", "r"].contains(&key)
+                && value.len() <= 14
+                && value.bytes().all(|digit| digit.is_ascii_hexdigit())
+        })
+    };
+    let own = state.split(',').find_map(|entry| entry.trim().strip_prefix("ot=")).unwrap_or_default();
+    let fields: Vec<&str> = own.split(';').filter(is_sampling).take(4).collect();
+    if fields.is_empty() { String::new() } else { format!("ot={}", fields.join(";")) }
 }
 
 fn event(event: Event) -> Event {
@@ -148,6 +173,9 @@ fn typed(name: &str, is_read: bool, value: Typed) -> Option<Typed> {
 }
 
 fn text(name: &str, is_read: bool, text: &str) -> Option<String> {
+    if name == "w3c.tracestate" {
+        return Some(sampling_state(text)).filter(|state| !state.is_empty());
+    }
     let is_error = name.contains("error") || name.contains("exception");
     // A stack trace has line numbers, which are no status codes.
     let is_evidence = is_error && !name.contains("stack") && is_rate_limit(text);
@@ -156,7 +184,9 @@ fn text(name: &str, is_read: bool, text: &str) -> Option<String> {
         return if is_evidence { Some(RATE_LIMIT.to_owned()) } else { is_read.then(|| "error".to_owned()) };
     }
     // MLflow writes every attribute as JSON, and OpenInference its metadata.
-    let may_be_json = text.starts_with(['{', '"']) && may_have_members(name, is_read);
+    let may_be_json = text.starts_with(['{', '"'])
+        && may_have_members(name, is_read)
+        && !has_more_values(text.as_bytes(), 10 * VALUE_COUNT_MAX);
     match may_be_json.then(|| serde_json::from_str(text).ok()).flatten() {
         Some(value) => Some(json_value(name, is_read, value)?.to_string()),
         None => is_read.then(|| without_free_text(text)),
@@ -210,6 +240,12 @@ mod tests {
         assert_eq!(retained("metadata", metadata).as_deref(), Some(r#"{"langgraph_node":"writer"}"#));
         assert_eq!(retained("input.value", metadata), None);
         assert_eq!(retained("metadata", r#"{"langgraph_node": "writer", "patient": "A"#), None);
+    }
+
+    #[test]
+    fn of_a_trace_state_only_the_sampling_rate_remains() {
+        assert_eq!(sampling_state("vendor=Ann, ot=th:e666;user:ann;p:3"), "ot=th:e666;p:3");
+        assert_eq!(sampling_state("vendor=Ann"), "");
     }
 
     #[test]

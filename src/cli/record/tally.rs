@@ -6,11 +6,12 @@ use ceiling_import::internal::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 use ceiling_numbers::counted;
 use opentelemetry_proto::tonic::trace::v1::{Span, SpanFlags};
 
+use super::batch::Batch;
 use super::otlp::spans;
-use super::trace_file::Batch;
 
 /// Warnings beyond this many different ones are not printed.
 const WARNING_COUNT_MAX: usize = 10;
+const DEFERRED_COUNT_MAX: usize = 10_000;
 
 /// The counts of a recording. They need memory for each request, but not for each span.
 #[derive(Clone, Debug, Default)]
@@ -34,6 +35,8 @@ pub(super) struct Tally {
     /// The span count of each export that could not be written, by the ID of its first span. A retry removes it.
     unwritten: BTreeMap<Vec<u8>, u64>,
     write_error: String,
+    /// The declared lengths of the exports for which there was no memory. A retry has the same length, and removes it.
+    pub(super) deferred: BTreeSet<Option<u64>>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -89,6 +92,15 @@ impl Tally {
         self.unwritten.insert(first_id(batch), spans(batch.resources).count() as u64);
         self.warn(format!("cannot write spans: {cause}; the application is asked to send them again"));
         self.write_error = cause;
+    }
+
+    pub(super) fn defer(&mut self, length: Option<u64>) {
+        if self.deferred.len() < DEFERRED_COUNT_MAX {
+            self.deferred.insert(length);
+        }
+        self.warn(
+            "too many exports arrive at once; their spans are lost unless the application retries".to_owned(),
+        );
     }
 
     pub(super) fn reject(&mut self, cause: &str) {

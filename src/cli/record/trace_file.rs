@@ -1,99 +1,31 @@
-//! The output file: one line of OTLP JSON for each export, appended so that the file is valid after every write.
+//! The output file: lines of OTLP JSON, appended so that the file is valid after every write.
 
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{ErrorKind, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use ceiling_import::internal::is_model_call;
-use ceiling_tables::internal::{LINE_BYTES_MAX, reason};
+use ceiling_tables::internal::reason;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use opentelemetry_proto::tonic::trace::v1::ResourceSpans;
-use serde_json::{Value, json};
 
 use crate::cli::exit::Failure;
-
-/// The spans of one export, ready to be written.
-pub(super) struct Batch<'a> {
-    pub(super) resources: &'a [ResourceSpans],
-    pub(super) lines: String,
-    /// The trace of each model call.
-    pub(super) calls: Vec<u128>,
-}
 
 /// The open output file. If it is new and no span is written, it is removed again.
 pub(super) struct TraceFile {
     file: File,
     path: PathBuf,
     is_new: bool,
+    /// Whether the file still holds an earlier recording.
+    is_earlier: bool,
     /// The length of all complete writes.
     length_bytes: u64,
-    /// Whether the file may have bytes after `length_bytes`: an earlier recording, or the rest of a failed write.
+    /// Whether the file may have bytes after `length_bytes`, which are the rest of a failed write.
     has_tail: bool,
 }
 
-impl<'a> Batch<'a> {
-    pub(super) fn of(resources: &'a [ResourceSpans]) -> Self {
-        let mut export = json!({ "resourceSpans": resources });
-        items_mut(&mut export, "resourceSpans").iter_mut().for_each(remove_defaults);
-        let spans = || {
-            items(&export, "resourceSpans").iter().flat_map(|resource| {
-                let scopes = items(resource, "scopeSpans").iter();
-                scopes.flat_map(move |scope| {
-                    items(scope, "spans").iter().map(move |span| (resource, scope, span))
-                })
-            })
-        };
-        let mut lines = format!("{export}\n");
-        // The import limits the length of a line.
-        if lines.len() > LINE_BYTES_MAX {
-            let line = |(resource, scope, span): (&Value, &Value, &Value)| {
-                let scope = json!({ "scope": scope["scope"], "spans": [span] });
-                let resource = json!({ "resource": resource["resource"], "scopeSpans": [scope] });
-                format!("{}\n", json!({ "resourceSpans": [resource] }))
-            };
-            lines = spans().map(line).collect();
-        }
-        Batch {
-            resources,
-            lines,
-            calls: spans()
-                .filter(|(_, _, span)| is_model_call(span))
-                .map(|(_, _, span)| trace_of(span))
-                .collect(),
-        }
-    }
-}
-
-fn trace_of(span: &Value) -> u128 {
-    span["traceId"].as_str().and_then(|hex| u128::from_str_radix(hex, 16).ok()).unwrap_or(0)
-}
-
-fn items<'v>(object: &'v Value, name: &str) -> &'v [Value] {
-    object[name].as_array().map_or(&[], Vec::as_slice)
-}
-
-fn items_mut<'v>(object: &'v mut Value, name: &str) -> &'v mut [Value] {
-    object[name].as_array_mut().map_or(&mut [], Vec::as_mut_slice)
-}
-
-/// Omits the fields that have their default value, as protobuf's JSON mapping does. Attributes are unchanged.
-fn remove_defaults(message: &mut Value) {
-    match message {
-        Value::Array(messages) => messages.iter_mut().for_each(remove_defaults),
-        Value::Object(fields) => fields.retain(|name, value| {
-            if name != "attributes" {
-                remove_defaults(value);
-            }
-            !(value.is_null() || *value == 0 || *value == "" || value.as_array().is_some_and(Vec::is_empty))
-        }),
-        _ => (),
-    }
-}
-
 impl TraceFile {
-    /// Creates the file. With `may_replace`, an existing file is opened, and is unchanged until the first write.
+    /// Creates the file. With `may_replace`, an existing file is opened, and is unchanged until a write succeeds.
     pub(super) fn open(path: &Path, may_replace: bool) -> Result<TraceFile, Failure> {
         let name = path.display();
         if path == Path::new("-") || fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
@@ -118,10 +50,15 @@ impl TraceFile {
             return Err(Failure::input_output(format!("another recording is writing {name}"))
                 .help("choose another name with `--out FILE`"));
         }
-        // Makes the new name durable. Not every file system can sync a directory.
-        let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty());
-        let _ = File::open(directory.unwrap_or(Path::new("."))).and_then(|directory| directory.sync_all());
-        Ok(TraceFile { file, path: path.to_owned(), is_new, length_bytes: 0, has_tail: !is_new })
+        sync_directory_of(path);
+        Ok(TraceFile {
+            file,
+            path: path.to_owned(),
+            is_new,
+            is_earlier: !is_new,
+            length_bytes: 0,
+            has_tail: false,
+        })
     }
 
     /// Appends `lines`, as a gzip member of their own if the file is compressed, and syncs them to the disk. After an
@@ -136,6 +73,9 @@ impl TraceFile {
         } else {
             lines
         };
+        if self.is_earlier {
+            return self.replace(bytes);
+        }
         self.remove_tail()?;
         if let Err(error) = self.file.write_all(bytes).and_then(|()| self.file.sync_data()) {
             self.has_tail = true;
@@ -147,6 +87,24 @@ impl TraceFile {
         Ok(())
     }
 
+    /// Writes `bytes` to a new file, which takes the name of the earlier recording once they are on the disk.
+    fn replace(&mut self, bytes: &[u8]) -> io::Result<()> {
+        let path = fs::canonicalize(&self.path).unwrap_or_else(|_| self.path.clone());
+        let draft = path.with_file_name(format!(".ceiling-{}.part", std::process::id()));
+        let mut file = File::create_new(&draft)?;
+        // Not every file system has locks and permissions.
+        let _ = file.try_lock();
+        let _ = self.file.metadata().and_then(|earlier| file.set_permissions(earlier.permissions()));
+        let written = file.write_all(bytes).and_then(|()| file.sync_data());
+        if let Err(error) = written.and_then(|()| fs::rename(&draft, &path)) {
+            let _ = fs::remove_file(&draft);
+            return Err(error);
+        }
+        sync_directory_of(&path);
+        (self.file, self.is_earlier, self.length_bytes) = (file, false, bytes.len() as u64);
+        Ok(())
+    }
+
     fn remove_tail(&mut self) -> io::Result<()> {
         if self.has_tail {
             self.file.set_len(self.length_bytes)?;
@@ -155,6 +113,12 @@ impl TraceFile {
         }
         Ok(())
     }
+}
+
+/// Makes a new name durable. Not every file system can sync a directory.
+fn sync_directory_of(path: &Path) {
+    let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty());
+    let _ = File::open(directory.unwrap_or(Path::new("."))).and_then(|directory| directory.sync_all());
 }
 
 impl Drop for TraceFile {

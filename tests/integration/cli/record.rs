@@ -194,6 +194,19 @@ fn a_partial_write_is_undone_and_reported() {
     assert_eq!(span_count(&sandbox.path("traces.jsonl")), 4);
 }
 
+#[test]
+fn force_leaves_the_old_file_if_the_first_write_fails() {
+    let sandbox = Sandbox::with("mine");
+    let mut command = Command::new("sh");
+    command.args(["-c", "ulimit -f 16; exec \"$0\" record --port 0 --force --out scenario.toml", CEILING]);
+    let recorder = Recorder::of(sandbox.isolate(command));
+    let large = request("POST /v1/traces", JSON, export(0..300).to_string().as_bytes());
+    assert_eq!(recorder.connect().exchange(&large).status, 503);
+    recorder.stop();
+    let files: Vec<_> = sandbox.contents("").into_iter().collect();
+    assert_eq!(files, [("scenario.toml".to_owned(), b"mine".to_vec())]);
+}
+
 #[cfg(target_os = "linux")]
 #[test]
 #[ignore = "needs unshare, mount, and the right to create namespaces"]

@@ -87,7 +87,10 @@ fn no_private_text_is_written_and_the_import_is_the_same() {
     let (whole, of_whole) = record_and_import(&export, &["--keep-text"]);
     let (signed, of_signed) = record_and_import(&export, &["--signatures"]);
     let (bare, of_bare) = record_and_import(&export, &[]);
-    assert_eq!(whole.matches(CANARY).count(), export.to_string().matches(CANARY).count());
+    assert_eq!(
+        whole.matches(CANARY).count(),
+        export.to_string().replace("sk-CANARY", "").matches(CANARY).count()
+    );
     for text in [&signed, &bare] {
         assert_eq!(
             text.find(CANARY).map(|at| &text[text.floor_char_boundary(at.saturating_sub(80))..at]),
@@ -102,6 +105,29 @@ fn no_private_text_is_written_and_the_import_is_the_same() {
     assert_eq!(of_bare["mine.csv"], of_whole["mine.csv"]);
     assert!(of_bare["report"].contains("rate-limited"), "{}", of_bare["report"]);
     assert!(of_signed["mine.toml"].contains("repetition") && !of_bare["mine.toml"].contains("repetition"));
+}
+
+#[test]
+fn no_field_retains_a_credential() {
+    let key = ["h", "f_FakeExampleTokenNotReal"].concat();
+    let url = ["postgres://app:", "Fake@db/main"].concat();
+    let values = attributes(&json!({
+        "service.name": key, "gen_ai.tool.name": url, "session.id": "Bearer Fake", "db.password": "Fake",
+        format!("gen_ai.request.{key}"): 1, "metadata": json!({ "user_id": key }).to_string(),
+    }));
+    let mut one = span(0, 1, &format!("login {key}"), &values);
+    one["events"] = json!([{ "name": url, "attributes": values }]);
+    one["links"] = json!([{ "traceState": format!("a={key}"), "attributes": values }]);
+    one["status"] = json!({ "code": 2, "message": url });
+    let mut export = of_spans(&json!([one]));
+    export["resourceSpans"][0]["resource"] = json!({ "attributes": values });
+    export["resourceSpans"][0]["scopeSpans"][0]["scope"] = json!({ "name": key, "version": url });
+    for options in [&[][..], &["--keep-text"]] {
+        let sandbox = Sandbox::with("");
+        Recorder::start(&sandbox, options).send(&export);
+        let text = text_of(&sandbox.path("traces.jsonl.gz"));
+        assert!(text.contains("login") && !text.contains("Fake"), "{text}");
+    }
 }
 
 /// Converts the first spans of a file from Python's `ConsoleSpanExporter` to an export.

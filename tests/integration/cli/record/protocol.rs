@@ -147,6 +147,34 @@ fn a_small_body_that_would_fill_the_memory_is_rejected() {
 }
 
 #[test]
+fn large_exports_beyond_the_budget_get_503_while_small_ones_pass() {
+    let sandbox = Sandbox::with("");
+    let recorder = Recorder::start(&sandbox, &[]);
+    let head =
+        format!("{TRACES} HTTP/1.1\r\n{JSON}Expect: 100-continue\r\nContent-Length: {}\r\n\r\n", 60 * MIB);
+    let mut connections = [(); 3].map(|()| recorder.connect());
+    let responses = connections.each_mut().map(|connection| connection.exchange(head.as_bytes()));
+    assert_eq!(responses.each_ref().map(|response| response.status), [100, 100, 503]);
+    assert!(responses[2].head.contains("Retry-After: 1\r\n"));
+    recorder.send(&export(0..1));
+    drop(connections);
+    let output = recorder.stop();
+    assert!(output.starts_with("exit code: 65\n") && output.contains("too many exports"), "{output}");
+}
+
+#[test]
+fn half_an_emoji_and_numbers_that_json_lacks_lose_only_their_value() {
+    let sandbox = Sandbox::with("");
+    let recorder = Recorder::start(&sandbox, &[]);
+    for value in [r#"{"stringValue":"a\ud83d"}"#, r#"{"doubleValue":NaN}"#, r#"{"doubleValue":-Infinity}"#] {
+        let body = export(0..1).to_string().replace(r#"{"intValue":100}"#, value);
+        assert!(body.contains(value));
+        assert_eq!(recorder.connect().exchange(&request(TRACES, JSON, body.as_bytes())).status, 200);
+    }
+    assert_eq!(span_count(&sandbox.path("traces.jsonl.gz")), 6);
+}
+
+#[test]
 fn an_export_above_the_line_limit_of_the_import_is_split() {
     let sandbox = Sandbox::with("");
     let recorder = Recorder::start(&sandbox, &["--keep-text", "--out", "traces.jsonl"]);
