@@ -11,6 +11,7 @@ use flate2::write::GzEncoder;
 use serde_json::{Value, json};
 
 use super::Shown;
+use super::contents::Contents;
 use crate::report::latency_part_names;
 
 const SCRIPT: &str = include_str!("assets/page.js");
@@ -34,6 +35,7 @@ struct PageTemplate<'a> {
     connections: &'static str,
     style: &'static str,
     script: &'static str,
+    contents: Option<Contents>,
     data: String,
     simulator: String,
 }
@@ -73,12 +75,14 @@ impl Page {
             (None, [only]) => only.title(),
             _ => "Coordination Ceiling",
         };
+        let data = self.data();
         let template = PageTemplate {
             title,
             connections: if self.watches { "'self'" } else { "'none'" },
             style: STYLE,
             script: SCRIPT,
-            data: compressed(&self.data()),
+            contents: (self.plan.is_some() || !self.results.is_empty()).then(|| Contents::of(&data)),
+            data: compressed(&data),
             simulator: base85(SIMULATOR),
         };
         template.render().expect("the template renders to a string")

@@ -8,6 +8,8 @@
 
 mod animation;
 #[cfg(feature = "files")]
+mod contents;
+#[cfg(feature = "files")]
 mod html;
 #[cfg(feature = "files")]
 mod plan;
