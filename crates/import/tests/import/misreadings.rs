@@ -201,7 +201,8 @@ fn a_history_that_ends_early_belongs_to_the_same_test() {
         text + &format!("{},5,Aggregated,{},50\n", 1_790_000_000 + at_s, 30 * at_s)
     });
     let totals = "Name,Request Count,Average Response Time,Requests/s\nAggregated,1800,47,30\n";
-    assert_eq!(of_files(&[totals, &history]).record.loads.len(), 1);
+    let loads = of_files(&[totals, &history, totals]).record.loads;
+    assert_eq!(loads.iter().map(|load| load.count).collect::<Vec<u64>>(), [1_800]);
 }
 
 fn vllm_test(settings: &str, mean_ms: f64, rate_hz: f64) -> String {

@@ -212,8 +212,11 @@ impl LoadTest {
             }
             self.guesses = summary.guesses;
         }
-        self.whole.answers.count = self.whole.answers.count.max(answers.count);
-        self.whole.failed_count = self.whole.failed_count.max(failed_count);
+        let whole = &mut self.whole;
+        if answers.count.saturating_add(failed_count) > whole.request_count() {
+            (whole.answers.count, whole.answers.mean_s) = (answers.count, answers.mean_s);
+            (whole.failed_count, whole.failure_s) = (failed_count, failure_s);
+        }
         if !answers.quantiles_s.is_empty() {
             self.whole.answers.quantiles_s = answers.quantiles_s;
         }
