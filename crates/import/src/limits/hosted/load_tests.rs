@@ -49,7 +49,7 @@ pub(crate) fn fit_server(tests: &[LoadTest], record: &mut Record) -> TestFit {
     let mut tests = all.unwrap_or_default();
     // Rejections show a limit that the server's model does not have.
     if tests.iter().any(|(test, _)| test.whole.failure_ratio() >= FAILURE_RATIO_MIN) {
-        record.warn("no model server is fitted, because 1 % or more of the requests of a test failed or were rejected; leave that test out to fit one");
+        record.warn("no model server is fitted, because a test has 1 % or more errors or rejections; leave that test out to fit one");
         return TestFit::Inapplicable;
     }
     tests.sort_by(|one, other| level(*one).total_cmp(&level(*other)));
