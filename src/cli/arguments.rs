@@ -52,6 +52,12 @@ pub(super) enum CliCommand {
     /// OTEL_EXPORTER_OTLP_* variables for COMMAND, and exits with its exit code if it fails.
     #[command(after_help = super::record::EXAMPLE)]
     Record(super::record::RecordOptions),
+    /// Load an application for half a minute, to find its limit.
+    ///
+    /// Keeps requests in flight in rising steps, up to the number that the target needs, and records the spans. Stops
+    /// once it has found a limit or reached the target. Run the application against a mock model.
+    #[command(after_help = super::probe::EXAMPLE)]
+    Probe(super::probe::ProbeOptions),
     /// Say whether a system holds at a target load, and at what cost.
     ///
     /// Reads recordings or a scenario. Prints the verdict, the headroom of each limit, latency and cost today and at the

@@ -1,7 +1,7 @@
 //! Reads the wall clock, the memory use of the process, and the core count of the machine.
 
 use std::sync::OnceLock;
-use std::time::Instant;
+use std::time::{Instant, UNIX_EPOCH};
 
 use ceiling_study::internal::kib_field_bytes;
 
@@ -11,6 +11,16 @@ pub fn wall_ns() -> u64 {
     static START: OnceLock<Instant> = OnceLock::new();
     let start = *START.get_or_init(Instant::now);
     u64::try_from(Instant::now().duration_since(start).as_nanos()).unwrap_or(u64::MAX)
+}
+
+/// Converts a time of [`wall_ns`] to nanoseconds since 1970.
+pub(super) fn unix_ns(at_ns: u64) -> u64 {
+    static OFFSET_NS: OnceLock<u64> = OnceLock::new();
+    let offset_ns = || {
+        let now_ns = UNIX_EPOCH.elapsed().map_or(0, |elapsed| elapsed.as_nanos() as u64);
+        now_ns.saturating_sub(wall_ns())
+    };
+    OFFSET_NS.get_or_init(offset_ns) + at_ns
 }
 
 /// The peak resident memory of this process, in bytes; `None` where the system does not report it.

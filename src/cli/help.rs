@@ -12,7 +12,7 @@ use super::arguments::Arguments;
 
 /// The headings and their commands, in the order of the help. Only `help --all` shows more than the first.
 const GROUPS: [(&str, &[&str]); 6] = [
-    ("Commands", &["init", "run", "compare", "reproduce", "record", "plan"]),
+    ("Commands", &["init", "run", "compare", "reproduce", "record", "probe", "plan"]),
     ("More questions", &["find", "explain", "trace", "import"]),
     ("Scenarios and results", &["check", "show", "list", "report", "watch"]),
     ("Batch systems", &["cell", "merge"]),

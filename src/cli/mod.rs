@@ -35,6 +35,7 @@ mod notes;
 mod output;
 mod overwrite;
 mod plan;
+mod probe;
 mod progress;
 mod record;
 mod recordings;
@@ -100,6 +101,7 @@ fn dispatch(command: CliCommand, cluster: Option<&dyn Cluster>) -> exit::Outcome
         CliCommand::Init { file, example, force } => init::init(file.as_deref(), example.as_deref(), force),
         CliCommand::Import(options) => import::import(&options),
         CliCommand::Record(options) => record::record(&options),
+        CliCommand::Probe(options) => probe::probe(&options),
         CliCommand::Verify(options) => verify::verify(&options),
         CliCommand::Fuzz(options) => fuzz::fuzz(&options),
         CliCommand::Find(options) => find::find(&options),

@@ -100,14 +100,14 @@ enum PlanFormat {
     Junit,
 }
 
-fn factor(text: &str) -> Result<f64, String> {
+pub(super) fn factor(text: &str) -> Result<f64, String> {
     let factor = text.trim().trim_end_matches(['x', 'X', '×']).trim().parse::<f64>().ok();
     factor
         .filter(|factor| factor.is_finite() && *factor > 0.0)
         .ok_or_else(|| "expected a factor above zero, such as 10 or 1.5".to_owned())
 }
 
-fn rate_hz(text: &str) -> Result<f64, String> {
+pub(super) fn rate_hz(text: &str) -> Result<f64, String> {
     let with_unit = || {
         text.parse::<Rate>().map(Rate::as_hz).map_err(|error| error.to_string().replace(HELP_SEPARATOR, "; "))
     };

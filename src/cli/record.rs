@@ -22,18 +22,18 @@ use std::time::Duration;
 use ceiling_numbers::{counted, counted_as};
 use clap::Args;
 
-use self::application::{Application, Interrupts};
-use self::receiver::Receiver;
-use self::redaction::Privacy;
+pub(super) use self::application::{Application, Environment, Interrupts, inherited_environment};
+pub(super) use self::receiver::{Observer, Receiver};
+pub(super) use self::redaction::{Privacy, attribute};
 use self::status::Status;
-use self::tally::Tally;
-use self::trace_file::TraceFile;
+pub(super) use self::tally::Tally;
+pub(super) use self::trace_file::TraceFile;
 use super::exit::{Failure, Outcome};
 use super::output::eprint;
 use super::shell_quote;
 
 /// The default port of OTLP/HTTP.
-const OTLP_PORT: u16 = 4318;
+pub(super) const OTLP_PORT: u16 = 4318;
 const POLL_INTERVAL: Duration = Duration::from_millis(25);
 
 pub(super) const EXAMPLE: &str = "Example:\n  ceiling record --out traces.jsonl.gz -- python app.py\n\
@@ -83,7 +83,7 @@ pub(super) fn record(options: &RecordOptions) -> Outcome {
         super::http::listen(options.port.unwrap_or(if options.command.is_empty() { OTLP_PORT } else { 0 }))?;
     let mut interrupts = Interrupts::listen()?;
     let file = TraceFile::open(&options.out, options.force)?;
-    let receiver = Receiver::start(listener, file, options.privacy());
+    let receiver = Receiver::start(listener, file, options.privacy(), None);
     if !options.quiet {
         announce(options, address);
     }
@@ -160,13 +160,18 @@ fn summarize(options: &RecordOptions, tally: &Tally, address: SocketAddr) -> Out
         }
         eprint(format_args!("next: ceiling plan {} --scale 10", shell_quote::path(&options.out)));
     }
-    if let Some((span_count, cause)) = tally.unwritten() {
-        return Err(unwritten(&options.out, span_count, cause));
+    if tally.span_count == 0 && tally.unwritten().is_none() {
+        return Err(nothing_recorded(options, tally, address));
     }
-    match (tally.span_count, tally.rejected_count) {
-        (0, _) => Err(nothing_recorded(options, tally, address)),
-        (_, 0) => Ok(()),
-        (_, count) => Err(Failure::invalid(format!(
+    check_losses(&options.out, tally)
+}
+
+/// Fails if spans could not be written to `path`, or exports were rejected.
+pub(super) fn check_losses(path: &Path, tally: &Tally) -> Outcome {
+    match (tally.unwritten(), tally.rejected_count) {
+        (Some((span_count, cause)), _) => Err(unwritten(path, span_count, cause)),
+        (None, 0) => Ok(()),
+        (None, count) => Err(Failure::invalid(format!(
             "the recording is incomplete: {} rejected",
             counted_as(count, "export was", "exports were")
         ))

@@ -8,9 +8,10 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::Command;
 
 use ceiling_tables::internal::reason;
+use rustix::process::{Pid, Signal, kill_process_group, test_kill_process_group};
 use shared_child::SharedChild;
 use shared_child::unix::SharedChildExt;
-use signal_hook::consts::{SIGINT, SIGTERM, SIGXFSZ};
+use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM, SIGXFSZ};
 use signal_hook::iterator::SignalsInfo;
 use signal_hook::iterator::exfiltrator::WithRawSiginfo;
 
@@ -30,31 +31,40 @@ const DEFAULTS: [(&str, &str); 3] = [
     ("OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT", "4096"),
 ];
 
-type Environment = BTreeMap<String, String>;
+pub(in crate::cli) type Environment = BTreeMap<String, String>;
 
 /// The running application.
-pub(super) struct Application(SharedChild);
+pub(in crate::cli) struct Application(SharedChild);
 
 /// The signals that have been sent to this process.
-pub(super) struct Interrupts(SignalsInfo<WithRawSiginfo>);
+pub(in crate::cli) struct Interrupts(SignalsInfo<WithRawSiginfo>);
 
 /// A request to stop.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Interrupt {
-    signal: c_int,
+pub(in crate::cli) struct Interrupt {
+    pub(in crate::cli) signal: c_int,
     is_from_terminal: bool,
 }
 
 impl Interrupts {
     pub(super) fn listen() -> Result<Self, Failure> {
+        Interrupts::of(&[SIGINT, SIGTERM])
+    }
+
+    /// For an application in its own process group, which the end of the terminal does not reach.
+    pub(in crate::cli) fn listen_with_hangup() -> Result<Self, Failure> {
+        Interrupts::of(&[SIGINT, SIGTERM, SIGHUP])
+    }
+
+    fn of(signals: &[c_int]) -> Result<Self, Failure> {
         // With a handler for SIGXFSZ, a write beyond `ulimit -f` fails instead of ending the process.
-        let signals = SignalsInfo::new([SIGINT, SIGTERM, SIGXFSZ])
+        let signals = SignalsInfo::new(signals.iter().chain(&[SIGXFSZ]))
             .map_err(|error| Failure::input_output(format!("cannot listen for signals: {error}")))?;
         interrupt::stop_exiting_silently();
         Ok(Interrupts(signals))
     }
 
-    pub(super) fn pending(&mut self) -> impl Iterator<Item = Interrupt> {
+    pub(in crate::cli) fn pending(&mut self) -> impl Iterator<Item = Interrupt> {
         self.0.pending().filter(|info| info.si_signo != SIGXFSZ).map(|info| Interrupt {
             signal: info.si_signo,
             // Linux gives a positive code to the signals that the kernel sends.
@@ -72,19 +82,27 @@ impl Application {
         arguments: &[OsString],
         address: SocketAddr,
     ) -> Result<Self, Failure> {
-        let text = |text: OsString| text.to_string_lossy().into_owned();
-        let inherited: Environment =
-            std::env::vars_os().map(|(name, value)| (text(name), text(value))).collect();
-        warnings(&inherited).into_iter().for_each(|warning| eprint(format_args!("warning: {warning}")));
-        let mut command = Command::new(program);
+        warnings(&inherited_environment())
+            .into_iter()
+            .for_each(|warning| eprint(format_args!("warning: {warning}")));
+        Application::spawn(Application::command(program, address).args(arguments))
+    }
+
+    /// A command that exports its spans to the receiver at `address`.
+    pub(in crate::cli) fn command(program: &OsStr, address: SocketAddr) -> Command {
+        let (inherited, mut command) = (inherited_environment(), Command::new(program));
         // Endpoints, headers and certificates are meant for the user's own backend.
         for name in inherited.keys().filter(|name| name.starts_with(EXPORTER_PREFIX)) {
             if !name.ends_with("_COMPRESSION") && !name.ends_with("_TIMEOUT") {
                 command.env_remove(name);
             }
         }
-        command.args(arguments).envs(variables(&inherited, address));
-        SharedChild::spawn(&mut command).map(Application).map_err(|error| {
+        command.envs(variables(&inherited, address));
+        command
+    }
+
+    pub(in crate::cli) fn spawn(command: &mut Command) -> Result<Self, Failure> {
+        SharedChild::spawn(command).map(Application).map_err(|error| {
             // The exit codes are those of a shell.
             let (code, help) = match error.kind() {
                 ErrorKind::NotFound => {
@@ -95,7 +113,7 @@ impl Application {
                     "check that the file is executable, or name its interpreter, as in `-- python app.py`",
                 ),
             };
-            let message = format!("cannot start `{}`: {}", program.display(), reason(&error));
+            let message = format!("cannot start `{}`: {}", command.get_program().display(), reason(&error));
             Failure::usage(message).help(help).with_code(code)
         })
     }
@@ -109,13 +127,26 @@ impl Application {
         }
     }
 
+    /// Sends `signal`, if any, to the process group that the application leads. Returns whether the group has a process.
+    pub(in crate::cli) fn signal_group(&self, signal: Option<Signal>) -> bool {
+        let Some(group) = i32::try_from(self.0.id()).ok().and_then(Pid::from_raw) else { return false };
+        signal
+            .map_or_else(|| test_kill_process_group(group), |signal| kill_process_group(group, signal))
+            .is_ok()
+    }
+
     /// The exit code as a shell reports it, or `None` while the application runs.
-    pub(super) fn exit_code(&self) -> Result<Option<u8>, Failure> {
+    pub(in crate::cli) fn exit_code(&self) -> Result<Option<u8>, Failure> {
         let status = self.0.try_wait().map_err(|error| {
             Failure::input_output(format!("cannot wait for the command: {}", reason(&error)))
         })?;
         Ok(status.map(|status| status.code().unwrap_or_else(|| 128 + status.signal().unwrap_or(0)) as u8))
     }
+}
+
+pub(in crate::cli) fn inherited_environment() -> Environment {
+    let text = |text: OsString| text.to_string_lossy().into_owned();
+    std::env::vars_os().map(|(name, value)| (text(name), text(value))).collect()
 }
 
 /// The variables to set for the application.

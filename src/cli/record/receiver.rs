@@ -10,6 +10,7 @@ use std::time::Duration;
 use std::{io, thread};
 
 use ceiling_tables::internal::reason;
+use opentelemetry_proto::tonic::trace::v1::ResourceSpans;
 
 use super::batch::Batch;
 use super::budget::Budget;
@@ -24,9 +25,18 @@ use crate::cli::http::{Head, ReadError, Rejection, Response};
 /// How long the end of a recording waits for the requests that have begun.
 const GRACE: Duration = Duration::from_secs(2);
 
+/// Sees and may change the spans of each export.
+pub(in crate::cli) trait Observer: Send + Sync {
+    /// Gets the spans with all their text.
+    fn on_received(&self, resources: &mut [ResourceSpans]);
+    /// Gets the spans as they will be written.
+    fn on_redacted(&self, resources: &mut [ResourceSpans]);
+}
+
 /// The state that the connections share.
-pub(super) struct Receiver {
+pub(in crate::cli) struct Receiver {
     privacy: Privacy,
+    observer: Option<Arc<dyn Observer>>,
     /// `None` once the recording has ended.
     file: Mutex<Option<TraceFile>>,
     tally: Mutex<Tally>,
@@ -46,10 +56,16 @@ struct Export {
 }
 
 impl Receiver {
-    pub(super) fn start(listener: TcpListener, file: TraceFile, privacy: Privacy) -> Arc<Receiver> {
+    pub(in crate::cli) fn start(
+        listener: TcpListener,
+        file: TraceFile,
+        privacy: Privacy,
+        observer: Option<Arc<dyn Observer>>,
+    ) -> Arc<Receiver> {
         let (exports, queue) = mpsc::channel();
         let receiver = Arc::new(Receiver {
             privacy,
+            observer,
             file: Mutex::new(Some(file)),
             tally: Mutex::default(),
             open_count: 0.into(),
@@ -77,8 +93,13 @@ impl Receiver {
         self.tally.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Writes spans of this process. The tally reports a failure.
+    pub(in crate::cli) fn add_own(&self, resource: ResourceSpans) {
+        let _ = self.store(&mut [resource]);
+    }
+
     /// Ends the recording, and returns the final counts. Later exports get the status 503.
-    pub(super) fn close(&self) -> Tally {
+    pub(in crate::cli) fn close(&self) -> Tally {
         for _ in 0..GRACE.as_millis() / POLL_INTERVAL.as_millis() {
             thread::sleep(POLL_INTERVAL);
             if self.open_count.load(Ordering::SeqCst) == 0 {
@@ -182,9 +203,14 @@ impl Receiver {
         }
         let mut resources = encoding.decode(body)?;
         let invalid_count = otlp::remove_invalid(&mut resources);
+        if let Some(observer) = self.observer.as_ref().filter(|_| !resources.is_empty()) {
+            observer.on_received(&mut resources);
+            // Removes the scopes that have become empty.
+            otlp::remove_invalid(&mut resources);
+        }
         if !resources.is_empty() {
             redact(&mut resources, self.privacy);
-            self.store(&Batch::of(&resources)?)?;
+            self.store(&mut resources)?;
         }
         if invalid_count > 0 {
             self.tally().reject(otlp::INVALID_IDS);
@@ -192,7 +218,9 @@ impl Receiver {
         Ok(invalid_count)
     }
 
-    fn store(&self, batch: &Batch<'_>) -> Result<(), Rejection> {
+    fn store(&self, resources: &mut [ResourceSpans]) -> Result<(), Rejection> {
+        self.observer.iter().for_each(|observer| observer.on_redacted(resources));
+        let batch = &Batch::of(resources)?;
         // The lock is held until the batch is counted, so that the final counts match the file.
         let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
         let file = file.as_mut().ok_or_else(|| Rejection::new(503, "the recording has ended"))?;

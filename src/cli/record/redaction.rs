@@ -32,7 +32,7 @@ const SIGNED_BYTES_MAX: usize = 4 << 20;
 
 /// What happens to the text in a span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Privacy {
+pub(in crate::cli) enum Privacy {
     DropText,
     /// Drops the text, and adds a signature of the input.
     Signatures,
@@ -133,7 +133,7 @@ fn attributes(all: Vec<KeyValue>) -> Vec<KeyValue> {
     all.into_iter().filter_map(retained).collect()
 }
 
-fn attribute(key: String, value: Typed) -> KeyValue {
+pub(in crate::cli) fn attribute(key: String, value: Typed) -> KeyValue {
     KeyValue { key, value: Some(AnyValue { value: Some(value) }), ..KeyValue::default() }
 }
 

@@ -15,15 +15,15 @@ const DEFERRED_COUNT_MAX: usize = 10_000;
 
 /// The counts of a recording. They need memory for each request, but not for each span.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Tally {
-    pub(super) span_count: u64,
-    pub(super) call_count: u64,
+pub(in crate::cli) struct Tally {
+    pub(in crate::cli) span_count: u64,
+    pub(in crate::cli) call_count: u64,
     /// The exports that were rejected for good, in whole or in part.
     pub(super) rejected_count: u64,
     /// The signals other than traces that have arrived.
     pub(super) other_signals: BTreeSet<&'static str>,
     /// Each warning once, in the order of their first occurrence.
-    pub(super) warnings: Vec<String>,
+    pub(in crate::cli) warnings: Vec<String>,
     /// The latency of each trace whose outermost span has ended.
     latencies_ns: BTreeMap<u128, u64>,
     traces_with_calls: BTreeSet<u128>,

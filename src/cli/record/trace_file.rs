@@ -12,7 +12,7 @@ use flate2::write::GzEncoder;
 use crate::cli::exit::Failure;
 
 /// The open output file. If it is new and no span is written, it is removed again.
-pub(super) struct TraceFile {
+pub(in crate::cli) struct TraceFile {
     file: File,
     path: PathBuf,
     is_new: bool,
@@ -26,7 +26,7 @@ pub(super) struct TraceFile {
 
 impl TraceFile {
     /// Creates the file. With `may_replace`, an existing file is opened, and is unchanged until a write succeeds.
-    pub(super) fn open(path: &Path, may_replace: bool) -> Result<TraceFile, Failure> {
+    pub(in crate::cli) fn open(path: &Path, may_replace: bool) -> Result<TraceFile, Failure> {
         let name = path.display();
         if path == Path::new("-") || fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
             return Err(Failure::usage(format!("{name} is not a regular file"))

@@ -16,7 +16,10 @@ fn run_error(arguments: &[&str]) -> String {
 fn running_without_a_subcommand_lists_the_subcommands() {
     let error = Sandbox::with("").ceiling(&[]).failure();
     let is_shown = |subcommand| error.contains(&format!("\n  {subcommand} "));
-    assert!(["init", "run", "compare", "reproduce", "record", "plan"].into_iter().all(is_shown), "{error}");
+    assert!(
+        ["init", "run", "compare", "reproduce", "record", "probe", "plan"].into_iter().all(is_shown),
+        "{error}"
+    );
     assert!(
         !is_shown("check") && Sandbox::with("").ceiling(&["help", "--all"]).data().contains("\n  check ")
     );

@@ -12,8 +12,9 @@ use super::{GOOD, Sandbox, names_in, repo_path};
 
 const TRACE: &str = "tests/data/azure_llm_synthetic.csv";
 const MOONCAKE: &str = "tests/data/mooncake_synthetic.jsonl";
-const SUBCOMMANDS: [&str; 18] = [
+const SUBCOMMANDS: [&str; 19] = [
     "record",
+    "probe",
     "run",
     "find",
     "fuzz",

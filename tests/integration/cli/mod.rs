@@ -43,6 +43,8 @@ mod plan;
 #[path = "../../../crates/queries/tests/queries/population.rs"]
 mod population;
 mod precision;
+#[cfg(unix)]
+mod probe;
 mod readme_command;
 #[cfg(unix)]
 mod record;

@@ -1,6 +1,6 @@
 //! Tests `ceiling record` as a process: its command, its signals, its file and its messages.
 
-mod client;
+pub(super) mod client;
 mod privacy;
 mod protocol;
 

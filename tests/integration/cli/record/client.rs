@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use crate::cli::{Sandbox, kill};
 
-pub(super) const JSON: &str = "Content-Type: application/json\r\n";
+pub(in crate::cli) const JSON: &str = "Content-Type: application/json\r\n";
 pub(super) const PROTOBUF: &str = "Content-Type: application/x-protobuf\r\n";
 /// Turns a hang into a failure.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -118,12 +118,12 @@ impl Connection {
 }
 
 /// The bytes of a request. `start` is its method and path.
-pub(super) fn request(start: &str, headers: &str, body: &[u8]) -> Vec<u8> {
+pub(in crate::cli) fn request(start: &str, headers: &str, body: &[u8]) -> Vec<u8> {
     [format!("{start} HTTP/1.1\r\n{headers}Content-Length: {}\r\n\r\n", body.len()).as_bytes(), body].concat()
 }
 
 /// An export of requests that start 1 s apart. Each has an agent's span and a model call.
-pub(super) fn export(requests: Range<u64>) -> Value {
+pub(in crate::cli) fn export(requests: Range<u64>) -> Value {
     let spans = requests.flat_map(|index| {
         let tokens = json!([{ "key": "gen_ai.usage.input_tokens", "value": { "intValue": 100 } }]);
         [span(index, 1, "invoke_agent writer", &json!([])), span(index, 2, "chat small", &tokens)]
@@ -131,7 +131,7 @@ pub(super) fn export(requests: Range<u64>) -> Value {
     of_spans(&spans.collect())
 }
 
-pub(super) fn of_spans(spans: &Value) -> Value {
+pub(in crate::cli) fn of_spans(spans: &Value) -> Value {
     json!({ "resourceSpans": [{ "scopeSpans": [{ "spans": spans }] }] })
 }
 
@@ -147,7 +147,7 @@ pub(super) fn span(index: u64, number: u64, name: &str, attributes: &Value) -> V
 }
 
 /// The text of a file, which must be complete if it is compressed.
-pub(super) fn text_of(path: &Path) -> String {
+pub(in crate::cli) fn text_of(path: &Path) -> String {
     let (bytes, mut text) = (fs::read(path).expect("the file exists"), String::new());
     match path.extension().is_some_and(|extension| extension == "gz") {
         true => MultiGzDecoder::new(&bytes[..]).read_to_string(&mut text),
