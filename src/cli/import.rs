@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
 use ceiling_import::queries::QueryImport;
 use ceiling_import::summary::companion_path;
-use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
+use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, ImportedScenario, System, told, told_to_programs};
 use ceiling_report::report::OutputFile;
 use ceiling_tables::internal::reason;
 use clap::Args;
@@ -17,7 +17,7 @@ use clap::Args;
 use super::exit::{Failure, Outcome};
 use super::output::{eprint, print};
 use super::overwrite::{FileType, is_same_file};
-use super::recordings::{ReadingOptions, all_files, failure};
+use super::recordings::{ReadingOptions, StatedOptions, all_files, failure, limit};
 use super::shell_quote;
 
 /// Options of `import`.
@@ -29,6 +29,8 @@ pub(super) struct ImportOptions {
     files: Vec<PathBuf>,
     #[command(flatten)]
     reading: ReadingOptions,
+    #[command(flatten)]
+    stated: StatedOptions,
     /// Write the scenario to FILE. The recorded requests or durations (CSV), a JSON summary and the backtest chart go in the same
     /// directory.
     #[arg(long, value_name = "FILE", default_value = "scenario.toml")]
@@ -48,6 +50,9 @@ pub(super) struct ImportOptions {
     /// Estimate the wrong hits of queries from FILE: the pairs that an earlier import wrote, with your judgements.
     #[arg(long, value_name = "FILE")]
     judged: Option<PathBuf>,
+    /// Print, as JSON, the scenarios that differ if a threshold of the import is moved by 20 %. Write no files.
+    #[arg(long, hide = true)]
+    sensitivity: bool,
     /// Overwrite existing output files.
     #[arg(long)]
     force: bool,
@@ -70,12 +75,6 @@ fn holdout_fraction(text: &str) -> Result<f64, String> {
     Some(parsed).filter(|share| *share <= HOLDOUT_MAX).ok_or_else(|| message.to_owned())
 }
 
-fn limit(text: &str) -> Result<(String, NonZeroU32), String> {
-    let expected = "expected KEY=N with a whole number above zero, such as provider.concurrency=32";
-    let (key, value) = text.split_once('=').ok_or(expected)?;
-    Ok((key.trim().to_owned(), value.trim().replace('_', "").parse().map_err(|_| expected)?))
-}
-
 /// Imports the files, and writes the scenario and its companion files.
 pub(super) fn import(options: &ImportOptions) -> Outcome {
     if options.out.extension().is_none_or(|extension| !extension.eq_ignore_ascii_case("toml")) {
@@ -86,7 +85,7 @@ pub(super) fn import(options: &ImportOptions) -> Outcome {
     if let Some(import) = options.reading.query_import(&options.files, options.judged.is_some())? {
         return queries::import(options, &import);
     }
-    let mut import = options.reading.import()?.with_holdout(options.holdout);
+    let mut import = options.stated.added_to(options.reading.import()?)?.with_holdout(options.holdout);
     for (key, value) in &options.set {
         let invalid = |error: ImportError| Failure::usage(&error).help(error.help().unwrap_or_default());
         let key = key.strip_prefix("model.").filter(|rest| rest.starts_with("server.")).unwrap_or(key);
@@ -95,6 +94,13 @@ pub(super) fn import(options: &ImportOptions) -> Outcome {
     let (files, holdout_files) = (all_files(&options.files)?, all_files(&options.holdout_file)?);
     let table = table_path(&options.out, &[&files[..], &holdout_files].concat());
     let table_name = table.file_name().map_or_else(|| "times.csv".into(), |name| name.to_string_lossy());
+    if options.sensitivity {
+        let all = import.sensitivity(&options.files, &table_name).map_err(|error| failure(&error))?;
+        let entry = |(name, factor, scenario): (_, _, ImportedScenario)| {
+            serde_json::json!([name, factor, scenario.text, scenario.table])
+        };
+        return print(&format!("{}\n", all.into_iter().map(entry).collect::<serde_json::Value>()));
+    }
     let summary = companion_path(&options.out, "import.json");
     for path in [&options.out, &table, &summary] {
         if files.iter().chain(&holdout_files).any(|file| is_same_file(path, file)) {
@@ -134,6 +140,8 @@ fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome 
     if !imported.scenario.table.is_empty() {
         files.push((table.to_owned(), imported.scenario.table.clone().into_bytes()));
     }
+    let timeline = imported.system.timeline(&table.file_name().unwrap_or_default().to_string_lossy());
+    files.extend(timeline.map(|(name, bytes)| (table.with_file_name(name), bytes.to_vec())));
     let charts = chart(options, imported)?.into_iter();
     files.extend(charts.map(|(name, bytes)| (companion_path(&options.out, &name), bytes)));
     // Remove the chart of an earlier import, which shows a different recording.
@@ -189,22 +197,12 @@ fn next_commands(options: &ImportOptions, system: &System) -> String {
     let path = shell_quote::path(&options.out);
     let size = system.agent_counts().last().copied().unwrap_or(1);
     let has_external_arrivals = system.is_open() && !system.is_queue();
-    let is_replay = system.is_replay();
-    let over = if has_external_arrivals && !is_replay {
-        format!(" --over workload.arrivals.rate --agents {size}")
+    let limit = if system.can_be_full() || system.is_queue() {
+        ""
     } else {
-        String::new()
+        "   # add your limits, such as --set provider.concurrency=N"
     };
-    // If nothing in the imported system can saturate, add a provider concurrency limit so that there is a ceiling to
-    // find.
-    let limit = if system.can_be_full() {
-        String::new()
-    } else if is_replay {
-        "   # add your limits, such as --set provider.concurrency=N".to_owned()
-    } else {
-        format!(" --set provider.concurrency={}", size.max(8))
-    };
-    let find = format!("ceiling find {path}{over}{limit}");
+    let find = format!("ceiling find {path}{limit}");
     let Some(twice) = system.more_work_setting(2.0).map(shell_quote::argument) else {
         return format!(
             "\nnext:\n  ceiling run {path}\n  {find}\n  ceiling explain {path} --agents {size}\n"

@@ -3,6 +3,8 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
+use ceiling_import::Import;
+use ceiling_import::internal::{Refit, refitted};
 use ceiling_import::queries::QueryImport;
 use ceiling_scenario::document::{Mistakes, Sources};
 use ceiling_study::session::Study;
@@ -11,7 +13,7 @@ use super::arguments::Changes;
 use super::exit::{Failure, Outcome};
 use super::memory::check_sweep;
 use super::output::eprint;
-use super::recordings::unfitted_queries;
+use super::recordings::{failure, unfitted_queries};
 
 /// The prefix of `--set` overrides in error messages.
 const SET: &str = "--set ";
@@ -52,12 +54,39 @@ pub(super) fn load_text(
     changes: &[(impl AsRef<str>, String)],
     path: &Path,
 ) -> Result<Input, Failure> {
+    with_later_limits(as_written(sources, changes, path)?, &Import::default())
+}
+
+/// Like `load_text`, but leaves the recorded requests as they are.
+pub(super) fn as_written(
+    sources: Sources,
+    changes: &[(impl AsRef<str>, String)],
+    path: &Path,
+) -> Result<Input, Failure> {
     let with_change = |sources: Sources, (flag, text): &(_, String)| {
         let flag: &str = AsRef::as_ref(flag);
         sources.with_flag(flag, text)
     };
     let sources = changes.iter().fold(sources, with_change);
     Ok(Study::from_sources(sources, path)?)
+}
+
+/// Removes from an imported scenario the waits for the limits that `later` and the overrides add.
+pub(super) fn with_later_limits(study: Study, later: &Import) -> Result<Input, Failure> {
+    match refitted(&study, later).map_err(|error| failure(&error))? {
+        Refit::Done(study) => return Ok(*study),
+        Refit::Unneeded => (),
+        Refit::Impossible if later.has_statements() => {
+            return Err(Failure::usage(
+                "`--workers`, `--pool` and `--sampled` need the recorded times, which this scenario lacks",
+            )
+            .help("pass the recording instead of the scenario"));
+        }
+        Refit::Impossible => eprint(
+            "note: the recorded times are not available, so the requests keep any waits for the limits of `--set`; pass those limits to the import instead",
+        ),
+    }
+    Ok(study)
 }
 
 /// Loads all scenarios, or reports the errors in all of them.

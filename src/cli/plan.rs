@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
-use ceiling_import::summary::ImportSummary;
+
 use ceiling_plan::{CapacityPlan, PlanRequest, QueryFit, Target, Verdict};
 use ceiling_report::page::plan_html;
 use ceiling_report::report::{
@@ -28,7 +28,7 @@ use super::interrupt::Interrupt;
 use super::output::{eprint, eprint_annotation, print, write_to};
 use super::overwrite::FileType;
 use super::progress::Progress;
-use super::recordings::ReadingOptions;
+use super::recordings::{ReadingOptions, StatedOptions};
 use super::values::{job_count, one_or_more};
 use super::{github, report, shell_quote};
 
@@ -55,6 +55,12 @@ pub(super) struct PlanOptions {
     changes: Changes,
     #[command(flatten)]
     reading: ReadingOptions,
+    #[command(flatten)]
+    stated: StatedOptions,
+    /// State that the system has no limit besides the known ones. Without this, "yes" needs a recording or a probe that
+    /// reaches the concurrency of the target.
+    #[arg(long)]
+    no_other_limits: bool,
     /// Write plan.html, plan.json and an imported scenario to DIR. [default: results/<name>_plan]
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
@@ -167,10 +173,7 @@ pub(super) fn plan(options: &PlanOptions) -> Outcome {
     let (files, html) = ([&system.files[..], &[json]].concat(), plan_html(&plan, &system.study));
     interrupt.while_writing(|| write(&files, &page, &html))?;
     print(&match options.printed {
-        PlanFormat::Table => {
-            let of_input = system.report.as_ref().map(ImportSummary::input_lines).unwrap_or_default();
-            plan_text(&plan).replacen('\n', &format!("\n{of_input}"), 1)
-        }
+        PlanFormat::Table => plan_text(&plan),
         PlanFormat::Json => plan_json(&plan),
         PlanFormat::Markdown => plan_markdown(&plan),
         PlanFormat::Junit => plan_junit(&plan),

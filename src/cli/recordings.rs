@@ -1,6 +1,9 @@
 //! The options and the errors of the commands that read recordings.
 
+use std::num::NonZeroU32;
 use std::path::PathBuf;
+
+use ceiling_core::quantities::{HELP_SEPARATOR, Share};
 
 use ceiling_import::queries::{self, QueryImport};
 use ceiling_import::{Import, ImportError};
@@ -30,6 +33,43 @@ pub(super) struct ReadingOptions {
     /// Replace all recorded names with numbers.
     #[arg(long)]
     anonymous: bool,
+}
+
+/// What the user states about a recorded system.
+#[derive(Args, Debug, Default, PartialEq)]
+pub(super) struct StatedOptions {
+    /// The system has N workers, each of which runs one request or job at a time.
+    #[arg(long, value_name = "N", value_parser = size, allow_negative_numbers = true)]
+    workers: Option<NonZeroU32>,
+    /// At most N spans named NAME run at once, such as "SELECT documents=10". Commas separate the names that share a pool.
+    /// Can be repeated.
+    #[arg(long, value_name = "NAME=N", value_parser = limit)]
+    pool: Vec<(String, NonZeroU32)>,
+    /// Only this FRACTION of the traces was recorded, such as 10%. [default: the rate that the spans state, or all]
+    #[arg(long, value_name = "FRACTION", value_parser = sampled_ratio, allow_negative_numbers = true)]
+    sampled: Option<f64>,
+}
+
+fn size(text: &str) -> Result<NonZeroU32, &'static str> {
+    text.trim().replace('_', "").parse().map_err(|_| "expected a whole number above zero")
+}
+
+pub(super) fn limit(text: &str) -> Result<(String, NonZeroU32), &'static str> {
+    let (name, value) = text.rsplit_once('=').ok_or("expected a name, `=` and a whole number above zero")?;
+    Ok((name.trim().to_owned(), size(value)?))
+}
+
+fn sampled_ratio(text: &str) -> Result<f64, String> {
+    let ratio = text.parse::<Share>().map_err(|error| error.to_string().replace(HELP_SEPARATOR, "; "))?.get();
+    Import::default().with_sampled(ratio).map(|_| ratio)
+}
+
+impl StatedOptions {
+    pub(super) fn added_to(&self, import: Import) -> Result<Import, Failure> {
+        let import = self.workers.into_iter().fold(import, Import::with_workers);
+        let import = self.pool.iter().fold(import, |import, (names, size)| import.with_pool(names, *size));
+        self.sampled.into_iter().try_fold(import, Import::with_sampled).map_err(Failure::usage)
+    }
 }
 
 fn format(name: &str) -> Result<String, ImportError> {

@@ -1,22 +1,21 @@
-//! The options of an import, and the order in which it runs the stages for each kind of input.
+//! The options of an import, and the order in which it runs the stages.
 
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 
 use ceiling_serving::REPLICA_COUNT_MAX;
 
-use crate::backtest::{self, EndTest};
+use crate::backtest::Trial;
 use crate::error::ImportError;
-use crate::limits;
-use crate::limits::spans::GivenLimits;
+use crate::limits::{self, Given, thresholds};
 use crate::read::formats::{self, Format, NamedColumn, ReadOptions, Reader};
-use crate::read::record::{KnownServer, Names, Record, SpanKind};
+use crate::read::record::{KnownServer, Record};
 use crate::read::{self, Clock};
 use crate::report::Imported;
-use crate::requests::load::{Profile, Schedule};
-use crate::requests::{self, HOLDOUT_WORKFLOWS_MIN, Recording, Requests, Workload};
+use crate::requests::Workload;
 use crate::scenario::ImportedScenario;
-use crate::system::{self, System};
+use crate::system::{Deck, System};
+use crate::timeline;
 
 /// The largest holdout fraction. The rest of the data is needed to fit the scenario.
 pub const HOLDOUT_MAX: f64 = 0.9;
@@ -27,8 +26,8 @@ pub struct Import {
     options: ReadOptions,
     holdout: f64,
     is_anonymous: bool,
-    given: GivenLimits,
-    known_server: KnownServer,
+    pub(crate) given: Given,
+    pub(crate) known_server: KnownServer,
 }
 
 impl Default for Import {
@@ -88,13 +87,15 @@ impl Import {
 
     /// States a limit that the provider had during a recording of spans or transcripts, so that the import can remove the
     /// waits for it. `key` is `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`.
-    /// The keys `server.replicas`, `server.kv_tokens` and `server.max_running` describe a self-hosted model.
+    /// The keys `server.replicas`, `server.kv_tokens` and `server.max_running` describe a self-hosted model. `agents` is the
+    /// number of workers, unless users wait for their responses.
     ///
     /// # Errors
     /// If `key` is another one, or there are more than 1,024 replicas.
     pub fn with_limit(mut self, key: &str, value: NonZeroU32) -> Result<Self, ImportError> {
-        let GivenLimits { concurrency, requests_per_minute, tokens_per_minute } = &mut self.given;
+        let Given { concurrency, requests_per_minute, tokens_per_minute, agent_count, .. } = &mut self.given;
         let limit = match key {
+            "agents" => agent_count,
             "provider.concurrency" => concurrency,
             "provider.requests_per_minute" => requests_per_minute,
             "provider.tokens_per_minute" => tokens_per_minute,
@@ -120,6 +121,41 @@ impl Import {
         Ok(self)
     }
 
+    /// States the number of workers, each of which runs one request or job at a time.
+    #[must_use]
+    pub fn with_workers(mut self, count: NonZeroU32) -> Self {
+        self.given.worker_count = Some(count.get());
+        self
+    }
+
+    /// States that at most `size` spans with these `names`, which commas separate, run at once.
+    #[must_use]
+    pub fn with_pool(mut self, names: &str, size: NonZeroU32) -> Self {
+        self.given =
+            Given { pools: vec![(names.to_owned(), size.get())], ..Given::default() }.or(&self.given);
+        self
+    }
+
+    /// States the fraction of the traces that a sampler has kept. A rate that the spans state takes precedence.
+    ///
+    /// # Errors
+    /// If `ratio` is not from 0.000001 to 1.
+    pub fn with_sampled(mut self, ratio: f64) -> Result<Self, String> {
+        self.given.sampled_ratio = Some(ratio).filter(|ratio| (1e-6..=1.0).contains(ratio));
+        self.given
+            .sampled_ratio
+            .map(|_| self)
+            .ok_or_else(|| "a sampling rate is from 0.0001 % to 100 %, as in `10%`".to_owned())
+    }
+
+    /// Whether workers, a pool or a sampling rate are stated, for which a scenario has no single key.
+    #[doc(hidden)]
+    pub fn has_statements(&self) -> bool {
+        self.given.worker_count.is_some()
+            || !self.given.pools.is_empty()
+            || self.given.sampled_ratio.is_some()
+    }
+
     /// Replaces all recorded names with numbers.
     #[must_use]
     pub fn anonymous(mut self) -> Self {
@@ -138,133 +174,84 @@ impl Import {
         held_back: &[PathBuf],
         table_name: &str,
     ) -> Result<Imported, ImportError> {
-        let mut imported = self.fit(files, held_back, table_name)?;
-        if self.known_server != KnownServer::default() && imported.system.fitted_servers().next().is_none() {
-            imported
-                .record
-                .warn("no model server was fitted, so the `server` keys of `--set` have no effect");
+        let mut record = self.record(files)?;
+        let mut workload = Workload::from_record(&mut record)?;
+        let holdout =
+            (!held_back.is_empty()).then(|| self.holdout_workload(held_back, &mut record)).transpose()?;
+        let timeline = timeline::encode(&workload, self);
+        let (system, deck, scenario) = self.fit(&mut workload, &mut record, timeline, table_name)?;
+        let trial =
+            Trial { workload: &workload, deck: &deck, system: &system, scenario: &scenario, table_name };
+        let backtest =
+            holdout.as_ref().map_or_else(|| trial.against_end(self.holdout), |other| trial.against(other))?;
+        let mut imported = Imported { record, system, scenario, backtest };
+        if holdout.is_some() && imported.backtest.is_none() {
+            let need = match workload.tests.is_empty() {
+                true => "at least ten completed requests or jobs",
+                false => {
+                    "a load test with answers, which is open if the others are, and which has kept its rate"
+                }
+            };
+            imported.system.origin.warnings.push(format!("the holdout is skipped: it needs {need}"));
         }
         Ok(imported)
     }
 
-    fn fit(
+    /// Finds the limits of `workload`, writes its scenario, and checks that it reproduces the recording.
+    pub(crate) fn fit(
+        &self,
+        workload: &mut Workload,
+        record: &mut Record,
+        timeline: Vec<u8>,
+        table_name: &str,
+    ) -> Result<(System, Deck, ImportedScenario), ImportError> {
+        let (limits, load) = limits::find(workload, &self.given, record)?;
+        if self.known_server != KnownServer::default() && limits.servers.is_empty() {
+            record.warn("no model server was fitted, so the `server` keys of `--set` have no effect");
+        }
+        let (mut system, deck) = System::new(workload, load, limits, record);
+        system.origin.timeline = timeline;
+        let mut scenario = ImportedScenario::of(&system, &record.source(), table_name);
+        let trial = Trial { workload, deck: &deck, system: &system, scenario: &scenario, table_name };
+        if let Some(caveat) = trial.reproduction()? {
+            system.caveats.insert(0, caveat);
+            scenario = ImportedScenario::of(&system, &record.source(), table_name);
+        }
+        Ok((system, deck, scenario))
+    }
+
+    fn holdout_workload(&self, files: &[PathBuf], record: &mut Record) -> Result<Workload, ImportError> {
+        let mut other = self.record(files)?;
+        let mut workload = Workload::from_record(&mut other)?;
+        self.given.sampled_ratio.into_iter().for_each(|ratio| workload.set_sampled(ratio));
+        record.notes.append(&mut other.notes);
+        Ok(workload)
+    }
+
+    /// Imports `files` with each threshold 20 % lower and higher. Returns the threshold, the factor and the scenario of each import
+    /// that differs from the usual one.
+    ///
+    /// # Errors
+    /// As [`Import::run`].
+    #[doc(hidden)]
+    pub fn sensitivity(
         &self,
         files: &[PathBuf],
-        held_back: &[PathBuf],
         table_name: &str,
-    ) -> Result<Imported, ImportError> {
+    ) -> Result<Vec<(&'static str, f64, ImportedScenario)>, ImportError> {
         let mut record = self.record(files)?;
-        let has_calls = record.spans.iter().any(|span| span.kind == SpanKind::Model);
-        if self.given != GivenLimits::default() && !has_calls {
-            record.notes.push(
-                "the input has no model calls, so no waits for the given limits are removed".to_owned(),
-            );
-        }
-        if !record.loads.is_empty() && !record.spans.is_empty() {
-            record.warn("the load tests are skipped, because the input also has jobs or spans; import them separately");
-        }
-        if record.spans.iter().any(|span| span.kind != SpanKind::Job) {
-            self.import_spans(record, held_back, table_name)
-        } else if record.spans.is_empty() {
-            self.import_load_tests(record, files, held_back, table_name)
-        } else {
-            self.import_jobs(record, held_back, table_name)
-        }
-    }
-
-    /// Imports spans and transcripts as whole requests, which the scenario replays against explicit limits.
-    fn import_spans(
-        &self,
-        mut record: Record,
-        held_back: &[PathBuf],
-        table_name: &str,
-    ) -> Result<Imported, ImportError> {
-        let separate = if held_back.is_empty() { None } else { Some(self.record(held_back)?) };
-        let mut workload = Workload::from_spans(&mut record)?;
-        let limits = limits::spans::find(&mut workload.requests, &workload.load, self.given);
-        let (system, deck) = system::replay::fit(&workload, limits, &mut record);
-        let scenario = ImportedScenario::of(&system, &record.source(), table_name);
-        let backtest = if let Some(mut other) = separate {
-            let (_, holdout) = Requests::from_spans(&mut other)?;
-            record.notes.append(&mut other.notes);
-            backtest::backtest(&system, &scenario, &[], &holdout, &other.names, table_name)?
-        } else {
-            let Workload { requests, mut recordings, load, .. } = workload;
-            let test = EndTest { requests: &requests, deck: &deck, system: &system, scenario: &scenario };
-            test.run(recordings.swap_remove(load.peak_index), self.holdout, &record, table_name)?
+        let workload = Workload::from_record(&mut record)?;
+        let scenario = || {
+            Ok::<_, ImportError>(
+                self.fit(&mut workload.clone(), &mut record.clone(), Vec::new(), table_name)?.2,
+            )
         };
-        Ok(Imported { record, system, scenario, backtest })
-    }
-
-    /// Imports a job log as steps whose durations the scenario samples.
-    fn import_jobs(
-        &self,
-        mut record: Record,
-        held_back: &[PathBuf],
-        table_name: &str,
-    ) -> Result<Imported, ImportError> {
-        let all = requests::job_recordings(&mut record);
-        if record.has_too_few_usable() {
-            return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
+        let (usual, mut differing) = (scenario()?, Vec::new());
+        for (threshold, factor) in thresholds::ALL.iter().flat_map(|one| [(one, 0.8), (one, 1.2)]) {
+            let moved = threshold.moved(factor, scenario)?;
+            differing.extend((moved != usual).then_some((threshold.name, factor, moved)));
         }
-        // Fit the load profile to all the data, because the peak may be in the holdout.
-        let (profile, batches) = (Profile::fit(&all), Schedule::detect_batches(&all));
-        let (training, holdout, holdout_names): (Vec<Recording>, Vec<Recording>, Names) = if held_back
-            .is_empty()
-        {
-            // Do not split a short log, or a log of batches: the two parts of a batch are not comparable.
-            let is_long = all.iter().map(|one| one.workflows.len()).sum::<usize>() >= HOLDOUT_WORKFLOWS_MIN;
-            let fraction = if is_long && batches.is_none() { self.holdout } else { 0.0 };
-            let (training, holdout) = all.into_iter().map(|one| one.split(fraction)).unzip();
-            (training, holdout, record.names.clone())
-        } else {
-            let mut other = self.record(held_back)?;
-            let holdout = requests::job_recordings(&mut other);
-            record.notes.append(&mut other.notes);
-            (all, holdout, other.names)
-        };
-        if training.iter().all(|one| one.workflows.is_empty()) {
-            return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
-        }
-        let mut system = System::from_jobs(&training, &record.names, self.is_anonymous);
-        if system.times().all(|(_, seconds)| seconds.mean_s() == 0.0) {
-            return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
-        }
-        system.set_varying_load(&training, profile, batches);
-        let scenario = ImportedScenario::of(&system, &record.source(), table_name);
-        let backtest =
-            backtest::backtest(&system, &scenario, &training, &holdout, &holdout_names, table_name)?;
-        Ok(Imported { record, system, scenario, backtest })
-    }
-
-    /// Imports load tests as requests of one call each to the tested server.
-    fn import_load_tests(
-        &self,
-        mut record: Record,
-        files: &[PathBuf],
-        held_back: &[PathBuf],
-        table_name: &str,
-    ) -> Result<Imported, ImportError> {
-        let mut tests = std::mem::take(&mut record.load_tests);
-        let own_holdout = if held_back.is_empty() { self.holdout } else { 0.0 };
-        let Some(system) = system::load_tests::fit(&mut tests, &mut record) else {
-            let help = "look for the cause in the output of the test, and run it again at a lower load";
-            let (file, message) =
-                (files[0].display().to_string(), "all requests of the test failed".to_owned());
-            return Err(ImportError::File { file, message, help: help.to_owned() });
-        };
-        let scenario = ImportedScenario::of(&system, &record.source(), table_name);
-        let holdout = if held_back.is_empty() { Vec::new() } else { self.record(held_back)?.load_tests };
-        let backtest = backtest::against_load_tests(&system, &scenario, &holdout, table_name)?;
-        let backtest = backtest
-            .or_else(|| backtest::hosted::backtest(system.fitted_servers().next()?, &tests, own_holdout));
-        if backtest.is_none() && !held_back.is_empty() {
-            record.warn(
-                "the holdout is skipped: it needs a load test with answers, which is open if the others are, and \
-                 which has kept its rate",
-            );
-        }
-        Ok(Imported { record, system, scenario, backtest })
+        Ok(differing)
     }
 
     /// Reads `files` without fitting a system.

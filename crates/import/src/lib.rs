@@ -5,8 +5,8 @@
 //! | stage | result |
 //! | --- | --- |
 //! | `read` | a [`Record`] with spans, jobs or load tests |
-//! | `requests` | for spans a `Workload`, and for jobs their `Recording`s |
-//! | `limits` | the limits that show in spans or load tests, and the fitted model servers |
+//! | `requests` | a `Workload`, in which a job is a request with one span, and a load test is a set of requests |
+//! | `limits` | the limits that work was seen to wait for, the given ones, and the fitted model servers |
 //! | `system` | a [`System`] |
 //! | `scenario` | an [`ImportedScenario`] |
 //! | `backtest` | a [`Backtest`] |
@@ -45,6 +45,8 @@ mod scenario;
 pub mod summary;
 #[cfg(feature = "pipeline")]
 mod system;
+#[cfg(feature = "pipeline")]
+mod timeline;
 
 #[cfg(feature = "pipeline")]
 pub use self::backtest::{Backtest, Comparison};
@@ -77,5 +79,6 @@ pub mod internal {
         is_read_attribute,
     };
     pub use crate::read::{repaired_json, without_credentials, without_free_text};
-    pub use crate::system::replay::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
+    pub use crate::system::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
+    pub use crate::timeline::{Refit, refitted};
 }

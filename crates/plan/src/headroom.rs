@@ -1,6 +1,9 @@
 //! The demand on each limited resource, and the load at which it saturates.
 
+use std::collections::BTreeMap;
+
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::quantities::Number;
 use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::internal::SamplingError;
@@ -101,11 +104,11 @@ fn error_ratio(resource: &ResourceLoad, point: &Point) -> f64 {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Source {
-    /// An import has found it.
+    /// Work was seen to wait for it, or to be rejected by it.
     Measured,
     /// The scenario or the command line sets it.
     Given,
-    /// It is a default.
+    /// It is a default, or a lower bound for which no work was seen to wait.
     Assumed,
 }
 
@@ -136,8 +139,22 @@ pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
         let last = |key: &str| key.rsplit('.').next().map(str::to_owned);
         let is_size =
             |default: &DefaultValue| setting.as_ref().is_none_or(|own| last(&own.key) == last(&default.key));
-        let source = match survey.report.zip(setting.as_ref()) {
-            Some((report, setting)) if report.has_measured(&setting.key, setting.value) => Source::Measured,
+        let origin = &survey.runner.scenario().origin.written;
+        let is_in = |all: &BTreeMap<String, Number>, own: &Setting| {
+            all.iter().any(|(key, value)| {
+                key.replace('"', "") == own.key.replace('"', "") && value.get() == own.value
+            })
+        };
+        // Earlier imports name their measurements only in their report.
+        let report = survey.report.filter(|_| origin.reached.is_none());
+        let source = match &setting {
+            Some(own)
+                if is_in(&origin.measured, own)
+                    || report.is_some_and(|one| one.has_measured(&own.key, own.value)) =>
+            {
+                Source::Measured
+            }
+            Some(own) if is_in(&origin.assumed, own) => Source::Assumed,
             _ if defaults(survey, &demand.resource).iter().any(is_size) => Source::Assumed,
             _ => Source::Given,
         };

@@ -6,6 +6,7 @@
 mod alternatives;
 mod changes;
 mod diagram;
+mod evidence;
 mod headroom;
 mod load;
 mod names;
@@ -23,7 +24,7 @@ mod verdict;
 mod view;
 mod waterfall;
 
-use ceiling_import::summary::ImportSummary;
+use ceiling_import::summary::{INPUT, ImportSummary};
 use ceiling_study::experiment::Execution;
 use ceiling_study::session::{RequestError, Study};
 use ceiling_wording::answer::AnswerRecord;
@@ -32,6 +33,7 @@ use serde::{Deserialize, Serialize};
 
 use self::changes::Change;
 use self::diagram::Node;
+use self::evidence::Evidence;
 use self::headroom::LimitRow;
 pub use self::load::Target;
 use self::load::Unit;
@@ -83,6 +85,8 @@ pub struct CapacityPlan {
     bottleneck: Option<String>,
     cost_per_request: Option<f64>,
     thresholds: Vec<Threshold>,
+    #[serde(flatten)]
+    evidence: Evidence,
     limits: Vec<LimitRow>,
     at_today: Performance,
     at_target: Performance,
@@ -93,6 +97,9 @@ pub struct CapacityPlan {
     curve: Vec<Performance>,
     /// The answer in the form that `run` and `find` have too.
     answers: [AnswerRecord; 1],
+    /// The failures, losses and guesses in the input, as clauses.
+    #[serde(skip)]
+    input_lines: Vec<String>,
     /// The plain name of the bottleneck.
     #[serde(skip)]
     bottleneck_label: Option<String>,
@@ -143,7 +150,8 @@ impl CapacityPlan {
         for change in &mut changes {
             change.remark = change.remark.as_deref().map(|remark| names::plain(&survey, remark));
         }
-        let text = names::plain(&survey, &verdict::text(&survey, &answer));
+        let evidence = Evidence::new(&survey, &answer);
+        let text = names::plain(&survey, &verdict::text(&survey, &answer, &evidence));
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
         Ok(CapacityPlan {
             verdict: answer.verdict.into(),
@@ -164,7 +172,7 @@ impl CapacityPlan {
             bottleneck_label: survey.bottleneck().map(names::of_limit),
             cost_per_request: at_target.cost_per_request,
             thresholds: thresholds::at_target(&survey, &answer),
-            unknowns: unknowns::of(&survey, &answer, &at_target),
+            unknowns: unknowns::of(&survey, &answer, &evidence, &at_target),
             curve: survey.points.iter().map(|point| survey.performance(point.load)).collect(),
             answers: [AnswerRecord::of(&runner.scenario().topologies[runner.topology].name, &answer)],
             utilization_max: runner.utilization_max(),
@@ -182,6 +190,8 @@ impl CapacityPlan {
             diagram: diagram::nodes(&survey, &limits),
             waterfalls: waterfall::typical_and_slow(&survey),
             request: request.clone(),
+            input_lines: unknowns::of_input(&survey),
+            evidence,
             limits,
             at_today,
             at_target,
@@ -194,6 +204,14 @@ impl CapacityPlan {
     pub fn first_change(&self) -> Option<&[String]> {
         let mut confirmed = self.changes.iter().filter(|change| change.reaches_target == Verdict::Yes);
         Some(&confirmed.next()?.settings[..]).filter(|settings| !settings.is_empty())
+    }
+
+    /// The lines that state the failures, losses and guesses in the input.
+    pub fn input_lines(&self) -> String {
+        self.input_lines
+            .iter()
+            .map(|clause| format!("{INPUT}{}.\n", clause.replace(char::is_control, " ")))
+            .collect()
     }
 
     /// The names of the scenario and of its topology.

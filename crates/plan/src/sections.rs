@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::CapacityPlan;
 use crate::changes::Change;
+use crate::evidence::Check;
 use crate::headroom::{LimitRow, Source};
 use crate::load::{Unit, times};
 use crate::performance::{Interval, Performance};
@@ -92,8 +93,23 @@ impl CapacityPlan {
     }
 
     /// The evidence that follows the loads and the requirements.
-    pub fn sections(&self) -> [Section; 4] {
-        [self.headroom(), self.comparison(), self.sharing_outcomes(), self.what_is_unknown()]
+    pub fn sections(&self) -> [Section; 5] {
+        [self.checks(), self.headroom(), self.comparison(), self.sharing_outcomes(), self.what_is_unknown()]
+    }
+
+    pub(crate) fn checks(&self) -> Section {
+        let row = |check: &Check| {
+            vec![
+                if check.passes { "passes" } else { "fails" }.to_owned(),
+                check.name.to_owned(),
+                check.finding.clone(),
+            ]
+        };
+        let rows = self.evidence.checks.iter().map(row).collect();
+        Section {
+            text_column_count: 3,
+            ..Section::new("Checks of the forecast", &["", "check", "finding"], rows, Vec::new())
+        }
     }
 
     pub(crate) fn headroom(&self) -> Section {
@@ -124,7 +140,8 @@ impl CapacityPlan {
             true => Some("A utilization above 100 % is what the load would need."),
             false => None,
         };
-        let sentences = remark.into_iter().map(str::to_owned).collect();
+        let sentences =
+            remark.into_iter().map(str::to_owned).chain(self.evidence.token_rule.clone()).collect();
         Section::new("Limits, by headroom", &header, self.limits.iter().map(row).collect(), sentences)
     }
 
@@ -175,6 +192,9 @@ impl CapacityPlan {
     pub fn what_to_change(&self) -> Section {
         let sentence = |change: &Change| {
             let outcome = match change.reaches_target {
+                Verdict::Yes if !self.evidence.checks.is_empty() => {
+                    " This is enough in the simulation, if there is no other limit."
+                }
                 Verdict::Yes => " A run confirms that this reaches the target.",
                 Verdict::Unknown => " This is an estimate, because the target is too large to simulate.",
                 Verdict::No => "",
@@ -193,11 +213,13 @@ impl CapacityPlan {
             sentences.push(match self.verdict {
                 Verdict::Yes => "Nothing needs to change.".to_owned(),
                 Verdict::No => "No setting that was tried reaches the target.".to_owned(),
-                Verdict::Unknown => {
-                    self.needs().unwrap_or_else(|| "No known limit needs to change.".to_owned())
-                }
+                Verdict::Unknown => self
+                    .needs()
+                    .filter(|_| self.limits.is_empty())
+                    .unwrap_or_else(|| "No known limit needs to change.".to_owned()),
             });
         }
+        sentences.extend(self.evidence.demands.iter().cloned());
         Section::of_sentences("What to change", sentences)
     }
 

@@ -52,7 +52,13 @@ impl Setting {
                         })
                     })
                 }
-                ResourceKind::Held => label == format!("resource.{}.units", resource.name),
+                ResourceKind::Held => {
+                    label
+                        == format!(
+                            "resource.{}.units",
+                            resource.name.split(" (replica ").next().unwrap_or_default()
+                        )
+                }
                 ResourceKind::Gate => {
                     let name = label
                         .strip_prefix("workload.workflow.gate.")

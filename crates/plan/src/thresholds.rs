@@ -48,7 +48,10 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Vec<Threshold> 
     let is_asked =
         question.is_stability_asked && (!survey.runner.is_closed() || survey.is_overloaded(survey.target));
     let all = of_limits.chain(is_asked.then(|| stability(survey, answer))).chain(failures(answer));
-    all.map(|one| Threshold { observed: plain(survey, &one.observed), ..one }).collect()
+    let is_contested = answer.judgement.as_ref().is_some_and(|one| one.doubt == Some(Doubt::MayBeHigher));
+    let holds =
+        |one: &Threshold| if is_contested && one.holds == Verdict::No { Verdict::Unknown } else { one.holds };
+    all.map(|one| Threshold { observed: plain(survey, &one.observed), holds: holds(&one), ..one }).collect()
 }
 
 fn observe(survey: &Survey<'_>, answer: &Answer, limit: &Limit) -> (Verdict, String) {
@@ -65,7 +68,9 @@ fn observe(survey: &Survey<'_>, answer: &Answer, limit: &Limit) -> (Verdict, Str
     if limit.figure() == Some(MetricKey::BusiestResource) {
         return peak_utilization(survey, check.filter(|_| !is_searched)).map_or_else(
             || {
-                if survey.has_no_limit() {
+                if survey.has_no_limit() && answer.verdict == Support::Supported {
+                    (Verdict::Yes, "no limit up to a higher load".to_owned())
+                } else if survey.has_no_limit() {
                     (Verdict::Unknown, "no limit is known".to_owned())
                 } else {
                     (holds, "0 %".to_owned())
@@ -109,7 +114,9 @@ fn stability(survey: &Survey<'_>, answer: &Answer) -> Threshold {
     let (holds, observed) = match judgement.map(|one| (one.violations.iter().any(is_growing), one.doubt)) {
         Some((true, _)) => (Verdict::No, "queues grow without bound"),
         None if survey.is_overloaded(survey.target) => (Verdict::No, "queues grow without bound"),
-        _ if survey.has_no_limit() => (Verdict::Unknown, "no limit is known"),
+        _ if survey.has_no_limit() && answer.verdict != Support::Supported => {
+            (Verdict::Unknown, "no limit is known")
+        }
         Some((_, Some(Doubt::NearSaturation))) => (Verdict::Unknown, "the target is about the capacity"),
         Some((
             _,

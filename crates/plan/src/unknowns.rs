@@ -1,6 +1,6 @@
 //! Lists what a plan does not know, with the most decisive first.
 
-use ceiling_import::summary::{Compared, ImportSummary};
+use ceiling_import::summary::{Compared, INPUT, ImportSummary};
 use ceiling_numbers::counted;
 use ceiling_scenario::internal::CaveatFile;
 use ceiling_study::internal::{Answer, Doubt, Support};
@@ -10,6 +10,7 @@ use ceiling_wording::replay::unpriced_cache;
 use ceiling_wording::sharing::threshold_warning;
 use serde::Serialize;
 
+use crate::evidence::Evidence;
 use crate::headroom::defaults;
 use crate::load::times;
 use crate::names::plain;
@@ -28,7 +29,7 @@ pub(crate) struct Unknown {
 }
 
 impl Unknown {
-    fn new(what: &str, measure: &str) -> Unknown {
+    pub(crate) fn new(what: &str, measure: &str) -> Unknown {
         let sentence = |clause: &str| {
             sentence_case(&clause.trim().trim_end_matches('.').replace(char::is_control, " ")) + "."
         };
@@ -43,7 +44,7 @@ impl Unknown {
     }
 
     /// Splits the text of a warning before its last sentence, which says what to do.
-    fn of_warning(text: &str) -> Unknown {
+    pub(crate) fn of_warning(text: &str) -> Unknown {
         let text = text.trim().trim_start_matches("Warning: ");
         let (what, measure) =
             text.rsplit_once(". ").unwrap_or((text, "check whether this affects the target"));
@@ -51,18 +52,25 @@ impl Unknown {
     }
 }
 
-pub(crate) fn of(survey: &Survey<'_>, answer: &Answer, at_target: &Performance) -> Vec<Unknown> {
+pub(crate) fn of(
+    survey: &Survey<'_>,
+    answer: &Answer,
+    evidence: &Evidence,
+    at_target: &Performance,
+) -> Vec<Unknown> {
     let (scenario, report) = (survey.runner.scenario(), survey.report);
     let caveats = |is_wanted: fn(&CaveatFile) -> bool| {
         let all = scenario.origin.caveats.iter();
-        let relevant = all.filter(move |caveat| is_wanted(caveat) && caveat.applies(survey.bottleneck()));
+        let relevant = all.filter(move |caveat| {
+            is_wanted(caveat) && caveat.applies(survey.bottleneck()) && !caveat.text.starts_with(INPUT)
+        });
         relevant.map(|caveat| Unknown::of_warning(&caveat.text))
     };
     let of_job_log = report
         .and_then(|report| report.warning.as_deref())
         .filter(|_| scenario.recording.is_none() && scenario.origin.caveats.is_empty());
     let cache = scenario.recording.as_ref().map(|recording| unpriced_cache(scenario, &recording.replay));
-    let of_input = report.into_iter().flat_map(|report| &report.input_warnings);
+    let of_input = of_input(survey).into_iter();
     // Failed requests have their own warning.
     let of_input = of_input.filter(|clause| !clause.contains(" failed"));
     let no_prices =
@@ -83,25 +91,38 @@ pub(crate) fn of(survey: &Survey<'_>, answer: &Answer, at_target: &Performance) 
         let what = "the work arrives in batches, and the mean utilization does not show how long they take";
         Unknown::new(what, "set a requirement on the latency, such as `--require \"p99 latency < 1 h\"`")
     });
-    failures
+    let mut seen = std::collections::BTreeSet::new();
+    let first = evidence.decisive.clone().filter(|_| answer.verdict == Support::Unknown);
+    first
         .into_iter()
+        .chain(failures)
         .chain(batches)
         .chain(first_count(survey))
         .chain(of_servers(survey))
         .chain(caveats(|caveat| caveat.overestimates))
-        .chain(missing_limit(survey))
+        .chain(missing_limit(survey).filter(|_| evidence.checks.is_empty()))
         .chain(too_close(survey, answer))
         .chain(caveats(|caveat| !caveat.overestimates))
         .chain(of_job_log.map(Unknown::of_warning))
         .chain(report.and_then(missed_backtest))
         .chain(threshold_warning(scenario).map(|text| Unknown::of_warning(&text)))
         .chain(assumed_values(survey))
-        .chain(unreached_limits(survey))
+        .chain(if evidence.checks.is_empty() { unreached_limits(survey) } else { evidence.decisive.clone() })
         .chain(no_prices)
-        .chain(of_input.map(|clause| Unknown::new(clause, "check whether this affects the target")))
+        .chain(of_input.map(|clause| Unknown::new(&clause, "check whether this affects the target")))
         .chain(cache.filter(|text| !text.is_empty()).map(|text| Unknown::of_warning(&text)))
+        .filter(|one| seen.insert(one.what.trim_start_matches("Assumed: ").to_lowercase()))
         .map(|one| Unknown { what: plain(survey, &one.what), ..one })
         .collect()
+}
+
+/// The failures, losses and guesses in the input, as clauses. Earlier imports have them only in their report.
+pub(crate) fn of_input(survey: &Survey<'_>) -> Vec<String> {
+    let caveats = survey.runner.scenario().origin.caveats.iter();
+    let own: Vec<String> = caveats
+        .filter_map(|one| Some(one.text.strip_prefix(INPUT)?.trim_end_matches('.').to_owned()))
+        .collect();
+    survey.report.filter(|_| own.is_empty()).map_or(own, |report| report.input_warnings.clone())
 }
 
 /// What the self-hosted models leave unknown.

@@ -1,7 +1,7 @@
 //! Words the answer at the target.
 
 use ceiling_numbers::rough_percent;
-use ceiling_study::internal::{Answer, Doubt, Standing, Support};
+use ceiling_study::internal::{Answer, Doubt, Judgement, Standing, Support};
 use ceiling_wording::caveats::sentences;
 use ceiling_wording::hosting::collapse;
 use ceiling_wording::notation::Notation;
@@ -10,6 +10,7 @@ use ceiling_wording::replay::no_limit;
 use ceiling_wording::{hosting, phrases};
 use serde::Serialize;
 
+use crate::evidence::Evidence;
 use crate::survey::Survey;
 
 /// Whether the system, or one of the requirements, holds at the target.
@@ -45,7 +46,7 @@ impl From<Standing> for Verdict {
 }
 
 /// The sentences that state the verdict, its reason, the bottleneck and the caveats.
-pub(crate) fn text(survey: &Survey<'_>, answer: &Answer) -> String {
+pub(crate) fn text(survey: &Survey<'_>, answer: &Answer, evidence: &Evidence) -> String {
     let target = survey.runner.axis.with_scale(survey.target);
     let heading = match answer.verdict {
         Support::Supported => format!("Yes: the system supports {target}."),
@@ -61,9 +62,24 @@ pub(crate) fn text(survey: &Survey<'_>, answer: &Answer) -> String {
         format!(" {} The position of the peak is approximate.", collapse(peak.top, peak.beyond, load))
     });
     let judgement = answer.judgement.as_ref().filter(|_| answer.verdict != Support::Unsupported);
+    let is_decisive = answer.verdict == Support::Unknown
+        && answer.judgement.as_ref().is_none_or(|one| {
+            one.doubt.is_some_and(|doubt| {
+                matches!(doubt, Doubt::Failed(_) | Doubt::NoLimitKnown | Doubt::MayBeHigher)
+            })
+        });
+    let reason = match evidence.decisive.as_ref().filter(|_| is_decisive) {
+        Some(check)
+            if answer.judgement.as_ref().is_some_and(Judgement::holds_in_simulation)
+                && !survey.has_no_limit() =>
+        {
+            format!("{} {} The known limits hold.", check.what, check.measure)
+        }
+        Some(check) => format!("{} {}", check.what, check.measure),
+        None => sentence_case(&reason(survey, answer)) + ".",
+    };
     format!(
-        "{heading} {}.{}{}{}",
-        sentence_case(&reason(survey, answer)),
+        "{heading} {reason}{}{}{}",
         bottleneck.unwrap_or_default(),
         peak.unwrap_or_default(),
         judgement.map(|judgement| sentences(&judgement.caveats)).unwrap_or_default()
@@ -135,7 +151,10 @@ fn by_runs(survey: &Survey<'_>, answer: &Answer) -> String {
     match of_scenario {
         Some(what) => format!("the known limits hold, but {what}"),
         None if answer.verdict == Support::Supported && survey.has_no_limit() => {
-            format!("the recording reaches that load, with {}", phrases::reason(judgement))
+            match survey.runner.scenario().ceiling.is_of_busy_shares() {
+                true => "it was seen to handle that load with a margin, and no limit was found".to_owned(),
+                false => format!("the recording reaches that load, with {}", phrases::reason(judgement)),
+            }
         }
         None => phrases::reason(judgement),
     }

@@ -17,6 +17,7 @@ impl CapacityPlan {
             "diagram": self.diagram,
             "waterfalls": self.waterfalls,
             "headroom": self.headroom(),
+        "checks": self.checks(),
             "comparison": self.comparison(),
             "changes": self.what_to_change(),
             "sharing": self.sharing_outcomes(),

@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use ceiling_model::internal::Accounting;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
@@ -9,6 +10,7 @@ use toml::{Table, Value};
 use super::document::suggest::remedy;
 use super::document::{Findings, Mistake};
 use super::file::ScenarioFile;
+use super::file::model::AccountingFile;
 
 /// A named set of values for the keys of a model or route.
 #[derive(Clone, Debug, Deserialize)]
@@ -42,6 +44,12 @@ impl Presets {
         static ALL: LazyLock<Presets> =
             LazyLock::new(|| toml::from_str(include_str!("presets.toml")).expect("the presets are valid"));
         &ALL
+    }
+
+    /// How the provider with the preset `name` counts calls against its quotas.
+    pub fn accounting(&self, name: &str) -> Option<Accounting> {
+        let values = &self.provider.iter().find(|preset| preset.name == name)?.values;
+        Some(values.get("accounting")?.clone().try_into::<AccountingFile>().ok()?.resolved())
     }
 }
 

@@ -5,6 +5,7 @@
 pub mod answer;
 pub mod caveats;
 pub mod columns;
+pub mod forecast;
 pub mod hosting;
 pub mod metrics;
 pub mod notation;

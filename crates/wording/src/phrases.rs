@@ -223,6 +223,9 @@ fn broken(check: &LimitCheck) -> String {
 /// The reason for a verdict, as a clause.
 pub fn reason(judgement: &Judgement) -> String {
     let peak = judgement.bottleneck.as_ref().map(|load| utilization(load, load.resource.busy_ratio));
+    if judgement.doubt == Some(Doubt::MayBeHigher) {
+        return doubt(Doubt::MayBeHigher);
+    }
     if let Some(first) = judgement.violations.first() {
         let cause =
             peak.filter(|_| matches!(first, Violation::NoSteadyState)).map(|peak| format!(" ({peak})"));
@@ -288,7 +291,9 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::SignsOfLimit => "the known limits hold, but the recording shows signs of another".to_owned(),
         Doubt::MoreCallsThanRecorded => "the known limits hold, but a model without a known limit gets more calls at once than were recorded".to_owned(),
         Doubt::CollapseUnknown => "the known limits hold, but it is unknown where the throughput of a self-hosted model collapses".to_owned(),
-        Doubt::YoungSessions => {
+        Doubt::Failed(check) => format!("the known limits hold, but {}", crate::forecast::failure(check)),
+Doubt::MayBeHigher => "the scenario violates a requirement, but the real limit may be higher".to_owned(),
+Doubt::YoungSessions => {
             "the sessions do not reach their steady load within the warm-up; increase `duration` and `warm_up`".to_owned()
         }
         Doubt::NoPrices => {

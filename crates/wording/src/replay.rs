@@ -70,11 +70,13 @@ pub fn needs_without_limit(scenario: &Model, agent_count: u32) -> String {
         arrivals => arrivals.rate_hz(agent_count).unwrap_or(0.0),
     };
     let advice = match recording.replay.has(ReplayOp::is_call) {
+        _ if recording.has_jobs => "Set the number of workers with `--agents N`.",
         true => {
-            "Set your limits with `--set provider.concurrency=N`, `provider.requests_per_minute` or \
-             `provider.tokens_per_minute`, or record a higher load."
+            "Find the application's limit with `ceiling probe`, or set a known one, as with `--set provider.concurrency=N`."
         }
-        false => "Add your limit as a `[[resource]]` that `recording.holds` names, or record a higher load.",
+        false => {
+            "Find the application's limit with `ceiling probe`, or import again with `--workers N` or `--pool NAME=N`."
+        }
     };
     format!(
         "{}\n  {advice}{}",
@@ -89,7 +91,10 @@ pub fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f64) -> S
     let Some(recording) = &scenario.recording else { return caveats(scenario, None) };
     let rate_hz = pooled_estimate(runs, MetricKey::Throughput).map_or(0.0, |rate_hz| factor * rate_hz.mean);
     let mut text = needs(scenario, &recording.replay, load, rate_hz);
-    if scenario.exceeds_recorded_calls(rate_hz) {
+    if scenario.exceeds_recorded_calls(rate_hz)
+        && !scenario.origin.written.no_other_limits
+        && scenario.origin.written.reached.is_none()
+    {
         text += &format!(
             "\n  Warning: this assumes that the models have no limit, which the recording shows only up to {} at \
              once. Set `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`.",

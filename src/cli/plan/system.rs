@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 use ceiling_import::summary::{GENERATED, ImportSummary};
-use ceiling_import::told_to_programs;
+use ceiling_import::{Import, told_to_programs};
 use ceiling_report::report::OutputFile;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
@@ -13,7 +13,7 @@ use ceiling_study::session::Study;
 use super::PlanOptions;
 use crate::cli::arguments::Changes;
 use crate::cli::exit::{Failure, Outcome};
-use crate::cli::input::{load, overrides};
+use crate::cli::input::{as_written, overrides, read, with_later_limits};
 use crate::cli::overwrite::is_same_file;
 use crate::cli::recordings::{ReadingOptions, all_files, failure};
 
@@ -36,7 +36,8 @@ pub(super) struct System {
 impl System {
     pub(super) fn read(options: &PlanOptions, on_stage: &dyn Fn(&str)) -> Result<System, Failure> {
         let limits = (!options.limit.is_empty()).then(|| format!("ceiling.limits={:?}", options.limit));
-        let set = limits.into_iter().chain(options.changes.set.iter().cloned()).collect();
+        let statement = options.no_other_limits.then(|| "origin.no_other_limits=true".to_owned());
+        let set = limits.into_iter().chain(statement).chain(options.changes.set.iter().cloned()).collect();
         let changes = Changes { set, ..options.changes.clone() };
         let is_scenario =
             |path: &PathBuf| path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("toml"));
@@ -46,7 +47,8 @@ impl System {
                 System::imported(options, &changes)
             }
             [path] if options.reading == ReadingOptions::default() => {
-                let study = load(path, &changes)?;
+                let study = as_written(read(path)?, &overrides(&changes)?, path)?;
+                let study = with_later_limits(study, &stated(options, Import::default())?)?;
                 let folder = folder(options, &study.base().scenario.name);
                 check_folder(&folder, &["plan.json"], &[])?;
                 Ok(System {
@@ -67,7 +69,7 @@ impl System {
     }
 
     fn imported(options: &PlanOptions, changes: &Changes) -> Result<System, Failure> {
-        let mut import = options.reading.import()?;
+        let mut import = stated(options, options.reading.import()?)?;
         // The recording may have met a given limit of the provider, so the import removes the waits for it.
         for (key, value) in changes.set.iter().filter_map(|setting| setting.split_once('=')) {
             let (key, value) = (key.trim(), value.trim().replace('_', "").parse::<NonZeroU32>().ok());
@@ -88,6 +90,8 @@ impl System {
         check_folder(&folder, &[SCENARIO, TABLE, REPORT, "plan.json"], &files)?;
         let imported = import.run(&options.files, &[], TABLE).map_err(|error| failure(&error))?;
         let (report, summary) = (told_to_programs(&imported), ImportSummary::from(&imported));
+        let timeline =
+            imported.system.timeline(TABLE).map(|(name, bytes)| OutputFile { name, bytes: bytes.to_vec() });
         let scenario = imported.scenario;
         let sources = Sources::from_text("the imported scenario", &scenario.text);
         // The keys of `server` describe the measured server, and are no keys of a scenario.
@@ -99,12 +103,21 @@ impl System {
         let written = [(SCENARIO, scenario.text), (TABLE, scenario.table), (REPORT, format!("{report:#}\n"))];
         let file =
             |(name, text): (&str, String)| OutputFile { name: name.to_owned(), bytes: text.into_bytes() };
-        let files = written.into_iter().filter(|(_, text)| !text.is_empty()).map(file).collect();
+        let files =
+            written.into_iter().filter(|(_, text)| !text.is_empty()).map(file).chain(timeline).collect();
         let notes = [format!("{}: {}", imported.record.formats.join(", "), imported.record.counts())]
             .into_iter()
             .chain(imported.record.notes);
         Ok(System { study, report: Some(summary), folder, files, notes: notes.collect() })
     }
+}
+
+/// Adds what the options state about the system. In a plan, `--agents` is today's number.
+fn stated(options: &PlanOptions, import: Import) -> Result<Import, Failure> {
+    let agents =
+        options.changes.agents.first().and_then(|count| NonZeroU32::new(u32::try_from(*count).ok()?));
+    let import = agents.into_iter().try_fold(import, |import, count| import.with_limit("agents", count));
+    options.stated.added_to(import.map_err(|error| failure(&error))?)
 }
 
 /// The name of a recording, without its extensions.

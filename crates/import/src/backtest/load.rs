@@ -6,12 +6,12 @@
 
 use crate::common::rate;
 use crate::requests::Recording;
-use crate::requests::load::{Arrivals, Profile};
+use crate::requests::load::Profile;
 use crate::system::System;
 
 /// Arrival rates that override the scenario's in a backtest.
 pub(crate) enum HoldoutLoad {
-    /// The daily or weekly profile of the training data.
+    /// The daily or weekly profile of the training data, or the mean rate of its jobs.
     Forecast(Profile),
     /// The holdout's own profile, and the profile before it, whose jobs may still be queued when the holdout starts.
     Given { actual: Profile, before: Option<Profile> },
@@ -24,27 +24,50 @@ impl HoldoutLoad {
         training: &[Recording],
         holdout: &Recording,
     ) -> Option<HoldoutLoad> {
-        if system.schedule.is_some() {
+        let Some(HoldoutLoad::Given { actual, before }) =
+            HoldoutLoad::given(system, training.last(), holdout)
+        else {
             return None;
-        }
-        let Arrivals::Open { rate_hz, .. } = &system.arrivals else { return None };
-        if let Some(period_ns) = system.profile.as_ref().and_then(|profile| profile.period_ns)
-            && let Some(profile) =
-                Profile::fit(training).filter(|training| training.period_ns == Some(period_ns))
-        {
-            return Some(HoldoutLoad::Forecast(profile));
-        }
-        let actual = Profile::along(holdout)?;
-        let actual_hz = actual.mean_hz();
-        let noise_hz = actual_hz.half_width.unwrap_or(0.0) + rate_hz.half_width.unwrap_or(0.0);
-        let differs = actual.is_uneven() || (actual_hz.mean - rate_hz.mean).abs() > noise_hz;
-        let before = training
-            .iter()
-            .find(|training| holdout.is_later_part && training.until_ns == holdout.from_ns)
-            .and_then(Profile::along);
-        // A replay has the rate of the whole recording, which includes the holdout.
-        (system.profile.is_some() || system.replay.is_some() || !holdout.is_later_part && differs)
-            .then_some(HoldoutLoad::Given { actual, before })
+        };
+        let weighted = |mut profile: Profile| {
+            profile.scale(system.origin.weight);
+            profile
+        };
+        let forecast = match &system.profile {
+            Some(own) => {
+                Profile::fit(training).filter(|one| own.period_ns.is_some() && one.period_ns == own.period_ns)
+            }
+            None => training
+                .last()
+                .filter(|_| system.is_queue())
+                .and_then(Profile::along)
+                .map(Profile::flattened)
+                .filter(|steady| {
+                    let (steady_hz, actual_hz) = (steady.mean_hz(), actual.mean_hz());
+                    let noise_hz = steady_hz.half_width.unwrap_or(0.0) + actual_hz.half_width.unwrap_or(0.0);
+                    holdout.is_later_part
+                        || !actual.is_uneven() && (steady_hz.mean - actual_hz.mean).abs() <= noise_hz
+                }),
+        };
+        Some(forecast.map(weighted).map_or(HoldoutLoad::Given { actual, before }, HoldoutLoad::Forecast))
+    }
+
+    /// The arrival rates of `holdout`, and those of `earlier` if it leads up to it.
+    pub(crate) fn given(
+        system: &System,
+        earlier: Option<&Recording>,
+        holdout: &Recording,
+    ) -> Option<HoldoutLoad> {
+        (system.is_open() && system.schedule.is_none()).then_some(())?;
+        let profile = |recording: &Recording| {
+            let mut profile = Profile::along(recording)?;
+            profile.scale(recording.weight);
+            Some(profile)
+        };
+        let before = earlier
+            .filter(|earlier| holdout.is_later_part && earlier.until_ns == holdout.from_ns)
+            .and_then(profile);
+        Some(HoldoutLoad::Given { actual: profile(holdout)?, before })
     }
 
     /// Returns the scenario overrides for a run whose measurement starts at the recorded time `from_ns`.

@@ -3,9 +3,6 @@
 use ceiling_numbers::nearest_rank;
 use ceiling_study::analysis::Estimate;
 
-/// The maximum number of values in a column of the scenario's table. More values add little information.
-const VALUES_MAX: usize = 2_000;
-
 /// Observed durations, in seconds.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Sample {
@@ -58,21 +55,6 @@ impl Sample {
     /// Returns `true` if the coefficient of variation is below 0.001.
     pub fn is_constant(&self) -> bool {
         self.cv() < 1e-3
-    }
-
-    /// Returns at most `VALUES_MAX` values with nearly the same distribution, by averaging groups of adjacent sorted
-    /// values.
-    pub(crate) fn condensed(&self) -> Vec<f64> {
-        let sorted = self.sorted();
-        let count = sorted.len();
-        if count <= VALUES_MAX {
-            return sorted;
-        }
-        let group = |index: usize| {
-            let group = &sorted[index * count / VALUES_MAX..(index + 1) * count / VALUES_MAX];
-            group.iter().sum::<f64>() / group.len() as f64
-        };
-        (0..VALUES_MAX).map(group).collect()
     }
 
     fn sorted(&self) -> Vec<f64> {

@@ -7,34 +7,17 @@
 use ceiling_study::analysis::Estimate;
 
 use crate::common::{Sample, normal_scores, peak};
-use crate::requests::{Recording, Shape};
+use crate::limits::thresholds;
 
 /// Consecutive durations are correlated, so errors are estimated by batch means: `BLOCK_COUNT` blocks of at least
 /// `TIMES_PER_BLOCK_MIN` durations.
 const BLOCK_COUNT: usize = 30;
 const TIMES_PER_BLOCK_MIN: usize = 5;
-/// An effect is significant if it exceeds this many half-widths of its 95 % interval.
-const SIGNIFICANT_HALF_WIDTHS: f64 = 2.0;
 /// The length of the window in which recent arrivals are counted, in mean durations.
 const WINDOW_TIMES: f64 = 2.0;
-/// Smaller slowdown factors are ignored.
-pub(crate) const SLOWDOWN_MIN: f64 = 1.1;
 
-/// The arrival time and the duration of a segment or call, in nanoseconds.
+/// The arrival time and the duration of a span, in nanoseconds.
 pub(crate) type Timed = (i64, i64);
-
-/// Returns the largest factor by which any step is slower at high load than at low load, or `None` if no step is.
-pub(crate) fn step_slowdown(recordings: &[Recording], shape: &Shape) -> Option<f64> {
-    let mut steps = vec![vec![Vec::new(); recordings.len()]; shape.steps.len()];
-    for (index, recording) in recordings.iter().enumerate() {
-        for segments in recording.settled().filter_map(|workflow| shape.segments(workflow)) {
-            for (step, segment) in steps.iter_mut().zip(segments) {
-                step[index].push((segment.arrived_ns, segment.work_ns()));
-            }
-        }
-    }
-    steps.into_iter().filter_map(|times| slowdown(times, SLOWDOWN_MIN)).max_by(f64::total_cmp)
-}
 
 /// Returns the factor by which work is slower at high load, if that is at least `least`. `recorded` has the work of each recording.
 pub(crate) fn slowdown(mut recorded: Vec<Vec<Timed>>, least: f64) -> Option<f64> {
@@ -64,7 +47,8 @@ fn within_recording(times: &[Timed]) -> Option<f64> {
             times.iter().zip(counts.values()).filter(|(_, count)| (**count > mean_count) == is_busy);
         seconds(selected.map(|(timed, _)| timed)).mean_s()
     });
-    (covariance.mean > SIGNIFICANT_HALF_WIDTHS * covariance.half_width? && max_in_progress(times) > 1)
+    (covariance.mean > thresholds::SLOWDOWN_HALF_WIDTHS_MIN.get() * covariance.half_width?
+        && max_in_progress(times) > 1)
         .then(|| busy_s / quiet_s)
 }
 
@@ -76,8 +60,8 @@ fn between_recordings(recorded: &[Vec<Timed>]) -> Option<f64> {
     let (least, most) = (by_concurrency.iter().min()?, by_concurrency.iter().max()?);
     let mean = |times: &[Timed]| batch_means(seconds(times.iter()).values());
     let (quiet, busy) = (mean(least.1)?, mean(most.1)?);
-    let is_significant =
-        busy.mean - quiet.mean > SIGNIFICANT_HALF_WIDTHS * (quiet.half_width? + busy.half_width?);
+    let is_significant = busy.mean - quiet.mean
+        > thresholds::SLOWDOWN_HALF_WIDTHS_MIN.get() * (quiet.half_width? + busy.half_width?);
     (most.0 / 2 >= least.0 && is_significant).then(|| busy.mean / quiet.mean)
 }
 

@@ -1,13 +1,82 @@
-//! The third stage: finds what limits the recorded system, in its spans or its load tests.
+//! The third stage: finds what limits the recorded system, and removes the waits for it from the requests.
 
 pub(crate) mod contention;
+pub(crate) mod finder;
+mod given;
 mod hidden_retries;
 pub(crate) mod hosted;
-pub(crate) mod load_tests;
+mod limit;
+mod load_tests;
 mod slowdown;
-pub(crate) mod spans;
+pub(crate) mod thresholds;
 mod token_fit;
 
 pub(crate) use self::contention::Timed;
+use self::finder::Finder;
+pub(crate) use self::given::Given;
 pub(crate) use self::hidden_retries::delayed_ratio;
-pub(crate) use self::slowdown::{BATCH_SLOWDOWN_MIN, leaves_and_gaps, without_token_effects};
+use self::hosted::FittedServer;
+pub(crate) use self::limit::{Backoff, Evidence, Limit, Placement, Response, Subject, Supply};
+pub(crate) use self::slowdown::{leaves_and_gaps, without_token_effects};
+pub(crate) use self::token_fit::{TokenFit, terms};
+use crate::common::Caveat;
+use crate::error::ImportError;
+use crate::read::record::Record;
+use crate::requests::load::Load;
+use crate::requests::{Label, Recording, WorkKind, Workload};
+
+/// The most models to which a server is fitted.
+const HOSTED_COUNT_MAX: usize = 8;
+
+/// What limits a system.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Limits {
+    pub(crate) list: Vec<Limit>,
+    /// The models that slow down as a self-hosted one does.
+    pub(crate) servers: Vec<FittedServer>,
+    /// What the search has left open.
+    pub(crate) caveats: Vec<Caveat>,
+    /// For load tests: the highest fraction of failed requests that no limit explains.
+    pub(crate) unexplained_failure_ratio: Option<f64>,
+}
+
+/// Finds the limits of `workload`, adds the `given` ones, and removes the waits for both. Also returns the load.
+pub(crate) fn find(
+    workload: &mut Workload,
+    given: &Given,
+    record: &mut Record,
+) -> Result<(Limits, Load), ImportError> {
+    let (mut limits, load) = match workload.kind {
+        WorkKind::Requests => load_tests::find(workload, given, record)?,
+        _ => {
+            given.sampled_ratio.into_iter().for_each(|ratio| workload.set_sampled(ratio));
+            let load = Load::measure(workload);
+            (Limits { list: Finder::find_all(workload, &load, given, record)?, ..Limits::default() }, load)
+        }
+    };
+    limit::measure(workload, &load, &mut limits.list);
+    let rate_hz = workload.recordings.iter().map(Recording::rate_hz).fold(0.0, f64::max);
+    limits.list.retain(|limit| !limit.has_idle_cores(rate_hz));
+    if workload.kind == WorkKind::Workflows {
+        let unlimited = workload.requests.models.keys().filter(|model| !limits.is_limited(**model));
+        let fitted = |model: &Label| hosted::spans::fitted(&workload.requests, *model, record.known_server);
+        limits.servers = unlimited.take(HOSTED_COUNT_MAX).filter_map(fitted).collect();
+    }
+    Ok((limits, load))
+}
+
+impl Limits {
+    /// Whether a limit applies to the calls of `model`.
+    pub(crate) fn is_limited(&self, model: Label) -> bool {
+        self.list.iter().any(|limit| limit.subject.labels().contains(&model))
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.list.is_empty() && self.servers.is_empty()
+    }
+
+    /// The limit whose size is the scenario's `agents`.
+    pub(crate) fn of_agents(&self) -> Option<&Limit> {
+        self.list.iter().find(|limit| limit.is_of_agents())
+    }
+}

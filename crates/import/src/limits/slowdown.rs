@@ -5,16 +5,14 @@ use std::collections::BTreeMap;
 use super::contention::{self, Timed};
 use super::token_fit::{TokenFit, terms};
 use crate::common::Sample;
+use crate::limits::thresholds;
 use crate::requests::{Label, Outcome, Requests};
-
-/// A server that batches calls is only a little slower at a low load, but much slower at its limit.
-pub(crate) const BATCH_SLOWDOWN_MIN: f64 = 1.03;
 
 /// The factor by which the calls of a model take longer under load, if they do.
 pub(crate) fn slowdown_of_calls(requests: &Requests, label: Label) -> Option<f64> {
     contention::slowdown(
         without_token_effects(requests, leaves_and_gaps(requests).0.get(&label)?),
-        BATCH_SLOWDOWN_MIN,
+        thresholds::BATCH_SLOWDOWN_MIN.get(),
     )
 }
 
@@ -22,7 +20,7 @@ pub(crate) fn slowdown_of_calls(requests: &Requests, label: Label) -> Option<f64
 pub(crate) fn leaves_and_gaps(requests: &Requests) -> (BTreeMap<Label, Vec<u32>>, Vec<Vec<Timed>>) {
     let mut leaves: BTreeMap<Label, Vec<u32>> = BTreeMap::new();
     let mut gaps: Vec<Vec<Timed>> = vec![Vec::new(); requests.recording_count];
-    for request in requests.list.iter().filter(|request| request.is_inner) {
+    for request in requests.list.iter().filter(|request| request.is_inner && !request.is_probe) {
         let Some(recording) = request.recording else { continue };
         let (mut total_ns, mut count) = (0, 0);
         for (index, node) in request.nodes.clone().map(|index| (index, requests.node(index))) {

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 
 pub(crate) use self::clock::Clock;
 use self::formats::ReadOptions;
-pub(crate) use self::privacy::{Naming, public_name, public_span_name};
+pub(crate) use self::privacy::{public_name, public_span_name};
 pub use self::privacy::{without_credentials, without_free_text};
 use self::record::{KnownServer, Record};
 pub use self::repair::repaired_json;

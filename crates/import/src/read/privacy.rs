@@ -4,7 +4,7 @@ mod credentials;
 
 use std::borrow::Cow;
 
-use super::record::{Names, id_of};
+use super::record::id_of;
 
 /// A name with more words is treated as free text, and dropped entirely.
 const WORDS_MAX: usize = 6;
@@ -174,13 +174,6 @@ fn is_method_or_version(first: &str, last: &str) -> bool {
 /// Whether a character is Thai, Lao, Tibetan, Burmese, Khmer, Japanese or Chinese.
 fn is_unspaced(character: char) -> bool {
     matches!(u32::from(character), 0x0e00..=0x109f | 0x1780..=0x17ff | 0x3000..=0x9fff | 0x2_0000..=0x3_ffff)
-}
-
-/// The names in a record, and whether they may appear in the scenario.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Naming<'a> {
-    pub(crate) names: &'a Names,
-    pub(crate) is_anonymous: bool,
 }
 
 #[cfg(test)]

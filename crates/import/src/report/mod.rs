@@ -10,62 +10,41 @@ use serde_json::{Value, json};
 pub use self::imported::Imported;
 use crate::backtest::{Backtest, Comparison};
 use crate::limits::hosted::FittedServer;
-use crate::requests::HOLDOUT_WORKFLOWS_MIN;
+use crate::requests::{HOLDOUT_WORKFLOWS_MIN, WorkKind};
 use crate::scenario::Parameter;
-use crate::system::{System, TestedServer, WorkKind};
+use crate::summary::INPUT;
+use crate::system::System;
 
 /// Returns the text report of an import: its verdict and warnings, the input, the backtest, the parameters and the
 /// assumptions.
 pub fn told(imported: &Imported) -> String {
     let Imported { record, system, scenario, backtest } = imported;
     let rate_unit = rate_unit(imported);
-    let mut text = match backtest {
-        Some(backtest) if system.replay.is_some() => {
-            replay_verdict(backtest) + &holdout_section(backtest, system, rate_unit)
-        }
-        None if system.replay.is_some() => {
-            format!(
-                "No backtest: it needs a holdout, and at least {HOLDOUT_WORKFLOWS_MIN} completed requests.\n"
-            )
-        }
+    let mut text = system.headline();
+    text.extend(system.origin.warnings.iter().map(|clause| format!("{INPUT}{clause}.\n")));
+    text.extend(system.warning().map(|warning| warning + "\n"));
+    text += &format!("\n{}: {}.\n{}\n", record.formats.join(", "), record.counts(), system.sentence());
+    if system.kind == WorkKind::Workflows {
+        text += &system.structure.text();
+    }
+    text += "\n";
+    text += &match backtest {
         Some(backtest) => verdict(backtest) + &holdout_section(backtest, system, rate_unit),
         None if system.batches().is_some() => {
-            "The forecast was not tested, because a log of batches cannot be split. Pass a second log with \
-             `--holdout-file`.\n"
+            "No backtest: a log of batches cannot be split. Pass a second log with `--holdout-file`.\n"
                 .to_owned()
         }
         None if system.kind == WorkKind::Requests => {
-            "The forecast was not tested. Pass another load test with `--holdout-file`.\n".to_owned()
+            "No backtest: pass another load test with `--holdout-file`.\n".to_owned()
         }
         None => format!(
-            "The forecast was not tested, because the holdout is missing or too small. Splitting off a holdout \
-             needs at least {HOLDOUT_WORKFLOWS_MIN} {}.\n",
+            "No backtest: it needs a holdout, and at least {HOLDOUT_WORKFLOWS_MIN} completed {}.\n",
             system.work_name()
         ),
     };
-    let input = format!("{}: {}.\n{}\n", record.formats.join(", "), record.counts(), system.sentence());
-    let warning = system.warning().map(|warning| warning + "\n");
-    text = match &system.replay {
-        Some(replayed) => {
-            format!(
-                "{}{}\n{input}{}\n{text}",
-                replayed.headline(),
-                warning.unwrap_or_default(),
-                replayed.structure.text()
-            )
-        }
-        None => format!("{}{text}\n{input}", warning.map(|warning| warning + "\n").unwrap_or_default()),
-    };
-
-    if let Some(server) = system.server.as_ref().and_then(TestedServer::fitted) {
-        text.insert_str(0, &(server.headline() + "\n"));
-    }
-    for rows in system.fitted_servers().map(FittedServer::forecasts).filter(|rows| rows.len() > 1) {
+    for rows in system.limits.servers.iter().map(FittedServer::forecasts).filter(|rows| rows.len() > 1) {
         text += &format!("\n{}", aligned(&rows, &[false, false, true]));
     }
-    let of_input: String =
-        input_warnings(imported).iter().map(|clause| format!("Input: {clause}.\n")).collect();
-    text.insert_str(text.find('\n').map_or(0, |end| end + 1), &of_input);
     if !scenario.parameters.is_empty() {
         text += &format!("\n{}", parameter_table(&scenario.parameters, rate_unit));
     }
@@ -78,15 +57,6 @@ pub fn told(imported: &Imported) -> String {
     text
 }
 
-/// The failures, losses and guesses in the input, as clauses.
-fn input_warnings(Imported { record, system, .. }: &Imported) -> Vec<String> {
-    let structure = system.replay.as_ref().map(|replayed| &replayed.structure);
-    let failed = structure.filter(|structure| structure.failed_count > 0).map(|structure| {
-        format!("{} of {} requests failed", structure.failed_count, structure.request_count)
-    });
-    failed.into_iter().chain(record.losses()).chain(record.warnings.iter().cloned()).collect()
-}
-
 /// Chooses one unit for all the rates of a report, from the arrival rate or else from the measured throughput.
 fn rate_unit(imported: &Imported) -> RateUnit {
     let mut comparisons = imported.backtest.iter().flat_map(|backtest| &backtest.comparisons);
@@ -94,42 +64,13 @@ fn rate_unit(imported: &Imported) -> RateUnit {
     imported.system.rate_unit(imported.system.scenario_rate_hz().or(throughput_hz).unwrap_or(1.0))
 }
 
-/// States whether the forecast matches the holdout, with the likely cause of a miss.
-fn verdict(backtest: &Backtest) -> String {
-    let missed = backtest.comparisons.iter().filter(|comparison| !comparison.is_covered());
-    let missed: Vec<&str> = missed.map(Comparison::label).collect();
-    let error_pct = 100.0 * backtest.worst_error();
-    let main: Vec<&str> = backtest.main().into_iter().map(Comparison::label).collect();
-    let accuracy = format!("{} within {error_pct:.1} % of the holdout", main.join(" and "));
-    let verdict = match missed[..] {
-        [] if backtest.comparisons.is_empty() => {
-            "The forecast misses: the simulated system cannot keep up with the recorded load.\n".to_owned()
-        }
-        [] if backtest.is_vague() => {
-            "The forecast is inconclusive, because its intervals are wide. The recording is short or uneven, or \
-             the system is close to saturation.\n"
-                .to_owned()
-        }
-        [] => format!("The forecast matches: it predicts {accuracy}.\n"),
-        _ => format!(
-            "The forecast misses: {}. The larger error of {} is {error_pct:.1} %.\n",
-            missed.join(", "),
-            main.join(" and ")
-        ),
-    };
-    match &backtest.likely_cause {
-        Some(cause) => format!("{verdict}Likely cause: {cause}.\n"),
-        None => verdict,
-    }
-}
-
 /// States whether a replay reproduces the holdout. A replay at the recorded load says nothing about the capacity.
-fn replay_verdict(backtest: &Backtest) -> String {
+fn verdict(backtest: &Backtest) -> String {
     let missed = backtest.comparisons.iter().filter(|comparison| !comparison.is_covered());
     let result = match &missed.map(Comparison::label).collect::<Vec<&str>>()[..] {
         [] if backtest.comparisons.is_empty() => "cannot keep up with the load of the holdout".to_owned(),
         [] if backtest.is_vague() => "is too uncertain to be compared with the holdout".to_owned(),
-        [] => "matches the holdout".to_owned(),
+        [] => format!("matches the holdout within {:.1} %", 100.0 * backtest.worst_error()),
         missed => format!("differs from the holdout in {}", missed.join(", ")),
     };
     let cause = backtest.likely_cause.as_ref().map(|cause| format!("Likely cause: {cause}.\n"));
@@ -139,20 +80,20 @@ fn replay_verdict(backtest: &Backtest) -> String {
 /// Describes the holdout, and compares each measured metric with its forecast in a table.
 fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) -> String {
     let Backtest { agent_count, work_count, length_s, .. } = backtest;
-    let (is_replay, plural) = (system.replay.is_some(), if *agent_count == 1 { "" } else { "s" });
-    let load = match (system.is_replay(), system.is_open()) {
-        _ if backtest.is_load_given && system.server.is_some() => "with their own arrival times".to_owned(),
-        (true, true) => "at its own arrival rate".to_owned(),
-        (true, false) => format!("with {agent_count} user{plural}"),
-        (false, _) => format!("with {agent_count} agent{plural}"),
+    let load = match system.is_open() {
+        _ if backtest.is_load_given && system.kind == WorkKind::Requests => {
+            "with their own arrival times".to_owned()
+        }
+        true if backtest.is_load_given || system.kind == WorkKind::Requests => {
+            "at its own arrival rate".to_owned()
+        }
+        true => "at the arrival rate of the rest".to_owned(),
+        false => format!("with {}", ceiling_numbers::counted_ungrouped(*agent_count, "user")),
     };
-    let mut text =
+    let text =
         format!("\nHoldout: {work_count} {} in {length_s:.0} s, simulated {load}.\n", system.work_name());
     if backtest.comparisons.is_empty() {
         return text;
-    }
-    if backtest.is_load_given && !system.is_replay() {
-        text += "The simulation used the holdout's arrival rate, which the rest of the recording cannot predict.\n";
     }
     let row = |comparison: &Comparison| {
         let &Comparison { unit, measured, forecast, half_width, .. } = comparison;
@@ -166,9 +107,7 @@ fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) ->
             if comparison.is_covered() { "" } else { "missed" }.to_owned(),
         ]
     };
-    let heading = ["", "measured", if is_replay { "replayed" } else { "forecast" }, "", "error", ""]
-        .map(str::to_owned)
-        .to_vec();
+    let heading = ["", "measured", "replayed", "", "error", ""].map(str::to_owned).to_vec();
     let rows: Vec<Vec<String>> =
         std::iter::once(heading).chain(backtest.comparisons.iter().map(row)).collect();
     text + &aligned(&rows, &[true, false, false, true, false, true])
@@ -238,10 +177,10 @@ pub fn told_to_programs(imported: &Imported) -> Value {
     });
     json!({
         "formats": record.formats, "read": record.read_count,
-        "used": record.used_count(), "left_out": skipped, "notes": record.notes, "input_warnings": input_warnings(imported),
+        "used": record.used_count(), "left_out": skipped, "notes": record.notes, "input_warnings": system.origin.warnings,
         "system": system.sentence(), "parameters": parameters, "assumed": assumed, "backtest": backtest,
         "load_test_failure_ratio": record.load_test_failure_ratio,
-        "unexplained_failure_ratio": system.server.as_ref().map(|server| server.unexplained_failure_ratio),
-        "agents": system.agent_counts().last(), "warning": system.warning(), "structure": system.replay.as_ref().map(|replayed| replayed.structure.json()),
+        "unexplained_failure_ratio": system.limits.unexplained_failure_ratio,
+        "agents": system.agent_counts().last(), "warning": system.warning(), "structure": (system.kind == WorkKind::Workflows).then(|| system.structure.json()),
     })
 }

@@ -1,6 +1,6 @@
 //! Summarizes an import for a plan.
 
-use super::{Imported, input_warnings};
+use super::Imported;
 use crate::backtest::{Backtest, Comparison};
 use crate::scenario::{Assumption, Parameter};
 use crate::summary::{Assumed, BacktestSummary, Compared, ImportSummary, ParameterSummary};
@@ -18,12 +18,9 @@ impl From<&Imported> for ImportSummary {
         ImportSummary {
             agents: system.agent_counts().last().copied(),
             load_test_failure_ratio: finite(record.load_test_failure_ratio),
-            unexplained_failure_ratio: system
-                .server
-                .as_ref()
-                .and_then(|server| finite(server.unexplained_failure_ratio)),
+            unexplained_failure_ratio: system.limits.unexplained_failure_ratio.and_then(finite),
             warning: system.warning(),
-            input_warnings: input_warnings(imported),
+            input_warnings: system.origin.warnings.clone(),
             assumed: scenario.assumptions.iter().map(assumed).collect(),
             backtest: backtest.as_ref().map(summarize_backtest),
             parameters: scenario.parameters.iter().map(parameter).collect(),

@@ -97,5 +97,5 @@ fn beside(call: Span, detail: Detail, tools: &[Branch]) -> Branch {
 }
 
 fn leaf(span: Span, detail: Detail) -> Branch {
-    Branch { span, detail, children: Vec::new(), has_calls: true }
+    Branch { span, detail, children: Vec::new(), has_calls: true, is_extended: false }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::read::record::{Span, SpanKind};
 
 /// Returns the index of the recording for each file. Files that share a workflow belong to the same recording.
-pub(crate) fn recordings_of_files(spans: &[Span]) -> Vec<usize> {
+pub(crate) fn recordings_of_files(spans: &[Span], is_probe: impl Fn(u16) -> bool) -> Vec<usize> {
     let count = spans.iter().map(|span| usize::from(span.file) + 1).max().unwrap_or(0);
     let mut first: Vec<usize> = (0..count).collect();
     for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
@@ -17,7 +17,7 @@ pub(crate) fn recordings_of_files(spans: &[Span]) -> Vec<usize> {
             }
         }
     }
-    join_overlapping(spans, &mut first);
+    join_overlapping(spans, &mut first, is_probe);
     let mut numbers = BTreeMap::new();
     for one in &first {
         let next = numbers.len();
@@ -62,11 +62,13 @@ fn are_sessions_repeated(spans: &[Span], first: &[usize]) -> bool {
 
 /// Merges groups that overlap in time, such as one log per worker or per workflow. Groups of several traces that share
 /// workers stay separate, because they are repeated runs of a system. So do groups in which the same users are active at
-/// the same time.
-fn join_overlapping(spans: &[Span], first: &mut [usize]) {
+/// the same time, and probes.
+fn join_overlapping(spans: &[Span], first: &mut [usize], is_probe: impl Fn(u16) -> bool) {
     let are_sessions_repeated = are_sessions_repeated(spans, first);
     let mut group: BTreeMap<usize, FileGroup> = BTreeMap::new();
-    for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
+    for trace in
+        spans.chunk_by(|one, other| one.trace == other.trace).filter(|trace| !is_probe(trace[0].file))
+    {
         let one = group.entry(first[usize::from(trace[0].file)]).or_insert_with(|| FileGroup {
             start_ns: i64::MAX,
             end_ns: i64::MIN,

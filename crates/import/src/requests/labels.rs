@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
+
 use crate::common::unique;
-use crate::read::public_span_name;
 use crate::read::record::{Name, Names, Span};
+use crate::read::{public_name, public_span_name};
 
 /// The most names of one noun. Further names share one.
 const COUNT_MAX: usize = 120;
@@ -12,7 +14,7 @@ const COUNT_MAX: usize = 120;
 const REQUEST_COUNT_MIN: usize = 20;
 
 /// An index into [`Labels`]. Zero is the empty label.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Label(pub(crate) u16);
 
 /// What a name stands for.
@@ -23,16 +25,21 @@ pub(crate) enum Noun {
     Tool,
     Span,
     Service,
+    Job,
 }
 
-/// The table of labels.
-#[derive(Debug)]
+/// The table of labels. Only the texts are stored, because the rest is private.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Labels {
     texts: Vec<String>,
+    #[serde(skip)]
     of_names: BTreeMap<(Noun, Name), Label>,
+    #[serde(skip)]
     of_texts: BTreeMap<(Noun, String), Label>,
-    counts: [usize; 5],
+    #[serde(skip)]
+    counts: [usize; 6],
     /// The names that occur in one or two requests of many.
+    #[serde(skip)]
     is_rare: BTreeMap<Name, bool>,
     is_anonymous: bool,
 }
@@ -47,7 +54,7 @@ impl Label {
 
 impl Noun {
     fn text(self) -> &'static str {
-        ["agent", "model", "tool", "span", "service"][self as usize]
+        ["agent", "model", "tool", "span", "service", "job"][self as usize]
     }
 }
 
@@ -68,7 +75,7 @@ impl Labels {
             texts: vec![String::new()],
             of_names: BTreeMap::new(),
             of_texts: BTreeMap::new(),
-            counts: [0; 5],
+            counts: [0; 6],
             is_rare: traces.into_iter().map(|(name, (_, count))| (name, are_many && count <= 2)).collect(),
             is_anonymous,
         }
@@ -82,7 +89,8 @@ impl Labels {
         let text = shortened(noun, names.text(name));
         let is_data = noun != Noun::Model && self.is_rare.get(&name) == Some(&true);
         let is_host = noun == Noun::Service && public_span_name(names.text(name)).is_none();
-        let public = public_span_name(text).filter(|public| !is_data && !is_host && public != "provider");
+        let public = if noun == Noun::Job { public_name(text) } else { public_span_name(text) };
+        let public = public.filter(|public| !is_data && !is_host && public != "provider");
         // A private name is numbered only where it matters that it differs from others.
         let is_numbered = self.is_anonymous || (public.is_none() && !text.is_empty() && noun == Noun::Model);
         let key = match public {

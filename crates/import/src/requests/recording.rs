@@ -1,12 +1,13 @@
 //! A continuous period of observation, with the workflows that finished in it.
 
 use ceiling_numbers::upper_quantile;
+use serde::{Deserialize, Serialize};
 
 use super::workflow::Workflow;
 use crate::common::Sample;
 
 /// One continuous observation of a system.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Recording {
     /// The workflows, sorted by start time.
     pub(crate) workflows: Vec<Workflow>,
@@ -17,14 +18,25 @@ pub(crate) struct Recording {
     pub(crate) is_later_part: bool,
     /// Whether no workflow is missing at its ends.
     pub(crate) is_whole: bool,
-    /// Whether its jobs were grouped into runs.
-    pub(crate) has_runs: bool,
+    /// Whether it is a load test or a probe beside recordings of the real load.
+    pub(crate) is_test: bool,
+    /// The number of users who wait for their responses, if it has any.
+    pub(crate) user_count: Option<u32>,
+    /// The number of requests for which each workflow stands. It is above 1 if traces were sampled.
+    pub(crate) weight: f64,
 }
 
 /// The quantile of the workflow duration that [`Recording::settled`] excludes at the end of a recording.
 const SETTLED_QUANTILE: f64 = 0.99;
 /// The fewest workflows of a busy period that counts as a recording of its own.
 const PERIOD_COUNT_MIN: usize = 30;
+/// A longer pause separates busy periods, if such pauses take more than `IDLE_RATIO_MIN` of the time.
+const PAUSE_NS_MIN: i64 = 3_600_000_000_000;
+const IDLE_RATIO_MIN: f64 = 0.9;
+/// The most busy periods of one recording.
+const PERIOD_COUNT_MAX: usize = 400;
+/// A smaller weight is too near 1 to hide a limit.
+const SAMPLED_WEIGHT_MIN: f64 = 1.02;
 /// The end of a recording is checked for truncated work in a window of at most 1 ÷ this of its length.
 const END_WINDOW_DIVISOR: i64 = 1_000;
 
@@ -34,7 +46,21 @@ impl Recording {
         workflows.sort_by_key(|workflow| (workflow.start_ns, workflow.end_ns));
         let from_ns = workflows.first().map_or(0, |workflow| workflow.start_ns);
         let until_ns = workflows.iter().map(|workflow| workflow.end_ns).max().unwrap_or(from_ns);
-        Recording { workflows, from_ns, until_ns, ..Recording::default() }
+        Recording { workflows, from_ns, until_ns, weight: 1.0, ..Recording::default() }
+    }
+
+    /// The number of clients, if it is the recording of a probe.
+    pub(crate) fn probe_clients(&self) -> Option<u32> {
+        Some(self.workflows.first()?.probe_clients).filter(|count| *count > 0)
+    }
+
+    /// Whether some of its traces were dropped by a sampler, so that it shows no concurrency.
+    pub(crate) fn is_sampled(&self) -> bool {
+        self.weight > SAMPLED_WEIGHT_MIN
+    }
+
+    pub(crate) fn span_count(&self) -> usize {
+        self.workflows.iter().map(|one| one.span_count as usize).sum()
     }
 
     /// Returns the duration in seconds.
@@ -46,7 +72,7 @@ impl Recording {
     pub(crate) fn rate_hz(&self) -> f64 {
         let (count, last_ns) =
             self.settled().fold((0, self.from_ns), |(count, _), one| (count + 1, one.start_ns));
-        f64::from((count - 1).max(0)) / ((last_ns - self.from_ns).max(1) as f64 / 1e9)
+        self.weight * f64::from((count - 1).max(0)) / ((last_ns - self.from_ns).max(1) as f64 / 1e9)
     }
 
     /// Returns the time at each end of the recording in which a slow workflow may be missing.
@@ -62,8 +88,21 @@ impl Recording {
         upper_quantile(&lengths_ns, SETTLED_QUANTILE).copied().unwrap_or(0)
     }
 
+    /// Splits the recording into its busy periods, if it is idle for nearly all of its time.
+    pub(crate) fn split_at_pauses(self) -> Vec<Recording> {
+        let pause_ns = PAUSE_NS_MIN.max(10 * self.long_ns());
+        let periods = || self.workflows.chunk_by(|one, next| next.start_ns - one.start_ns < pause_ns);
+        let busy_ns: i64 = periods().map(|all| all[all.len() - 1].end_ns - all[0].start_ns).sum();
+        let is_idle = busy_ns as f64 <= (1.0 - IDLE_RATIO_MIN) * (self.until_ns - self.from_ns) as f64;
+        let most = (self.workflows.len() / PERIOD_COUNT_MIN).min(PERIOD_COUNT_MAX);
+        match is_idle && periods().count() <= most && self.workflows.iter().all(|one| one.session == 0) {
+            true => periods().map(|period| Recording::new(period.to_vec())).collect(),
+            false => self.split_at_pause(),
+        }
+    }
+
     /// Splits the recording if it is idle for most of its time between two busy periods, as concatenated files are.
-    pub(crate) fn split_at_pause(mut self) -> Vec<Recording> {
+    fn split_at_pause(mut self) -> Vec<Recording> {
         let pause_ns = |next: &usize| self.workflows[*next].start_ns - self.workflows[next - 1].start_ns;
         let longest =
             (PERIOD_COUNT_MIN..self.workflows.len().saturating_sub(PERIOD_COUNT_MIN)).max_by_key(pause_ns);
@@ -86,23 +125,15 @@ impl Recording {
     }
 
     /// Splits the recording in time. The second part has the `fraction` of the workflows that finished last.
-    pub(crate) fn split(self, fraction: f64) -> (Recording, Recording) {
+    pub(crate) fn split(&self, fraction: f64) -> (Recording, Recording) {
         let mut ends_ns: Vec<i64> = self.workflows.iter().map(|workflow| workflow.end_ns).collect();
         ends_ns.sort_unstable();
         let kept_count = ((1.0 - fraction) * ends_ns.len() as f64).round() as usize;
         let cut_ns = ends_ns.get(kept_count.max(1) - 1).copied().unwrap_or(self.until_ns);
-        let (workflows, later) = self.workflows.into_iter().partition(|workflow| workflow.end_ns <= cut_ns);
-        let until_ns = self.until_ns;
-        let earlier = Recording { workflows, until_ns: cut_ns, ..self };
-        let later = Recording {
-            workflows: later,
-            from_ns: cut_ns,
-            until_ns,
-            is_later_part: true,
-            is_whole: self.is_whole,
-            has_runs: self.has_runs,
-        };
-        (earlier, later)
+        let (workflows, later) =
+            self.workflows.iter().cloned().partition(|workflow| workflow.end_ns <= cut_ns);
+        let later = Recording { workflows: later, from_ns: cut_ns, is_later_part: true, ..*self };
+        (Recording { workflows, until_ns: cut_ns, ..*self }, later)
     }
 
     /// Removes and returns the workflows that were probably still running when the recording stopped, but were logged

@@ -1,17 +1,18 @@
 //! The recorded requests, each a tree of nodes whose times can be shortened by the waits in them.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ceiling_core::internal::ByToken;
-use ceiling_model::internal::RowKind;
+use ceiling_model::internal::{Counted, RowKind};
+use serde::{Deserialize, Serialize};
 
 use super::labels::{Label, Labels};
+use super::model_use::ModelUse;
 use super::recording::Recording;
-use super::tree::TreeBuilder;
-use super::workflow::{self, Workflow};
+use super::workflow::Workflow;
 use crate::common::Sample;
-use crate::error::ImportError;
-use crate::read::record::{LeftOut, Record};
+use crate::read::record::Record;
 
 /// A span that starts at most this long before another belongs to its start.
 pub(crate) const RECEIPT_NS_MAX: i64 = 1_000_000;
@@ -19,15 +20,19 @@ pub(crate) const RECEIPT_NS_MAX: i64 = 1_000_000;
 const ENTRY_COUNT_MAX: usize = 80;
 
 /// A span of a request. The nodes of a request are in depth-first order, and siblings are sorted by their start.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(crate) struct Node {
     /// The recorded start and end.
     pub(crate) start_ns: i64,
     pub(crate) end_ns: i64,
-    /// The time since the predecessor has ended or the parent has started, without the waits that were removed.
+    /// The time since the predecessor has ended or the parent has started, without the waits that were removed. For a
+    /// root, it is the time since the request was queued.
     pub(crate) gap_ns: i64,
+    /// The recorded part of the gap that it spent in a queue.
+    pub(crate) wait_ns: i64,
     /// The duration of a leaf, or the time after the last child, without the waits that were removed.
     pub(crate) own_ns: i64,
+    #[serde(with = "StoredTokens")]
     pub(crate) tokens: ByToken<u32>,
     /// The cost that the span reports, or 0.
     pub(crate) cost: f32,
@@ -44,16 +49,37 @@ pub(crate) struct Node {
     pub(crate) label: Label,
     /// The service that runs the gaps between the children; empty if the span only waits for something else.
     pub(crate) process: Label,
+    #[serde(with = "StoredKind")]
     pub(crate) kind: RowKind,
     pub(crate) outcome: Outcome,
     /// Whether its gap may contain a wait for a unit, so that it is no evidence of CPU time.
     pub(crate) may_wait: bool,
     /// Whether the span outlasts its parent.
     pub(crate) is_background: bool,
+    /// Whether a worker has taken it from a queue.
+    pub(crate) is_queued: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "ByToken<u32>")]
+struct StoredTokens {
+    input: u32,
+    cache_write: u32,
+    cache_read: u32,
+    output: u32,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "RowKind")]
+enum StoredKind {
+    Agent,
+    Model,
+    Tool,
+    Span,
 }
 
 /// How a span has ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Outcome {
     Done,
     Failed,
@@ -62,7 +88,7 @@ pub(crate) enum Outcome {
 }
 
 /// One request.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Request {
     pub(crate) nodes: Range<u32>,
     /// The ID of its session, or 0.
@@ -71,21 +97,36 @@ pub(crate) struct Request {
     pub(crate) recording: Option<u16>,
     /// Whether it is far enough from both ends of its recording that the work around it was recorded.
     pub(crate) is_inner: bool,
+    /// Whether a sampler has dropped other requests of its recording.
+    pub(crate) is_sampled: bool,
+    /// Whether a probe has sent it, so that its model is a mock.
+    pub(crate) is_probe: bool,
     /// The agent that runs the request itself, if it has a name.
     pub(crate) lead: Label,
 }
 
 /// All requests of an import.
-#[derive(Debug)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Requests {
     pub(crate) nodes: Vec<Node>,
     pub(crate) list: Vec<Request>,
     pub(crate) labels: Labels,
+    pub(crate) models: BTreeMap<Label, ModelUse>,
     pub(crate) recording_count: usize,
     /// The resolution of the timestamps.
     pub(crate) tick_ns: i64,
     /// See [`Record::session_starts_ns`].
     pub(crate) session_starts_ns: Vec<i64>,
+}
+
+impl Outcome {
+    pub(super) fn new(has_failed: bool, is_rejected: bool) -> Outcome {
+        match (has_failed, is_rejected) {
+            (_, true) => Outcome::Rejected,
+            (true, false) => Outcome::Failed,
+            (false, false) => Outcome::Done,
+        }
+    }
 }
 
 impl Node {
@@ -100,50 +141,64 @@ impl Node {
 }
 
 impl Requests {
-    /// Takes the spans of `record`. Also returns the recordings, whose workflows refer to the requests.
-    pub(crate) fn from_spans(record: &mut Record) -> Result<(Requests, Vec<Recording>), ImportError> {
-        super::users::join_conversations(record);
-        let spans = workflow::prepared_spans(record);
-        record.sort_details();
-        let details = std::mem::take(&mut record.details);
-        let is_multiple =
-            |tick: &i64| spans.iter().all(|span| span.start_ns % tick == 0 && span.end_ns % tick == 0);
-        let tick_ns =
-            [1_000_000_000, 100_000_000, 10_000_000, 1_000_000].into_iter().find(is_multiple).unwrap_or(0);
-        let labels = Labels::new(&spans, record.is_anonymous);
-        let nodes = Vec::with_capacity(spans.len());
-        let session_starts_ns = std::mem::take(&mut record.session_starts_ns);
-        let mut requests =
-            Requests { nodes, list: Vec::new(), labels, recording_count: 0, tick_ns, session_starts_ns };
-        let (names, builder) = (std::mem::take(&mut record.names), TreeBuilder::new(&spans, &details));
-        let workflows = workflow::by_recording(&spans, record, |trace| {
-            builder.add(trace, &names, &mut requests);
-            requests.last_workflow(trace.len())
+    /// Starts a request. Returns the index that its root will have.
+    pub(super) fn begin(&mut self, session: u64) -> u32 {
+        let root = self.nodes.len() as u32;
+        self.list.push(Request {
+            nodes: root..root,
+            session,
+            recording: None,
+            is_inner: false,
+            is_sampled: false,
+            is_probe: false,
+            lead: Label::NONE,
         });
-        record.names = names;
-        (0..builder.duplicate_count()).for_each(|_| record.skip(LeftOut::Twice));
-        drop((spans, details));
-        let recordings = workflow::recordings_of(workflows, record);
-        let mut recordings: Vec<Recording> =
-            recordings.into_iter().flat_map(Recording::split_at_pause).collect();
-        if record.has_too_few_usable() {
-            return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
-        }
-        if recordings
-            .iter()
-            .flat_map(|one| &one.workflows)
-            .all(|workflow| workflow.end_ns == workflow.start_ns)
-        {
-            return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
-        }
-        recordings.iter_mut().for_each(|recording| recording.is_whole = record.has_whole_sessions);
-        requests.assign(&recordings);
-        requests.warn_of_gaps(record);
-        Ok((requests, recordings))
+        root
+    }
+
+    /// Adds a plain span without children to the latest request.
+    pub(super) fn push(&mut self, parent: u32, label: Label, time_ns: Range<i64>) -> &mut Node {
+        let index = self.nodes.len() as u32;
+        self.nodes.push(Node {
+            start_ns: time_ns.start,
+            end_ns: time_ns.end,
+            gap_ns: 0,
+            wait_ns: 0,
+            own_ns: time_ns.end - time_ns.start,
+            tokens: ByToken::default(),
+            cost: 0.0,
+            request: self.list.len() as u32 - 1,
+            parent,
+            subtree_end: index + 1,
+            predecessor: parent,
+            stage: 0,
+            host: 0,
+            label,
+            process: Label::NONE,
+            kind: RowKind::Span,
+            outcome: Outcome::Done,
+            may_wait: false,
+            is_background: false,
+            is_queued: false,
+        });
+        self.node_mut(index)
+    }
+
+    /// Ends the latest request.
+    pub(super) fn end(&mut self) {
+        self.list.last_mut().expect("a request has begun").nodes.end = self.nodes.len() as u32;
+    }
+
+    /// What each call takes of a quota that `counts`, by the rules of its provider.
+    pub(crate) fn charges(&self, counts: Counted) -> impl Fn(&Node) -> f64 + use<> {
+        let of_models: BTreeMap<Label, _> =
+            self.models.iter().map(|(label, model)| (*label, model.charges(counts))).collect();
+        let plain = ModelUse::default().charges(counts);
+        move |call| of_models.get(&call.label).unwrap_or(&plain)(call)
     }
 
     /// Warns of what only some model calls lack. If all lack tokens, the scenario says so.
-    fn warn_of_gaps(&self, record: &mut Record) {
+    pub(super) fn warn_of_gaps(&self, record: &mut Record) {
         let calls =
             || self.nodes.iter().filter(|node| node.kind == RowKind::Model && node.outcome == Outcome::Done);
         let (count, untimed_count) =
@@ -161,16 +216,28 @@ impl Requests {
         }
     }
 
-    fn last_workflow(&self, span_count: usize) -> Workflow {
+    /// The times of the latest request.
+    pub(super) fn last_workflow(&self, span_count: usize, probe_clients: Option<u32>) -> Workflow {
         let request = self.list.len() as u32 - 1;
-        let Node { start_ns, end_ns, .. } = *self.root(request);
-        let (session, is_abandoned) = (self.list[request as usize].session, self.is_abandoned(request));
-        Workflow { session, start_ns, end_ns, span_count, request, is_abandoned, ..Workflow::default() }
+        let (root, nodes) = (self.root(request), self.nodes_of(request));
+        let queued =
+            nodes.map(|node| self.node(node)).filter(|node| node.is_queued && root.process == Label::NONE);
+        Workflow {
+            session: self.list[request as usize].session,
+            start_ns: root.start_ns - root.wait_ns,
+            began_ns: queued.map(|node| node.start_ns).min().unwrap_or(root.start_ns),
+            end_ns: root.end_ns,
+            span_count: span_count as u32,
+            request,
+            probe_clients: probe_clients.unwrap_or(0),
+            is_carried_over: false,
+            is_abandoned: self.is_abandoned(request),
+        }
     }
 
     /// Tells each request its recording. Long requests are missing near the end of a recording. They have delayed the
     /// requests before them, and missing requests have filled the queues near its start.
-    fn assign(&mut self, recordings: &[Recording]) {
+    pub(super) fn assign(&mut self, recordings: &[Recording]) {
         self.recording_count = recordings.len();
         for (index, recording) in (0..=u16::MAX).zip(recordings) {
             let margin_ns = recording.margin_ns();
@@ -182,6 +249,12 @@ impl Requests {
             for workflow in &recording.workflows {
                 let request = &mut self.list[workflow.request as usize];
                 (request.recording, request.is_inner) = (Some(index), inner_ns.contains(&workflow.start_ns));
+                (request.is_sampled, request.is_probe) =
+                    (recording.is_sampled(), recording.is_test && recording.probe_clients().is_some());
+                let root = &mut self.nodes[request.nodes.start as usize];
+                if workflow.is_carried_over {
+                    (root.gap_ns, root.wait_ns) = (0, 0);
+                }
             }
         }
     }
@@ -284,6 +357,11 @@ impl Requests {
             lengths[node as usize] = end + self.node(node).own_ns;
         }
         lengths
+    }
+
+    /// The latency of a request without the waits that were removed. `lengths_ns` has the duration of each node.
+    pub(crate) fn latency_ns(&self, request: u32, lengths_ns: &[i64]) -> i64 {
+        self.root(request).gap_ns + lengths_ns[self.nodes_of(request).start as usize]
     }
 
     /// The sibling of the same stage after which a node starts.

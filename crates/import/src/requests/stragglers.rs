@@ -25,16 +25,16 @@ pub(crate) fn filter_out(workflows: &mut Vec<Workflow>, record: &mut Record) {
     if workflows.len() < WORK_COUNT_MIN || workflows.iter().any(|workflow| workflow.session != 0) {
         return;
     }
-    let ran = main_period(workflows.iter().map(began_ns).collect());
+    let ran = main_period(workflows.iter().map(|workflow| workflow.began_ns).collect());
     let ended = main_period(workflows.iter().map(|workflow| workflow.end_ns).collect());
     let hung_ns =
         ended.end().saturating_add(ended.end().saturating_sub(*ran.start()).saturating_mul(HUNG_FACTOR));
     let is_outside = |workflow: &mut Workflow| {
-        workflow.end_ns < *ran.start() || began_ns(workflow) > *ran.end() || workflow.end_ns > hung_ns
+        workflow.end_ns < *ran.start() || workflow.began_ns > *ran.end() || workflow.end_ns > hung_ns
     };
     let outside: Vec<Workflow> = workflows.extract_if(.., is_outside).collect();
     if !outside.is_empty() {
-        let span_count: u64 = outside.iter().map(|workflow| workflow.span_count as u64).sum();
+        let span_count: u64 = outside.iter().map(|workflow| u64::from(workflow.span_count)).sum();
         *record.left_out.entry(LeftOut::Aside).or_default() += span_count;
         record.notes.push(format!(
             "jobs skipped because they ran long before or after all other work: {}",
@@ -49,11 +49,6 @@ pub(crate) fn filter_out(workflows: &mut Vec<Workflow>, record: &mut Record) {
             "jobs not counted as arrivals because they were queued long before all other work: {count}"
         ));
     }
-}
-
-/// Returns the time at which a worker started the job.
-fn began_ns(workflow: &Workflow) -> i64 {
-    workflow.segments.iter().map(|segment| segment.start_ns).min().unwrap_or(workflow.start_ns)
 }
 
 /// Returns the first arrival that is not a straggler. Jobs that were queued before any work started are the initial
@@ -87,10 +82,6 @@ fn period_without(times_ns: &[i64], early: usize, late: usize) -> RangeInclusive
 
 /// Keeps the job's load on the workers, but not its wait.
 fn carry_over(workflow: &mut Workflow, from_ns: i64) {
-    let began_ns = began_ns(workflow);
     workflow.is_carried_over = true;
-    workflow.start_ns = began_ns.max(from_ns).min(workflow.end_ns);
-    for segment in &mut workflow.segments {
-        segment.queued_ns = segment.queued_ns.map(|queued_ns| queued_ns.max(began_ns));
-    }
+    workflow.start_ns = workflow.began_ns.max(from_ns).min(workflow.end_ns);
 }

@@ -1,34 +1,28 @@
 //! Turns the spans of a trace into the tree of a request.
 //!
-//! Instrumentations describe the same work with different spans. This module drops the spans that only repeat others,
-//! decides which are agents, and derives the order of siblings from their times.
+//! Instrumentations describe the same work with different spans. This module drops the spans that only repeat others, and
+//! extends those whose work continues behind a queue.
 
 use std::cell::Cell;
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::collections::{BTreeMap, BTreeSet};
 
-use ceiling_core::internal::ByToken;
-use ceiling_model::internal::RowKind;
-
+use super::awaited::{Awaited, outlasts};
 use super::call_spans::{end_streams, resolve_call};
-use super::labels::{Label, Noun};
-use super::request::{Node, Outcome, Request, Requests};
-use crate::read::record::{Detail, Name, Names, Span, SpanKind};
+use super::nodes::add_request;
+use super::request::Requests;
+use crate::read::record::{Detail, Name, Names, Record, Span, SpanKind};
 
 /// Spans at this depth become leaves.
 const DEPTH_MAX: usize = 64;
 /// An unclassified span is part of a gap if nine in ten spans of its name are shorter than this.
 const MINOR_NS: i64 = 20_000_000;
-/// A span that ends later than its parent by more than this, and by a tenth of its duration, is background work.
-const LATE_NS: i64 = 50_000_000;
-/// Consecutive spans may overlap by this, and by a twentieth of the first one.
-const OVERLAP_NS: i64 = 20_000_000;
 
 /// Builds the trees of all traces.
 pub(crate) struct TreeBuilder<'a> {
     details: &'a [Detail],
     /// The names of the spans that are usually very short.
     minor: BTreeSet<Name>,
+    awaited: Awaited,
     duplicate_count: Cell<u64>,
 }
 
@@ -39,34 +33,38 @@ pub(crate) struct Branch {
     pub(crate) children: Vec<Branch>,
     /// Whether it is or contains a model call.
     pub(crate) has_calls: bool,
+    /// Whether it was extended, because the request waits for work that the span has only sent off.
+    pub(crate) is_extended: bool,
 }
 
-/// Where a branch stands in its tree.
+/// The spans of a trace with their parents, sorted by parent and start.
+type ByParent<'t> = [(Option<u64>, &'t Span)];
+
+/// What the ancestors of a span were recorded with.
 #[derive(Clone, Copy)]
-struct Place {
-    /// The index of its parent's node.
-    parent: u32,
-    service: Name,
-    /// Whether it is the root, or the only child of a span that is on top itself.
-    is_top: bool,
-    /// The label of the nearest agent above it.
-    agent: Label,
-    /// Whether it is the only child of its parent.
-    is_only: bool,
-    /// Whether it is one of several named phases of the request, such as the nodes of a graph.
-    is_phase: bool,
+struct Above {
+    depth: usize,
+    /// Their latest end.
+    horizon_ns: i64,
+    /// The end of the nearest that a worker has taken from a queue.
+    worker_end_ns: i64,
+}
+
+impl Above {
+    const ROOT: Above = Above { depth: 0, horizon_ns: i64::MIN, worker_end_ns: i64::MAX };
 }
 
 impl<'a> TreeBuilder<'a> {
     /// `details` are sorted by trace and ID.
-    pub(crate) fn new(spans: &[Span], details: &'a [Detail]) -> Self {
+    pub(crate) fn new(spans: &[Span], details: &'a [Detail], record: &mut Record) -> Self {
         let mut counts: BTreeMap<Name, (usize, usize)> = BTreeMap::new();
         for span in spans.iter().filter(|span| span.kind == SpanKind::Other) {
             let (all, long) = counts.entry(span.name).or_default();
             (*all, *long) = (*all + 1, *long + usize::from(span.end_ns - span.start_ns >= MINOR_NS));
         }
         let minor = counts.into_iter().filter(|(_, (all, long))| 10 * long < *all).map(|(name, _)| name);
-        TreeBuilder { details, minor: minor.collect(), duplicate_count: Cell::new(0) }
+        let awaited = Awaited::infer(spans, record);
+        TreeBuilder { details, minor: minor.collect(), awaited, duplicate_count: Cell::new(0) }
     }
 
     /// The number of spans that were a second report of a model call.
@@ -80,47 +78,71 @@ impl<'a> TreeBuilder<'a> {
         let mut by_parent: Vec<(Option<u64>, &Span)> =
             trace.iter().map(|span| (parent_of(span), span)).collect();
         by_parent.sort_by_key(|(parent, span)| (*parent, span.start_ns, span.end_ns));
-        let mut roots = self.branches(&by_parent, None, 0);
+        let mut roots = self.branches(&by_parent, None, Above::ROOT, &mut Vec::new());
         let root = if roots.len() == 1 { roots.remove(0) } else { Branch::around(roots) };
         let mut sessions = std::iter::once(&root.span).chain(trace).map(|span| span.session);
-        let first = requests.nodes.len() as u32;
-        requests.list.push(Request {
-            nodes: first..first,
-            session: sessions.find(|session| *session != 0).unwrap_or(0),
-            recording: None,
-            is_inner: false,
-            lead: Label::NONE,
-        });
-        let service = root.span.service;
-        let place = Place {
-            parent: first,
-            service,
-            is_top: true,
-            agent: Label::NONE,
-            is_only: true,
-            is_phase: false,
-        };
-        add_nodes(&root, place, names, requests);
-        let end = requests.nodes.len() as u32;
-        requests.list.last_mut().expect("the request was added").nodes.end = end;
+        add_request(&root, sessions.find(|session| *session != 0).unwrap_or(0), names, requests);
     }
 
-    /// The children of `parent`, in the order of their starts.
-    fn branches(&self, by_parent: &[(Option<u64>, &Span)], parent: Option<u64>, depth: usize) -> Vec<Branch> {
+    /// The children of `parent`, in the order of their starts. A task that a worker has sent off is added to `lifted`, because
+    /// it does not keep that worker busy.
+    fn branches(
+        &self,
+        by_parent: &ByParent<'_>,
+        parent: Option<u64>,
+        above: Above,
+        lifted: &mut Vec<Branch>,
+    ) -> Vec<Branch> {
         let from = by_parent.partition_point(|(id, _)| *id < parent);
-        let own = by_parent[from..].iter().take_while(|(id, _)| *id == parent && depth < DEPTH_MAX);
-        let branch = |(_, span): &(Option<u64>, &Span)| {
-            let mut children = self.branches(by_parent, Some(span.id), depth + 1);
-            children.retain(|child| !self.is_part_of_gap(child, span));
-            end_streams(&mut children);
-            let (mut span, mut detail, mut children) =
-                (**span, Detail::find(span, self.details), without_wrappers(children));
-            if span.kind == SpanKind::Model && resolve_call(&mut span, &mut detail, &mut children) {
-                self.duplicate_count.set(self.duplicate_count.get() + 1);
-            }
-            Branch::new(span, detail, children)
-        };
-        own.map(branch).collect()
+        let mut branches = Vec::new();
+        for (_, span) in
+            by_parent[from..].iter().take_while(|(id, _)| *id == parent && above.depth < DEPTH_MAX)
+        {
+            let (detail, mut sent) = (Detail::find(span, self.details), Vec::new());
+            let is_trigger = parent.is_none() && self.awaited.is_trigger(span);
+            let below = Above {
+                depth: above.depth + 1,
+                horizon_ns: if is_trigger { i64::MAX } else { above.horizon_ns.max(span.end_ns) },
+                worker_end_ns: if detail.is_queued { span.end_ns } else { above.worker_end_ns },
+            };
+            let children = self.branches(
+                by_parent,
+                Some(span.id),
+                below,
+                if detail.is_queued { &mut sent } else { &mut *lifted },
+            );
+            let branch = self.branch(**span, detail, children, below.horizon_ns);
+            let is_sent_off = detail.is_queued
+                && outlasts(&branch.span, above.worker_end_ns)
+                && self.awaited.includes(&branch.span, above.horizon_ns);
+            let sent = sent.into_iter().map(|task| Branch { is_extended: true, ..task });
+            (if is_sent_off { &mut *lifted } else { &mut branches })
+                .extend(std::iter::once(branch).chain(sent));
+        }
+        branches.sort_by_key(|branch| branch.span.start_ns);
+        branches
+    }
+
+    fn branch(
+        &self,
+        mut span: Span,
+        mut detail: Detail,
+        mut children: Vec<Branch>,
+        horizon_ns: i64,
+    ) -> Branch {
+        children.retain(|child| !self.is_part_of_gap(child, &span));
+        end_streams(&mut children);
+        remove_waiting_spans(&mut children);
+        let mut children = without_wrappers(children);
+        if span.kind == SpanKind::Model && resolve_call(&mut span, &mut detail, &mut children) {
+            self.duplicate_count.set(self.duplicate_count.get() + 1);
+        }
+        let is_awaited =
+            |child: &&Branch| child.is_extended || self.awaited.includes(&child.span, horizon_ns);
+        let end_ns = children.iter().filter(is_awaited).map(|child| child.span.end_ns).max();
+        let end_ns = end_ns.filter(|end_ns| *end_ns > span.end_ns);
+        span.end_ns = end_ns.unwrap_or(span.end_ns);
+        Branch { is_extended: end_ns.is_some(), ..Branch::new(span, detail, children) }
     }
 
     /// Whether a span is bookkeeping of its parent's process, such as the formatting of a prompt.
@@ -137,13 +159,11 @@ impl Branch {
         for child in &children {
             span.start_ns = span.start_ns.min(child.span.start_ns);
         }
-        let allowed_ns = |child: &Span| span.end_ns + LATE_NS.max((child.end_ns - child.start_ns) / 10);
-        let awaited =
-            children.iter().map(|child| &child.span).filter(|child| child.end_ns <= allowed_ns(child));
+        let awaited = children.iter().map(|child| &child.span).filter(|child| !outlasts(child, span.end_ns));
         span.end_ns = awaited.map(|child| child.end_ns).fold(span.end_ns, i64::max);
         children.sort_by_key(|child| (child.span.start_ns, child.span.end_ns));
         let has_calls = span.kind == SpanKind::Model || children.iter().any(|child| child.has_calls);
-        Branch { span, detail, children, has_calls }
+        Branch { span, detail, children, has_calls, is_extended: false }
     }
 
     /// A root for the spans of a trace that has none.
@@ -157,6 +177,20 @@ impl Branch {
     fn overlap_ns(&self, other: &Branch) -> i64 {
         self.span.end_ns.min(other.span.end_ns) - self.span.start_ns.max(other.span.start_ns)
     }
+}
+
+/// Removes the spans that only wait for the result of work that a sibling has sent off, such as a blocking read. They would
+/// replay the recorded wait in the queue as a fixed delay.
+fn remove_waiting_spans(siblings: &mut Vec<Branch>) {
+    let sent = siblings.iter().filter(|one| one.is_extended).map(|one| one.span);
+    let mut sent: Vec<Span> = sent.collect();
+    sent.sort_by_key(|span| span.end_ns);
+    siblings.retain(|Branch { span, children, .. }| {
+        let last = sent[..sent.partition_point(|one| !outlasts(one, span.end_ns))].last();
+        let waits =
+            |one: &Span| (one.start_ns..one.end_ns).contains(&span.start_ns) && !outlasts(span, one.end_ns);
+        !(span.kind == SpanKind::Other && children.is_empty() && last.is_some_and(waits))
+    });
 }
 
 /// Resolves the spans without children that only enclose their siblings. They would replay the siblings' waits as a
@@ -194,123 +228,4 @@ fn without_wrappers(siblings: Vec<Branch>) -> Vec<Branch> {
         kept.push(branch);
     }
     kept
-}
-
-/// Adds the node of a branch and those of its descendants.
-fn add_nodes(branch: &Branch, place: Place, names: &Names, requests: &mut Requests) {
-    let (Branch { span, detail, children, .. }, index) = (branch, requests.nodes.len() as u32);
-    let (kind, label, agent) = classify(branch, place, names, requests);
-    let only_waits = span.kind == SpanKind::Tool
-        || matches!(&children[..], [only] if only.span.service != span.service && (detail.is_client || index > place.parent));
-    let (input, output) = if kind == RowKind::Model { span.tokens } else { (0, 0) };
-    let cache_write = detail.cache_write_tokens.min(input);
-    requests.nodes.push(Node {
-        start_ns: span.start_ns,
-        end_ns: span.end_ns,
-        gap_ns: 0,
-        may_wait: false,
-        own_ns: 0,
-        tokens: ByToken {
-            input: input - cache_write,
-            cache_write,
-            cache_read: detail.cache_read_tokens,
-            output,
-        },
-        cost: detail.cost,
-        request: requests.list.len() as u32 - 1,
-        parent: place.parent,
-        subtree_end: 0,
-        predecessor: place.parent,
-        stage: 0,
-        host: detail.host ^ span.service.0,
-        label,
-        process: match only_waits || children.is_empty() {
-            true => Label::NONE,
-            false => requests.labels.intern(Noun::Service, span.service, names),
-        },
-        kind,
-        outcome: match (span.has_failed, detail.is_rate_limited) {
-            (_, true) => Outcome::Rejected,
-            (true, false) => Outcome::Failed,
-            (false, false) => Outcome::Done,
-        },
-        is_background: false,
-    });
-    let is_only = children.len() == 1;
-    let phases = || children.iter().filter(|child| child.has_calls && child.span.kind == SpanKind::Other);
-    let has_phases =
-        place.is_top && phases().zip(phases().skip(1)).any(|(one, next)| one.span.name != next.span.name);
-    for child in children {
-        let (is_top, is_phase) = (place.is_top && is_only, has_phases && child.has_calls);
-        add_nodes(
-            child,
-            Place { parent: index, service: span.service, is_top, agent, is_only, is_phase },
-            names,
-            requests,
-        );
-    }
-    requests.node_mut(index).subtree_end = requests.nodes.len() as u32;
-    order_children(requests, index);
-}
-
-/// Returns the kind and the label of a branch, and the label of the agent that runs its children.
-fn classify(
-    branch: &Branch,
-    place: Place,
-    names: &Names,
-    requests: &mut Requests,
-) -> (RowKind, Label, Label) {
-    let Branch { span, detail, .. } = branch;
-    let mut label = |noun, name| requests.labels.intern(noun, name, names);
-    let or_own = |name: Name| if name == Name::NONE { span.name } else { name };
-    let is_remote = span.service != place.service;
-    // LangGraph calls the model node of every agent `agent`.
-    let is_model_node = place.agent != Label::NONE && !place.is_top && names.text(span.name) == "agent";
-    let is_graph_agent = detail.is_graph_node
-        && branch.has_calls
-        && place.agent == Label::NONE
-        && !["agent", "model", "tools"].contains(&names.text(span.name));
-    let agent = match span.kind {
-        SpanKind::Model => return (RowKind::Model, label(Noun::Model, or_own(detail.model)), place.agent),
-        SpanKind::Tool => return (RowKind::Tool, label(Noun::Tool, or_own(span.tool)), place.agent),
-        SpanKind::Agent if !is_model_node => Some(label(Noun::Agent, or_own(span.agent))),
-        SpanKind::Workflow if span.agent != Name::NONE => Some(label(Noun::Agent, span.agent)),
-        SpanKind::Other if place.is_phase || is_graph_agent => Some(label(Noun::Agent, span.name)),
-        _ => None,
-    };
-    let is_new = agent.is_some_and(|agent| !(place.is_top || place.is_only && agent == place.agent));
-    let own = match agent {
-        Some(agent) if is_new || !is_remote => agent,
-        _ if is_remote => label(Noun::Service, span.service),
-        _ => label(Noun::Span, span.name),
-    };
-    if let Some((request, agent)) = requests.list.last_mut().zip(agent).filter(|_| place.is_top) {
-        request.lead = agent;
-    }
-    (if is_new { RowKind::Agent } else { RowKind::Span }, own, agent.unwrap_or(place.agent))
-}
-
-/// Derives the stage, the predecessor and the gap of each child of `parent`, and the parent's own time.
-fn order_children(requests: &mut Requests, parent: u32) {
-    let Node { start_ns, end_ns, .. } = *requests.node(parent);
-    let mut running: BinaryHeap<Reverse<(i64, u32)>> = BinaryHeap::new();
-    let (mut stage, mut predecessor, mut since_ns, mut last_ns) = (0, parent, start_ns, start_ns);
-    for index in requests.children(parent).collect::<Vec<u32>>() {
-        let child = *requests.node(index);
-        while let Some(Reverse((_, ended))) =
-            running.peek().copied().filter(|first| first.0.0 <= child.start_ns)
-        {
-            running.pop();
-            (predecessor, since_ns) = (ended, requests.node(ended).end_ns);
-        }
-        let is_background = child.end_ns > end_ns;
-        if !is_background {
-            stage += u32::from(running.is_empty() && predecessor != parent);
-            running.push(Reverse((child.end_ns - OVERLAP_NS.min(child.recorded_ns() / 20), index)));
-            last_ns = last_ns.max(child.end_ns);
-        }
-        let gap_ns = (child.start_ns - since_ns).max(0);
-        *requests.node_mut(index) = Node { gap_ns, predecessor, stage, is_background, ..child };
-    }
-    requests.node_mut(parent).own_ns = end_ns - last_ns;
 }

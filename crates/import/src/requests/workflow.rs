@@ -1,62 +1,30 @@
-//! Groups spans into workflows, and workflows into recordings. The jobs of a log become the segments of their workflow.
+//! Groups spans into workflows, and workflows into recordings.
 
-use ceiling_core::random::mixed;
+use serde::{Deserialize, Serialize};
 
 use super::enclosing::attach_orphans;
 use super::file_groups::recordings_of_files;
 use super::recording::Recording;
-use crate::read::record::{LeftOut, Name, Record, Span};
+use crate::read::record::{LeftOut, Record, Span};
 
-/// An uninterrupted period of work by one worker within a workflow.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Segment {
-    /// A hash of the span's IDs. It identifies the segment, and orders segments that start at the same time.
-    pub(crate) tie_breaker: u64,
-    pub(crate) agent: Name,
-    /// The name of the workflow step, if the input records it.
-    pub(crate) step: Name,
-    pub(crate) instance: u64,
-    pub(crate) start_ns: i64,
-    pub(crate) end_ns: i64,
-    /// The time at which the work was queued, if known.
-    pub(crate) queued_ns: Option<i64>,
-    /// The time at which the work was queued, or else its start.
-    pub(crate) arrived_ns: i64,
-    pub(crate) has_failed: bool,
-    /// The time between its attempts in which it occupied no worker.
-    pub(crate) idle_ns: i64,
-}
-
-impl Segment {
-    pub(crate) fn work_ns(&self) -> i64 {
-        (self.end_ns - self.start_ns - self.idle_ns).max(0)
-    }
-}
-
-/// One workflow of jobs, or one request.
-#[derive(Clone, Debug, Default, PartialEq)]
+/// The times of one request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Workflow {
     pub(crate) session: u64,
+    /// Its arrival.
     pub(crate) start_ns: i64,
+    /// The start of its first span, after any wait in a queue.
+    pub(crate) began_ns: i64,
     pub(crate) end_ns: i64,
-    /// The jobs, sorted by start time. A request has none.
-    pub(crate) segments: Vec<Segment>,
-    pub(crate) span_count: usize,
-    /// For a request: its index among the replayed requests.
+    pub(crate) span_count: u32,
+    /// Its index among the requests.
     pub(crate) request: u32,
+    /// The number of clients, if a probe has sent it. Otherwise 0.
+    pub(crate) probe_clients: u32,
     /// Whether the workflow arrived long before the recording, and so is excluded from the arrival rate.
     pub(crate) is_carried_over: bool,
-    /// Whether a rejected model call has ended it, so that it has no latency.
+    /// Whether a rejection has ended it, so that it has no latency.
     pub(crate) is_abandoned: bool,
-}
-
-/// Groups the jobs of a record into workflows, and the workflows into recordings.
-pub(crate) fn recordings_of_jobs(record: &mut Record) -> Vec<Recording> {
-    let spans = prepared_spans(record);
-    let workflows = by_recording(&spans, record, job_workflow);
-    // Free the spans early, to reduce the peak memory use for large inputs.
-    drop(spans);
-    recordings_of(workflows, record)
 }
 
 /// Takes the spans of a record, sorted by trace and ID, without duplicates and clock skew.
@@ -87,7 +55,7 @@ pub(crate) fn by_recording(
     mut build: impl FnMut(&[Span]) -> Workflow,
 ) -> Vec<Vec<Workflow>> {
     let allows_incomplete = are_mostly_incomplete(spans);
-    let recording_of = recordings_of_files(spans);
+    let recording_of = recordings_of_files(spans, |file| record.probe_clients.contains_key(&file));
     let mut workflows: Vec<Vec<Workflow>> =
         vec![Vec::new(); recording_of.iter().max().map_or(0, |last| last + 1)];
     for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
@@ -120,7 +88,7 @@ pub(crate) fn recordings_of(mut workflows: Vec<Vec<Workflow>>, record: &mut Reco
     let truncated_count = truncated.len();
     if truncated_count > 0 {
         *record.left_out.entry(LeftOut::Unfinished).or_default() +=
-            truncated.iter().map(|workflow| workflow.span_count as u64).sum::<u64>();
+            truncated.iter().map(|workflow| u64::from(workflow.span_count)).sum::<u64>();
         record.notes.push(format!(
             "skipped {truncated_count} workflows that were still running at the end of the recording"
         ));
@@ -145,29 +113,4 @@ fn is_complete(trace: &[Span]) -> bool {
 pub(crate) fn parent_of<'t>(trace: &'t [Span], span: &Span) -> Option<&'t Span> {
     let index = trace.binary_search_by_key(&span.parent, |other| other.id).ok()?;
     Some(&trace[index]).filter(|parent| parent.id != span.id)
-}
-
-fn job_workflow(jobs: &[Span]) -> Workflow {
-    let segment = |job: &Span| Segment {
-        tie_breaker: mixed(job.trace, job.id),
-        agent: job.agent,
-        step: job.step,
-        instance: job.instance,
-        start_ns: job.start_ns,
-        end_ns: job.end_ns,
-        queued_ns: job.queued_ns,
-        arrived_ns: job.queued_ns.unwrap_or(job.start_ns),
-        has_failed: job.has_failed,
-        idle_ns: 0,
-    };
-    let mut segments: Vec<Segment> = jobs.iter().map(segment).collect();
-    segments.sort_by_key(|segment| (segment.start_ns, segment.tie_breaker));
-    Workflow {
-        session: jobs.iter().map(|job| job.session).find(|session| *session != 0).unwrap_or(0),
-        start_ns: segments.iter().map(|segment| segment.arrived_ns).min().unwrap_or(0),
-        end_ns: segments.iter().map(|segment| segment.end_ns).max().unwrap_or(0),
-        segments,
-        span_count: jobs.len(),
-        ..Workflow::default()
-    }
 }

@@ -3,8 +3,9 @@
 use ceiling_study::analysis::Estimate;
 
 use super::Writer;
-use crate::common::{duration, quoted};
-use crate::requests::load::{Arrivals, Profile, Schedule};
+use crate::common::{Sample, duration, quoted};
+use crate::requests::WorkKind;
+use crate::requests::load::{Arrivals, Schedule};
 
 /// The largest coefficient of variation that a scenario accepts for `gamma`.
 const GAMMA_CV_MAX: f64 = 30.0;
@@ -12,27 +13,29 @@ const GAMMA_CV_MAX: f64 = 30.0;
 impl Writer<'_> {
     pub(crate) fn arrivals(&mut self) {
         match &self.system.arrivals {
-            Arrivals::Closed { think, how, .. } => {
-                self.line("[workload.arrivals.closed]");
-                let comment = self.found("workload.arrivals.closed.think", think, how);
-                self.line(comment);
-                let think = self.distribution("think", think);
-                self.line(format!("think = {think}"));
-                let (agents, clients) = self.system.agents_and_clients();
-                if agents > 1 {
-                    self.line("# Number of agents that each client uses.");
-                    self.line(format!("agents_per_client = {agents}"));
-                }
-                if clients > 1 {
-                    self.line(format!("clients_per_agent = {clients}"));
-                }
-            }
+            Arrivals::Closed { think, how, .. } => self.closed(think, how),
             Arrivals::Open { rate_hz, gap_cv, .. } => match self.system.schedule {
                 Some(schedule) => self.bursts(schedule),
                 None => self.open(*rate_hz, *gap_cv),
             },
         }
+        self.phases();
         self.line("");
+    }
+
+    fn closed(&mut self, think: &Sample, how: &str) {
+        let (system, comment) = (self.system, self.found("workload.arrivals.closed.think", think, how));
+        let has_column =
+            system.replay.has_think_times && system.structure.session_count < system.structure.replayed_count;
+        let (file, mean) = (quoted(self.table_name), quoted(&duration(think.mean_s())));
+        let think = match think.is_constant() {
+            false if has_column => format!(
+                "{{ empirical = {{ file = {file}, column = \"think_s\", unit = \"s\", empty = \"skip\" }} }}"
+            ),
+            false if system.origin.weight > 1.0 => format!("{{ exponential = {{ mean = {mean} }} }}"),
+            _ => mean,
+        };
+        self.line(format!("[workload.arrivals.closed]\n{comment}\nthink = {think}"));
     }
 
     fn bursts(&mut self, Schedule { job_count, every_s, burst_count, batch_sizes }: Schedule) {
@@ -59,13 +62,18 @@ impl Writer<'_> {
         let (rate_hz, how) = match &system.profile {
             Some(profile) => {
                 let peak = profile.peak();
+                let offset_s = profile
+                    .offsets_s()
+                    .find(|(phase, _)| *phase == peak)
+                    .map_or(0.0, |(_, offset_s)| offset_s);
                 (
                     profile.estimate(peak.rate_hz(), peak.count),
-                    format!("peak arrival rate, {}", profile.name(peak)),
+                    format!("peak arrival rate, {}", profile.name(offset_s)),
                 )
             }
+            None if system.kind == WorkKind::Requests => (mean_hz, "rate of the heaviest test".to_owned()),
             None => (
-                Estimate { count: system.work_count, ..mean_hz },
+                Estimate { count: system.structure.request_count, ..mean_hz },
                 "mean arrival rate over equal intervals of the recording".to_owned(),
             ),
         };
@@ -75,6 +83,10 @@ impl Writer<'_> {
             "rate = {}",
             quoted(&system.rate_unit(rate_hz.mean.max(1e-6)).format(rate_hz.mean.max(1e-6)))
         ));
+        if system.kind == WorkKind::Requests {
+            let what = "requests arrive at random (Poisson), even if the generator has spaced them evenly";
+            return self.assume(what, "import a log of real arrivals");
+        }
         self.line(format!("# The interarrival times have a coefficient of variation (cv) of {gap_cv:.2}."));
         if system.process() == "gamma" {
             self.line(format!("cv = {:.3}", gap_cv.clamp(0.05, GAMMA_CV_MAX)));
@@ -88,28 +100,23 @@ impl Writer<'_> {
                 "import a single busy period, or replay the log with `[workload.arrivals.trace]`",
             );
         }
-        if let Some(profile) = &system.profile {
-            self.phases(profile);
-        }
     }
 
-    fn phases(&mut self, profile: &Profile) {
-        let peak_hz = profile.peak().rate_hz();
-        let unit = self.system.rate_unit(peak_hz);
-        for phase in &profile.phases {
-            let half_hz = profile.estimate(phase.rate_hz(), phase.count).half_width;
-            let observed = half_hz
-                .map(|half_hz| format!(": {} ± {}", unit.format(phase.rate_hz()), unit.format(half_hz)));
-            self.line(format!("\n[[workload.phase]]\nname = {}", quoted(&profile.name(phase))));
-            self.line(format!("duration = {}", quoted(&duration(phase.seconds()))));
-            self.line(format!("# {} arrivals{}", phase.count, observed.unwrap_or_default()));
-            self.line(format!("load = {:.4}", phase.rate_hz() / peak_hz));
+    fn phases(&mut self) {
+        let system = self.system;
+        let peak_hz = system.scenario_rate_hz().unwrap_or(1.0);
+        let unit = system.rate_unit(peak_hz);
+        for phase in &system.phases {
+            self.line(format!("\n[[workload.phase]]\nname = {}", quoted(&phase.name)));
+            self.line(format!("duration = {}", quoted(&duration(phase.seconds))));
+            if let Some(Estimate { mean, half_width: Some(half), count }) = phase.rate_hz {
+                self.line(format!("# {count} arrivals: {} ± {}", unit.format(mean), unit.format(half)));
+            }
+            self.line(format!("load = {:.4}", phase.rate_hz.map_or(1.0, |rate_hz| rate_hz.mean / peak_hz)));
         }
-        self.assume(
-            "no resource may exceed 80 % utilization at the peak",
-            "pass the longest acceptable wait at the peak to `find` as a `--require`",
-        );
-        if profile.period_ns.is_none() {
+        if !system.phases.is_empty()
+            && system.profile.as_ref().is_none_or(|profile| profile.period_ns.is_none())
+        {
             self.assume("the recorded load pattern repeats", "record several whole days or weeks");
         }
     }

@@ -13,7 +13,7 @@ impl Writer<'_> {
             let count = if how == "given" { 0 } else { server.call_count };
             self.parameters.push(Parameter { key, mean, half_width: None, unit, count, how });
         };
-        let mut lines = vec![format!("\n[model.server]\nreplicas = {}", config.replica_count)];
+        let mut lines = vec![format!("[model.server]\nreplicas = {}", config.replica_count)];
         for (key, value, given) in [
             ("kv_tokens", config.kv_tokens, known.kv_tokens),
             ("max_running", config.running_max, known.running_max),
@@ -50,7 +50,7 @@ impl Writer<'_> {
         }
         lines.push(format!("measured_calls = {}", server.measured_calls()));
         lines.extend((!server.fit.determines_prefill).then(|| "prefill_is_guessed = true".to_owned()));
-        self.line(lines.join("\n"));
+        self.line(lines.join("\n") + "\n");
         if known.replica_count.is_none() {
             self.assume(
                 format!("`{}` has one replica", server.name),

@@ -2,17 +2,23 @@
 
 mod arrivals;
 mod hosted;
-mod job_assumptions;
-mod load_tests;
-mod replay;
-mod work;
+mod models;
+mod origin;
+mod recording;
 
 use ceiling_study::analysis::Estimate;
 
 use crate::common::{Sample, duration, listed, quoted};
-use crate::requests::load::{Arrivals, Profile};
+use crate::limits::{Placement, Subject};
+use crate::requests::load::Arrivals;
+use crate::requests::{Label, WorkKind};
 use crate::summary::GENERATED;
-use crate::system::{SPARE_AGENT_FACTOR, System};
+use crate::system::{ASSUMED_AGENT_COUNT, System};
+
+/// A run with open arrivals measures at least this many requests.
+const REQUEST_COUNT: f64 = 3_000.0;
+/// A run measures at least the first number of cycles of a closed-loop user. Up to the second, it lasts at least a minute.
+const CYCLE_COUNTS: (f64, f64) = (200.0, 2_000.0);
 
 /// A scenario parameter that was estimated from the input.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,7 +51,7 @@ pub struct Assumption {
 pub struct ImportedScenario {
     /// The scenario as TOML.
     pub text: String,
-    /// The CSV table of observed values that the scenario samples from. Empty if the scenario needs no table.
+    /// The CSV table of the requests that the scenario replays.
     pub table: String,
     /// The estimated parameters.
     pub parameters: Vec<Parameter>,
@@ -53,15 +59,12 @@ pub struct ImportedScenario {
     pub assumptions: Vec<Assumption>,
 }
 
-/// Builds the text and the table of a scenario.
+/// Builds the text of a scenario.
 pub(crate) struct Writer<'a> {
     pub(crate) system: &'a System,
     /// The file name of the CSV table next to the scenario.
     pub(crate) table_name: &'a str,
     text: String,
-    /// The simulated duration of a run, in seconds. It is set by `heading`.
-    pub(crate) duration_s: f64,
-    pub(crate) columns: Vec<(String, Vec<f64>)>,
     pub(crate) parameters: Vec<Parameter>,
     assumptions: Vec<Assumption>,
 }
@@ -75,28 +78,19 @@ impl ImportedScenario {
             system,
             table_name,
             text: String::new(),
-            duration_s: 0.0,
-            columns: Vec::new(),
             parameters: Vec::new(),
             assumptions: Vec::new(),
         };
-        let table = if let Some(replayed) = &system.replay {
-            writer.replay(replayed, source);
-            replayed.table.clone()
-        } else if let Some(server) = &system.server {
-            writer.tested_server(server, source)
-        } else {
-            writer.heading(source);
-            writer.arrivals();
-            writer.work();
-            writer.correlation();
-            writer.topology();
-            writer.origin();
-            writer.job_assumptions();
-            csv(&writer.columns)
-        };
+        writer.line(format!("{GENERATED} from {source}.\n"));
+        writer.heading();
+        writer.arrivals();
+        writer.recording();
+        writer.models();
+        writer.resources();
+        writer.topology();
+        writer.origin();
         let Writer { text, parameters, assumptions, .. } = writer;
-        ImportedScenario { text, table, parameters, assumptions }
+        ImportedScenario { text, table: system.replay.table.clone(), parameters, assumptions }
     }
 }
 
@@ -113,9 +107,6 @@ impl Writer<'_> {
     /// Records the mean of `sample` as a parameter, and returns a TOML comment that describes it.
     pub(crate) fn found(&mut self, key: &str, sample: &Sample, how: &str) -> String {
         let Some(Estimate { mean, half_width, count }) = sample.mean() else { return String::new() };
-        let epochs = self.system.epochs.filter(|_| key.ends_with(".solve"));
-        let of_epochs = epochs.map_or(0.0, |epochs| mean * epochs.uncertain_ratio());
-        let half_width = half_width.map(|half| half.hypot(of_epochs));
         let parameter =
             Parameter { key: key.to_owned(), mean, half_width, unit: "s", count, how: how.to_owned() };
         self.parameters.push(parameter);
@@ -144,115 +135,71 @@ impl Writer<'_> {
         });
     }
 
-    /// Returns the TOML value for `sample`: a constant, or an empirical distribution whose values are added to the
-    /// table.
-    pub(crate) fn distribution(&mut self, name: &str, sample: &Sample) -> String {
-        let mean = sample.mean().map_or(0.0, |mean| mean.mean);
-        if sample.is_constant() || mean < 1e-9 {
-            return quoted(&duration(mean));
-        }
-        self.columns.push((name.to_owned(), sample.condensed()));
-        let (file, column) = (quoted(self.table_name), quoted(name));
-        format!("{{ empirical = {{ file = {file}, column = {column}, unit = \"s\", empty = \"skip\" }} }}")
+    /// The name of a label.
+    fn name(&self, label: Label) -> String {
+        quoted(&self.system.replay.names[label.index()])
     }
 
-    fn heading(&mut self, source: &str) {
-        let (sizes, latency_s) = (self.system.compared_counts(), self.latency_s());
-        self.line(format!("{GENERATED} from {source}."));
-        self.line(
-            "# Comments explain how each value was estimated. Values that the input does not determine \
-             are marked *assumed*.",
-        );
-        self.line("");
-        let question = if self.system.is_queue() {
-            "How many workers does this queue need?"
-        } else if self.system.is_open() {
-            "How much load can this system support, and what is the bottleneck?"
-        } else {
-            "How many agents can this system support, and what is the bottleneck?"
+    fn heading(&mut self) {
+        let system = self.system;
+        let question = match (system.is_open(), system.kind) {
+            (true, WorkKind::Jobs) => "How many workers does this queue need?",
+            (true, _) => "How much load can this system support, and what is the bottleneck?",
+            (false, _) => "How many users can this system support, and what is the bottleneck?",
         };
         self.line(format!("question = {}", quoted(question)));
-        let recorded = listed(&self.system.agent_counts());
-        self.line(match self.system.assumes_agents() {
-            true => format!(
-                "# *Assumed*: {recorded} agents, {SPARE_AGENT_FACTOR} times the most that were active at once."
-            ),
-            false => format!("# Agents in the recording: {recorded}."),
-        });
-        self.line(format!("agents = {sizes:?}"));
-        self.line("replicates = 10");
-        let (settled_s, jobs_s) = self.queue_s(latency_s).unwrap_or((0.0, 0.0));
-        let warm_up_s = (10.0 * latency_s).max(3.0 * settled_s).clamp(1.0, 1e8);
-        let epochs_s = self.system.epochs.map_or(0.0, |epochs| 100.0 * epochs.length_s);
-        let measured_s =
-            (100.0 * latency_s).max(100.0 * settled_s).max(jobs_s).max(epochs_s).clamp(60.0, 1e9);
-        // Measure whole periods, so that every phase occurs equally often.
-        let period_s = self.system.profile.as_ref().map_or(measured_s, Profile::seconds);
-        let period_s = self.system.batches().map_or(period_s, |batches| batches.every_s);
-        let measured_s = (measured_s / period_s).ceil() * period_s;
-        self.duration_s = warm_up_s + measured_s;
-        self.line(format!("duration = {}", quoted(&duration(self.duration_s))));
-        self.line(format!("warm_up = {}", quoted(&duration(warm_up_s))));
-        self.line("");
-    }
-
-    /// Returns a rough estimate of a workflow's latency.
-    fn latency_s(&self) -> f64 {
-        self.system.work_s().clamp(1e-3, 1e7)
-    }
-
-    /// For a job queue, returns its relaxation time, which grows with utilization, and the time in which 5,000 jobs
-    /// arrive.
-    fn queue_s(&self, latency_s: f64) -> Option<(f64, f64)> {
-        const JOB_COUNT: f64 = 5_000.0;
-        let Arrivals::Open { rate_hz, .. } = &self.system.arrivals else { return None };
-        let idle = 1.0 - self.system.load()?.min(0.98).sqrt();
-        let workers = f64::from(self.system.busy_agent_count);
-        Some((latency_s / workers / (idle * idle), JOB_COUNT / rate_hz.mean.max(1e-6)))
-    }
-
-    /// Writes the recorded load, and the import's warning about higher ones.
-    fn origin(&mut self) {
-        self.line("\n[origin]");
-        let rate = self.parameters.iter().find(|one| one.key == "workload.arrivals.rate");
-        if let Some(rate_hz) = rate.map(|rate| rate.mean.max(1e-6)) {
-            self.line(format!("rate = {}", quoted(&self.system.rate_unit(rate_hz).format(rate_hz))));
-        } else if let Some(count) = self.system.agent_counts().last() {
-            self.line(format!("agents = {count}"));
+        match system.limits.of_agents() {
+            Some(workers) => self.source_of(workers),
+            None if system.is_open() => {
+                self.line(format!("# {ASSUMED_AGENT_COUNT} stands for as many agents as the load needs. Any other value is a number of workers."));
+            }
+            None => self.line(format!(
+                "# The numbers of users. The recording has {}.",
+                listed(&system.agent_counts())
+            )),
         }
-        if let Some(warning) = self.system.warning() {
-            let text = quoted(&warning.replace('\n', " "));
-            self.line(format!("\n[[origin.caveat]]\ntext = {text}\noverestimates = true"));
-        }
+        let (warm_up_s, measured_s) = self.horizon_s();
+        self.line(format!(
+            "agents = {:?}\nreplicates = 10\nduration = {}\nwarm_up = {}\n",
+            system.compared_counts(),
+            quoted(&duration(warm_up_s + measured_s)),
+            quoted(&duration(warm_up_s))
+        ));
+    }
+
+    /// The seconds for which a run warms up, and for which it measures.
+    fn horizon_s(&self) -> (f64, f64) {
+        let (system, structure) = (self.system, &self.system.structure);
+        let latency_s = structure.latency.mean.clamp(1e-3, 1e7);
+        let (settling_s, measured_s) = match &system.arrivals {
+            Arrivals::Closed { think, .. } => {
+                let cycle_s = latency_s + think.mean_s();
+                (10.0 * cycle_s, (CYCLE_COUNTS.0 * cycle_s).max((CYCLE_COUNTS.1 * cycle_s).min(60.0)))
+            }
+            Arrivals::Open { rate_hz, .. } => {
+                let count_s = REQUEST_COUNT / rate_hz.mean.max(1e-6);
+                (10.0 * structure.session_s.max(latency_s), count_s.max((10.0 * count_s).min(60.0)))
+            }
+        };
+        let warm_up_s = settling_s
+            .max(2.0 * structure.latencies.quantile(0.99))
+            .max((measured_s / 60.0).min(1.0))
+            .min(1e7);
+        let measured_s = measured_s.max(2.0 * warm_up_s).min(1e8);
+        // Measure whole periods, so that every phase and batch occurs equally often.
+        let cycle_s = system.phases.iter().map(|phase| phase.seconds).reduce(|all, one| all + one);
+        let period_s = cycle_s.or(system.schedule.map(|bursts| bursts.every_s)).unwrap_or(measured_s);
+        (warm_up_s, (measured_s / period_s).ceil() * period_s)
     }
 
     fn topology(&mut self) {
-        let assignment = if self.system.is_task() { "" } else { "assignment = \"any_idle\"\n" };
-        self.line("# The recording shows no coordinator that spends time between steps.");
-        self.line(format!("[[topology]]\nname = \"recorded\"\n{assignment}coordination.independent = {{}}"));
+        self.line(
+            "# To compare another topology, add a table such as { name = \"hub\", coordination.hub = {} }.",
+        );
+        self.line("[[topology]]\nname = \"recorded\"\ncoordination.independent = {}");
+        let workers = self.system.limits.of_agents().map(|limit| &limit.subject);
+        if let Some(Subject::Workers { is_sticky: true, placement: Placement::Requests, .. }) = workers {
+            self.line("# A session stays with one worker, and waits for it even if others are idle.\nassignment = \"fixed\"");
+        }
     }
-}
-
-/// Formats columns of different lengths as CSV, padding the shorter columns with empty fields.
-fn csv(columns: &[(String, Vec<f64>)]) -> String {
-    if columns.is_empty() {
-        return String::new();
-    }
-    let mut writer = csv::WriterBuilder::new().from_writer(Vec::new());
-    let row_count = columns.iter().map(|(_, values)| values.len()).max().unwrap_or(0);
-    let mut write = |fields: Vec<String>| writer.write_record(fields).expect("writing to memory cannot fail");
-    write(columns.iter().map(|(name, _)| name.clone()).collect());
-    for row in 0..row_count {
-        let field =
-            |values: &Vec<f64>| values.get(row).map_or_else(String::new, |value| rounded(*value).to_string());
-        write(columns.iter().map(|(_, values)| field(values)).collect());
-    }
-    let bytes = writer.into_inner().expect("writing to memory cannot fail");
-    String::from_utf8(bytes).expect("the table is valid UTF-8")
-}
-
-/// Rounds seconds to microseconds, or to nanoseconds for values below 0.1.
-fn rounded(value: f64) -> f64 {
-    let scale = if value < 0.1 { 1e9 } else { 1e6 };
-    (value * scale).round() / scale
 }

@@ -45,7 +45,17 @@ impl<'a> SamplingError<'a> {
     pub fn of_utilization(self, resource: &ResourceLoad) -> f64 {
         let demand = |request: &ReplayedRequest| self.demand(resource, request);
         // Closed-loop users whose requests take longer also send fewer.
-        self.of_ratio(demand, |request| self.cycle_s(request).unwrap_or(1.0))
+        self.of_ratio_in(self.busiest_phase(demand), demand, |request| self.cycle_s(request).unwrap_or(1.0))
+    }
+
+    /// The phase with the highest demand, if the phases replay different requests.
+    fn busiest_phase(self, demand: impl Fn(&ReplayedRequest) -> f64) -> Option<usize> {
+        let phases = self.scenario.workload.phases.spans_ns().take(self.replay.schedule.1.len()).enumerate();
+        let loads = phases.map(|(index, (phase, _))| {
+            let requests = self.replay.requests_of_phase(Some(index));
+            (index, phase.load * requests.iter().map(&demand).sum::<f64>() / requests.len() as f64)
+        });
+        Some(loads.max_by(|one, other| one.1.total_cmp(&other.1))?.0)
     }
 
     /// The error of a metric whose mean is `value`, in the metric's unit.
@@ -195,7 +205,17 @@ impl<'a> SamplingError<'a> {
         value: impl Fn(&ReplayedRequest) -> f64,
         reference: impl Fn(&ReplayedRequest) -> f64,
     ) -> f64 {
-        let Replay { requests, sessions, .. } = self.replay;
+        self.of_ratio_in(None, value, reference)
+    }
+
+    /// The same for the requests of one phase.
+    fn of_ratio_in(
+        self,
+        phase: Option<usize>,
+        value: impl Fn(&ReplayedRequest) -> f64,
+        reference: impl Fn(&ReplayedRequest) -> f64,
+    ) -> f64 {
+        let (requests, sessions) = (&self.replay.requests, self.replay.sessions_of_phase(phase));
         let sums =
             |unit: &[ReplayedRequest]| (unit.iter().map(&value).sum(), unit.iter().map(&reference).sum());
         let pairs: Vec<(f64, f64)> = match sessions.len() >= SESSION_COUNT_MIN {
@@ -203,7 +223,7 @@ impl<'a> SamplingError<'a> {
                 .iter()
                 .map(|range| sums(&requests[range.start as usize..range.end as usize]))
                 .collect(),
-            false => requests.chunks(1).map(sums).collect(),
+            false => self.replay.requests_of_phase(phase).chunks(1).map(sums).collect(),
         };
         let ratio = Estimate::of_ratio(&pairs).filter(|ratio| ratio.mean > 0.0);
         ratio.map_or(0.0, |ratio| ratio.half_width.map_or(1.0, |half| half / ratio.mean))

@@ -3,13 +3,16 @@
 //! Every answer takes its verdict from [`judge`]. The verdict is "unknown" unless the runs earn another:
 //!
 //! 1. The way in which the runs ended comes first. Without metrics, nothing else can be judged.
-//! 2. "No" needs a violated requirement, or a limit whose whole interval is violated in some queue and period.
+//! 2. "No" needs a violated requirement, or a limit whose whole interval is violated in some queue and period. A limit
+//!    that the import has only assumed, or that its recording contradicts, gives no "no".
 //! 3. "Yes" needs the whole interval of every limit to hold in every queue and period, and no [`Doubt`].
 
 mod beyond_measured;
 mod caveat;
 mod doubt;
+mod forecast;
 mod limits;
+mod needs;
 mod sizes;
 mod violation;
 
@@ -23,7 +26,9 @@ use crate::analysis::Estimate;
 pub use beyond_measured::BeyondMeasured;
 pub use caveat::Caveat;
 pub use doubt::Doubt;
+pub use forecast::{CheckedLoad, ForecastChecks, Reach, contesting};
 pub use limits::{LimitCheck, Standing, is_of_cost};
+pub use needs::{Need, NeedSubject};
 pub use sizes::{SizeJudgement, SupportedSizes};
 pub use violation::Violation;
 pub(crate) use violation::{OVERLOADED_RATIO, unbounded_queues};
@@ -70,6 +75,8 @@ pub struct Judgement {
     pub bottleneck: Option<QueueLoad>,
     /// What a reader must know in addition to the verdict.
     pub caveats: Vec<Caveat>,
+    /// The five checks, if the scenario was imported.
+    pub forecast: Option<ForecastChecks>,
 }
 
 /// Checks the runs at one agent count against the scenario's requirements and limits.
@@ -89,23 +96,44 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     let limits = sample.scenario.ceiling.limits.iter();
     let limits: Vec<&Limit> = limits.filter(|limit| !has_backlog || !limit.limited.is_busy_share()).collect();
     let checks: Vec<LimitCheck> = limits.iter().filter_map(|limit| limits::check(sample, limit)).collect();
-    let doubt = doubt::first(sample, &limits, &checks, &queues);
     let bottleneck =
         QueueLoad::fullest(&queues).filter(|load| load.resource.busy_ratio >= IDLE_RATIO).cloned();
+    let forecast = doubt::forecast_checks(sample, bottleneck.as_ref());
+    let doubt = doubt::first(sample, &limits, &checks, &queues, forecast.as_ref());
     let caveats = caveat::all(sample, &checks, bottleneck.as_ref());
-    Judgement { violations, doubt, checks, bottleneck, caveats }
+    let mut judgement = Judgement { violations, doubt, checks, bottleneck, caveats, forecast };
+    if judgement.support() == Support::Unsupported && judgement.is_contested(sample) {
+        judgement.doubt = Some(Doubt::MayBeHigher);
+    }
+    judgement
 }
 
 impl Judgement {
     /// Returns whether the agent count is supported.
     pub fn support(&self) -> Support {
-        if !self.violations.is_empty() || self.first(Standing::Broken).is_some() {
+        if self.doubt == Some(Doubt::MayBeHigher) {
+            Support::Unknown
+        } else if !self.violations.is_empty() || self.first(Standing::Broken).is_some() {
             Support::Unsupported
         } else if self.doubt.is_some() || self.first(Standing::Borderline).is_some() {
             Support::Unknown
         } else {
             Support::Supported
         }
+    }
+
+    /// Whether more than a latency is violated.
+    pub fn exceeds_capacity(&self) -> bool {
+        let mut broken = self.checks.iter().filter(|check| check.standing == Standing::Broken);
+        !self.violations.is_empty() || broken.any(|check| !check.limit.limited.is_of_latency())
+    }
+
+    /// Whether the violation depends on a limit that may be higher. The user may have replaced an assumed number of workers.
+    fn is_contested(&self, sample: Sample<'_>) -> bool {
+        let (scenario, bottleneck) = (sample.scenario, self.bottleneck.as_ref().map(|load| &load.resource));
+        let assumed = scenario.origin.written.assumed.get("agents").map(|count| count.get());
+        assumed.is_none_or(|count| count == f64::from(sample.agent_count))
+            && contesting(scenario, bottleneck, self.exceeds_capacity()).is_some()
     }
 
     /// Whether the load is supported if the scenario describes the real system completely.

@@ -192,7 +192,10 @@ fn has_nothing_to_find(loaded: &Loaded, topology: usize, searched: &Searched) ->
             .and_then(|(one, metric)| one.latency_without_waits(metric));
         least.is_some_and(|least| least.mean > limit.level)
     };
-    is_of_load
+    // A search over the agents of a job log asks how many workers it needs.
+    let are_jobs =
+        scenario.recording.as_ref().is_some_and(|recording| recording.has_jobs) && !scenario.counts_users();
+    (if are_jobs { matches!(searched, Searched::Load(key) if key.is_total_rate()) } else { is_of_load })
         && scenario.replays_without_limit(&scenario.topologies[topology])
         && !scenario.ceiling.limits.iter().any(|limit| is_of_cost(limit) || is_below_work(limit))
 }

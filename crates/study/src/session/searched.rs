@@ -37,12 +37,14 @@ pub struct CrossoverRow {
 }
 
 impl Searched {
-    /// What a search varies by default: the arrival rate of a replay with open arrivals, and otherwise the agent count.
+    /// What a search varies by default: the arrival rate of a replay with open arrivals that are no jobs, and otherwise
+    /// the agent count.
     pub fn load_of(loaded: &Loaded) -> Searched {
         let rate = loaded
             .scenario
             .recording
             .as_ref()
+            .filter(|recording| !recording.has_jobs)
             .and_then(|_| VariedKey::in_file(&loaded.file, "workload.arrivals.rate"));
         rate.filter(VariedKey::is_total_rate).map_or(Searched::Agents, Searched::Load)
     }

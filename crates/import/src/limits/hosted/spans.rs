@@ -20,7 +20,12 @@ const RELATIVE_ERROR_MAX: f64 = 0.7;
 /// Returns the server of the model `label`, if one explains the durations of its calls.
 pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> Option<FittedServer> {
     let is_call = |(index, node): &(u32, &Node)| {
-        node.label == label && node.outcome == Outcome::Done && requests.is_leaf(*index)
+        let request = requests.request_of(*index);
+        node.label == label
+            && node.outcome == Outcome::Done
+            && requests.is_leaf(*index)
+            && !request.is_sampled
+            && !request.is_probe
     };
     let nodes = || (0..).zip(&requests.nodes).filter(is_call);
     slowdown_of_calls(requests, label)?;

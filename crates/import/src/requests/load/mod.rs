@@ -6,83 +6,114 @@ mod schedule;
 
 use std::collections::BTreeSet;
 
+use ceiling_study::analysis::Estimate;
+
 pub use self::arrivals::Arrivals;
 pub(crate) use self::profile::Profile;
 pub(crate) use self::schedule::Schedule;
 use super::recording::{HOLDOUT_WORKFLOWS_MIN, Recording};
+use super::{WorkKind, Workload};
+use crate::common::Sample;
 
 /// The arrivals of a replay.
 pub(crate) struct Load {
     pub(crate) arrivals: Arrivals,
     pub(crate) profile: Option<Profile>,
+    /// The bursts, if jobs arrive at regular intervals or in batches.
+    pub(crate) schedule: Option<Schedule>,
     /// The index of the recording with the highest load.
     pub(crate) peak_index: usize,
-    /// By recording: the number of users, if the workload is closed.
-    pub(crate) user_counts: Vec<Option<u32>>,
-    has_sessions: bool,
+    /// Whether each request names its user or session, and has its own think time.
+    pub(crate) has_sessions: bool,
 }
 
 impl Load {
-    pub(crate) fn measure(recordings: &[Recording]) -> Load {
-        let mut arrivals = Arrivals::infer(recordings, false);
-        let is_open = matches!(arrivals, Arrivals::Open { .. });
-        let user_count = |one: &Recording| match Arrivals::infer(std::slice::from_ref(one), false) {
-            Arrivals::Closed { client_counts, .. } if !is_open => client_counts.last().copied(),
-            _ => None,
-        };
-        let user_counts: Vec<Option<u32>> = recordings.iter().map(user_count).collect();
-        let is_long = |index: usize| recordings[index].workflows.len() >= HOLDOUT_WORKFLOWS_MIN;
-        let rank = |index: usize| (is_long(index), user_counts[index], recordings[index].rate_hz().to_bits());
-        let peak_index = (0..recordings.len()).max_by_key(|index| rank(*index)).unwrap_or(0);
-        let measured = if is_long(peak_index) { &recordings[peak_index..=peak_index] } else { recordings };
-        let profile = Profile::fit(measured).filter(|_| is_open);
-        if let Some(profile) = &profile {
-            arrivals = Arrivals::in_phases(measured, profile);
-        } else if is_open {
-            arrivals = Arrivals::infer(measured, true);
+    /// A load that does not vary.
+    pub(crate) fn steady(arrivals: Arrivals) -> Load {
+        Load { arrivals, profile: None, schedule: None, peak_index: 0, has_sessions: false }
+    }
+
+    pub(crate) fn measure(workload: &Workload) -> Load {
+        let recordings = workload.real();
+        let mut load = Load::steady(Arrivals::infer(recordings, workload.are_queued()));
+        let (is_long, is_closed) =
+            (|one: &Recording| one.workflows.len() >= HOLDOUT_WORKFLOWS_MIN, load.is_closed());
+        let rank =
+            |one: &Recording| (is_long(one), one.user_count.filter(|_| is_closed), one.rate_hz().to_bits());
+        load.peak_index = (0..recordings.len()).max_by_key(|index| rank(&recordings[*index])).unwrap_or(0);
+        let peak = &recordings[load.peak_index];
+        let measured = if is_long(peak) { std::slice::from_ref(peak) } else { recordings };
+        if !is_closed {
+            load.schedule = Schedule::of_jobs(recordings).filter(|_| workload.kind == WorkKind::Jobs);
+            load.profile = Profile::fit(measured).filter(|_| load.schedule.is_none());
+            load.arrivals = open(measured, load.profile.as_ref());
         }
-        if let (Arrivals::Open { gap_cv, .. }, Some(of_sessions)) =
-            (&mut arrivals, session_gap_cv(measured, profile.as_ref()))
-        {
-            *gap_cv = of_sessions;
+        if let Arrivals::Open { rate_hz, gap_cv, .. } = &mut load.arrivals {
+            *gap_cv = session_gap_cv(measured, load.profile.as_ref()).unwrap_or(*gap_cv);
+            *rate_hz = load.schedule.map_or(*rate_hz, Schedule::rate_hz);
         }
-        let has_sessions =
-            recordings.iter().flat_map(|one| &one.workflows).any(|workflow| workflow.session != 0);
-        Load { arrivals, profile, peak_index, user_counts, has_sessions }
+        load.has_sessions = recordings.iter().flat_map(|one| &one.workflows).any(|one| one.session != 0);
+        if peak.is_sampled() {
+            load.add_unsampled(peak);
+        }
+        load
+    }
+
+    /// Adds the requests that a sampler has dropped.
+    fn add_unsampled(&mut self, peak: &Recording) {
+        let scaled = |value: f64| peak.weight * value;
+        self.has_sessions = false;
+        self.profile.iter_mut().for_each(|profile| profile.scale(peak.weight));
+        self.schedule
+            .iter_mut()
+            .for_each(|bursts| bursts.job_count = scaled(bursts.job_count as f64) as usize);
+        match &mut self.arrivals {
+            Arrivals::Open { rate_hz, busiest_hz, .. } => {
+                *rate_hz = Estimate {
+                    mean: scaled(rate_hz.mean),
+                    half_width: rate_hz.half_width.map(scaled),
+                    ..*rate_hz
+                };
+                *busiest_hz = busiest_hz.map(scaled);
+            }
+            Arrivals::Closed { client_counts, think, how } => {
+                let latencies: Sample =
+                    peak.settled().map(|one| (one.end_ns - one.start_ns) as f64 / 1e9).collect();
+                let users = peak.user_count.or(client_counts.last().copied()).unwrap_or(1);
+                let factor = (f64::from(users) / peak.rate_hz() - latencies.mean_s()) / think.mean_s();
+                if factor.is_finite() {
+                    *think = think.values().iter().map(|seconds| factor * seconds).collect();
+                    *how = "users ÷ throughput − response time (Little's law), because traces were sampled";
+                }
+            }
+        }
     }
 
     pub(crate) fn is_closed(&self) -> bool {
         matches!(self.arrivals, Arrivals::Closed { .. })
     }
+}
 
-    /// Whether the workload is closed, and each request names its user, so that it has its own think time.
-    pub(crate) fn has_named_users(&self) -> bool {
-        self.is_closed() && self.has_sessions
-    }
+fn open(recordings: &[Recording], profile: Option<&Profile>) -> Arrivals {
+    profile
+        .map_or_else(|| Arrivals::infer(recordings, true), |profile| Arrivals::in_phases(recordings, profile))
 }
 
 /// The coefficient of variation of the times between the starts of sessions, if any has several requests.
 fn session_gap_cv(recordings: &[Recording], profile: Option<&Profile>) -> Option<f64> {
     let first_requests = |recording: &Recording| {
         let mut seen = BTreeSet::new();
-        let first = recording
-            .workflows
-            .iter()
-            .filter(|workflow| workflow.session == 0 || seen.insert(workflow.session));
+        let first = recording.workflows.iter().filter(|one| one.session == 0 || seen.insert(one.session));
         Recording::new(first.cloned().collect())
     };
-    let starts: Vec<Recording> = recordings.iter().map(first_requests).collect();
+    let has_sessions = recordings.iter().flat_map(|one| &one.workflows).any(|one| one.session != 0);
+    let starts: Vec<Recording> = recordings.iter().filter(|_| has_sessions).map(first_requests).collect();
     if starts.iter().zip(recordings).all(|(first, all)| first.workflows.len() == all.workflows.len()) {
         return None;
     }
-    match profile
-        .map_or_else(|| Arrivals::infer(&starts, true), |profile| Arrivals::in_phases(&starts, profile))
-    {
-        Arrivals::Open { gap_cv, .. }
-            if starts.iter().any(|one| one.workflows.len() >= HOLDOUT_WORKFLOWS_MIN) =>
-        {
-            Some(gap_cv)
-        }
+    let is_long = starts.iter().any(|one| one.workflows.len() >= HOLDOUT_WORKFLOWS_MIN);
+    match open(&starts, profile) {
+        Arrivals::Open { gap_cv, .. } if is_long => Some(gap_cv),
         _ => Some(1.0),
     }
 }

@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use ceiling_study::analysis::Estimate;
 
 use crate::requests::recording::Recording;
-use crate::requests::workflow::Segment;
 
 const MINUTE_NS: i64 = 60_000_000_000;
 const HOUR_NS: i64 = 60 * MINUTE_NS;
@@ -94,14 +93,9 @@ impl Profile {
     pub(crate) fn along(recording: &Recording) -> Option<Profile> {
         let starts = starts_ns(recording);
         let (first_ns, last_ns) = (*starts.first()?, *starts.last()?);
-        // A bin should be at least five segment durations wide. A shorter peak is a burst, not a load to size for.
-        let works_ns = || {
-            recording.workflows.iter().flat_map(|workflow| {
-                let whole_ns = workflow.segments.is_empty().then_some(workflow.end_ns - workflow.start_ns);
-                workflow.segments.iter().map(Segment::work_ns).chain(whole_ns)
-            })
-        };
-        let work_s = works_ns().map(|work_ns| work_ns as f64 / 1e9).sum::<f64>() / works_ns().count() as f64;
+        // A bin should be at least five requests wide. A shorter peak is a burst, not a load to size for.
+        let works_s = recording.workflows.iter().map(|one| (one.end_ns - one.began_ns) as f64 / 1e9);
+        let work_s = works_s.sum::<f64>() / recording.workflows.len() as f64;
         let least_ns = ((5e9 * work_s) as i64).min(HOUR_NS).max((last_ns - first_ns) / BINS_MAX);
         let widths_ns = [MINUTE_NS, 5 * MINUTE_NS, 15 * MINUTE_NS, HOUR_NS, 6 * HOUR_NS, DAY_NS];
         let width_ns = widths_ns.into_iter().find(|width_ns| *width_ns >= least_ns).unwrap_or(least_ns);
@@ -157,6 +151,16 @@ impl Profile {
         })
     }
 
+    /// The profile with one phase, at the mean rate.
+    pub(crate) fn flattened(self) -> Profile {
+        Profile { phases: self.phases.iter().copied().reduce(Phase::joined).into_iter().collect(), ..self }
+    }
+
+    /// Multiplies all rates by `factor`, without changing their relative errors.
+    pub(crate) fn scale(&mut self, factor: f64) {
+        self.phases.iter_mut().for_each(|phase| phase.observed_s /= factor);
+    }
+
     pub(crate) fn is_uneven(&self) -> bool {
         self.is_significant && self.peak().rate_hz() >= PEAK_RATIO_MIN * self.mean_hz().mean
     }
@@ -184,18 +188,27 @@ impl Profile {
         Estimate { mean, half_width, count }
     }
 
-    /// Names a phase after its start time.
-    pub(crate) fn name(&self, phase: &Phase) -> String {
+    /// Names the phase that starts `offset_s` after the first.
+    pub(crate) fn name(&self, offset_s: f64) -> String {
         const DAYS_FROM_1970: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
-        let hour = phase.from_ns % DAY_NS / HOUR_NS;
+        let offset_ns = offset_s.round() as i64 * 1_000_000_000;
+        let at_ns = (self.phases[0].from_ns + offset_ns).rem_euclid(WEEK_NS);
+        let hour = at_ns % DAY_NS / HOUR_NS;
         match self.period_ns {
             Some(DAY_NS) => format!("from {hour:02}:00 UTC"),
-            Some(_) => format!("from {} {hour:02}:00 UTC", DAYS_FROM_1970[(phase.from_ns / DAY_NS) as usize]),
+            Some(_) => format!("from {} {hour:02}:00 UTC", DAYS_FROM_1970[(at_ns / DAY_NS) as usize]),
             None => {
-                let minutes = (phase.from_ns - self.phases[0].from_ns + MINUTE_NS - 1) / MINUTE_NS;
+                let minutes = (offset_ns + MINUTE_NS - 1) / MINUTE_NS;
                 format!("after {}:{:02} h", minutes / 60, minutes % 60)
             }
         }
+    }
+
+    /// Each phase with the seconds from the start of the first to its own.
+    pub(crate) fn offsets_s(&self) -> impl Iterator<Item = (&Phase, f64)> {
+        self.phases
+            .iter()
+            .scan(0.0, |end_s, phase| Some((phase, std::mem::replace(end_s, *end_s + phase.seconds()))))
     }
 
     /// Returns the duration in seconds and the rate of each phase, for one period that starts at `at_ns`.
@@ -226,6 +239,12 @@ impl Profile {
     /// Returns `true` if the profile defines the rate at `at_ns`.
     pub(crate) fn covers(&self, at_ns: i64) -> bool {
         self.period_ns.is_some() || (0.0..=self.seconds()).contains(&self.since_start_s(at_ns))
+    }
+
+    /// The seconds from the start of the first phase to `at_ns`, within one cycle.
+    pub(crate) fn offset_s(&self, at_ns: i64) -> f64 {
+        let since_s = self.since_start_s(at_ns);
+        if self.period_ns.is_some() { since_s.rem_euclid(self.seconds()) } else { since_s.max(0.0) }
     }
 
     pub(crate) fn since_start_s(&self, at_ns: i64) -> f64 {

@@ -1,5 +1,7 @@
 //! Detects jobs that arrive in bursts at regular intervals, as from cron.
 
+use ceiling_study::analysis::Estimate;
+
 use crate::common::Sample;
 use crate::requests::recording::Recording;
 use crate::requests::workflow::Workflow;
@@ -29,9 +31,18 @@ pub(crate) struct Schedule {
 }
 
 impl Schedule {
+    /// Returns the schedule or the batches in which the jobs arrive, if they do.
+    pub(crate) fn of_jobs(recordings: &[Recording]) -> Option<Schedule> {
+        Schedule::detect(recordings).or_else(|| Schedule::detect_batches(recordings))
+    }
+
+    pub(crate) fn rate_hz(self) -> Estimate {
+        Estimate { mean: self.job_count as f64 / self.every_s, half_width: None, count: self.burst_count }
+    }
+
     /// Returns the schedule that at least 90 % of the bursts follow. Returns `None` unless there is exactly one
     /// recording.
-    pub(crate) fn detect(recordings: &[Recording]) -> Option<Schedule> {
+    fn detect(recordings: &[Recording]) -> Option<Schedule> {
         let [recording] = recordings else { return None };
         let starts_s: Vec<f64> = recording.settled().map(|workflow| workflow.start_ns as f64 / 1e9).collect();
         let gap_s = (starts_s.last()? - starts_s[0]) / starts_s.len() as f64;
@@ -59,7 +70,7 @@ impl Schedule {
     /// Approximates irregular batches by their mean size and interval. This applies if at least 90 % of the jobs of a
     /// single log arrive in batches that follow no exact schedule. A batch arrives much faster than it is processed,
     /// and finishes before the next batch arrives.
-    pub(crate) fn detect_batches(recordings: &[Recording]) -> Option<Schedule> {
+    fn detect_batches(recordings: &[Recording]) -> Option<Schedule> {
         let [recording @ Recording { workflows, .. }] = recordings else { return None };
         let gap_ns = (workflows.last()?.start_ns - recording.from_ns) / workflows.len() as i64;
         let groups = workflows.chunk_by(|one, next| next.start_ns - one.start_ns <= gap_ns);
@@ -67,11 +78,7 @@ impl Schedule {
         let sizes = || batches.iter().map(|batch| batch.len());
         let are_apart = batches.windows(2).all(|pair| end_ns(pair[0]) <= pair[1][0].start_ns);
         let burst_count = batches.len();
-        if burst_count < 2
-            || !are_apart
-            || sizes().sum::<usize>() * 10 < workflows.len() * 9
-            || Schedule::detect(recordings).is_some()
-        {
+        if burst_count < 2 || !are_apart || sizes().sum::<usize>() * 10 < workflows.len() * 9 {
             return None;
         }
         let period_s = (batches[burst_count - 1][0].start_ns - batches[0][0].start_ns) as f64 / 1e9;

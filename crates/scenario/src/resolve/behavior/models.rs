@@ -238,7 +238,7 @@ fn model(context: &mut Context<'_>, path: &str, file: &ModelFile) -> ModelConfig
         name: file.name.clone(),
         server: 0,
         quotas: Vec::new(),
-        accounting: quotas::accounting(rules),
+        accounting: rules.resolved(),
         latency,
         latency_factor: context.optional(path, "latency_cv", factor.as_ref()),
         max_tokens: file.max_tokens.map(NonZeroU32::get),

@@ -29,13 +29,15 @@ struct Written {
     resets: bool,
 }
 
-pub(super) fn accounting(file: AccountingFile) -> Accounting {
-    let plain = Accounting::PLAIN;
-    Accounting {
-        counts_cached_tokens: file.counts_cached_tokens.unwrap_or(plain.counts_cached_tokens),
-        counts_rejected_requests: file.counts_rejected_requests.unwrap_or(plain.counts_rejected_requests),
-        output_weight: file.output_weight.map_or(plain.output_weight, Number::get),
-        max_tokens_rule: file.max_tokens_rule.unwrap_or(plain.max_tokens_rule),
+impl AccountingFile {
+    pub(crate) fn resolved(self) -> Accounting {
+        let plain = Accounting::PLAIN;
+        Accounting {
+            counts_cached_tokens: self.counts_cached_tokens.unwrap_or(plain.counts_cached_tokens),
+            counts_rejected_requests: self.counts_rejected_requests.unwrap_or(plain.counts_rejected_requests),
+            output_weight: self.output_weight.map_or(plain.output_weight, Number::get),
+            max_tokens_rule: self.max_tokens_rule.unwrap_or(plain.max_tokens_rule),
+        }
     }
 }
 

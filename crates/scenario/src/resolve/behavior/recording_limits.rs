@@ -90,7 +90,10 @@ fn divide(
         return divided;
     }
     let names: Vec<&str> = context.file.resource.iter().map(|resource| resource.name.as_str()).collect();
-    for (name, count) in &file.replicas {
+    // The user may have replaced the resources that an import has measured.
+    let measured = || context.file.origin.iter().flat_map(|origin| origin.measured.keys());
+    let is_kept = |name: &str| names.contains(&name) || !measured().any(|key| key.contains(name));
+    for (name, count) in Vec::from_iter(file.replicas.iter().filter(|(name, _)| is_kept(name))) {
         let Some(first) = context.index_of("resource", &names, name, AT) else { continue };
         if file.opens.values().chain(file.cpu.values()).any(|used| used == name) {
             context.reject(AT, format!("`{name}` cannot have replicas"), "name it only in `recording.holds`");

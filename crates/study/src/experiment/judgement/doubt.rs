@@ -5,10 +5,11 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::internal::EvidenceCheck;
 use ceiling_scenario::{Limit, Limited};
 
 use super::violation::unbounded_queues;
-use super::{LimitCheck, Sample, is_of_cost};
+use super::{CheckedLoad, ForecastChecks, LimitCheck, Sample, is_of_cost};
 use crate::analysis::Estimate;
 use crate::experiment::RunResult;
 use crate::experiment::queues::{QueueLoad, SATURATED_RATIO};
@@ -63,6 +64,10 @@ pub enum Doubt {
     MoreCallsThanRecorded,
     /// A self-hosted model lacks a parameter without which its collapse cannot be forecast.
     CollapseUnknown,
+    /// A forecast from a recording fails this check, and passes the earlier ones.
+    Failed(EvidenceCheck),
+    /// A requirement is violated, but the real limit may be higher than the scenario's.
+    MayBeHigher,
 }
 
 impl Doubt {
@@ -75,6 +80,8 @@ impl Doubt {
                 | Doubt::SignsOfLimit
                 | Doubt::MoreCallsThanRecorded
                 | Doubt::CollapseUnknown
+                | Doubt::Failed(_)
+                | Doubt::MayBeHigher
         )
     }
 }
@@ -85,6 +92,7 @@ pub(super) fn first(
     limits: &[&Limit],
     checks: &[LimitCheck],
     queues: &[QueueLoad],
+    forecast: Option<&ForecastChecks>,
 ) -> Option<Doubt> {
     let is_unchecked = |limit: &&&Limit| checks.iter().all(|one| one.limit != ***limit);
     let is_unsteady = |run: &RunResult| run.summary.status == RunStatus::NoSteadyState;
@@ -99,19 +107,27 @@ pub(super) fn first(
         () if is_stability_asked && sample.runs.iter().any(is_unsteady) => Doubt::NoSteadyState,
         () if is_stability_asked && sample.is_near_saturation(queues) => Doubt::NearSaturation,
         () => {
-            return of_scenario(sample, queues)
+            return of_scenario(sample, queues, forecast)
                 .or(sample.lacks_smallest_swarm().then_some(Doubt::NoSmallestSwarm));
         }
     })
 }
 
-/// Why the scenario may miss a limit of the real system at this load.
-fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Doubt> {
+pub(super) fn forecast_checks(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Option<ForecastChecks> {
+    let scenario = sample.scenario;
+    scenario.origin.written.reached.as_ref()?;
+    let has_limit = !scenario.replays_without_limit(&scenario.topologies[sample.topology]);
+    let utilization = has_limit.then(|| bottleneck.map_or(0.0, |load| load.resource.busy_ratio));
+    let is_recorded = scenario.is_recorded_load(sample.agent_count);
+    ForecastChecks::new(scenario, CheckedLoad { peak_hz: sample.peak_hz()?, is_recorded, utilization })
+}
+
+/// Why the scenario may miss a limit of the real system at this load. Imports of earlier versions have no `forecast`.
+fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&ForecastChecks>) -> Option<Doubt> {
     let scenario = sample.scenario;
     let (arrivals, limits) = (&scenario.workload.arrivals, &scenario.ceiling.limits);
-    let is_beyond = !scenario.is_recorded_load(sample.agent_count);
-    let open_hz = arrivals.rate_hz(sample.agent_count).map(|hz| hz * scenario.peak_load().unwrap_or(1.0));
-    let rate_hz = open_hz.or(sample.mean(MetricKey::Throughput))?;
+    let (is_beyond, rate_hz) = (!scenario.is_recorded_load(sample.agent_count), sample.peak_hz()?);
+    let failed = forecast.and_then(ForecastChecks::first_failed);
     // A recording shows the latency at its own load, but no headroom.
     let needs_limit = is_beyond || limits.iter().any(|limit| limit.limited.is_busy_share());
     let is_fitted = scenario.recording.is_none() && scenario.origin.load.is_some();
@@ -120,7 +136,10 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Doubt> {
             && queues.iter().all(|queue| !queue.resource.is_limit() || queue.resource.busy_ratio == 0.0);
     let mut hosted = scenario.hosted();
     Some(match () {
-        () if needs_limit && has_no_limit => Doubt::NoLimitKnown,
+        () if let Some(check) = failed.filter(|check| *check != EvidenceCheck::Reached) => {
+            Doubt::Failed(check)
+        }
+        () if needs_limit && has_no_limit && (forecast.is_none() || failed.is_some()) => Doubt::NoLimitKnown,
         () if matches!(arrivals, ArrivalPlan::Bursts { .. }) && scenario.ceiling.is_of_busy_shares() => {
             Doubt::Batches
         }
@@ -130,7 +149,13 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Doubt> {
             Doubt::CollapseUnknown
         }
         () if scenario.origin.caveats.iter().any(|caveat| caveat.overestimates) => Doubt::SignsOfLimit,
-        () if scenario.exceeds_recorded_calls(rate_hz) => Doubt::MoreCallsThanRecorded,
+        () if let Some(check) = failed => Doubt::Failed(check),
+        () if forecast.is_none()
+            && scenario.exceeds_recorded_calls(rate_hz)
+            && !scenario.origin.written.no_other_limits =>
+        {
+            Doubt::MoreCallsThanRecorded
+        }
         () => return None,
     })
 }
@@ -152,6 +177,12 @@ impl Sample<'_> {
         let is_drained = summaries().all(|run| run.counts.censored == 0 && run.counts.completed > 0);
         let latency_s = self.mean(MetricKey::TaskLatencyMax).filter(|_| is_drained);
         Some(latency_s.map_or(Doubt::TooShort, Doubt::DoneAfterWindow))
+    }
+
+    /// The requests per second in the peak phase.
+    fn peak_hz(&self) -> Option<f64> {
+        let open_hz = self.scenario.workload.arrivals.rate_hz(self.agent_count);
+        open_hz.map(|hz| hz * self.scenario.peak_load().unwrap_or(1.0)).or(self.mean(MetricKey::Throughput))
     }
 
     fn has_young_sessions(&self) -> bool {

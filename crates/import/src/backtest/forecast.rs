@@ -1,0 +1,178 @@
+//! Simulates the load of a holdout, and compares each of its metrics with a prediction interval.
+
+use std::path::Path;
+
+use ceiling_core::metrics::{MetricKey, Observations};
+use ceiling_scenario::FilesIn;
+use ceiling_scenario::document::Sources;
+use ceiling_serving::fit::forecast_factor;
+use ceiling_study::analysis::Estimate;
+use ceiling_study::experiment::CellResult;
+use ceiling_study::session::{Study, StudyError};
+
+use super::metrics::{HoldoutMetrics, QUANTILES};
+use super::result::{NEGLIGIBLE_RATIO, WAIT};
+use super::{Backtest, Comparison, Trial};
+use crate::common::duration;
+use crate::error::ImportError;
+use crate::requests::WorkKind;
+use crate::requests::load::Arrivals;
+use crate::system::System;
+
+/// The confidence level of each metric, chosen so that five metrics are all within their intervals with 95 %
+/// probability.
+const CONFIDENCE: f64 = 0.99;
+/// The names of the metrics for failures.
+pub(super) const ABANDONED: &str = "abandoned requests";
+pub(super) const REJECTED: &str = "rejected calls per request";
+
+impl Trial<'_> {
+    /// Replays the requests of `table`, which has one window, in `run_count` runs.
+    pub(super) fn forecast(
+        &self,
+        measured: &HoldoutMetrics,
+        table: &str,
+        run_count: usize,
+    ) -> Result<Backtest, ImportError> {
+        let system = self.system;
+        let warm_up_s = (measured.latency_s.max(system.structure.latency.mean) * 10.0).max(1.0);
+        let mut changes = vec![
+            format!("agents=[{}]", measured.agent_count),
+            format!("replicates={run_count}"),
+            format!("duration=\"{}\"", duration(warm_up_s + measured.length_s.max(warm_up_s / 100.0))),
+            format!("warm_up=\"{}\"", duration(warm_up_s)),
+            "recording.windows=[]".to_owned(),
+            "workload.phase=[]".to_owned(),
+        ];
+        changes.extend(measured.change.clone());
+        if let Some(load) = &measured.load {
+            changes.extend(load.changes(system.process(), measured.from_ns, warm_up_s, measured.length_s));
+        }
+        let sources = Sources::from_text("the imported scenario", &self.scenario.text);
+        let sources = changes.iter().fold(sources, |sources, change| sources.with_override(change));
+        let failed = |error: StudyError| ImportError::Scenario(error.to_string());
+        let files = FilesIn::new("").with_table(self.table_name, table.as_bytes());
+        let study = Study::with_files(sources, Path::new("scenario.toml"), files).map_err(failed)?;
+        let cells = study.run(&["recorded".to_owned()]).map_err(failed)?;
+        let comparisons = comparisons_for(measured, &cells[0][0], system);
+        let (agent_count, work_count, length_s) =
+            (measured.agent_count, measured.work_count, measured.length_s);
+        let likely_cause = likely_cause(&comparisons, system).map(str::to_owned);
+        let is_load_given = measured.is_load_given();
+        Ok(Backtest { agent_count, work_count, length_s, is_load_given, comparisons, likely_cause })
+    }
+}
+
+fn comparisons_for(measured: &HoldoutMetrics, cell: &CellResult, system: &System) -> Vec<Comparison> {
+    let values = |metric: MetricKey| cell.values_of(metric);
+    if values(MetricKey::Throughput).is_empty() {
+        return Vec::new();
+    }
+    let quantiles = |ratio: f64| -> Vec<f64> {
+        let observed = |run: &ceiling_study::experiment::RunResult| {
+            let (observed, _) = run.summary.figures.distribution(MetricKey::TaskLatencyP50)?;
+            quantile(observed, ratio)
+        };
+        cell.runs.iter().map(observed).collect::<Option<_>>().unwrap_or_default()
+    };
+    let of_server =
+        cell.estimate_of(MetricKey::MeasuredLoad).map_or(0.0, |ratio| forecast_factor(ratio.mean) - 1.0);
+    let parameter_error = libm::hypot(parameter_error(system, measured), of_server);
+    let mean_s = measured.latency_s;
+    let mut comparisons = Vec::new();
+    let mut compare = |what, unit, measured: f64, runs: &[f64]| {
+        // A sample determines the tail of a distribution less precisely than the mean.
+        let parameter_error = if what == "latency, p95" { 1.5 * parameter_error } else { parameter_error };
+        let estimate = Estimate::with_confidence(runs, CONFIDENCE);
+        let Some(Estimate { mean, half_width: Some(half_width), count }) = estimate else { return };
+        // The holdout corresponds to a single run, so convert the confidence interval of the mean to a prediction
+        // interval.
+        let prediction_half_width = half_width * ((count + 1) as f64).sqrt();
+        let half_width = (prediction_half_width * prediction_half_width
+            + (parameter_error * mean) * (parameter_error * mean))
+            .sqrt();
+        let negligible = if what == WAIT { NEGLIGIBLE_RATIO * mean_s } else { 0.0 };
+        comparisons.push(Comparison { what, unit, measured, forecast: mean, half_width, negligible });
+    };
+    // If the arrival rate is an input to the simulation, throughput is not a forecast.
+    if !measured.is_load_given() {
+        compare("throughput", "1/s", measured.throughput_hz, &values(MetricKey::Throughput));
+    }
+    if measured.has_latencies {
+        compare("latency, mean", "s", mean_s, &values(MetricKey::TaskLatencyMean));
+        for ((what, ratio), seconds) in QUANTILES.into_iter().zip(measured.quantiles_s) {
+            if let Some(seconds) = seconds {
+                compare(what, "s", seconds, &quantiles(ratio));
+            }
+        }
+    }
+    if let Some(wait) = measured.waits.mean() {
+        compare(WAIT, "s", wait.mean, &values(MetricKey::WaitForAgentMean));
+    }
+    let or_zeros =
+        |metric| Some(values(metric)).filter(|runs| !runs.is_empty()).unwrap_or(vec![0.0; cell.runs.len()]);
+    if let Some(ratio) = measured.abandoned_ratio {
+        compare(ABANDONED, "%", 100.0 * ratio, &in_percent(&or_zeros(MetricKey::GivenUp)));
+    }
+    if let Some(count) = measured.rejections_per_request {
+        compare(REJECTED, "1", count, &or_zeros(MetricKey::ProviderRefusals));
+    }
+    if let Some(ratio) = measured.workers_ratio {
+        compare("workers busy", "%", 100.0 * ratio, &in_percent(&values(MetricKey::AgentsBusy)));
+    }
+    comparisons
+}
+
+/// The relative uncertainty of the fitted parameters, which widens the prediction interval.
+fn parameter_error(system: &System, measured: &HoldoutMetrics) -> f64 {
+    let relative = |mean: Estimate| Some(mean.half_width? / mean.mean);
+    let rate_error = match &system.arrivals {
+        // The totals of a load test include its start and its end, in which the load is lower.
+        _ if system.kind == WorkKind::Requests => (measured.latency_s / measured.length_s).clamp(0.05, 1.0),
+        Arrivals::Open { rate_hz, .. } if !measured.is_load_given() => relative(*rate_hz).unwrap_or(1.0),
+        _ => 0.0,
+    };
+    relative(system.structure.latency)
+        .filter(|_| system.limits.servers.is_empty() || system.kind != WorkKind::Requests)
+        .unwrap_or(0.0)
+        .hypot(rate_error)
+}
+
+fn in_percent(ratios: &[f64]) -> Vec<f64> {
+    ratios.iter().map(|ratio| 100.0 * ratio).collect()
+}
+
+/// Returns the `ratio` quantile of the observations.
+fn quantile(observed: &Observations, ratio: f64) -> Option<f64> {
+    let wanted = ratio * observed.count() as f64 - 1e-6;
+    let is_below = |value_s: &f32| observed.ranks_of(*value_s)[0] < wanted;
+    let index = observed.values_s().partition_point(is_below);
+    observed.values_s().get(index).map(|value_s| f64::from(*value_s))
+}
+
+/// Returns the most likely reason why the forecast missed, if there is one.
+fn likely_cause(comparisons: &[Comparison], system: &System) -> Option<&'static str> {
+    let of = |what: &str| comparisons.iter().find(|one| one.what == what).filter(|one| !one.is_covered());
+    Some(match (of("throughput"), of("latency, mean").or(of(WAIT))) {
+        _ if comparisons.is_empty() => {
+            "the system was overloaded, or it has more workers or cores than the recording shows"
+        }
+        (None, None) => return None,
+        _ if system.kind == WorkKind::Requests => {
+            "the server has a limit that these load tests do not reveal; import a light and a heavy test together"
+        }
+        (Some(_), _) if system.is_open() => {
+            "the load in the holdout differs from the load in the rest of the recording; import more days"
+        }
+        (_, Some(late)) if late.error() < 0.0 && system.is_queue() => {
+            "jobs did not only wait for busy workers; some may need particular workers, or workers were offline"
+        }
+        (_, Some(late)) if late.error() < 0.0 => {
+            "requests waited for a limit that the import did not find, or the holdout had larger requests"
+        }
+        _ if system.is_queue() => {
+            "queues were shorter in the holdout, because there were more workers or shorter jobs"
+        }
+        _ => "the holdout had smaller requests, or met less queueing than its load causes on average",
+    })
+}

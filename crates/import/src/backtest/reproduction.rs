@@ -1,0 +1,122 @@
+//! The first check of a forecast: the scenario must reproduce the busiest period of its own recording.
+
+use ceiling_scenario::internal::EvidenceCheck;
+
+use super::forecast::{ABANDONED, REJECTED};
+use super::load::HoldoutLoad;
+use super::metrics::HoldoutMetrics;
+use super::{Comparison, Trial};
+use crate::common::{Caveat, duration};
+use crate::error::ImportError;
+use crate::limits::{Evidence, thresholds};
+use crate::requests::load::Profile;
+use crate::requests::{HOLDOUT_WORKFLOWS_MIN, Outcome, Recording, Workflow};
+
+const RUN_COUNT: usize = 8;
+/// The most spans of the period.
+const SPAN_COUNT_MAX: usize = 12_000;
+/// Rejections and abandoned requests depend on details of the retries, so they need only agree within this factor. They count
+/// from this many per request.
+const FAILURE_FACTOR_MAX: f64 = 3.0;
+const FAILURE_RATIO_MIN: f64 = 0.05;
+
+impl Trial<'_> {
+    /// Returns a caveat if the replay differs from the recording in the p95 latency or the rejections.
+    pub(crate) fn reproduction(&self) -> Result<Option<Caveat>, ImportError> {
+        let (system, peak_index) = (self.system, self.system.origin.peak_index);
+        // An overload has no steady state, and a limit that the recording contradicts belongs to another system.
+        let is_comparable = self.workload.tests.is_empty()
+            && system.batches().is_none()
+            && !self.deck.strains[peak_index].is_overloaded
+            && system.limits.list.iter().all(|limit| limit.conflict.is_none());
+        let Some((earlier, period)) = self.busiest_period().filter(|_| is_comparable) else {
+            return Ok(None);
+        };
+        let load = HoldoutLoad::given(system, Some(&earlier), &period);
+        let Some(mut measured) = HoldoutMetrics::measure(system, self.workload, &period, load) else {
+            return Ok(None);
+        };
+        if system.limits.list.iter().any(|limit| limit.evidence == Evidence::Rejections) {
+            let requests = &self.workload.requests;
+            let nodes = period.workflows.iter().flat_map(|one| requests.nodes_of(one.request));
+            let count = nodes
+                .filter(|node| requests.is_leaf(*node) && requests.node(*node).outcome == Outcome::Rejected)
+                .count();
+            measured.rejections_per_request = Some(count as f64 / period.workflows.len() as f64);
+        }
+        let deck = self.deck.of_period(&period).sampled(&self.workload.requests, SPAN_COUNT_MAX);
+        let comparisons = self.forecast(&measured, &self.table_of(deck), RUN_COUNT)?.comparisons;
+        let difference = match comparisons.iter().find_map(difference) {
+            None if comparisons.is_empty() && !system.limits.is_empty() => {
+                Some(("the replay cannot keep up with the recorded load".to_owned(), true))
+            }
+            found => found,
+        };
+        Ok(difference.map(|(what, is_too_slow)| {
+            let remedy = if is_too_slow {
+                "check the limits in the scenario"
+            } else {
+                "run `ceiling probe` to find what the requests wait for"
+            };
+            Caveat {
+                underestimates: is_too_slow,
+                ..Caveat::warning(what, remedy).failing(EvidenceCheck::Reproduces)
+            }
+        }))
+    }
+
+    /// The phase of the recording with the most requests in progress, and the part before it.
+    fn busiest_period(&self) -> Option<(Recording, Recording)> {
+        let (system, peak) = (self.system, &self.workload.recordings[self.system.origin.peak_index]);
+        let cycle = system.profile.clone().or_else(|| Profile::along(peak))?;
+        let phase = |one: &Workflow| {
+            system.phases.partition_point(|phase| phase.offset_s <= cycle.offset_s(one.start_ns))
+        };
+        let concurrency = |all: &[Workflow]| {
+            let total_ns: f64 = all.iter().map(|one| (one.end_ns - one.start_ns) as f64).sum();
+            total_ns / (all[all.len() - 1].start_ns - all[0].start_ns + 1) as f64
+        };
+        let periods = peak
+            .workflows
+            .chunk_by(|one, next| phase(one) == phase(next))
+            .filter(|all| all.len() >= HOLDOUT_WORKFLOWS_MIN);
+        let all = periods.max_by(|one, other| concurrency(one).total_cmp(&concurrency(other)))?;
+        let count = (SPAN_COUNT_MAX * peak.workflows.len() / peak.span_count())
+            .clamp(HOLDOUT_WORKFLOWS_MIN, all.len());
+        let own = &all[(all.len() - count) / 2..][..count];
+        let (from_ns, first) =
+            (own[0].start_ns, peak.workflows.partition_point(|one| one.start_ns < own[0].start_ns));
+        let part = |workflows: &[Workflow]| Recording {
+            weight: peak.weight,
+            user_count: peak.user_count,
+            ..Recording::new(workflows.to_vec())
+        };
+        let earlier =
+            Recording { until_ns: from_ns, ..part(&peak.workflows[first.saturating_sub(count)..first]) };
+        Some((earlier, Recording { is_later_part: first > 0, ..part(own) }))
+    }
+}
+
+/// How a metric differs by more than chance and its tolerance, and whether the replay is the worse one.
+fn difference(one: &Comparison) -> Option<(String, bool)> {
+    let (&Comparison { measured, forecast, .. }, error_max) = (one, thresholds::REPRODUCED_ERROR_MAX.get());
+    let fails_differently = |scale: f64| {
+        measured.max(forecast) > (FAILURE_FACTOR_MAX * measured.min(forecast)).max(scale * FAILURE_RATIO_MIN)
+    };
+    let what = match one.what {
+        _ if one.is_covered() => return None,
+        "latency, p95" if one.error().abs() > error_max => {
+            let [replayed, recorded] =
+                [forecast, measured].map(|seconds| duration(ceiling_numbers::rounded(seconds, 3)));
+            format!("has a p95 latency of {replayed} instead of {recorded}")
+        }
+        ABANDONED if fails_differently(100.0) => {
+            format!("abandons {forecast:.0} % of the requests instead of {measured:.0} %")
+        }
+        REJECTED if fails_differently(1.0) => {
+            format!("has {forecast:.2} rejected calls per request instead of {measured:.2}")
+        }
+        _ => return None,
+    };
+    Some((format!("in the busiest period of the recording, the replay {what}"), forecast > measured))
+}

@@ -1,0 +1,42 @@
+//! A warning or an assumption of an import.
+
+use ceiling_scenario::internal::EvidenceCheck;
+
+/// A warning or an assumption, which the scenario stores so that every answer can repeat it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Caveat {
+    /// What is wrong or assumed, as a clause.
+    pub(crate) what: String,
+    /// What to do about it, as a clause in the imperative.
+    pub(crate) remedy: String,
+    /// For an assumption: the resource that it concerns. A warning concerns every answer.
+    pub(crate) about: Option<String>,
+    /// Whether the capacity may be too high by an unknown amount, or too low.
+    pub(crate) overestimates: bool,
+    pub(crate) underestimates: bool,
+    /// Whether requests failed without a cause in the scenario.
+    pub(crate) has_failures: bool,
+    /// The check that every forecast fails for this reason.
+    pub(crate) fails: Option<EvidenceCheck>,
+}
+
+impl Caveat {
+    pub(crate) fn warning(what: impl Into<String>, remedy: impl Into<String>) -> Caveat {
+        Caveat { what: what.into(), remedy: remedy.into(), ..Caveat::default() }
+    }
+
+    pub(crate) fn overestimating(self) -> Caveat {
+        Caveat { overestimates: true, ..self }
+    }
+
+    pub(crate) fn failing(self, check: EvidenceCheck) -> Caveat {
+        Caveat { fails: Some(check), ..self }
+    }
+
+    /// The caveat as sentences.
+    pub(crate) fn text(&self) -> String {
+        let heading = if self.about.is_some() && self.fails.is_none() { "Assumed" } else { "Warning" };
+        let (first, rest) = self.remedy.split_at(1);
+        format!("{heading}: {}. {}{rest}.", self.what, first.to_uppercase())
+    }
+}

@@ -1,0 +1,156 @@
+//! Finds the workers behind a queue whose waits are recorded, as in a job log or with Celery.
+//!
+//! Whenever a job is *overdue*, because it has waited for clearly longer than the usual delay, all workers are busy. This needs
+//! no fine timestamps, and allows a worker some time to fetch its next job.
+
+use super::plateau::{Shape, holds, lane_count, lanes};
+use super::{Finder, Finding, waits};
+use crate::common::{Caveat, Occupancy, Sample, peak};
+use crate::limits::{Evidence, Limit, Placement, Subject, Supply, thresholds};
+use crate::requests::{Label, Node, Outcome, Requests, WorkKind};
+
+/// A wait is overdue if it exceeds the usual delay by this fraction of the mean duration.
+const OVERDUE_RATIO: f64 = 0.05;
+/// The number of instants at which the running jobs are counted while others are overdue.
+const INSTANT_COUNT: i64 = 2_000;
+/// Workers that are busier than this need no time to fetch a job.
+const PROMPT_RATIO: f64 = 0.98;
+
+impl Finder<'_> {
+    pub(super) fn find_backlogs(&mut self) {
+        let mut groups = self.groups.candidates();
+        groups.retain(|group| group.is_queued);
+        let are_jobs = self.kind == WorkKind::Jobs;
+        let all = self.test(groups, |_, nodes, _| {
+            let (finding, first_host) = (find(self.requests, nodes)?, self.requests.node(nodes[0]).host);
+            let are_workers =
+                are_jobs || nodes.iter().any(|node| self.requests.node(*node).host != first_host);
+            Some(Finding {
+                supply: finding.supply,
+                score: finding.score,
+                count: finding.count,
+                detail: (finding.detail, are_workers),
+            })
+        });
+        let describe = |mut limit: Limit, &(busy_ratio, are_workers): &(f64, bool)| {
+            if are_workers {
+                limit.subject = workers(limit.subject.labels().to_vec());
+            }
+            limit.remarks.extend((busy_ratio < 0.9).then(|| {
+                let what = format!(
+                    "the workers were idle for {:.0} % of the time while jobs waited, which counts as part of each job",
+                    100.0 * (1.0 - busy_ratio)
+                );
+                Caveat::warning(what, "check whether they poll, or whether their number varies")
+            }));
+            Limit { evidence: Evidence::Backlog, ..limit }
+        };
+        self.accept(all, remove_waits, describe);
+    }
+
+    /// Adds the workers that a job log names as a lower bound, unless its jobs have another limit.
+    pub(super) fn assume_named_workers(&mut self) {
+        let Some(group) = self.groups.all_queued() else { return };
+        let is_known = |limit: &Limit| matches!(limit.subject, Subject::Workers { .. } | Subject::Spans(_));
+        let members = self.groups.members(self.requests, &group);
+        let count = members.iter().filter_map(|nodes| named_count(self.requests, nodes)).max();
+        let Some(count) = count.filter(|_| !self.limits.iter().any(is_known)) else { return };
+        members.iter().for_each(|nodes| waits::remove_before(self.requests, nodes, count.into()));
+        let what = format!(
+            "there are only the {count} workers that the log names; too few jobs waited for them to show that"
+        );
+        let remark =
+            Caveat { underestimates: true, ..Caveat::warning(what, "state their number with `--workers N`") };
+        let limit = Limit::new(workers(group.labels), Supply::Slots(count), 0);
+        self.limits.push(Limit { evidence: Evidence::Assumed, remarks: vec![remark], ..limit });
+    }
+}
+
+pub(super) fn workers(labels: Vec<Label>) -> Subject {
+    Subject::Workers { labels, is_sticky: false, placement: Placement::Resource }
+}
+
+/// The most workers that were present at once, if each has a name, stays, and runs one job at a time.
+fn named_count(requests: &Requests, nodes: &[u32]) -> Option<u32> {
+    let holds = holds(requests, nodes, Shape::PerHost);
+    // Rounded timestamps cause small overlaps.
+    let overlaps = holds.windows(2).filter(|pair| {
+        let shorter_ns = pair.iter().map(|hold| hold.until_ns - hold.from_ns).min().unwrap_or(0);
+        pair[0].lane == pair[1].lane && pair[1].from_ns < pair[0].until_ns - shorter_ns / 10
+    });
+    let do_stay = holds.len() >= thresholds::WORKER_JOB_COUNT_MIN.count() * lanes(&holds).count();
+    let running_count = peak(holds.iter().map(|hold| (hold.from_ns, hold.until_ns)));
+    (holds.first()?.lane != 0 && do_stay && 10 * overlaps.count() <= holds.len())
+        .then(|| lane_count(&holds).max(running_count.min(lanes(&holds).count() as u32)))
+}
+
+/// Returns the workers, with the fraction of the time for which they were busy while jobs were overdue.
+pub(super) fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<f64>> {
+    let mut jobs: Vec<&Node> = nodes.iter().map(|node| requests.node(*node)).collect();
+    jobs.retain(|job| job.outcome != Outcome::Rejected);
+    jobs.sort_by_key(|job| (job.start_ns - job.wait_ns, job.start_ns));
+    let running = Occupancy::new(jobs.iter().map(|job| (job.start_ns, job.end_ns)));
+    let usual_ns = jobs.iter().map(|job| job.wait_ns as f64).collect::<Sample>().quantile(0.1) as i64;
+    let slack_ns = (OVERDUE_RATIO * 1e9 * running.total_s() / jobs.len() as f64) as i64;
+    let due_ns = usual_ns + slack_ns.max(requests.tick_ns);
+    let is_inner = |job: &Node| requests.list[job.request as usize].is_inner;
+    let overdue = jobs.iter().filter(|job| job.wait_ns > due_ns && is_inner(job));
+    let overdue: Vec<(i64, i64)> =
+        overdue.map(|job| (job.start_ns - job.wait_ns + due_ns, job.start_ns)).collect();
+    (overdue.len() >= thresholds::OVERDUE_COUNT_MIN.count()).then_some(())?;
+    let levels: Sample = instants(&overdue).map(|at_ns| running.at(at_ns).into()).collect();
+    let (slots, mean) = (levels.quantile(0.95), levels.mean_s());
+    let is_level = levels.cv() * levels.cv() * mean <= thresholds::BACKLOG_DISPERSION_MAX.get()
+        && mean >= thresholds::BACKLOG_BUSY_RATIO_MIN.get() * slots
+        && running.seconds_from((1.1 * slots) as u32 + 1) <= 0.01 * running.seconds_from(1);
+    let mut ends_ns: Vec<i64> = jobs.iter().map(|job| job.end_ns).collect();
+    ends_ns.sort_unstable();
+    // By whether a job found all workers taken: the number of overdue jobs, and of all.
+    let mut counts = [(0.0, 0.0); 2];
+    for (index, job) in jobs.iter().enumerate().filter(|(_, job)| is_inner(job)) {
+        let ended_count = ends_ns.partition_point(|end_ns| *end_ns <= job.start_ns - job.wait_ns);
+        let (overdue_count, count) =
+            &mut counts[usize::from(index.saturating_sub(ended_count) as f64 >= slots)];
+        (*overdue_count, *count) = (*overdue_count + f64::from(job.wait_ns > due_ns), *count + 1.0);
+    }
+    let [free, full] = counts.map(|(overdue_count, count)| overdue_count / f64::max(count, 1.0));
+    (slots >= 1.0 && is_level && free <= thresholds::FREE_OVERDUE_RATIO_MAX.get() * full && full > 0.0)
+        .then_some(Finding {
+            supply: Supply::Slots(slots as u32),
+            score: overdue.len() as f64 * mean / slots,
+            count: overdue.len(),
+            detail: (mean / slots).min(1.0),
+        })
+}
+
+/// Evenly spaced instants in the union of `intervals`, which are sorted by their start.
+fn instants(intervals: &[(i64, i64)]) -> impl Iterator<Item = i64> {
+    let mut union = intervals.to_vec();
+    union.dedup_by(|next, last| {
+        last.1 = if next.0 <= last.1 { last.1.max(next.1) } else { last.1 };
+        next.0 <= last.1
+    });
+    let step_ns =
+        (union.iter().map(|(from_ns, until_ns)| until_ns - from_ns).sum::<i64>() / INSTANT_COUNT).max(1);
+    let mut offset_ns = step_ns / 2;
+    union.into_iter().flat_map(move |(from_ns, until_ns)| {
+        let first_ns = from_ns + offset_ns;
+        offset_ns = (first_ns - until_ns).rem_euclid(step_ns);
+        (first_ns..until_ns).step_by(step_ns as usize)
+    })
+}
+
+/// Removes the waits, and adds the time in which a worker fetches a job to that job.
+fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<(f64, bool)>) {
+    let (busy_ratio, _) = finding.detail;
+    waits::remove_before(requests, nodes, (busy_ratio * finding.supply.amount()).floor().max(1.0));
+    if busy_ratio < PROMPT_RATIO {
+        let mean_ns =
+            nodes.iter().map(|node| requests.node(*node).recorded_ns() as f64).collect::<Sample>().mean_s();
+        let fetch_ns = (mean_ns * (1.0 / busy_ratio - 1.0)) as i64;
+        for node in nodes {
+            waits::shorten(requests, *node, fetch_ns);
+            requests.node_mut(*node).own_ns += fetch_ns;
+        }
+    }
+}

@@ -1,0 +1,229 @@
+//! Adds the limits that the user has given. One that a detector has found too counts once.
+
+use ceiling_model::internal::Counted;
+
+use super::backlog::workers;
+use super::groups::Group;
+use super::queue::{Calls, Server};
+use super::{Finder, waits};
+use crate::error::ImportError;
+use crate::limits::{Evidence, Given, Limit, Subject, Supply, thresholds};
+use crate::read::record::is_near;
+use crate::requests::{Label, Recording, WorkKind, Workload};
+
+/// Spans lie inside others if this fraction of their time does.
+const INSIDE_RATIO_MIN: f64 = 0.9;
+
+impl Finder<'_> {
+    /// Adds the given limits to those of load tests, in which `reached` requests were served at once.
+    pub(in crate::limits) fn add_to_tested(
+        workload: &mut Workload,
+        limits: Vec<Limit>,
+        given: &Given,
+        reached: f64,
+    ) -> Result<Vec<Limit>, ImportError> {
+        let mut finder = Finder { limits, ..Finder::new(workload) };
+        finder.add_given(given, true)?;
+        for limit in finder.limits.iter_mut().filter(|limit| limit.evidence == Evidence::Given) {
+            // The response times of a single test may include the wait for the limit, which then sets the throughput.
+            if matches!(limit.supply, Supply::Slots(_))
+                && limit.conflict.is_none()
+                && reached > limit.supply.amount()
+                && limit.count == 0
+            {
+                let ratio = limit.supply.amount() / reached;
+                finder
+                    .requests
+                    .nodes
+                    .iter_mut()
+                    .for_each(|node| node.own_ns = (node.own_ns as f64 * ratio) as i64);
+            }
+        }
+        Ok(finder.limits)
+    }
+
+    pub(super) fn add_given(&mut self, given: &Given, is_closed: bool) -> Result<(), ImportError> {
+        if let Some(count) = given.worker_count.or(given.agent_count.filter(|_| !is_closed)) {
+            let group = self.groups.group(self.worker_labels(count));
+            self.add_slots(&group, workers(group.labels.clone()), count);
+        }
+        for (names, count) in &given.pools {
+            let group = self.groups.group(self.pool_labels(names)?);
+            self.add_slots(&group, Subject::Spans(group.labels.clone()), *count);
+        }
+        let of_jobs = || self.groups.all_queued().filter(|_| self.kind == WorkKind::Jobs);
+        let quotas =
+            [(Counted::Requests, given.requests_per_minute), (Counted::Tokens, given.tokens_per_minute)];
+        let Some(group) = self.groups.all_models().or_else(of_jobs) else {
+            let has_any = given.concurrency.or(quotas[0].1).or(quotas[1].1).is_some();
+            self.notes.extend(
+                has_any.then(|| {
+                    "the input has no model calls, so the provider's limits have no effect".to_owned()
+                }),
+            );
+            return Ok(());
+        };
+        let subject = Subject::Models { labels: group.labels.clone(), are_all: true };
+        given.concurrency.into_iter().for_each(|count| self.add_slots(&group, subject.clone(), count));
+        for supply in
+            quotas.into_iter().filter_map(|(counts, amount)| Some(Supply::PerMinute(counts, amount?.into())))
+        {
+            let found =
+                self.limits.iter().position(|limit| limit.subject == subject && limit.supply.is_like(supply));
+            self.replace(found, subject.clone(), supply);
+        }
+        if self.kind == WorkKind::Workflows {
+            self.check_agreement(&group);
+        }
+        Ok(())
+    }
+
+    /// The spans that workers run: those of measured workers, those behind a queue, or else whole requests.
+    fn worker_labels(&self, count: u32) -> Vec<Label> {
+        let mut roots: Vec<Label> =
+            (0..self.requests.list.len() as u32).map(|one| self.requests.root(one).label).collect();
+        roots.sort_unstable();
+        roots.dedup();
+        let of_workers = |limit: &&Limit| match &limit.subject {
+            Subject::Workers { .. } => true,
+            Subject::Spans(labels) => {
+                limit.supply == Supply::Slots(count) && self.are_inside(labels, &roots, 0.5)
+            }
+            _ => false,
+        };
+        let found = self.limits.iter().find(of_workers).map(|limit| limit.subject.labels().to_vec());
+        found.or_else(|| Some(self.groups.all_queued()?.labels)).unwrap_or(roots)
+    }
+
+    /// The labels of the spans in a list that commas separate.
+    fn pool_labels(&self, names: &str) -> Result<Vec<Label>, ImportError> {
+        let texts = self.requests.labels.texts();
+        let known = self.groups.all_labels();
+        let label = |name: &str| {
+            let name = name.trim();
+            let is_named = |label: &&Label| {
+                let text = &texts[label.index()];
+                [name, name.strip_prefix("execute_tool ").unwrap_or(name)]
+                    .iter()
+                    .any(|name| text.eq_ignore_ascii_case(name))
+            };
+            known.iter().find(is_named).copied().ok_or_else(|| {
+                let main: Vec<String> =
+                    known.iter().take(12).map(|label| format!("`{}`", texts[label.index()])).collect();
+                ImportError::File {
+                    file: format!("--pool {names}"),
+                    message: format!("the recording has no span, tool or model `{name}`"),
+                    help: format!(
+                        "name the spans that hold a unit of the pool; those with the most time are {}",
+                        main.join(", ")
+                    ),
+                }
+            })
+        };
+        let measured = self.limits.iter().find(|limit| limit.name(texts).eq_ignore_ascii_case(names.trim()));
+        let labels =
+            measured.map(|limit| limit.subject.labels().to_vec()).filter(|labels| !labels.is_empty());
+        labels.map_or_else(|| names.split(',').map(label).collect(), Ok)
+    }
+
+    fn add_slots(&mut self, group: &Group, subject: Subject, count: u32) {
+        let supply = Supply::Slots(count);
+        let repeats = |limit: &Limit| {
+            let (own, labels) = (&group.labels, limit.subject.labels());
+            let is_same = own.len() == labels.len() && own.iter().all(|label| labels.contains(label));
+            let is_nested = || self.are_inside(own, labels, 0.0) || self.are_inside(labels, own, 0.0);
+            let is_equal =
+                is_near(limit.supply.amount(), supply.amount(), thresholds::CHANGE_RATIO_MIN.get());
+            // The provider's concurrency is that of all replicas together, and does not replace their own.
+            let is_of_replicas = limit.replica_count > 1 && matches!(subject, Subject::Models { .. });
+            let is_of_provider =
+                matches!(limit.subject, Subject::Models { .. }) || matches!(subject, Subject::Models { .. });
+            let is_same_kind = std::mem::discriminant(&limit.subject) == std::mem::discriminant(&subject);
+            let is_repeated =
+                is_same && (is_same_kind || !is_of_provider) || is_equal && (is_same || is_nested());
+            limit.is_measured() && limit.supply.is_like(supply) && !is_of_replicas && is_repeated
+                || limit.evidence == Evidence::Assumed && is_same
+        };
+        let found = self.limits.iter().position(repeats);
+        let is_explained =
+            found.is_some() || self.groups.is_explained(group) || self.kind == WorkKind::Requests;
+        let slowdown = if is_explained { None } else { Some(self.remove_given_waits(group, count)) };
+        let limit = self.replace(found, subject, supply);
+        match slowdown {
+            Some(Some(slowdown)) => limit.slowdown = slowdown,
+            Some(None) => {
+                limit.exceed("more were in progress at once during the recording, and did not wait")
+            }
+            None => (),
+        }
+    }
+
+    /// Adds a given limit, in place of the one at the index `found`.
+    fn replace(&mut self, found: Option<usize>, subject: Subject, supply: Supply) -> &mut Limit {
+        let new = Limit::new(subject, supply, 0);
+        let limit = found.map(|index| self.limits.remove(index)).filter(Limit::is_measured).map_or(
+            new.clone(),
+            |found| {
+                let (shown, is_same) = (
+                    found.supply.amount(),
+                    std::mem::discriminant(&found.subject) == std::mem::discriminant(&new.subject),
+                );
+                let differs = !is_near(shown, supply.amount(), thresholds::CHANGE_RATIO_MIN.get());
+                let conflict = differs.then(|| format!("the recording shows {shown}"));
+                let is_exceeded = differs && shown > supply.amount();
+                let limit = if is_same {
+                    Limit { remarks: Vec::new(), ..found }
+                } else {
+                    Limit { count: found.count, ..new }
+                };
+                Limit { supply, evidence: Evidence::Given, conflict, is_exceeded, ..limit }
+            },
+        );
+        self.limits.push(limit);
+        self.limits.last_mut().expect("a limit was added")
+    }
+
+    /// Whether the spans `inner` lie inside the spans `outer`, and take at least `ratio_min` of their time.
+    fn are_inside(&self, inner: &[Label], outer: &[Label], ratio_min: f64) -> bool {
+        let (mut inner_ns, mut inside_ns, mut outer_ns) = (0.0, 0.0, 0.0);
+        let lengths_ns = self.requests.lengths_ns();
+        for (index, node) in (0..).zip(&self.requests.nodes) {
+            let length_ns = lengths_ns[index as usize] as f64;
+            outer_ns += if outer.contains(&node.label) { length_ns } else { 0.0 };
+            if inner.contains(&node.label) {
+                let mut around = std::iter::once(index).chain(self.requests.ancestors(index));
+                let is_inside = around.any(|above| outer.contains(&self.requests.node(above).label));
+                (inner_ns, inside_ns) =
+                    (inner_ns + length_ns, inside_ns + if is_inside { length_ns } else { 0.0 });
+            }
+        }
+        inner_ns > 0.0 && inside_ns >= INSIDE_RATIO_MIN * inner_ns && inner_ns >= ratio_min * outer_ns
+    }
+
+    /// Removes the waits for a number of slots. Returns the slowdown of the server, or `None` if more spans were in progress
+    /// without waiting.
+    fn remove_given_waits(&mut self, group: &Group, slots: u32) -> Option<f64> {
+        let members = self.groups.members(self.requests, group);
+        // A mock model has neither the provider's limit nor its speed.
+        let applies = |(_, one): &(&Vec<u32>, &Recording)| {
+            !group.is_of_models || !one.is_test || one.probe_clients().is_none()
+        };
+        let members = || members.iter().zip(self.recordings).filter(applies);
+        let complete = members().filter(|(_, one)| !one.is_sampled()).map(|(nodes, _)| &nodes[..]);
+        let calls =
+            Calls::peak_period(self.requests, complete.max_by_key(|nodes| nodes.len()).unwrap_or_default());
+        let is_fitted = group.is_of_models
+            && calls.list.len() >= thresholds::SPAN_COUNT_MIN.count()
+            && calls.is_feasible(slots);
+        let server =
+            if is_fitted { calls.with_best_slowdown(slots).0 } else { Server { slots, slowdown: 0.0 } };
+        let mut has_applied = true;
+        for (nodes, recording) in members() {
+            match recording.is_sampled() {
+                true => waits::remove_sampled(self.requests, nodes, slots, recording),
+                false => has_applied &= waits::remove(self.requests, nodes, server),
+            }
+        }
+        has_applied.then_some(server.slowdown)
+    }
+}

@@ -1,0 +1,203 @@
+//! Finds the limits that show in the requests, and removes the time that the requests waited for them.
+//!
+//! A limit needs evidence that work has waited for it, or was rejected by it. No single detector finds all limits. They are
+//! tried in this order, and the spans that one has explained are left out of the later ones:
+//!
+//! | module | evidence |
+//! | --- | --- |
+//! | `saturation` | in the summaries of load tests, the response time grows because the throughput cannot |
+//! | `rejections` | spans are rejected at a fixed concurrency, or at a fixed amount per minute |
+//! | `plateau` | a span starts when another ends, and their number never exceeds a maximum |
+//! | `backlog` | a fixed number of jobs run whenever others wait in their queue |
+//! | `queue` | a span lasts longer by the wait that a FIFO queue predicts |
+//! | `step` | spans last longer if they start at or above some concurrency |
+//! | `cpu` | the gaps of a process form a plateau or a queue |
+
+mod agreement;
+mod backlog;
+mod cpu;
+mod given;
+mod groups;
+mod plateau;
+mod queue;
+mod rejections;
+mod retries;
+pub(super) mod saturation;
+mod step;
+mod waits;
+
+pub(crate) use self::cpu::is_lagging;
+use self::groups::{Group, Groups};
+use super::{Evidence, Given, Limit, Subject, Supply, thresholds};
+use crate::common::{Caveat, peak};
+use crate::error::ImportError;
+use crate::read::record::Record;
+use crate::requests::load::Load;
+use crate::requests::{Recording, Requests, WorkKind, Workload};
+
+/// What a test has found in one recording.
+#[derive(Clone, Debug)]
+struct Finding<T> {
+    supply: Supply,
+    /// The strength of the evidence. It decides between findings for the same spans.
+    score: f64,
+    /// The number of spans that have met the limit.
+    count: usize,
+    /// What the test needs to remove the waits.
+    detail: T,
+}
+
+/// The findings of a test in each recording.
+struct Findings<T> {
+    group: Group,
+    by_recording: Vec<Option<Finding<T>>>,
+}
+
+/// The state of the search for limits.
+pub(super) struct Finder<'a> {
+    requests: &'a mut Requests,
+    recordings: &'a [Recording],
+    kind: WorkKind,
+    groups: Groups,
+    limits: Vec<Limit>,
+    notes: Vec<String>,
+}
+
+impl<'a> Finder<'a> {
+    fn new(Workload { requests, recordings, kind, .. }: &'a mut Workload) -> Self {
+        let groups = Groups::new(requests);
+        Finder { requests, recordings, kind: *kind, groups, limits: Vec::new(), notes: Vec::new() }
+    }
+
+    /// Returns the limits that spans or jobs show and the given ones, and removes their waits.
+    pub(super) fn find_all(
+        workload: &'a mut Workload,
+        load: &Load,
+        given: &Given,
+        record: &mut Record,
+    ) -> Result<Vec<Limit>, ImportError> {
+        let mut finder = Finder::new(workload);
+        finder.find_rejections();
+        finder.find_plateaus_per_host();
+        finder.find_backlogs();
+        finder.find_plateaus();
+        finder.find_queues();
+        finder.find_steps();
+        finder.add_given(given, load.is_closed())?;
+        finder.find_cpus();
+        if finder.kind == WorkKind::Jobs && !load.is_closed() {
+            finder.assume_named_workers();
+        }
+        retries::remove(finder.requests, &mut finder.limits);
+        record.notes.append(&mut finder.notes);
+        Ok(finder.limits)
+    }
+
+    /// Returns the limit that the single requests of a load test show, and removes its waits.
+    pub(super) fn find_queue(workload: &'a mut Workload) -> Vec<Limit> {
+        let mut finder = Finder::new(workload);
+        finder.find_queues();
+        finder.limits
+    }
+
+    /// Applies `test` to each group in each recording. Returns the groups with a finding, the strongest first.
+    fn test<T>(
+        &self,
+        groups: Vec<Group>,
+        test: impl Fn(&Group, &[u32], usize) -> Option<Finding<T>>,
+    ) -> Vec<Findings<T>> {
+        let of_group = |group: Group| {
+            let members = self.groups.members(self.requests, &group);
+            let tested = members.iter().enumerate().map(|(recording, nodes)| {
+                let is_testable = nodes.len() >= thresholds::SPAN_COUNT_MIN.count()
+                    && !self.recordings[recording].is_sampled();
+                is_testable.then(|| test(&group, nodes, recording))?
+            });
+            let by_recording: Vec<Option<Finding<T>>> = tested.collect();
+            by_recording.iter().any(Option::is_some).then_some(Findings { group, by_recording })
+        };
+        let mut all: Vec<Findings<T>> = groups.into_iter().filter_map(of_group).collect();
+        all.sort_by(|one, other| other.score().total_cmp(&one.score()));
+        all
+    }
+
+    /// Adds the limit of each of the findings whose spans are not explained yet. `remove` removes the waits from the
+    /// members in one recording, and `describe` completes the limit.
+    fn accept<T>(
+        &mut self,
+        all: Vec<Findings<T>>,
+        remove: impl Fn(&mut Requests, &[u32], &Finding<T>),
+        describe: impl Fn(Limit, &T) -> Limit,
+    ) {
+        for findings in all {
+            let (chosen, recording, has_changed) = findings.chosen(self.recordings);
+            let mut limit =
+                describe(Limit::new(findings.group.subject(), chosen.supply, chosen.count), &chosen.detail);
+            if self.groups.is_explained(&findings.group) || self.groups.is_echo(&findings.group, &limit) {
+                continue;
+            }
+            let members = self.groups.members(self.requests, &findings.group);
+            for (nodes, own) in members.iter().zip(&findings.by_recording) {
+                remove(self.requests, nodes, own.as_ref().unwrap_or(chosen));
+            }
+            self.groups.explain(self.requests, &findings.group, &limit);
+            limit.remarks.extend(has_changed.then(|| {
+                Caveat::warning(
+                    "the recordings show different values of this limit, and the latest applies",
+                    "check the value",
+                )
+            }));
+            match self.is_lifted(&limit, &members, recording) {
+                true => self.notes.push(format!(
+                    "a later probe has exceeded a limit of {}, so it no longer applies",
+                    limit.supply.amount()
+                )),
+                false => self.limits.push(limit),
+            }
+        }
+    }
+
+    /// Whether a probe after the `recording` had more spans at once than a limit of the application allows. A mock model
+    /// does not test the limits of the provider.
+    fn is_lifted(&self, limit: &Limit, members: &[Vec<u32>], recording: usize) -> bool {
+        let is_later_probe = |one: &Recording| {
+            one.probe_clients().is_some() && one.from_ns > self.recordings[recording].from_ns
+        };
+        let exceeds = |nodes: &[u32]| {
+            let times = nodes
+                .iter()
+                .map(|node| (self.requests.node(*node).start_ns, self.requests.node(*node).end_ns));
+            f64::from(peak(times)) > (1.0 + thresholds::CHANGE_RATIO_MIN.get()) * limit.supply.amount() + 1.0
+        };
+        matches!(limit.evidence, Evidence::Plateau | Evidence::Backlog)
+            && !matches!(limit.subject, Subject::Opened(_))
+            && self.recordings.iter().zip(members).any(|(one, nodes)| is_later_probe(one) && exceeds(nodes))
+    }
+}
+
+/// The gain in log-likelihood per trial if a `ratio` of the trials succeed, and chance would let `chance` succeed.
+fn divergence(ratio: f64, chance: f64) -> f64 {
+    let term = |one: f64, other: f64| if one > 0.0 { one * libm::log(one / other) } else { 0.0 };
+    term(ratio, chance) + term(1.0 - ratio, 1.0 - chance)
+}
+
+impl<T> Findings<T> {
+    fn score(&self) -> f64 {
+        let preference = if self.group.is_of_models { thresholds::MODEL_PREFERENCE.get() } else { 1.0 };
+        preference * self.by_recording.iter().flatten().map(|finding| finding.score).sum::<f64>()
+    }
+
+    /// The finding that the scenario gets, its recording, and whether the recordings disagree. Missing spans make a limit
+    /// look lower, so it is the highest. If the limit has changed, it is that of the latest recording.
+    fn chosen(&self, recordings: &[Recording]) -> (&Finding<T>, usize, bool) {
+        let found =
+            || self.by_recording.iter().enumerate().filter_map(|(index, one)| Some((index, one.as_ref()?)));
+        let highest = found().max_by(|one, other| one.1.supply.amount().total_cmp(&other.1.supply.amount()));
+        let highest = highest.expect("there is a finding");
+        let least = (1.0 - thresholds::CHANGE_RATIO_MIN.get()) * highest.1.supply.amount();
+        let (latest, finding) =
+            found().max_by_key(|(index, _)| recordings[*index].from_ns).unwrap_or(highest);
+        let has_changed = found().any(|(_, one)| one.supply.amount() < least);
+        (if has_changed { finding } else { highest.1 }, latest, has_changed)
+    }
+}

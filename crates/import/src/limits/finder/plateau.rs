@@ -1,0 +1,361 @@
+//! Finds the limits whose wait lies before the span, such as semaphores, connection pools and workers.
+//!
+//! The number of open spans then never exceeds the limit. A span that has waited starts just after another one has
+//! ended, which is called a *handover*.
+
+use super::groups::Group;
+
+use super::{Finder, Finding, divergence, waits};
+use crate::common::{Occupancy, Sample, peak};
+use crate::limits::{Evidence, Limit, Placement, Subject, Supply, thresholds};
+use crate::requests::{Requests, WorkKind};
+
+/// The delays of a handover that are tried.
+const WINDOWS_NS: [i64; 4] = [200_000, 1_000_000, 5_000_000, 50_000_000];
+/// The most consecutive spans that are tested.
+const HOLD_COUNT_MAX: usize = 50_000;
+
+/// The time for which a unit may be held.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Hold {
+    /// Each lane has its own units, as the instances of a service do.
+    pub(super) lane: u32,
+    pub(super) from_ns: i64,
+    pub(super) until_ns: i64,
+    /// The session, or else the request. Its own next span is no handover.
+    pub(super) owner: u64,
+    /// The node in or before which the wait lies.
+    pub(super) node: u32,
+}
+
+/// A maximum of open spans, with handovers at it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Plateau {
+    /// The units of each lane.
+    pub(super) units: u32,
+    pub(super) lane_count: u32,
+    pub(super) score: f64,
+    pub(super) handover_count: usize,
+    window: Window,
+}
+
+/// When a start counts as a handover, relative to the end of another span.
+#[derive(Clone, Copy, Debug)]
+struct Window {
+    after_ns: i64,
+    /// A span may end this long after it has released its unit.
+    before_ns: i64,
+}
+
+/// Which part of a span holds the unit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Shape {
+    /// All of it, and each instance of its service has its own units.
+    PerHost,
+    Whole,
+    /// From the start of its first child.
+    Children,
+    /// From its end to the end of its parent, as with a `connect` span.
+    RestOfParent,
+}
+
+/// A plateau of spans.
+#[derive(Clone, Copy, Debug)]
+struct Found {
+    plateau: Plateau,
+    shape: Shape,
+    /// Whether spans have waited for one lane while another had a free unit.
+    is_sticky: bool,
+    /// Whether the units are workers, and no pool.
+    are_workers: bool,
+}
+
+impl Finder<'_> {
+    /// Finds the limits that each instance of a service has. All instances together have a plateau too, but a lower one.
+    pub(super) fn find_plateaus_per_host(&mut self) {
+        let mut groups = self.groups.candidates();
+        groups.retain(|group| group.labels.len() == 1 || group.is_queued || group.is_of_models);
+        let all = self.test(groups, |group, nodes, recording| {
+            let finding = self.plateau(group, nodes, Shape::PerHost, recording)?;
+            // A limit that all instances share is reached by one of them at times.
+            let is_shared = |whole: Finding<Found>| whole.score > finding.score;
+            let has_slots = finding.detail.plateau.units > 1;
+            match has_slots {
+                true if self.plateau(group, nodes, Shape::Whole, recording).is_some_and(is_shared) => None,
+                // The calls of a worker have the plateau of the worker.
+                true if group.is_of_models => Some(Finding { score: finding.score / 2.0, ..finding }),
+                _ => Some(finding).filter(|_| !group.is_of_models),
+            }
+        });
+        self.accept(all, remove_waits, describe);
+    }
+
+    pub(super) fn find_plateaus(&mut self) {
+        let all =
+            self.test(self.groups.candidates(), |group, nodes, recording| {
+                let has_parts = group.labels.len() == 1 && !group.is_of_models;
+                let shapes =
+                    &[Shape::Whole, Shape::Children, Shape::RestOfParent][..if has_parts { 3 } else { 1 }];
+                let found = shapes.iter().filter_map(|shape| self.plateau(group, nodes, *shape, recording));
+                found.reduce(|best, next| {
+                    if next.score > thresholds::SHAPE_FACTOR.get() * best.score { next } else { best }
+                })
+            });
+        self.accept(all, remove_waits, describe);
+    }
+
+    fn plateau(
+        &self,
+        group: &Group,
+        nodes: &[u32],
+        shape: Shape,
+        recording: usize,
+    ) -> Option<Finding<Found>> {
+        let middle = (nodes.len() - nodes.len().min(HOLD_COUNT_MAX)) / 2;
+        let holds = holds(self.requests, &nodes[middle..nodes.len() - middle], shape);
+        if holds.len() < thresholds::SPAN_COUNT_MIN.count()
+            || (shape == Shape::PerHost && lanes(&holds).count() < 2)
+        {
+            return None;
+        }
+        let plateau = Plateau::find(&holds, self.requests.tick_ns)?;
+        let total = plateau.units * plateau.lane_count;
+        let users = self.recordings[recording].user_count;
+        // Closed-loop users are a maximum of their own. So are those of a load test that rises in steps.
+        let is_of_users =
+            users == Some(total) && (shape != Shape::PerHost || !plateau.has_waits(self.requests, &holds));
+        if users == Some(1)
+            || is_of_users
+            || plateau.is_followed_below(&holds) && !plateau.has_waits(self.requests, &holds)
+        {
+            return None;
+        }
+        let all = Occupancy::new(holds.iter().map(|hold| (hold.from_ns, hold.until_ns)));
+        let handovers = plateau.handovers(&holds).filter(|(_, is_handover)| *is_handover);
+        let beside_free_count = handovers.filter(|(hold, _)| all.at(hold.from_ns) < total).count();
+        let is_sticky =
+            4 * beside_free_count > plateau.handover_count * if plateau.units > 1 { 1 } else { 2 };
+        let are_workers = match shape {
+            Shape::PerHost => plateau.units == 1 || group.is_queued && !is_sticky,
+            _ => self.kind == WorkKind::Jobs && group.is_queued,
+        };
+        let detail = Found { plateau, shape, is_sticky, are_workers };
+        Some(Finding {
+            supply: Supply::Slots(total),
+            // The children of a span show the plateau of their first one, whose name says more.
+            score: if shape == Shape::Children { 0.8 * plateau.score } else { plateau.score },
+            count: plateau.handover_count,
+            detail,
+        })
+    }
+}
+
+fn describe(limit: Limit, found: &Found) -> Limit {
+    let Found { plateau, shape, is_sticky, are_workers } = *found;
+    let (labels, mut replica_count) = (limit.subject.labels().to_vec(), 1);
+    let subject = match shape {
+        _ if are_workers => Subject::Workers { labels, is_sticky, placement: Placement::Resource },
+        Shape::PerHost => {
+            replica_count = if is_sticky { plateau.lane_count } else { 1 };
+            Subject::Spans(labels)
+        }
+        Shape::RestOfParent => Subject::Opened(labels[0]),
+        Shape::Whole | Shape::Children => limit.subject,
+    };
+    Limit { subject, replica_count, evidence: Evidence::Plateau, ..limit }
+}
+
+/// Shortens the time before each start that has waited to the median of the starts that have not.
+fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>) {
+    let Found { plateau, shape, .. } = finding.detail;
+    let holds = holds(requests, nodes, shape);
+    let wait_ns = |hold: &Hold| match shape {
+        Shape::RestOfParent => requests.node(hold.node).own_ns,
+        _ => waits::before_ns(requests, hold.node),
+    };
+    let is_inner = |hold: &Hold| requests.request_of(hold.node).is_inner;
+    let starts: Vec<(&Hold, bool)> = plateau.handovers(&holds).collect();
+    let mut handovers: Vec<(u32, i64)> =
+        starts.iter().filter(|start| start.1).map(|(hold, _)| (hold.lane, hold.from_ns)).collect();
+    handovers.sort_unstable();
+    // A handover is missed if a span that held a unit is not in the recording. In a long queue, such a start has waited too.
+    let inner_count = holds.iter().filter(|hold| is_inner(hold)).count();
+    let is_saturated = 2 * starts.iter().filter(|start| start.1 && is_inner(start.0)).count() > inner_count;
+    let spans_handover = |hold: &Hold| {
+        let next = handovers.partition_point(|at| *at <= (hold.lane, hold.from_ns - wait_ns(hold)));
+        handovers.get(next).is_some_and(|at| *at < (hold.lane, hold.from_ns))
+    };
+    let has_waited =
+        |(hold, is_handover): &&(&Hold, bool)| *is_handover || is_saturated && spans_handover(hold);
+    let free = starts.iter().filter(|start| !has_waited(start) && is_inner(start.0));
+    let free: Sample = free.map(|start| wait_ns(start.0) as f64).collect();
+    let is_always_full = (free.count() as f64) <= thresholds::FREE_RATIO_MIN.get() * inner_count as f64;
+    let usual_ns = if is_always_full { 0 } else { free.quantile(0.5) as i64 };
+    let waited = starts.iter().filter(|start| is_always_full || has_waited(start));
+    let excesses: Vec<(u32, i64)> = waited.map(|(hold, _)| (hold.node, wait_ns(hold) - usual_ns)).collect();
+    for (node, excess_ns) in excesses.into_iter().filter(|(_, excess_ns)| *excess_ns > 0) {
+        match shape {
+            Shape::RestOfParent => requests.node_mut(node).own_ns -= excess_ns,
+            _ => waits::shorten(requests, node, excess_ns),
+        }
+    }
+    for node in holds.iter().flat_map(|hold| requests.entry(hold.node)).collect::<Vec<u32>>() {
+        requests.node_mut(node).may_wait = true;
+    }
+}
+
+/// The holds of the nodes, sorted by lane and start.
+pub(super) fn holds(requests: &Requests, nodes: &[u32], shape: Shape) -> Vec<Hold> {
+    let hold = |index: &u32| {
+        let (node, is_leaf) = (requests.node(*index), requests.is_leaf(*index));
+        let lane = if shape == Shape::PerHost { node.host } else { 0 };
+        let (from_ns, until_ns, waiting) = match shape {
+            Shape::PerHost | Shape::Whole => (node.start_ns, node.end_ns, *index),
+            Shape::Children if !is_leaf => (requests.node(index + 1).start_ns, node.end_ns, index + 1),
+            Shape::RestOfParent if is_leaf => (node.end_ns, requests.node(node.parent).end_ns, *index),
+            _ => return None,
+        };
+        Some(Hold { lane, from_ns, until_ns, owner: owner(requests, node.request), node: waiting })
+    };
+    let mut holds: Vec<Hold> = nodes.iter().filter_map(hold).collect();
+    holds.sort_by_key(|hold| (hold.lane, hold.from_ns));
+    holds
+}
+
+pub(super) fn owner(requests: &Requests, request: u32) -> u64 {
+    Some(requests.list[request as usize].session).filter(|session| *session != 0).unwrap_or(request.into())
+}
+
+pub(super) fn lanes(holds: &[Hold]) -> impl Iterator<Item = &[Hold]> {
+    holds.chunk_by(|one, other| one.lane == other.lane)
+}
+
+/// The most lanes that exist at once. An instance that restarts has a new lane.
+pub(super) fn lane_count(holds: &[Hold]) -> u32 {
+    peak(lanes(holds).map(|lane| (lane[0].from_ns, lane[lane.len() - 1].until_ns))).max(1)
+}
+
+impl Plateau {
+    /// Tests `holds`, which are sorted by lane and start, for a plateau.
+    pub(super) fn find(holds: &[Hold], tick_ns: i64) -> Option<Plateau> {
+        let mean_ns =
+            holds.iter().map(|hold| (hold.until_ns - hold.from_ns) as f64).sum::<f64>() / holds.len() as f64;
+        let delays = WINDOWS_NS
+            .into_iter()
+            .filter(|delay_ns| (*delay_ns as f64) < mean_ns && *delay_ns >= tick_ns / 10);
+        let windows = delays.flat_map(|after_ns| {
+            let early =
+                (after_ns as f64 * 20.0 < mean_ns).then_some(Window { after_ns, before_ns: after_ns });
+            std::iter::once(Window { after_ns, before_ns: 0 }).chain(early)
+        });
+        // The windows with the same `before_ns` have the same occupancy, and most spans fail its test.
+        let plain = Level::measure(holds, 0);
+        let tested = windows.filter_map(|window| match window.before_ns {
+            0 => plain.as_ref()?.test(holds, window, mean_ns, tick_ns),
+            before_ns => Level::measure(holds, before_ns)?.test(holds, window, mean_ns, tick_ns),
+        });
+        tested.max_by(|one, other| one.score.total_cmp(&other.score))
+    }
+
+    /// Whether most handovers end a wait that the spans show.
+    fn has_waits(&self, requests: &Requests, holds: &[Hold]) -> bool {
+        let handovers = self.handovers(holds).filter(|(_, is_handover)| *is_handover);
+        let waits: Sample = handovers.map(|(hold, _)| waits::before_ns(requests, hold.node) as f64).collect();
+        waits.quantile(0.75) > (self.window.after_ns + self.window.before_ns + requests.tick_ns) as f64
+    }
+
+    /// Whether most starts below the plateau follow an end too, as those of clients without a think time do.
+    fn is_followed_below(&self, holds: &[Hold]) -> bool {
+        let (occupancy, ends) = (occupancy(holds, 0), Ends::new(holds));
+        let below =
+            || holds.iter().filter(|hold| !is_high(occupancy.at(hold.from_ns), self.units * self.lane_count));
+        let count = below().filter(|hold| ends.precede(hold, self.window)).count();
+        count >= thresholds::WAITED_COUNT_MIN.count() && 2 * count > below().count()
+    }
+
+    /// Each hold, and whether it starts with a handover.
+    fn handovers<'h>(&self, holds: &'h [Hold]) -> impl Iterator<Item = (&'h Hold, bool)> {
+        let Plateau { units, window, .. } = *self;
+        lanes(holds).flat_map(move |lane| {
+            let (occupancy, ends) = (occupancy(lane, window.before_ns), Ends::new(lane));
+            let is_handover = move |hold: &Hold| {
+                is_high(occupancy.at(hold.from_ns + window.after_ns), units) && ends.precede(hold, window)
+            };
+            lane.iter().map(move |hold| (hold, is_handover(hold)))
+        })
+    }
+}
+
+fn occupancy(lane: &[Hold], shortened_ns: i64) -> Occupancy {
+    Occupancy::new(lane.iter().map(|hold| (hold.from_ns, hold.until_ns - shortened_ns)))
+}
+
+fn is_high(level: u32, units: u32) -> bool {
+    f64::from(level) >= thresholds::HIGH_RATIO.get() * f64::from(units)
+}
+
+/// The occupancy of each lane, whose maximum has lasted too long to be chance.
+struct Level {
+    lanes: Vec<Occupancy>,
+    units: u32,
+}
+
+impl Level {
+    fn measure(holds: &[Hold], shortened_ns: i64) -> Option<Level> {
+        let all: Vec<Occupancy> = lanes(holds).map(|lane| occupancy(lane, shortened_ns)).collect();
+        let units = all.iter().map(Occupancy::peak).max().filter(|units| *units > 0)?;
+        let blocked = |(lane, occupancy): (&[Hold], &Occupancy)| {
+            (lane.len() - 1) as f64 * occupancy.seconds_from(units) / occupancy.seconds_from(0).max(1e-9)
+        };
+        (lanes(holds).zip(&all).map(blocked).sum::<f64>() >= thresholds::BLOCKED_COUNT_MIN.get())
+            .then_some(Level { lanes: all, units })
+    }
+
+    /// Returns the plateau if handovers are more frequent than chance allows.
+    fn test(&self, holds: &[Hold], window: Window, mean_ns: f64, tick_ns: i64) -> Option<Plateau> {
+        let width_ns = window.after_ns + window.before_ns + tick_ns;
+        let (mut count, mut handover_count, mut mirrored_count, mut expected) = (0_usize, 0, 0, 0.0);
+        for (lane, occupancy) in lanes(holds).zip(&self.lanes) {
+            let ends = Ends::new(lane);
+            let ends_per_ns = (lane.len() as f64 / 1e9 / occupancy.seconds_from(0))
+                .max(f64::from(self.units - 1) / mean_ns);
+            for hold in lane.iter().filter(|hold| is_high(occupancy.at(hold.from_ns), self.units)) {
+                count += 1;
+                handover_count += usize::from(ends.precede(hold, window));
+                mirrored_count += usize::from(
+                    ends.precede(&Hold { from_ns: hold.from_ns + width_ns + 1, ..*hold }, window),
+                );
+                expected -= libm::expm1(-ends_per_ns * width_ns as f64);
+            }
+        }
+        let (ratio, chance) =
+            (handover_count as f64 / count as f64, expected.max(mirrored_count as f64) / count as f64);
+        let score = count as f64 * divergence(ratio, chance);
+        let plateau =
+            Plateau { units: self.units, lane_count: lane_count(holds), score, handover_count, window };
+        (ratio > thresholds::HANDOVER_FACTOR_MIN.get() * chance && score > thresholds::GAIN_MIN.get())
+            .then_some(plateau)
+    }
+}
+
+/// The ends of the holds of a lane with their owners, in ascending order.
+struct Ends(Vec<(i64, u64)>);
+
+impl Ends {
+    /// The most ends that are looked at for one start.
+    const COUNT_MAX: usize = 64;
+
+    fn new(lane: &[Hold]) -> Ends {
+        let mut ends: Vec<(i64, u64)> = lane.iter().map(|hold| (hold.until_ns, hold.owner)).collect();
+        ends.sort_unstable();
+        Ends(ends)
+    }
+
+    /// Whether a hold of another owner ends just before `hold` starts.
+    fn precede(&self, hold: &Hold, window: Window) -> bool {
+        let first = self.0.partition_point(|(end_ns, _)| *end_ns < hold.from_ns - window.after_ns);
+        let near =
+            self.0[first..].iter().take_while(|(end_ns, _)| *end_ns <= hold.from_ns + window.before_ns);
+        near.take(Ends::COUNT_MAX).any(|(_, owner)| *owner != hold.owner)
+    }
+}

@@ -1,0 +1,317 @@
+//! Finds the limits whose wait lies inside the span, such as the slots of a model server.
+//!
+//! With c slots in FIFO order, the service of a call begins when fewer than c earlier calls remain. Each c therefore
+//! gives a service time for every call. The right c is the one whose service times are most likely under a lognormal
+//! distribution around their [`TokenFit`] and a moving level.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap};
+
+use ceiling_model::internal::RowKind;
+
+use super::cpu::is_lagging;
+use super::groups::Group;
+
+use super::{Finder, Finding};
+use crate::common::{Occupancy, Sample};
+use crate::limits::token_fit::{Terms, TokenFit, terms};
+use crate::limits::{Evidence, Limit, Supply, thresholds};
+use crate::requests::{Label, Outcome, Requests};
+
+/// The most consecutive calls that are tested. More add little information.
+const CALL_COUNT_MAX: usize = 12_000;
+/// The search ends after this many slot counts in a row that are no better.
+const WORSE_COUNT_MAX: u32 = 6;
+/// The fraction of the service times that may be anywhere.
+const OUTLIER_RATIO: f64 = 0.005;
+/// The weight of the latest call in the moving level of the service times.
+const LEVEL_WEIGHT: f64 = 0.2;
+/// The least standard deviation of the logarithm of a service time.
+const SIGMA_MIN: f64 = 0.01;
+/// The factors by which calls may take longer at the highest concurrency than alone.
+const SLOWDOWN_FACTORS: [f64; 10] = [1.15, 1.3, 1.5, 1.8, 2.2, 2.8, 3.6, 5.0, 7.0, 10.0];
+
+/// A call as its caller has recorded it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Call {
+    pub(super) start_ns: i64,
+    pub(super) end_ns: i64,
+    pub(super) label: Label,
+    pub(super) terms: Terms,
+    /// Whether its duration is evidence. It is not if the call has failed, or if the calls around it are missing.
+    pub(super) is_scored: bool,
+}
+
+/// The calls of a group, in the order of their starts.
+pub(super) struct Calls {
+    pub(super) list: Vec<Call>,
+    pub(super) occupancy: Occupancy,
+}
+
+/// A server with some slots, whose calls slow down by the fraction `slowdown` for each further call in service.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Server {
+    pub(super) slots: u32,
+    pub(super) slowdown: f64,
+}
+
+impl Finder<'_> {
+    /// The groups whose spans make no model calls inside them. The duration of other spans has no simple distribution.
+    pub(super) fn groups_of_calls(&self) -> Vec<Group> {
+        let mut has_calls = vec![false; self.requests.labels.texts().len()];
+        for (index, _) in (0..).zip(&self.requests.nodes).filter(|(_, node)| node.kind == RowKind::Model) {
+            self.requests
+                .ancestors(index)
+                .for_each(|above| has_calls[self.requests.node(above).label.index()] = true);
+        }
+        let mut groups = self.groups.candidates();
+        // A server that queues calls inside their spans serves either models or tools.
+        let is_mixed = |group: &Group| {
+            !group.is_of_models && group.labels.iter().any(|label| self.requests.models.contains_key(label))
+        };
+        groups.retain(|group| !is_mixed(group) && group.labels.iter().all(|label| !has_calls[label.index()]));
+        groups
+    }
+
+    pub(super) fn find_queues(&mut self) {
+        let all = self.test(self.groups_of_calls(), |group, nodes, _| {
+            let finding =
+                Calls::peak_period(self.requests, nodes).find_server(group.is_of_models, 1..=u32::MAX)?;
+            if finding.score < thresholds::LAGGING_GAIN_MIN.get() && is_lagging(self.requests, nodes) {
+                return None;
+            }
+            // A span around the limited one shows the same queue, plus its own time.
+            let is_leaf = self.requests.is_leaf(nodes[0]);
+            Some(Finding { score: if is_leaf { finding.score } else { finding.score / 2.0 }, ..finding })
+        });
+        let describe =
+            |limit, server: &Server| Limit { evidence: Evidence::Queue, slowdown: server.slowdown, ..limit };
+        self.accept(all, |requests, nodes, finding| remove_waits(requests, nodes, finding.detail), describe);
+    }
+}
+
+pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], server: Server) {
+    let calls = Calls::collect(requests, nodes);
+    let progress = calls.occupancy.progress(|count| server.speed(count));
+    for (node, begins_ns) in nodes.iter().zip(calls.service_starts(server.slots)) {
+        requests.remove_start(*node, begins_ns);
+        if server.slowdown > 0.0 {
+            let call = requests.node_mut(*node);
+            call.own_ns = progress.between(begins_ns, call.end_ns).max(0.0) as i64;
+        }
+    }
+}
+
+impl Server {
+    /// The speed of a call while `count` are open.
+    fn speed(self, count: f64) -> f64 {
+        1.0 / (1.0 + self.slowdown * (count.min(self.slots.into()) - 1.0))
+    }
+}
+
+impl Calls {
+    pub(super) fn collect(requests: &Requests, nodes: &[u32]) -> Calls {
+        let call = |index: &u32| {
+            let node = requests.node(*index);
+            let is_scored = node.outcome == Outcome::Done && requests.request_of(*index).is_inner;
+            // A rejected call occupies no slot.
+            let end_ns = if node.outcome == Outcome::Rejected { node.start_ns } else { node.end_ns };
+            Call { start_ns: node.start_ns, end_ns, label: node.label, terms: terms(node), is_scored }
+        };
+        Calls::new(nodes.iter().map(call).collect())
+    }
+
+    pub(super) fn new(list: Vec<Call>) -> Calls {
+        Calls { occupancy: Occupancy::new(list.iter().map(|call| (call.start_ns, call.end_ns))), list }
+    }
+
+    /// The consecutive calls with the most time, if there are too many.
+    pub(super) fn peak_period(requests: &Requests, nodes: &[u32]) -> Calls {
+        let total_ns = |chunk: &&[u32]| -> i128 {
+            chunk.iter().map(|node| i128::from(requests.node(*node).recorded_ns())).sum()
+        };
+        let chunks = nodes.chunks(nodes.len().div_ceil(nodes.len().div_ceil(CALL_COUNT_MAX).max(1)).max(1));
+        let chunk = chunks.max_by_key(total_ns).unwrap_or_default();
+        let mut calls = Calls::collect(requests, chunk);
+        if chunk.len() < nodes.len() {
+            // The first calls have waited for calls of the previous chunk.
+            let count = (4 * calls.occupancy.peak() as usize).min(chunk.len() / 2);
+            calls.list[..count].iter_mut().for_each(|call| call.is_scored = false);
+        }
+        calls
+    }
+
+    /// Returns the server among the `allowed` slot counts that explains the durations, if there is one.
+    pub(super) fn find_server(
+        &self,
+        may_batch: bool,
+        allowed: std::ops::RangeInclusive<u32>,
+    ) -> Option<Finding<Server>> {
+        let peak = self.occupancy.peak();
+        let (mut too_few, mut fewest) = (0, peak);
+        while too_few + 1 < fewest {
+            let middle = u32::midpoint(too_few, fewest);
+            *(if self.is_feasible(middle) { &mut fewest } else { &mut too_few }) = middle;
+        }
+        let counts = fewest..peak.min(allowed.end().saturating_add(1));
+        let (mut server, mut score) = self.best_slots(counts.clone(), 0.0)?;
+        let mut unlimited = self.score(Server { slots: peak, slowdown: 0.0 });
+        if may_batch && score > unlimited + thresholds::GAIN_MIN.get() {
+            let slowdown = self.with_best_slowdown(server.slots).0.slowdown;
+            if slowdown > 0.0 {
+                (server, score) = self.with_best_slowdown(self.best_slots(counts, slowdown)?.0.slots);
+            }
+            unlimited = self.with_best_slowdown(peak).1;
+        }
+        let count = self.waited_count(server).filter(|_| score > unlimited + thresholds::GAIN_MIN.get())?;
+        Some(Finding { supply: Supply::Slots(server.slots), score: score - unlimited, count, detail: server })
+    }
+
+    fn best_slots(&self, counts: std::ops::Range<u32>, slowdown: f64) -> Option<(Server, f64)> {
+        let mut best: Option<(Server, f64)> = None;
+        for slots in counts {
+            let (server, score) = (Server { slots, slowdown }, self.score(Server { slots, slowdown }));
+            match best {
+                Some((known, _)) if slots > known.slots + WORSE_COUNT_MAX => break,
+                Some((_, highest)) if highest >= score => (),
+                _ => best = Some((server, score)),
+            }
+        }
+        best
+    }
+
+    /// The server with `slots` and the most likely slowdown, which is 0 unless it is significant, and its score.
+    pub(super) fn with_best_slowdown(&self, slots: u32) -> (Server, f64) {
+        let scored = |slowdown: f64| (Server { slots, slowdown }, self.score(Server { slots, slowdown }));
+        let best = |all: &mut dyn Iterator<Item = f64>| {
+            all.map(scored).max_by(|one, other| one.1.total_cmp(&other.1))
+        };
+        let (plain, others) = (scored(0.0), f64::from(slots.min(self.occupancy.peak()).max(2) - 1));
+        let coarse = best(&mut SLOWDOWN_FACTORS.iter().map(|factor| (factor - 1.0) / others));
+        let Some((coarse, _)) = coarse.filter(|(_, score)| *score > plain.1 + thresholds::GAIN_MIN.get())
+        else {
+            return plain;
+        };
+        best(&mut (-6..=6).map(|step| (coarse.slowdown * (1.0 + 0.05 * f64::from(step))).min(1.0)))
+            .unwrap_or(plain)
+    }
+
+    /// For each call, when its service begins with this many slots.
+    pub(super) fn service_starts(&self, slots: u32) -> impl Iterator<Item = i64> {
+        let mut latest_ends: BinaryHeap<Reverse<i64>> = BinaryHeap::new();
+        self.list.iter().map(move |call| {
+            let free_ns = latest_ends
+                .peek()
+                .filter(|_| latest_ends.len() == slots as usize)
+                .map_or(i64::MIN, |end| end.0);
+            latest_ends.push(Reverse(call.end_ns));
+            if latest_ends.len() > slots as usize {
+                latest_ends.pop();
+            }
+            call.start_ns.max(free_ns)
+        })
+    }
+
+    /// Whether nearly all calls end after their service would begin.
+    pub(super) fn is_feasible(&self, slots: u32) -> bool {
+        let calls = self.list.iter().zip(self.service_starts(slots)).filter(|(call, _)| call.is_scored);
+        let (count, early_count) = calls.fold((0.0, 0.0), |(count, early_count), (call, begins_ns)| {
+            (count + 1.0, early_count + f64::from(begins_ns > call.start_ns && begins_ns >= call.end_ns))
+        });
+        early_count <= thresholds::EARLY_RATIO_MAX.get() * count
+    }
+
+    /// For each scored call: the call, whether it has waited, and its seconds of work.
+    fn services(&self, server: Server) -> Vec<(&Call, bool, f64)> {
+        let progress = (server.slowdown > 0.0).then(|| self.occupancy.progress(|count| server.speed(count)));
+        let calls =
+            self.list.iter().zip(self.service_starts(server.slots)).filter(|(call, _)| call.is_scored);
+        let work_ns = |from_ns, until_ns: i64| {
+            progress
+                .as_ref()
+                .map_or((until_ns - from_ns) as f64, |progress| progress.between(from_ns, until_ns))
+        };
+        calls
+            .map(|(call, begins_ns)| (call, begins_ns > call.start_ns, work_ns(begins_ns, call.end_ns) / 1e9))
+            .collect()
+    }
+
+    /// The log-likelihood of the recorded ends.
+    fn score(&self, server: Server) -> f64 {
+        let services = self.services(server);
+        let token_fits = token_fits(services.iter().map(|(call, _, work_s)| (*call, *work_s)));
+        let log_ratio = |(call, _, work_s): &(&Call, bool, f64)| {
+            libm::log(work_s / token_fits[&call.label].seconds(call.terms))
+        };
+        let logs = without_level(services.iter().map(log_ratio).collect());
+        let finite = || logs.iter().filter(|log| log.is_finite());
+        let count = finite().count().max(1) as f64;
+        let mean = finite().sum::<f64>() / count;
+        let sigma =
+            (finite().map(|log| (log - mean) * (log - mean)).sum::<f64>() / count).sqrt().max(SIGMA_MIN);
+        let recorded_s = self.occupancy.total_s() / self.list.len() as f64;
+        let density = |((call, _, work_s), log): (&(&Call, bool, f64), &f64)| {
+            let deviation = (log - mean) / sigma;
+            let lognormal =
+                libm::exp(-deviation * deviation / 2.0) / (sigma * work_s * std::f64::consts::TAU.sqrt());
+            let speed = if server.slowdown > 0.0 {
+                server.speed(self.occupancy.at(call.end_ns - 1).max(1).into())
+            } else {
+                1.0
+            };
+            libm::log(
+                OUTLIER_RATIO / (10.0 * recorded_s) + if log.is_finite() { speed * lognormal } else { 0.0 },
+            )
+        };
+        services.iter().zip(&logs).map(density).sum()
+    }
+
+    /// The number of calls that have waited, unless they are few, or served for a shorter time than the others.
+    fn waited_count(&self, server: Server) -> Option<usize> {
+        let services = self.services(server);
+        let token_fits = token_fits(services.iter().map(|(call, _, work_s)| (*call, *work_s)));
+        let [direct, waited]: [Sample; 2] = [false, true].map(|has_waited| {
+            let selected = services.iter().filter(|service| service.1 == has_waited);
+            selected.map(|(call, _, work_s)| work_s / token_fits[&call.label].seconds(call.terms)).collect()
+        });
+        let is_alike =
+            |ratio| waited.quantile(ratio) >= thresholds::SERVICE_RATIO_MIN.get() * direct.quantile(ratio);
+        // Calls of a constant duration end in order, and so fit any queue.
+        let durations: Sample =
+            services.iter().map(|(call, ..)| (call.end_ns - call.start_ns) as f64).collect();
+        let is_plausible = if direct.count() < thresholds::WAITED_COUNT_MIN.count() {
+            durations.cv() > thresholds::DURATION_CV_MIN.get()
+        } else {
+            is_alike(0.1) && is_alike(0.5)
+        };
+        (waited.count() >= thresholds::WAITED_COUNT_MIN.count() && is_plausible).then_some(waited.count())
+    }
+}
+
+/// Subtracts from each value what the values before it predict. A provider has slow periods, in which more calls are open,
+/// and these would otherwise look like a queue or a slowdown.
+fn without_level(mut logs: Vec<f64>) -> Vec<f64> {
+    let finite = || logs.iter().filter(|log| log.is_finite());
+    let mean = finite().sum::<f64>() / finite().count().max(1) as f64;
+    let (mut level, mut product, mut square) = (0.0, 0.0, f64::MIN_POSITIVE);
+    let mut levels = Vec::with_capacity(logs.len());
+    for log in &logs {
+        levels.push(level);
+        if log.is_finite() {
+            (product, square) = (product + level * (log - mean), square + level * level);
+            level += LEVEL_WEIGHT * (log - mean - level);
+        }
+    }
+    let slope = (product / square).clamp(0.0, 1.0);
+    logs.iter_mut().zip(levels).for_each(|(log, level)| *log -= slope * level);
+    logs
+}
+
+/// The token fit of each name, from calls with their seconds.
+pub(super) fn token_fits<'c>(calls: impl Iterator<Item = (&'c Call, f64)>) -> BTreeMap<Label, TokenFit> {
+    let mut points: BTreeMap<Label, Vec<(Terms, f64)>> = BTreeMap::new();
+    calls.for_each(|(call, seconds)| {
+        points.entry(call.label).or_default().push((call.terms, seconds.max(0.0)));
+    });
+    points.into_iter().map(|(label, points)| (label, TokenFit::fit(points.into_iter()))).collect()
+}

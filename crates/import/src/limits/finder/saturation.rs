@@ -1,0 +1,180 @@
+//! Finds a server's concurrency limit in the summaries of load tests, from the requests that it has queued or rejected.
+
+use crate::common::Caveat;
+use crate::limits::{Evidence, Limit, Subject, Supply, thresholds};
+use crate::read::record::{FAILURE_RATIO_MIN, LOAD_MAX, is_near};
+use crate::requests::Label;
+use crate::requests::load_tests::{Point, Points};
+
+/// What the loads show.
+pub(crate) struct Saturation {
+    /// The limit, and the mean seconds for which a request holds a slot.
+    pub(crate) limit: Option<(Limit, f64)>,
+    pub(crate) caveats: Vec<Caveat>,
+    pub(crate) unexplained_failure_ratio: f64,
+}
+
+pub(crate) fn find(points: &Points<'_>) -> Saturation {
+    let mut caveats = Vec::new();
+    let limit = by_queueing(points).or_else(|| by_rejections(points, &mut caveats));
+    let (light_s, heavy_s) = (points.light.load.answers.mean_s, points.heavy.load.answers.mean_s);
+    if limit.is_none() && heavy_s > thresholds::SLOWER_FACTOR.get() * points.light.mean_s_max() {
+        let what = format!(
+            "responses took {:.0} % longer at the highest load, but the server was not saturated, so its capacity is unknown",
+            100.0 * (heavy_s / light_s - 1.0)
+        );
+        caveats.push(Caveat::warning(what, "import a heavier test").overestimating());
+    }
+    let unexplained = |point: &Point<'_>| match &limit {
+        Some((limit, _))
+            if limit.evidence != Evidence::Rejections && is_failing_under_load(*point, points.light) =>
+        {
+            0.0
+        }
+        Some(_) => point.load.failure_ratio() - rejected_ratio(*point, points),
+        None => point.load.failure_ratio(),
+    };
+    // A few failures in a short stage are chance.
+    let has_failures = |point: &&Point<'_>| point.test.stages.is_empty() || point.load.failed_count >= 5;
+    let unexplained_failure_ratio =
+        points.all.iter().filter(has_failures).map(unexplained).fold(0.0, f64::max);
+    Saturation { limit, caveats, unexplained_failure_ratio }
+}
+
+/// The limit of the only model of a load test, with the `remarks` that apply.
+fn of_server(slots: u32, count: u64, evidence: Evidence, remarks: [(bool, Caveat); 2]) -> Limit {
+    let subject = Subject::Models { labels: vec![Label(1)], are_all: true };
+    let remarks = remarks.into_iter().filter(|(applies, _)| *applies).map(|(_, remark)| remark).collect();
+    Limit { evidence, remarks, ..Limit::new(subject, Supply::Slots(slots), count as usize) }
+}
+
+/// Finds the limit of a server whose response time has grown because its throughput could not.
+fn by_queueing(points: &Points<'_>) -> Option<(Limit, f64)> {
+    let (light_s, heavy_s) = (points.light.mean_s_max(), points.heavy.load.answers.mean_s);
+    let is_throttled = if points.open.is_some() {
+        heavy_s > thresholds::SLOWER_FACTOR.get() * light_s && points.heavy.has_fallen_behind(light_s)
+    } else {
+        let (think_s, _) = points.think();
+        heavy_s + think_s > thresholds::SLOWER_FACTOR.get() * (light_s + think_s)
+    };
+    if !is_throttled && heavy_s <= thresholds::SATURATED_FACTOR.get() * light_s {
+        return None;
+    }
+    let best = points.most_productive();
+    let capacity_hz = best.load.answers.rate_hz;
+    let slots = (capacity_hz * points.light.load.answers.mean_s).round().clamp(1.0, LOAD_MAX);
+    let saturated = points.all.iter().filter(|point| is_near(point.load.answers.rate_hz, capacity_hz, 0.1));
+    let least = saturated.map(|point| point.load.pressure()).fold(f64::INFINITY, f64::min);
+    let is_confirmed = points.heavy.load.pressure() > thresholds::SLOWER_FACTOR.get() * least;
+    let may_batch = points.heavy.test.generation.is_some();
+    let least_factor = if may_batch { thresholds::SATURATED_FACTOR } else { thresholds::QUEUEING_FACTOR };
+    let is_seen = is_confirmed || heavy_s > least_factor.get() * light_s;
+    let remarks = [
+        (
+            points.light.load.answers.rate_hz > 0.6 * capacity_hz,
+            Caveat::warning(
+                "no request waited at the lowest load; otherwise the server has fewer and faster slots",
+                "import a test with a single user too",
+            ),
+        ),
+        (
+            !is_confirmed,
+            Caveat {
+                underestimates: !is_seen,
+                ..Caveat::warning(
+                    "the highest measured throughput is the capacity, but the server may not have been saturated; one \
+                     that batches requests may reach more",
+                    "import a heavier test too, and see whether the throughput rises",
+                )
+            },
+        ),
+    ];
+    let evidence = if is_seen { Evidence::Throughput } else { Evidence::Assumed };
+    // The slots are a whole number, so this time keeps the capacity at the measured throughput.
+    Some((of_server(slots as u32, best.load.request_count(), evidence, remarks), slots / capacity_hz))
+}
+
+/// Finds the limit of a server that has rejected requests.
+///
+/// The mean number of requests in service is a lower bound, which evenly spaced arrivals reach. Random arrivals are
+/// also rejected while some slots are idle on average, so Erlang's loss formula gives an upper bound.
+fn by_rejections(points: &Points<'_>, caveats: &mut Vec<Caveat>) -> Option<(Limit, f64)> {
+    let (heavy, service_s) = (points.heavy.load, points.light.load.answers.mean_s);
+    let ratio = rejected_ratio(points.heavy, points);
+    if ratio < FAILURE_RATIO_MIN {
+        return None;
+    }
+    let offered = |point: Point<'_>| (point.load.request_hz * service_s).min(LOAD_MAX);
+    let is_enough = |loss: f64| loss <= ratio * 1.02;
+    let slot_count_max = (losses(offered(points.heavy)).position(is_enough)? as u32).max(1);
+    let in_service = points.most_productive().load.answers.rate_hz * service_s;
+    // The requests in progress include those in a queue, if the server has one.
+    let observed = heavy
+        .level_at_rejection
+        .filter(|_| heavy.answers.mean_s < thresholds::SLOWER_FACTOR.get() * service_s);
+    let slot_count =
+        ((0.97 * in_service).ceil().max(observed.unwrap_or(0.0)) as u32).clamp(1, slot_count_max);
+    let fits = |point: &Point<'_>| {
+        let loss = losses(offered(*point)).nth(slot_count as usize).unwrap_or(0.0);
+        let (rejected, count) = (rejected_ratio(*point, points), point.load.request_count() as f64);
+        rejected <= 2.0 * loss + 0.02 + 2.0 / count && 1.0 - rejected >= 0.8 * (1.0 - loss)
+    };
+    if !points.all.iter().all(fits) {
+        let remedy = format!(
+            "if it has a quota, set `provider.requests_per_minute`; it answered {:.0} requests per minute",
+            60.0 * heavy.answers.rate_hz
+        );
+        let what = "the server rejected requests, but not as a concurrency limit would";
+        caveats.push(Caveat::warning(what, remedy).overestimating());
+        return None;
+    }
+    let remarks = [
+        (
+            observed.is_none() && slot_count_max > slot_count,
+            Caveat::warning(
+                format!(
+                    "the server has {slot_count} slots; the rejections fit {slot_count} to {slot_count_max} slots"
+                ),
+                "import a test with more rejections, or look up the server's limit",
+            ),
+        ),
+        (
+            true,
+            Caveat::warning(
+                "a concurrency limit caused the rejections, and not a quota; in the scenario, the excess waits",
+                "look up the server's limits",
+            ),
+        ),
+    ];
+    Some((of_server(slot_count, heavy.request_count(), Evidence::Rejections, remarks), service_s))
+}
+
+/// Erlang's loss probabilities for 0, 1, 2, … slots.
+fn losses(offered: f64) -> impl Iterator<Item = f64> {
+    let next = move |loss: &mut f64, slots: u32| {
+        Some(std::mem::replace(loss, offered * *loss / (f64::from(slots) + offered * *loss)))
+    };
+    (1..=2 * LOAD_MAX as u32).scan(1.0, next)
+}
+
+/// The fraction of the requests that the server has rejected. Without a status, a rejection is a fast failure that the
+/// load has caused.
+fn rejected_ratio(point: Point<'_>, points: &Points<'_>) -> f64 {
+    let (load, light, heavy) = (point.load, points.light, points.heavy);
+    // A light load that reaches the throughput of the heavy one is at the limit too.
+    let is_at_limit =
+        is_near(load.answers.rate_hz, heavy.load.answers.rate_hz, 0.2) && is_failing_under_load(heavy, light);
+    let is_fast = load.failure_s < 0.5 * load.answers.mean_s;
+    if is_fast && (is_at_limit || is_failing_under_load(point, light)) {
+        return load.failure_ratio();
+    }
+    load.rejected_count as f64 / load.request_count().max(1) as f64
+}
+
+/// Whether significantly more requests have failed than at the light load.
+fn is_failing_under_load(point: Point<'_>, light: Point<'_>) -> bool {
+    let (ratio, light_ratio) = (point.load.failure_ratio(), light.load.failure_ratio());
+    let error = (ratio * (1.0 - ratio) / light.load.request_count() as f64).sqrt();
+    ratio > light_ratio + 2.0 * error
+        && point.load.pressure() > thresholds::SLOWER_FACTOR.get() * light.load.pressure()
+}

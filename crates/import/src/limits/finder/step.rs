@@ -1,0 +1,107 @@
+//! Finds the limits whose wait lies inside the span but follows no FIFO queue, as when a client library retries.
+//!
+//! A call that starts while a slot is free never waits. The durations therefore jump when the number of other open calls
+//! reaches the limit, and do not depend on that number below it.
+
+use std::collections::BTreeMap;
+
+use super::cpu::is_lagging;
+
+use super::queue::{Calls, token_fits};
+use super::{Finder, Finding};
+use crate::common::Occupancy;
+use crate::limits::{Evidence, Limit, Supply, thresholds};
+use crate::requests::{Outcome, Requests};
+
+impl Finder<'_> {
+    pub(super) fn find_steps(&mut self) {
+        let mut groups = self.groups_of_calls();
+        groups.retain(|group| group.is_of_models);
+        let all = self.test(groups, |_, nodes, _| {
+            find(self.requests, nodes).filter(|_| !is_lagging(self.requests, nodes))
+        });
+        let remove = |requests: &mut Requests, nodes: &[u32], finding: &Finding<u32>| {
+            remove_waits(requests, nodes, finding.detail);
+        };
+        self.accept(all, remove, |limit, _| Limit { evidence: Evidence::Step, ..limit });
+    }
+}
+
+/// For each node, the number of other calls that were open at its start. Calls that were rejected in the end count too.
+fn levels(requests: &Requests, nodes: &[u32]) -> Vec<u32> {
+    let times = || nodes.iter().map(|node| (requests.node(*node).start_ns, requests.node(*node).end_ns));
+    let occupancy = Occupancy::new(times());
+    times().map(|(start_ns, _)| occupancy.at(start_ns).saturating_sub(1)).collect()
+}
+
+fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
+    let calls = Calls::collect(requests, nodes);
+    let scored = || calls.list.iter().zip(levels(requests, nodes)).filter(|(call, _)| call.is_scored);
+    let token_fits = token_fits(scored().map(|(call, _)| (call, (call.end_ns - call.start_ns) as f64 / 1e9)));
+    let mut by_level: BTreeMap<u32, [f64; 3]> = BTreeMap::new();
+    for (call, level) in scored() {
+        let ratio = (call.end_ns - call.start_ns) as f64 / 1e9 / token_fits[&call.label].seconds(call.terms);
+        let (log, [count, sum, squares]) = (libm::log(ratio.max(1e-3)), by_level.entry(level).or_default());
+        (*count, *sum, *squares) = (*count + 1.0, *sum + log, *squares + log * log);
+    }
+    // From here on, each level has the sums of the levels up to it.
+    let mut total = [0.0; 3];
+    for sums in by_level.values_mut() {
+        total = std::array::from_fn(|index| total[index] + sums[index]);
+        *sums = total;
+    }
+    let below = |level: u32| by_level.range(..level).next_back().map_or([0.0; 3], |(_, sums)| *sums);
+    // The mean of some levels, with the half-width of its 95 % interval.
+    let mean = |levels: std::ops::Range<u32>| {
+        let (from, until) = (below(levels.start), below(levels.end));
+        let [count, sum, squares]: [f64; 3] = std::array::from_fn(|index| until[index] - from[index]);
+        let variance = (squares - sum * sum / count).max(0.0) / (count - 1.0);
+        (count >= thresholds::STEP_CALL_COUNT_MIN.get())
+            .then(|| (sum / count, 2.0 * (variance / count).sqrt()))
+    };
+    let jump_at = |slots: &u32| {
+        let width = (slots / 8).max(1);
+        // A trend can be told from a jump only if there are lower levels.
+        let near = slots.checked_sub(width).filter(|near| *near > 0)?;
+        let count = (total[0] - below(*slots)[0]) as usize;
+        let (above, below) = (mean(*slots..slots + width)?, mean(near..*slots)?);
+        let (jump, trend) = (above.0 - below.0, below.0 - mean(0..near).map_or(below.0, |far| far.0));
+        let score = jump / libm::hypot(above.1, below.1);
+        let finding = Finding { supply: Supply::Slots(*slots), score, count, detail: *slots };
+        (score >= thresholds::STEP_HALF_WIDTHS_MIN.get()
+            && jump >= thresholds::STEP_RATIO_MIN.get()
+            && trend <= thresholds::STEP_TREND_RATIO_MAX.get() * jump)
+            .then_some(finding)
+    };
+    by_level.keys().filter_map(jump_at).max_by(|one, other| one.score.total_cmp(&other.score))
+}
+
+/// Shortens the calls that found all slots taken, so that on average they take as long as the others. Returns
+/// `false`, and changes nothing, if they were not longer, or if the slots could not have served them.
+pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) -> bool {
+    let (calls, levels) = (Calls::collect(requests, nodes), levels(requests, nodes));
+    let is_done = |node: &u32| requests.node(*node).outcome == Outcome::Done;
+    let of_side = |is_full: bool| {
+        let selected = nodes
+            .iter()
+            .zip(&calls.list)
+            .zip(&levels)
+            .filter(move |((node, _), level)| (**level >= slots) == is_full && is_done(node));
+        selected.map(|((node, call), _)| (*node, call, (call.end_ns - call.start_ns) as f64 / 1e9))
+    };
+    let token_fits = token_fits(of_side(false).map(|(_, call, seconds)| (call, seconds)));
+    let waited = || of_side(true).filter(|(_, call, _)| token_fits.contains_key(&call.label));
+    let expected_s: f64 = waited().map(|(_, call, _)| token_fits[&call.label].seconds(call.terms)).sum();
+    let factor = (expected_s / waited().map(|(.., seconds)| seconds).sum::<f64>()).min(1.0);
+    let work_s = factor * calls.occupancy.total_s();
+    let is_possible = work_s
+        <= (1.0 + thresholds::STEP_RATIO_MIN.get()) * f64::from(slots) * calls.occupancy.seconds_from(0);
+    if factor * (1.0 + thresholds::STEP_RATIO_MIN.get()) > 1.0 || !is_possible {
+        return false;
+    }
+    for node in waited().map(|(node, ..)| node).collect::<Vec<u32>>() {
+        let call = requests.node_mut(node);
+        call.own_ns = (call.own_ns as f64 * factor) as i64;
+    }
+    true
+}

@@ -1,0 +1,118 @@
+//! Removes the waits for a limit whose size is known.
+
+use super::queue::{self, Calls, Server};
+use super::step;
+use crate::common::{Occupancy, Sample};
+use crate::limits::thresholds;
+use crate::requests::{Node, Recording, Requests};
+
+/// In a sampled recording, the gaps at this quantile are taken to contain no wait.
+const UNDELAYED_QUANTILE: f64 = 0.1;
+
+/// The gaps that directly precede the start of a node.
+pub(super) fn before_ns(requests: &Requests, node: u32) -> i64 {
+    requests.entry(node).map(|node| requests.node(node).gap_ns).sum()
+}
+
+/// Takes `excess_ns` from the longest of those gaps.
+pub(super) fn shorten(requests: &mut Requests, node: u32, excess_ns: i64) {
+    let longest = requests.entry(node).max_by_key(|node| requests.node(*node).gap_ns).unwrap_or(node);
+    let longest = requests.node_mut(longest);
+    (longest.gap_ns, longest.may_wait) = ((longest.gap_ns - excess_ns.max(0)).max(0), true);
+}
+
+/// Shortens each gap before one of `nodes` in which at least `level` of them were running, to the median of the other gaps.
+pub(super) fn remove_before(requests: &mut Requests, nodes: &[u32], level: f64) {
+    let occupancy =
+        Occupancy::new(nodes.iter().map(|node| (requests.node(*node).start_ns, requests.node(*node).end_ns)));
+    let has_waited = |(node, wait_ns): &(u32, i64)| {
+        let at = |quarters: i64| {
+            f64::from(occupancy.at(requests.node(*node).start_ns - wait_ns * quarters / 4 - 1))
+        };
+        at(1).max(at(2)).max(at(3)) >= level
+    };
+    let (waited, free): (Vec<_>, Vec<_>) =
+        nodes.iter().map(|node| (*node, before_ns(requests, *node))).partition(has_waited);
+    let is_always_full = free.len() as f64 <= thresholds::FREE_RATIO_MIN.get() * nodes.len() as f64;
+    let usual_ns = free.iter().map(|(_, wait_ns)| *wait_ns as f64).collect::<Sample>().quantile(0.5) as i64;
+    for (node, wait_ns) in waited.into_iter().chain(free.into_iter().filter(|_| is_always_full)) {
+        shorten(requests, node, wait_ns - if is_always_full { 0 } else { usual_ns });
+    }
+}
+
+/// Removes the waits of the `nodes` of one recording for a `server`. Returns `false` if more of them ran at once.
+pub(super) fn remove(requests: &mut Requests, nodes: &[u32], server: Server) -> bool {
+    let calls = Calls::collect(requests, nodes);
+    if calls.occupancy.peak() <= server.slots {
+        remove_before(requests, nodes, server.slots.into());
+    } else if nodes.iter().any(|node| !requests.is_leaf(*node) || requests.node(*node).is_queued) {
+        // The wait is over when the first innermost span starts.
+        let times: Vec<(i64, i64)> = nodes
+            .iter()
+            .map(|node| (requests.node(first_leaf(requests, *node)).start_ns, requests.node(*node).end_ns))
+            .collect();
+        let running = Occupancy::new(times.iter().copied());
+        let above_count =
+            times.iter().filter(|(start_ns, _)| running.at(*start_ns) > server.slots + 1).count();
+        if above_count as f64 > thresholds::EARLY_RATIO_MAX.get() * nodes.len() as f64 {
+            return false;
+        }
+        for ((node, begins_ns), (start_ns, _)) in
+            nodes.iter().zip(calls.service_starts(server.slots)).zip(times)
+        {
+            requests.remove_start(*node, begins_ns.min(start_ns));
+        }
+        remove_before(requests, nodes, server.slots.into());
+        return true;
+    } else if !calls.is_feasible(server.slots) {
+        return step::remove_waits(requests, nodes, server.slots);
+    }
+    queue::remove_waits(requests, nodes, server);
+    true
+}
+
+fn first_leaf(requests: &Requests, node: u32) -> u32 {
+    (node..).find(|inner| requests.is_leaf(*inner)).expect("every subtree has a leaf")
+}
+
+/// Estimates the waits of the `nodes` of a sampled recording, which does not show what they waited for.
+pub(super) fn remove_sampled(requests: &mut Requests, nodes: &[u32], slots: u32, recording: &Recording) {
+    let leaves: Vec<u32> = nodes.iter().map(|node| first_leaf(requests, *node)).collect();
+    let gaps_ns = |(node, leaf): (&u32, &u32)| {
+        before_ns(requests, *node) + (node + 1..=*leaf).map(|inner| requests.node(inner).gap_ns).sum::<i64>()
+    };
+    let gaps: Sample = nodes.iter().zip(&leaves).map(|pair| gaps_ns(pair) as f64).collect();
+    let durations: Sample =
+        nodes.iter().map(|node| requests.node(*node).recorded_ns() as f64 / 1e9).collect();
+    let usual_ns = gaps.quantile(UNDELAYED_QUANTILE);
+    if leaves != nodes || gaps.mean_s() - usual_ns > 0.01 * 1e9 * durations.mean_s() {
+        for ((node, leaf), gap_ns) in nodes.iter().zip(leaves).zip(gaps.values()) {
+            let longest = (*node..=leaf).max_by_key(|inner| before_ns(requests, *inner)).unwrap_or(leaf);
+            shorten(requests, longest, (gap_ns - usual_ns) as i64);
+        }
+        return;
+    }
+    let offered = recording.weight * nodes.len() as f64 / recording.seconds() * durations.mean_s();
+    let ratio = service_ratio(offered, slots, durations.cv());
+    for node in nodes {
+        let Node { own_ns, .. } = requests.node_mut(*node);
+        *own_ns = (*own_ns as f64 * ratio) as i64;
+    }
+}
+
+/// The fraction of their time that calls are served, if `present` are in a queue with `slots` on average. It follows from the
+/// approximation of Allen and Cunneen.
+fn service_ratio(present: f64, slots: u32, cv: f64) -> f64 {
+    if f64::from(slots) > 4.0 * present + 20.0 {
+        return 1.0;
+    }
+    let (mut low, mut high) = (0.0, present.min(slots.into()));
+    for _ in 0..30 {
+        let (busy, count) = (f64::midpoint(low, high), f64::from(slots));
+        let loss = (1..=slots).fold(1.0, |loss, slot| busy * loss / (f64::from(slot) + busy * loss));
+        let waits_ratio = loss / (1.0 - busy / count * (1.0 - loss));
+        let waiting = waits_ratio * busy / (count - busy) * f64::midpoint(1.0, cv * cv);
+        *(if busy + waiting > present { &mut high } else { &mut low }) = busy;
+    }
+    if present > 0.0 { high / present } else { 1.0 }
+}

@@ -1,0 +1,34 @@
+//! What the user states about a recorded system.
+
+use serde::{Deserialize, Serialize};
+
+/// The limits that a system had while it was recorded, and how it was recorded.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Given {
+    pub(crate) concurrency: Option<u32>,
+    pub(crate) requests_per_minute: Option<u32>,
+    pub(crate) tokens_per_minute: Option<u32>,
+    pub(crate) worker_count: Option<u32>,
+    /// The number of workers if arrivals are open, and otherwise that of the users.
+    pub(crate) agent_count: Option<u32>,
+    /// The names of the spans that share each pool, separated by commas, and its size.
+    pub(crate) pools: Vec<(String, u32)>,
+    /// The fraction of the traces that were kept.
+    pub(crate) sampled_ratio: Option<f64>,
+}
+
+impl Given {
+    /// These statements, and those of `earlier` that they do not replace.
+    pub(crate) fn or(&self, earlier: &Given) -> Given {
+        let is_kept = |(name, _): &&(String, u32)| self.pools.iter().all(|(own, _)| own != name);
+        Given {
+            concurrency: self.concurrency.or(earlier.concurrency),
+            requests_per_minute: self.requests_per_minute.or(earlier.requests_per_minute),
+            tokens_per_minute: self.tokens_per_minute.or(earlier.tokens_per_minute),
+            worker_count: self.worker_count.or(earlier.worker_count),
+            agent_count: self.agent_count.or(earlier.agent_count),
+            pools: earlier.pools.iter().filter(is_kept).chain(&self.pools).cloned().collect(),
+            sampled_ratio: self.sampled_ratio.or(earlier.sampled_ratio),
+        }
+    }
+}

@@ -1,0 +1,147 @@
+//! The thresholds that decide whether a recording shows a limit, and whether a forecast passes its checks.
+//!
+//! `docs/validation.md` has the measured rate of false alarms of each detector. `tests/forecasts/table.py --thresholds` moves
+//! each threshold by 20 %, and lists those that change a result. They are marked *sensitive* here.
+
+use std::cell::Cell;
+
+/// A number that decides a finding.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Threshold {
+    pub(crate) name: &'static str,
+    value: f64,
+}
+
+macro_rules! thresholds {
+    ($($(#[$reason:meta])* $name:ident = $value:expr;)*) => {
+        $($(#[$reason])* pub(crate) const $name: Threshold = Threshold { name: stringify!($name), value: $value };)*
+        pub(crate) const ALL: &[Threshold] = &[$($name),*];
+    };
+}
+
+thresholds! {
+    /// The fewest spans in which a limit is sought. Fewer seldom reach `GAIN_MIN`.
+    SPAN_COUNT_MIN = 50.0;
+    /// The gain in log-likelihood that evidence needs. Chance gives it less than once in a million tests.
+    GAIN_MIN = 15.0;
+    /// A model call and a span around it can show the same limit. The model's evidence counts this many times.
+    MODEL_PREFERENCE = 1.2;
+    /// Two values of a limit differ from this fraction upward. Missing spans cause smaller differences.
+    CHANGE_RATIO_MIN = 0.1;
+    /// The fewest rejections that show a limit. A provider rejects a few calls at any load.
+    REJECTION_COUNT_MIN = 10.0;
+    /// A failure without a status may be a rejection if it takes less than this fraction of the median call.
+    QUICK_RATIO = 0.2;
+    /// Three in four rejections by slots occur at this fraction of them. Calls in transit blur the count.
+    REJECTION_LEVEL_RATIO = 0.9;
+    /// The fraction of the accepted calls that may seem to start above the slots, for the same reason.
+    ABOVE_SLOTS_RATIO_MAX = 0.05;
+    /// A level that lasts for more of the time is met by random failures too.
+    FULL_TIME_RATIO_MAX = 0.95;
+    /// The gain that a quota needs. It is lower than `GAIN_MIN`, because the rejections already show some limit.
+    QUOTA_GAIN_MIN = 5.0;
+    /// The fraction of the windows between rejections that must agree. In the others, the quota had time to refill.
+    QUOTA_CLOSE_RATIO = 0.6;
+    /// Those windows agree within this fraction, which is about one call of a small quota.
+    QUOTA_SPREAD_MAX = 0.03;
+    /// The fewest disjoint windows from which a quota is derived.
+    QUOTA_WINDOW_COUNT_MIN = 4.0;
+    /// A given limit explains a rejection if this fraction of it was in use. The rejected call needs the rest.
+    EXPLAINING_USE_RATIO = 0.85;
+    /// Without a limit, this many spans would have started while the maximum was open. A chance peak is shorter.
+    BLOCKED_COUNT_MIN = 5.0;
+    /// Handovers are counted from this fraction of the maximum upward, because several spans may end at once.
+    HIGH_RATIO = 0.9;
+    /// Handovers must be this many times as frequent as chance. A long recording makes a smaller bias significant.
+    HANDOVER_FACTOR_MIN = 1.5;
+    /// If fewer starts than this fraction seem not to have waited, the limit counts as always reached.
+    FREE_RATIO_MIN = 0.1;
+    /// A part of a span holds the unit only if it gives this many times the evidence of the whole span.
+    SHAPE_FACTOR = 1.1;
+    /// The fewest jobs that must have waited in their queue for clearly longer than the usual delay.
+    OVERDUE_COUNT_MIN = 10.0;
+    /// While jobs wait, the number of running ones has at most this variance ÷ mean. Without a limit it is 1.
+    BACKLOG_DISPERSION_MAX = 0.3;
+    /// While jobs wait, the workers are busy for this fraction of the time. They need the rest to fetch a job.
+    BACKLOG_BUSY_RATIO_MIN = 0.75;
+    /// Jobs that find a free worker wait at most this fraction as often as the others.
+    FREE_OVERDUE_RATIO_MAX = 0.5;
+    /// Named workers are a lower bound if each runs this many jobs. With fewer, they are started on demand.
+    WORKER_JOB_COUNT_MIN = 3.0;
+    /// The fraction of calls that may end before their slot was free, because calls overtake each other in transit.
+    EARLY_RATIO_MAX = 0.01;
+    /// A busy process delays the ends of spans, which resembles a short queue. A queue then needs this gain.
+    LAGGING_GAIN_MIN = 150.0;
+    /// The fewest calls that must have waited inside their spans.
+    WAITED_COUNT_MIN = 20.0;
+    /// Those calls must be served at least this fraction as long as the others. A queue does not speed them up.
+    SERVICE_RATIO_MIN = 0.75;
+    /// Calls that vary less end in order, and so fit any queue.
+    DURATION_CV_MIN = 0.05;
+    /// The fewest calls on each side of a jump in the durations.
+    STEP_CALL_COUNT_MIN = 30.0;
+    /// The least jump, in half-widths of its 95 % interval. Every concurrency is tested.
+    STEP_HALF_WIDTHS_MIN = 2.5;
+    /// The least jump as a fraction of the duration. A backoff adds more.
+    STEP_RATIO_MIN = 0.1;
+    /// The durations below the limit may rise by this fraction of the jump. A steeper rise is batching.
+    STEP_TREND_RATIO_MAX = 0.35;
+    /// Gaps are a lag of their process if they take this fraction of the spans' time.
+    LAG_RATIO_MIN = 0.05;
+    /// The gaps of consecutive requests must also be this correlated.
+    LAG_CORRELATION_MIN = 0.3;
+    /// Gaps are work if those on an idle core account for this fraction of the busy time. Waits account for less than half.
+    CPU_WORK_RATIO_MIN = 0.7;
+    /// Several cores are all busy by chance only from this utilization upward. Below it, handovers are those of workers.
+    CORES_UTILIZATION_MIN = 0.2;
+    /// In load tests, a time has grown with the load from this factor upward. Tests of one load differ by less.
+    SLOWER_FACTOR = 1.25;
+    /// Two tests show a queue only from this growth of the response time upward. Any server slows down a little.
+    QUEUEING_FACTOR = 1.75;
+    /// The same for a language model, whose batches explain a smaller growth. It shows saturation in any test.
+    SATURATED_FACTOR = 3.0;
+    /// Spans that take this many times as long under load contend for something. Less hardly moves a ceiling.
+    SLOWDOWN_MIN = 1.1;
+    /// The same for a model without a limit. A server that batches is only a little slower at a low load.
+    BATCH_SLOWDOWN_MIN = 1.03;
+    /// Such a slowdown must exceed this many half-widths of its 95 % interval.
+    SLOWDOWN_HALF_WIDTHS_MIN = 2.0;
+    /// From this offered load upward, a recording with open arrivals counts as overloaded.
+    OVERLOAD_RATIO = 0.98;
+    /// From this utilization upward, a limit counts as saturated. Closed-loop users cannot offer more.
+    SATURATED_RATIO = 0.95;
+    /// The gain in log-likelihood for which a window gets its own requests. About 800 partitions are tried.
+    WINDOW_GAIN_MIN = 10.0;
+    /// The requests of some window must also be this many times as large as the mean.
+    WINDOW_FACTOR_MIN = 1.05;
+    /// The recording's busiest window may exceed the scenario's peak by this factor, besides chance. So may the
+    /// requests of a window of less than five minutes.
+    PEAK_FACTOR_MAX = 1.25;
+    /// The replay's p95 latency may differ from the recorded one by this fraction, besides chance.
+    REPRODUCED_ERROR_MAX = 0.15;
+    /// A concurrency counts as reached if this fraction of the spans started at it, so that a limit would have shown.
+    REACHED_START_RATIO = 0.1;
+}
+
+thread_local! {
+    /// The name of the threshold that is moved, and the factor.
+    static MOVED: Cell<Option<(&'static str, f64)>> = const { Cell::new(None) };
+}
+
+impl Threshold {
+    pub(crate) fn get(self) -> f64 {
+        self.value * MOVED.get().filter(|(name, _)| *name == self.name).map_or(1.0, |(_, factor)| factor)
+    }
+
+    pub(crate) fn count(self) -> usize {
+        self.get().round() as usize
+    }
+
+    /// Calls `run` with the threshold multiplied by `factor`.
+    pub(crate) fn moved<T>(self, factor: f64, run: impl FnOnce() -> T) -> T {
+        MOVED.set(Some((self.name, factor)));
+        let result = run();
+        MOVED.set(None);
+        result
+    }
+}

@@ -1,0 +1,41 @@
+//! Corrects for traces that were sampled at a stated rate.
+
+use ceiling_core::random::{mixed, uniform};
+
+use crate::read::record::{LeftOut, Record, Span};
+
+/// Traces are thinned to the weight below which this fraction of all requests lies.
+const WEIGHT_QUANTILE: f64 = 0.9;
+
+/// Thins the traces that were more likely to be kept than others, such as failed ones. Returns the number of requests for
+/// which each remaining trace stands. `spans` and the details of `record` are sorted by trace.
+pub(super) fn equalize(spans: &mut Vec<Span>, record: &mut Record) -> f64 {
+    if record.details.iter().all(|detail| detail.weight <= 1.0) {
+        return 1.0;
+    }
+    let weight = |trace: &[Span]| {
+        (trace[0].trace, trace.iter().map(|span| f64::from(record.detail(span).weight)).fold(1.0, f64::max))
+    };
+    let traces = spans.chunk_by(|one, other| one.trace == other.trace);
+    let is_real = |trace: &&[Span]| !record.probe_clients.contains_key(&trace[0].file);
+    let weights: Vec<(u64, f64)> = traces.filter(is_real).map(weight).collect();
+    let mut sorted: Vec<f64> = weights.iter().map(|(_, weight)| *weight).collect();
+    sorted.sort_by(f64::total_cmp);
+    let total: f64 = sorted.iter().sum();
+    let mut left = WEIGHT_QUANTILE * total;
+    let reaches = |weight: &&f64| {
+        left -= **weight;
+        left <= 0.0
+    };
+    let common = sorted.iter().find(reaches).copied().unwrap_or(1.0);
+    let is_dropped = |(trace, weight): &&(u64, f64)| uniform(mixed(2, *trace)) * common > *weight;
+    let dropped: Vec<u64> = weights.iter().filter(is_dropped).map(|(trace, _)| *trace).collect();
+    let count = spans.extract_if(.., |span| dropped.binary_search(&span.trace).is_ok()).count();
+    (0..count).for_each(|_| record.skip(LeftOut::Aside));
+    if count > 0 {
+        record
+            .notes
+            .push(format!("skipped {} traces that the sampler has favored over others", dropped.len()));
+    }
+    (total / (weights.len() - dropped.len()).max(1) as f64).max(1.0)
+}

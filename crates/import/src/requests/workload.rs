@@ -1,0 +1,175 @@
+//! The requests of an input, whatever its format.
+
+use ceiling_scenario::internal::RepetitionFile;
+use serde::{Deserialize, Serialize};
+
+use super::jobs::Jobs;
+use super::labels::Labels;
+use super::load::{Arrivals, Schedule};
+use super::recording::{HOLDOUT_WORKFLOWS_MIN, Recording};
+use super::request::Requests;
+use super::tree::TreeBuilder;
+use super::{probe, runs, sampling, unlike, users, workflow};
+use crate::error::ImportError;
+use crate::read::record::{LeftOut, LoadTest, Record, SpanKind};
+
+/// The ends of a recording cut off fewer spans than this fraction.
+const LOST_RATIO_MAX: f64 = 0.25;
+
+/// The kind of work that a system processes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum WorkKind {
+    /// Workflows of agents.
+    #[default]
+    Workflows,
+    /// Jobs that wait in a queue for a worker.
+    Jobs,
+    /// Requests of a load test.
+    Requests,
+}
+
+/// The requests in spans, transcripts, job logs or load tests.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Workload {
+    pub(crate) kind: WorkKind,
+    pub(crate) requests: Requests,
+    /// Their workflows refer to `requests`. The load tests among them come last.
+    pub(crate) recordings: Vec<Recording>,
+    /// The summaries from which the requests of load tests are made.
+    #[serde(skip)]
+    pub(crate) tests: Vec<LoadTest>,
+    /// How often the input of a request repeats that of a recent one.
+    #[serde(skip)]
+    pub(crate) repetition: Option<RepetitionFile>,
+    /// Whether a request consists of the jobs of a run.
+    pub(crate) are_runs: bool,
+    /// Whether a job log says when its jobs were queued.
+    pub(crate) has_queue_times: bool,
+    /// Why an unknown part of the requests is missing, as a clause.
+    pub(crate) gap: Option<String>,
+}
+
+impl Workload {
+    /// Takes the spans, jobs or load tests of `record`.
+    pub(crate) fn from_record(record: &mut Record) -> Result<Workload, ImportError> {
+        if record.spans.is_empty() {
+            return Ok(Workload::from_load_tests(record));
+        }
+        if !record.loads.is_empty() {
+            record.warn("the load tests are skipped, because the input also has jobs or spans; import them separately");
+        }
+        let are_jobs = record.spans.iter().all(|span| span.kind == SpanKind::Job);
+        let mut workload = Workload {
+            kind: if are_jobs { WorkKind::Jobs } else { WorkKind::Workflows },
+            repetition: std::mem::take(&mut record.inputs).repetition(&record.spans),
+            are_runs: are_jobs && runs::join(record),
+            has_queue_times: are_jobs && record.spans.iter().any(|span| span.queued_ns.is_some()),
+
+            ..Workload::default()
+        };
+        workload.add_requests(record);
+        if record.has_too_few_usable() {
+            return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
+        }
+        if workload.recordings.iter().flat_map(|one| &one.workflows).all(|one| one.end_ns == one.began_ns) {
+            return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
+        }
+        let lost_ratio = record.count_of(LeftOut::Unfinished) as f64 / record.read_count as f64;
+        workload.gap =
+            match record.has_unstated_sampling && workload.recordings.iter().all(|one| !one.is_sampled()) {
+                true => Some("the traces were sampled, but do not say at which rate".to_owned()),
+                false => (lost_ratio > LOST_RATIO_MAX).then(|| {
+                    format!("{:.0} % of the spans belong to requests that are incomplete", 100.0 * lost_ratio)
+                }),
+            };
+        unlike::remove(&mut workload, record);
+        workload.mark_tests(record);
+        workload.requests.assign(&workload.recordings);
+        workload.requests.warn_of_gaps(record);
+        Ok(workload)
+    }
+
+    fn add_requests(&mut self, record: &mut Record) {
+        users::join_conversations(record);
+        let mut spans = workflow::prepared_spans(record);
+        record.sort_details();
+        probe::remove_own_spans(&mut spans, record);
+        let weight = sampling::equalize(&mut spans, record);
+        let details = std::mem::take(&mut record.details);
+        let is_multiple =
+            |tick: &i64| spans.iter().all(|span| span.start_ns % tick == 0 && span.end_ns % tick == 0);
+        let requests = &mut self.requests;
+        requests.tick_ns =
+            [1_000_000_000, 100_000_000, 10_000_000, 1_000_000].into_iter().find(is_multiple).unwrap_or(0);
+        requests.labels = Labels::new(&spans, record.is_anonymous);
+        requests.nodes.reserve(spans.len());
+        requests.session_starts_ns = std::mem::take(&mut record.session_starts_ns);
+        let jobs = (self.kind == WorkKind::Jobs).then(|| Jobs::new(&spans, &details, record));
+        let builder = TreeBuilder::new(if jobs.is_some() { &[] } else { &spans }, &details, record);
+        let (names, clients) = (std::mem::take(&mut record.names), record.probe_clients.clone());
+        let workflows = workflow::by_recording(&spans, record, |trace| {
+            match &jobs {
+                Some(jobs) => jobs.add(trace, &names, requests),
+                None => builder.add(trace, &names, requests),
+            }
+            requests.last_workflow(trace.len(), clients.get(&trace[0].file).copied())
+        });
+        record.names = names;
+        (0..builder.duplicate_count()).for_each(|_| record.skip(LeftOut::Twice));
+        drop(spans);
+        let all = workflow::recordings_of(workflows, record);
+        let are_batches = self.kind == WorkKind::Jobs && Schedule::of_jobs(&all).is_some();
+        self.recordings =
+            if are_batches { all } else { all.into_iter().flat_map(Recording::split_at_pauses).collect() };
+        for recording in &mut self.recordings {
+            recording.is_whole = record.has_whole_sessions;
+            recording.weight = if recording.probe_clients().is_some() { 1.0 } else { weight };
+        }
+    }
+
+    /// Marks the recordings that test the system, and are not its real load: probes, and closed loops beside open arrivals.
+    fn mark_tests(&mut self, record: &mut Record) {
+        let is_long = |one: &Recording| one.workflows.len() >= HOLDOUT_WORKFLOWS_MIN;
+        let has_others = self.recordings.len() > 1;
+        let are_queued = self.are_queued();
+        let users = |one: &Recording| match Arrivals::infer(std::slice::from_ref(one), are_queued) {
+            Arrivals::Closed { client_counts, .. } => client_counts.last().copied(),
+            Arrivals::Open { .. } => None,
+        };
+        for recording in &mut self.recordings {
+            recording.user_count = recording.probe_clients().or_else(|| users(recording));
+        }
+        if self.recordings.iter().all(|one| one.probe_clients().is_some()) {
+            return record.warn("the input has only a probe, so the durations and tokens are those of its mock model; add a recording of real requests");
+        }
+        let has_open =
+            has_others && self.recordings.iter().any(|one| one.user_count.is_none() && is_long(one));
+        for recording in &mut self.recordings {
+            let users = recording.user_count.filter(|_| has_open && is_long(recording));
+            recording.is_test = users.is_some() || recording.probe_clients().is_some();
+            if let Some(count) = users.filter(|_| recording.probe_clients().is_none()) {
+                record.warn(format!(
+                    "a recording of {count} users who wait for their responses is read as a load test; it shows limits, but not today's load"
+                ));
+            }
+        }
+        self.recordings.sort_by_key(|one| one.is_test);
+    }
+
+    /// Whether the work is known to come from a queue, so that it is never tested for closed-loop users.
+    pub(crate) fn are_queued(&self) -> bool {
+        self.has_queue_times || self.are_runs
+    }
+
+    /// The recordings of the real load.
+    pub(crate) fn real(&self) -> &[Recording] {
+        &self.recordings[..self.recordings.partition_point(|one| !one.is_test)]
+    }
+
+    /// Takes the fraction of the traces that were kept, unless the spans state it.
+    pub(crate) fn set_sampled(&mut self, ratio: f64) {
+        let is_unstated = |one: &&mut Recording| one.weight == 1.0 && one.probe_clients().is_none();
+        self.recordings.iter_mut().filter(is_unstated).for_each(|one| one.weight = 1.0 / ratio);
+        self.gap = None;
+    }
+}

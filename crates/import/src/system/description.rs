@@ -1,0 +1,79 @@
+//! Describes a system in sentences.
+
+use ceiling_numbers::counted_ungrouped;
+
+use super::System;
+use crate::common::{Caveat, duration, listed};
+use crate::limits::hosted::FittedServer;
+use crate::requests::WorkKind;
+use crate::requests::load::{Arrivals, Schedule};
+
+impl System {
+    /// Returns the warnings of the import, each of which starts a line.
+    pub fn warning(&self) -> Option<String> {
+        let warnings = self.caveats.iter().filter(|caveat| caveat.about.is_none() || caveat.fails.is_some());
+        warnings.map(Caveat::text).reduce(|all, one| format!("{all}\n{one}"))
+    }
+
+    /// Returns the plural noun for the system's units of work, such as "jobs".
+    pub fn work_name(&self) -> &'static str {
+        match self.kind {
+            _ if self.origin.are_runs => "runs",
+            WorkKind::Jobs => "jobs",
+            WorkKind::Workflows | WorkKind::Requests => "requests",
+        }
+    }
+
+    /// Summarizes the work and the arrivals in one sentence.
+    pub fn sentence(&self) -> String {
+        let work = counted_ungrouped(self.structure.request_count, self.work_name().trim_end_matches('s'));
+        let remark = match (self.kind, self.limits.of_agents()) {
+            (WorkKind::Jobs, Some(workers)) => {
+                format!(
+                    ", served from a queue by {}",
+                    counted_ungrouped(workers.supply.amount() as u32, "worker")
+                )
+            }
+            (WorkKind::Workflows, _) => format!(", of which {} failed", self.structure.failed_count),
+            (WorkKind::Jobs | WorkKind::Requests, _) => String::new(),
+        };
+        let arrivals = match &self.arrivals {
+            Arrivals::Closed { client_counts, .. } if client_counts[..] == [1] => {
+                "1 user sends requests in a closed loop".to_owned()
+            }
+            Arrivals::Closed { client_counts, .. } => {
+                format!("{} users send requests in a closed loop", listed(client_counts))
+            }
+            Arrivals::Open { .. }
+                if let Some(Schedule { job_count, every_s, burst_count, .. }) = self.batches() =>
+            {
+                format!(
+                    "work arrives in {burst_count} batches of about {job_count}, one every {}",
+                    duration(every_s)
+                )
+            }
+            Arrivals::Open { rate_hz, busiest_hz, .. } => {
+                let unit = self.rate_unit(busiest_hz.unwrap_or(rate_hz.mean));
+                let peak = busiest_hz.map(|hz| format!(" (peak: {})", unit.format(hz)));
+                format!("the mean arrival rate is {}{}", unit.format(rate_hz.mean), peak.unwrap_or_default())
+            }
+        };
+        let sampled = (self.origin.weight > 1.0).then(|| {
+            format!(" The traces are {} % of all.", ceiling_numbers::rounded(100.0 / self.origin.weight, 3))
+        });
+        format!("{work}{remark}; {arrivals}.{}", sampled.unwrap_or_default())
+    }
+
+    /// States the limits, one per line, or that the capacity is unknown.
+    pub(crate) fn headline(&self) -> String {
+        let mut text: String =
+            self.limits.list.iter().map(|limit| limit.sentence(&self.replay.names) + "\n").collect();
+        text.extend(self.limits.servers.iter().map(FittedServer::headline));
+        if self.limits.is_empty() {
+            let count = Some(self.structure.peak_call_count).filter(|count| *count > 0);
+            let extent = count.map(|count| format!(" up to {} at once", counted_ungrouped(count, "call")));
+            text += &format!("No limit seen{}; capacity unknown.\n", extent.unwrap_or_default());
+        }
+        text
+    }
+}

@@ -1,0 +1,121 @@
+//! Measures the highest load that a system was seen to handle.
+
+use std::collections::BTreeMap;
+
+use ceiling_core::quantities::Number;
+use ceiling_model::internal::RowKind;
+use ceiling_scenario::internal::ReachedFile;
+
+use super::Structure;
+use crate::common::{Caveat, Occupancy};
+use crate::limits::{Evidence, Limit, Limits, Supply, thresholds};
+use crate::requests::load::{Arrivals, Load};
+use crate::requests::load_tests::Points;
+use crate::requests::{Label, Outcome, Recording, Requests, WorkKind, Workload};
+
+/// This many starts at a concurrency are enough, however many spans there are.
+const START_COUNT_MAX: usize = 200;
+/// Other spans than calls count if they take this fraction of the time.
+const TIME_RATIO_MIN: f64 = 0.02;
+/// A probe counts only if a smaller fraction of its requests has failed, or if a limit has rejected them.
+pub(super) const PROBE_FAILURE_RATIO_MAX: f64 = 0.05;
+
+pub(super) fn measure(
+    workload: &Workload,
+    load: &Load,
+    limits: &Limits,
+    structure: &Structure,
+    caveats: &[Caveat],
+) -> ReachedFile {
+    let (requests, latency_s) = (&workload.requests, structure.latency.mean);
+    let (mut most, mut sustained, mut calls) = (0, 0.0, BTreeMap::<Label, u32>::new());
+    if let Some(points) = Points::new(&workload.tests) {
+        let level = points.most_productive().load.answers.rate_hz * latency_s;
+        // A single load does not show whether its requests have waited.
+        (most, sustained) = (level.round() as u32, if points.all.len() > 1 { level } else { 0.0 });
+    }
+    let is_seen = |one: &&Recording| {
+        workload.kind != WorkKind::Requests
+            && (!one.is_test || failure_ratio(requests, one) < PROBE_FAILURE_RATIO_MAX)
+    };
+    for (index, recording) in workload.recordings.iter().enumerate().filter(|(_, one)| is_seen(one)) {
+        let roots: Vec<(i64, i64)> = recording
+            .workflows
+            .iter()
+            .filter(|one| !one.is_abandoned)
+            .map(|one| (one.began_ns, one.end_ns))
+            .collect();
+        let level = level_of(&roots, recording);
+        let rate_hz = match &load.arrivals {
+            Arrivals::Open { busiest_hz: Some(hz), .. } if index == load.peak_index => *hz,
+            _ => recording.rate_hz(),
+        };
+        (most, sustained) = (
+            most.max(level),
+            f64::max(sustained, if recording.is_test { level.into() } else { rate_hz * latency_s }),
+        );
+        for (label, times) in innermost_spans(requests, recording) {
+            let known = calls.entry(label).or_default();
+            *known = level_of(&times, recording).max(*known);
+        }
+    }
+    let bounded = |(label, level): (Label, u32)| {
+        let own = limits.list.iter().filter(|limit| limit.subject.labels().contains(&label));
+        (requests.labels.text(label).to_owned(), own.fold(level, within))
+    };
+    let has_signs = caveats.iter().any(|caveat| caveat.overestimates);
+    ReachedFile {
+        requests: most,
+        sustained: Number::new(ceiling_numbers::rounded(if has_signs { 0.0 } else { sustained }, 3)),
+        calls: calls.into_iter().map(bounded).collect(),
+    }
+}
+
+/// The fraction of the requests that have failed, but not by a rejection.
+pub(super) fn failure_ratio(requests: &Requests, recording: &Recording) -> f64 {
+    let failed =
+        recording.workflows.iter().filter(|one| !one.is_abandoned && requests.has_failed(one.request));
+    failed.count() as f64 / recording.workflows.len() as f64
+}
+
+/// Spans that wait inside for a limit are not in service, and work that has waited has reached it.
+fn within(level: u32, limit: &Limit) -> u32 {
+    match limit.supply {
+        Supply::Slots(slots)
+            if limit.count > 0 && limit.conflict.is_none() && limit.evidence != Evidence::Assumed =>
+        {
+            slots
+        }
+        Supply::Slots(slots) if !limit.is_exceeded => level.min(slots),
+        _ => level,
+    }
+}
+
+/// The times of the successful calls of each model and tool, and of the other innermost spans that take much time.
+fn innermost_spans(requests: &Requests, recording: &Recording) -> BTreeMap<Label, Vec<(i64, i64)>> {
+    let mut all: BTreeMap<(Label, RowKind), Vec<(i64, i64)>> = BTreeMap::new();
+    for index in recording.workflows.iter().flat_map(|one| requests.nodes_of(one.request)) {
+        let node = requests.node(index);
+        if requests.is_leaf(index) && node.outcome == Outcome::Done {
+            all.entry((node.label, node.kind)).or_default().push((node.start_ns, node.end_ns));
+        }
+    }
+    let total_ns = |times: &Vec<(i64, i64)>| {
+        times.iter().map(|(from_ns, until_ns)| (until_ns - from_ns) as f64).sum::<f64>()
+    };
+    let least_ns = TIME_RATIO_MIN * all.values().map(total_ns).sum::<f64>();
+    all.retain(|(_, kind), times| *kind == RowKind::Model || total_ns(times) >= least_ns);
+    all.into_iter().map(|((label, _), times)| (label, times)).collect()
+}
+
+/// The concurrency at which enough of the spans have started. A sample shows only the mean.
+fn level_of(times: &[(i64, i64)], recording: &Recording) -> u32 {
+    let occupancy = Occupancy::new(times.iter().copied());
+    if recording.is_sampled() {
+        return (recording.weight * occupancy.total_s() / recording.seconds()).ceil() as u32;
+    }
+    let mut levels: Vec<u32> = times.iter().map(|(start_ns, _)| occupancy.at(*start_ns)).collect();
+    levels.sort_unstable();
+    let count = ((thresholds::REACHED_START_RATIO.get() * levels.len() as f64) as usize).min(START_COUNT_MAX);
+    levels.iter().rev().nth(count).copied().unwrap_or(0).max(1)
+}

@@ -1,0 +1,125 @@
+//! Measures how close to its limits a recording was.
+
+use ceiling_study::analysis::Estimate;
+
+use super::deck::REQUEST_COUNT_MIN;
+use crate::common::Sample;
+use crate::limits::{Evidence, Limit, thresholds};
+use crate::requests::load::Load;
+use crate::requests::{Recording, Requests, Workflow};
+
+/// Sessions that wait for responses throttle themselves, and so hide an overload. From this utilization upward, a
+/// recording therefore also counts as overloaded if its requests take this many times as long as without waits.
+const THROTTLED: (f64, f64) = (0.9, 5.0);
+/// A recording is also overloaded if this fraction of the requests was abandoned after rejections.
+const ABANDONED_RATIO_MIN: f64 = 0.01;
+/// The least fall in the demand of a request that is reported.
+const FALL_RATIO_MIN: f64 = 0.05;
+
+/// A demand per request that falls with load.
+#[derive(Clone, Debug)]
+pub(crate) struct Fall {
+    /// The name of the limit.
+    pub(crate) limit: String,
+    /// The fraction by which the demand is lower at the highest load.
+    pub(crate) ratio: f64,
+    /// The demand is proportional to the rate to the power of minus this.
+    pub(crate) exponent: f64,
+}
+
+/// How close to its limits a recording was.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Strain {
+    /// The highest offered load of any limit, as a fraction of its supply.
+    pub(crate) utilization: f64,
+    pub(crate) is_overloaded: bool,
+}
+
+impl Strain {
+    /// `lengths_ns` has the duration of each node without waits.
+    pub(super) fn measure(
+        requests: &Requests,
+        lengths_ns: &[i64],
+        recording: &Recording,
+        load: &Load,
+        limits: &[Limit],
+    ) -> Strain {
+        let demands = limits
+            .iter()
+            .filter(|limit| limit.conflict.is_none() && limit.evidence != Evidence::Assumed)
+            .filter_map(|limit| demand(requests, recording, limit));
+        let utilization = recording.rate_hz() * demands.map(|demand| demand.mean).fold(0.0, f64::max);
+        let abandoned_count =
+            recording.workflows.iter().filter(|workflow| requests.is_abandoned(workflow.request)).count();
+        let total_ns = |length_ns: &dyn Fn(&Workflow) -> i64| {
+            recording.settled().map(|one| length_ns(one) as f64).sum::<f64>()
+        };
+        let slowdown = total_ns(&|one| one.end_ns - one.start_ns)
+            / total_ns(&|one| requests.latency_ns(one.request, lengths_ns));
+        // The queue of a batch grows by design.
+        let is_overloaded = load.schedule.is_none()
+            && recording.workflows.len() >= REQUEST_COUNT_MIN
+            && (abandoned_count as f64 >= ABANDONED_RATIO_MIN * recording.workflows.len() as f64
+                || utilization
+                    >= if load.is_closed() {
+                        thresholds::SATURATED_RATIO.get()
+                    } else {
+                        thresholds::OVERLOAD_RATIO.get()
+                    }
+                || utilization >= THROTTLED.0 && slowdown >= THROTTLED.1
+                || !load.is_closed() && has_growing_latency(recording));
+        Strain { utilization, is_overloaded }
+    }
+}
+
+/// The mean demand of the complete requests of a recording on a limit.
+fn demand(requests: &Requests, recording: &Recording, limit: &Limit) -> Option<Estimate> {
+    let inner = recording.workflows.iter().map(|workflow| workflow.request);
+    let inner =
+        inner.filter(|request| requests.list[*request as usize].is_inner && !requests.is_abandoned(*request));
+    Estimate::of(&inner.map(|request| limit.demands[request as usize].into()).collect::<Vec<f64>>())
+}
+
+/// Whether the median latency rises from each quarter of a recording to the next, and triples in all.
+fn has_growing_latency(recording: &Recording) -> bool {
+    let median_s = |quarter: &[Workflow]| {
+        quarter.iter().map(|one| (one.end_ns - one.start_ns) as f64).collect::<Sample>().quantile(0.5)
+    };
+    let medians: Vec<f64> =
+        recording.workflows.chunks(recording.workflows.len().div_ceil(4)).map(median_s).collect();
+    recording.workflows.len() >= 4 * REQUEST_COUNT_MIN
+        && medians.is_sorted()
+        && medians[medians.len() - 1] >= 3.0 * medians[0]
+}
+
+/// The limit whose demand per request is significantly lower at the highest load than in the lighter recordings.
+pub(super) fn fall(
+    requests: &Requests,
+    recordings: &[Recording],
+    load: &Load,
+    limits: &[Limit],
+) -> Option<Fall> {
+    let peak = &recordings[load.peak_index];
+    let is_lighter =
+        |one: &&Recording| one.workflows.len() >= REQUEST_COUNT_MIN && 1.5 * one.rate_hz() <= peak.rate_hz();
+    let of_limit = |limit: &Limit| {
+        let high = demand(requests, peak, limit)?;
+        let fall = |lighter: &Recording| {
+            let low = demand(requests, lighter, limit)?;
+            let is_significant = low.mean - high.mean > 1.5 * libm::hypot(low.half_width?, high.half_width?);
+            let exponent = libm::log(low.mean / high.mean) / libm::log(peak.rate_hz() / lighter.rate_hz());
+            let ratio = 1.0 - high.mean / low.mean;
+            (is_significant && ratio >= FALL_RATIO_MIN).then(|| Fall {
+                limit: limit.name(requests.labels.texts()),
+                ratio,
+                exponent,
+            })
+        };
+        recordings
+            .iter()
+            .filter(is_lighter)
+            .filter_map(fall)
+            .max_by(|one, other| one.ratio.total_cmp(&other.ratio))
+    };
+    limits.iter().find_map(of_limit)
+}

@@ -1,0 +1,157 @@
+//! Keeps the recorded times beside a scenario, so that a limit that is given later has the same effect as one given to the import.
+//!
+//! The table of a scenario has durations without the waits for the known limits. A further limit explains further waits, which only
+//! the recorded times show. The import therefore runs again with and without that limit, and the differences between the two
+//! scenarios are applied to the user's.
+
+use std::io::Read;
+use std::path::Path;
+
+use ceiling_scenario::FilesIn;
+use ceiling_scenario::document::Sources;
+use ceiling_study::session::Study;
+use ceiling_tables::internal::reopen;
+use toml::Value;
+
+use crate::error::ImportError;
+use crate::import::Import;
+use crate::limits::Given;
+use crate::read::record::{KnownServer, Record};
+use crate::requests::Workload;
+use crate::summary::GENERATED;
+
+/// The start of the file. A file of another version is not read, and the user is told to import again.
+const HEADER: &[u8] = b"ceiling timeline 1\n";
+/// The most spans of a timeline.
+const SPAN_COUNT_MAX: usize = 250_000;
+/// Neither a timeline nor a table is larger.
+const BYTE_COUNT_MAX: u64 = 1 << 28;
+
+type Contents = (Workload, Given, [Option<u32>; 3]);
+
+/// The outcome of [`refitted`].
+pub enum Refit {
+    /// No further limit is given, or the scenario was not imported from a recording.
+    Unneeded,
+    /// The timeline is missing or damaged, or does not belong to the table.
+    Impossible,
+    /// The scenario with the further limits.
+    Done(Box<Study>),
+}
+
+/// The timeline of `workload`. It is empty for load tests, and for very many spans.
+pub(crate) fn encode(workload: &Workload, import: &Import) -> Vec<u8> {
+    let KnownServer { replica_count, kv_tokens, running_max } = import.known_server;
+    let contents = (workload, &import.given, [replica_count, kv_tokens, running_max]);
+    let is_kept = workload.tests.is_empty() && workload.requests.nodes.len() <= SPAN_COUNT_MAX;
+    let body = is_kept.then(|| postcard::to_allocvec(&contents).ok()).flatten();
+    body.map(|body| [HEADER, &checksum(&body), &body].concat()).unwrap_or_default()
+}
+
+fn checksum(body: &[u8]) -> [u8; 8] {
+    body.iter().fold(0, |sum, byte| ceiling_core::random::mixed(sum, (*byte).into())).to_le_bytes()
+}
+
+fn decode(timeline: &[u8]) -> Option<Contents> {
+    let (sum, body) = timeline.strip_prefix(HEADER)?.split_first_chunk::<8>()?;
+    postcard::from_bytes(body).ok().filter(|_| *sum == checksum(body))
+}
+
+/// Adds to an imported scenario the limits of `later`, and those of the provider that its overrides set.
+///
+/// # Errors
+/// If a limit does not fit the recording, such as a pool of spans that it does not have.
+pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
+    let with_override = |import: Import, (_, assignment): (&str, &str)| {
+        let (key, value) = assignment
+            .split_once('=')
+            .filter(|(key, _)| key.trim().starts_with("provider."))
+            .unwrap_or_default();
+        let value = value.trim().replace('_', "").parse().ok();
+        value.and_then(|value| import.clone().with_limit(key.trim(), value).ok()).unwrap_or(import)
+    };
+    let (later, file) = (study.sources().changes().fold(later.clone(), with_override), &study.base().file);
+    let origin =
+        file.origin.as_ref().filter(|origin| origin.timeline.is_some() && later.given != Given::default());
+    let Some((origin, recording)) = origin.zip(file.recording.as_ref()) else {
+        return Ok(if later.has_statements() { Refit::Impossible } else { Refit::Unneeded });
+    };
+    let folder = study.path().parent().unwrap_or(Path::new(""));
+    let read = |name: &str| {
+        let mut bytes = Vec::new();
+        reopen(&folder.join(name)).ok()?.take(BYTE_COUNT_MAX).read_to_end(&mut bytes).ok().map(|_| bytes)
+    };
+    let contents = origin.timeline.as_deref().and_then(read).and_then(|bytes| decode(&bytes));
+    let table = read(&recording.file).and_then(|bytes| String::from_utf8(bytes).ok());
+    let Some((contents, table)) = contents.zip(table) else { return Ok(Refit::Impossible) };
+    let Some((text, table)) =
+        refit(study.sources().text(), (&recording.file, &table), contents, &later.given)?
+    else {
+        return Ok(Refit::Impossible);
+    };
+    let sources = Sources::from_text(study.sources().name(), text);
+    let sources = study
+        .sources()
+        .changes()
+        .fold(sources, |sources, (flag, assignment)| sources.with_flag(flag, assignment));
+    let files = FilesIn::new(folder).with_table(&recording.file, table.as_bytes());
+    let study = Study::with_files(sources, study.path(), files)
+        .map_err(|error| ImportError::Scenario(error.to_string()))?;
+    Ok(Refit::Done(Box::new(study)))
+}
+
+/// The scenario `text` and its `table` with the `later` limits.
+fn refit(
+    text: &str,
+    (table_name, table): (&str, &str),
+    contents: Contents,
+    later: &Given,
+) -> Result<Option<(String, String)>, ImportError> {
+    let (workload, given, [replica_count, kv_tokens, running_max]) = contents;
+    let scenario = |given: Given| {
+        let mut import = Import::default();
+        (import.given, import.known_server) = (given, KnownServer { replica_count, kv_tokens, running_max });
+        let mut record = Record::default();
+        record.known_server = import.known_server;
+        Ok::<_, ImportError>(import.fit(&mut workload.clone(), &mut record, Vec::new(), table_name)?.2)
+    };
+    let (after, before) = (scenario(later.or(&given))?, scenario(given)?);
+    let parsed = [text, &before.text, &after.text].map(|text| toml::from_str::<Value>(text).ok());
+    let [Some(own), Some(base), Some(changed)] = parsed else { return Ok(None) };
+    let merged =
+        merged(Some(&own), Some(&base), Some(&changed)).and_then(|value| toml::to_string(&value).ok());
+    let merged = merged.filter(|_| before.table.lines().eq(table.lines()));
+    Ok(merged.map(|text| (format!("{GENERATED}.\n{text}"), after.table)))
+}
+
+/// Applies the differences between `base` and `changed` to `own`. A value that the user has edited stays.
+fn merged(own: Option<&Value>, base: Option<&Value>, changed: Option<&Value>) -> Option<Value> {
+    match (own, changed) {
+        _ if own == base => changed.cloned(),
+        (Some(Value::Table(own)), Some(Value::Table(changed))) => {
+            let keys = own.keys().chain(changed.keys());
+            let entry = |key: &String| {
+                Some((
+                    key.clone(),
+                    merged(own.get(key), base.and_then(|base| base.get(key)), changed.get(key))?,
+                ))
+            };
+            Some(Value::Table(keys.filter_map(entry).collect()))
+        }
+        (Some(Value::Array(own)), _) if own.iter().all(Value::is_table) => {
+            let [base, changed] =
+                [base, changed].map(|all| all.and_then(Value::as_array).map_or(&[][..], Vec::as_slice));
+            // Tables correspond by their name, or else by their content.
+            let find = |all: &'_ [Value], one: &Value| {
+                all.iter()
+                    .find(|other| other.get("name").unwrap_or(other) == one.get("name").unwrap_or(one))
+                    .cloned()
+            };
+            let all = own.iter().chain(changed.iter().filter(|one| find(own, one).is_none()));
+            let element =
+                |one| merged(find(own, one).as_ref(), find(base, one).as_ref(), find(changed, one).as_ref());
+            Some(Value::Array(all.filter_map(element).collect()))
+        }
+        _ => own.cloned(),
+    }
+}

@@ -1,0 +1,114 @@
+//! The five checks that a forecast from a recording must pass. They do not know the kind of system.
+//!
+//! The import decides the first four, and writes each failure into the scenario as a caveat. The fifth depends on the load.
+
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_scenario::Model;
+use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
+
+use super::needs::{Need, needs};
+
+/// A limit that nobody knows may lie just above what was seen. A load keeps this margin to it, unless the user sets another.
+const UTILIZATION_DEFAULT: f64 = 0.8;
+/// An unknown limit does not matter if a known one saturates before this multiple of what was seen. Demands have about that error.
+const KNOWN_LIMIT_FACTOR: f64 = 1.1;
+
+/// The outcome of the five checks at one load.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ForecastChecks {
+    /// The caveats of the import that fail a check, in the order of the checks.
+    pub failures: Vec<(EvidenceCheck, CaveatFile)>,
+    /// What the load needs.
+    pub needs: Vec<Need>,
+    /// The outcome of the fifth check.
+    pub reach: Reach,
+    /// The fraction of what was seen that the load may need.
+    pub utilization_max: f64,
+}
+
+/// Whether the system was seen to handle what a load needs.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Reach {
+    /// It was.
+    Seen,
+    /// It was not, but the user states that the known limits are all.
+    Stated,
+    /// It was not. This need exceeds what was seen by the largest factor.
+    Missed(Need),
+}
+
+/// A load at which a forecast is checked.
+#[derive(Clone, Copy, Debug)]
+pub struct CheckedLoad {
+    /// The requests per second in the peak phase.
+    pub peak_hz: f64,
+    /// Whether it is at most the recorded load.
+    pub is_recorded: bool,
+    /// The utilization of the bottleneck, or `None` if no limit is known.
+    pub utilization: Option<f64>,
+}
+
+impl ForecastChecks {
+    /// Returns `None` unless the scenario states what its import has seen.
+    pub fn new(scenario: &Model, load: CheckedLoad) -> Option<ForecastChecks> {
+        let (origin, limits) = (&scenario.origin, &scenario.ceiling.limits);
+        let sustained = origin.written.reached.as_ref()?.sustained.map_or(0.0, |count| count.get());
+        let check = |one: &CaveatFile| {
+            let of_signs = (one.overestimates && !load.is_recorded).then_some(EvidenceCheck::Consistent);
+            Some((
+                one.fails.or(one.has_failures.then_some(EvidenceCheck::Reproduces)).or(of_signs)?,
+                one.clone(),
+            ))
+        };
+        let mut failures: Vec<(EvidenceCheck, CaveatFile)> =
+            origin.caveats.iter().filter_map(check).collect();
+        failures.sort_by_key(|(check, _)| *check);
+        let levels = limits
+            .iter()
+            .filter(|limit| limit.figure() == Some(MetricKey::BusiestResource) && limit.relation.is_upper());
+        let utilization_max =
+            levels.map(|limit| limit.level.min(1.0)).reduce(f64::min).unwrap_or(UTILIZATION_DEFAULT);
+        let mut needs = needs(scenario, load.peak_hz);
+        // Without any limit, short peaks do not show which rate the system can keep up.
+        if let (None, Some(requests)) = (load.utilization, needs.first_mut()) {
+            requests.reached = requests.reached.min(sustained);
+        }
+        let ratio = |need: &&Need| need.count / need.reached;
+        let ratio_max = utilization_max.max(KNOWN_LIMIT_FACTOR * load.utilization.unwrap_or(0.0));
+        // A recording shows the latency at its own load, but no headroom.
+        let is_shown = load.is_recorded
+            && (load.utilization.is_some() || limits.iter().all(|limit| !limit.limited.is_busy_share()));
+        let reach = match needs
+            .iter()
+            .filter(|need| ratio(need) > ratio_max)
+            .max_by(|one, other| ratio(one).total_cmp(&ratio(other)))
+        {
+            Some(_) if !is_shown && origin.written.no_other_limits && load.utilization.is_some() => {
+                Reach::Stated
+            }
+            Some(need) if !is_shown => Reach::Missed(need.clone()),
+            _ => Reach::Seen,
+        };
+        Some(ForecastChecks { failures, needs, reach, utilization_max })
+    }
+
+    /// The first check that fails.
+    pub fn first_failed(&self) -> Option<EvidenceCheck> {
+        self.failures
+            .first()
+            .map(|(check, _)| *check)
+            .or(matches!(self.reach, Reach::Missed(_)).then_some(EvidenceCheck::Reached))
+    }
+}
+
+/// The caveat by which the capacity of `bottleneck` may be higher than in the scenario, so that a violation proves nothing.
+/// `is_of_capacity` says whether more than a latency is violated.
+pub fn contesting<'a>(
+    scenario: &'a Model,
+    bottleneck: Option<&ResourceLoad>,
+    is_of_capacity: bool,
+) -> Option<&'a CaveatFile> {
+    let applies =
+        |one: &&CaveatFile| if one.about.is_some() { one.applies(bottleneck) } else { !is_of_capacity };
+    scenario.origin.caveats.iter().filter(|one| one.underestimates).find(applies)
+}
