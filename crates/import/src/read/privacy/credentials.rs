@@ -131,6 +131,8 @@ fn is_word(text: &str) -> bool {
 fn user_before(text: &str, at: usize) -> Option<Range<usize>> {
     let before = &text[text.ceil_char_boundary(at.saturating_sub(USER_BYTES_MAX))..at];
     let word = before.rsplit(|one: char| one.is_whitespace() || matches!(one, '"' | '\'' | '\\')).next()?;
+    let is_escape = before[..before.len() - word.len()].ends_with('\\') && word.starts_with(['n', 'r', 't']);
+    let word = &word[usize::from(is_escape)..];
     let user = match word.rsplit_once("://") {
         Some((_, user)) if user.contains(':') || !user.contains('/') => user,
         // A model's revision follows an `@` too.
