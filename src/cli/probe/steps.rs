@@ -149,20 +149,21 @@ impl Steps {
         }
     }
 
-    /// The first step at which requests fail, or at which throughput has stopped growing.
+    /// The first step at which requests fail, or from which throughput has not grown for two steps. One is not enough:
+    /// clients that fall into lockstep gain little in a step, although the bottleneck is still far from saturated.
     fn hard_limit(&self) -> Option<Finding> {
-        self.begun.iter().enumerate().find_map(|(index, step)| {
+        let fails = |step: &&Step| {
             let ended_count = (step.failure_count + step.success_count) as f64;
-            if step.failure_count >= SAMPLE_COUNT_MIN
-                && step.failure_count as f64 >= FAILURE_RATIO * ended_count
-            {
-                return Some(Finding::Failures(step.client_count));
-            }
-            let previous = &self.begun[index.checked_sub(1)?];
-            let growth = step.client_count as f64 / previous.client_count as f64;
+            step.failure_count >= SAMPLE_COUNT_MIN && step.failure_count as f64 >= FAILURE_RATIO * ended_count
+        };
+        let is_flat = |pair: &[Step]| {
+            let growth = pair[1].client_count as f64 / pair[0].client_count as f64;
             let slowdown = SLOWDOWN.max(growth / (1.0 + GAIN_RATIO * (growth - 1.0)));
-            step.latency.exceeds(&previous.latency, slowdown).then_some(Finding::Waits(step.client_count))
-        })
+            pair[1].latency.exceeds(&pair[0].latency, slowdown)
+        };
+        let failures = self.begun.iter().find(fails).map(|step| Finding::Failures(step.client_count));
+        let plateau = self.begun.windows(3).find(|three| three.windows(2).all(is_flat));
+        failures.or(plateau.map(|three| Finding::Waits(three[1].client_count)))
     }
 
     pub(super) fn finding(&self) -> Finding {
@@ -247,8 +248,8 @@ mod tests {
     const TICK_NS: u64 = 50_000_000;
 
     /// Probes a queue with `worker_count` workers, whose requests take 1 to 3 s. Returns the most clients too.
-    fn probed(client_count: usize, worker_count: usize) -> (Finding, usize) {
-        let mut steps = Steps::new(client_count, 40.0, 10_000);
+    fn probed(client_count: usize, worker_count: usize, duration_s: f64) -> (Finding, usize) {
+        let mut steps = Steps::new(client_count, duration_s, 10_000);
         let (mut log, mut ends_ns) = (Vec::<Sent>::new(), Vec::new());
         let (mut free_ns, mut now_ns, mut count_max) = (vec![0; worker_count], 0, 0);
         while let Some(count) = steps.advance(&log, now_ns, 2_000_000_000) {
@@ -271,13 +272,14 @@ mod tests {
     #[test]
     fn enough_workers_support_the_target() {
         for count in [1, 3, 24, 120] {
-            assert_eq!(probed(count, count), (Finding::Supported(count), count));
+            assert_eq!(probed(count, count, 40.0), (Finding::Supported(count), count));
         }
     }
 
     #[test]
     fn a_limit_is_found_and_a_low_one_stops_the_rise() {
-        assert_eq!(probed(120, 80), (Finding::Waits(120), 120));
-        assert!(matches!(probed(120, 12), (Finding::Waits(30), 0..=60)));
+        assert_eq!(probed(120, 80, 40.0), (Finding::Waits(120), 120));
+        assert!(matches!(probed(120, 12, 40.0), (Finding::Waits(_), _)));
+        assert_eq!(probed(120, 12, 200.0), (Finding::Waits(30), 60));
     }
 }
