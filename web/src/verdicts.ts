@@ -1,6 +1,6 @@
 /** Lists requirements: those that set a ceiling, and the verdicts on expectations and claims. */
 
-import { h, section } from "./dom";
+import { type Child, h, section } from "./dom";
 import { formatValue } from "./notation";
 import type { Metric } from "./data";
 import type { Row, Study } from "./study";
@@ -14,9 +14,9 @@ const MARKS: Record<string, [string, string]> = {
 };
 
 /** One line of a list of requirements. `standing` is a key of `MARKS`. */
-export function threshold(standing: string, name: string, ...details: (string | undefined)[]): HTMLElement {
+export function threshold(standing: string, name: string, ...details: (string | Child[] | undefined)[]): HTMLElement {
   const [mark, label] = MARKS[standing] ?? ["–", standing || "not measured"];
-  const lines = details.map((detail) => detail && h("p", { class: "quiet" }, detail));
+  const lines = details.map((detail) => detail && h("p", { class: "quiet" }, ...[detail].flat()));
   const sign = h("span", { class: "sign", role: "img", "aria-label": label }, mark);
   return h("li", { class: `verdict ${standing}` }, sign, h("div", {}, h("p", {}, name), ...lines));
 }

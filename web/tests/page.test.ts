@@ -86,8 +86,12 @@ test("a plan leads with its verdict, and has all its parts", async () => {
   const shown = await opened(plan);
   assert.match((await shown.locator(".answer").textContent()) ?? "", /^No: the system does not support 18 users/);
   const titles = await shown.locator("h2").allTextContents();
-  const evidence = ["Load", "Requirements at the target", "Latency against load", "Cost against load", "Limits, by headroom"];
-  assert.deepEqual(titles.slice(0, 6), ["What to change", ...evidence]);
+  const evidence = ["Load", "Requirements at the target", "Checks of the forecast", "Latency against load", "Cost against load", "Limits, by headroom"];
+  assert.deepEqual(titles.slice(0, 7), ["What to change", ...evidence]);
+  assert.match(await shown.getByRole("region", { name: "What to change" }).innerText(), /The target needs \d+ requests, .* at once/);
+  const checks = shown.getByRole("region", { name: "Checks of the forecast" });
+  assert.equal(await checks.locator(".holds").count(), 4);
+  assert.match(await checks.locator(".does_not_hold").innerText(), /reached.*handle only 4\..*To check: Run ceiling probe/s);
   assert.doesNotMatch(await shown.locator("main").innerText(), /provider \(|\d\.\d+ users/);
   assert.match((await shown.locator(".waterfall").first().textContent()) ?? "", /gpt-4o-mini/);
   assert.ok(titles.includes("Backtest"), String(titles));
@@ -97,11 +101,12 @@ test("a plan leads with its verdict, and has all its parts", async () => {
 });
 
 test("the sliders of a plan simulate the imported system", async () => {
-  const shown = await opened(plan);
+  const shown = await opened(failingPlan("stated", recording, "--scale", "3", "--replicates", "3", "--no-other-limits"));
   await shown.getByRole("slider", { name: "calls at once" }).focus();
   await shown.keyboard.press("End");
   await shown.locator(".banner.yes").waitFor({ timeout: 120_000 });
   assert.match(await answerInView(shown), /^Yes: /);
+  await shown.getByText("you state that there is no other limit").waitFor();
   await shown.getByRole("button", { name: "Back to the stored plan" }).click();
   await shown.locator(".banner.no").waitFor();
 });

@@ -27,6 +27,14 @@ export interface Limit {
   utilization_at_target: number;
 }
 
+export interface Check {
+  name: string;
+  passes: boolean;
+  finding: string;
+  /** The step that would settle a failed check. */
+  remedy: string | null;
+}
+
 export interface Plan {
   verdict: Verdict;
   answer: string;
@@ -37,6 +45,8 @@ export interface Plan {
   ceiling: Interval | null;
   capacity: Interval | null;
   thresholds: { limit: string; holds: Verdict; observed: string }[];
+  /** Empty unless the scenario was imported from a recording. */
+  checks: Check[];
   limits: Limit[];
   at_today: AtLoad;
   at_target: AtLoad;
@@ -84,6 +94,7 @@ export interface PlanView {
   limit_labels: [limit: string, size: string | null][];
   diagram: Component[];
   waterfalls: Waterfall[];
+  checks: Section;
   headroom: Section;
   comparison: Section;
   changes: Section;

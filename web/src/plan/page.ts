@@ -4,7 +4,7 @@ import { utilizationBars } from "../bars";
 import { type Child, h, section, table } from "../dom";
 import { threshold } from "../verdicts";
 import { curves } from "./curves";
-import type { PlanView, Section, Verdict } from "./data";
+import type { Check, PlanView, Section, Verdict } from "./data";
 import { diagram } from "./diagram";
 import { Sliders } from "./sliders";
 import { waterfalls } from "./waterfalls";
@@ -42,6 +42,12 @@ function requirements({ plan }: PlanView): HTMLElement {
   return section("Requirements at the target", h("ul", { class: "verdicts" }, ...all));
 }
 
+function checks({ plan, checks: { title } }: PlanView): HTMLElement | false {
+  const item = ({ name, passes, finding, remedy }: Check) =>
+    threshold(STANDINGS[passes ? "yes" : "no"], name, sentence(finding), remedy ? ["To check: ", ...sentence(remedy)] : undefined);
+  return plan.checks.length > 0 && section(title, h("ul", { class: "verdicts" }, ...plan.checks.map(item)));
+}
+
 function headroom({ plan, limit_labels, utilization_max, headroom: words }: PlanView): HTMLElement {
   const groups = plan.limits.map(({ name, utilization_today, utilization_at_target }, index) => ({
     name: limit_labels[index]?.[0] ?? name,
@@ -56,7 +62,7 @@ export function showPlan(root: HTMLElement, stored: PlanView): void {
     const isStored = view === stored;
     const note = !isStored && h("p", { class: "note" }, "This plan was simulated in your browser, with the settings of the sliders.");
     const fill = (part: HTMLElement, ...children: Child[]) => part.replaceChildren(h("div", {}, ...children));
-    fill(above, note, verdict(view), isStored && worded(view.changes), loads(view), requirements(view), ...curves(view), headroom(view));
+    fill(above, note, verdict(view), isStored && worded(view.changes), loads(view), requirements(view), checks(view), ...curves(view), headroom(view));
     fill(
       below,
       worded(view.comparison),
