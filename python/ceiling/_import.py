@@ -11,14 +11,16 @@ from typing import TYPE_CHECKING, Any, Protocol
 from ceiling import _native
 from ceiling._folder import Folder
 from ceiling._frames import convert_parquet, is_parquet, write_frame
+from ceiling._stated import stated
 from ceiling._study import Study
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
 
-# The placeholder name of the durations table, which is replaced when the scenario is saved.
+# The placeholder names of the table and the timeline, which are replaced when the scenario is saved.
 _TABLE = "times.csv"
+_TIMELINE = "times_timeline.bin"
 _COLUMNS = 'columns={"started": "BEGAN", "ended": "DONE"}'
 
 
@@ -33,9 +35,10 @@ class Frame(Protocol):
 class Imported:
     """An imported system: its scenario, and how well the scenario predicts the held-out data."""
 
-    def __init__(self, imported: _native.Imported) -> None:
+    def __init__(self, imported: _native.Imported, *, no_other_limits: bool = False) -> None:
         """Wrap the native import result."""
         self._imported = imported
+        self._no_other_limits = no_other_limits
         folder = Folder()
         self.study = Study(self._write(folder.path / "scenario.toml"), _needs=folder)
         """The imported scenario, ready to run."""
@@ -43,7 +46,8 @@ class Imported:
     @property
     def scenario(self) -> str:
         """The scenario as TOML, with comments that give each value's source and sample size."""
-        return self._imported.scenario()
+        statement = "no_other_limits = true\n" if self._no_other_limits else ""
+        return self._imported.scenario().replace("\n[origin]\n", f"\n[origin]\n{statement}")
 
     @property
     def report(self) -> dict[str, Any]:
@@ -52,21 +56,27 @@ class Imported:
         return report
 
     def save(self, path: str | PathLike[str], *, force: bool = False) -> Study:
-        """Write the scenario to `path` and its durations to a `.csv` next to it, and return its study.
+        """Write the scenario to `path`, with its table and its timeline next to it, and return its study.
 
-        Raises `FileExistsError` if either file exists, unless `force` is set.
+        Raises `FileExistsError` if one of the files exists, unless `force` is set.
         """
         target = Path(path)
         if target.suffix.lower() != ".toml":
             raise ValueError(f"{target} is not a valid name for a scenario file; use the extension .toml")
-        for file in (target, target.with_suffix(".csv")):
+        table = target.with_suffix(".csv")
+        timeline = self._imported.timeline(table.name)
+        for file in (target, table, *([target.with_name(timeline[0])] if timeline else [])):
             if file.exists() and not force:
                 raise FileExistsError(f"{file} already exists; choose another name, or pass `force=True`")
         return Study(self._write(target))
 
     def _write(self, target: Path) -> Path:
         table = target.with_suffix(".csv")
-        text = self._imported.scenario().replace(f'"{_TABLE}"', json.dumps(table.name, ensure_ascii=False))
+        text = self.scenario.replace(f'"{_TABLE}"', json.dumps(table.name, ensure_ascii=False))
+        if timeline := self._imported.timeline(table.name):
+            name, content = timeline
+            text = text.replace(f'"{_TIMELINE}"', json.dumps(name, ensure_ascii=False))
+            target.with_name(name).write_bytes(content)
         target.write_text(text, encoding="utf-8")
         if times := self._imported.times():
             table.write_text(times, encoding="utf-8")
@@ -95,6 +105,10 @@ def import_traces(
     holdout: float = 1 / 3,
     anonymous: bool = False,
     limits: Mapping[str, int] | None = None,
+    workers: int | None = None,
+    pools: Mapping[str, int] | None = None,
+    sampled: float | None = None,
+    no_other_limits: bool = False,
 ) -> Imported:
     """Build a scenario from files, or from a data frame with one row per job or span, as `ceiling import` does.
 
@@ -103,7 +117,12 @@ def import_traces(
     `zone` is the time zone of timestamps that have none. `holdout` is the fraction at the end of the
     recording that is used for the backtest. `anonymous` replaces all recorded names with numbers.
     `limits` states those of the provider during a recording of traces, such as `{"provider.concurrency": 8}`.
+    `workers` is the number of workers, each of which runs one request or job at a time. `pools` has the most spans
+    of a name that run at once, such as `{"SELECT documents": 10}`; commas separate names that share a pool.
+    `sampled` is the fraction of the traces that was recorded, if the spans do not state it.
+    `no_other_limits` states that the known limits are all, so that a load that was never seen can be supported.
     """
+    statements = stated(workers, pools, sampled)
     renames, given = list((columns or {}).items()), list((limits or {}).items())
     if any(value < 1 for _, value in given):
         raise ValueError("each value of `limits` must be at least 1")
@@ -123,9 +142,10 @@ def import_traces(
                     convert_parquet(Path(name), Path(files[index]))
                     names[files[index]] = name
         try:
-            return Imported(
-                _native.import_files(files, format, renames, zone, holdout, anonymous, _TABLE, given)
+            imported = _native.import_files(
+                files, format, renames, zone, holdout, anonymous, _TABLE, given, statements
             )
+            return Imported(imported, no_other_limits=no_other_limits)
         except ValueError as error:
             message = str(error).replace("--column started=BEGAN --column ended=DONE", _COLUMNS)
             for file, name in names.items():

@@ -24,7 +24,11 @@ class Parcel:
     def of(cls, study: _native.Study) -> Parcel:
         """Pack a study."""
         path, text, changes, locations = study.parts()
-        files = tuple((name, Path(location).read_bytes()) for name, location in locations)
+        table = study.refitted_table()
+        files = tuple(
+            (name, table[1].encode() if table and table[0] == name else Path(location).read_bytes())
+            for name, location in locations
+        )
         digest = hashlib.sha256(repr((path, text, changes, [name for name, _ in files])).encode())
         for _, content in files:
             digest.update(len(content).to_bytes(8, "little"))

@@ -11,13 +11,16 @@ from typing import TYPE_CHECKING, Any
 
 from ceiling import _native
 from ceiling._import import Imported, import_traces
+from ceiling._stated import NOTHING, stated
 from ceiling._study import Study, _names, _threads
+from ceiling._values import assignment
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from ceiling._import import Frame
     from ceiling._native import Progress
+    from ceiling._stated import Stated
 
 # The limits whose waits an import removes from a recording.
 _PROVIDER_KEYS = ("provider.concurrency", "provider.requests_per_minute", "provider.tokens_per_minute")
@@ -53,6 +56,22 @@ class Plan:
         """The one answer of the plan, in the form of `Results.answers`."""
         answers: list[dict[str, Any]] = self.report["answers"]
         return answers
+
+    @property
+    def checks(self) -> list[dict[str, Any]]:
+        """The five checks of a forecast, as `name`, `passes`, `finding` and `remedy`; empty without a recording."""
+        checks: list[dict[str, Any]] = self.report["checks"]
+        return checks
+
+    @property
+    def needs(self) -> list[dict[str, Any]]:
+        """The concurrency that the target needs; empty without a recording.
+
+        Each entry has a `kind` ("requests", "model" or "span"), a `name`, the mean number `at_once`, and
+        the number that the system was seen to have `reached`.
+        """
+        needs: list[dict[str, Any]] = self.report["needs"]
+        return needs
 
     @property
     def unit(self) -> str:
@@ -119,6 +138,10 @@ def plan(
     rate: float | None = None,
     limits: str | Sequence[str] | None = None,
     changes: Mapping[str, Any] | None = None,
+    workers: int | None = None,
+    pools: Mapping[str, int] | None = None,
+    sampled: float | None = None,
+    no_other_limits: bool = False,
     topology: str | None = None,
     queries: Study | str | PathLike[str] | None = None,
     jobs: int | None = None,
@@ -129,22 +152,49 @@ def plan(
     `system` is a study, an import, a `.toml` file, or whatever `import_traces` reads. The target is `scale`
     times today's load, a number of `users`, or a `rate` per second; without one it is today's load.
     `limits`, such as "p95 latency < 30 s", replace the scenario's. `changes` overrides keys, as `--set` does.
+    `workers`, `pools`, `sampled` and `no_other_limits` describe a recorded system, as in `import_traces`.
     `queries` is a scenario fitted to the system's queries, from which the savings on similar requests follow.
     """
     if sum(target is not None for target in (scale, users, rate)) > 1:
         raise ValueError("a plan has one target; pass only one of `scale`, `users` and `rate`")
     if users is not None and users < 1:
         raise ValueError("`users` must be 1 or more")
-    overrides = {**({"ceiling.limits": _names(limits)} if limits else {}), **(changes or {})}
+    overrides = {
+        **({"ceiling.limits": _names(limits)} if limits else {}),
+        **({"origin.no_other_limits": True} if no_other_limits else {}),
+        **(changes or {}),
+    }
     if isinstance(system, str | PathLike) and Path(system).suffix.lower() == ".toml":
         system = Study(system)
-    elif not isinstance(system, Study | Imported):
+    if isinstance(system, Study | Imported):
+        written = system.study if isinstance(system, Imported) else system
+        study = _with_later(written, overrides, stated(workers, pools, sampled))
+    else:
         given = {key: overrides[key] for key in _PROVIDER_KEYS if isinstance(overrides.get(key), int)}
-        system = import_traces(system, limits=given)
+        system = import_traces(system, limits=given, workers=workers, pools=pools, sampled=sampled)
+        study = _overridden(system.study, overrides)
     imported = system._imported if isinstance(system, Imported) else None  # noqa: SLF001
-    study = (system.study if isinstance(system, Imported) else system).changed(overrides)
     native = study._study  # noqa: SLF001
     fitted = queries if queries is None or isinstance(queries, Study) else Study(queries)
     fit = None if fitted is None else fitted._study  # noqa: SLF001
     planned = _native.Plan(native, scale, users, rate, topology, imported, fit, _threads(jobs), progress)
     return Plan(planned, study)
+
+
+def _overridden(study: Study, overrides: Mapping[str, Any]) -> Study:
+    """Apply `overrides`, and leave the recorded requests as they are."""
+    assignments = [assignment(key, value) for key, value in overrides.items()]
+    return Study(study._study.changed(assignments), _needs=study._needs)  # noqa: SLF001
+
+
+def _with_later(study: Study, overrides: Mapping[str, Any], statements: Stated) -> Study:
+    """Apply `overrides` and `statements` as if the import had known them."""
+    if statements == NOTHING:
+        return study.changed(overrides)
+    refitted = _overridden(study, overrides)._study.refitted(statements)  # noqa: SLF001
+    if refitted is None:
+        raise ValueError(
+            "`workers`, `pools` and `sampled` need the recorded times, which this scenario lacks; "
+            "pass the recording instead of the scenario"
+        )
+    return Study(refitted, _needs=study._needs)  # noqa: SLF001

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Mapping
 from os import PathLike, fspath
 from typing import TYPE_CHECKING, Any
@@ -9,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from ceiling import _native
 from ceiling._parcel import Opened, Parcel
 from ceiling._results import Results
+from ceiling._stated import NOTHING
 from ceiling._values import assignment, text
 
 if TYPE_CHECKING:
@@ -58,6 +60,7 @@ class Study:
             self._study = _native.Study("scenario", toml, assignments)
         else:
             self._study = _native.Study(fspath(scenario), None, [*keywords, *assignments])
+        self._study = _with_later_limits(self._study, assignments)
 
     def __reduce__(self) -> tuple[Callable[[Parcel], Study], tuple[Parcel]]:
         """Pickle the study together with the files that it reads."""
@@ -84,9 +87,12 @@ class Study:
         return self._study.agents
 
     def changed(self, changes: Mapping[str, Any]) -> Study:
-        """Return a copy with some keys overridden, such as `{"provider.concurrency": 16}`."""
-        changed = self._study.changed([assignment(key, value) for key, value in changes.items()])
-        return Study(changed, _needs=self._needs)
+        """Return a copy with some keys overridden, such as `{"provider.concurrency": 16}`.
+
+        On an imported scenario, a limit of the provider has the same effect as one given to the import.
+        """
+        assignments = [assignment(key, value) for key, value in changes.items()]
+        return Study(_with_later_limits(self._study.changed(assignments), assignments), _needs=self._needs)
 
     def combinations(self) -> dict[str, Study]:
         """Return a study for each combination of swept values, keyed by labels such as `key = value`."""
@@ -195,6 +201,20 @@ class Study:
     def __repr__(self) -> str:
         """Return the name, topologies and agent counts."""
         return f"<Study {self.name}: {', '.join(self.topologies)}; {', '.join(map(str, self.agents))} agents>"
+
+
+def _with_later_limits(study: _native.Study, assignments: Sequence[tuple[str, str]]) -> _native.Study:
+    """Remove from an imported scenario the waits for the provider's limits among `assignments`."""
+    if not any(change.startswith("provider.") for _, change in assignments):
+        return study
+    refitted = study.refitted(NOTHING)
+    if refitted is None:
+        message = (
+            "the recorded times are not available, so the requests keep any waits for the new limits; "
+            "pass those limits to `import_traces` instead"
+        )
+        warnings.warn(message, stacklevel=3)
+    return refitted or study
 
 
 def _names(names: str | Sequence[str] | None) -> list[str]:

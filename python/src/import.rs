@@ -11,6 +11,16 @@ use pyo3::types::{PyBytes, PyDict};
 
 use crate::background::run_in_background;
 
+/// What the user states about a recorded system: the number of workers, the size of each pool, and the sampling rate.
+pub(crate) type Stated = (Option<NonZeroU32>, Vec<(String, NonZeroU32)>, Option<f64>);
+
+/// Adds the user's statements to `import`.
+pub(crate) fn with_stated(import: Import, (workers, pools, sampled): Stated) -> PyResult<Import> {
+    let import = workers.into_iter().fold(import, Import::with_workers);
+    let import = pools.into_iter().fold(import, |import, (names, size)| import.with_pool(&names, size));
+    sampled.into_iter().try_fold(import, Import::with_sampled).map_err(PyValueError::new_err)
+}
+
 /// The result of an import.
 #[pyclass(frozen, module = "ceiling._native")]
 pub(crate) struct Imported(pub(crate) ceiling_import::Imported);
@@ -35,6 +45,11 @@ impl Imported {
     /// The CSV table of measured durations; empty if the scenario needs none.
     fn times(&self) -> &str {
         &self.0.scenario.table
+    }
+
+    /// The name and the contents of the file with the recorded times, which belongs next to the table `table_name`.
+    fn timeline<'py>(&self, py: Python<'py>, table_name: &str) -> Option<(String, Bound<'py, PyBytes>)> {
+        self.0.system.timeline(table_name).map(|(name, bytes)| (name, PyBytes::new(py, bytes)))
     }
 
     /// The backtest chart files, by name; empty if there was no backtest.
@@ -62,11 +77,12 @@ pub(crate) fn import_files(
     anonymous: bool,
     table_name: String,
     limits: Vec<(String, NonZeroU32)>,
+    stated: Stated,
 ) -> PyResult<Imported> {
     if !(0.0..=HOLDOUT_MAX).contains(&holdout) {
         return Err(PyValueError::new_err(format!("`holdout` must be between 0 and {HOLDOUT_MAX}")));
     }
-    let mut import = Import::default().with_holdout(holdout);
+    let mut import = with_stated(Import::default(), stated)?.with_holdout(holdout);
     if let Some(name) = format {
         import = import.with_format_named(name).map_err(value_error)?;
     }
@@ -85,8 +101,12 @@ pub(crate) fn import_files(
     Ok(Imported(imported))
 }
 
-#[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
 pub(crate) fn value_error(error: ImportError) -> PyErr {
     let help = error.help().map(|help| format!("; {help}")).unwrap_or_default();
-    PyValueError::new_err(format!("{error}{help}"))
+    match error {
+        ImportError::File { file, message, .. } if file.starts_with("--pool ") => {
+            PyValueError::new_err(format!("`pools`: {message}{help}"))
+        }
+        error => PyValueError::new_err(format!("{error}{help}")),
+    }
 }

@@ -10,6 +10,7 @@ mod command;
 mod import;
 mod plan;
 mod queries;
+mod refit;
 mod results;
 mod router;
 mod study;

@@ -21,6 +21,8 @@ use pyo3::prelude::*;
 use crate::ScenarioError;
 use crate::background::{CancelOnly, Watch, run_in_background};
 use crate::cache::{Cache, Record, records};
+use crate::import::Stated;
+use crate::refit::{Unfitted, with_later_limits};
 use crate::results::{Found, Results, Searches};
 
 /// A portion of a plan, for Python: cell index, first replicate, end replicate (exclusive) and cost.
@@ -28,7 +30,13 @@ type PortionParts = (usize, u32, u32, u64);
 
 /// A scenario, ready to be run.
 #[pyclass(frozen, module = "ceiling._native")]
-pub(crate) struct Study(pub(crate) Arc<session::Study>);
+pub(crate) struct Study(pub(crate) Arc<session::Study>, pub(crate) Option<Arc<Unfitted>>);
+
+impl From<session::Study> for Study {
+    fn from(study: session::Study) -> Study {
+        Study(Arc::new(study), None)
+    }
+}
 
 /// An error that can be created without the GIL, and converted to a Python exception later.
 #[derive(Debug)]
@@ -60,7 +68,7 @@ fn failed(error: impl std::fmt::Display) -> CallError {
     CallError::Run(error.to_string())
 }
 
-fn load_error(error: StudyError) -> PyErr {
+pub(crate) fn load_error(error: StudyError) -> PyErr {
     match error {
         StudyError::Mistakes(mistakes) => ScenarioError::new_err(mistakes.to_string()),
         StudyError::Trace { .. } => PyOSError::new_err(error.to_string()),
@@ -120,14 +128,16 @@ impl Study {
             None => files,
         };
         let study = session::Study::with_files(sources, &path, files).map_err(load_error)?;
-        Ok(Study(Arc::new(study)))
+        Ok(study.into())
     }
 
     /// Reloads `study` as a Python object.
     pub(crate) fn reopen(study: &coordination_ceiling::session::Study) -> PyResult<Study> {
         let reloaded =
             session::Study::from_sources(study.sources().clone(), study.path()).map_err(load_error)?;
-        Ok(Study(Arc::new(reloaded)))
+        let reloaded = Study::from(reloaded);
+        // A table without the waits for the limits of `--set` is only in memory.
+        Ok(with_later_limits(&reloaded, Stated::default())?.unwrap_or(reloaded))
     }
 }
 
@@ -152,7 +162,20 @@ impl Study {
         let with_change =
             |sources: Sources, (flag, change): &(String, String)| sources.with_flag(flag, change);
         let sources = changes.iter().fold(self.0.sources().clone(), with_change);
-        py.detach(|| self.0.with_sources(sources)).map(|study| Study(Arc::new(study))).map_err(load_error)
+        let study = py.detach(|| self.0.with_sources(sources)).map_err(load_error)?;
+        Ok(Study(Arc::new(study), self.1.clone()))
+    }
+
+    /// Returns the scenario without the waits for later limits, or `None` if the recorded times are missing.
+    fn refitted(&self, py: Python<'_>, stated: Stated) -> PyResult<Option<Study>> {
+        py.detach(|| with_later_limits(self, stated))
+    }
+
+    /// The name and the text of the table of recorded requests, if later limits may have made it differ from its file.
+    fn refitted_table(&self) -> Option<(&str, String)> {
+        let file = &self.0.base().file;
+        let name = &file.origin.as_ref()?.timeline.as_ref().and(file.recording.as_ref())?.file;
+        Some((name.as_str(), self.0.table_text(name)?))
     }
 
     /// The scenario's name.
@@ -189,7 +212,7 @@ impl Study {
         let (study, loaded) = (&self.0, self.0.loaded());
         let for_one = |combination: usize| {
             let single = study.at(combination).map_err(load_error)?;
-            Ok((loaded.words(combination), Study(Arc::new(single))))
+            Ok((loaded.words(combination), single.into()))
         };
         py.detach(|| (0..loaded.combination_count()).map(for_one).collect())
     }

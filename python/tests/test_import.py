@@ -1,6 +1,9 @@
 """Recordings can be imported from files and from data frames."""
 
+import pickle
+from math import nan
 from pathlib import Path
+from typing import Any
 
 import pandas as pd
 import polars as pl
@@ -60,7 +63,7 @@ def test_traces_are_replayed_against_a_given_limit() -> None:
     imported = ceiling.import_traces(spans, holdout=0, limits={"provider.concurrency": 4})
     assert "users. Bottleneck: provider (calls)" in imported.study.find().answer
     with pytest.raises(ValueError, match="cannot set this key"):
-        ceiling.import_traces(spans, limits={"agents": 4})
+        ceiling.import_traces(spans, limits={"seed": 4})
 
 
 def spans() -> pd.DataFrame:
@@ -108,3 +111,59 @@ def test_a_job_log_in_parquet_is_read_like_its_frame(tmp_path: Path) -> None:
         ceiling.import_traces(source, holdout=0) for source in (jobs(5000), tmp_path / "jobs.parquet")
     )
     assert one.scenario == other.scenario
+
+
+def waiting_jobs() -> pd.DataFrame:
+    """Return jobs that have waited for 2 slots. They are too few to show that limit."""
+    rows, free_at = [], [0.0, 0.0]
+    for job in range(45):
+        queued = 30.0 * (job // 5) + 0.7 * (job % 5)
+        started = max(queued, free_at[job % 2])
+        free_at[job % 2] = started + 5
+        rows.append((queued, started, started + 5))
+    return 1.77e9 + pd.DataFrame(rows, columns=["queued", "started", "ended"])
+
+
+def test_a_later_limit_has_the_same_effect_as_one_of_the_import(tmp_path: Path) -> None:
+    def runs(study: ceiling.Study) -> str:
+        return str(study.run(replicates=2).to_pandas().to_csv())
+
+    limit = {"provider.concurrency": 2}
+    early = ceiling.import_traces(waiting_jobs(), holdout=0, limits=limit).study
+    saved = ceiling.import_traces(waiting_jobs(), holdout=0).save(tmp_path / "mine.toml")
+    later = saved.changed(limit)
+    assert runs(later) == runs(early)
+    assert runs(ceiling.Study(tmp_path / "mine.toml", changes=limit)) == runs(early)
+    assert runs(saved.changed({"provider.concurrency": 3}).changed(limit)) == runs(early)
+    assert runs(pickle.loads(pickle.dumps(later))) == runs(early)
+
+    (tmp_path / "mine_timeline.bin").unlink()
+    with pytest.warns(UserWarning, match="recorded times are not available"):
+        with_waits = saved.changed(limit)
+    assert runs(with_waits) != runs(early)
+
+
+def test_a_timeline_is_not_overwritten(tmp_path: Path) -> None:
+    (tmp_path / "mine_timeline.bin").write_text("other")
+    with pytest.raises(FileExistsError, match=r"mine_timeline\.bin"):
+        ceiling.import_traces(jobs()).save(tmp_path / "mine.toml")
+
+
+def test_workers_pools_and_sampling_can_be_stated() -> None:
+    def parameters(imported: ceiling.Imported) -> dict[str, float]:
+        return {found["key"]: found["mean"] for found in imported.report["parameters"]}
+
+    whole = parameters(ceiling.import_traces(jobs(), workers=3, pools={"job": 2}))
+    assert (whole["agents"], whole["resource.job pool.units"]) == (3, 2)
+    sample = parameters(ceiling.import_traces(jobs(), sampled=0.1))
+    assert sample["workload.arrivals.rate"] == pytest.approx(10 * whole["workload.arrivals.rate"])
+    with pytest.raises(ValueError, match=r"^`pools`: the recording has no span, tool or model `search`"):
+        ceiling.import_traces(jobs(), pools={"search": 2})
+
+
+@pytest.mark.parametrize(
+    "wrong", [{"workers": 0}, {"workers": 2**32}, {"pools": {"job": -1}}, {"sampled": 10}, {"sampled": nan}]
+)
+def test_an_impossible_statement_is_rejected(wrong: dict[str, Any]) -> None:
+    with pytest.raises(ValueError, match=f"`{next(iter(wrong))}` must be"):
+        ceiling.import_traces(jobs(), **wrong)

@@ -1,12 +1,16 @@
 """`ceiling.plan`, and the searches over other keys than the number of agents."""
 
 from pathlib import Path
+from typing import Any
 
+import numpy as np
+import pandas as pd
 import pytest
 
 import ceiling
 
 RECORDING = Path(__file__).parents[2] / "tests/data/recordings/pydantic_ai_limit6.jsonl.gz"
+QUICK = {"replicates": 2, "ceiling.precision": "5 %"}
 
 
 def queue() -> ceiling.Study:
@@ -22,7 +26,7 @@ def queue() -> ceiling.Study:
 
 
 def test_a_recording_is_planned(tmp_path: Path) -> None:
-    plan = ceiling.plan(RECORDING, changes={"replicates": 2, "ceiling.precision": "5 %"})
+    plan = ceiling.plan(RECORDING, changes=QUICK)
     assert (plan.verdict, plan.unit, plan.bottleneck) == ("yes", "requests/s", "provider (calls)")
     assert plan.capacity is not None
     assert plan.capacity["value"] == pytest.approx(0.791, rel=0.1)
@@ -37,6 +41,7 @@ def test_a_recording_is_planned(tmp_path: Path) -> None:
 def test_a_study_is_planned() -> None:
     plan = ceiling.plan(queue(), rate=20)
     assert plan.verdict == plan.answers[0]["verdict"] == "no"
+    assert plan.checks == plan.needs == []
     assert plan.report["changes"][0]["settings"][0] in ("agents=26", "agents=27")
     with pytest.raises(ValueError, match="one target"):
         ceiling.plan(queue(), rate=20, scale=2)
@@ -64,3 +69,33 @@ def test_find_searches_a_crossover(starter: Path) -> None:
     assert "crossovers" in found.tables
     with pytest.raises(ValueError, match="unknown metric"):
         queue().find(crossover="speed")
+
+
+def jobs() -> pd.DataFrame:
+    """Return a log with a job of about 5 s every 10 s, none of which has waited."""
+    random = np.random.default_rng(1)
+    queued = 1.77e9 + random.exponential(10, 300).cumsum()
+    return pd.DataFrame({"queued": queued, "started": queued, "ended": queued + random.uniform(4, 6, 300)})
+
+
+def test_a_load_that_was_never_seen_needs_a_statement(tmp_path: Path) -> None:
+    unknown = ceiling.plan(jobs(), scale=10, workers=20, changes=QUICK)
+    assert unknown.verdict == "unknown"
+    assert [check["name"] for check in unknown.checks if not check["passes"]] == ["reached"]
+    assert unknown.needs[0]["kind"] == "requests"
+    assert unknown.needs[0]["at_once"] == pytest.approx(5, rel=0.15)
+    assert ceiling.plan(jobs(), scale=10, workers=20, no_other_limits=True, changes=QUICK).verdict == "yes"
+    ceiling.import_traces(jobs(), workers=20, no_other_limits=True).save(tmp_path / "mine.toml")
+    assert ceiling.plan(tmp_path / "mine.toml", scale=10, changes=QUICK).verdict == "yes"
+
+
+@pytest.mark.parametrize("known", [{"workers": 8}, {"pools": {"job": 8}}, {"workers": 40, "sampled": 0.5}])
+def test_a_statement_applies_to_an_imported_scenario(known: dict[str, Any], tmp_path: Path) -> None:
+    direct = ceiling.plan(jobs(), scale=100, changes=QUICK, **known)
+    assert direct.verdict == "no"
+    ceiling.import_traces(jobs()).save(tmp_path / "mine.toml")
+    later = ceiling.plan(tmp_path / "mine.toml", scale=100, changes=QUICK, **known)
+    assert (later.answer, later.capacity) == (direct.answer, direct.capacity)
+    (tmp_path / "mine_timeline.bin").unlink()
+    with pytest.raises(ValueError, match="need the recorded times"):
+        ceiling.plan(tmp_path / "mine.toml", **known)

@@ -173,7 +173,9 @@ def test_a_recipe_leads_from_the_application_to_a_plan(
     assert re.search(r"^tool +search +1\.00 ", report, re.MULTILINE)
     assert "repetition" in (tmp_path / "mine.toml").read_text()
 
-    options = ["--set=provider.requests_per_minute=30", "--set=ceiling.precision=10 %", "--replicates=2"]
+    # The quota covers all recorded calls, so the recording does not contradict it.
+    quota = f"--set=provider.requests_per_minute={4 * REQUEST_COUNT}"
+    options = [quota, "--set=ceiling.precision=10 %", "--replicates=2"]
     command = [CEILING, "plan", "traces.jsonl.gz", "--scale=10", "--format=json", *options]
     plan = json.loads(run(command, tmp_path, environment, code=99).stdout)
     assert (plan["verdict"], plan["bottleneck"]) == ("no", "provider (requests)")
