@@ -6,6 +6,7 @@ mod daily_load;
 mod damaged;
 mod desk;
 mod detection;
+mod detectors;
 mod false_limits;
 mod formats;
 mod generator;
@@ -17,6 +18,7 @@ mod limits;
 mod load_tests;
 mod misreadings;
 mod office_log;
+mod one_answer;
 #[path = "../../../queries/tests/queries/population.rs"]
 mod population;
 mod queries;
