@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use ceiling_core::quantities::{HELP_SEPARATOR, Share};
 use ceiling_import::queries::QueryImport;
 use ceiling_import::summary::companion_path;
-use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, ImportedScenario, System, told, told_to_programs};
+use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
 use ceiling_report::report::OutputFile;
 use ceiling_tables::internal::reason;
 use clap::Args;
@@ -50,7 +50,7 @@ pub(super) struct ImportOptions {
     /// Estimate the wrong hits of queries from FILE: the pairs that an earlier import wrote, with your judgements.
     #[arg(long, value_name = "FILE")]
     judged: Option<PathBuf>,
-    /// Print, as JSON, the scenarios that differ if a threshold of the import is moved by 20 %. Write no files.
+    /// Print the findings that differ if a threshold of the import is moved by 20 %. Write no files.
     #[arg(long, hide = true)]
     sensitivity: bool,
     /// Overwrite existing output files.
@@ -95,11 +95,7 @@ pub(super) fn import(options: &ImportOptions) -> Outcome {
     let table = table_path(&options.out, &[&files[..], &holdout_files].concat());
     let table_name = table.file_name().map_or_else(|| "times.csv".into(), |name| name.to_string_lossy());
     if options.sensitivity {
-        let all = import.sensitivity(&options.files, &table_name).map_err(|error| failure(&error))?;
-        let entry = |(name, factor, scenario): (_, _, ImportedScenario)| {
-            serde_json::json!([name, factor, scenario.text, scenario.table])
-        };
-        return print(&format!("{}\n", all.into_iter().map(entry).collect::<serde_json::Value>()));
+        return print(&import.sensitivity(&options.files).map_err(|error| failure(&error))?);
     }
     let summary = companion_path(&options.out, "import.json");
     for path in [&options.out, &table, &summary] {

@@ -23,7 +23,7 @@ def evaluate(
 ) -> list[Outcome]:
     """Record a system with one seed, and judge the forecasts of `cases`."""
     truth = system.truth
-    imported = importer(binary, directory, lambda load: _recording(system, load, seed, cache or directory))
+    imported = importer(binary, directory, lambda load: recording(system, load, seed, cache or directory))
     outcomes = []
     for case in cases:
         load_name, judge = CASES[case]
@@ -36,7 +36,8 @@ def evaluate(
     return outcomes
 
 
-def _recording(system: type[System], load_name: str, seed: int, directory: Path) -> Path:
+def recording(system: type[System], load_name: str, seed: int, directory: Path) -> Path:
+    """Return the path of a recording in `directory`, and make it if it is missing."""
     sources = b"".join(Path(__file__).with_name(name).read_bytes() for name in SIMULATOR_SOURCES)
     path = directory / f"{system.name}_{load_name}_{seed}_{hashlib.sha256(sources).hexdigest()[:8]}.jsonl"
     if not path.exists():

@@ -228,30 +228,34 @@ impl Import {
         Ok(workload)
     }
 
-    /// Imports `files` with each threshold 20 % lower and higher. Returns the threshold, the factor and the scenario of each import
-    /// that differs from the usual one.
+    /// Imports `files` with each threshold 20 % lower and higher. Returns a line for each import with other findings than the usual
+    /// one: the threshold, the factor and those findings. The first line has the usual ones.
     ///
     /// # Errors
     /// As [`Import::run`].
     #[doc(hidden)]
-    pub fn sensitivity(
-        &self,
-        files: &[PathBuf],
-        table_name: &str,
-    ) -> Result<Vec<(&'static str, f64, ImportedScenario)>, ImportError> {
+    pub fn sensitivity(&self, files: &[PathBuf]) -> Result<String, ImportError> {
         let mut record = self.record(files)?;
         let workload = Workload::from_record(&mut record)?;
-        let scenario = || {
-            Ok::<_, ImportError>(
-                self.fit(&mut workload.clone(), &mut record.clone(), Vec::new(), table_name)?.2,
-            )
+        let findings = |is_replayed: bool| {
+            let (mut workload, mut record) = (workload.clone(), record.clone());
+            if is_replayed {
+                return Ok(self.fit(&mut workload, &mut record, Vec::new(), "times.csv")?.0.findings());
+            }
+            let (limits, load) = limits::find(&mut workload, &self.given, &mut record)?;
+            Ok::<_, ImportError>(System::new(&workload, load, limits, &mut record).0.findings())
         };
-        let (usual, mut differing) = (scenario()?, Vec::new());
+        let usual = [findings(false)?, findings(true)?];
+        let mut text = format!("usual\t1\t{}\n", usual[1]);
         for (threshold, factor) in thresholds::ALL.iter().flat_map(|one| [(one, 0.8), (one, 1.2)]) {
-            let moved = threshold.moved(factor, scenario)?;
-            differing.extend((moved != usual).then_some((threshold.name, factor, moved)));
+            let is_replayed = threshold.name == thresholds::REPRODUCED_ERROR_MAX.name;
+            let moved = threshold.moved(factor, || findings(is_replayed))?;
+            text.extend(
+                (moved != usual[usize::from(is_replayed)])
+                    .then(|| format!("{}\t{factor}\t{moved}\n", threshold.name)),
+            );
         }
-        Ok(differing)
+        Ok(text)
     }
 
     /// Reads `files` without fitting a system.

@@ -72,7 +72,7 @@ pub(crate) fn of(
     let cache = scenario.recording.as_ref().map(|recording| unpriced_cache(scenario, &recording.replay));
     let of_input = of_input(survey).into_iter();
     // Failed requests have their own warning.
-    let of_input = of_input.filter(|clause| !clause.contains(" failed"));
+    let of_input = of_input.filter(|clause| !clause.ends_with(" requests failed"));
     let no_prices =
         (at_target.cost_per_request.is_none() && at_target.tokens_per_minute.is_some()).then(|| {
             let prices =

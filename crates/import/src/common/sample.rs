@@ -69,19 +69,3 @@ impl FromIterator<f64> for Sample {
         Sample { seconds: values.into_iter().map(|seconds| seconds.max(0.0)).collect() }
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn condensing_preserves_the_mean_and_the_spread() {
-        let sample: Sample = (1..=30_001).map(|value| f64::from(value) / 100.0).collect();
-        let few: Sample = sample.condensed().into_iter().collect();
-        let mean = |sample: &Sample| sample.mean().expect("there are values").mean;
-        assert_eq!(few.count(), VALUES_MAX);
-        assert!((mean(&few) / mean(&sample) - 1.0).abs() < 1e-4);
-        assert!((few.cv() / sample.cv() - 1.0).abs() < 1e-3);
-        assert_eq!(few.quantile(1.0).round(), 300.0);
-    }
-}

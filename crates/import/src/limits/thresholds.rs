@@ -1,6 +1,6 @@
 //! The thresholds that decide whether a recording shows a limit, and whether a forecast passes its checks.
 //!
-//! `docs/validation.md` has the measured rate of false alarms of each detector. `tests/forecasts/table.py --thresholds` moves
+//! `docs/validation.md` has the measured rate of false alarms of each detector. `tests/forecasts/thresholds.py` moves
 //! each threshold by 20 %, and lists those that change a result. They are marked *sensitive* here.
 
 use std::cell::Cell;

@@ -1,9 +1,13 @@
 //! Describes a system in sentences.
 
+use std::collections::BTreeSet;
+
 use ceiling_numbers::counted_ungrouped;
+use ceiling_scenario::internal::EvidenceCheck;
 
 use super::System;
 use crate::common::{Caveat, duration, listed};
+use crate::limits::Limit;
 use crate::limits::hosted::FittedServer;
 use crate::requests::WorkKind;
 use crate::requests::load::{Arrivals, Schedule};
@@ -62,6 +66,28 @@ impl System {
             format!(" The traces are {} % of all.", ceiling_numbers::rounded(100.0 / self.origin.weight, 3))
         });
         format!("{work}{remark}; {arrivals}.{}", sampled.unwrap_or_default())
+    }
+
+    /// What decides the verdicts, in one line: the limits with two digits, an overload, and the checks that fail.
+    pub(crate) fn findings(&self) -> String {
+        let limit = |one: &Limit| {
+            format!("{} = {}", one.key(&self.replay.names), ceiling_numbers::rounded(one.supply.amount(), 2))
+        };
+        let checks = self
+            .caveats
+            .iter()
+            .filter_map(|one| one.fails.or(one.overestimates.then_some(EvidenceCheck::Consistent)));
+        let overload =
+            self.caveats.iter().any(|one| one.what.contains("overloaded")).then(|| "overloaded".to_owned());
+        let all: BTreeSet<String> = self
+            .limits
+            .list
+            .iter()
+            .map(limit)
+            .chain(checks.map(|check| format!("fails {check:?}")))
+            .chain(overload)
+            .collect();
+        Vec::from_iter(all).join("; ")
     }
 
     /// States the limits, one per line, or that the capacity is unknown.

@@ -24,7 +24,8 @@ type Recorder = fn(u64, bool) -> Vec<String>;
 fn check(record: Recorder, evidence: &str, (size, tolerance): (f64, f64)) {
     let measured = |seed: u64, is_limited: bool| {
         let texts = record(seed, is_limited);
-        let files: Vec<(&str, &[u8])> = ["a", "b"].into_iter().zip(texts.iter().map(String::as_bytes)).collect();
+        let files: Vec<(&str, &[u8])> =
+            ["a", "b"].into_iter().zip(texts.iter().map(String::as_bytes)).collect();
         let Imported { scenario, .. } = Files::of(&files).imported(Import::default());
         let is_measured = |key: &str| scenario.text.contains(&format!("measured.\"{key}\""));
         scenario.parameters.iter().filter(|one| is_measured(&one.key)).cloned().collect::<Vec<_>>()
@@ -61,7 +62,9 @@ fn spans_that_start_when_others_end_show_a_pool() {
 fn waits_inside_calls_show_a_queue() {
     two_forms!();
     let record: Recorder = |seed, is_limited| {
-        vec![served(seed, is_limited, |number, at_s, call| span(number, "c", "", "app", "chat m", at_s..call.end_s, false))]
+        vec![served(seed, is_limited, |number, at_s, call| {
+            span(number, "c", "", "app", "chat m", at_s..call.end_s, false)
+        })]
     };
     check(record, "waited for a slot", (SLOTS as f64, 0.0));
 }
@@ -72,7 +75,9 @@ fn jobs_that_wait_in_their_queue_show_the_workers() {
     let record: Recorder = |seed, is_limited| {
         // Each job also waits for a dispatcher, for a time that does not depend on the load.
         let rows = served(seed, is_limited, |number, at_s, one| {
-            job(at_s - Rng(number as u64).lognormal(0.3, 1.0), one).rsplit_once(',').map_or(String::new(), |(times, _)| format!("{times}\n"))
+            job(at_s - Rng(number as u64).lognormal(0.3, 1.0), one)
+                .rsplit_once(',')
+                .map_or(String::new(), |(times, _)| format!("{times}\n"))
         });
         vec![format!("queued,started,ended\n{rows}")]
     };
@@ -80,7 +85,12 @@ fn jobs_that_wait_in_their_queue_show_the_workers() {
 }
 
 /// Calls that are tried again after a second. `accepts` gets the time and the duration. Without a limit, 3 % fail at random.
-fn with_rejections(seed: u64, is_limited: bool, length_s: f64, mut accepts: impl FnMut(f64, f64) -> bool) -> String {
+fn with_rejections(
+    seed: u64,
+    is_limited: bool,
+    length_s: f64,
+    mut accepts: impl FnMut(f64, f64) -> bool,
+) -> String {
     let (mut rng, mut text) = (Rng(seed), String::new());
     let arrivals = rng.arrivals(RATE_HZ, length_s);
     in_turns(&arrivals, |number, turn, at_s| {
@@ -88,7 +98,11 @@ fn with_rejections(seed: u64, is_limited: bool, length_s: f64, mut accepts: impl
         let is_rejected = if is_limited { !accepts(at_s, work_s) } else { rng.uniform() < 0.03 };
         let end_s = at_s + if is_rejected { 0.02 } else { work_s };
         let call = span(number, &format!("c{turn}"), "r", "app", "chat m", at_s..end_s, is_rejected);
-        text += &if is_rejected { call.replace(r#""status""#, r#""attributes":{"error.type":"429"},"status""#) } else { call };
+        text += &if is_rejected {
+            call.replace(r#""status""#, r#""attributes":{"error.type":"429"},"status""#)
+        } else {
+            call
+        };
         if is_rejected && turn < 2 {
             return Some(end_s + 1.0 + rng.uniform());
         }
@@ -103,7 +117,9 @@ fn rejections_at_one_concurrency_show_slots() {
     two_forms!();
     let record: Recorder = |seed, is_limited| {
         let mut pool = Pool::of(SLOTS);
-        vec![with_rejections(seed, is_limited, LENGTH_S, |at_s, work_s| !pool.is_full(at_s) && pool.serve(at_s, work_s).end_s > 0.0)]
+        vec![with_rejections(seed, is_limited, LENGTH_S, |at_s, work_s| {
+            !pool.is_full(at_s) && pool.serve(at_s, work_s).end_s > 0.0
+        })]
     };
     check(record, "rejected while this many", (SLOTS as f64, 0.0));
 }
@@ -127,7 +143,8 @@ fn a_steady_rate_between_rejections_shows_a_quota() {
 fn a_jump_in_the_durations_shows_hidden_retries() {
     two_forms!();
     let record: Recorder = |seed, is_limited| {
-        let (mut rng, mut pool, mut text) = (Rng(seed), Pool::of(if is_limited { SLOTS } else { UNLIMITED }), String::new());
+        let (mut rng, mut pool, mut text) =
+            (Rng(seed), Pool::of(if is_limited { SLOTS } else { UNLIMITED }), String::new());
         let arrivals = rng.arrivals(0.8 * RATE_HZ, 2.0 * LENGTH_S);
         in_turns(&arrivals, |number, _, at_s| {
             if pool.is_full(at_s) {
@@ -146,7 +163,8 @@ fn a_jump_in_the_durations_shows_hidden_retries() {
 fn gaps_that_queue_show_a_core() {
     two_forms!();
     let record: Recorder = |seed, is_limited| {
-        let (mut rng, mut core, mut text) = (Rng(seed), Pool::of(if is_limited { 1 } else { UNLIMITED }), String::new());
+        let (mut rng, mut core, mut text) =
+            (Rng(seed), Pool::of(if is_limited { 1 } else { UNLIMITED }), String::new());
         let arrivals = rng.arrivals(8.0, LENGTH_S / 5.0);
         in_turns(&arrivals, |number, turn, at_s| {
             let start_s = core.serve(at_s, rng.lognormal(0.03, 0.3)).end_s;
@@ -169,7 +187,8 @@ fn a_throughput_that_stops_growing_shows_slots() {
     let record: Recorder = |seed, is_limited| {
         let mut rng = Rng(seed);
         let test = |users: usize| {
-            let (mut pool, mut total_s, mut count) = (Pool::of(if is_limited { SLOTS } else { UNLIMITED }), 0.0, 0.0);
+            let (mut pool, mut total_s, mut count) =
+                (Pool::of(if is_limited { SLOTS } else { UNLIMITED }), 0.0, 0.0);
             in_turns(&vec![0.0; users], |_, _, at_s| {
                 let end_s = pool.serve(at_s, rng.lognormal(2.0, 0.5)).end_s;
                 (total_s, count) = (total_s + end_s - at_s, count + 1.0);

@@ -29,7 +29,8 @@ impl Workers {
 
     /// The arrival and the service of about 800 requests at this utilization.
     fn serve(self, utilization: f64) -> Vec<(f64, Served)> {
-        let (mut rng, mut pool, rate_hz) = (Rng(self.seed), Pool::of(self.count), utilization * self.capacity_hz());
+        let (mut rng, mut pool, rate_hz) =
+            (Rng(self.seed), Pool::of(self.count), utilization * self.capacity_hz());
         let arrivals = rng.arrivals(rate_hz, 800.0 / rate_hz).into_iter();
         arrivals.map(|at_s| (at_s, pool.serve(at_s, rng.lognormal(self.work_s, self.sigma)))).collect()
     }
@@ -47,17 +48,23 @@ impl Workers {
             let [queued, started, ended] = [at_s, one.start_s, one.end_s].map(|at_s| MIDNIGHT_S + at_s);
             format!("{queued:.3},{started:.3},{ended:.3}\n")
         };
-        vec!["queued,started,ended\n".to_owned() + &self.serve(utilization).into_iter().map(row).collect::<String>()]
+        vec![
+            "queued,started,ended\n".to_owned()
+                + &self.serve(utilization).into_iter().map(row).collect::<String>(),
+        ]
     }
 
     /// The summaries of a light test and of one at `utilization`.
     fn load_tests(self, utilization: f64) -> Vec<String> {
         let summary = |utilization: f64| {
             let all = self.serve(utilization);
-            let (count, length_s) = (all.len() as f64, all.iter().map(|(_, one)| one.end_s).fold(0.0, f64::max));
+            let (count, length_s) =
+                (all.len() as f64, all.iter().map(|(_, one)| one.end_s).fold(0.0, f64::max));
             let mean_ms = 1e3 * all.iter().map(|(at_s, one)| one.end_s - at_s).sum::<f64>() / count;
             let (offered_hz, rate_hz) = (utilization * self.capacity_hz(), count / length_s);
-            format!(r#"{{"completed":{count},"duration":{length_s},"request_rate":{offered_hz},"request_throughput":{rate_hz},"mean_e2el_ms":{mean_ms}}}"#)
+            format!(
+                r#"{{"completed":{count},"duration":{length_s},"request_rate":{offered_hz},"request_throughput":{rate_hz},"mean_e2el_ms":{mean_ms}}}"#
+            )
         };
         vec![summary(0.05), summary(utilization)]
     }
@@ -67,14 +74,24 @@ impl Workers {
 fn answer(texts: &[String], target_hz: f64) -> (Option<f64>, Support) {
     let files: Vec<(&str, &[u8])> = ["a", "b"].into_iter().zip(texts.iter().map(String::as_bytes)).collect();
     let Imported { scenario, system, .. } = Files::of(&files).imported(Import::default());
-    let rate = system.more_work_setting(1.0).and_then(|setting| Some(format!("{}={target_hz}/s", setting.split_once('=')?.0)));
-    let sources = Sources::from_text("scenario", &scenario.text).with_override(&rate.expect("the arrivals are open"));
+    let rate = system
+        .more_work_setting(1.0)
+        .and_then(|setting| Some(format!("{}={target_hz}/s", setting.split_once('=')?.0)));
+    let sources =
+        Sources::from_text("scenario", &scenario.text).with_override(&rate.expect("the arrivals are open"));
     let agents = format!("agents={:?}", system.agent_counts());
     let sources = sources.with_overrides([&agents, "replicates=3", "origin.no_other_limits=true"]);
     let tables = FilesIn::new("").with_table("times.csv", scenario.table.as_bytes());
-    let study = Study::with_files(sources, Path::new("scenario.toml"), tables).expect("the scenario is valid");
+    let study =
+        Study::with_files(sources, Path::new("scenario.toml"), tables).expect("the scenario is valid");
     let (model, cell) = (&study.base().scenario, &study.run(&[]).expect("it runs")[0][0]);
-    let sample = Sample { scenario: model, topology: 0, agent_count: cell.cell.agent_count, runs: &cell.runs, solo_throughput_hz: None };
+    let sample = Sample {
+        scenario: model,
+        topology: 0,
+        agent_count: cell.cell.agent_count,
+        runs: &cell.runs,
+        solo_throughput_hz: None,
+    };
     (model.origin.written.measured.values().next().map(|size| size.get()), judge(sample).support())
 }
 
@@ -84,7 +101,8 @@ fn spans_job_logs_and_load_tests_of_one_system_agree() {
     for seed in 0..sized(2, 90) {
         let mut rng = Rng(seed + 1_000);
         let count = 3 + (12.0 * rng.uniform()) as usize;
-        let workers = Workers { seed, count, work_s: 1.0 + 9.0 * rng.uniform(), sigma: 0.2 + 0.6 * rng.uniform() };
+        let workers =
+            Workers { seed, count, work_s: 1.0 + 9.0 * rng.uniform(), sigma: 0.2 + 0.6 * rng.uniform() };
         let recorded = [0.85, 1.3, 0.1][seed as usize % 3];
         let (target, truth) = [(0.6, Support::Supported), (1.1, Support::Unsupported)][seed as usize % 2];
         let formats = [

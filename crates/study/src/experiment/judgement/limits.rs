@@ -69,7 +69,10 @@ pub(super) fn check(sample: Sample<'_>, limit: &Limit) -> Option<LimitCheck> {
         }
     };
     let half_width = value.half_width.unwrap_or(0.0);
-    let standing = match (limit.holds(value.mean - half_width), limit.holds(value.mean + half_width)) {
+    let standing = match (
+        limit.holds(sample.lower_end(limit, value.mean, half_width)),
+        limit.holds(value.mean + half_width),
+    ) {
         (true, true) => Standing::Holds,
         (false, false) => Standing::Broken,
         _ => Standing::Borderline,
@@ -83,6 +86,19 @@ impl Sample<'_> {
         let worst = worst_period(self.runs, metric);
         let estimate = judged_estimate(worst.as_ref().map_or(self.runs, |worst| &worst.runs), metric)?;
         Some((self.widened(metric, estimate), worst.map(|worst| worst.period)))
+    }
+
+    /// The lower end of an interval. The waits of a replay are uncertain by a factor, because they grow like 1 ÷ (1 − utilization).
+    fn lower_end(&self, limit: &Limit, mean: f64, half_width: f64) -> f64 {
+        let recorded = SamplingError::of(self.scenario).filter(|_| self.scenario.knowledge.is_none());
+        let least = recorded
+            .zip(limit.figure())
+            .and_then(|(recorded, metric)| recorded.latency_without_waits(metric));
+        let of_waits = least.filter(|least| least.mean < mean).map(|least| {
+            let wait_s = mean - least.mean;
+            least.mean - least.half_width.unwrap_or(0.0) + wait_s / (1.0 + half_width / wait_s)
+        });
+        of_waits.map_or(mean - half_width, |end| end.max(mean - half_width))
     }
 
     /// Adds the errors of the scenario's recording and of its fitted servers to the interval of a metric.
