@@ -184,7 +184,13 @@ pub(super) fn plan(options: &PlanOptions) -> Outcome {
         if let Some(settings) = plan.first_change() {
             let flags: Vec<String> =
                 settings.iter().map(|one| format!("--set {}", shell_quote::argument(one))).collect();
-            eprint(format_args!("to plan with the first change, add: {}", flags.join(" ")));
+            // With a recording, `--set` would state what the limit was while it was recorded.
+            let scenario =
+                system.files.first().map(|file| shell_quote::path(&system.folder.join(&file.name)));
+            let start = scenario
+                .map(|path| format!("pass {path} in place of the recording, and "))
+                .unwrap_or_default();
+            eprint(format_args!("to plan with the first change, {start}add: {}", flags.join(" ")));
         }
         eprint(format_args!("wrote {}", page.display()));
     }

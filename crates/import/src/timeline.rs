@@ -57,7 +57,8 @@ fn decode(timeline: &[u8]) -> Option<Contents> {
     postcard::from_bytes(body).ok().filter(|_| *sum == checksum(body))
 }
 
-/// Adds to an imported scenario the limits of `later`, and those of the provider that its overrides set.
+/// Adds to an imported scenario the limits of `later`, and those of the provider that its overrides set. A new value for a
+/// limit that the scenario already has is a change to the system, and no statement about the recording.
 ///
 /// # Errors
 /// If a limit does not fit the recording, such as a pool of spans that it does not have.
@@ -70,7 +71,15 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
         let value = value.trim().replace('_', "").parse().ok();
         value.and_then(|value| import.clone().with_limit(key.trim(), value).ok()).unwrap_or(import)
     };
-    let (later, file) = (study.sources().changes().fold(later.clone(), with_override), &study.base().file);
+    let (mut later, file) =
+        (study.sources().changes().fold(later.clone(), with_override), &study.base().file);
+    if later.given != Given::default() {
+        let written = toml::from_str::<Value>(study.sources().text()).ok();
+        let has =
+            |key: &str| written.as_ref().and_then(|all| key.split('.').try_fold(all, Value::get)).is_some();
+        let has_agents = !has("recording.assumed_agents") && !has("origin.assumed.agents");
+        later.given = later.given.without(|key| if key == "agents" { has_agents } else { has(key) });
+    }
     let origin =
         file.origin.as_ref().filter(|origin| origin.timeline.is_some() && later.given != Given::default());
     let Some((origin, recording)) = origin.zip(file.recording.as_ref()) else {

@@ -109,6 +109,9 @@ fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Unkno
     let wanted = forecast::amount_of(need, (need.count / checks.utilization_max).ceil(), checks);
     let seen = match need.reached.floor() {
         0.0 => "the recording does not show that the system handles this".to_owned(),
+        count if survey.has_no_limit() && need.subject == NeedSubject::Requests => {
+            format!("the system was seen to sustain only {count}")
+        }
         count => format!("the system was seen to handle only {}", ceiling_wording::phrases::integer(count)),
     };
     let start = if survey.has_no_limit() { "no limit seen: " } else { "" };

@@ -70,7 +70,7 @@ pub fn needs_without_limit(scenario: &Model, agent_count: u32) -> String {
         arrivals => arrivals.rate_hz(agent_count).unwrap_or(0.0),
     };
     let advice = match recording.replay.has(ReplayOp::is_call) {
-        _ if recording.has_jobs => "Set the number of workers with `--agents N`.",
+        _ if recording.has_jobs && !scenario.counts_users() => "Set the number of workers with `--agents N`.",
         true => {
             "Find the application's limit with `ceiling probe`, or set a known one, as with `--set provider.concurrency=N`."
         }

@@ -8,6 +8,7 @@ use ceiling_scenario::document::Sources;
 use ceiling_serving::fit::forecast_factor;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
+use ceiling_study::internal::SamplingError;
 use ceiling_study::session::{Study, StudyError};
 
 use super::metrics::{HoldoutMetrics, QUANTILES};
@@ -132,7 +133,14 @@ fn parameter_error(system: &System, measured: &HoldoutMetrics) -> f64 {
         Arrivals::Open { rate_hz, .. } if !measured.is_load_given() => relative(*rate_hz).unwrap_or(1.0),
         _ => 0.0,
     };
-    relative(system.structure.latency)
+    // If slow requests come in periods, the holdout's mean is as uncertain as that of the rest.
+    let pairs: Vec<(f64, f64)> =
+        system.structure.latencies.values().iter().map(|seconds| (*seconds, 1.0)).collect();
+    let of_periods =
+        SamplingError::of_periods(&pairs).filter(|_| system.phases.iter().all(|phase| phase.window == 0));
+    of_periods
+        .map(|ratio| 2.0 * ratio)
+        .or(relative(system.structure.latency))
         .filter(|_| system.limits.servers.is_empty() || system.kind != WorkKind::Requests)
         .unwrap_or(0.0)
         .hypot(rate_error)

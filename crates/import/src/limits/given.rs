@@ -18,6 +18,18 @@ pub(crate) struct Given {
 }
 
 impl Given {
+    /// These statements without those about a key for which `is_known` holds.
+    pub(crate) fn without(&self, is_known: impl Fn(&str) -> bool) -> Given {
+        let unless_known = |key: &str, value: Option<u32>| value.filter(|_| !is_known(key));
+        Given {
+            concurrency: unless_known("provider.concurrency", self.concurrency),
+            requests_per_minute: unless_known("provider.requests_per_minute", self.requests_per_minute),
+            tokens_per_minute: unless_known("provider.tokens_per_minute", self.tokens_per_minute),
+            agent_count: unless_known("agents", self.agent_count),
+            ..self.clone()
+        }
+    }
+
     /// These statements, and those of `earlier` that they do not replace.
     pub(crate) fn or(&self, earlier: &Given) -> Given {
         let is_kept = |(name, _): &&(String, u32)| self.pools.iter().all(|(own, _)| own != name);

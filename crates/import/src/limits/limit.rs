@@ -268,7 +268,7 @@ impl Limit {
             (Evidence::Rejections, ..) => "this much was accepted per minute between rejections",
             (Evidence::Plateau, Subject::Cpu(_), _) => "gaps between spans started when others ended",
             (Evidence::Plateau, Subject::Workers { .. }, _) => {
-                "requests waited for the instances of a service"
+                "work waited until one of this many workers was free"
             }
             (Evidence::Plateau, ..) => "at this concurrency, a span started only when another ended",
             (Evidence::Queue, Subject::Cpu(_), _) => "gaps between spans queued for one core",

@@ -117,8 +117,13 @@ fn parameter_table(parameters: &[Parameter], rate_unit: RateUnit) -> String {
     let row = |parameter: &Parameter| {
         let formatted = |value: f64| quantity(value, parameter.mean, parameter.unit, rate_unit);
         let interval = parameter.half_width.map(|half| format!("± {}", formatted(half))).unwrap_or_default();
+        // These keys identify a duration in the JSON report, but the table of requests sets it.
+        let job = parameter
+            .key
+            .strip_suffix(".solve")
+            .map(|key| key.strip_prefix("workload.workflow.step.").unwrap_or("a request"));
         vec![
-            parameter.key.clone(),
+            job.map_or_else(|| parameter.key.clone(), |name| format!("duration of {name}")),
             formatted(parameter.mean),
             interval,
             parameter.count.to_string(),

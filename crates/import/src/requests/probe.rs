@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::read::record::{LeftOut, Record, Span};
+use crate::read::record::{Record, Span};
 
 /// The service of those spans.
 const SERVICE: &str = "ceiling probe";
@@ -34,5 +34,5 @@ pub(super) fn remove_own_spans(spans: &mut Vec<Span>, record: &mut Record) {
         }
     }
     let count = spans.extract_if(.., |span| span.service == service && traced.contains(&span.file)).count();
-    (0..count).for_each(|_| record.skip(LeftOut::Aside));
+    record.read_count -= count as u64;
 }

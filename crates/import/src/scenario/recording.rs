@@ -53,7 +53,9 @@ impl Writer<'_> {
             system.structure.jobs.iter().map(|(name, seconds)| (&name[..], seconds)).chain(of_test)
         {
             let (key, how) = match system.kind {
-                WorkKind::Jobs if system.is_open() || system.origin.are_runs => {
+                WorkKind::Jobs
+                    if system.is_open() || system.origin.are_runs || system.origin.has_queue_times =>
+                {
                     (format!("workload.workflow.step.{name}.solve"), "duration at the worker; replayed")
                 }
                 _ => ("workload.task.solve".to_owned(), "duration without waits; replayed"),

@@ -31,6 +31,9 @@ impl System {
     /// Summarizes the work and the arrivals in one sentence.
     pub fn sentence(&self) -> String {
         let work = counted_ungrouped(self.structure.request_count, self.work_name().trim_end_matches('s'));
+        let job_count: usize = self.structure.jobs.iter().map(|(_, seconds)| seconds.count()).sum();
+        let per_run = ceiling_numbers::rounded(job_count as f64 / self.structure.replayed_count as f64, 2);
+        let work = if self.origin.are_runs { format!("{work} of {per_run} jobs") } else { work };
         let remark = match (self.kind, self.limits.of_agents()) {
             (WorkKind::Jobs, Some(workers)) => {
                 format!(

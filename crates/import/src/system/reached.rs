@@ -8,6 +8,7 @@ use ceiling_scenario::internal::ReachedFile;
 
 use super::Structure;
 use crate::common::{Caveat, Occupancy};
+use crate::limits::finder::throughput::Service;
 use crate::limits::{Evidence, Limit, Limits, Supply, thresholds};
 use crate::requests::load::{Arrivals, Load};
 use crate::requests::load_tests::Points;
@@ -117,5 +118,13 @@ fn level_of(times: &[(i64, i64)], recording: &Recording) -> u32 {
     let mut levels: Vec<u32> = times.iter().map(|(start_ns, _)| occupancy.at(*start_ns)).collect();
     levels.sort_unstable();
     let count = ((thresholds::REACHED_START_RATIO.get() * levels.len() as f64) as usize).min(START_COUNT_MAX);
-    levels.iter().rev().nth(count).copied().unwrap_or(0).max(1)
+    levels.iter().rev().nth(count).copied().unwrap_or(0).max(1).min(unhindered(times, recording))
+}
+
+/// In a test, spans that take much longer at the highest load have waited. Returns the most that count as handled.
+fn unhindered(times: &[(i64, i64)], recording: &Recording) -> u32 {
+    let service = recording.is_test.then(|| Service::measure(times)).flatten();
+    service
+        .filter(|one| one.open > thresholds::SLOWER_FACTOR.get() * one.served)
+        .map_or(u32::MAX, |one| one.served.ceil() as u32)
 }

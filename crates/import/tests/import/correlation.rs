@@ -1,9 +1,9 @@
-//! Tests the detection of correlated step durations, within a workflow and within an epoch.
+//! Tests job logs whose durations are correlated, within a run and within a period.
 
-use ceiling_import::Sample;
+use ceiling_import::{Imported, Sample};
 
 use crate::generator::{MIDNIGHT_S, Rng};
-use crate::helpers::{assert_lacks, assert_near, forecast, found, imported};
+use crate::helpers::forecast;
 
 /// Generates a job log of runs with two 1 s jobs. The arguments are the sigmas of lognormal factors per job, per run and
 /// per 30 s epoch.
@@ -21,27 +21,32 @@ fn record([step_sigma, workflow, epoch]: [f64; 3]) -> String {
     text
 }
 
-#[test]
-fn correlation_within_workflows_is_detected() {
-    let imported = forecast(&record([0.4, 0.4, 0.0]));
-    assert_near(&imported, "workload.correlation.workflow", 0.5, 0.1);
-    assert_lacks(&imported, "epoch");
+/// The coefficient of variation of the replayed runs' total work.
+fn cv_of_runs(imported: &Imported) -> f64 {
+    let rows: Vec<Vec<&str>> =
+        imported.scenario.table.lines().skip(1).map(|line| line.split(',').collect()).collect();
+    let seconds = |row: &Vec<&str>| row[12].parse::<f64>().expect("it is a duration");
+    rows.chunk_by(|one, next| one[0] == next[0])
+        .map(|run| run.iter().map(seconds).sum())
+        .collect::<Sample>()
+        .cv()
 }
 
 #[test]
-fn slow_periods_are_detected_as_epochs() {
-    let imported = forecast(&record([0.4, 0.0, 0.4]));
-    // The factors of the 40 epochs in the training data.
-    let factors: Sample = (0..40).map(|epoch| Rng(epoch).lognormal(1.0, 0.4)).collect();
-    let cv = found(&imported, "workload.correlation.epoch.cv");
-    assert!(cv.half_width.is_some_and(|half| (cv.mean - factors.cv()).abs() < half && half < 0.1), "{cv:?}");
-    assert_near(&imported, "workload.correlation.epoch.length", 30.0, 0.4);
-    assert_lacks(&imported, "workflow = ");
-}
-
-#[test]
-fn independent_or_constant_durations_have_no_correlation() {
-    for step_sigma in [0.4, 0.0] {
-        assert_lacks(&imported(record([step_sigma, 0.0, 0.0])), "correlation");
+fn the_jobs_of_a_run_keep_their_correlation() {
+    // The variance of a sum of two jobs is (1 + correlation) ÷ 2 times that of one job, relative to its mean.
+    for (sigmas, correlation) in [([0.4, 0.4, 0.0], 0.46), ([0.32_f64.sqrt(), 0.0, 0.0], 0.0)] {
+        let (cv, expected) =
+            (cv_of_runs(&forecast(&record(sigmas))), (libm::expm1(0.32) * (1.0 + correlation) / 2.0).sqrt());
+        assert!((cv / expected - 1.0).abs() < 0.08, "{cv} instead of {expected}");
     }
+}
+
+#[test]
+fn slow_periods_widen_the_forecast() {
+    let half_width = |sigmas| {
+        let compared = forecast(&record(sigmas)).backtest.expect("there is a holdout").comparisons;
+        compared.iter().find(|one| one.what == "latency, mean").expect("it is compared").half_width
+    };
+    assert!(half_width([0.4, 0.0, 0.4]) > 2.0 * half_width([0.4, 0.0, 0.0]));
 }

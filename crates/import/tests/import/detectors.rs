@@ -203,3 +203,29 @@ fn a_throughput_that_stops_growing_shows_slots() {
     };
     check(record, "throughput at the highest load", (SLOTS as f64, 0.0));
 }
+
+#[test]
+fn a_probe_whose_calls_complete_no_faster_shows_slots() {
+    two_forms!();
+    let record: Recorder = |seed, is_limited| {
+        let (mut rng, mut pool, mut text) =
+            (Rng(seed), Pool::of(if is_limited { SLOTS } else { UNLIMITED }), String::new());
+        // The clients double every 8 s, and a proxy tries each call again until it finds a slot.
+        let starts_s: Vec<f64> = (1..=32_u32)
+            .map(|client| 8.0 * f64::from(client.next_power_of_two().ilog2()) + rng.uniform())
+            .collect();
+        let (mut sent_s, mut count) = (starts_s.clone(), 0);
+        in_turns(&starts_s, |client, _, at_s| {
+            if pool.is_full(at_s) {
+                return Some(at_s + 0.2 + 0.3 * rng.uniform());
+            }
+            let end_s = pool.serve(at_s, rng.lognormal(1.0, 0.2)).end_s;
+            let call = span(count, "c", "", "app", "chat m", sent_s[client]..end_s, false);
+            text += &call.replace(r#""service.name""#, r#""ceiling.probe.clients":32,"service.name""#);
+            (sent_s[client], count) = (end_s + 0.05, count + 1);
+            Some(sent_s[client]).filter(|at_s| *at_s < 55.0)
+        });
+        vec![text]
+    };
+    check(record, "throughput at the highest load", (SLOTS as f64, 0.0));
+}

@@ -3,7 +3,7 @@
 use ceiling_import::Import;
 
 use crate::generator::{MIDNIGHT_S, Pool, Rng, Served, in_turns, job};
-use crate::helpers::{Files, assert_near, forecast, imported};
+use crate::helpers::{Files, assert_near, first_request, forecast, found, imported};
 
 type Stages = &'static [&'static [(&'static str, f64)]];
 
@@ -29,19 +29,21 @@ fn airflow() -> String {
 }
 
 #[test]
-fn pipelines_that_share_workers_become_workflow_kinds() {
+fn pipelines_that_share_workers_keep_their_mix_order_and_delays() {
     let imported = forecast(&airflow());
     for (name, mean_s) in [RELEASE, BACKUP].concat().concat() {
         assert_near(&imported, &format!("workload.workflow.step.{name}.solve"), mean_s, 0.1);
     }
-    assert_near(&imported, "workload.kind.kind 2.share", 0.25, 0.05);
-    assert_near(&imported, "workload.workflow.gate.scheduler.service", 5.0, 0.01);
+    let count = |name: &str| found(&imported, &format!("workload.workflow.step.{name}.solve")).count as f64;
+    assert!((count("dump") / (count("dump") + count("build")) - 0.25).abs() < 0.01);
     assert_eq!(imported.system.agent_counts(), [6]);
-    assert!(imported.scenario.text.contains(r#"after = ["test", "lint"]"#), "{}", imported.scenario.text);
+    let mut jobs = first_request(&imported, &["name", "stage", "gap_s"]);
+    jobs.sort();
+    assert_eq!(jobs, ["build 1 0", "deploy 3 5", "lint 2 5", "run  ", "test 2 5"]);
 }
 
 #[test]
-fn parent_jobs_define_runs_and_retries_are_merged() {
+fn parent_jobs_define_runs_and_a_retry_is_a_further_job() {
     let mut text = "id,parent_id,name,state,queued,started,ended,worker\n".to_owned();
     for run in 0..40 {
         let times = |from_s: f64| {
@@ -56,8 +58,8 @@ fn parent_jobs_define_runs_and_retries_are_merged() {
         }
     }
     let imported = imported(text);
-    assert!(imported.system.sentence().starts_with("40 runs of 3 jobs"), "{}", imported.system.sentence());
-    assert_near(&imported, "workload.workflow.step.store.solve", 15.0, 0.02);
+    assert!(imported.system.sentence().starts_with("40 runs of 3.5 jobs"), "{}", imported.system.sentence());
+    assert_near(&imported, "workload.workflow.step.store.solve", 10.0, 0.02);
 }
 
 #[test]
@@ -81,7 +83,7 @@ fn github_files_with_one_run_each_are_merged() {
 }
 
 #[test]
-fn jobs_stay_independent_if_all_runs_differ() {
+fn runs_are_kept_even_if_all_differ() {
     let row = |number: u32| {
         let at_s = f64::from(number) * 20.0;
         format!(
@@ -94,6 +96,5 @@ fn jobs_stay_independent_if_all_runs_differ() {
         "run_id,name,queued,started,ended,worker\n{}",
         (0..90).map(row).collect::<String>()
     ));
-    assert!(imported.system.sentence().starts_with("90 jobs"), "{}", imported.system.sentence());
-    assert!(imported.record.notes.iter().any(|note| note.contains("were not grouped into runs")));
+    assert!(imported.system.sentence().starts_with("30 runs of 3 jobs"), "{}", imported.system.sentence());
 }

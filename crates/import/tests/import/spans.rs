@@ -62,9 +62,12 @@ fn order_duplicates_and_clock_skew_do_not_change_the_result() {
     lines.reverse();
     lines.extend(record(0).into_iter().take(9));
     let mixed = imported(lines.join("\n"));
-    assert_eq!(
-        mixed.scenario.text.lines().skip(2).collect::<Vec<_>>(),
-        clean.scenario.text.lines().skip(2).collect::<Vec<_>>()
+    let [clean_lines, mut mixed_lines] =
+        [&clean, &mixed].map(|one| one.scenario.text.lines().skip(2).collect::<Vec<_>>());
+    let added = mixed_lines.split_off(clean_lines.len());
+    assert!(
+        mixed_lines == clean_lines && added.len() == 3 && added[2].contains("Input: skipped 23"),
+        "{added:?}"
     );
     assert_eq!(mixed.record.left_out.get(&LeftOut::Twice), Some(&23));
     let ahead = imported(record(4_000).join("\n"));

@@ -70,11 +70,11 @@ fn nightly_batches_become_bursts_with_all_their_jobs() {
 }
 
 #[test]
-fn arrivals_that_are_too_bursty_for_gamma_still_give_a_scenario() {
+fn busy_periods_far_apart_are_not_averaged_with_their_pauses() {
     let mut rng = Rng(3);
     let mut period = |day: f64| rng.arrivals(0.5, 3_000.0).into_iter().map(move |at_s| day * DAY_S + at_s);
     let imported = import(&rows([0.0, 30.3, 200.7].map(&mut period).into_iter().flatten()));
     assert_eq!(imported.record.used_count(), imported.record.read_count);
-    assert!(imported.scenario.text.contains("cv = 30.000"), "{}", imported.scenario.text);
+    crate::helpers::assert_near(&imported, "workload.arrivals.rate", 0.5, 0.05);
     assert!(imported.backtest.is_some());
 }

@@ -31,7 +31,7 @@ fn a_tool_lock_or_pool_becomes_a_resource() {
         assert_near(&imported, &format!("resource.{name}.units"), count as f64, 0.0);
         assert_part(&imported, tools[0], "mean_s", 1.0, 0.06);
         assert_part(&imported, "bot", "mean_s", 5.0, 0.05);
-        for text in ["search", "missing a shared resource"] {
+        for text in ["holds.\"search", "missing a shared resource"] {
             assert_lacks(&imported, text);
         }
     }
@@ -59,7 +59,7 @@ fn warns(mut work_s: impl FnMut(f64) -> f64) -> bool {
         .into_iter()
         .map(|at_s| job(at_s, workers.serve(at_s, work_s(at_s))) + "\n");
     let text = format!("queued,started,ended,worker\n{}", rows.collect::<String>());
-    told(&imported(text)).starts_with("Warning: the scenario is probably missing a shared resource")
+    told(&imported(text)).contains("\nWarning: the scenario is probably missing a shared resource")
 }
 
 #[test]

@@ -13,6 +13,9 @@ use super::Estimate;
 /// The fewest sessions from whose differences an error is estimated.
 const SESSION_COUNT_MIN: usize = 10;
 
+/// Batch means replace the error of independent requests if they give this many times as much. Chance does so once in 500.
+const BATCH_FACTOR_MIN: f64 = 1.6;
+const BATCH_COUNT: usize = 20;
 /// The wait in a queue changes by about this ÷ (1 − utilization) times as much as its load. The factor is 1 for one
 /// server, and about 2 for some tens.
 const WAIT_ELASTICITY: f64 = 2.0;
@@ -226,6 +229,22 @@ impl<'a> SamplingError<'a> {
             false => self.replay.requests_of_phase(phase).chunks(1).map(sums).collect(),
         };
         let ratio = Estimate::of_ratio(&pairs).filter(|ratio| ratio.mean > 0.0);
-        ratio.map_or(0.0, |ratio| ratio.half_width.map_or(1.0, |half| half / ratio.mean))
+        let of_periods =
+            Self::of_periods(&pairs).filter(|_| phase.is_some() || self.replay.windows.len() < 2);
+        of_periods.unwrap_or_else(|| {
+            ratio.map_or(0.0, |ratio| ratio.half_width.map_or(1.0, |half| half / ratio.mean))
+        })
+    }
+
+    /// The relative error of a ratio of sums by batch means, if consecutive `pairs` are clearly alike, as in slow periods.
+    pub fn of_periods(pairs: &[(f64, f64)]) -> Option<f64> {
+        let size = Some(pairs.len() / BATCH_COUNT).filter(|size| *size > 1)?;
+        let sum = |batch: &[(f64, f64)]| {
+            batch.iter().fold((0.0, 0.0), |sum, pair| (sum.0 + pair.0, sum.1 + pair.1))
+        };
+        let batches = Estimate::of_ratio(&pairs.chunks_exact(size).map(sum).collect::<Vec<_>>())?;
+        let half_width = batches.half_width?;
+        (half_width > BATCH_FACTOR_MIN * Estimate::of_ratio(pairs)?.half_width? && batches.mean > 0.0)
+            .then_some(half_width / batches.mean)
     }
 }

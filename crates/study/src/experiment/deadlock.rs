@@ -2,6 +2,7 @@
 
 use ceiling_core::internal::Deadlock;
 use ceiling_model::internal::Bodies;
+use ceiling_model::internal::{Replay, ReplayOp};
 use ceiling_scenario::Model;
 
 use super::RunResult;
@@ -33,5 +34,16 @@ impl DeadlockedRuns {
 
 /// Returns `true` if work may wait for an agent or a resource while it holds one.
 pub fn may_deadlock(scenario: &Model) -> bool {
-    scenario.behavior.bodies.as_ref().is_some_and(Bodies::can_deadlock) || scenario.workload.held.are_nested()
+    let can_wait = scenario.recording.as_ref().is_none_or(|recording| waits_while_holding(&recording.replay));
+    can_wait && scenario.behavior.bodies.as_ref().is_some_and(Bodies::can_deadlock)
+        || scenario.workload.held.are_nested()
+}
+
+/// Whether a recorded request starts a subagent, or takes a resource while it holds another.
+fn waits_while_holding(replay: &Replay) -> bool {
+    let mut held_count = 0;
+    replay.ops.iter().any(|op| {
+        held_count += i32::from(matches!(op, ReplayOp::Acquire { .. })) - i32::from(*op == ReplayOp::Release);
+        held_count > 1 || op.is_subagent()
+    })
 }

@@ -24,6 +24,7 @@ mod rejections;
 mod retries;
 pub(super) mod saturation;
 mod step;
+pub(crate) mod throughput;
 mod waits;
 
 pub(crate) use self::cpu::is_lagging;
@@ -81,8 +82,12 @@ impl<'a> Finder<'a> {
         finder.find_plateaus_per_host();
         finder.find_backlogs();
         finder.find_plateaus();
-        finder.find_queues();
-        finder.find_steps();
+        // A job has no tokens that would tell a wait inside it from its size.
+        if finder.kind != WorkKind::Jobs {
+            finder.find_queues();
+            finder.find_steps();
+            finder.find_flat_throughputs();
+        }
         finder.add_given(given, load.is_closed())?;
         finder.find_cpus();
         if finder.kind == WorkKind::Jobs && !load.is_closed() {

@@ -81,7 +81,12 @@ impl Load {
                     peak.settled().map(|one| (one.end_ns - one.start_ns) as f64 / 1e9).collect();
                 let users = peak.user_count.or(client_counts.last().copied()).unwrap_or(1);
                 let factor = (f64::from(users) / peak.rate_hz() - latencies.mean_s()) / think.mean_s();
-                if factor.is_finite() {
+                if factor < 0.0 {
+                    // These users cannot have sent all requests, so the sampler has dropped whole users.
+                    client_counts
+                        .iter_mut()
+                        .for_each(|count| *count = scaled((*count).into()).round() as u32);
+                } else if factor.is_finite() {
                     *think = think.values().iter().map(|seconds| factor * seconds).collect();
                     *how = "users ÷ throughput − response time (Little's law), because traces were sampled";
                 }
