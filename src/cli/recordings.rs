@@ -59,7 +59,7 @@ pub(super) fn limit(text: &str) -> Result<(String, NonZeroU32), &'static str> {
     Ok((name.trim().to_owned(), size(value)?))
 }
 
-fn sampled_ratio(text: &str) -> Result<f64, String> {
+pub(super) fn sampled_ratio(text: &str) -> Result<f64, String> {
     let ratio = text.parse::<Share>().map_err(|error| error.to_string().replace(HELP_SEPARATOR, "; "))?.get();
     Import::default().with_sampled(ratio).map(|_| ratio)
 }

@@ -248,7 +248,7 @@ impl Import {
         let usual = [findings(false)?, findings(true)?];
         let mut text = format!("usual\t1\t{}\n", usual[1]);
         for (threshold, factor) in thresholds::ALL.iter().flat_map(|one| [(one, 0.8), (one, 1.2)]) {
-            let is_replayed = threshold.name == thresholds::REPRODUCED_ERROR_MAX.name;
+            let is_replayed = threshold.name.starts_with("REPRODUCED");
             let moved = threshold.moved(factor, || findings(is_replayed))?;
             text.extend(
                 (moved != usual[usize::from(is_replayed)])

@@ -82,8 +82,10 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
     }
     let origin =
         file.origin.as_ref().filter(|origin| origin.timeline.is_some() && later.given != Given::default());
+    let is_needed = later.given != Given::default()
+        && file.origin.as_ref().is_some_and(|origin| origin.reached.is_some());
     let Some((origin, recording)) = origin.zip(file.recording.as_ref()) else {
-        return Ok(if later.has_statements() { Refit::Impossible } else { Refit::Unneeded });
+        return Ok(if later.has_statements() || is_needed { Refit::Impossible } else { Refit::Unneeded });
     };
     let folder = study.path().parent().unwrap_or(Path::new(""));
     let read = |name: &str| {

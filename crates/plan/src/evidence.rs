@@ -93,6 +93,7 @@ fn at_target(survey: &Survey<'_>, answer: &Answer) -> Option<ForecastChecks> {
             let utilization = (!survey.has_no_limit()).then_some(utilization.min(1.0));
             let load = CheckedLoad {
                 peak_hz: survey.target * survey.pace.hz_per_load,
+                agent_count: survey.runner.axis.agent_count,
                 is_recorded: survey.is_recorded(),
                 utilization,
             };
@@ -108,11 +109,11 @@ fn of_caveat(caveat: &CaveatFile) -> Unknown {
 fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Unknown {
     let wanted = forecast::amount_of(need, (need.count / checks.utilization_max).ceil(), checks);
     let seen = match need.reached.floor() {
-        0.0 => "the recording does not show that the system handles this".to_owned(),
+        0.0 => "the recording does not show that".to_owned(),
         count if survey.has_no_limit() && need.subject == NeedSubject::Requests => {
-            format!("the system was seen to sustain only {count}")
+            format!("it was seen to sustain only {count}")
         }
-        count => format!("the system was seen to handle only {}", ceiling_wording::phrases::integer(count)),
+        count => format!("it was seen to handle only {}", ceiling_wording::phrases::integer(count)),
     };
     let start = if survey.has_no_limit() { "no limit seen: " } else { "" };
     let target = match survey.runner.axis.unit {
@@ -136,7 +137,7 @@ fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Unkno
         false => "pass `--no-other-limits` if the known limits are all",
     };
     Unknown::new(
-        &format!("{start}with its margin, the target needs {wanted} at once, and {seen}"),
+        &format!("{start}to keep a margin, the system must handle {wanted} at once, but {seen}"),
         &format!("{test}, or {statement}"),
     )
 }

@@ -59,11 +59,13 @@ const FRAMEWORK_DEFAULTS: [FrameworkDefault; 7] = [
 pub fn failure(check: EvidenceCheck) -> &'static str {
     match check {
         EvidenceCheck::Reproduces => "the replay does not reproduce the recording",
-        EvidenceCheck::Consistent => "the recording does not agree with them, or shows signs of another",
+        EvidenceCheck::Consistent => {
+            "the recording contradicts a given limit, or shows signs of another limit"
+        }
         EvidenceCheck::Complete => "the recording lacks an unknown part of the requests",
         EvidenceCheck::AtThePeak => "the scenario misses the recording's peak",
         EvidenceCheck::Reached => {
-            "the system was not seen to handle this load, and may have another; test it with `ceiling probe`"
+            "the system was not seen to handle this load, and may have another limit; test it with `ceiling probe`"
         }
     }
 }

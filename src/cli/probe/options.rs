@@ -32,6 +32,9 @@ pub(in crate::cli) struct ProbeOptions {
     pub(super) recordings: Vec<PathBuf>,
     #[command(flatten)]
     pub(super) target: ProbeTarget,
+    /// Only this FRACTION of the traces is in the recordings, such as 10%. Pass it to `ceiling plan` too.
+    #[arg(long, value_name = "FRACTION", value_parser = crate::cli::recordings::sampled_ratio, allow_negative_numbers = true)]
+    pub(super) sampled: Option<f64>,
     /// Rise to N clients. [default: as many as the target needs]
     #[arg(long, value_name = "N", value_parser = one_or_more, allow_negative_numbers = true)]
     pub(super) clients: Option<u64>,

@@ -152,16 +152,24 @@ impl Steps {
     /// The first step at which requests fail, or from which throughput has not grown for two steps. One is not enough:
     /// clients that fall into lockstep gain little in a step, although the bottleneck is still far from saturated.
     fn hard_limit(&self) -> Option<Finding> {
-        let fails = |step: &&Step| {
-            let ended_count = (step.failure_count + step.success_count) as f64;
-            step.failure_count >= SAMPLE_COUNT_MIN && step.failure_count as f64 >= FAILURE_RATIO * ended_count
+        // Failures that the earlier steps have too, or that are few, may not depend on the load.
+        let fails = |index: &usize| {
+            let ended_count = |step: &Step| (step.failure_count + step.success_count) as f64;
+            let (earlier, step) = (&self.begun[..*index], &self.begun[*index]);
+            let earlier_count = earlier.iter().map(|step| step.failure_count).sum::<usize>() as f64;
+            let expected =
+                ended_count(step) * earlier_count / earlier.iter().map(ended_count).sum::<f64>().max(1.0);
+            let least = if *index == 0 { 0.5 * ended_count(step) } else { 3.0 * expected };
+            step.failure_count >= SAMPLE_COUNT_MIN
+                && step.failure_count as f64 >= least.max(FAILURE_RATIO * ended_count(step))
         };
         let is_flat = |pair: &[Step]| {
             let growth = pair[1].client_count as f64 / pair[0].client_count as f64;
             let slowdown = SLOWDOWN.max(growth / (1.0 + GAIN_RATIO * (growth - 1.0)));
             pair[1].latency.exceeds(&pair[0].latency, slowdown)
         };
-        let failures = self.begun.iter().find(fails).map(|step| Finding::Failures(step.client_count));
+        let failures =
+            (0..self.begun.len()).find(fails).map(|index| Finding::Failures(self.begun[index].client_count));
         let plateau = self.begun.windows(3).find(|three| three.windows(2).all(is_flat));
         failures.or(plateau.map(|three| Finding::Waits(three[1].client_count)))
     }

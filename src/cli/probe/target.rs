@@ -1,8 +1,7 @@
 //! Derives the number of clients from the target and the recording.
 
-use ceiling_import::{Import, told_to_programs};
+use ceiling_import::{Arrivals, Import, System};
 use ceiling_numbers::counted;
-use serde_json::Value;
 
 use super::options::{ProbeOptions, ProbeTarget};
 use crate::cli::exit::Failure;
@@ -25,9 +24,16 @@ pub(super) fn client_count(options: &ProbeOptions) -> Result<usize, Failure> {
     let count = match options.clients {
         Some(count) => count,
         None => {
-            let imported = Import::default().with_holdout(0.0).run(&options.recordings, &[], "probe.csv");
-            let report = told_to_programs(&imported.map_err(|error| failure(&error))?);
-            let in_flight = requests_in_flight(&report, &options.target).ok_or_else(|| {
+            let import = options
+                .sampled
+                .into_iter()
+                .try_fold(Import::default(), Import::with_sampled)
+                .map_err(Failure::usage)?;
+            let imported = import
+                .with_holdout(0.0)
+                .run(&options.recordings, &[], "probe.csv")
+                .map_err(|error| failure(&error))?;
+            let in_flight = requests_in_flight(&imported.system, &options.target).ok_or_else(|| {
                 Failure::invalid("the recording does not show how many requests the target has in flight")
                     .help(
                         "use `--users` only for a recording of users, or give the number with `--clients N`",
@@ -45,20 +51,19 @@ pub(super) fn client_count(options: &ProbeOptions) -> Result<usize, Failure> {
     Ok(count as usize)
 }
 
-/// The target's rate times the latency without waits (Little's law), from the report of an import.
-fn requests_in_flight(report: &Value, target: &ProbeTarget) -> Option<f64> {
-    let parameter = |key: &str| {
-        report["parameters"].as_array()?.iter().find(|parameter| parameter["key"] == key)?["mean"].as_f64()
+/// The target's rate times the latency without waits (Little's law).
+fn requests_in_flight(system: &System, target: &ProbeTarget) -> Option<f64> {
+    let scale = target.scale.unwrap_or(1.0);
+    let rate_hz = match (&system.arrivals, target.rate, target.users) {
+        (_, Some(rate_hz), _) => rate_hz,
+        (Arrivals::Open { rate_hz, busiest_hz, .. }, None, None) => {
+            scale * busiest_hz.unwrap_or(rate_hz.mean)
+        }
+        (Arrivals::Open { .. }, None, Some(_)) => return None,
+        (Arrivals::Closed { client_counts, think, .. }, None, users) => {
+            let users = users.map_or(scale * f64::from(*client_counts.last()?), |count| count as f64);
+            users / (system.round_s()? + think.mean_s())
+        }
     };
-    let latency_s = report["structure"]["latency_s"].as_f64()?;
-    let (recorded_hz, scale) = (parameter("workload.arrivals.rate"), target.scale.unwrap_or(1.0));
-    let cycle_s = latency_s + parameter("workload.arrivals.closed.think").unwrap_or(0.0);
-    let rate_hz = match (target.rate, target.users, recorded_hz) {
-        (Some(rate_hz), ..) => rate_hz,
-        (None, None, Some(recorded_hz)) => scale * recorded_hz,
-        (None, None, None) => scale * report["agents"].as_f64()? / cycle_s,
-        (None, Some(users), None) => users as f64 / cycle_s,
-        (None, Some(_), Some(_)) => return None,
-    };
-    Some(rate_hz * latency_s)
+    Some(system.requests_at_once(rate_hz))
 }

@@ -15,10 +15,6 @@ use crate::requests::{HOLDOUT_WORKFLOWS_MIN, Outcome, Recording, Workflow};
 const RUN_COUNT: usize = 8;
 /// The most spans of the period.
 const SPAN_COUNT_MAX: usize = 12_000;
-/// Rejections and abandoned requests depend on details of the retries, so they need only agree within this factor. They count
-/// from this many per request.
-const FAILURE_FACTOR_MAX: f64 = 3.0;
-const FAILURE_RATIO_MIN: f64 = 0.05;
 
 impl Trial<'_> {
     /// Returns a caveat if the replay differs from the recording in the p95 latency or the rejections.
@@ -101,7 +97,9 @@ impl Trial<'_> {
 fn difference(one: &Comparison) -> Option<(String, bool)> {
     let (&Comparison { measured, forecast, .. }, error_max) = (one, thresholds::REPRODUCED_ERROR_MAX.get());
     let fails_differently = |scale: f64| {
-        measured.max(forecast) > (FAILURE_FACTOR_MAX * measured.min(forecast)).max(scale * FAILURE_RATIO_MIN)
+        measured.max(forecast)
+            > (thresholds::REPRODUCED_FAILURE_FACTOR_MAX.get() * measured.min(forecast))
+                .max(scale * thresholds::REPRODUCED_FAILURE_RATIO_MIN.get())
     };
     let what = match one.what {
         _ if one.is_covered() => return None,

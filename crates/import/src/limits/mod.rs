@@ -47,7 +47,13 @@ pub(crate) fn find(
     record: &mut Record,
 ) -> Result<(Limits, Load), ImportError> {
     let (mut limits, load) = match workload.kind {
-        WorkKind::Requests => load_tests::find(workload, given, record)?,
+        WorkKind::Requests => {
+            given
+                .sampled_ratio
+                .into_iter()
+                .for_each(|_| record.warn("a load test has all its requests, so `--sampled` has no effect"));
+            load_tests::find(workload, given, record)?
+        }
         _ => {
             given.sampled_ratio.into_iter().for_each(|ratio| workload.set_sampled(ratio));
             let load = Load::measure(workload);
@@ -55,7 +61,8 @@ pub(crate) fn find(
         }
     };
     limit::measure(workload, &load, &mut limits.list);
-    let rate_hz = workload.recordings.iter().map(Recording::rate_hz).fold(0.0, f64::max);
+    let peak_hz = load.profile.as_ref().map_or(0.0, |profile| profile.peak().rate_hz());
+    let rate_hz = workload.recordings.iter().map(Recording::rate_hz).fold(peak_hz, f64::max);
     limits.list.retain(|limit| !limit.has_idle_cores(rate_hz));
     if workload.kind == WorkKind::Workflows {
         let unlimited = workload.requests.models.keys().filter(|model| !limits.is_limited(**model));

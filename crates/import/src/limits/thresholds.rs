@@ -119,6 +119,16 @@ thresholds! {
     PEAK_FACTOR_MAX = 1.25;
     /// The replay's p95 latency may differ from the recorded one by this fraction, besides chance.
     REPRODUCED_ERROR_MAX = 0.15;
+    /// Rejections and abandoned requests depend on details of the retries, so they need only agree within this factor.
+    REPRODUCED_FAILURE_FACTOR_MAX = 3.0;
+    /// Fewer of them per request are not compared.
+    REPRODUCED_FAILURE_RATIO_MIN = 0.05;
+    /// Among all windows, chance exceeds this many standard deviations less than once in a hundred recordings.
+    PEAK_DEVIATIONS_MAX = 4.5;
+    /// From this fraction upward, failures change the load even if they do not depend on it.
+    FAILURE_RATIO_MAX = 0.2;
+    /// A test in which this fraction of the requests failed has not reached its load.
+    TEST_FAILURE_RATIO_MAX = 0.05;
     /// A concurrency counts as reached if this fraction of the spans started at it, so that a limit would have shown.
     REACHED_START_RATIO = 0.1;
 }

@@ -1,8 +1,9 @@
 //! The checks of a forecast that the recordings alone decide.
 
 use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_study::analysis::Estimate;
 
-use super::reached::{PROBE_FAILURE_RATIO_MAX, failure_ratio};
+use super::reached::failure_ratio;
 use super::{Deck, Structure};
 use crate::common::{Caveat, Occupancy, Sample, duration};
 use crate::limits::thresholds;
@@ -11,10 +12,6 @@ use crate::requests::{HOLDOUT_WORKFLOWS_MIN, Recording, Requests, WorkKind, Work
 
 /// A shorter peak is a burst, not a load to size for. So is one of fewer than ten latencies.
 pub(super) const PEAK_S_MIN: f64 = 300.0;
-/// Among all windows, chance exceeds this many standard deviations less than once in a hundred recordings.
-const CHANCE_DEVIATIONS_MAX: f64 = 4.5;
-/// From this fraction upward, failures change the load even if they do not depend on it.
-const FAILURE_RATIO_MAX: f64 = 0.2;
 
 /// A caveat for each check that fails.
 pub(super) fn of_recordings(
@@ -32,13 +29,16 @@ pub(super) fn of_recordings(
             .failing(EvidenceCheck::Complete)
     });
     let probes = workload.recordings.iter().filter(|one| one.is_test).map(|one| failure_ratio(requests, one));
-    let of_probe = probes.reduce(f64::max).filter(|ratio| *ratio >= PROBE_FAILURE_RATIO_MAX).map(|ratio| {
-        let what = format!(
-            "{:.0} % of the requests of a load test or probe failed, and no limit explains it",
-            100.0 * ratio
-        );
-        Caveat::warning(what, "find the cause in the application's log, and probe again").overestimating()
-    });
+    let of_probe = probes
+        .reduce(f64::max)
+        .filter(|ratio| *ratio >= thresholds::TEST_FAILURE_RATIO_MAX.get())
+        .map(|ratio| {
+            let what = format!(
+                "{:.0} % of the requests of a load test or probe failed, and no limit explains it",
+                100.0 * ratio
+            );
+            Caveat::warning(what, "find the cause in the application's log, and probe again").overestimating()
+        });
     let at_the_peak = missed_peak(peak, load, structure).or_else(|| heavier_recording(workload, load, deck));
     [
         failures(requests, peak),
@@ -59,19 +59,20 @@ fn failures(requests: &Requests, peak: &Recording) -> Option<Caveat> {
             peak.settled().filter(|one| !one.is_abandoned && requests.has_failed(one.request) == has_failed);
         own.map(|one| occupancy.at(one.start_ns - 1).into()).collect()
     });
-    let (low, high) = (
-        succeeded.mean()?,
-        failed.mean().filter(|one| one.count >= thresholds::REJECTION_COUNT_MIN.count())?,
-    );
-    let ratio = high.count as f64 / (high.count + low.count) as f64;
-    let depends_on_load =
-        high.mean - low.mean > (2.0 * libm::hypot(low.half_width?, high.half_width?)).max(0.2 * low.mean);
+    let ratio = failed.count() as f64 / (failed.count() + succeeded.count()) as f64;
+    let is_higher = |(low, high): (Estimate, Estimate)| {
+        let chance =
+            2.0 * libm::hypot(low.half_width.unwrap_or(f64::MAX), high.half_width.unwrap_or(f64::MAX));
+        high.count >= thresholds::REJECTION_COUNT_MIN.count()
+            && high.mean - low.mean > chance.max(0.2 * low.mean)
+    };
+    let depends_on_load = succeeded.mean().zip(failed.mean()).is_some_and(is_higher);
     let what = format!(
         "{:.0} % of the requests failed{}, and the replay forecasts no such failures",
         100.0 * ratio,
         if depends_on_load { ", mostly under load" } else { "" }
     );
-    (depends_on_load && ratio >= 0.01 || ratio >= FAILURE_RATIO_MAX).then(|| {
+    (depends_on_load && ratio >= 0.01 || ratio >= thresholds::FAILURE_RATIO_MAX.get()).then(|| {
         Caveat::warning(what, "find their cause, and record again").failing(EvidenceCheck::Reproduces)
     })
 }
@@ -92,7 +93,8 @@ fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<C
                 starts_ns[first..].partition_point(|ns| ((ns - starts_ns[first]) as f64) < 1e9 * length_s)
             };
             let (count, expected) = ((0..starts_ns.len()).map(count_from).max()? as f64, rate_hz * length_s);
-            let chance = CHANCE_DEVIATIONS_MAX * (expected * dispersion).sqrt() + 2.0 * dispersion;
+            let chance =
+                thresholds::PEAK_DEVIATIONS_MAX.get() * (expected * dispersion).sqrt() + 2.0 * dispersion;
             (count > thresholds::PEAK_FACTOR_MAX.get() * expected + chance).then(|| {
                 let what = format!(
                     "within {}, requests arrived {:.1} times as fast as at the scenario's peak",

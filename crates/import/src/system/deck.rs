@@ -164,7 +164,7 @@ impl Deck {
         self
     }
 
-    /// The deck, or a random sample of it with about [`SPAN_COUNT_MAX`] spans.
+    /// The deck, or a random sample of it with about `span_count_max` spans.
     pub(crate) fn sampled(&self, requests: &Requests, span_count_max: usize) -> Deck {
         let span_count: usize = self.cards.iter().map(|card| requests.nodes_of(card.request).len()).sum();
         let ratio = span_count_max as f64 / span_count as f64;

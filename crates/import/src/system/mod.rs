@@ -77,6 +77,8 @@ pub(crate) struct Replay {
 pub(crate) struct Origin {
     /// The index of the recording with the highest load.
     pub(crate) peak_index: usize,
+    /// The requests in progress in the busiest phase if nothing waits, for each request per second at the peak.
+    pub(crate) busy_s: f64,
     pub(crate) are_runs: bool,
     pub(crate) has_queue_times: bool,
     /// The number of requests for which each recorded one stands.
@@ -115,6 +117,7 @@ impl System {
             Some(failed).filter(|_| structure.failed_count > 0 && workload.kind != WorkKind::Requests);
         let origin = Origin {
             peak_index: load.peak_index,
+            busy_s: windows::busy_s(&phases, &deck, &structure.latencies),
             are_runs: workload.are_runs,
             has_queue_times: workload.has_queue_times,
             weight: workload.recordings[load.peak_index].weight,
@@ -169,6 +172,12 @@ impl System {
     /// Returns the mean latency of a request without waits, in seconds.
     pub fn round_s(&self) -> Option<f64> {
         Some(self.structure.latency.mean)
+    }
+
+    /// Returns the requests that are in progress in the busiest phase if nothing waits, at a peak of `rate_hz`.
+    #[doc(hidden)]
+    pub fn requests_at_once(&self, rate_hz: f64) -> f64 {
+        rate_hz * self.origin.busy_s
     }
 
     /// Returns `true` if the system has a resource that can saturate: a limit that was found or given.

@@ -18,8 +18,6 @@ use crate::requests::{Label, Outcome, Recording, Requests, WorkKind, Workload};
 const START_COUNT_MAX: usize = 200;
 /// Other spans than calls count if they take this fraction of the time.
 const TIME_RATIO_MIN: f64 = 0.02;
-/// A probe counts only if a smaller fraction of its requests has failed, or if a limit has rejected them.
-pub(super) const PROBE_FAILURE_RATIO_MAX: f64 = 0.05;
 
 pub(super) fn measure(
     workload: &Workload,
@@ -37,7 +35,7 @@ pub(super) fn measure(
     }
     let is_seen = |one: &&Recording| {
         workload.kind != WorkKind::Requests
-            && (!one.is_test || failure_ratio(requests, one) < PROBE_FAILURE_RATIO_MAX)
+            && (!one.is_test || failure_ratio(requests, one) < thresholds::TEST_FAILURE_RATIO_MAX.get())
     };
     for (index, recording) in workload.recordings.iter().enumerate().filter(|(_, one)| is_seen(one)) {
         let roots: Vec<(i64, i64)> = recording

@@ -74,6 +74,17 @@ pub(super) fn phases(workload: &Workload, load: &Load, deck: &mut Deck) -> Vec<P
     offsets_s.windows(2).map(phase).collect()
 }
 
+/// The highest product of a phase's load and the mean of its `latencies`, which are in the order of the deck.
+pub(super) fn busy_s(phases: &[Phase], deck: &Deck, latencies: &Sample) -> f64 {
+    let rate_hz = |phase: &Phase| phase.rate_hz.map_or(1.0, |rate_hz| rate_hz.mean);
+    let peak_hz = phases.iter().map(rate_hz).fold(0.0, f64::max);
+    let of_phase = |phase: &Phase| {
+        let own = deck.cards.iter().zip(latencies.values()).filter(|(card, _)| card.window == phase.window);
+        own.map(|(_, seconds)| *seconds).collect::<Sample>().mean_s() * rate_hz(phase) / peak_hz
+    };
+    phases.iter().map(of_phase).reduce(f64::max).unwrap_or(latencies.mean_s())
+}
+
 /// The starts of the windows of `cards`, which are requests sorted by their offset in the cycle. Alike parts share a window.
 fn windows(requests: &Requests, cards: &[(f64, u32)], cycle: &Profile) -> Option<Vec<Start>> {
     let bin_count = Some((cards.len() / BIN_SIZE_MIN).min(BIN_COUNT_MAX)).filter(|count| *count >= 4)?;

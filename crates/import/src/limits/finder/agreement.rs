@@ -46,8 +46,8 @@ impl Finder<'_> {
             };
             if all.iter().any(|one| one.exceed(self.requests, counts, amount)) {
                 limit.exceed("the provider has accepted more during the recording");
-            } else if explains {
-                (limit.conflict, limit.is_exceeded, by_quota) = (None, false, true);
+            } else if explains && !limit.is_exceeded {
+                (limit.conflict, by_quota) = (None, true);
             }
         }
         let is_repeated = |limit: &Limit| {

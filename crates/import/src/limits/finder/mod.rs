@@ -7,10 +7,11 @@
 //! | --- | --- |
 //! | `saturation` | in the summaries of load tests, the response time grows because the throughput cannot |
 //! | `rejections` | spans are rejected at a fixed concurrency, or at a fixed amount per minute |
-//! | `plateau` | a span starts when another ends, and their number never exceeds a maximum |
+//! | `plateau` | a span starts when another ends, and their number never exceeds a maximum; its test per host precedes `backlog` |
 //! | `backlog` | a fixed number of jobs run whenever others wait in their queue |
 //! | `queue` | a span lasts longer by the wait that a FIFO queue predicts |
 //! | `step` | spans last longer if they start at or above some concurrency |
+//! | `throughput` | in a probe, more spans are open but no more complete |
 //! | `cpu` | the gaps of a process form a plateau or a queue |
 
 mod agreement;
@@ -118,7 +119,18 @@ impl<'a> Finder<'a> {
                     && !self.recordings[recording].is_sampled();
                 is_testable.then(|| test(&group, nodes, recording))?
             });
-            let by_recording: Vec<Option<Finding<T>>> = tested.collect();
+            let mut by_recording: Vec<Option<Finding<T>>> = tested.collect();
+            // The mock model of a probe says nothing about a limit that real calls have shown.
+            let is_probe = |index: usize| self.recordings[index].probe_clients().is_some();
+            if group.is_of_models
+                && (0..by_recording.len()).any(|index| by_recording[index].is_some() && !is_probe(index))
+            {
+                by_recording
+                    .iter_mut()
+                    .enumerate()
+                    .filter(|(index, _)| is_probe(*index))
+                    .for_each(|(_, finding)| *finding = None);
+            }
             by_recording.iter().any(Option::is_some).then_some(Findings { group, by_recording })
         };
         let mut all: Vec<Findings<T>> = groups.into_iter().filter_map(of_group).collect();

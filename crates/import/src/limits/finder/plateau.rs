@@ -188,11 +188,13 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
     let has_waited =
         |(hold, is_handover): &&(&Hold, bool)| *is_handover || is_saturated && spans_handover(hold);
     let free = starts.iter().filter(|start| !has_waited(start) && is_inner(start.0));
-    let free: Sample = free.map(|start| wait_ns(start.0) as f64).collect();
-    let is_always_full = (free.count() as f64) <= thresholds::FREE_RATIO_MIN.get() * inner_count as f64;
-    let usual_ns = if is_always_full { 0 } else { free.quantile(0.5) as i64 };
+    let free: Vec<(u32, i64)> = free.map(|start| (start.0.node, wait_ns(start.0))).collect();
+    let is_always_full = (free.len() as f64) <= thresholds::FREE_RATIO_MIN.get() * inner_count as f64;
+    let usual_ns = waits::usual_gaps(requests, if is_always_full { &[] } else { &free });
     let waited = starts.iter().filter(|start| is_always_full || has_waited(start));
-    let excesses: Vec<(u32, i64)> = waited.map(|(hold, _)| (hold.node, wait_ns(hold) - usual_ns)).collect();
+    let excesses: Vec<(u32, i64)> = waited
+        .map(|(hold, _)| (hold.node, wait_ns(hold) - usual_ns(requests.node(hold.node).label)))
+        .collect();
     for (node, excess_ns) in excesses.into_iter().filter(|(_, excess_ns)| *excess_ns > 0) {
         match shape {
             Shape::RestOfParent => requests.node_mut(node).own_ns -= excess_ns,

@@ -1,10 +1,12 @@
 //! Removes the waits for a limit whose size is known.
 
+use std::collections::BTreeMap;
+
 use super::queue::{self, Calls, Server};
 use super::step;
 use crate::common::{Occupancy, Sample};
 use crate::limits::thresholds;
-use crate::requests::{Node, Recording, Requests};
+use crate::requests::{Label, Node, Recording, Requests};
 
 /// In a sampled recording, the gaps at this quantile are taken to contain no wait.
 const UNDELAYED_QUANTILE: f64 = 0.1;
@@ -21,6 +23,18 @@ pub(super) fn shorten(requests: &mut Requests, node: u32, excess_ns: i64) {
     (longest.gap_ns, longest.may_wait) = ((longest.gap_ns - excess_ns.max(0)).max(0), true);
 }
 
+/// For a name: the median gap of those nodes with that name that are `free` of waits, or else of all of them.
+pub(super) fn usual_gaps(requests: &Requests, free: &[(u32, i64)]) -> impl Fn(Label) -> i64 + use<> {
+    let mut by_label: BTreeMap<Label, Sample> = BTreeMap::new();
+    for (node, gap_ns) in free {
+        by_label.entry(requests.node(*node).label).or_default().push(*gap_ns as f64);
+    }
+    let of_all = free.iter().map(|(_, gap_ns)| *gap_ns as f64).collect::<Sample>().quantile(0.5);
+    let medians: BTreeMap<Label, f64> =
+        by_label.into_iter().map(|(label, gaps)| (label, gaps.quantile(0.5))).collect();
+    move |label| medians.get(&label).copied().unwrap_or(of_all) as i64
+}
+
 /// Shortens each gap before one of `nodes` in which at least `level` of them were running, to the median of the other gaps.
 pub(super) fn remove_before(requests: &mut Requests, nodes: &[u32], level: f64) {
     let occupancy =
@@ -34,9 +48,13 @@ pub(super) fn remove_before(requests: &mut Requests, nodes: &[u32], level: f64) 
     let (waited, free): (Vec<_>, Vec<_>) =
         nodes.iter().map(|node| (*node, before_ns(requests, *node))).partition(has_waited);
     let is_always_full = free.len() as f64 <= thresholds::FREE_RATIO_MIN.get() * nodes.len() as f64;
-    let usual_ns = free.iter().map(|(_, wait_ns)| *wait_ns as f64).collect::<Sample>().quantile(0.5) as i64;
+    let usual_ns = usual_gaps(requests, &free);
     for (node, wait_ns) in waited.into_iter().chain(free.into_iter().filter(|_| is_always_full)) {
-        shorten(requests, node, wait_ns - if is_always_full { 0 } else { usual_ns });
+        shorten(
+            requests,
+            node,
+            wait_ns - if is_always_full { 0 } else { usual_ns(requests.node(node).label) },
+        );
     }
 }
 

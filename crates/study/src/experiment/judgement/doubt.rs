@@ -119,7 +119,10 @@ pub(super) fn forecast_checks(sample: Sample<'_>, bottleneck: Option<&QueueLoad>
     let has_limit = !scenario.replays_without_limit(&scenario.topologies[sample.topology]);
     let utilization = has_limit.then(|| bottleneck.map_or(0.0, |load| load.resource.busy_ratio));
     let is_recorded = scenario.is_recorded_load(sample.agent_count);
-    ForecastChecks::new(scenario, CheckedLoad { peak_hz: sample.peak_hz()?, is_recorded, utilization })
+    ForecastChecks::new(
+        scenario,
+        CheckedLoad { peak_hz: sample.peak_hz()?, agent_count: sample.agent_count, is_recorded, utilization },
+    )
 }
 
 /// Why the scenario may miss a limit of the real system at this load. Imports of earlier versions have no `forecast`.

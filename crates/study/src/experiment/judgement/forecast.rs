@@ -42,6 +42,8 @@ pub enum Reach {
 pub struct CheckedLoad {
     /// The requests per second in the peak phase.
     pub peak_hz: f64,
+    /// The number of workers or users.
+    pub agent_count: u32,
     /// Whether it is at most the recorded load.
     pub is_recorded: bool,
     /// The utilization of the bottleneck, or `None` if no limit is known.
@@ -68,7 +70,7 @@ impl ForecastChecks {
             .filter(|limit| limit.figure() == Some(MetricKey::BusiestResource) && limit.relation.is_upper());
         let utilization_max =
             levels.map(|limit| limit.level.min(1.0)).reduce(f64::min).unwrap_or(UTILIZATION_DEFAULT);
-        let mut needs = needs(scenario, load.peak_hz);
+        let mut needs = needs(scenario, load.peak_hz, load.agent_count);
         // Without any limit, short peaks do not show which rate the system can keep up.
         if let (None, Some(requests)) = (load.utilization, needs.first_mut()) {
             requests.reached = requests.reached.min(sustained);

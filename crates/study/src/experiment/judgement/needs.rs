@@ -1,6 +1,7 @@
 //! The concurrency that a load needs of a recorded system.
 
 use ceiling_model::internal::{ReplayOp, ReplayedRequest};
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
 /// How many of one thing are in progress at once, on average in its busiest phase and if nothing waits.
@@ -26,7 +27,7 @@ pub enum NeedSubject {
 }
 
 /// What `peak_hz` requests per second need, with the requests first. It is empty unless the import has stated what it saw.
-pub(super) fn needs(scenario: &Model, peak_hz: f64) -> Vec<Need> {
+pub(super) fn needs(scenario: &Model, peak_hz: f64, agent_count: u32) -> Vec<Need> {
     let (Some(recording), Some(reached)) = (&scenario.recording, &scenario.origin.written.reached) else {
         return Vec::new();
     };
@@ -41,6 +42,17 @@ pub(super) fn needs(scenario: &Model, peak_hz: f64) -> Vec<Need> {
         }
     }
     windows.extend(windows.is_empty().then_some((&replay.requests[..], 1.0)));
+    // A burst starts at once, up to the number of workers.
+    let peak_hz = match scenario.workload.arrivals {
+        ArrivalPlan::Bursts { count, .. } => {
+            // Workers that were all seen busy cannot run more than was seen.
+            let workers = Some(agent_count).filter(|count| !scenario.assumes_agents(*count));
+            let count = workers
+                .map_or(count, |workers| if workers <= reached.requests { 0 } else { count.min(workers) });
+            peak_hz.max(f64::from(count) / replay.mean(|request| request.latency.as_s()))
+        }
+        _ => peak_hz,
+    };
     let at_once = |seconds: &dyn Fn(&ReplayedRequest) -> f64| {
         let of_window = |(all, load): &(&[ReplayedRequest], f64)| {
             load * all.iter().map(seconds).sum::<f64>() / all.len() as f64
