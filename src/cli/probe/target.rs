@@ -62,7 +62,7 @@ fn requests_in_flight(system: &System, target: &ProbeTarget) -> Option<f64> {
         (Arrivals::Open { .. }, None, Some(_)) => return None,
         (Arrivals::Closed { client_counts, think, .. }, None, users) => {
             let users = users.map_or(scale * f64::from(*client_counts.last()?), |count| count as f64);
-            users / (system.round_s()? + think.mean_s())
+            users / (system.round_s()? + think.mean()?.mean)
         }
     };
     Some(system.requests_at_once(rate_hz))
