@@ -122,8 +122,7 @@ fn refit(
     let scenario = |given: Given| {
         let mut import = Import::default();
         (import.given, import.known_server) = (given, KnownServer { replica_count, kv_tokens, running_max });
-        let mut record = Record::default();
-        record.known_server = import.known_server;
+        let mut record = Record { known_server: import.known_server, ..Record::default() };
         Ok::<_, ImportError>(import.fit(&mut workload.clone(), &mut record, Vec::new(), table_name)?.2)
     };
     let (after, before) = (scenario(later.or(&given))?, scenario(given)?);

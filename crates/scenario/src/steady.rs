@@ -60,7 +60,8 @@ impl Model {
         self.workload.phases.peak().map(|(phase, _)| phase.load)
     }
 
-    /// Whether every queue reaches a steady state in the peak phase, and no fault depends on the time of that phase.
+    /// Whether every queue reaches a steady state in the peak phase, no fault depends on the time of that phase, and
+    /// no other phase replays other requests.
     fn has_steady_peak(&self, question: &CeilingQuestion) -> bool {
         let quotas = self.quotas_in_reach(question.agent_count_max);
         let quota_s = quotas.map(|quota| quota.capacity as f64 / quota.allowed_in(1.0)).fold(0.0, f64::max);
@@ -71,6 +72,7 @@ impl Model {
         let least_s = (PEAK_WORKFLOW_COUNT_MIN * self.workflow_s_max()).max(quota_s);
         self.workload.phases.peak().is_some_and(|(phase, _)| phase.lasts.as_s() >= least_s)
             && !self.faults.iter().any(is_timed)
+            && self.recording.as_ref().is_none_or(|recording| recording.replay.schedule.1.is_empty())
     }
 
     /// An upper bound on the mean duration of a workflow without waits, in seconds.

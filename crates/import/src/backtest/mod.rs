@@ -58,7 +58,7 @@ impl Trial<'_> {
             .map(|deck| deck.without(|request| is_held_out[request as usize]));
         let Some(deck) = decks.into_iter().find(|deck| !deck.cards.is_empty()) else { return Ok(None) };
         let load = HoldoutLoad::choose(self.system, &[training], &holdout);
-        self.tested(HoldoutMetrics::measure(self.system, self.workload, &holdout, load), deck)
+        self.tested(HoldoutMetrics::measure(self.system, self.workload, &holdout, load), &deck)
     }
 
     /// Tests the scenario on another input.
@@ -72,15 +72,15 @@ impl Trial<'_> {
         };
 
         let load = HoldoutLoad::choose(self.system, self.workload.real(), holdout);
-        self.tested(HoldoutMetrics::measure(self.system, other, holdout, load), self.deck.as_one_window())
+        self.tested(HoldoutMetrics::measure(self.system, other, holdout, load), &self.deck.as_one_window())
     }
 
-    fn tested(&self, measured: Option<HoldoutMetrics>, deck: Deck) -> Result<Option<Backtest>, ImportError> {
+    fn tested(&self, measured: Option<HoldoutMetrics>, deck: &Deck) -> Result<Option<Backtest>, ImportError> {
         measured.map(|measured| self.forecast(&measured, &self.table_of(deck), RUN_COUNT)).transpose()
     }
 
     /// The table of a part of the deck. That may lack a span that a limit names, so it gets one request with each name.
-    fn table_of(&self, deck: Deck) -> String {
+    fn table_of(&self, deck: &Deck) -> String {
         let requests = &self.workload.requests;
         let deck = deck.sampled(requests, HOLDOUT_SPAN_COUNT_MAX).with_all_names(self.deck, requests);
         table::csv(requests, &deck, &self.system.limits.list)

@@ -41,7 +41,7 @@ impl Trial<'_> {
             measured.rejections_per_request = Some(count as f64 / period.workflows.len() as f64);
         }
         let deck = self.deck.of_period(&period).sampled(&self.workload.requests, SPAN_COUNT_MAX);
-        let comparisons = self.forecast(&measured, &self.table_of(deck), RUN_COUNT)?.comparisons;
+        let comparisons = self.forecast(&measured, &self.table_of(&deck), RUN_COUNT)?.comparisons;
         let difference = match comparisons.iter().find_map(difference) {
             None if comparisons.is_empty() && !system.limits.is_empty() => {
                 Some(("the replay cannot keep up with the recorded load".to_owned(), true))

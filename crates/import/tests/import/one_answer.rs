@@ -120,3 +120,24 @@ fn spans_job_logs_and_load_tests_of_one_system_agree() {
         }
     }
 }
+
+#[test]
+fn a_search_keeps_the_window_in_which_the_work_is_slow() {
+    // Eight workers get a job every two seconds. It takes 3 s, or 6 s in the second of three periods.
+    let (mut rng, mut pool) = (Rng(9), Pool::of(8));
+    let row = |at_s: f64| {
+        let mean_s = if (600.0..1_200.0).contains(&at_s) { 6.0 } else { 3.0 };
+        crate::generator::job(at_s, pool.serve(at_s, rng.lognormal(mean_s, 0.3))) + "\n"
+    };
+    let rows: String = Rng(8).arrivals(0.5, 1_800.0).into_iter().map(row).collect();
+    let Imported { scenario, .. } = crate::helpers::imported(format!("queued,started,ended,worker\n{rows}"));
+    let sources =
+        Sources::from_text("scenario", &scenario.text).with_overrides(["agents=[8]", "replicates=2"]);
+    let tables = FilesIn::new("").with_table("times.csv", scenario.table.as_bytes());
+    let study =
+        Study::with_files(sources, Path::new("scenario.toml"), tables).expect("the scenario is valid");
+    let (model, runs) = (&study.base().scenario, &study.run(&[]).expect("it runs")[0][0].runs);
+    let busiest = ceiling_study::experiment::fullest_resource(runs).expect("the workers are a limit");
+    assert!((busiest.busy_ratio / (0.5 * 6.0 / 8.0) - 1.0).abs() < 0.15, "{busiest:?}");
+    assert_eq!(model.as_searched(&model.ceiling).workload.phases.spans_ns().count(), 3);
+}

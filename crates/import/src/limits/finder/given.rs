@@ -152,7 +152,7 @@ impl Finder<'_> {
         match slowdown {
             Some(Some(slowdown)) => limit.slowdown = slowdown,
             Some(None) => {
-                limit.exceed("more were in progress at once during the recording, and did not wait")
+                limit.exceed("more were in progress at once during the recording, and did not wait");
             }
             None => (),
         }

@@ -56,7 +56,7 @@ impl Finder<'_> {
             find(self.requests, nodes).filter(|_| !group.is_of_models || !is_lagging(self.requests, nodes))
         });
         let remove = |requests: &mut Requests, nodes: &[u32], finding: &Finding<u32>| {
-            _ = step::remove_waits(requests, nodes, finding.detail)
+            _ = step::remove_waits(requests, nodes, finding.detail);
         };
         // The spans behind the first limit do not get the probe's load.
         let has_limit = !self.limits.is_empty();

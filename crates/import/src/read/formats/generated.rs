@@ -64,7 +64,7 @@ impl Calls {
         let is_timed = std::mem::replace(&mut self.timeline.is_fine, true) && self.untimed.is_empty();
         let end_ns = self.timeline.seconds.keys().last().map_or(0, |at_s| at_s.saturating_mul(1_000_000_000));
         self.untimed.iter().for_each(|outcome| {
-            self.timeline.add(Request { end_ns, seconds: 0.0, outcome: *outcome }, record)
+            self.timeline.add(Request { end_ns, seconds: 0.0, outcome: *outcome }, record);
         });
         let mut test = self.timeline.into_test(Pacing::Unclear);
         if !is_timed {

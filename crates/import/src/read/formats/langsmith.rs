@@ -48,7 +48,7 @@ impl Parser for Runs {
             earlier.iter_mut().for_each(|run| merge(run, row));
             match earlier.as_ref().unwrap_or(row) {
                 run if id == 0 || is_whole(run) || self.open.len() == OPEN_COUNT_MAX => {
-                    add(run, 0, options, record)
+                    add(run, 0, options, record);
                 }
                 run => _ = self.open.insert(id, run.clone()),
             }

@@ -190,7 +190,7 @@ impl LoadTest {
         let is_address = |name: &&str| ["url", "host", "target"].iter().any(|word| name.contains(word));
         match earlier.filter(differs).map(|(name, _)| *name).min_by_key(is_address) {
             Some(name) if is_address(&name) => {
-                record.warn("the tests have different addresses, but count as tests of one server")
+                record.warn("the tests have different addresses, but count as tests of one server");
             }
             Some(name) => record.refuse(
                 format!("the tests are of different servers, because they differ in `{name}`"),

@@ -3,6 +3,7 @@
 //! The import decides the first four, and writes each failure into the scenario as a caveat. The fifth depends on the load.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::quantities::Number;
 use ceiling_scenario::Model;
 use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
 
@@ -54,7 +55,7 @@ impl ForecastChecks {
     /// Returns `None` unless the scenario states what its import has seen.
     pub fn new(scenario: &Model, load: CheckedLoad) -> Option<ForecastChecks> {
         let (origin, limits) = (&scenario.origin, &scenario.ceiling.limits);
-        let sustained = origin.written.reached.as_ref()?.sustained.map_or(0.0, |count| count.get());
+        let sustained = origin.written.reached.as_ref()?.sustained.map_or(0.0, Number::get);
         let check = |one: &CaveatFile| {
             let of_signs = (one.overestimates && !load.is_recorded).then_some(EvidenceCheck::Consistent);
             Some((
