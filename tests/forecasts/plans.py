@@ -121,7 +121,17 @@ def evaluate(binary: Path, scales: list[float], name: str) -> tuple[list[str], l
 
 def planned(binary: Path, directory: str, *arguments: str) -> Plan:
     """Run `ceiling plan`, and require the exit code of its verdict."""
-    command = [str(binary), "plan", *arguments, "--format", "json", "--jobs", "1", "--quiet", "--no-other-limits"]
+    command = [
+        str(binary),
+        "plan",
+        *arguments,
+        "--format",
+        "json",
+        "--jobs",
+        "1",
+        "--quiet",
+        "--no-other-limits",
+    ]
     done = subprocess.run(command, cwd=directory, capture_output=True, text=True, check=False)
     plan: Plan = json.loads(done.stdout or "{}")
     if EXIT_CODES.get(plan.get("verdict", "")) != done.returncode:

@@ -36,11 +36,19 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as temporary:
         loads = sorted({load for load, _ in synthetic_cases.CASES.values()})
         directory = options.cache or Path(temporary)
-        paths = [synthetic_cases.recording(one, load, 1, directory) for one in SYSTEMS.values() for load in loads]
-        for path in [*paths, *(real_cases.DIRECTORY / f"{one.name}.jsonl.gz" for one in real_cases.RECORDINGS)]:
+        paths = [
+            synthetic_cases.recording(one, load, 1, directory) for one in SYSTEMS.values() for load in loads
+        ]
+        for path in [
+            *paths,
+            *(real_cases.DIRECTORY / f"{one.name}.jsonl.gz" for one in real_cases.RECORDINGS),
+        ]:
             usual, *moved = changes(options.binary, path)
             for name, factor, findings in moved:
-                print(f"{name} x {factor}: {path.name}: {findings or 'nothing'}, not {usual[2] or 'nothing'}", flush=True)
+                print(
+                    f"{name} x {factor}: {path.name}: {findings or 'nothing'}, not {usual[2] or 'nothing'}",
+                    flush=True,
+                )
                 sensitive.add(name)
     unmarked = sorted(sensitive - set(MARKED.findall(SOURCE.read_text("utf-8"))))
     if unmarked:

@@ -1,7 +1,7 @@
 //! The thresholds that decide whether a recording shows a limit, and whether a forecast passes its checks.
 //!
 //! `docs/validation.md` has the measured rate of false alarms of each detector. `tests/forecasts/thresholds.py` moves
-//! each threshold by 20 %, and lists those that change a result. They are marked *sensitive* here.
+//! each threshold by 20 %, and fails if one that changes a finding has no mark `*Sensitive.*` here.
 
 use std::cell::Cell;
 
