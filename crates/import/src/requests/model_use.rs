@@ -1,6 +1,6 @@
 //! What the calls of a model state about its provider, and how that provider counts them against a quota.
 
-use ceiling_model::internal::{Accounting, Counted};
+use ceiling_model::internal::{Accounting, Counted, MaxTokensRule};
 use ceiling_scenario::internal::Presets;
 use serde::{Deserialize, Serialize};
 
@@ -47,8 +47,23 @@ impl ModelUse {
         self.preset().map(|_| ceiling_wording::forecast::token_rule(self.accounting(), self.max_tokens()))
     }
 
-    fn accounting(&self) -> Accounting {
+    fn of_preset(&self) -> Accounting {
         self.preset().and_then(|name| Presets::all().accounting(name)).unwrap_or(Accounting::PLAIN)
+    }
+
+    /// Whether the preset counts `max_tokens` and no output, but the calls state none. Their output then counts, which is the safe
+    /// side.
+    pub(crate) fn lacks_max_tokens(&self) -> bool {
+        self.capped_count == 0 && self.of_preset().max_tokens_rule == MaxTokensRule::Minimum
+    }
+
+    fn accounting(&self) -> Accounting {
+        let preset = self.of_preset();
+        if self.lacks_max_tokens() {
+            Accounting { max_tokens_rule: MaxTokensRule::Ignored, ..preset }
+        } else {
+            preset
+        }
     }
 
     /// What a call takes of a quota that `counts`.

@@ -71,6 +71,9 @@ impl Writer<'_> {
                 quoted(preset)
             ));
         }
+        if model.lacks_max_tokens() {
+            self.line("accounting = { max_tokens_rule = \"ignored\" }");
+        }
         model.max_tokens().into_iter().for_each(|count| self.line(format!("max_tokens = {count}")));
     }
 
