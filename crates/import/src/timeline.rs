@@ -20,7 +20,7 @@ use crate::read::record::{KnownServer, Record};
 use crate::requests::Workload;
 use crate::summary::GENERATED;
 
-/// The start of the file. A file of another version is not read, and the user is told to import again.
+/// The first bytes of a timeline file, with its version. A file with another header counts as missing.
 const HEADER: &[u8] = b"ceiling timeline 1\n";
 /// The most spans of a timeline.
 const SPAN_COUNT_MAX: usize = 250_000;

@@ -53,11 +53,11 @@ struct Step {
     client_count: usize,
     start_ns: u64,
     ramp_ns: u64,
-    /// Of the requests that have started in the step.
+    /// The counts of the requests that started in this step.
     request_count: usize,
     success_count: usize,
     failure_count: usize,
-    /// Of those that have started after its ramp, and have not failed.
+    /// The latency of the requests that started after the ramp of this step, and have not failed.
     latency: Latency,
 }
 
@@ -140,7 +140,7 @@ impl Steps {
             // The first step has no earlier load to leave behind.
             let steady_ns = step.start_ns + if index == 0 { 0 } else { step.ramp_ns };
             let steady = &log[position(steady_ns).min(end)..end];
-            // Of recent requests, only the fast ones have ended. They count once all before them have, or are overdue.
+            // Fast requests end first. To avoid that bias, a request counts only when all earlier ones have ended or are overdue.
             let overdue_ns = now_ns.saturating_sub((3e9 * previous_s) as u64);
             let is_ripe =
                 |sent: &&Sent| is_final || sent.end.is_some() || index > 0 && sent.start_ns < overdue_ns;
