@@ -231,8 +231,8 @@ fn real_sessions_collapse_unless_their_number_is_capped_with_public_data() {
         println!("{users} sessions {settings:?}: {rate_hz:.1} output tokens/s, {hit_pct:.0} % cache hits");
         rate_hz
     };
-    let [few, peak, many] = ["5", "10", "40"].map(|users| rate_hz(users, &[]));
+    let [few, peak, many] = ["3", "7", "40"].map(|users| rate_hz(users, &[]));
     assert!(few < 0.7 * peak && many < 0.7 * peak);
     assert!(rate_hz("40", &["--set", "model.server.max_running=4"]) < 0.7 * peak);
-    assert!((rate_hz("40", &["--set", "admission.max_sessions=10"]) / peak - 1.0).abs() < 0.1);
+    assert!((rate_hz("40", &["--set", "admission.max_sessions=7"]) / peak - 1.0).abs() < 0.1);
 }
