@@ -166,8 +166,10 @@ pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
             utilization_today: survey.utilization(demand, survey.today),
             utilization_at_target: survey.utilization(demand, survey.target),
             saturates_at: demand.saturation,
-            label: names::of_limit(&demand.resource),
-            size_label: setting.as_ref().map(|setting| names::of_size(&demand.resource, &setting.key)),
+            label: names::in_system(survey, names::of_limit(&demand.resource)),
+            size_label: setting
+                .as_ref()
+                .map(|setting| names::in_system(survey, names::of_size(&demand.resource, &setting.key))),
             setting,
         }
     };

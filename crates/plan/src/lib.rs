@@ -169,7 +169,7 @@ impl CapacityPlan {
             capacity: survey.capacity(),
             peak: survey.peak(),
             bottleneck: survey.bottleneck().map(ceiling_wording::phrases::resource),
-            bottleneck_label: survey.bottleneck().map(names::of_limit),
+            bottleneck_label: survey.bottleneck().map(|one| names::in_system(&survey, names::of_limit(one))),
             cost_per_request: at_target.cost_per_request,
             thresholds: thresholds::at_target(&survey, &answer),
             unknowns: unknowns::of(&survey, &answer, &evidence, &at_target),

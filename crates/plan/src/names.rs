@@ -5,6 +5,16 @@ use ceiling_wording::phrases;
 
 use crate::survey::Survey;
 
+/// Whether the agents are the workers of a recorded system.
+fn has_workers(survey: &Survey<'_>) -> bool {
+    survey.runner.scenario().recording.is_some() && !survey.runner.is_closed()
+}
+
+/// The `label` of a limit or of its size, in the words of the surveyed system.
+pub(crate) fn in_system(survey: &Survey<'_>, label: String) -> String {
+    if label == "agents" && has_workers(survey) { "workers".to_owned() } else { label }
+}
+
 /// The name of a resource's limit: `calls at once`, `tokens per minute of large`.
 pub(crate) fn of_limit(resource: &ResourceLoad) -> String {
     let name = phrases::resource(resource);
@@ -56,6 +66,11 @@ pub(crate) fn plain(survey: &Survey<'_>, text: &str) -> String {
     let text = text
         .replace("the limit \"", "the requirement \"")
         .replace("a limit on the latency", "a requirement on the latency");
+    let text = if has_workers(survey) {
+        text.replace(": agents", ": workers").replace("(agents", "(workers")
+    } else {
+        text
+    };
     resources.fold(text, |text, resource| text.replace(&phrases::resource(resource), &of_limit(resource)))
 }
 

@@ -30,7 +30,7 @@ const EVENT_COUNT_MAX: f64 = 40e6;
 const WRITTEN_EVENT_COUNT_MAX: f64 = 30e6;
 /// The search for the ceiling has this many events, unless the scenario sets them.
 const SEARCH_EVENT_COUNT: u64 = 100_000_000;
-/// The precision of that search for a replay, whose sampling error is larger anyway, and for a quick plan.
+/// The precision of that search for a replay, whose sampling error is larger anyway (twice that by latency), and for a quick plan.
 const REPLAY_PRECISION: f64 = 0.015;
 const QUICK_PRECISION: f64 = 0.04;
 const QUICK_REPLICATE_COUNT: u32 = 3;
@@ -168,7 +168,7 @@ impl<'a> Runner<'a> {
         if self.is_quick {
             question.precision = question.precision.max(QUICK_PRECISION);
         } else if loaded.scenario.recording.is_some() && question.precision == default.precision.get() {
-            question.precision = REPLAY_PRECISION;
+            question.precision = REPLAY_PRECISION * if question.is_of_busy_shares() { 1.0 } else { 2.0 };
         }
         loaded.scenario.ceiling = question;
         let searched = self.axis.key.clone().map_or(Searched::Agents, Searched::Load);

@@ -22,8 +22,8 @@ pub(crate) const FAILURE_RATIO_MAX: f64 = 0.01;
 /// The loads of the curve, as fractions of the capacity. Only closed-loop clients have a steady state above 1.
 const CURVE_RATIOS: [f64; 9] = [0.1, 0.3, 0.55, 0.75, 0.87, 0.95, 1.1, 1.4, 2.0];
 /// From this multiple of the capacity upward, a load gets only two runs.
-const HOPELESS_RATIO: f64 = 1.3;
-/// Such a load still runs as written if one run takes at most this many events.
+const HOPELESS_RATIO: f64 = 1.15;
+/// Such a load still runs as written if one run takes at most this many events, and no quota makes its calls retry.
 const HOPELESS_EVENT_COUNT_MAX: f64 = 200_000.0;
 const CURVE_REPLICATE_COUNT: u32 = 3;
 /// The curve omits a load at which one run takes more events.
@@ -121,7 +121,11 @@ impl<'a> Survey<'a> {
         // Far beyond the capacity, calls may be retried very often, and two runs suffice to show the overload.
         let is_hopeless = !runner.is_closed()
             && self.sustained(load) * self.pace.hz_per_load > HOPELESS_RATIO * self.pace.capacity_hz;
-        let is_cheap = !is_hopeless || runner.event_count(load, self.pace) <= HOPELESS_EVENT_COUNT_MAX;
+        let is_of_quota = self.bottleneck().is_some_and(|resource| {
+            matches!(resource.kind, ResourceKind::ProviderRequests | ResourceKind::ProviderTokens)
+        });
+        let is_cheap =
+            !is_hopeless || !is_of_quota && runner.event_count(load, self.pace) <= HOPELESS_EVENT_COUNT_MAX;
         match is_cheap
             .then(|| runner.run_as_written(&Variant::default(), load, self.pace))
             .transpose()?
