@@ -74,6 +74,7 @@ pub use self::system::System;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::read::input::{BoundedError, decode_bounded, has_more_values};
+    pub use crate::read::record::PROBE_SERVICE;
     pub use crate::read::vocabulary::{
         SIGNATURE_ATTRIBUTE, has_read_members, input_signature, is_model_call, is_rate_limit,
         is_read_attribute,

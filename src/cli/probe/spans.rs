@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
+use ceiling_import::internal::PROBE_SERVICE;
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use opentelemetry_proto::tonic::trace::v1::span::SpanKind;
@@ -20,7 +21,7 @@ use crate::cli::record::{Application, Observer, attribute};
 
 /// The attribute of each resource that marks a probe, and has its number of clients so far.
 const CLIENTS_ATTRIBUTE: &str = "ceiling.probe.clients";
-const SERVICE: &str = "ceiling probe";
+
 const SPAN_NAME: &str = "probe request";
 
 /// The settings of the SDK. Spans must arrive before the load rises, and none may be dropped.
@@ -134,7 +135,7 @@ pub(super) fn request_span(number: u64, start_ns: u64, end_ns: u64, answer: &Ans
 }
 
 pub(super) fn own_resource(spans: Vec<Span>) -> ResourceSpans {
-    let attributes = vec![attribute("service.name".to_owned(), Typed::StringValue(SERVICE.to_owned()))];
+    let attributes = vec![attribute("service.name".to_owned(), Typed::StringValue(PROBE_SERVICE.to_owned()))];
     ResourceSpans {
         resource: Some(Resource { attributes, ..Resource::default() }),
         scope_spans: vec![ScopeSpans { spans, ..ScopeSpans::default() }],

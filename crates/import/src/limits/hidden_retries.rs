@@ -7,15 +7,13 @@ use ceiling_model::internal::RowKind;
 
 use super::token_fit::{TokenFit, terms};
 use crate::common::{Occupancy, Sample};
+use crate::limits::thresholds;
 use crate::requests::{Label, Node, Outcome, Requests};
 
 /// The client libraries of OpenAI and Anthropic wait at least 0.375 s before a retry.
 const BACKOFF_S_MIN: f64 = 0.35;
 /// A call without a retry differs from its prediction by at most this.
 const USUAL_S_MAX: f64 = 0.15;
-const DELAYED_COUNT_MIN: usize = 10;
-/// The least difference of the open calls, in standard errors.
-const SCORE_MIN: f64 = 3.0;
 
 /// The fraction of a model's calls that seem to contain retries.
 pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
@@ -38,11 +36,13 @@ pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
     let usual = levels(&|excess_s| excess_s.abs() <= USUAL_S_MAX);
     let delayed = levels(&|excess_s| excess_s >= BACKOFF_S_MIN);
     let other_count = calls.len() - usual.count() - delayed.count();
-    if delayed.count() < DELAYED_COUNT_MIN.max(4 * other_count) || usual.count() < DELAYED_COUNT_MIN {
+    if delayed.count() < thresholds::RETRY_COUNT_MIN.count().max(4 * other_count)
+        || usual.count() < thresholds::RETRY_COUNT_MIN.count()
+    {
         return None;
     }
     let error = |levels: &Sample| levels.cv() * levels.mean_s() / (levels.count() as f64).sqrt();
-    let is_load_dependent =
-        delayed.mean_s() - usual.mean_s() > SCORE_MIN * libm::hypot(error(&usual), error(&delayed));
+    let is_load_dependent = delayed.mean_s() - usual.mean_s()
+        > thresholds::RETRY_ERRORS_MIN.get() * libm::hypot(error(&usual), error(&delayed));
     is_load_dependent.then(|| delayed.count() as f64 / calls.len() as f64)
 }

@@ -48,6 +48,8 @@ thresholds! {
     QUOTA_WINDOW_COUNT_MIN = 4.0;
     /// A given limit explains a rejection if this fraction of it was in use. The rejected call needs the rest.
     EXPLAINING_USE_RATIO = 0.85;
+    /// A provider may accept this many times its quota in the long run, and two minutes' worth at once.
+    QUOTA_EXCESS_FACTOR_MAX = 1.05;
     /// Without a limit, this many spans would have started while the maximum was open. A chance peak is shorter.
     BLOCKED_COUNT_MIN = 5.0;
     /// Handovers are counted from this fraction of the maximum upward, because several spans may end at once.
@@ -58,8 +60,12 @@ thresholds! {
     FREE_RATIO_MIN = 0.1;
     /// A part of a span holds the unit only if it gives this many times the evidence of the whole span.
     SHAPE_FACTOR = 1.1;
+    /// In a saturated probe, a pool that is busy for less of the time is not what the requests wait for.
+    OVERHEAD_BUSY_RATIO_MIN = 0.6;
     /// The fewest jobs that must have waited in their queue for clearly longer than the usual delay.
     OVERDUE_COUNT_MIN = 10.0;
+    /// A wait is overdue if it exceeds the usual delay by this fraction of the mean duration. Delays vary by less.
+    OVERDUE_RATIO = 0.05;
     /// While jobs wait, the number of running ones has at most this variance ÷ mean. Without a limit it is 1.
     BACKLOG_DISPERSION_MAX = 0.3;
     /// While jobs wait, the workers are busy for this fraction of the time. They need the rest to fetch a job.
@@ -72,7 +78,7 @@ thresholds! {
     EARLY_RATIO_MAX = 0.01;
     /// A busy process delays the ends of spans, which resembles a short queue. A queue then needs this gain.
     LAGGING_GAIN_MIN = 150.0;
-    /// The fewest calls that must have waited inside their spans.
+    /// The fewest calls that must have waited inside their spans, or for a pool that several names share.
     WAITED_COUNT_MIN = 20.0;
     /// Those calls must be served at least this fraction as long as the others. A queue does not speed them up.
     SERVICE_RATIO_MIN = 0.75;
@@ -86,6 +92,10 @@ thresholds! {
     STEP_RATIO_MIN = 0.1;
     /// The durations below the limit may rise by this fraction of the jump. A steeper rise is batching.
     STEP_TREND_RATIO_MAX = 0.35;
+    /// The fewest calls with hidden retries, and without, that are compared.
+    RETRY_COUNT_MIN = 10.0;
+    /// Calls with hidden retries start at a concurrency that is higher by this many standard errors.
+    RETRY_ERRORS_MIN = 3.0;
     /// Gaps are a lag of their process if they take this fraction of the spans' time.
     LAG_RATIO_MIN = 0.05;
     /// The gaps of consecutive requests must also be this correlated.
@@ -100,16 +110,32 @@ thresholds! {
     QUEUEING_FACTOR = 1.75;
     /// The same for a language model, whose batches explain a smaller growth. It shows saturation in any test.
     SATURATED_FACTOR = 3.0;
+    /// Load tests have the same throughput if it differs by at most this fraction. Short tests vary that much.
+    FLAT_RATIO_MAX = 0.1;
+    /// Their failures without a status may be rejections if they take less than this fraction of the mean answer.
+    TEST_QUICK_RATIO = 0.5;
     /// Spans that take this many times as long under load contend for something. Less hardly moves a ceiling.
     SLOWDOWN_MIN = 1.1;
     /// The same for a model without a limit. A server that batches is only a little slower at a low load.
     BATCH_SLOWDOWN_MIN = 1.03;
+    /// A self-hosted model has a limit only if the calls in progress exceed the running ones by this factor.
+    SERVER_WAITING_FACTOR_MIN = 1.25;
     /// Such a slowdown must exceed this many half-widths of its 95 % interval.
     SLOWDOWN_HALF_WIDTHS_MIN = 2.0;
     /// From this offered load upward, a recording with open arrivals counts as overloaded.
     OVERLOAD_RATIO = 0.98;
     /// From this utilization upward, a limit counts as saturated. Closed-loop users cannot offer more.
     SATURATED_RATIO = 0.95;
+    /// Sessions that wait for their responses hide an overload. From this utilization upward, their latency can show it.
+    THROTTLED_RATIO = 0.9;
+    /// Their requests then take this many times as long as without waits.
+    THROTTLED_FACTOR = 5.0;
+    /// A latency that rises throughout a recording, by this factor in all, shows an overload.
+    GROWTH_FACTOR = 3.0;
+    /// The least fall in the demand of a request that is reported.
+    FALL_RATIO_MIN = 0.05;
+    /// A recording is also overloaded if this fraction of the requests was abandoned after rejections.
+    ABANDONED_RATIO_MIN = 0.01;
     /// The gain in log-likelihood for which a window gets its own requests. About 800 partitions are tried.
     WINDOW_GAIN_MIN = 10.0;
     /// The requests of some window must also be this many times as large as the mean.
@@ -131,6 +157,8 @@ thresholds! {
     TEST_FAILURE_RATIO_MAX = 0.05;
     /// A concurrency counts as reached if this fraction of the spans started at it, so that a limit would have shown.
     REACHED_START_RATIO = 0.1;
+    /// A kind of span other than a model call must be reached if it takes this fraction of the time.
+    REACHED_TIME_RATIO_MIN = 0.02;
 }
 
 thread_local! {

@@ -1,6 +1,7 @@
 //! The second stage: turns spans, jobs or load tests into a [`Workload`] of requests, and measures their load.
 
 mod awaited;
+mod cached_answers;
 mod call_spans;
 mod clock_skew;
 mod enclosing;

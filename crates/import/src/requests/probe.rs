@@ -2,10 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::read::record::{Record, Span};
-
-/// The service of those spans.
-const SERVICE: &str = "ceiling probe";
+use crate::read::record::{PROBE_SERVICE, Record, Span};
 
 /// Removes the probe's own spans, so that its requests have the same spans as real ones. The start of such a span becomes the
 /// time at which its child was queued. `spans` are sorted by trace.
@@ -13,7 +10,7 @@ pub(super) fn remove_own_spans(spans: &mut Vec<Span>, record: &mut Record) {
     if record.probe_clients.is_empty() {
         return;
     }
-    let service = record.names.of(SERVICE);
+    let service = record.names.of(PROBE_SERVICE);
     let traced: BTreeSet<u16> =
         spans.iter().filter(|span| span.service != service).map(|span| span.file).collect();
     let mut root = None;

@@ -1,5 +1,7 @@
 //! A continuous period of observation, with the workflows that finished in it.
 
+use std::collections::BTreeSet;
+
 use ceiling_numbers::upper_quantile;
 use serde::{Deserialize, Serialize};
 
@@ -33,6 +35,9 @@ const PERIOD_COUNT_MIN: usize = 30;
 /// A longer pause separates busy periods, if such pauses take more than `IDLE_RATIO_MIN` of the time.
 const PAUSE_NS_MIN: i64 = 3_600_000_000_000;
 const IDLE_RATIO_MIN: f64 = 0.9;
+/// This many independent users are not all silent for this fraction of a recording by chance.
+const SILENT_USER_COUNT_MIN: usize = 5;
+const SILENT_RATIO_MIN: f64 = 0.1;
 /// The most busy periods of one recording.
 const PERIOD_COUNT_MAX: usize = 400;
 /// A smaller weight is too near 1 to hide a limit.
@@ -101,16 +106,33 @@ impl Recording {
         }
     }
 
-    /// Splits the recording if it is idle for most of its time between two busy periods, as concatenated files are.
+    /// Splits the recording if it is idle for most of its time between two busy periods, as concatenated files are, or if all
+    /// its users fall silent at once.
     fn split_at_pause(mut self) -> Vec<Recording> {
         let pause_ns = |next: &usize| self.workflows[*next].start_ns - self.workflows[next - 1].start_ns;
         let longest =
             (PERIOD_COUNT_MIN..self.workflows.len().saturating_sub(PERIOD_COUNT_MIN)).max_by_key(pause_ns);
-        let Some(next) = longest.filter(|next| pause_ns(next) > (self.until_ns - self.from_ns) / 2) else {
+        let is_break = |next: &usize| {
+            let ratio = pause_ns(next) as f64 / (self.until_ns - self.from_ns) as f64;
+            ratio > 0.5 || ratio > SILENT_RATIO_MIN && self.do_users_return(*next, pause_ns(next))
+        };
+        let Some(next) = longest.filter(is_break) else {
             return vec![self];
         };
         let later = Recording::new(self.workflows.split_off(next));
         [Recording::new(self.workflows), later].into_iter().flat_map(Recording::split_at_pause).collect()
+    }
+
+    /// Whether the same users are active on both sides of a pause before the workflow `next`, which is too long to be a think time.
+    /// The recording then has a hole, or the users have a common break. Neither lowers their load while they work.
+    fn do_users_return(&self, next: usize, pause_ns: i64) -> bool {
+        let [before, after] = [&self.workflows[..next], &self.workflows[next..]].map(|part| {
+            part.iter().map(|one| one.session).filter(|session| *session != 0).collect::<BTreeSet<u64>>()
+        });
+        let count = before.intersection(&after).count();
+        count >= SILENT_USER_COUNT_MIN
+            && 2 * count > before.len().max(after.len())
+            && pause_ns > 2 * self.long_ns()
     }
 
     /// Returns the workflows that started early enough to finish within the recording even if they were slow. Later

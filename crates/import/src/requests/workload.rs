@@ -9,7 +9,7 @@ use super::load::{Arrivals, Schedule};
 use super::recording::{HOLDOUT_WORKFLOWS_MIN, Recording};
 use super::request::Requests;
 use super::tree::TreeBuilder;
-use super::{probe, runs, sampling, unlike, users, workflow};
+use super::{cached_answers, probe, runs, sampling, unlike, users, workflow};
 use crate::error::ImportError;
 use crate::read::record::{LeftOut, LoadTest, Record, SpanKind};
 
@@ -94,6 +94,7 @@ impl Workload {
         let mut spans = workflow::prepared_spans(record);
         record.sort_details();
         probe::remove_own_spans(&mut spans, record);
+        cached_answers::remove(&mut spans, record);
         let weight = sampling::equalize(&mut spans, record);
         let details = std::mem::take(&mut record.details);
         let is_multiple =

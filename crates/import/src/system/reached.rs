@@ -16,8 +16,6 @@ use crate::requests::{Label, Outcome, Recording, Requests, WorkKind, Workload};
 
 /// This many starts at a concurrency are enough, however many spans there are.
 const START_COUNT_MAX: usize = 200;
-/// Other spans than calls count if they take this fraction of the time.
-const TIME_RATIO_MIN: f64 = 0.02;
 
 pub(super) fn measure(
     workload: &Workload,
@@ -102,7 +100,7 @@ fn innermost_spans(requests: &Requests, recording: &Recording) -> BTreeMap<Label
     let total_ns = |times: &Vec<(i64, i64)>| {
         times.iter().map(|(from_ns, until_ns)| (until_ns - from_ns) as f64).sum::<f64>()
     };
-    let least_ns = TIME_RATIO_MIN * all.values().map(total_ns).sum::<f64>();
+    let least_ns = thresholds::REACHED_TIME_RATIO_MIN.get() * all.values().map(total_ns).sum::<f64>();
     all.retain(|(_, kind), times| *kind == RowKind::Model || total_ns(times) >= least_ns);
     all.into_iter().map(|((label, _), times)| (label, times)).collect()
 }

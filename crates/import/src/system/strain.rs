@@ -8,14 +8,6 @@ use crate::limits::{Evidence, Limit, thresholds};
 use crate::requests::load::Load;
 use crate::requests::{Recording, Requests, Workflow};
 
-/// Sessions that wait for responses throttle themselves, and so hide an overload. From this utilization upward, a
-/// recording therefore also counts as overloaded if its requests take this many times as long as without waits.
-const THROTTLED: (f64, f64) = (0.9, 5.0);
-/// A recording is also overloaded if this fraction of the requests was abandoned after rejections.
-const ABANDONED_RATIO_MIN: f64 = 0.01;
-/// The least fall in the demand of a request that is reported.
-const FALL_RATIO_MIN: f64 = 0.05;
-
 /// A demand per request that falls with load.
 #[derive(Clone, Debug)]
 pub(crate) struct Fall {
@@ -59,14 +51,16 @@ impl Strain {
         // The queue of a batch grows by design.
         let is_overloaded = load.schedule.is_none()
             && recording.workflows.len() >= REQUEST_COUNT_MIN
-            && (abandoned_count as f64 >= ABANDONED_RATIO_MIN * recording.workflows.len() as f64
+            && (abandoned_count as f64
+                >= thresholds::ABANDONED_RATIO_MIN.get() * recording.workflows.len() as f64
                 || utilization
                     >= if load.is_closed() {
                         thresholds::SATURATED_RATIO.get()
                     } else {
                         thresholds::OVERLOAD_RATIO.get()
                     }
-                || utilization >= THROTTLED.0 && slowdown >= THROTTLED.1
+                || utilization >= thresholds::THROTTLED_RATIO.get()
+                    && slowdown >= thresholds::THROTTLED_FACTOR.get()
                 || !load.is_closed() && has_growing_latency(recording));
         Strain { utilization, is_overloaded }
     }
@@ -80,7 +74,7 @@ fn demand(requests: &Requests, recording: &Recording, limit: &Limit) -> Option<E
     Estimate::of(&inner.map(|request| limit.demands[request as usize].into()).collect::<Vec<f64>>())
 }
 
-/// Whether the median latency rises from each quarter of a recording to the next, and triples in all.
+/// Whether the median latency rises from each quarter of a recording to the next, and by much in all.
 fn has_growing_latency(recording: &Recording) -> bool {
     let median_s = |quarter: &[Workflow]| {
         quarter.iter().map(|one| (one.end_ns - one.start_ns) as f64).collect::<Sample>().quantile(0.5)
@@ -89,7 +83,7 @@ fn has_growing_latency(recording: &Recording) -> bool {
         recording.workflows.chunks(recording.workflows.len().div_ceil(4)).map(median_s).collect();
     recording.workflows.len() >= 4 * REQUEST_COUNT_MIN
         && medians.is_sorted()
-        && medians[medians.len() - 1] >= 3.0 * medians[0]
+        && medians[medians.len() - 1] >= thresholds::GROWTH_FACTOR.get() * medians[0]
 }
 
 /// The limit whose demand per request is significantly lower at the highest load than in the lighter recordings.
@@ -109,7 +103,7 @@ pub(super) fn fall(
             let is_significant = low.mean - high.mean > 1.5 * libm::hypot(low.half_width?, high.half_width?);
             let exponent = libm::log(low.mean / high.mean) / libm::log(peak.rate_hz() / lighter.rate_hz());
             let ratio = 1.0 - high.mean / low.mean;
-            (is_significant && ratio >= FALL_RATIO_MIN).then(|| Fall {
+            (is_significant && ratio >= thresholds::FALL_RATIO_MIN.get()).then(|| Fall {
                 limit: limit.name(requests.labels.texts()),
                 ratio,
                 exponent,

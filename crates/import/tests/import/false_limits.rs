@@ -3,8 +3,8 @@
 use ceiling_import::{Import, told};
 use ceiling_testing::{sized, two_forms};
 
-use crate::generator::{Pool, Rng, span};
-use crate::helpers::{Files, assert_lacks, assert_part, imported};
+use crate::generator::{Pool, Rng, in_turns, span};
+use crate::helpers::{Files, assert_lacks, assert_near, assert_part, imported};
 
 #[test]
 fn the_wait_for_an_untraced_pool_is_not_cpu_time() {
@@ -68,4 +68,56 @@ fn a_model_call_around_a_tool_is_kept() {
     let imported = imported((0..40).map(request).collect::<String>());
     assert_part(&imported, "chat", "mean_s", 2.0, 0.0);
     assert_part(&imported, "search", "mean_s", 1.0, 0.0);
+}
+
+#[test]
+fn a_cached_answer_is_no_model_call() {
+    let mut rng = Rng(1);
+    let call = |(number, at_s): (usize, f64)| {
+        let seconds = if number % 2 == 0 { 0.01 } else { rng.lognormal(2.0, 0.3) };
+        let usage =
+            r#""attributes":{"gen_ai.usage.input_tokens":900,"gen_ai.usage.output_tokens":100},"status""#;
+        span(number, "r", "", "app", "invoke_agent bot", at_s..at_s + seconds + 0.5, false)
+            + &span(number, "c", "r", "app", "chat m", at_s..at_s + seconds, false)
+                .replace(r#""status""#, usage)
+    };
+    let imported =
+        imported(Rng(2).arrivals(1.0, 300.0).into_iter().enumerate().map(call).collect::<String>());
+    assert_part(&imported, "chat", "per_request", 0.5, 0.05);
+    assert!(told(&imported).contains("count as hits of a cache"), "{}", told(&imported));
+}
+
+#[test]
+fn a_hole_in_a_recording_is_no_think_time() {
+    let (mut rng, mut text, mut count) = (Rng(1), String::new(), 0);
+    in_turns(&Vec::from_iter((0..12).map(f64::from)), |user, _, at_s| {
+        let end_s = at_s + rng.lognormal(2.0, 0.3);
+        let session = format!(r#""attributes":{{"gen_ai.conversation.id":"u{user}"}},"status""#);
+        if !(300.0..600.0).contains(&end_s) {
+            text +=
+                &span(count, "c", "", "app", "chat m", at_s..end_s, false).replace(r#""status""#, &session);
+        }
+        count += 1;
+        Some(end_s + rng.lognormal(10.0, 0.3)).filter(|at_s| *at_s < 1_000.0)
+    });
+    assert_near(&imported(text), "workload.arrivals.closed.think", 10.0, 0.1);
+}
+
+/// The lock is an event loop, which needs 30 ms between two spans. Its rising load is that of a probe.
+#[test]
+fn a_lock_that_is_idle_while_a_probe_waits_has_an_overhead() {
+    let (mut rng, mut pool, mut text, mut count) = (Rng(1), Pool::of(1), String::new(), 0);
+    let start_s = |client: u32| 8.0 * f64::from(client.next_power_of_two().ilog2()) + 0.1 * f64::from(client);
+    in_turns(&Vec::from_iter((1..=32).map(start_s)), |_, _, at_s| {
+        // The loop handles its connections after every second span.
+        let (work_s, overhead_s) = (rng.lognormal(0.1, 0.2), if count % 2 == 0 { 0.06 } else { 0.0 });
+        let from_s = pool.serve(at_s + 0.8, work_s + overhead_s).start_s;
+        let spans = span(count, "r", "", "app", "invoke_agent bot", at_s..from_s + work_s, false)
+            + &span(count, "c", "r", "app", "chat m", at_s..at_s + 0.8, false)
+            + &span(count, "t", "r", "app", "execute_tool rank", from_s..from_s + work_s, false);
+        text += &spans.replace(r#""service.name""#, r#""ceiling.probe.clients":32,"service.name""#);
+        count += 1;
+        Some(from_s + work_s + 0.001).filter(|at_s| *at_s < 70.0)
+    });
+    assert_part(&imported(text), "rank", "mean_s", 0.13, 0.05);
 }

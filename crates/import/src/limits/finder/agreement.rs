@@ -11,8 +11,6 @@ use crate::requests::{Node, Outcome, Requests};
 const MINUTE_NS: i64 = 60_000_000_000;
 /// Some providers enforce a quota on requests in windows of this length.
 const SHORT_WINDOW_NS: i64 = 10_000_000_000;
-/// A provider may accept this many times its quota in the long run, and two minutes' worth at once.
-const EXCESS_FACTOR_MAX: f64 = 1.05;
 
 /// The calls of one recording, in the order of their starts.
 struct Attempts<'a> {
@@ -82,7 +80,9 @@ impl<'a> Attempts<'a> {
         let (charge, capacity) = (requests.charges(counts), 2.0 * amount * self.weight.sqrt());
         let (mut available, mut last_ns) = (capacity, self.accepted.first().map_or(0, |call| call.start_ns));
         self.accepted.iter().filter(|call| call.outcome == Outcome::Done).any(|call| {
-            let refill = EXCESS_FACTOR_MAX * amount * (call.start_ns - last_ns) as f64 / MINUTE_NS as f64;
+            let refill =
+                thresholds::QUOTA_EXCESS_FACTOR_MAX.get() * amount * (call.start_ns - last_ns) as f64
+                    / MINUTE_NS as f64;
             (available, last_ns) =
                 ((available + refill).min(capacity) - self.weight * charge(call), call.start_ns);
             available < 0.0

@@ -9,31 +9,30 @@ use crate::common::{Caveat, Occupancy, Sample, peak};
 use crate::limits::{Evidence, Limit, Placement, Subject, Supply, thresholds};
 use crate::requests::{Label, Node, Outcome, Requests, WorkKind};
 
-/// A wait is overdue if it exceeds the usual delay by this fraction of the mean duration.
-const OVERDUE_RATIO: f64 = 0.05;
 /// The number of instants at which the running jobs are counted while others are overdue.
 const INSTANT_COUNT: i64 = 2_000;
 /// Workers that are busier than this need no time to fetch a job.
 const PROMPT_RATIO: f64 = 0.98;
+
+/// The workers behind a queue.
+#[derive(Clone, Copy, Debug)]
+struct Workers {
+    /// The fraction of the time for which they were busy while jobs were overdue.
+    busy_ratio: f64,
+    /// The time in which one fetches a job. It does not grow with the job, so that of a probe holds for real requests.
+    fetch_ns: i64,
+    /// Whether the jobs ran on several hosts.
+    has_hosts: bool,
+}
 
 impl Finder<'_> {
     pub(super) fn find_backlogs(&mut self) {
         let mut groups = self.groups.candidates();
         groups.retain(|group| group.is_queued);
         let are_jobs = self.kind == WorkKind::Jobs;
-        let all = self.test(groups, |_, nodes, _| {
-            let (finding, first_host) = (find(self.requests, nodes)?, self.requests.node(nodes[0]).host);
-            let are_workers =
-                are_jobs || nodes.iter().any(|node| self.requests.node(*node).host != first_host);
-            Some(Finding {
-                supply: finding.supply,
-                score: finding.score,
-                count: finding.count,
-                detail: (finding.detail, are_workers),
-            })
-        });
-        let describe = |mut limit: Limit, &(busy_ratio, are_workers): &(f64, bool)| {
-            if are_workers {
+        let all = self.test(groups, |_, nodes, _| find(self.requests, nodes));
+        let describe = |mut limit: Limit, &Workers { busy_ratio, has_hosts, .. }: &Workers| {
+            if are_jobs || has_hosts {
                 limit.subject = workers(limit.subject.labels().to_vec());
             }
             limit.remarks.extend((busy_ratio < 0.9).then(|| {
@@ -84,15 +83,14 @@ fn named_count(requests: &Requests, nodes: &[u32]) -> Option<u32> {
         .then(|| lane_count(&holds).max(running_count.min(lanes(&holds).count() as u32)))
 }
 
-/// Returns the workers, with the fraction of the time for which they were busy while jobs were overdue.
-pub(super) fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<f64>> {
+fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<Workers>> {
     let mut jobs: Vec<&Node> = nodes.iter().map(|node| requests.node(*node)).collect();
     jobs.retain(|job| job.outcome != Outcome::Rejected);
     jobs.sort_by_key(|job| (job.start_ns - job.wait_ns, job.start_ns));
     let running = Occupancy::new(jobs.iter().map(|job| (job.start_ns, job.end_ns)));
     let usual_ns = jobs.iter().map(|job| job.wait_ns as f64).collect::<Sample>().quantile(0.1) as i64;
-    let slack_ns = (OVERDUE_RATIO * 1e9 * running.total_s() / jobs.len() as f64) as i64;
-    let due_ns = usual_ns + slack_ns.max(requests.tick_ns);
+    let mean_ns = 1e9 * running.total_s() / jobs.len() as f64;
+    let due_ns = usual_ns + ((thresholds::OVERDUE_RATIO.get() * mean_ns) as i64).max(requests.tick_ns);
     let is_inner = |job: &Node| requests.list[job.request as usize].is_inner;
     let overdue = jobs.iter().filter(|job| job.wait_ns > due_ns && is_inner(job));
     let overdue: Vec<(i64, i64)> =
@@ -114,12 +112,15 @@ pub(super) fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<f64>> {
         (*overdue_count, *count) = (*overdue_count + f64::from(job.wait_ns > due_ns), *count + 1.0);
     }
     let [free, full] = counts.map(|(overdue_count, count)| overdue_count / f64::max(count, 1.0));
+    let busy_ratio = (mean / slots).min(1.0);
+    let fetch_ns = if busy_ratio < PROMPT_RATIO { (mean_ns * (1.0 / busy_ratio - 1.0)) as i64 } else { 0 };
+    let has_hosts = jobs.iter().any(|job| job.host != jobs[0].host);
     (slots >= 1.0 && is_level && free <= thresholds::FREE_OVERDUE_RATIO_MAX.get() * full && full > 0.0)
         .then_some(Finding {
             supply: Supply::Slots(slots as u32),
             score: overdue.len() as f64 * mean / slots,
             count: overdue.len(),
-            detail: (mean / slots).min(1.0),
+            detail: Workers { busy_ratio, fetch_ns, has_hosts },
         })
 }
 
@@ -141,16 +142,8 @@ fn instants(intervals: &[(i64, i64)]) -> impl Iterator<Item = i64> {
 }
 
 /// Removes the waits, and adds the time in which a worker fetches a job to that job.
-fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<(f64, bool)>) {
-    let (busy_ratio, _) = finding.detail;
+fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Workers>) {
+    let Workers { busy_ratio, fetch_ns, .. } = finding.detail;
     waits::remove_before(requests, nodes, (busy_ratio * finding.supply.amount()).floor().max(1.0));
-    if busy_ratio < PROMPT_RATIO {
-        let mean_ns =
-            nodes.iter().map(|node| requests.node(*node).recorded_ns() as f64).collect::<Sample>().mean_s();
-        let fetch_ns = (mean_ns * (1.0 / busy_ratio - 1.0)) as i64;
-        for node in nodes {
-            waits::shorten(requests, *node, fetch_ns);
-            requests.node_mut(*node).own_ns += fetch_ns;
-        }
-    }
+    waits::add_overhead(requests, nodes, fetch_ns);
 }

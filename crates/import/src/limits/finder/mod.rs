@@ -88,6 +88,7 @@ impl<'a> Finder<'a> {
             finder.find_queues();
             finder.find_steps();
             finder.find_flat_throughputs();
+            finder.add_overhead();
         }
         finder.add_given(given, load.is_closed())?;
         finder.find_cpus();

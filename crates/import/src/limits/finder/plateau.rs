@@ -119,6 +119,9 @@ impl Finder<'_> {
             return None;
         }
         let plateau = Plateau::find(&holds, self.requests.tick_ns)?;
+        // Many combinations of names are tested, and each has the handovers of its members.
+        let is_combined = group.labels.len() > 1 && !group.is_of_models && !group.is_queued;
+        (!is_combined || plateau.handover_count >= thresholds::WAITED_COUNT_MIN.count()).then_some(())?;
         let total = plateau.units * plateau.lane_count;
         let users = self.recordings[recording].user_count;
         // Closed-loop users are a maximum of their own. So are those of a load test that rises in steps.
@@ -133,8 +136,13 @@ impl Finder<'_> {
         let all = Occupancy::new(holds.iter().map(|hold| (hold.from_ns, hold.until_ns)));
         let handovers = plateau.handovers(&holds).filter(|(_, is_handover)| *is_handover);
         let beside_free_count = handovers.filter(|(hold, _)| all.at(hold.from_ns) < total).count();
-        let is_sticky =
-            4 * beside_free_count > plateau.handover_count * if plateau.units > 1 { 1 } else { 2 };
+        // Under overload no replica has a free unit. But a span cannot leave the replica that runs its parent.
+        let first = self.requests.node(nodes[0]);
+        let is_bound = first.parent != nodes[0] && self.requests.node(first.parent).host == first.host;
+        let is_sticky = match plateau.units {
+            1 => 2 * beside_free_count > plateau.handover_count,
+            _ => is_bound && !group.is_queued || 4 * beside_free_count > plateau.handover_count,
+        };
         let are_workers = match shape {
             Shape::PerHost => plateau.units == 1 || group.is_queued && !is_sticky,
             _ => self.kind == WorkKind::Jobs && group.is_queued,

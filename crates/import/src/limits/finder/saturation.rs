@@ -63,7 +63,10 @@ fn by_queueing(points: &Points<'_>) -> Option<(Limit, f64)> {
     let best = points.most_productive();
     let capacity_hz = best.load.answers.rate_hz;
     let slots = (capacity_hz * points.light.load.answers.mean_s).round().clamp(1.0, LOAD_MAX);
-    let saturated = points.all.iter().filter(|point| is_near(point.load.answers.rate_hz, capacity_hz, 0.1));
+    let saturated = points
+        .all
+        .iter()
+        .filter(|point| is_near(point.load.answers.rate_hz, capacity_hz, thresholds::FLAT_RATIO_MAX.get()));
     let least = saturated.map(|point| point.load.pressure()).fold(f64::INFINITY, f64::min);
     let is_confirmed = points.heavy.load.pressure() > thresholds::SLOWER_FACTOR.get() * least;
     let may_batch = points.heavy.test.generation.is_some();
@@ -164,7 +167,7 @@ fn rejected_ratio(point: Point<'_>, points: &Points<'_>) -> f64 {
     // A light load that reaches the throughput of the heavy one is at the limit too.
     let is_at_limit =
         is_near(load.answers.rate_hz, heavy.load.answers.rate_hz, 0.2) && is_failing_under_load(heavy, light);
-    let is_fast = load.failure_s < 0.5 * load.answers.mean_s;
+    let is_fast = load.failure_s < thresholds::TEST_QUICK_RATIO.get() * load.answers.mean_s;
     if is_fast && (is_at_limit || is_failing_under_load(point, light)) {
         return load.failure_ratio();
     }

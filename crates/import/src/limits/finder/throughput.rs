@@ -1,11 +1,12 @@
 //! Finds a limit in the rising load of a probe, whatever form its waits take: more spans are open, but no more complete.
 //!
-//! By Little's law, the spans in service are the rate of completions times the duration at a low concurrency.
+//! By Little's law, the spans in service are the rate of completions times the duration at a low concurrency. Callers that retry
+//! leave slots idle during their backoff. If a fraction p of them is served at once, Erlang's loss model has p ÷ (1 − p) idle slots.
 
 use super::cpu::is_lagging;
-use super::{Finder, Finding, step};
-use crate::common::{Occupancy, Sample};
-use crate::limits::{Evidence, Limit, Supply, thresholds};
+use super::{Finder, Finding, step, waits};
+use crate::common::{Caveat, Occupancy, Sample};
+use crate::limits::{Evidence, Limit, Subject, Supply, thresholds};
 use crate::requests::{Outcome, Requests};
 
 /// The highest load lasts while spans start at this fraction of their usual maximum.
@@ -13,13 +14,22 @@ const HIGH_RATIO: f64 = 0.75;
 /// The fewest spans from which a duration or a rate is taken.
 const COUNT_MIN: usize = 12;
 
+/// A span has not waited if it is as short as this fraction of those at a low concurrency.
+const USUAL_RATIO: f64 = 0.75;
+/// The formula for the idle slots holds only if most spans wait.
+const DIRECT_RATIO_MAX: f64 = 0.6;
+
 /// The mean numbers of spans at the highest load.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Service {
     pub(crate) open: f64,
     /// Those that do not wait.
     pub(crate) served: f64,
+    /// The slots that are idle.
+    idle: f64,
     count: usize,
+    /// The start and the end of the highest load.
+    period_ns: (i64, i64),
 }
 
 impl Service {
@@ -36,15 +46,25 @@ impl Service {
         let open_ns: i64 = spans.iter().map(|span| (span.2.min(until_ns) - span.1.max(from_ns)).max(0)).sum();
         let length_ns = (until_ns - from_ns) as f64;
         // The durations are those of the spans that started at no more than `level` at once.
-        let served = |level: f64| {
+        let light = |level: f64| -> Sample {
             let light = &spans[..spans.partition_point(|span| f64::from(span.0) <= level).max(COUNT_MIN)];
-            light.iter().map(|span| (span.2 - span.1) as f64).collect::<Sample>().mean_s() * count as f64
-                / length_ns
+            light.iter().map(|span| (span.2 - span.1) as f64).collect()
         };
-        (count >= COUNT_MIN && f64::from(spans[COUNT_MIN - 1].0) < high).then(|| Service {
+        (count >= COUNT_MIN && f64::from(spans[COUNT_MIN - 1].0) < high).then_some(())?;
+        let served = |durations: &Sample| durations.mean_s() * count as f64 / length_ns;
+        let durations = light(served(&light(0.0)).min(high / 2.0));
+        let (usual_ns, busy) =
+            (durations.quantile(USUAL_RATIO), spans.partition_point(|span| f64::from(span.0) < high));
+        let quick_count = spans[busy..].iter().filter(|span| (span.2 - span.1) as f64 <= usual_ns).count();
+        let direct_ratio =
+            (quick_count as f64 / USUAL_RATIO / (spans.len() - busy) as f64).min(DIRECT_RATIO_MAX);
+        let idle = direct_ratio / (1.0 - direct_ratio);
+        Some(Service {
             open: open_ns as f64 / length_ns,
-            served: served(served(0.0).min(high / 2.0)),
+            served: served(&durations),
+            idle,
             count,
+            period_ns: (from_ns, until_ns),
         })
     }
 }
@@ -63,13 +83,53 @@ impl Finder<'_> {
         let first = all.into_iter().take(usize::from(!has_limit)).collect();
         self.accept(first, remove, |limit, _| Limit { evidence: Evidence::Throughput, ..limit });
     }
+
+    /// If requests have queued in a probe while even its fullest pool was idle at times, a unit needs that time between its spans.
+    /// An event loop that also handles the connections is such a pool.
+    pub(super) fn add_overhead(&mut self) -> Option<()> {
+        let probes = self.recordings.iter().enumerate().filter(|(_, one)| one.probe_clients().is_some());
+        let (index, probe) = probes.max_by_key(|(_, one)| one.from_ns)?;
+        let times: Vec<(i64, i64)> = probe.workflows.iter().map(|one| (one.start_ns, one.end_ns)).collect();
+        let is_queued = |all: &Service| all.open >= thresholds::QUEUEING_FACTOR.get() * all.served;
+        let (from_ns, until_ns) = Service::measure(&times).filter(is_queued)?.period_ns;
+        let members = |limit: &Limit| {
+            self.groups.members(self.requests, &self.groups.group(limit.subject.labels().to_vec()))
+        };
+        // The utilization of a limit, and the mean duration of its spans.
+        let usage = |limit: &Limit| {
+            let Supply::Slots(slots) = limit.supply else { return (1.0, 0.0) };
+            let nodes = &members(limit)[index];
+            let inside = nodes.iter().map(|node| self.requests.node(*node));
+            let inside = inside.map(|node| (node.end_ns.min(until_ns) - node.start_ns.max(from_ns)) as f64);
+            let lengths: Sample = inside.filter(|length_ns| *length_ns > 0.0).collect();
+            (
+                lengths.mean_s() * lengths.count() as f64 / (until_ns - from_ns) as f64 / f64::from(slots),
+                lengths.mean_s(),
+            )
+        };
+        let all = self.limits.iter().map(usage).enumerate();
+        let (fullest, (busy_ratio, mean_ns)) = all.max_by(|one, other| one.1.0.total_cmp(&other.1.0))?;
+        let limit = &self.limits[fullest];
+        let is_pool = limit.evidence == Evidence::Plateau && matches!(limit.subject, Subject::Spans(_));
+        let ratios = thresholds::OVERHEAD_BUSY_RATIO_MIN.get()..thresholds::SATURATED_RATIO.get();
+        (is_pool && ratios.contains(&busy_ratio)).then_some(())?;
+        let nodes = members(limit).concat();
+        waits::add_overhead(self.requests, &nodes, (mean_ns * (1.0 / busy_ratio - 1.0)) as i64);
+        let what = format!(
+            "the fullest pool or lock was idle for {:.0} % of the time while the probe's requests waited, which counts as part of each span",
+            100.0 * (1.0 - busy_ratio)
+        );
+        let remedy = "check the CPU of the process, which may be the real limit";
+        self.limits[fullest].remarks.push(Caveat::warning(what, remedy));
+        Some(())
+    }
 }
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     let done = nodes.iter().map(|node| requests.node(*node)).filter(|node| node.outcome == Outcome::Done);
-    let Service { open, served, count } =
+    let Service { open, served, idle, count, .. } =
         Service::measure(&done.map(|node| (node.start_ns, node.end_ns)).collect::<Vec<_>>())?;
-    let slots = (served.round() as u32).max(1);
-    let is_queued = open >= thresholds::QUEUEING_FACTOR.get() * f64::from(slots).max(served);
+    let slots = ((served + idle).round() as u32).max(1);
+    let is_queued = open >= thresholds::QUEUEING_FACTOR.get() * served.max(1.0);
     is_queued.then_some(Finding { supply: Supply::Slots(slots), score: open - served, count, detail: slots })
 }

@@ -23,6 +23,14 @@ pub(super) fn shorten(requests: &mut Requests, node: u32, excess_ns: i64) {
     (longest.gap_ns, longest.may_wait) = ((longest.gap_ns - excess_ns.max(0)).max(0), true);
 }
 
+/// Moves time from the gap before each of `nodes` into it, because a unit is not free during that time.
+pub(super) fn add_overhead(requests: &mut Requests, nodes: &[u32], overhead_ns: i64) {
+    for node in nodes.iter().filter(|_| overhead_ns > 0) {
+        shorten(requests, *node, overhead_ns);
+        requests.node_mut(*node).own_ns += overhead_ns;
+    }
+}
+
 /// For a name: the median gap of those nodes with that name that are `free` of waits, or else of all of them.
 pub(super) fn usual_gaps(requests: &Requests, free: &[(u32, i64)]) -> impl Fn(Label) -> i64 + use<> {
     let mut by_label: BTreeMap<Label, Sample> = BTreeMap::new();

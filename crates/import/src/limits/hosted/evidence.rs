@@ -7,6 +7,7 @@ use ceiling_serving::fit::{Experiment, Fit, MeasuredCall, Stage, Summary, fit};
 use ceiling_serving::{Arrival, FleetConfig, Prompt, Timing};
 
 use crate::common::Sample;
+use crate::limits::thresholds;
 use crate::read::record::{GeneratedCall, Generation, KnownServer, Lengths, LoadTest, Pacing, levels};
 
 /// The most calls that are replayed of one test without single calls. A closed loop needs fewer.
@@ -15,9 +16,6 @@ const CALLS_PER_CLIENT: u64 = 8;
 const STAGE_CALL_COUNT_MIN: u64 = 100;
 /// Answers of one length would keep all clients in step, which real engines do not. Their lengths vary by this fraction.
 const SPREAD_RATIO: f64 = 0.2;
-
-/// A limit is inferred only if the calls in progress exceed the running ones by this factor.
-const WAITING_FACTOR_MIN: f64 = 1.25;
 
 /// The measurements of one server.
 #[derive(Debug, Default)]
@@ -113,7 +111,8 @@ impl Evidence {
         ];
         let is_possible =
             |config: &FleetConfig| config.kv_tokens.is_none_or(|tokens| tokens >= self.tokens_max());
-        let has_waits = self.present_count >= WAITING_FACTOR_MIN * self.running_count;
+        let has_waits =
+            self.present_count >= thresholds::SERVER_WAITING_FACTOR_MIN.get() * self.running_count;
         let others =
             candidates.into_iter().filter(|config| has_waits && *config != base && is_possible(config));
         is_possible(&base)

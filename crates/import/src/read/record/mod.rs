@@ -354,6 +354,8 @@ impl Record {
     }
 }
 
+/// The service of the spans that `ceiling probe` makes itself.
+pub const PROBE_SERVICE: &str = "ceiling probe";
 /// The most spans that a record stores. An import of this many fits into 2 GB.
 pub(crate) const ENTRIES_MAX: usize = 4_000_000;
 const YEAR_NS: i64 = 366 * 86_400_000_000_000;

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_numbers::upper_median;
 
-use crate::read::record::{LeftOut, Name, Record, Span, SpanKind};
+use crate::read::record::{LeftOut, Name, PROBE_SERVICE, Record, Span, SpanKind};
 
 /// A trace without work is no request if the median request with work takes this many times as long.
 const DURATION_FACTOR: f64 = 100.0;
@@ -63,8 +63,9 @@ pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>,
         );
     }
     // A trace without a root may be a request that the recording has cut.
-    let strays: BTreeSet<u64> =
-        roots().map(|root| root.trace).filter(|trace| !kept.contains(trace)).collect();
+    let is_stray =
+        |root: &&Span| !kept.contains(&root.trace) && record.names.text(root.service) != PROBE_SERVICE;
+    let strays: BTreeSet<u64> = roots().filter(is_stray).map(|root| root.trace).collect();
     let count = record.spans.len();
     record.spans.retain(|span| !strays.contains(&span.trace));
     let count = (count - record.spans.len()) as u64;

@@ -1,0 +1,42 @@
+//! Recognizes the model calls that a cache of responses has answered. They repeat the stored usage, but reach no provider.
+
+use std::collections::BTreeMap;
+
+use crate::common::Sample;
+use crate::read::record::{Name, Record, Span, SpanKind};
+
+/// No model generates this many tokens in this time.
+const OUTPUT_TOKENS_MIN: u32 = 10;
+const CACHED_S_MAX: f64 = 0.05;
+/// A tenth of the calls of the same name take at least this long. Otherwise the model itself is a mock.
+const SLOW_S_MIN: f64 = 0.5;
+
+/// Turns the cached answers among `spans` into plain spans.
+pub(super) fn remove(spans: &mut [Span], record: &mut Record) {
+    let is_answer = |span: &Span| {
+        span.kind == SpanKind::Model && !span.has_failed && !record.probe_clients.contains_key(&span.file)
+    };
+    // A call without any duration has a coarse or a missing timestamp.
+    let is_instant = |span: &Span| {
+        span.tokens.1 >= OUTPUT_TOKENS_MIN && span.end_ns > span.start_ns && span.seconds() < CACHED_S_MAX
+    };
+    let mut durations: BTreeMap<Name, Sample> = BTreeMap::new();
+    for span in spans.iter().filter(|span| is_answer(span)) {
+        durations.entry(span.name).or_default().push(span.seconds());
+    }
+    durations.retain(|_, seconds| seconds.quantile(0.9) >= SLOW_S_MIN);
+    let cached = spans
+        .iter_mut()
+        .filter(|span| is_answer(span) && is_instant(span) && durations.contains_key(&span.name));
+    let cached: Vec<&mut Span> = cached.collect();
+    if !cached.is_empty() {
+        record.warn(format!(
+            "{} model calls were answered within {} ms, and count as hits of a cache, without a slot, a quota or a cost",
+            cached.len(),
+            1e3 * CACHED_S_MAX
+        ));
+    }
+    for span in cached {
+        (span.kind, span.name) = (SpanKind::Other, record.names.of("cached answer"));
+    }
+}
