@@ -1,6 +1,6 @@
 """Six traits of random systems that were written without knowledge of the import or of their forecasts.
 
-`random_systems.py --traits FILE` loads them, and provides the modules `kit` and `random_world`.
+`random_systems.py --traits FILE` loads them.
 """
 
 from __future__ import annotations
