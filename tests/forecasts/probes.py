@@ -140,7 +140,7 @@ class Trial:
     def probe(self) -> None:
         """Probe with a mock that is twice as fast."""
         command = [self.binary, "probe", str(self.path("light.jsonl.gz")), "--scale", SCALE, "--force"]
-        command += ["--url", f"http://127.0.0.1:{self.port}/ask?q=question {{n}}", "--method", "POST"]
+        command += ["--url", f"http://127.0.0.1:{self.port}/ask?q=question {{i}}", "--method", "POST"]
         command += ["--out", str(self.path("probe.jsonl.gz")), "--", *self.app]
         with self.mock(speed=2) as environment:
             subprocess.run(command, env=environment, check=True)

@@ -14,7 +14,7 @@ const DURATION_S_MAX: f64 = 3600.0;
 
 pub(in crate::cli) const EXAMPLE: &str = "Example:\n  \
     ceiling probe traces.jsonl.gz --scale 10 --url http://127.0.0.1:8000/ask \\\n    \
-    --body '{\"question\": \"order {n}\"}' -- python app.py\n\
+    --body '{\"question\": \"order {i}\"}' -- python app.py\n\
     Runs app.py, and loads it as ten times the recorded load would. Its tools really run.\n\
     Point it at a mock model first: see docs/how-to/probe-your-service.md.\n\n\
     Next:\n  ceiling plan traces.jsonl.gz probe.jsonl.gz --scale 10\n\
@@ -38,7 +38,7 @@ pub(in crate::cli) struct ProbeOptions {
     /// Rise to N clients. [default: as many as the target needs]
     #[arg(long, value_name = "N", value_parser = one_or_more, allow_negative_numbers = true)]
     pub(super) clients: Option<u64>,
-    /// Send each request to this http:// URL. In its path, the body and the headers, {n} is the request's number.
+    /// Send each request to this http:// URL. In its path, the body and the headers, {i} is the request's number.
     #[arg(long, value_name = "URL")]
     pub(super) url: Option<String>,
     /// The body of each request, or @FILE to read it from a file.
@@ -50,7 +50,7 @@ pub(in crate::cli) struct ProbeOptions {
     /// The HTTP method. [default: POST with a body, and GET without]
     #[arg(long, value_name = "METHOD", conflicts_with = "command")]
     pub(super) method: Option<String>,
-    /// Run this shell command as each request. {n} is the request's number.
+    /// Run this shell command as each request. {i} is the request's number.
     #[arg(long, value_name = "COMMAND")]
     pub(super) command: Option<String>,
     /// Start requests for at most this time. Those in flight then get up to 30 s to end.

@@ -17,7 +17,7 @@ use super::options::ProbeOptions;
 use super::spans::{traced_command, traceparent};
 use crate::cli::exit::Failure;
 
-const PLACEHOLDER: &str = "{n}";
+const PLACEHOLDER: &str = "{i}";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const COMMAND_POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// The error of a request that the application did not receive.

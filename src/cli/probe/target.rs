@@ -46,7 +46,7 @@ pub(super) fn client_count(options: &ProbeOptions) -> Result<usize, Failure> {
     if count > count_max {
         let needed = counted(count, "client");
         return Err(Failure::usage(format!("the probe needs {needed}, but can run only {count_max}"))
-            .help("probe one replica at its part of the load, or set `--clients N`"));
+            .help("probe one replica at its part of the load, or choose fewer with `--clients N`"));
     }
     Ok(count as usize)
 }

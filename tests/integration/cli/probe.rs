@@ -125,7 +125,7 @@ fn a_service_without_a_limit_supports_the_target_of_a_recording() {
     let (sandbox, service) = (Sandbox::with(""), Service::start("127.0.0.1", || work(200)));
     sandbox.write("real.jsonl", export(0..120).to_string());
     let arguments =
-        ["real.jsonl", "--rate", "9", "--duration", "2s", "--body", r#"{"q": {n}}"#, "--", "sleep", "60"];
+        ["real.jsonl", "--rate", "9", "--duration", "2s", "--body", r#"{"q": {i}}"#, "--", "sleep", "60"];
     let (code, output) = service.probe(&sandbox, &arguments, drop);
     assert_eq!(code, Some(0), "{output}");
     // 9 /s × 0.5 s ÷ 0.8, and 15 % more.
@@ -209,7 +209,7 @@ fn remote_addresses_and_provider_keys_are_rejected_before_anything_starts() {
     for request in [
         ["--url", "http://192.0.2.1/ask"],
         ["--url", "https://[2001:db8::1]:8000"],
-        ["--command", "echo 'http://example.com/{n}'"],
+        ["--command", "echo 'http://example.com/{i}'"],
     ] {
         assert!(error(request, &[]).contains("is not a loopback address"), "{request:?}");
     }
@@ -242,7 +242,7 @@ fn ctrl_c_ends_the_application_with_its_children_and_leaves_a_valid_file() {
 #[test]
 fn a_command_gets_its_number_and_its_parent() {
     let sandbox = Sandbox::with("");
-    let script = "echo {n} $TRACEPARENT $OTEL_TRACES_SAMPLER >> log";
+    let script = "echo {i} $TRACEPARENT $OTEL_TRACES_SAMPLER >> log";
     let output = probe(&sandbox, &["--clients", "1", "--max-requests", "3", "--command", script]).output();
     assert_eq!(output.expect("the program starts").status.code(), Some(0));
     let log = text_of(&sandbox.path("log"));
