@@ -8,7 +8,7 @@ use super::metrics::HoldoutMetrics;
 use super::{Comparison, Trial};
 use crate::common::{Caveat, duration};
 use crate::error::ImportError;
-use crate::limits::{Evidence, thresholds};
+use crate::limits::{Evidence, Limit, thresholds};
 use crate::requests::load::Profile;
 use crate::requests::{HOLDOUT_WORKFLOWS_MIN, Outcome, Recording, Workflow};
 
@@ -48,14 +48,24 @@ impl Trial<'_> {
             }
             found => found,
         };
+        // A replay that is several times too slow has too little of its tightest limit, which then cannot give a "no".
+        let factor_max = thresholds::REPRODUCED_FAILURE_FACTOR_MAX.get();
+        let is_far_off = comparisons
+            .iter()
+            .filter(|one| one.what == "latency, p95")
+            .all(|one| one.forecast > factor_max * one.measured);
+        let demand = |limit: &&Limit| limit.demands.iter().sum::<f32>().to_bits();
+        let tightest = system.limits.list.iter().max_by_key(demand).filter(|_| is_far_off);
         Ok(difference.map(|(what, is_too_slow)| {
             let remedy = if is_too_slow {
                 "check the limits in the scenario"
             } else {
                 "run `ceiling probe` to find what the requests wait for"
             };
+            let about = tightest.filter(|_| is_too_slow).map(|limit| limit.name(&system.replay.names));
             Caveat {
                 underestimates: is_too_slow,
+                about,
                 ..Caveat::warning(what, remedy).failing(EvidenceCheck::Reproduces)
             }
         }))

@@ -60,6 +60,8 @@ thresholds! {
     FREE_RATIO_MIN = 0.1;
     /// A part of a span holds the unit only if it gives this many times the evidence of the whole span.
     SHAPE_FACTOR = 1.1;
+    /// Instances count together if they exist together for this fraction of the time. A deployment takes less.
+    REPLICA_TIME_RATIO_MIN = 0.15;
     /// In a saturated probe, a pool that is busy for less of the time is not what the requests wait for.
     OVERHEAD_BUSY_RATIO_MIN = 0.6;
     /// The fewest jobs that must have waited in their queue for clearly longer than the usual delay.
@@ -72,6 +74,8 @@ thresholds! {
     BACKLOG_BUSY_RATIO_MIN = 0.75;
     /// Jobs that find a free worker wait at most this fraction as often as the others.
     FREE_OVERDUE_RATIO_MAX = 0.5;
+    /// Named workers with longer pauses are a limit if jobs and pauses take this fraction of their time while others wait.
+    PAUSED_RATIO_MIN = 0.85;
     /// Named workers are a lower bound if each runs this many jobs. With fewer, they are started on demand.
     WORKER_JOB_COUNT_MIN = 3.0;
     /// The fraction of calls that may end before their slot was free, because calls overtake each other in transit.

@@ -1,10 +1,10 @@
 //! Leaves out the recordings of another system, whose requests must not be pooled with the others.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_model::internal::RowKind;
 
-use super::{Label, Recording, Requests, Workload};
+use super::{Label, Node, Recording, Requests, Workload};
 use crate::read::record::{LeftOut, Record};
 
 /// Two recordings are of one system if this fraction of their calls has the same names.
@@ -25,15 +25,38 @@ pub(super) fn remove(workload: &mut Workload, record: &mut Record) {
             && mix(requests, one).into_iter().map(common).sum::<f64>() < COMMON_RATIO_MIN
     };
     let unlike: Vec<_> = recordings.extract_if(.., is_unlike).flat_map(|one| one.workflows).collect();
-    if !unlike.is_empty() {
+    let real = recordings.iter().filter(is_real).flat_map(|one| nodes(requests, one));
+    let known: BTreeSet<(RowKind, Label)> = real.map(|node| (node.kind, node.label)).collect();
+    let foreign =
+        recordings.extract_if(.., |one| one.probe_clients().is_some() && !is_probe_of(&known, requests, one));
+    let foreign: Vec<_> = foreign.flat_map(|one| one.workflows).collect();
+    let causes = [
+        (
+            unlike,
+            "their recording has other models, tools or jobs than the largest; import different systems separately",
+        ),
+        (
+            foreign,
+            "their probe lacks the spans of the recording; probe the same application, and let it export its spans",
+        ),
+    ];
+    for (unlike, cause) in causes.into_iter().filter(|(unlike, _)| !unlike.is_empty()) {
         *record.left_out.entry(LeftOut::Aside).or_default() +=
             unlike.iter().map(|workflow| u64::from(workflow.span_count)).sum::<u64>();
-        record.warn(format!(
-            "{} requests are skipped, because their recording has other models, tools or jobs than the largest; import \
-             different systems separately",
-            unlike.len()
-        ));
+        record.warn(format!("{} requests are skipped, because {cause}", unlike.len()));
     }
+}
+
+/// Whether a probe has tested the application with the `known` spans. Its mock model may have another name, and call no tool.
+fn is_probe_of(known: &BTreeSet<(RowKind, Label)>, requests: &Requests, probe: &Recording) -> bool {
+    let others = || nodes(requests, probe).filter(|node| node.kind != RowKind::Model);
+    let has_calls = others().count() < nodes(requests, probe).count();
+    (has_calls || known.iter().all(|(kind, _)| *kind != RowKind::Model))
+        && 2 * others().filter(|node| known.contains(&(node.kind, node.label))).count() >= others().count()
+}
+
+fn nodes<'r>(requests: &'r Requests, recording: &'r Recording) -> impl Iterator<Item = &'r Node> {
+    recording.workflows.iter().flat_map(|one| requests.nodes_of(one.request)).map(|node| requests.node(node))
 }
 
 /// The fraction of the calls with each name. Without calls, it is that of the innermost spans.

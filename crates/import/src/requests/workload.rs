@@ -55,6 +55,13 @@ impl Workload {
         if record.spans.is_empty() {
             return Ok(Workload::from_load_tests(record));
         }
+        if record.has_jobs_beside_probe {
+            return Err(ImportError::File {
+                file: record.formats.join(", "),
+                message: "a probe cannot be combined with a job log".to_owned(),
+                help: "use the log alone, or record the traces of the application".to_owned(),
+            });
+        }
         if !record.loads.is_empty() {
             record.warn("the load tests are skipped, because the input also has jobs or spans; import them separately");
         }

@@ -156,7 +156,9 @@ fn contention(requests: &Requests, limits: &Limits, structure: &Structure) -> Op
 fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
     let mut calls: Vec<u32> = (0..)
         .zip(&requests.nodes)
-        .filter(|(_, node)| node.kind == RowKind::Model)
+        .filter(|(index, node)| {
+            node.kind == RowKind::Model && requests.request_of(*index).recording.is_some()
+        })
         .map(|(index, _)| index)
         .collect();
     calls.sort_by_key(|call| requests.node(*call).start_ns);
@@ -298,7 +300,12 @@ fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
         ),
     ];
     let conflict = limit.conflict.as_ref().map(|conflict| {
-        let what = format!("`{key}` is given as {}, but {conflict}", limit.supply.amount());
+        let given = match limit.subject {
+            Subject::Models { .. } => format!("`{key}`"),
+            Subject::Workers { .. } => "the number of workers".to_owned(),
+            _ => format!("the size of the {name}"),
+        };
+        let what = format!("{given} is given as {}, but {conflict}", limit.supply.amount());
         let remedy = match limit.is_exceeded {
             true => "check the value, how it is counted, and whether it applies per replica",
             false => "check the value, and whether other clients share it; if you have raised it since, confirm that with `ceiling probe`",

@@ -89,7 +89,14 @@ impl Structure {
             session_count,
             rejected_count: (0..).zip(&requests.nodes).filter(is_rejected).count(),
             peak_call_count: tested_count
-                .or_else(|| calls.into_values().map(|times| peak(times.into_iter())).max())
+                .or_else(|| {
+                    calls
+                        .into_iter()
+                        .filter(|(recording, _)| recording.is_some())
+                        .map(|(_, times)| times)
+                        .map(|times| peak(times.into_iter()))
+                        .max()
+                })
                 .unwrap_or(0),
             latency: latencies.mean().unwrap_or(Estimate { mean: 0.0, half_width: None, count: 0 }),
             session_s: (latencies.values().iter().sum::<f64>() + thinks_s) / session_count as f64,

@@ -3,7 +3,7 @@
 use ceiling_import::{Import, told};
 use ceiling_testing::{sized, two_forms};
 
-use crate::generator::{Pool, Rng, in_turns, span};
+use crate::generator::{Pool, Rng, Served, in_turns, job, span};
 use crate::helpers::{Files, assert_lacks, assert_near, assert_part, imported};
 
 #[test]
@@ -120,4 +120,71 @@ fn a_lock_that_is_idle_while_a_probe_waits_has_an_overhead() {
         Some(from_s + work_s + 0.001).filter(|at_s| *at_s < 70.0)
     });
     assert_part(&imported(text), "rank", "mean_s", 0.13, 0.05);
+}
+
+/// Six workers run jobs of 60 s, and clean up for 30 s after each.
+#[test]
+fn the_pause_of_a_worker_counts_as_part_of_its_job() {
+    let (mut rng, mut pool, mut text) = (Rng(1), Pool::of(6), "queued,started,ended,worker\n".to_owned());
+    for at_s in rng.arrivals(0.06, 12_000.0) {
+        let served = pool.serve(at_s, rng.lognormal(60.0, 0.4) + 30.0);
+        text += &(job(at_s, Served { end_s: served.end_s - 30.0, ..served }) + "\n");
+    }
+    let imported = imported(text);
+    assert_near(&imported, "agents", 6.0, 0.0);
+    let held_s = imported.system.round_s().expect("the jobs have a duration");
+    assert!((81.0..103.0).contains(&held_s), "{held_s}");
+}
+
+/// The semaphore has six slots. The old process finishes its requests while the new one starts.
+#[test]
+fn a_restart_does_not_double_a_limit() {
+    let (mut rng, mut pools, mut text) = (Rng(1), [Pool::of(6), Pool::of(6)], String::new());
+    for (number, at_s) in rng.arrivals(2.6, 400.0).into_iter().enumerate() {
+        let process = usize::from(at_s > 200.0);
+        let call = pools[process].serve(at_s, rng.lognormal(2.0, 0.4));
+        let spans = span(number, "r", "", "app", "invoke_agent bot", at_s..call.end_s + 0.5, false)
+            + &span(number, "t", "r", "app", "execute_tool search", call.start_s..call.end_s, false);
+        text += &spans
+            .replace(r#""service.name""#, &format!(r#""service.instance.id":"p{process}","service.name""#));
+    }
+    assert_near(&imported(text), "resource.search pool.units", 6.0, 0.0);
+}
+
+#[test]
+fn the_probe_of_another_application_is_skipped() {
+    let requests = |agent: &str, offset: usize| -> String {
+        let request = |(number, at_s): (usize, f64)| {
+            span(offset + number, "r", "", "app", &format!("invoke_agent {agent}"), at_s..at_s + 2.0, false)
+                + &span(offset + number, "c", "r", "app", "chat m", at_s..at_s + 1.0, false)
+                + &span(
+                    offset + number,
+                    "s",
+                    "r",
+                    "app",
+                    &format!("load {agent}"),
+                    at_s + 1.0..at_s + 2.0,
+                    false,
+                )
+        };
+        Rng(offset as u64).arrivals(1.0, 100.0).into_iter().enumerate().map(request).collect()
+    };
+    for (agent, is_skipped) in [("desk", false), ("shop", true)] {
+        let probe = requests(agent, 1_000)
+            .replace(r#""service.name""#, r#""ceiling.probe.clients":8,"service.name""#);
+        let files = Files::of(&[("real", requests("desk", 0).as_bytes()), ("probe", probe.as_bytes())]);
+        let report = told(&files.imported(Import::default()));
+        assert_eq!(report.contains("probe lacks the spans of the recording"), is_skipped, "{report}");
+    }
+}
+
+#[test]
+fn a_sampling_rate_that_the_workers_cannot_serve_is_questioned() {
+    let (mut rng, mut pool, mut text) = (Rng(1), Pool::of(4), "queued,started,ended,worker\n".to_owned());
+    for at_s in rng.arrivals(0.1, 3_000.0) {
+        text += &(job(at_s, pool.serve(at_s, rng.lognormal(10.0, 0.4))) + "\n");
+    }
+    let import = Import::default().with_workers(4.try_into().unwrap()).with_sampled(0.1).unwrap();
+    let report = told(&Files::of(&[("jobs.csv", text.as_bytes())]).imported(import));
+    assert!(report.starts_with("Limit given: agents = 4, although at this sampling rate"), "{report}");
 }

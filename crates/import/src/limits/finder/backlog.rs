@@ -3,16 +3,31 @@
 //! Whenever a job is *overdue*, because it has waited for clearly longer than the usual delay, all workers are busy. This needs
 //! no fine timestamps, and allows a worker some time to fetch its next job.
 
-use super::plateau::{Shape, holds, lane_count, lanes};
+use ceiling_scenario::internal::EvidenceCheck;
+
+use super::plateau::{Hold, Shape, holds, lane_count, lanes};
 use super::{Finder, Finding, waits};
 use crate::common::{Caveat, Occupancy, Sample, peak};
-use crate::limits::{Evidence, Limit, Placement, Subject, Supply, thresholds};
+use crate::limits::{Evidence, Limit, Placement, Subject, Supply, contention, thresholds};
 use crate::requests::{Label, Node, Outcome, Requests, WorkKind};
 
 /// The number of instants at which the running jobs are counted while others are overdue.
 const INSTANT_COUNT: i64 = 2_000;
 /// Workers that are busier than this need no time to fetch a job.
 const PROMPT_RATIO: f64 = 0.98;
+
+/// The jobs of one recording, in the order of their arrival.
+struct Backlog<'a> {
+    requests: &'a Requests,
+    jobs: Vec<&'a Node>,
+    running: Occupancy,
+    /// The mean duration of a job, and the wait after which it is overdue.
+    mean_ns: f64,
+    due_ns: i64,
+    overdue_count: usize,
+    /// The numbers of running jobs while others were overdue.
+    levels: Sample,
+}
 
 /// The workers behind a queue.
 #[derive(Clone, Copy, Debug)]
@@ -63,6 +78,24 @@ impl Finder<'_> {
         let limit = Limit::new(workers(group.labels), Supply::Slots(count), 0);
         self.limits.push(Limit { evidence: Evidence::Assumed, remarks: vec![remark], ..limit });
     }
+
+    /// Questions the workers that no detector has found, if jobs have waited under load while some of them were idle.
+    pub(super) fn check_workers(&mut self) -> Option<()> {
+        let group = self.groups.all_queued().filter(|group| !self.groups.is_explained(group))?;
+        let limit = self.limits.iter_mut().find(|limit| matches!(limit.subject, Subject::Workers { .. }))?;
+        let members = self.groups.members(self.requests, &group);
+        let complete = members.iter().zip(self.recordings).filter(|(_, one)| !one.is_sampled());
+        let mut backlogs = complete.filter_map(|(nodes, _)| Backlog::measure(self.requests, nodes));
+        let backlog = backlogs.find(|backlog| backlog.contradicts(limit.supply.amount()))?;
+        let what = format!(
+            "jobs waited longer under load, while only {:.1} of the {} workers ran a job on average, so the capacity may be too high",
+            backlog.levels.mean_s(),
+            limit.supply.amount()
+        );
+        let remedy = "check whether workers pause between jobs, or take only some of them, and import a log with a long backlog";
+        limit.remarks.push(Caveat::warning(what, remedy).failing(EvidenceCheck::Consistent));
+        Some(())
+    }
 }
 
 pub(super) fn workers(labels: Vec<Label>) -> Subject {
@@ -84,44 +117,93 @@ fn named_count(requests: &Requests, nodes: &[u32]) -> Option<u32> {
 }
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<Workers>> {
-    let mut jobs: Vec<&Node> = nodes.iter().map(|node| requests.node(*node)).collect();
-    jobs.retain(|job| job.outcome != Outcome::Rejected);
-    jobs.sort_by_key(|job| (job.start_ns - job.wait_ns, job.start_ns));
-    let running = Occupancy::new(jobs.iter().map(|job| (job.start_ns, job.end_ns)));
-    let usual_ns = jobs.iter().map(|job| job.wait_ns as f64).collect::<Sample>().quantile(0.1) as i64;
-    let mean_ns = 1e9 * running.total_s() / jobs.len() as f64;
-    let due_ns = usual_ns + ((thresholds::OVERDUE_RATIO.get() * mean_ns) as i64).max(requests.tick_ns);
-    let is_inner = |job: &Node| requests.list[job.request as usize].is_inner;
-    let overdue = jobs.iter().filter(|job| job.wait_ns > due_ns && is_inner(job));
-    let overdue: Vec<(i64, i64)> =
-        overdue.map(|job| (job.start_ns - job.wait_ns + due_ns, job.start_ns)).collect();
-    (overdue.len() >= thresholds::OVERDUE_COUNT_MIN.count()).then_some(())?;
-    let levels: Sample = instants(&overdue).map(|at_ns| running.at(at_ns).into()).collect();
-    let (slots, mean) = (levels.quantile(0.95), levels.mean_s());
-    let is_level = levels.cv() * levels.cv() * mean <= thresholds::BACKLOG_DISPERSION_MAX.get()
-        && mean >= thresholds::BACKLOG_BUSY_RATIO_MIN.get() * slots
-        && running.seconds_from((1.1 * slots) as u32 + 1) <= 0.01 * running.seconds_from(1);
-    let mut ends_ns: Vec<i64> = jobs.iter().map(|job| job.end_ns).collect();
-    ends_ns.sort_unstable();
-    // By whether a job found all workers taken: the number of overdue jobs, and of all.
-    let mut counts = [(0.0, 0.0); 2];
-    for (index, job) in jobs.iter().enumerate().filter(|(_, job)| is_inner(job)) {
-        let ended_count = ends_ns.partition_point(|end_ns| *end_ns <= job.start_ns - job.wait_ns);
-        let (overdue_count, count) =
-            &mut counts[usize::from(index.saturating_sub(ended_count) as f64 >= slots)];
-        (*overdue_count, *count) = (*overdue_count + f64::from(job.wait_ns > due_ns), *count + 1.0);
-    }
-    let [free, full] = counts.map(|(overdue_count, count)| overdue_count / f64::max(count, 1.0));
+    let backlog = Backlog::measure(requests, nodes)?;
+    let (slots, mean) = (backlog.level().or_else(|| backlog.paused_count(nodes))?, backlog.levels.mean_s());
     let busy_ratio = (mean / slots).min(1.0);
-    let fetch_ns = if busy_ratio < PROMPT_RATIO { (mean_ns * (1.0 / busy_ratio - 1.0)) as i64 } else { 0 };
-    let has_hosts = jobs.iter().any(|job| job.host != jobs[0].host);
-    (slots >= 1.0 && is_level && free <= thresholds::FREE_OVERDUE_RATIO_MAX.get() * full && full > 0.0)
-        .then_some(Finding {
-            supply: Supply::Slots(slots as u32),
-            score: overdue.len() as f64 * mean / slots,
-            count: overdue.len(),
-            detail: Workers { busy_ratio, fetch_ns, has_hosts },
-        })
+    let fetch_ns =
+        if busy_ratio < PROMPT_RATIO { (backlog.mean_ns * (1.0 / busy_ratio - 1.0)) as i64 } else { 0 };
+    let has_hosts = backlog.jobs.iter().any(|job| job.host != backlog.jobs[0].host);
+    Some(Finding {
+        supply: Supply::Slots(slots as u32),
+        score: backlog.overdue_count as f64 * mean / slots,
+        count: backlog.overdue_count,
+        detail: Workers { busy_ratio, fetch_ns, has_hosts },
+    })
+}
+
+impl<'a> Backlog<'a> {
+    /// Returns `None` if too few jobs were overdue.
+    fn measure(requests: &'a Requests, nodes: &[u32]) -> Option<Self> {
+        let mut jobs: Vec<&Node> = nodes.iter().map(|node| requests.node(*node)).collect();
+        jobs.retain(|job| job.outcome != Outcome::Rejected);
+        jobs.sort_by_key(|job| (job.start_ns - job.wait_ns, job.start_ns));
+        let running = Occupancy::new(jobs.iter().map(|job| (job.start_ns, job.end_ns)));
+        let usual_ns = jobs.iter().map(|job| job.wait_ns as f64).collect::<Sample>().quantile(0.1) as i64;
+        let mean_ns = 1e9 * running.total_s() / jobs.len() as f64;
+        let due_ns = usual_ns + ((thresholds::OVERDUE_RATIO.get() * mean_ns) as i64).max(requests.tick_ns);
+        let overdue =
+            jobs.iter().filter(|job| job.wait_ns > due_ns && requests.list[job.request as usize].is_inner);
+        let overdue: Vec<(i64, i64)> =
+            overdue.map(|job| (job.start_ns - job.wait_ns + due_ns, job.start_ns)).collect();
+        (overdue.len() >= thresholds::OVERDUE_COUNT_MIN.count()).then_some(())?;
+        let levels = instants(&overdue).map(|at_ns| running.at(at_ns).into()).collect();
+        Some(Backlog { requests, jobs, running, mean_ns, due_ns, overdue_count: overdue.len(), levels })
+    }
+
+    /// The number of jobs that run whenever others are overdue, if it is fixed.
+    fn level(&self) -> Option<f64> {
+        let (slots, mean, cv) = (self.levels.quantile(0.95), self.levels.mean_s(), self.levels.cv());
+        let is_level = cv * cv * mean <= thresholds::BACKLOG_DISPERSION_MAX.get()
+            && mean >= thresholds::BACKLOG_BUSY_RATIO_MIN.get() * slots
+            && self.running.seconds_from((1.1 * slots) as u32 + 1) <= 0.01 * self.running.seconds_from(1);
+        (slots >= 1.0 && is_level && self.depends_on_load(slots)).then_some(slots)
+    }
+
+    /// The number of named workers, if each was either running a job or in its pause after one whenever others were overdue.
+    fn paused_count(&self, nodes: &[u32]) -> Option<f64> {
+        let (count, mean) = (f64::from(named_count(self.requests, nodes)?), self.levels.mean_s());
+        let pause = |pair: &[Hold]| {
+            let pause_ns = pair[1].from_ns - pair[0].until_ns;
+            let has_waited =
+                pair[0].lane == pair[1].lane && self.requests.node(pair[1].node).wait_ns > pause_ns;
+            has_waited.then_some(pause_ns as f64)
+        };
+        let pauses: Sample =
+            holds(self.requests, nodes, Shape::PerHost).windows(2).filter_map(pause).collect();
+        let occupied = mean * (1.0 + pauses.mean_s() / self.mean_ns);
+        (pauses.count() >= thresholds::WAITED_COUNT_MIN.count()
+            && occupied >= thresholds::PAUSED_RATIO_MIN.get() * count
+            && self.depends_on_load(mean))
+        .then_some(count)
+    }
+
+    /// Whether a job is overdue much more often if it finds at least `level` others that run or wait.
+    fn depends_on_load(&self, level: f64) -> bool {
+        let mut ends_ns: Vec<i64> = self.jobs.iter().map(|job| job.end_ns).collect();
+        ends_ns.sort_unstable();
+        // By whether a job found that many: the number of overdue jobs, and of all.
+        let mut counts = [(0.0, 0.0); 2];
+        let all = self.jobs.iter().enumerate();
+        for (index, job) in all.filter(|(_, job)| self.requests.list[job.request as usize].is_inner) {
+            let ended_count = ends_ns.partition_point(|end_ns| *end_ns <= job.start_ns - job.wait_ns);
+            let (overdue_count, count) =
+                &mut counts[usize::from(index.saturating_sub(ended_count) as f64 >= level)];
+            (*overdue_count, *count) = (*overdue_count + f64::from(job.wait_ns > self.due_ns), *count + 1.0);
+        }
+        let [free, full] = counts.map(|(overdue_count, count)| overdue_count / f64::max(count, 1.0));
+        free <= thresholds::FREE_OVERDUE_RATIO_MAX.get() * full && full > 0.0
+    }
+
+    /// Whether the waits grow with the jobs that arrived before, although `count` workers were not all busy.
+    fn contradicts(&self, count: f64) -> bool {
+        let timed = self.jobs.iter().map(|job| (job.start_ns - job.wait_ns, job.wait_ns)).collect();
+        let waits_ns: f64 = self.jobs.iter().map(|job| job.wait_ns as f64).sum();
+        self.levels.mean_s() < thresholds::BACKLOG_BUSY_RATIO_MIN.get() * count
+            && waits_ns > thresholds::LAG_RATIO_MIN.get() * self.mean_ns * self.jobs.len() as f64
+            && (self.depends_on_load(self.levels.mean_s())
+                && self.overdue_count >= thresholds::SPAN_COUNT_MIN.count()
+                || contention::slowdown(vec![timed], thresholds::SLOWDOWN_MIN.get()).is_some())
+    }
 }
 
 /// Evenly spaced instants in the union of `intervals`, which are sorted by their start.

@@ -148,9 +148,11 @@ impl Finder<'_> {
         let is_explained =
             found.is_some() || self.groups.is_explained(group) || self.kind == WorkKind::Requests;
         let slowdown = if is_explained { None } else { Some(self.remove_given_waits(group, count)) };
+        let is_sampled = self.recordings.iter().any(Recording::is_sampled);
         let limit = self.replace(found, subject, supply);
         match slowdown {
             Some(Some(slowdown)) => limit.slowdown = slowdown,
+            Some(None) if is_sampled => limit.exceed("at this sampling rate, more were in progress at once"),
             Some(None) => {
                 limit.exceed("more were in progress at once during the recording, and did not wait");
             }
@@ -220,7 +222,7 @@ impl Finder<'_> {
         let mut has_applied = true;
         for (nodes, recording) in members() {
             match recording.is_sampled() {
-                true => waits::remove_sampled(self.requests, nodes, slots, recording),
+                true => has_applied &= waits::remove_sampled(self.requests, nodes, slots, recording),
                 false => has_applied &= waits::remove(self.requests, nodes, server),
             }
         }

@@ -95,6 +95,7 @@ impl<'a> Finder<'a> {
         if finder.kind == WorkKind::Jobs && !load.is_closed() {
             finder.assume_named_workers();
         }
+        finder.check_workers();
         retries::remove(finder.requests, &mut finder.limits);
         record.notes.append(&mut finder.notes);
         Ok(finder.limits)

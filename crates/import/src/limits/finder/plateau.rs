@@ -6,7 +6,7 @@
 use super::groups::Group;
 
 use super::{Finder, Finding, divergence, waits};
-use crate::common::{Occupancy, Sample, peak};
+use crate::common::{Occupancy, Sample};
 use crate::limits::{Evidence, Limit, Placement, Subject, Supply, thresholds};
 use crate::requests::{Requests, WorkKind};
 
@@ -240,9 +240,12 @@ pub(super) fn lanes(holds: &[Hold]) -> impl Iterator<Item = &[Hold]> {
     holds.chunk_by(|one, other| one.lane == other.lane)
 }
 
-/// The most lanes that exist at once. An instance that restarts has a new lane.
+/// The most lanes that exist at once for some time. An instance that restarts has a new lane, which overlaps its old one briefly.
 pub(super) fn lane_count(holds: &[Hold]) -> u32 {
-    peak(lanes(holds).map(|lane| (lane[0].from_ns, lane[lane.len() - 1].until_ns))).max(1)
+    let present = Occupancy::new(lanes(holds).map(|lane| (lane[0].from_ns, lane[lane.len() - 1].until_ns)));
+    let least_s = thresholds::REPLICA_TIME_RATIO_MIN.get() * present.seconds_from(1);
+    let counts: Vec<u32> = (1..=present.peak()).collect();
+    counts.partition_point(|count| present.seconds_from(*count) >= least_s).max(1) as u32
 }
 
 impl Plateau {

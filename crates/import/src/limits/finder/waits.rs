@@ -101,8 +101,14 @@ fn first_leaf(requests: &Requests, node: u32) -> u32 {
     (node..).find(|inner| requests.is_leaf(*inner)).expect("every subtree has a leaf")
 }
 
-/// Estimates the waits of the `nodes` of a sampled recording, which does not show what they waited for.
-pub(super) fn remove_sampled(requests: &mut Requests, nodes: &[u32], slots: u32, recording: &Recording) {
+/// Estimates the waits of the `nodes` of a sampled recording, which does not show what they waited for. Returns `false` if the
+/// `slots` cannot have served them.
+pub(super) fn remove_sampled(
+    requests: &mut Requests,
+    nodes: &[u32],
+    slots: u32,
+    recording: &Recording,
+) -> bool {
     let leaves: Vec<u32> = nodes.iter().map(|node| first_leaf(requests, *node)).collect();
     let gaps_ns = |(node, leaf): (&u32, &u32)| {
         before_ns(requests, *node) + (node + 1..=*leaf).map(|inner| requests.node(inner).gap_ns).sum::<i64>()
@@ -111,12 +117,19 @@ pub(super) fn remove_sampled(requests: &mut Requests, nodes: &[u32], slots: u32,
     let durations: Sample =
         nodes.iter().map(|node| requests.node(*node).recorded_ns() as f64 / 1e9).collect();
     let usual_ns = gaps.quantile(UNDELAYED_QUANTILE);
-    if leaves != nodes || gaps.mean_s() - usual_ns > 0.01 * 1e9 * durations.mean_s() {
+    let are_queued = nodes.iter().any(|node| requests.node(*node).is_queued);
+    if are_queued || leaves != nodes || gaps.mean_s() - usual_ns > 0.01 * 1e9 * durations.mean_s() {
+        let held_ns =
+            |(node, leaf): (&u32, &u32)| (requests.node(*node).end_ns - requests.node(*leaf).start_ns) as f64;
+        let busy = recording.weight * nodes.iter().zip(&leaves).map(held_ns).sum::<f64>()
+            / 1e9
+            / recording.seconds();
+        let is_possible = busy <= f64::from(slots) * (1.1 + 4.0 / (nodes.len() as f64).sqrt());
         for ((node, leaf), gap_ns) in nodes.iter().zip(leaves).zip(gaps.values()) {
             let longest = (*node..=leaf).max_by_key(|inner| before_ns(requests, *inner)).unwrap_or(leaf);
             shorten(requests, longest, (gap_ns - usual_ns) as i64);
         }
-        return;
+        return is_possible;
     }
     let offered = recording.weight * nodes.len() as f64 / recording.seconds() * durations.mean_s();
     let ratio = service_ratio(offered, slots, durations.cv());
@@ -124,6 +137,7 @@ pub(super) fn remove_sampled(requests: &mut Requests, nodes: &[u32], slots: u32,
         let Node { own_ns, .. } = requests.node_mut(*node);
         *own_ns = (*own_ns as f64 * ratio) as i64;
     }
+    true
 }
 
 /// The fraction of their time that calls are served, if `present` are in a queue with `slots` on average. It follows from the

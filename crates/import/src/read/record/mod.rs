@@ -234,6 +234,8 @@ pub struct Record {
     pub(crate) frameworks: BTreeSet<&'static str>,
     /// By file: the most clients of the probe that it has recorded.
     pub(crate) probe_clients: BTreeMap<u16, u32>,
+    /// Whether the input has a job log and a probe, but no recording of spans.
+    pub(crate) has_jobs_beside_probe: bool,
     /// Whether notes must omit names.
     pub is_anonymous: bool,
 }

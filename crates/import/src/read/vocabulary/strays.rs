@@ -15,6 +15,11 @@ const DURATION_FACTOR: f64 = 100.0;
 
 /// `routes` has the hash of the route for each trace that states one.
 pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>, record: &mut Record) {
+    let is_job = |span: &Span| span.kind == SpanKind::Job;
+    let is_real = |span: &Span| !is_job(span) && !record.probe_clients.contains_key(&span.file);
+    record.has_jobs_beside_probe = !record.probe_clients.is_empty()
+        && record.spans.iter().any(is_job)
+        && !record.spans.iter().any(is_real);
     let is_work = |span: &&Span| !matches!(span.kind, SpanKind::Other | SpanKind::Job);
     let mut kept: BTreeSet<u64> = record.spans.iter().filter(is_work).map(|span| span.trace).collect();
     let has_work = !kept.is_empty();
@@ -57,7 +62,7 @@ pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>,
             trivial.len()
         ));
     }
-    if has_work && record.spans.iter().any(|span| span.kind == SpanKind::Job) {
+    if has_work && record.spans.iter().any(is_job) {
         record.warnings.push(
             "the jobs are skipped, because the input also has spans; import them separately".to_owned(),
         );
