@@ -133,6 +133,9 @@ fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Unkno
         ),
     };
     let statement = match survey.has_no_limit() {
+        true if survey.runner.scenario().origin.written.no_other_limits => {
+            "state a limit with `--workers`, `--pool` or `--set provider.concurrency=N`, without which `--no-other-limits` has no effect"
+        }
         true => "state a limit with `--workers`, `--pool` or `--set provider.concurrency=N`",
         false => "pass `--no-other-limits` if the known limits are all",
     };

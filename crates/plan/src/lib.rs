@@ -13,6 +13,7 @@ mod names;
 mod performance;
 mod query_fit;
 mod runner;
+mod search;
 mod sections;
 mod setting;
 mod sharing;

@@ -6,15 +6,13 @@ use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::{CeilingFile, Horizon, Limit, Model};
+use ceiling_scenario::{Horizon, Limit, Model};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{
-    Cell, Criterion, Ending, Execution, FoundCeiling, Plan, RunResult, execute, find_ceiling, pooled_estimate,
-};
+use ceiling_study::experiment::{Cell, Execution, Plan, RunResult, execute, pooled_estimate};
 use ceiling_study::internal::{
     Doubt, Extrapolation, Judgement, LongQuotas, QueueLoad, Sample, SamplingError, judge, queue_loads,
 };
-use ceiling_study::session::{RequestError, Searched, Study, StudyError};
+use ceiling_study::session::{RequestError, Study, StudyError};
 
 use crate::PlanRequest;
 use crate::load::LoadAxis;
@@ -28,15 +26,13 @@ const WINDOW_S_MIN: f64 = 300.0;
 const EVENT_COUNT_MAX: f64 = 40e6;
 /// The scenario runs as written if all its replicates take at most this many events, or a tenth of them in a quick plan.
 const WRITTEN_EVENT_COUNT_MAX: f64 = 30e6;
-/// The search for the ceiling has this many events, unless the scenario sets them.
-const SEARCH_EVENT_COUNT: u64 = 100_000_000;
-/// The precision of that search for a replay, whose sampling error is larger anyway (twice that by latency), and for a quick plan.
-const REPLAY_PRECISION: f64 = 0.015;
-const QUICK_PRECISION: f64 = 0.04;
+/// The replicates of a quick plan.
 const QUICK_REPLICATE_COUNT: u32 = 3;
 /// The fraction of the window that a quick plan simulates, and that a search by latency does.
 const QUICK_WINDOW_RATIO: f64 = 0.25;
 const SEARCH_WINDOW_RATIO: f64 = 0.5;
+/// With more users, such a search shortens its window in proportion.
+const SEARCH_USER_COUNT: f64 = 15.0;
 
 /// Runs a scenario and its variants.
 pub(crate) struct Runner<'a> {
@@ -49,8 +45,8 @@ pub(crate) struct Runner<'a> {
     pub(crate) has_several_counts: bool,
     /// The timing of the runs as the scenario has it.
     horizon: Horizon,
-    is_quick: bool,
-    execution: &'a Execution<'a>,
+    pub(crate) is_quick: bool,
+    pub(crate) execution: &'a Execution<'a>,
 }
 
 /// A change to the scenario.
@@ -104,9 +100,12 @@ impl<'a> Runner<'a> {
         let today = format!("agents=[{}]", axis.agent_count);
         let sources = study.sources().clone().with_overrides(["expect=[]", "claim=[]", &today]);
         // A replay's duration suits its recorded rate, but a search by latency spends its runs near the capacity.
-        let is_oversized =
-            scenario.recording.is_some() && axis.key.is_some() && !scenario.ceiling.is_of_busy_shares();
-        let ratio = if request.is_quick { QUICK_WINDOW_RATIO } else { SEARCH_WINDOW_RATIO };
+        let is_oversized = scenario.recording.is_some() && !scenario.ceiling.is_of_busy_shares();
+        let ratio = match axis.key {
+            _ if request.is_quick => QUICK_WINDOW_RATIO,
+            Some(_) => SEARCH_WINDOW_RATIO,
+            None => (SEARCH_USER_COUNT / f64::from(axis.agent_count)).min(1.0),
+        };
         let is_shortened =
             (request.is_quick || is_oversized) && is_stationary(scenario) && scenario.peak_load().is_none();
         let sources = match scenario.horizon.warm_up.filter(|_| is_shortened).map(SimDuration::as_s) {
@@ -147,33 +146,6 @@ impl<'a> Runner<'a> {
         let of_all = limits
             .filter(|limit| limit.figure() == Some(MetricKey::BusiestResource) && limit.relation.is_upper());
         of_all.map(|limit| limit.level).reduce(f64::min)
-    }
-
-    /// Searches for the ceiling, as `ceiling find` does.
-    pub(crate) fn search(&self) -> Result<FoundCeiling, StudyError> {
-        if let Some((limit, _)) = self.unreachable_limit() {
-            let broke_first = Some(Criterion::Limit(limit.clone()));
-            return Ok(FoundCeiling {
-                ending: Ending::NeverHolds,
-                breaks_at: Some(0.0),
-                broke_first,
-                ..FoundCeiling::unknown()
-            });
-        }
-        let (mut loaded, default) = (self.study.base().clone(), CeilingFile::default());
-        let mut question = loaded.scenario.ceiling.clone();
-        if question.event_count_max == default.events_max {
-            question.event_count_max = SEARCH_EVENT_COUNT;
-        }
-        if self.is_quick {
-            question.precision = question.precision.max(QUICK_PRECISION);
-        } else if loaded.scenario.recording.is_some() && question.precision == default.precision.get() {
-            question.precision = REPLAY_PRECISION * if question.is_of_busy_shares() { 1.0 } else { 2.0 };
-        }
-        loaded.scenario.ceiling = question;
-        let searched = self.axis.key.clone().map_or(Searched::Agents, Searched::Load);
-        let row = self.study.search_with(find_ceiling, &loaded, self.topology, &searched, self.execution);
-        Ok(row.map_err(StudyError::Search)?.found)
     }
 
     /// Runs a variant at a load. Returns `None` if the variant or the load is invalid, or would take too long.
