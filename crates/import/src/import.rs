@@ -7,6 +7,7 @@ use ceiling_serving::REPLICA_COUNT_MAX;
 
 use crate::backtest::Trial;
 use crate::error::ImportError;
+use crate::limits::thresholds::Threshold;
 use crate::limits::{self, Given, thresholds};
 use crate::read::formats::{self, Format, NamedColumn, ReadOptions, Reader};
 use crate::read::record::{KnownServer, Record};
@@ -19,6 +20,9 @@ use crate::timeline;
 
 /// The largest holdout fraction. The rest of the data is needed to fit the scenario.
 pub const HOLDOUT_MAX: f64 = 0.9;
+
+/// The number of groups in which [`Import::sensitivity`] moves the thresholds.
+const SENSITIVITY_GROUP_COUNT: usize = 7;
 
 /// The options of an import.
 #[derive(Clone, Debug)]
@@ -247,13 +251,20 @@ impl Import {
         };
         let usual = [findings(false)?, findings(true)?];
         let mut text = format!("usual\t1\t{}\n", usual[1]);
-        for (threshold, factor) in thresholds::ALL.iter().flat_map(|one| [(one, 0.8), (one, 1.2)]) {
-            let is_replayed = threshold.name.starts_with("REPRODUCED");
-            let moved = threshold.moved(factor, || findings(is_replayed))?;
-            text.extend(
-                (moved != usual[usize::from(is_replayed)])
-                    .then(|| format!("{}\t{factor}\t{moved}\n", threshold.name)),
-            );
+        let (of_replay, others): (Vec<Threshold>, _) =
+            thresholds::ALL.iter().partition(|one| one.name.starts_with("REPRODUCED"));
+        // Thresholds that are far apart in the table belong to different detectors, so they are first moved together.
+        let group = |first| others.iter().copied().skip(first).step_by(SENSITIVITY_GROUP_COUNT).collect();
+        let groups =
+            (0..SENSITIVITY_GROUP_COUNT).map(|first| (group(first), false)).chain([(of_replay, true)]);
+        for ((group, is_replayed), factor) in groups.flat_map(|group| [(group.clone(), 0.8), (group, 1.2)]) {
+            let changed = |moved: &[Threshold]| {
+                let found = thresholds::moved(moved, factor, || findings(is_replayed));
+                found.map(|found| Some(found).filter(|found| *found != usual[usize::from(is_replayed)]))
+            };
+            for one in changed(&group)?.map_or(&[][..], |_| &group) {
+                text.extend(changed(&[*one])?.map(|found| format!("{}\t{factor}\t{found}\n", one.name)));
+            }
         }
         Ok(text)
     }

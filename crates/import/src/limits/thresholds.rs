@@ -3,7 +3,7 @@
 //! `docs/validation.md` has the measured rate of false alarms of each detector. `tests/forecasts/thresholds.py` moves
 //! each threshold by 20 %, and fails if one that changes a finding has no mark `*Sensitive.*` here.
 
-use std::cell::Cell;
+use std::cell::RefCell;
 
 /// A number that decides a finding.
 #[derive(Clone, Copy, Debug)]
@@ -166,24 +166,25 @@ thresholds! {
 }
 
 thread_local! {
-    /// The name of the threshold that is moved, and the factor.
-    static MOVED: Cell<Option<(&'static str, f64)>> = const { Cell::new(None) };
+    /// The names of the thresholds that are moved, and the factor.
+    static MOVED: RefCell<(Vec<&'static str>, f64)> = const { RefCell::new((Vec::new(), 1.0)) };
 }
 
 impl Threshold {
     pub(crate) fn get(self) -> f64 {
-        self.value * MOVED.get().filter(|(name, _)| *name == self.name).map_or(1.0, |(_, factor)| factor)
+        self.value
+            * MOVED.with_borrow(|(names, factor)| if names.contains(&self.name) { *factor } else { 1.0 })
     }
 
     pub(crate) fn count(self) -> usize {
         self.get().round() as usize
     }
+}
 
-    /// Calls `run` with the threshold multiplied by `factor`.
-    pub(crate) fn moved<T>(self, factor: f64, run: impl FnOnce() -> T) -> T {
-        MOVED.set(Some((self.name, factor)));
-        let result = run();
-        MOVED.set(None);
-        result
-    }
+/// Calls `run` with `thresholds` multiplied by `factor`.
+pub(crate) fn moved<T>(thresholds: &[Threshold], factor: f64, run: impl FnOnce() -> T) -> T {
+    MOVED.set((thresholds.iter().map(|one| one.name).collect(), factor));
+    let result = run();
+    MOVED.take();
+    result
 }
