@@ -22,7 +22,7 @@ macro_rules! thresholds {
 thresholds! {
     /// The fewest spans in which a limit is sought. Fewer seldom reach `GAIN_MIN`.
     SPAN_COUNT_MIN = 50.0;
-    /// The gain in log-likelihood that evidence needs. Chance gives it less than once in a million tests.
+    /// The gain in log-likelihood that evidence needs. Chance gives it less than once in a million tests. *Sensitive.*
     GAIN_MIN = 15.0;
     /// A model call and a span around it can show the same limit. The model's evidence counts this many times.
     MODEL_PREFERENCE = 1.2;
@@ -32,7 +32,7 @@ thresholds! {
     REJECTION_COUNT_MIN = 10.0;
     /// A failure without a status may be a rejection if it takes less than this fraction of the median call.
     QUICK_RATIO = 0.2;
-    /// Three in four rejections by slots occur at this fraction of them. Calls in transit blur the count.
+    /// Three in four rejections by slots occur at this fraction of them. Calls in transit blur the count. *Sensitive.*
     REJECTION_LEVEL_RATIO = 0.9;
     /// The fraction of the accepted calls that may seem to start above the slots, for the same reason.
     ABOVE_SLOTS_RATIO_MAX = 0.05;
@@ -40,11 +40,11 @@ thresholds! {
     FULL_TIME_RATIO_MAX = 0.95;
     /// The gain that a quota needs. It is lower than `GAIN_MIN`, because the rejections already show some limit.
     QUOTA_GAIN_MIN = 5.0;
-    /// The fraction of the windows between rejections that must agree. In the others, the quota had time to refill.
+    /// The fraction of the windows between rejections that must agree. In the others, the quota had time to refill. *Sensitive.*
     QUOTA_CLOSE_RATIO = 0.6;
     /// Those windows agree within this fraction, which is about one call of a small quota.
     QUOTA_SPREAD_MAX = 0.03;
-    /// The fewest disjoint windows from which a quota is derived.
+    /// The fewest disjoint windows from which a quota is derived. *Sensitive.*
     QUOTA_WINDOW_COUNT_MIN = 4.0;
     /// A given limit explains a rejection if this fraction of it was in use. The rejected call needs the rest.
     EXPLAINING_USE_RATIO = 0.85;
@@ -52,7 +52,7 @@ thresholds! {
     QUOTA_EXCESS_FACTOR_MAX = 1.05;
     /// Without a limit, this many spans would have started while the maximum was open. A chance peak is shorter.
     BLOCKED_COUNT_MIN = 5.0;
-    /// Handovers are counted from this fraction of the maximum upward, because several spans may end at once.
+    /// Handovers are counted from this fraction of the maximum upward, because several spans may end at once. *Sensitive.*
     HIGH_RATIO = 0.9;
     /// Handovers must be this many times as frequent as chance. A long recording makes a smaller bias significant.
     HANDOVER_FACTOR_MIN = 1.5;
@@ -90,7 +90,7 @@ thresholds! {
     DURATION_CV_MIN = 0.05;
     /// The fewest calls on each side of a jump in the durations.
     STEP_CALL_COUNT_MIN = 30.0;
-    /// The least jump, in half-widths of its 95 % interval. Every concurrency is tested.
+    /// The least jump, in half-widths of its 95 % interval. Every concurrency is tested. *Sensitive.*
     STEP_HALF_WIDTHS_MIN = 2.5;
     /// The least jump as a fraction of the duration. A backoff adds more.
     STEP_RATIO_MIN = 0.1;
@@ -120,15 +120,15 @@ thresholds! {
     TEST_QUICK_RATIO = 0.5;
     /// Spans that take this many times as long under load contend for something. Less hardly moves a ceiling.
     SLOWDOWN_MIN = 1.1;
-    /// The same for a model without a limit. A server that batches is only a little slower at a low load.
+    /// The same for a model without a limit. A server that batches is only a little slower at a low load. *Sensitive.*
     BATCH_SLOWDOWN_MIN = 1.03;
     /// A self-hosted model has a limit only if the calls in progress exceed the running ones by this factor.
     SERVER_WAITING_FACTOR_MIN = 1.25;
     /// Such a slowdown must exceed this many half-widths of its 95 % interval.
     SLOWDOWN_HALF_WIDTHS_MIN = 2.0;
-    /// From this offered load upward, a recording with open arrivals counts as overloaded.
+    /// From this offered load upward, a recording with open arrivals counts as overloaded. *Sensitive.*
     OVERLOAD_RATIO = 0.98;
-    /// From this utilization upward, a limit counts as saturated. Closed-loop users cannot offer more.
+    /// From this utilization upward, a limit counts as saturated. Closed-loop users cannot offer more. *Sensitive.*
     SATURATED_RATIO = 0.95;
     /// Sessions that wait for their responses hide an overload. From this utilization upward, their latency can show it.
     THROTTLED_RATIO = 0.9;

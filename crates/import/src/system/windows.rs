@@ -47,7 +47,12 @@ pub(super) fn phases(workload: &Workload, load: &Load, deck: &mut Deck) -> Vec<P
         .map(|card| (cycle.offset_s(card.arrived_ns), card.request))
         .collect();
     cards.sort_by(|one, other| one.0.total_cmp(&other.0));
-    let starts = windows(&workload.requests, &cards, &cycle).unwrap_or(vec![(0.0, 0)]);
+    let mut properties = Vec::from(properties(&workload.requests, &cards));
+    // While a queue grows, the later requests wait for unrecorded ones, so their durations keep some waits. Their tokens do not.
+    if !load.is_closed() && deck.strains[load.peak_index].utilization >= thresholds::OVERLOAD_RATIO.get() {
+        properties.truncate(1);
+    }
+    let starts = windows(&properties, &cards, &cycle).unwrap_or(vec![(0.0, 0)]);
     let window_at = |offset_s: f64| starts[starts.partition_point(|start| start.0 <= offset_s) - 1].1;
     if starts.len() > 1 {
         deck.sort_into_windows(load, |card| window_at(cycle.offset_s(card.arrived_ns)));
@@ -86,10 +91,10 @@ pub(super) fn busy_s(phases: &[Phase], deck: &Deck, latencies: &Sample) -> f64 {
 }
 
 /// The starts of the windows of `cards`, which are requests sorted by their offset in the cycle. Alike parts share a window.
-fn windows(requests: &Requests, cards: &[(f64, u32)], cycle: &Profile) -> Option<Vec<Start>> {
+fn windows(properties: &[Vec<f64>], cards: &[(f64, u32)], cycle: &Profile) -> Option<Vec<Start>> {
     let bin_count = Some((cards.len() / BIN_SIZE_MIN).min(BIN_COUNT_MAX)).filter(|count| *count >= 4)?;
     let edges: Vec<usize> = (0..=bin_count).map(|bin| bin * cards.len() / bin_count).collect();
-    let properties = properties(requests, cards);
+
     let partitions = properties.iter().map(|values| Partition::fit(values, &edges));
     let best = partitions.max_by(|one, other| one.gain.total_cmp(&other.gain))?;
     (best.gain >= thresholds::WINDOW_GAIN_MIN.get() / 2.0).then_some(())?;
@@ -135,7 +140,7 @@ fn snapped(offset_s: f64, cycle: &Profile) -> f64 {
     near.unwrap_or((offset_s / step_s).round() * step_s)
 }
 
-/// For each request: its work, its tokens, its time outside the models, and its model time relative to its tokens.
+/// For each request: its tokens, its work, its time outside the models, and its model time relative to its tokens.
 fn properties(requests: &Requests, cards: &[(f64, u32)]) -> [Vec<f64>; 4] {
     let nodes = |request: u32| requests.nodes_of(request).map(|node| requests.node(node));
     let is_call = |node: &&Node| node.kind == RowKind::Model && node.outcome == Outcome::Done;
@@ -149,8 +154,8 @@ fn properties(requests: &Requests, cards: &[(f64, u32)]) -> [Vec<f64>; 4] {
         let slowness =
             if model_s > 0.0 { model_s / of_calls(&|call| token_fit.seconds(terms(call))) } else { 1.0 };
         [
-            work_s,
             of_calls(&|call| call.tokens.values().map(f64::from).iter().sum()),
+            work_s,
             work_s - model_s,
             slowness,
         ]

@@ -125,11 +125,11 @@ impl Finder<'_> {
         let total = plateau.units * plateau.lane_count;
         let users = self.recordings[recording].user_count;
         // Closed-loop users are a maximum of their own. So are those of a load test that rises in steps.
-        let is_of_users =
-            users == Some(total) && (shape != Shape::PerHost || !plateau.has_waits(self.requests, &holds));
+        let is_of_users = users == Some(total)
+            && (shape != Shape::PerHost || !plateau.has_waits(self.requests, &holds, shape));
         if users == Some(1)
             || is_of_users
-            || plateau.is_followed_below(&holds) && !plateau.has_waits(self.requests, &holds)
+            || plateau.is_followed_below(&holds) && !plateau.has_waits(self.requests, &holds, shape)
         {
             return None;
         }
@@ -158,6 +158,16 @@ impl Finder<'_> {
     }
 }
 
+impl Shape {
+    /// The time in which `hold` may have waited for its unit.
+    fn wait_ns(self, requests: &Requests, hold: &Hold) -> i64 {
+        match self {
+            Shape::RestOfParent => requests.node(hold.node).own_ns,
+            _ => waits::before_ns(requests, hold.node),
+        }
+    }
+}
+
 fn describe(limit: Limit, found: &Found) -> Limit {
     let Found { plateau, shape, is_sticky, are_workers } = *found;
     let (labels, mut replica_count) = (limit.subject.labels().to_vec(), 1);
@@ -177,10 +187,7 @@ fn describe(limit: Limit, found: &Found) -> Limit {
 fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>) {
     let Found { plateau, shape, .. } = finding.detail;
     let holds = holds(requests, nodes, shape);
-    let wait_ns = |hold: &Hold| match shape {
-        Shape::RestOfParent => requests.node(hold.node).own_ns,
-        _ => waits::before_ns(requests, hold.node),
-    };
+    let wait_ns = |hold: &Hold| shape.wait_ns(requests, hold);
     let is_inner = |hold: &Hold| requests.request_of(hold.node).is_inner;
     let starts: Vec<(&Hold, bool)> = plateau.handovers(&holds).collect();
     let mut handovers: Vec<(u32, i64)> =
@@ -271,9 +278,9 @@ impl Plateau {
     }
 
     /// Whether most handovers end a wait that the spans show.
-    fn has_waits(&self, requests: &Requests, holds: &[Hold]) -> bool {
+    fn has_waits(&self, requests: &Requests, holds: &[Hold], shape: Shape) -> bool {
         let handovers = self.handovers(holds).filter(|(_, is_handover)| *is_handover);
-        let waits: Sample = handovers.map(|(hold, _)| waits::before_ns(requests, hold.node) as f64).collect();
+        let waits: Sample = handovers.map(|(hold, _)| shape.wait_ns(requests, hold) as f64).collect();
         waits.quantile(0.75) > (self.window.after_ns + self.window.before_ns + requests.tick_ns) as f64
     }
 
