@@ -11,6 +11,7 @@ use crate::PlanRequest;
 use crate::headroom::Demand;
 use crate::performance::{Interval, Performance};
 use crate::runner::{Pace, Point, Runner, Variant};
+use crate::unknowns::assumed_retries;
 
 /// Up to this utilization, requests hardly wait.
 const LIGHT_RATIO: f64 = 0.35;
@@ -121,11 +122,8 @@ impl<'a> Survey<'a> {
         // Far beyond the capacity, calls may be retried very often, and two runs suffice to show the overload.
         let is_hopeless = !runner.is_closed()
             && self.sustained(load) * self.pace.hz_per_load > HOPELESS_RATIO * self.pace.capacity_hz;
-        let is_of_quota = self.bottleneck().is_some_and(|resource| {
-            matches!(resource.kind, ResourceKind::ProviderRequests | ResourceKind::ProviderTokens)
-        });
-        let is_cheap =
-            !is_hopeless || !is_of_quota && runner.event_count(load, self.pace) <= HOPELESS_EVENT_COUNT_MAX;
+        let is_cheap = !is_hopeless
+            || !self.is_limited_by_quota() && runner.event_count(load, self.pace) <= HOPELESS_EVENT_COUNT_MAX;
         match is_cheap
             .then(|| runner.run_as_written(&Variant::default(), load, self.pace))
             .transpose()?
@@ -147,7 +145,8 @@ impl<'a> Survey<'a> {
         let mut judgement =
             self.at(self.target).filter(|point| !point.is_cut_off).map(|point| point.judgement.clone());
         if let Some(judgement) = &mut judgement {
-            judgement.doubt = judgement.doubt.or(self.doubt_of_report());
+            let of_retries = assumed_retries(self).map(|_| Doubt::SignsOfLimit);
+            judgement.doubt = judgement.doubt.or(self.doubt_of_report()).or(of_retries);
         }
         let axis = &self.runner.axis;
         let answer = self.found.answer_at(self.target / axis.of_searched(1.0), judgement);
@@ -342,6 +341,11 @@ impl<'a> Survey<'a> {
 
     pub(crate) fn bottleneck(&self) -> Option<&ResourceLoad> {
         self.demands.first().filter(|demand| demand.saturation.is_some()).map(|demand| &demand.resource)
+    }
+
+    pub(crate) fn is_limited_by_quota(&self) -> bool {
+        let quotas = [ResourceKind::ProviderRequests, ResourceKind::ProviderTokens];
+        self.bottleneck().is_some_and(|resource| quotas.contains(&resource.kind))
     }
 
     /// The utilization of a resource at a load. From the capacity upward, it is what the load would need.

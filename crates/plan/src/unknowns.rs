@@ -96,6 +96,7 @@ pub(crate) fn of(
     first
         .into_iter()
         .chain(failures)
+        .chain(assumed_retries(survey).filter(|_| answer.verdict == Support::Unknown))
         .chain(batches)
         .chain(first_count(survey))
         .chain(of_servers(survey))
@@ -123,6 +124,21 @@ pub(crate) fn of_input(survey: &Survey<'_>) -> Vec<String> {
         .filter_map(|one| Some(one.text.strip_prefix(INPUT)?.trim_end_matches('.').to_owned()))
         .collect();
     survey.report.filter(|_| own.is_empty()).map_or(own, |report| report.input_warnings.clone())
+}
+
+/// The assumption that decides the answer if the target saturates a quota, and the recording has no retries.
+pub(crate) fn assumed_retries(survey: &Survey<'_>) -> Option<Unknown> {
+    let (file, demand) = (&survey.runner.study.base().file, survey.demands.first()?);
+    let is_stated = file.provider.iter().any(|one| one.retry.is_some())
+        || file.model.iter().any(|one| one.retry.is_some());
+    let is_saturated =
+        survey.is_limited_by_quota() && demand.at(survey.target * survey.pace.hz_per_load) >= 1.0;
+    (file.recording.is_some() && is_saturated && !is_stated).then(|| {
+        Unknown::new(
+            "the target saturates a quota, and the scenario assumes that rejected calls are retried until they succeed",
+            "state your client's attempts, as in `--set provider.retry.max_attempts=3`",
+        )
+    })
 }
 
 /// What the self-hosted models leave unknown.

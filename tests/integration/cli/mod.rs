@@ -28,6 +28,7 @@ mod failed_work;
 mod fair_comparison;
 mod find;
 mod find_agents;
+mod forecast_checks;
 mod fuzz;
 mod help_and_schema;
 mod import_queries;
