@@ -78,7 +78,8 @@ impl Workload {
         if record.has_too_few_usable() {
             return Err(ImportError::HardlyUsed { counts: record.counts_with_times() });
         }
-        if workload.recordings.iter().flat_map(|one| &one.workflows).all(|one| one.end_ns == one.began_ns) {
+        let mut workflows = workload.recordings.iter().flat_map(|one| &one.workflows);
+        if record.used_count() == 0 || workflows.all(|one| one.end_ns == one.began_ns) {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
         let lost_ratio = record.count_of(LeftOut::Unfinished) as f64 / record.read_count as f64;
