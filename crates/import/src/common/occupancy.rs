@@ -22,15 +22,17 @@ impl Occupancy {
     /// An interval is open from its start until just before its end.
     pub(crate) fn new(intervals: impl Iterator<Item = (i64, i64)>) -> Occupancy {
         let open = intervals.filter(|(from_ns, until_ns)| until_ns > from_ns);
-        let mut changes: Vec<(i64, i32)> =
-            open.flat_map(|(from_ns, until_ns)| [(from_ns, 1), (until_ns, -1)]).collect();
-        changes.sort_unstable();
-        let mut level = 0;
-        let step = |same: &[(i64, i32)]| {
-            level += same.iter().map(|(_, change)| change).sum::<i32>();
-            (same[0].0, level as u32)
-        };
-        Occupancy { steps: changes.chunk_by(|one, other| one.0 == other.0).map(step).collect() }
+        let (mut starts_ns, mut ends_ns): (Vec<i64>, Vec<i64>) = open.unzip();
+        starts_ns.sort_unstable();
+        ends_ns.sort_unstable();
+        let (mut steps, mut start_count, mut end_count) = (Vec::with_capacity(2 * ends_ns.len()), 0, 0);
+        while let Some(end_ns) = ends_ns.get(end_count) {
+            let at_ns = *starts_ns.get(start_count).map_or(end_ns, |start_ns| start_ns.min(end_ns));
+            start_count += starts_ns[start_count..].iter().take_while(|ns| **ns == at_ns).count();
+            end_count += ends_ns[end_count..].iter().take_while(|ns| **ns == at_ns).count();
+            steps.push((at_ns, (start_count - end_count) as u32));
+        }
+        Occupancy { steps }
     }
 
     pub(crate) fn peak(&self) -> u32 {

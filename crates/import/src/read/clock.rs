@@ -120,7 +120,7 @@ pub(crate) fn parse_in_unit(text: &str, unit_ns: i64) -> Option<i64> {
     if whole.is_empty() || !whole.bytes().chain(decimals.bytes()).all(|byte| byte.is_ascii_digit()) {
         return None;
     }
-    let fraction: f64 = format!("0.{decimals}0").parse().ok()?;
+    let fraction: f64 = if decimals.is_empty() { 0.0 } else { text[whole.len()..].parse().ok()? };
     whole.parse::<i64>().ok()?.checked_mul(unit_ns)?.checked_add((fraction * unit_ns as f64).round() as i64)
 }
 

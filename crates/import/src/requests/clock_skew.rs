@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::workflow::parent_of;
 use crate::read::public_span_name;
 use crate::read::record::{Name, Record, Span};
 
@@ -43,17 +44,13 @@ pub(crate) fn correct(record: &mut Record) {
     }
 }
 
-/// Returns the offset to add to the timestamps of each service.
+/// Returns the offset to add to the timestamps of each service. `spans` are sorted by trace and ID.
 fn offsets(spans: &[Span]) -> BTreeMap<Name, i64> {
-    let mut span_indices: Vec<(u64, u64, usize)> =
-        spans.iter().enumerate().map(|(index, span)| (span.trace, span.id, index)).collect();
-    span_indices.sort_unstable();
     let mut pairs: BTreeMap<(Name, Name), Bounds> = BTreeMap::new();
-    for child in spans.iter().filter(|span| span.parent != 0) {
-        let found =
-            span_indices.binary_search_by_key(&(child.trace, child.parent), |(trace, id, _)| (*trace, *id));
-        let Ok(found) = found else { continue };
-        let parent = &spans[span_indices[found].2];
+    let traces = spans.chunk_by(|one, other| one.trace == other.trace);
+    for (parent, child) in
+        traces.flat_map(|trace| trace.iter().filter_map(|span| Some((parent_of(trace, span)?, span))))
+    {
         if parent.service != child.service {
             let bounds = pairs.entry((parent.service, child.service)).or_default();
             bounds.lower_ns.push(parent.start_ns - child.start_ns);

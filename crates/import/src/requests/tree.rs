@@ -78,7 +78,9 @@ impl<'a> TreeBuilder<'a> {
         let mut by_parent: Vec<(Option<u64>, &Span)> =
             trace.iter().map(|span| (parent_of(span), span)).collect();
         by_parent.sort_by_key(|(parent, span)| (*parent, span.start_ns, span.end_ns));
-        let mut roots = self.branches(&by_parent, None, Above::ROOT, &mut Vec::new());
+        let details = &self.details[self.details.partition_point(|detail| detail.trace < trace[0].trace)..];
+        let count = details.iter().take_while(|detail| detail.trace == trace[0].trace).count();
+        let mut roots = self.branches(&by_parent, &details[..count], None, Above::ROOT, &mut Vec::new());
         let root = if roots.len() == 1 { roots.remove(0) } else { Branch::around(roots) };
         let mut sessions = std::iter::once(&root.span).chain(trace).map(|span| span.session);
         add_request(&root, sessions.find(|session| *session != 0).unwrap_or(0), names, requests);
@@ -89,6 +91,7 @@ impl<'a> TreeBuilder<'a> {
     fn branches(
         &self,
         by_parent: &ByParent<'_>,
+        details: &[Detail],
         parent: Option<u64>,
         above: Above,
         lifted: &mut Vec<Branch>,
@@ -98,7 +101,7 @@ impl<'a> TreeBuilder<'a> {
         for (_, span) in
             by_parent[from..].iter().take_while(|(id, _)| *id == parent && above.depth < DEPTH_MAX)
         {
-            let (detail, mut sent) = (Detail::find(span, self.details), Vec::new());
+            let (detail, mut sent) = (Detail::find(span, details), Vec::new());
             let is_trigger = parent.is_none() && self.awaited.is_trigger(span);
             let below = Above {
                 depth: above.depth + 1,
@@ -107,6 +110,7 @@ impl<'a> TreeBuilder<'a> {
             };
             let children = self.branches(
                 by_parent,
+                details,
                 Some(span.id),
                 below,
                 if detail.is_queued { &mut sent } else { &mut *lifted },

@@ -161,7 +161,7 @@ fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
         })
         .map(|(index, _)| index)
         .collect();
-    calls.sort_by_key(|call| requests.node(*call).start_ns);
+    calls.sort_by_cached_key(|call| requests.node(*call).start_ns);
     let has_cpu = limits.iter().any(|limit| matches!(limit.subject, Subject::Cpu(_)));
     (!has_cpu && is_lagging(requests, &calls)).then(|| {
         Caveat::warning(

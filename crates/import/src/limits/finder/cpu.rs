@@ -101,7 +101,7 @@ fn pieces(requests: &Requests) -> BTreeMap<(Label, u16), Vec<Piece>> {
 fn joined(requests: &Requests, pieces: &[Piece]) -> Vec<Hold> {
     let request = |hold: &Hold| requests.node(hold.node).request;
     let mut holds: Vec<Hold> = pieces.iter().map(|piece| piece.hold).collect();
-    holds.sort_by_key(|hold| (request(hold), hold.from_ns));
+    holds.sort_by_cached_key(|hold| (request(hold), hold.from_ns));
     holds.dedup_by(|next, last| {
         let continues =
             request(next) == request(last) && next.lane == last.lane && next.from_ns <= last.until_ns;
@@ -110,7 +110,7 @@ fn joined(requests: &Requests, pieces: &[Piece]) -> Vec<Hold> {
         }
         continues
     });
-    holds.sort_by_key(|hold| hold.from_ns);
+    holds.sort_by_cached_key(|hold| hold.from_ns);
     let outer_count = holds.len().saturating_sub(GAP_COUNT_MAX) / 2;
     holds.truncate(holds.len() - outer_count);
     holds.drain(..outer_count);

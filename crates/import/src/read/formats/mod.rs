@@ -28,6 +28,7 @@ mod locust;
 mod mlflow;
 mod openhands;
 mod otel;
+mod otlp_line;
 mod outcome;
 mod phoenix;
 mod reader;
@@ -41,6 +42,7 @@ pub(crate) use self::job_columns::{NamedColumn, job_column, job_column_names};
 pub(crate) use self::job_numbers::{DecimalMarks, decimal_marks};
 pub(crate) use self::jobs::{Dates, is_job_log, read_jobs};
 pub(crate) use self::otel::{READER as OTLP, add_otlp_span, otlp_origin};
+pub(crate) use self::otlp_line::add_otlp_line;
 pub(crate) use self::reader::{Layout, Parser, ReadLines, ReadOptions, Reader, Tables, advance};
 
 /// All formats. Among the generic ones that fit a file, the first applies.

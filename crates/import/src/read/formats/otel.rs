@@ -112,18 +112,15 @@ fn span_of<'v>(value: &'v Value, attributes: Attributes<'v>, options: &ReadOptio
         facts.add_event(&Attributes::read(event.get("attributes")));
     }
     facts.set(Field::TraceState, text(value, &["trace_state", "context.trace_state"]));
-    let key = |span: &Value| {
-        (id(span, &["trace_id", "context.trace_id"]), id(span, &["span_id", "context.span_id", "id"]))
-    };
     let parent =
         parent_id(value, &["parent_span_id", "parent_id", "parent.span_id", "parent_span_context.span_id"]);
     let links = (parent == 0).then(|| list(value, &["links"])).flatten().unwrap_or_default();
-    let (trace, id) = key(value);
+    let (trace, id) = span_key(value);
     SourceSpan {
         trace,
         id,
         parent,
-        links: links.iter().map(key).collect(),
+        links: links.iter().map(span_key).collect(),
         start_ns: time("start_time_unix_nano", &["start_time", "start_timestamp", "start_time_ns"]),
         end_ns: time("end_time_unix_nano", &["end_time", "end_timestamp", "end_time_ns"]),
         name: text(value, &["name", "span_name"]).unwrap_or_default(),
@@ -131,4 +128,9 @@ fn span_of<'v>(value: &'v Value, attributes: Attributes<'v>, options: &ReadOptio
         facts,
         ..SourceSpan::default()
     }
+}
+
+/// The trace and the ID of a span, or of a link to one.
+pub(super) fn span_key(span: &Value) -> (u64, u64) {
+    (id(span, &["trace_id", "context.trace_id"]), id(span, &["span_id", "context.span_id", "id"]))
 }

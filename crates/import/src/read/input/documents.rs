@@ -5,7 +5,6 @@ use ceiling_tables::internal::{LineError, Lines};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
-use super::otlp_line;
 use super::portions::{Portion, joined, portions};
 use crate::read::repair::{json_of, repaired_json};
 
@@ -14,7 +13,7 @@ pub(super) const DOCUMENT_BYTES_MAX: usize = 512 << 20;
 /// The most values that are parsed at once. Each takes up to 100 bytes.
 pub(super) const VALUE_COUNT_MAX: usize = 10_000_000;
 /// Documents larger than this are parsed in portions.
-const PORTION_BYTES_MAX: usize = 1 << 20;
+pub(super) const PORTION_BYTES_MAX: usize = 1 << 20;
 
 /// A streaming reader of JSON documents.
 pub(super) struct Documents<'bytes> {
@@ -123,14 +122,16 @@ impl<'bytes> Documents<'bytes> {
         }
     }
 
-    /// Passes over the next document without parsing it, if it is exactly the next line.
-    pub(super) fn skip_line(&mut self) -> Result<bool, LineError> {
+    /// Passes over the next document without parsing it, if it is exactly the next line, and `take` accepts that line.
+    pub(super) fn take_line(&mut self, take: impl FnOnce(&[u8]) -> bool) -> Result<bool, LineError> {
         let is_between_lines = self.line[self.at..].trim_ascii().is_empty() && self.lines.is_terminated();
         if !is_between_lines || self.portions.len() > 0 || !self.lines.advance_in_parts()? {
             return Ok(false);
         }
         let line = self.lines.bytes();
-        let is_document = line.starts_with(b"{") && line.ends_with(b"}") && self.lines.is_terminated();
+        let is_document =
+            line.starts_with(b"{") && line.ends_with(b"}") && self.lines.is_terminated() && take(line);
+        self.first_line = self.lines.line();
         if !is_document {
             self.lines.unread();
             self.at = self.line.len();
@@ -277,7 +278,7 @@ pub fn has_more_values(text: &[u8], count_max: usize) -> bool {
 fn whole(line: &[u8]) -> Option<Value> {
     let is_candidate = line.len() <= PORTION_BYTES_MAX && line.starts_with(b"{") && line.ends_with(b"}");
     let line = is_candidate.then(|| std::str::from_utf8(line).ok())??;
-    otlp_line::parsed(line).or_else(|| value_of(line).ok())
+    value_of(line).ok()
 }
 
 /// Parses JSON. An integer of more than 64 bits, such as a trace ID, becomes a string, so that it is not rounded.

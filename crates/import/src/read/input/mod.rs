@@ -10,7 +10,7 @@ mod detection;
 mod documents;
 mod file_error;
 mod judgements;
-mod otlp_line;
+
 mod portions;
 mod protobuf;
 mod queries;
@@ -28,13 +28,13 @@ use ceiling_tables::source::SourceError;
 use self::containers::Content;
 use self::detection::Syntax;
 pub use self::documents::has_more_values;
-use self::documents::{Documents, Flaw, Next};
+use self::documents::{Documents, Flaw, Next, PORTION_BYTES_MAX};
 use self::file_error::FileError;
 pub(crate) use self::judgements::{Judgements, PAIR_COLUMNS, read_judgements};
 pub use self::protobuf::{BoundedError, decode_bounded};
 pub(crate) use self::queries::{QueryRows, are_only_queries, has_queries, read_queries};
 pub(crate) use self::query_fields::QueryColumns;
-use super::formats::{Parser, ReadOptions, Reader};
+use super::formats::{OTLP, Parser, ReadOptions, Reader, add_otlp_line};
 use super::record::{LeftOut, Record};
 use crate::error::ImportError;
 
@@ -125,7 +125,7 @@ impl Reading<'_> {
         }
         let (.., parser) = current.get_or_insert_with(|| (name.to_owned(), reader, (reader.parser)(name)));
         let read = match syntax {
-            Syntax::Json => read_documents(name, parser.as_mut(), content, options, record),
+            Syntax::Json => read_documents(name, reader, parser.as_mut(), content, options, record),
             Syntax::Table => rows::read(reader, content, options, record),
             Syntax::Xml(read) => {
                 content.open().and_then(|source| Ok(read(&mut Lines::new(source), options, record)?))
@@ -156,6 +156,7 @@ impl Reading<'_> {
 
 fn read_documents(
     name: &str,
+    reader: &Reader,
     parser: &mut dyn Parser,
     content: &mut dyn Content,
     options: &ReadOptions,
@@ -164,13 +165,22 @@ fn read_documents(
     let mut documents = Documents::new(Lines::new(content.open()?));
     while record.refusal.is_none() {
         let unreadable_count = record.count_of(LeftOut::Unreadable);
-        match documents.advance() {
-            Ok(Next::End) => break,
-            Ok(Next::Document(document)) => parser.read(&document, options, record),
-            Ok(Next::Broken(broken)) if matches!(broken.flaw, Flaw::TooLarge | Flaw::EscapedLineBreak) => {
+        let add = |line: &[u8]| {
+            reader.name == OTLP.name
+                && line.len() <= PORTION_BYTES_MAX
+                && add_otlp_line(line, options, record)
+        };
+        match documents.take_line(add).and_then(|is_read| (!is_read).then(|| documents.advance()).transpose())
+        {
+            Ok(None) => (),
+            Ok(Some(Next::End)) => break,
+            Ok(Some(Next::Document(document))) => parser.read(&document, options, record),
+            Ok(Some(Next::Broken(broken)))
+                if matches!(broken.flaw, Flaw::TooLarge | Flaw::EscapedLineBreak) =>
+            {
                 return Err(broken.into());
             }
-            Ok(Next::Broken(broken)) => {
+            Ok(Some(Next::Broken(broken))) => {
                 if matches!(broken.flaw, Flaw::Truncated) {
                     record.warn("a JSON document is truncated, so the requests around it may be incomplete");
                 }

@@ -176,7 +176,7 @@ impl QueryRows {
         // A line of a batch may have several queries, so it must be parsed to be counted.
         let mut may_be_batch = true;
         loop {
-            if !may_be_batch && !self.sampler.wants(self.row_count) && documents.skip_line()? {
+            if !may_be_batch && !self.sampler.wants(self.row_count) && documents.take_line(|_| true)? {
                 self.row_count += 1;
                 continue;
             }

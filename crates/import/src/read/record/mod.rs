@@ -332,7 +332,7 @@ impl Record {
 
     /// Prepares [`Record::detail`].
     pub(crate) fn sort_details(&mut self) {
-        self.details.sort_by_key(|detail| (detail.trace, detail.id));
+        self.details.sort_by_cached_key(|detail| (detail.trace, detail.id));
     }
 
     pub(crate) fn detail(&self, span: &Span) -> Detail {

@@ -60,6 +60,12 @@ impl<'v> Attributes<'v> {
     }
 }
 
+impl<'v> FromIterator<(&'v str, &'v Value)> for Attributes<'v> {
+    fn from_iter<I: IntoIterator<Item = (&'v str, &'v Value)>>(pairs: I) -> Self {
+        Attributes(pairs.into_iter().collect())
+    }
+}
+
 /// Unwraps an OTLP typed value such as `{"stringValue": "…"}`.
 fn untyped(value: &Value) -> Option<&Value> {
     match value {

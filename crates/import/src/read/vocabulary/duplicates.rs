@@ -19,6 +19,14 @@ type Reporter = (u32, Name);
 type Call<'r> = (&'r Span, Detail);
 
 pub(super) fn join(record: &mut Record) {
+    let calls = || record.spans.iter().filter(|span| span.kind == SpanKind::Model);
+    let scopes: Vec<u32> =
+        record.details.iter().map(|detail| detail.scope).filter(|scope| *scope != 0).collect();
+    let has_one_scope =
+        scopes.iter().all(|scope| *scope == scopes[0]) && [0, calls().count()].contains(&scopes.len());
+    if has_one_scope && calls().all(|call| call.parent != 0) {
+        return;
+    }
     record.sort_details();
     let mut calls: Vec<Call<'_>> = record
         .spans
