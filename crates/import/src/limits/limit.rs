@@ -29,6 +29,8 @@ pub(crate) struct Limit {
     pub(crate) conflict: Option<String>,
     /// Whether the conflict is that the system has handled more.
     pub(crate) is_exceeded: bool,
+    /// Whether its spans stop all other work of their process.
+    pub(crate) is_event_loop: bool,
     /// What its detector has assumed.
     pub(crate) remarks: Vec<Caveat>,
     /// By request: the fraction of a second's supply that it needs.
@@ -181,6 +183,7 @@ impl Limit {
             replica_count: 1,
             conflict: None,
             is_exceeded: false,
+            is_event_loop: false,
             remarks: Vec::new(),
             demands: Vec::new(),
         }
@@ -225,6 +228,7 @@ impl Limit {
         match &self.subject {
             Subject::Models { .. } if self.is_of_provider() => PROVIDER.to_owned(),
             Subject::Models { labels, .. } => format!("model {}", text(&labels[0])),
+            Subject::Spans(labels) if self.is_event_loop => format!("{} event loop", text(&labels[0])),
             Subject::Spans(labels) if self.replica_count > 1 => format!("{} concurrency", text(&labels[0])),
             Subject::Spans(labels) if labels.len() > 3 => format!("pool of {} spans", labels.len()),
             Subject::Spans(labels) => {

@@ -64,6 +64,8 @@ thresholds! {
     REPLICA_TIME_RATIO_MIN = 0.15;
     /// In a saturated probe, a pool that is busy for less of the time is not what the requests wait for.
     OVERHEAD_BUSY_RATIO_MIN = 0.6;
+    /// A lock is an event loop if other spans of its process end during it at most at this fraction of their usual rate.
+    BLOCKING_END_RATIO_MAX = 0.05;
     /// The fewest jobs that must have waited in their queue for clearly longer than the usual delay.
     OVERDUE_COUNT_MIN = 10.0;
     /// A wait is overdue if it exceeds the usual delay by this fraction of the mean duration. Delays vary by less.

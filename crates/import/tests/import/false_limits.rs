@@ -188,3 +188,61 @@ fn a_sampling_rate_that_the_workers_cannot_serve_is_questioned() {
     let report = told(&Files::of(&[("jobs.csv", text.as_bytes())]).imported(import));
     assert!(report.starts_with("Limit given: agents = 4, although at this sampling rate"), "{report}");
 }
+
+/// Responses that arrive while `rank` blocks the loop are handled after it. With a lock, they are handled at once.
+#[test]
+fn a_span_that_stops_its_process_is_an_event_loop() {
+    for (is_blocking, key) in [(true, "resource.rank event loop.units"), (false, "resource.rank lock.units")]
+    {
+        let (mut rng, mut pool, mut text) = (Rng(1), Pool::of(1), String::new());
+        let arrivals = rng.arrivals(8.0, 100.0);
+        let ranks: Vec<Served> =
+            arrivals.iter().map(|at_s| pool.serve(*at_s, rng.lognormal(0.1, 0.2))).collect();
+        for (number, (at_s, rank)) in arrivals.iter().zip(&ranks).enumerate() {
+            let answered_s = rank.end_s + rng.lognormal(1.0, 0.5);
+            let running =
+                ranks.iter().find(|one| is_blocking && (one.start_s..one.end_s).contains(&answered_s));
+            let end_s = running.map_or(answered_s, |one| one.end_s);
+            text += &span(number, "r", "", "app", "invoke_agent bot", *at_s..end_s, false);
+            text += &span(number, "t", "r", "app", "execute_tool rank", rank.start_s..rank.end_s, false);
+            text += &span(number, "c", "r", "app", "chat m", rank.end_s..end_s, false);
+        }
+        assert_near(&imported(text), key, 1.0, 0.0);
+    }
+}
+
+/// Eight slots serve calls of 4 s at 95 % of their capacity, and one trace in ten is kept.
+#[test]
+fn the_waits_inside_sampled_calls_make_no_period_slow() {
+    let (mut rng, mut pool, mut text) = (Rng(2), Pool::of(8), String::new());
+    for (number, at_s) in rng.arrivals(1.9, 6_000.0).into_iter().enumerate() {
+        let end_s = pool.serve(at_s, rng.lognormal(4.0, 0.5)).end_s;
+        text.extend(
+            (rng.uniform() < 0.1).then(|| span(number, "c", "", "app", "chat m", at_s..end_s, false)),
+        );
+    }
+    let import = Import::default().with_limit("provider.concurrency", 8.try_into().unwrap()).unwrap();
+    let system = Files::of(&[("spans", text.as_bytes())]).imported(import.with_sampled(0.1).unwrap()).system;
+    assert!((3.6..4.4).contains(&system.requests_at_once(1.0)), "{}", system.requests_at_once(1.0));
+}
+
+#[test]
+fn the_request_records_of_two_models_are_not_pooled() {
+    let rows = (0..40).map(|at| format!("{},m{},100,10,0.1,1.5\n", 1_780_000_000 + at, at % 2));
+    let text = format!(
+        "arrival_time,model,input_tokens,output_tokens,ttft_s,latency_s\n{}",
+        String::from_iter(rows)
+    );
+    let error =
+        Import::default().run(&Files::of(&[("a.csv", text.as_bytes())]).paths, &[], "times.csv").unwrap_err();
+    assert!(error.to_string().contains("different models"), "{error}");
+}
+
+#[test]
+fn an_input_of_which_every_entry_is_skipped_is_an_error() {
+    let text = span(1, "a", "b", "app", "chat m", 0.0..1.0, false)
+        + &span(1, "b", "a", "app", "chat m", 0.0..1.0, false);
+    let error =
+        Import::default().run(&Files::of(&[("a", text.as_bytes())]).paths, &[], "times.csv").unwrap_err();
+    assert!(error.to_string().contains("0 used"), "{error}");
+}

@@ -17,6 +17,7 @@
 mod agreement;
 mod backlog;
 mod cpu;
+mod event_loop;
 mod given;
 mod groups;
 mod plateau;
@@ -89,6 +90,7 @@ impl<'a> Finder<'a> {
             finder.find_steps();
             finder.find_flat_throughputs();
             finder.add_overhead();
+            finder.mark_event_loops();
         }
         finder.add_given(given, load.is_closed())?;
         finder.find_cpus();

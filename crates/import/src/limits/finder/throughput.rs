@@ -13,6 +13,8 @@ use crate::requests::{Outcome, Requests};
 const HIGH_RATIO: f64 = 0.75;
 /// The fewest spans from which a duration or a rate is taken.
 const COUNT_MIN: usize = 12;
+/// The fewest completions whose rate is too steady for its maximum to be chance.
+const STEADY_COUNT_MIN: usize = 100;
 
 /// A span has not waited if it is as short as this fraction of those at a low concurrency.
 const USUAL_RATIO: f64 = 0.75;
@@ -25,6 +27,8 @@ pub(crate) struct Service {
     pub(crate) open: f64,
     /// Those that do not wait.
     pub(crate) served: f64,
+    /// The most that were served during any third of the completions. Retries may lower the throughput at the highest load.
+    most_served: f64,
     /// The slots that are idle.
     idle: f64,
     count: usize,
@@ -59,9 +63,14 @@ impl Service {
         let direct_ratio =
             (quick_count as f64 / USUAL_RATIO / (spans.len() - busy) as f64).min(DIRECT_RATIO_MAX);
         let idle = direct_ratio / (1.0 - direct_ratio);
+        let mut ends_ns: Vec<i64> = times.iter().map(|(_, until_ns)| *until_ns).collect();
+        ends_ns.sort_unstable();
+        let third = (ends_ns.len() / 3).max(STEADY_COUNT_MIN);
+        let least_ns = ends_ns.windows(third + 1).map(|ends_ns| ends_ns[third] - ends_ns[0]).min();
         Some(Service {
             open: open_ns as f64 / length_ns,
             served: served(&durations),
+            most_served: least_ns.map_or(0.0, |ns| durations.mean_s() * third as f64 / ns.max(1) as f64),
             idle,
             count,
             period_ns: (from_ns, until_ns),
@@ -127,9 +136,9 @@ impl Finder<'_> {
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     let done = nodes.iter().map(|node| requests.node(*node)).filter(|node| node.outcome == Outcome::Done);
-    let Service { open, served, idle, count, .. } =
+    let Service { open, served, most_served, idle, count, .. } =
         Service::measure(&done.map(|node| (node.start_ns, node.end_ns)).collect::<Vec<_>>())?;
-    let slots = ((served + idle).round() as u32).max(1);
+    let slots = ((served.max(most_served) + idle).round() as u32).max(1);
     let is_queued = open >= thresholds::QUEUEING_FACTOR.get() * served.max(1.0);
     is_queued.then_some(Finding { supply: Supply::Slots(slots), score: open - served, count, detail: slots })
 }

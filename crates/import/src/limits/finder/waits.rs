@@ -2,14 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_core::random::mixed;
+
 use super::queue::{self, Calls, Server};
 use super::step;
 use crate::common::{Occupancy, Sample};
 use crate::limits::thresholds;
-use crate::requests::{Label, Node, Recording, Requests};
+use crate::requests::{Label, Recording, Requests};
 
 /// In a sampled recording, the gaps at this quantile are taken to contain no wait.
 const UNDELAYED_QUANTILE: f64 = 0.1;
+/// Sampled calls keep their own durations if they were served for this fraction of their time.
+const SERVED_RATIO_MIN: f64 = 0.9;
 
 /// The gaps that directly precede the start of a node.
 pub(super) fn before_ns(requests: &Requests, node: u32) -> i64 {
@@ -133,11 +137,28 @@ pub(super) fn remove_sampled(
     }
     let offered = recording.weight * nodes.len() as f64 / recording.seconds() * durations.mean_s();
     let ratio = service_ratio(offered, slots, durations.cv());
-    for node in nodes {
-        let Node { own_ns, .. } = requests.node_mut(*node);
-        *own_ns = (*own_ns as f64 * ratio) as i64;
-    }
+    keep_service(requests, nodes, ratio);
     true
+}
+
+/// Shortens calls to the fraction `ratio` of their total time. If much of it was a wait, the long calls are those of congested
+/// periods. Each call then gets a part of the deviation of a random other one, so that no period seems to have slow calls.
+fn keep_service(requests: &mut Requests, nodes: &[u32], ratio: f64) {
+    let calls = Calls::collect(requests, nodes).list;
+    let own_ns: Vec<f64> = nodes.iter().map(|node| requests.node(*node).own_ns as f64).collect();
+    let token_fits = queue::token_fits(calls.iter().zip(own_ns.iter().map(|own_ns| own_ns / 1e9)));
+    let expected_ns = |index: usize| 1e9 * token_fits[&calls[index].label].seconds(calls[index].terms);
+    let service_ns = |index: usize| {
+        let other = (mixed(1, index as u64) % nodes.len() as u64) as usize;
+        match ratio < SERVED_RATIO_MIN {
+            true => expected_ns(index) * libm::pow(own_ns[other] / expected_ns(other), ratio),
+            false => own_ns[index],
+        }
+    };
+    let factor = ratio * own_ns.iter().sum::<f64>() / (0..nodes.len()).map(service_ns).sum::<f64>();
+    for (index, node) in nodes.iter().enumerate() {
+        requests.node_mut(*node).own_ns = (factor * service_ns(index)) as i64;
+    }
 }
 
 /// The fraction of their time that calls are served, if `present` are in a queue with `slots` on average. It follows from the

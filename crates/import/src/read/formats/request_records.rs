@@ -62,9 +62,10 @@ impl Parser for Records {
         let (start_s, latency_s) = (start_ns.map(|ns| ns as f64 / 1e9), seconds(LAST_TOKEN, LATENCY));
         let model = id(document, &["model", "model_id", "model_name"]);
         if model != 0 && *self.model.get_or_insert(model) != model {
-            record.warn(
-                "the records name different models, but count as those of one server; import each by itself",
-            );
+            return record.refuse(
+"the records name different models, which may be on different servers",
+"import the records of each server separately; if one server has answered all, remove the model's field",
+);
         }
         let [input, output, cached] = [INPUT, OUTPUT, "cached_tokens|num_cached_tokens"]
             .map(|columns| number(document, &names(columns)));
