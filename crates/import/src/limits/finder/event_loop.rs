@@ -1,5 +1,7 @@
 //! Distinguishes a lock from an event loop. While a span blocks an event loop, no other span of its process can end.
 
+use std::collections::BTreeSet;
+
 use super::Finder;
 use crate::common::{Caveat, Occupancy};
 use crate::limits::{Limit, Subject, Supply, thresholds};
@@ -21,16 +23,16 @@ impl Finder<'_> {
         let members = self.groups.members(requests, &self.groups.group(labels.clone())).concat();
         let process =
             |node: u32| (requests.node(requests.node(node).parent).process, requests.node(node).host);
+        let own: BTreeSet<_> = members.iter().map(|node| process(*node)).collect();
         let is_member = |node: u32| labels.contains(&requests.node(node).label);
         let held = members.iter().map(|node| requests.node(*node));
         let held = Occupancy::new(
             held.map(|node| (node.start_ns + requests.tick_ns + 1, node.end_ns - requests.tick_ns)),
         );
-        let (own, half_ns) =
-            (process(*members.first()?), (5e8 * held.total_s() / members.len() as f64) as i64);
+        let half_ns = (5e8 * held.total_s() / members.len() as f64) as i64;
         let others = (0..requests.nodes.len() as u32).filter(|node| {
             requests.is_leaf(*node)
-                && process(*node) == own
+                && own.contains(&process(*node))
                 && !is_member(*node)
                 && !requests.ancestors(*node).any(is_member)
         });

@@ -56,21 +56,25 @@ impl Service {
         };
         (count >= COUNT_MIN && f64::from(spans[COUNT_MIN - 1].0) < high).then_some(())?;
         let served = |durations: &Sample| durations.mean_s() * count as f64 / length_ns;
-        let durations = light(served(&light(0.0)).min(high / 2.0));
+        let mut ends_ns: Vec<i64> = times.iter().map(|(_, until_ns)| *until_ns).collect();
+        ends_ns.sort_unstable();
+        let third = (ends_ns.len() / 3).max(STEADY_COUNT_MIN);
+        let least_ns = ends_ns.windows(third + 1).map(|ends_ns| ends_ns[third] - ends_ns[0]).min();
+        let most_served = |durations: &Sample| {
+            served(durations)
+                .max(least_ns.map_or(0.0, |ns| durations.mean_s() * third as f64 / ns.max(1) as f64))
+        };
+        let durations = light(most_served(&light(0.0)).min(high / 2.0));
         let (usual_ns, busy) =
             (durations.quantile(USUAL_RATIO), spans.partition_point(|span| f64::from(span.0) < high));
         let quick_count = spans[busy..].iter().filter(|span| (span.2 - span.1) as f64 <= usual_ns).count();
         let direct_ratio =
             (quick_count as f64 / USUAL_RATIO / (spans.len() - busy) as f64).min(DIRECT_RATIO_MAX);
         let idle = direct_ratio / (1.0 - direct_ratio);
-        let mut ends_ns: Vec<i64> = times.iter().map(|(_, until_ns)| *until_ns).collect();
-        ends_ns.sort_unstable();
-        let third = (ends_ns.len() / 3).max(STEADY_COUNT_MIN);
-        let least_ns = ends_ns.windows(third + 1).map(|ends_ns| ends_ns[third] - ends_ns[0]).min();
         Some(Service {
             open: open_ns as f64 / length_ns,
             served: served(&durations),
-            most_served: least_ns.map_or(0.0, |ns| durations.mean_s() * third as f64 / ns.max(1) as f64),
+            most_served: most_served(&durations),
             idle,
             count,
             period_ns: (from_ns, until_ns),
@@ -138,7 +142,7 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     let done = nodes.iter().map(|node| requests.node(*node)).filter(|node| node.outcome == Outcome::Done);
     let Service { open, served, most_served, idle, count, .. } =
         Service::measure(&done.map(|node| (node.start_ns, node.end_ns)).collect::<Vec<_>>())?;
-    let slots = ((served.max(most_served) + idle).round() as u32).max(1);
+    let slots = ((most_served + idle).round() as u32).max(1);
     let is_queued = open >= thresholds::QUEUEING_FACTOR.get() * served.max(1.0);
     is_queued.then_some(Finding { supply: Supply::Slots(slots), score: open - served, count, detail: slots })
 }
