@@ -26,18 +26,20 @@ macro_rules! examples {
 }
 
 /// Templates of common systems, with placeholder numbers. Each runs in about two seconds.
-const TEMPLATES: [Example; 11] = examples![
+const TEMPLATES: [Example; 13] = examples![
     "scenarios/templates":
     "react_agent" "supervisor" "subagents" "coding_agent" "self_hosted"
-    "orchestrator" "task_queue" "debate" "merge_queue" "model_supervisor" "log_pipeline"
+    "orchestrator" "task_queue" "debate" "group_chat" "coding_swarm"
+    "merge_queue" "model_supervisor" "log_pipeline"
 ];
 
 /// Examples that read no other file, in the order of scenarios/README.md.
-const SELF_CONTAINED: [Example; 48] = examples![
+const SELF_CONTAINED: [Example; 50] = examples![
     "scenarios":
     "coordination_ceiling" "when_routing_wins" "article_hub"
     "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
-    "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees"
+    "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees" "shards_and_locks"
+    "one_job"
     "workflows_across_hubs" "polling_rate" "polling_storm" "fan_out_and_join" "human_gate" "provider_limit" "where_they_cross"
     "hub_crash" "sequencer_failover" "network_partition" "agent_churn" "retry_storm" "rate_limit" "shared_lock"
     "race_on_a_booking" "address_changes_mid_stream" "new_output_form"

@@ -16,7 +16,7 @@ use ceiling_model::internal::PROVIDER;
 use ceiling_report::report::{CeilingStudy, OutputFolder};
 use ceiling_scenario::{Loaded, Model};
 use ceiling_study::experiment::{Execution, Keeping, Plan};
-use ceiling_study::internal::{is_of_cost, may_deadlock, search_each};
+use ceiling_study::internal::{is_of_cost, is_of_speedup, may_deadlock, search_each};
 use ceiling_study::session::{Searched, crossovers, metric_named};
 use clap::Args;
 
@@ -140,6 +140,7 @@ fn search(
     let knob = options.knob.first().map(String::as_str);
     let searched = input.search_variable(options.over.as_deref(), knob, !metrics.is_empty())?;
     check_format_for_sweep(&input, options)?;
+    check_no_speedup(&loaded.scenario)?;
     check_backlog_has_deadline(&loaded.scenario)?;
     check_prices(&loaded.scenario)?;
     if !options.quiet && loaded.scenario.of_steady_work().is_some() {
@@ -224,9 +225,19 @@ fn check_backlog_has_deadline(scenario: &Model) -> Outcome {
     }
     let message = "the backlog has no time limit, so one agent is always enough";
     Err(Failure::usage(message).help(
-        "set a time limit with `--set workload.backlog.deadline=1h` or `--require \"backlog done <= 1 \
-             h\"`",
+        "set a time limit with `--set workload.backlog.deadline=1h` or `--require \"backlog done <= 1 h\"`, \
+             or use `ceiling run` to see beyond how many agents more do not help",
     ))
+}
+
+/// Rejects a limit on the speed-up or the relative cost.
+fn check_no_speedup(scenario: &Model) -> Outcome {
+    let Some(limit) = scenario.ceiling.limits.iter().find(|limit| is_of_speedup(limit)) else {
+        return Ok(());
+    };
+    let message = format!("`find` cannot search for \"{}\", which compares with one agent", limit.text);
+    Err(Failure::usage(message)
+        .help("use `ceiling run` with `--agents`, or limit `backlog done` or `total cost`"))
 }
 
 /// Rejects a limit on cost if a model has no prices.

@@ -116,7 +116,7 @@ impl Branches<'_> {
                 (width(fork) * (1.0 + self.of_body(spawn.body, depth + 1))).min(spawn.running_max.into())
             }
             Action::Replay(replay) => replay.mean(|request| request.agent_count_max.into()) - 1.0,
-            Action::Spawn(..) | Action::Call(_) | Action::Tool(_) | Action::Join => 0.0,
+            Action::Spawn(..) | Action::Call(_) | Action::Tool(_) | Action::Join | Action::Post(_) => 0.0,
         }
     }
 }

@@ -19,6 +19,7 @@ pub mod internal {
     pub use crate::swarm::behavior::models::{
         CacheConfig, Hosting, ModelConfig, Models, PROVIDER, ServerConfig,
     };
+    pub use crate::swarm::behavior::posts::{Delivery, InboxConfig, Post, Receivers, WhenFull};
     pub use crate::swarm::behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
     pub use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
     pub use crate::swarm::behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
@@ -35,12 +36,14 @@ pub mod internal {
     pub use crate::swarm::runtime::calls::hosted::HostedTotals;
     pub use crate::swarm::runtime::calls::ledger::{CallTotals, ModelTotals, ServerTotals};
     pub use crate::swarm::runtime::calls::quotas::QuotaUse;
+    pub use crate::swarm::runtime::inboxes::InboxTotals;
     pub use crate::swarm::runtime::knowledge::Answered;
     pub use crate::swarm::runtime::meter::layout::Metered;
     pub use crate::swarm::runtime::meter::time_axis::{Cumulative, TimeAxis};
     pub use crate::swarm::runtime::meter::{Meter, MeteredQueue};
     pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;
     pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
+    pub use crate::swarm::work_event::WorkEvent;
     pub use crate::workload::recorded::{
         Lanes, NameUse, OPTIONAL_COLUMNS, RECORDED_COLUMNS, RecordedRequests, RowKind,
     };

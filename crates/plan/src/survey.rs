@@ -11,7 +11,6 @@ use crate::PlanRequest;
 use crate::headroom::Demand;
 use crate::performance::{Interval, Performance};
 use crate::runner::{Pace, Point, Runner, Variant};
-use crate::unknowns::assumed_retries;
 
 /// Up to this utilization, requests hardly wait.
 const LIGHT_RATIO: f64 = 0.35;
@@ -145,8 +144,7 @@ impl<'a> Survey<'a> {
         let mut judgement =
             self.at(self.target).filter(|point| !point.is_cut_off).map(|point| point.judgement.clone());
         if let Some(judgement) = &mut judgement {
-            let of_retries = assumed_retries(self).map(|_| Doubt::SignsOfLimit);
-            judgement.doubt = judgement.doubt.or(self.doubt_of_report()).or(of_retries);
+            judgement.doubt = judgement.doubt.or(self.doubt_of_report());
         }
         let axis = &self.runner.axis;
         let answer = self.found.answer_at(self.target / axis.of_searched(1.0), judgement);

@@ -5,7 +5,7 @@ use ceiling_numbers::counted;
 use ceiling_scenario::internal::CaveatFile;
 use ceiling_study::internal::{Answer, Doubt, Support};
 use ceiling_wording::hosting;
-use ceiling_wording::phrases::integer;
+use ceiling_wording::phrases::{ASSUMED_RETRIES, STATE_RETRIES, integer};
 use ceiling_wording::replay::unpriced_cache;
 use ceiling_wording::sharing::threshold_warning;
 use serde::Serialize;
@@ -86,8 +86,8 @@ pub(crate) fn of(
     let failures = failures.map(|ratio| {
         Unknown::new(&failures_of_test(ratio), "repeat the load test at a load at which the requests succeed")
     });
-    let has_batches = answer.judgement.as_ref().is_some_and(|one| one.doubt == Some(Doubt::Batches));
-    let batches = has_batches.then(|| {
+    let has_doubt = |doubt: Doubt| answer.judgement.as_ref().is_some_and(|one| one.doubt == Some(doubt));
+    let batches = has_doubt(Doubt::Batches).then(|| {
         let what = "the work arrives in batches, and the mean utilization does not show how long they take";
         Unknown::new(what, "set a requirement on the latency, such as `--require \"p99 latency < 1 h\"`")
     });
@@ -96,7 +96,7 @@ pub(crate) fn of(
     first
         .into_iter()
         .chain(failures)
-        .chain(assumed_retries(survey).filter(|_| answer.verdict == Support::Unknown))
+        .chain(has_doubt(Doubt::AssumedRetries).then(|| Unknown::new(ASSUMED_RETRIES, STATE_RETRIES)))
         .chain(batches)
         .chain(first_count(survey))
         .chain(of_servers(survey))
@@ -124,21 +124,6 @@ pub(crate) fn of_input(survey: &Survey<'_>) -> Vec<String> {
         .filter_map(|one| Some(one.text.strip_prefix(INPUT)?.trim_end_matches('.').to_owned()))
         .collect();
     survey.report.filter(|_| own.is_empty()).map_or(own, |report| report.input_warnings.clone())
-}
-
-/// The assumption that decides the answer if the target saturates a quota, and the recording has no retries.
-pub(crate) fn assumed_retries(survey: &Survey<'_>) -> Option<Unknown> {
-    let (file, demand) = (&survey.runner.study.base().file, survey.demands.first()?);
-    let is_stated = file.provider.iter().any(|one| one.retry.is_some())
-        || file.model.iter().any(|one| one.retry.is_some());
-    let is_saturated =
-        survey.is_limited_by_quota() && demand.at(survey.target * survey.pace.hz_per_load) >= 1.0;
-    (file.recording.is_some() && is_saturated && !is_stated).then(|| {
-        Unknown::new(
-            "the target saturates a quota, and the scenario assumes that rejected calls are retried until they succeed",
-            "state your client's attempts, as in `--set provider.retry.max_attempts=3`",
-        )
-    })
 }
 
 /// What the self-hosted models leave unknown.

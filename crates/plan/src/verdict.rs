@@ -12,7 +12,6 @@ use serde::Serialize;
 
 use crate::evidence::Evidence;
 use crate::survey::Survey;
-use crate::unknowns::assumed_retries;
 
 /// Whether the system, or one of the requirements, holds at the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -146,10 +145,7 @@ fn by_runs(survey: &Survey<'_>, answer: &Answer) -> String {
         Some(Doubt::CollapseUnknown) => {
             hosting::Doubt::of_parameters(scenario).next().map(|doubt| doubt.what)
         }
-        Some(Doubt::SignsOfLimit) => match assumed_retries(survey) {
-            Some(one) => return format!("{} {}", one.what, one.measure.trim_end_matches('.')),
-            None => survey.unexplained_failures().map(failures_of_test),
-        },
+        Some(Doubt::SignsOfLimit) => survey.unexplained_failures().map(failures_of_test),
         _ => None,
     };
     match of_scenario {

@@ -14,6 +14,7 @@ use super::file::ScenarioFile;
 use super::file::body::BodyFile;
 use super::file::cpu::ResultFile;
 use super::file::knowledge::share;
+use super::file::record::OnConflict;
 use super::file::workflow::{StepFile, WorkflowFile};
 
 /// Moves each conflicting default in `file` to the nearest valid value.
@@ -45,6 +46,11 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
             problems.families = problems.families.max(problems.interests).min(problems.count);
         } else if is_default("count") {
             problems.count = problems.count.max(problems.families);
+        }
+    }
+    for (index, record) in file.record.iter_mut().enumerate() {
+        if record.retry.is_some() && !findings.is_written(&format!("record[{index}].on_conflict")) {
+            record.on_conflict = OnConflict::Retry;
         }
     }
     adjust_sharing(file, findings);
@@ -124,10 +130,11 @@ fn adjust_sharing(file: &mut ScenarioFile, findings: &Findings) {
     }
 }
 
-/// Whether requests must be workflows. Subagents are steps.
+/// Whether requests must be workflows. Subagents and turns are steps.
 fn needs_steps(file: &ScenarioFile) -> bool {
     let mut actions = file.body.iter().flat_map(BodyFile::all_actions);
-    actions.any(|action| action.coordinated_spawn().is_some()) || file.recording.is_some()
+    actions.any(|action| action.coordinated_spawn().is_some() || action.post.is_some())
+        || file.recording.is_some()
 }
 
 /// Replaces the single task with a workflow of one step.

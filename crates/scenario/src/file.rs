@@ -7,6 +7,7 @@ pub(super) mod body;
 pub(super) mod ceiling;
 pub(super) mod cpu;
 pub(super) mod fault;
+pub(super) mod inbox;
 pub(super) mod kind;
 pub(super) mod knowledge;
 pub(super) mod model;
@@ -44,6 +45,7 @@ use self::body::BodyFile;
 use self::ceiling::CeilingFile;
 use self::cpu::{HostsFile, MeasuredFile, ResultFile};
 use self::fault::FaultFile;
+use self::inbox::InboxFile;
 use self::knowledge::KnowledgeFile;
 use self::model::{ModelFile, QuotaFile};
 use self::origin::OriginFile;
@@ -132,6 +134,9 @@ pub struct ScenarioFile {
     /// What agents do inside their steps. Default: each step is one model call.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub body: Vec<BodyFile>,
+    /// The agents' inboxes, if a body has a `post`. Default: unlimited, with one message in each turn.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inbox: Option<InboxFile>,
     /// Recorded requests that are replayed in place of bodies. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recording: Option<RecordingFile>,
@@ -268,7 +273,8 @@ pub struct TopologyFile {
     /// The work for each result in this topology, to compare orchestrators. Default: `workload.result`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub result: Option<ResultFile>,
-    /// How a step is assigned to one of the agents in its role. The default depends on the coordination strategy.
+    /// How a step is assigned to one of the agents in its role. The default depends on the coordination strategy. With
+    /// `[admission]` and without sessions, it is `any_idle` if the strategy supports that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assignment: Option<Assignment>,
     /// How a step with `look_back` gets the context of earlier steps: it requests the context (`look_back`), or

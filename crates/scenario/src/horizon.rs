@@ -31,6 +31,11 @@ impl Model {
         self.horizon.duration.is_none() && !matches!(self.workload.arrivals, ArrivalPlan::Trace(_))
     }
 
+    /// Returns `true` if a backlog is the only work.
+    pub fn is_one_job(&self) -> bool {
+        self.workload.backlog.is_some() && self.workload.arrivals.rate_hz(1) == Some(0.0)
+    }
+
     /// Returns the end of the measurement window for `agent_count` agents.
     pub fn closes_at(&self, agent_count: u32) -> SimTime {
         let duration = self.horizon.duration.unwrap_or_else(|| match &self.workload.arrivals {
@@ -65,9 +70,11 @@ impl Model {
         above
     }
 
-    /// Returns `true` if the load grows with the agent count, as it does with closed-loop clients or a rate per agent.
+    /// Returns `true` if the load grows with the agent count, as it does with closed-loop clients, a rate per agent, or
+    /// posts to all agents.
     pub fn grows_with_agents(&self) -> bool {
         match &self.workload.arrivals {
+            _ if !self.is_one_job() && self.has_growing_posts() => true,
             ArrivalPlan::Closed { .. } => true,
             ArrivalPlan::Open { rate, .. } => rate.hz(2) > rate.hz(1),
             ArrivalPlan::Bursts { .. } => false,

@@ -18,6 +18,7 @@
 //!   Cells are numbered by combination, topology and agent count.
 
 mod assumed;
+mod cascades;
 mod cost_curve;
 mod cpu;
 mod defaults;
@@ -40,6 +41,7 @@ mod steady;
 mod sweep;
 mod topology;
 mod topology_lines;
+mod unbilled;
 mod varied_key;
 
 pub use file::agent_counts::{SizeRange, StatedSizes};

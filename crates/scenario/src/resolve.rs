@@ -115,6 +115,15 @@ pub(super) fn resolve(
     let hosts = cpu::hosts(file, findings);
     (model.behavior, model.recording) = behavior?;
     (model.behavior.reuse, model.behavior.hosts) = (reuse, hosts);
+    model.behavior.conflict_retries = records::retries(file, findings);
+    model.behavior.burst_jitter = arrivals::burst_jitter(file, findings);
+    // Only `duration` ends a backlog whose posts never do.
+    if findings.is_empty()
+        && model.is_one_job()
+        && model.agent_counts.iter().any(|count| model.has_endless_posts(*count))
+    {
+        model.horizon.duration = file.duration;
+    }
     queries::check_limits(&model, findings);
     findings.is_empty().then_some(model)
 }

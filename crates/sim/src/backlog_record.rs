@@ -19,6 +19,8 @@ pub(super) struct BacklogRecord {
     ended_count: u64,
     at_gate_count: u64,
     caught_up_at: Option<SimTime>,
+    /// When as many workflows had ended as the backlog has jobs.
+    pub(super) done_at: Option<SimTime>,
 }
 
 impl BacklogRecord {
@@ -33,6 +35,7 @@ impl BacklogRecord {
             ended_count: 0,
             at_gate_count: 0,
             caught_up_at: None,
+            done_at: None,
         }
     }
 
@@ -46,6 +49,9 @@ impl BacklogRecord {
         let has_failed = matches!(fate, Fate::Lost | Fate::GivenUp) && task.number() < self.config.job_count;
         self.late_count += u64::from(has_failed && !self.is_late(now));
         self.ended_count += 1;
+        if self.ended_count == u64::from(self.config.job_count) {
+            self.done_at = Some(now);
+        }
         self.note_done(now, task);
         self.check_caught_up(now);
     }

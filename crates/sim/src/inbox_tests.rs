@@ -62,6 +62,7 @@ fn a_traced_run_has_the_same_events_and_totals() {
         let [plain, traced] = [false, true].map(|is_traced| match &topology.coordination {
             CoordinationPlane::Hub(plane) => totals(request, plane, is_traced),
             CoordinationPlane::WorkQueue(plane) => totals(request, plane, is_traced),
+            CoordinationPlane::SharedList(plane) => totals(request, plane, is_traced),
             CoordinationPlane::PointToPoint(plane) => totals(request, plane, is_traced),
             CoordinationPlane::EventSpine(plane) => totals(request, plane, is_traced),
             _ => panic!("{} has another plane", topology.name),

@@ -10,6 +10,7 @@ use ceiling_model::internal::{Answered, ReuseConfig};
 use ceiling_model::swarm::{AgentId, Decision, Packet, Task};
 use ceiling_outcome::Outcome;
 
+use super::agent_time::Waste;
 use super::election_record::ElectionRecord;
 
 /// Records how agents solve problems and share the outcomes.
@@ -33,6 +34,8 @@ pub(super) struct LearningRecorder {
     /// Tracks when the agents master each problem, if the scenario measures mastery.
     pub(super) mastery: Option<Mastery>,
     elections: ElectionRecord,
+    /// The time that the latest decision has spent on a problem whose answer was known by its end.
+    pub(super) waste: Waste,
     /// The log of all decisions, if requested.
     pub(super) decisions: Option<Vec<DecisionRecord>>,
 }
@@ -82,6 +85,7 @@ impl LearningRecorder {
             errors: None,
             mastery: None,
             elections: ElectionRecord::default(),
+            waste: Waste::default(),
             decisions: None,
         }
     }
@@ -93,6 +97,9 @@ impl LearningRecorder {
             if is_measured {
                 let novelty = self.solved_problems.novelty(agent.0, problem, began_at);
                 self.tally.count_solve(novelty, decision.has_failed, (now - began_at).as_ns());
+                self.waste.after_failed_reuse_ns = decision.has_failed.then(|| (now - began_at).as_ns());
+                self.waste.redundant_ns =
+                    if matches!(novelty, Novelty::New) { 0 } else { (now - began_at).as_ns() };
             }
             // A problem that occurs only once cannot be solved redundantly, so it is not stored.
             if decision.is_right() && !task.work.problem.comes_once() {

@@ -10,6 +10,7 @@
 //!   for more than 16 kinds and phases.
 //! - **A pilot run detects the warm-up**, so that the real run measures an exact window.
 
+mod agent_time;
 mod availability;
 mod backlog_record;
 mod counters;
@@ -36,6 +37,7 @@ mod simulation;
 mod slowdown;
 mod start_record;
 mod summarize;
+mod team_metrics;
 mod trace;
 mod unshared;
 mod until_done;

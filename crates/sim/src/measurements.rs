@@ -57,6 +57,9 @@ impl Measurements<'_, '_> {
         if let Some(backlog) = &mut self.remains.recorder.backlog {
             backlog.set_metrics(&mut metrics);
         }
+        self.agent_time(&mut metrics);
+        self.posts(&mut metrics);
+        self.duplicates(&mut metrics);
         let growth = self.growth();
         metrics.set(MetricKey::BacklogGrowth, growth.increase / growth.started);
         let rounds = self.remains.recorder.rounds.as_ref();
@@ -218,7 +221,8 @@ impl Measurements<'_, '_> {
         metrics.set(Rejected, admission.map(|admission| admission.rejected_count as f64 / released));
         let kills = scenario.workload.held.laws.iter().any(|config| config.kills);
         metrics.set(AdmissionWaitMean, admission.and_then(|admission| admission.session_wait_s));
-        if kills || admission.is_some() || models.is_some_and(Models::can_abandon) {
+        let gives_up = scenario.behavior.abandons_writes() || scenario.behavior.cancels_senders();
+        if kills || gives_up || admission.is_some() || models.is_some_and(Models::can_abandon) {
             metrics.set(GivenUp, recorder.losses.given_up_count as f64 / released);
         }
         if !scenario.faults.is_empty() {
@@ -240,6 +244,9 @@ impl Measurements<'_, '_> {
         if let Some(records) = recorder.records.take() {
             records.set_metrics(recorder.whole.completed_in_window, metrics);
         }
+        if workload.records.iter().all(|config| !config.notices_conflicts) {
+            metrics.set(MetricKey::ConflictingWrites, None);
+        }
         let overtakes = workload.records.iter().any(|config| config.cancels_waiting);
         let released = recorder.released_in_window as f64;
         metrics
@@ -256,7 +263,7 @@ impl Measurements<'_, '_> {
         metrics.set(EmptyFetches, fetches.empty_count as f64 / self.window.length().as_s());
         metrics.set(QueueWaitMean, fetches.wait_ns as f64 / fetches.job_count as f64 / 1e9);
         metrics.set(QueueWaitMax, (fetches.job_count > 0).then(|| fetches.wait_max.as_s()));
-        metrics.set(DoneAgain, self.per_task(fetches.done_again_count as f64));
+
         if let Some(mut level) = self.remains.recorder.agents_up.clone() {
             level.set(self.ended_at, level.level(), self.window);
             metrics.set(AgentsUp, level.mean(self.window));

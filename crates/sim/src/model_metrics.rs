@@ -155,6 +155,7 @@ impl Measurements<'_, '_> {
             used().filter_map(Bill::microcost).flat_map(ByToken::values).fold(0.0, |sum, part| sum + part)
                 / 1e6;
         metrics.set(Cost, self.per_task(cost));
+        metrics.set(TotalCost, self.request.scenario.is_one_job().then_some(cost));
         metrics.set(CostPerRequest, self.per_request(cost));
         metrics.set(CostPerDay, cost / self.window.length().as_s() * SECONDS_PER_DAY);
         let mut models = self.request.scenario.behavior.models.iter().flat_map(|models| &models.list);

@@ -80,6 +80,10 @@ impl RecordUpdates {
         metrics.set(MetricKey::LostUpdates, self.lost_count as f64 / written);
         metrics.set(MetricKey::DisorderedUpdates, self.disordered_count as f64 / written);
         metrics.set(MetricKey::Conflicts, self.conflict_count as f64 / completed_count as f64);
+        metrics.set(
+            MetricKey::ConflictingWrites,
+            self.conflict_count as f64 / (self.conflict_count as f64 + written),
+        );
         metrics.set(MetricKey::RecordAge, self.double_area_ns2 as f64 / 2.0 / self.known_ns as f64 / 1e9);
     }
 }

@@ -89,7 +89,7 @@ impl<'a> RunRequest<'a> {
             seed: self.seed(),
             window,
             drain_until,
-            budget: self.scenario.budget,
+            budget: self.scenario.budget_at(self.agent_count),
             queue_kind: self.queue_kind,
             tie_order: self.tie_order,
         }
@@ -142,6 +142,7 @@ impl<'a> RunRequest<'a> {
             kinds: self.scenario.workload.kinds.0.iter().map(|kind| (kind.priority, kind.preempts)).collect(),
             workload: Generator::new(&self.scenario.workload, settings.seed, self.agent_count)?
                 .with_sessions(behavior.session_turns_mean())
+                .with_burst_jitter(behavior.burst_jitter)
                 .with_queries(behavior.reuse.queries.map(|queries| queries.mix)),
             recorder,
         };

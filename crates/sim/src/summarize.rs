@@ -186,6 +186,7 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     let backlog = workload.backlog;
     recorder.backlog =
         backlog.map(|backlog| BacklogRecord::new(backlog, request.agent_count, window.closes_at()));
+    recorder.agent_time = request.scenario.is_one_job().then(Box::default);
     let has_records = !request.scenario.workload.records.is_empty();
     recorder.records = has_records.then(|| RecordUpdates::new(window));
     let is_compared = !request.scenario.is_steady_load && !request.scenario.faults.is_empty();
@@ -209,8 +210,8 @@ fn metrics_and_status(end: End, measurements: &mut Measurements<'_, '_>) -> (Fig
         return (Figures::of_deadlock(deadlock), RunStatus::Unstable);
     }
     if end == End::OverBudget {
-        let budget = exhausted(measurements.request.scenario, &measurements.remains.counts);
-        return (Figures::of_exhausted(budget), RunStatus::Unstable);
+        let budget = exhausted(measurements.request, &measurements.remains.counts);
+        return (budget.map_or_else(Figures::default, Figures::of_exhausted), RunStatus::Unstable);
     }
     let figures = measurements.metrics();
     let is_behind = measurements.remains.recorder.backlog.as_ref().is_some_and(BacklogRecord::is_behind);
@@ -220,6 +221,7 @@ fn metrics_and_status(end: End, measurements: &mut Measurements<'_, '_>) -> (Fig
     let status = if (is_open && is_growing(measurements.growth()))
         || is_growing(measurements.remains.poll_growth)
         || is_growing(measurements.background_growth())
+        || measurements.request.scenario.is_runaway(agent_count)
     {
         RunStatus::NoSteadyState
     } else if measurements.remains.counts.censored > 0 || is_behind {

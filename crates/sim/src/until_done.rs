@@ -43,16 +43,22 @@ pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_
     scenario.horizon.duration = Some(duration);
     scenario.budget = Budget { events, ..scenario.budget };
     let totals = if end == End::Finished { None } else { Some(run.close()?) };
-    let unfinished = totals.map(|totals| match end == End::Stuck || totals.deadlock.is_some() {
-        true => Unfinished::Stuck(totals.counts, totals.deadlock),
-        false => Unfinished::OverBudget(exhausted(request.scenario, &totals.counts)),
+    let unfinished = totals.map(|totals| {
+        let budget =
+            exhausted(request, &totals.counts).filter(|_| end != End::Stuck && totals.deadlock.is_none());
+        budget.map_or(Unfinished::Stuck(totals.counts, totals.deadlock), Unfinished::OverBudget)
     });
     Ok((scenario, unfinished))
 }
 
-/// The budget that has stopped a run with these counts.
-pub(super) fn exhausted(scenario: &Model, counts: &RunCounts) -> Exhausted {
-    if counts.events > scenario.budget.events { Exhausted::Events } else { Exhausted::InFlight }
+/// The budget that has stopped a run with these counts. Returns `None` if it is the lower budget of posts that do not die
+/// out, for which no budget would be enough.
+pub(super) fn exhausted(request: &RunRequest<'_>, counts: &RunCounts) -> Option<Exhausted> {
+    let (own, used) = (request.scenario.budget, request.scenario.budget_at(request.agent_count));
+    match counts.events > used.events {
+        true => (used.events == own.events).then_some(Exhausted::Events),
+        false => (used.in_flight == own.in_flight).then_some(Exhausted::InFlight),
+    }
 }
 
 /// Returns `true` if a run is unstable because its work can never finish, rather than because it exceeded its budget.

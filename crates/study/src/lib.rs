@@ -28,5 +28,6 @@ pub mod internal {
     pub use crate::experiment::pool::search_each;
     pub use crate::experiment::queues::{QueueLoad, covers, queue_loads, utilizations, worst_period};
     pub use crate::experiment::session_start::SessionStart;
+    pub use crate::experiment::speedup::{CostBasis, is_of_speedup};
     pub use crate::experiment::threads::each_on_threads;
 }

@@ -39,6 +39,12 @@ pub fn sentence(caveat: &Caveat) -> String {
         Caveat::Rejected(ratio) => format!("Admission control rejects {} of the requests.", percent(ratio)),
         Caveat::Fallbacks(ratio) => format!("A fallback answers {} of the model calls.", percent(ratio)),
         Caveat::SkippedSubagents(ratio) => format!("Because of `max_running`, {} of the subagents never start and add no load.", percent(ratio)),
+        Caveat::DroppedMessages(ratio) => format!("Full inboxes drop {} of the messages.", percent(ratio)),
+        Caveat::CutCascades(ratio) => format!("`inbox.max_turns` cuts off the posts of {} of the requests.", percent(ratio)),
+        Caveat::SustainedPosts(factor) => format!(
+            "Each turn would cause {} more, so only batches or full inboxes limit the turns. Set `inbox.max_turns` to end them.",
+            Notation::Plain.level(*factor)
+        ),
         Caveat::OwnLimits(name) => format!("The model `{name}` has its own server or quota, in place of that of `[provider]`."),
         Caveat::BeyondMeasured(beyond) => beyond_measured(beyond),
         Caveat::SearchesGrow => "Searches still get slower during these runs, because their memory is not yet full, so the ceiling \

@@ -21,6 +21,15 @@ pub const PARTS: [(MetricKey, &str); 10] = [
     (MetricKey::ProviderMean, "provider"),
 ];
 
+/// The uses of the agents' time on one job in display order, with their labels.
+pub const TIME_USES: [(MetricKey, &str); 5] = [
+    (MetricKey::UsefulTime, "useful"),
+    (MetricKey::DuplicatedTime, "duplicated"),
+    (MetricKey::RedoneTime, "redone"),
+    (MetricKey::ReadingTime, "reading"),
+    (MetricKey::WaitingTime, "waiting"),
+];
+
 /// The label of a component in tables and charts.
 pub fn component_label(part: Part) -> &'static str {
     let metric = MetricKey::PARTS[part as usize];

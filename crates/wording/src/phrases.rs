@@ -12,6 +12,12 @@ use ceiling_study::internal::{
 use crate::metrics::{phrase, unit_written_in, value};
 use crate::notation::Notation;
 
+/// The assumption behind [`Doubt::AssumedRetries`], and what settles it.
+pub const ASSUMED_RETRIES: &str =
+    "the load saturates a quota, and the scenario assumes that rejected calls are retried until they succeed";
+/// See [`ASSUMED_RETRIES`].
+pub const STATE_RETRIES: &str = "state your client's attempts, as in `--set provider.retry.max_attempts=3`";
+
 /// Formats a number of agents: `1 agent`, `100,000 agents`.
 pub fn agents(count: impl Into<f64>) -> String {
     counted(count.into(), "agent")
@@ -161,6 +167,12 @@ fn violation(violation: &Violation) -> String {
             }
             _ => format!("{}, and its queue grows without bound", overload(load)),
         },
+        Violation::Runaway(factor) => {
+            format!(
+                "the posts never die out, because each turn causes {} more on average",
+                Notation::Plain.level(*factor)
+            )
+        }
         Violation::Stuck { left_count } => {
             format!("work is stuck, and {left_count} of the jobs can never finish")
         }
@@ -291,6 +303,7 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::SignsOfLimit => "the known limits hold, but the recording shows signs of another".to_owned(),
         Doubt::MoreCallsThanRecorded => "the known limits hold, but a model without a known limit gets more calls at once than were recorded".to_owned(),
         Doubt::CollapseUnknown => "the known limits hold, but it is unknown where the throughput of a self-hosted model collapses".to_owned(),
+        Doubt::AssumedRetries => format!("{ASSUMED_RETRIES}; {STATE_RETRIES}"),
         Doubt::Failed(check) => format!("the known limits hold, but {}", crate::forecast::failure(check)),
 Doubt::MayBeHigher => "the scenario violates a requirement, but the real limit may be higher".to_owned(),
 Doubt::YoungSessions => {

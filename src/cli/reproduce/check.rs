@@ -147,10 +147,10 @@ fn runs(input: &Input, single: &Input, events: &[u64], execution: &Execution<'_>
         return Ok(None);
     }
     let chosen = sample(&full_plan, |cell| events[cell * replicates]);
-    // A detected warm-up depends on all replicates, so all of them must be rerun.
+    // A detected warm-up and a speed-up depend on all replicates, so all of them must be rerun.
     let (input, compared) = match scenario.horizon.warm_up {
-        Some(_) => (single, 1),
-        None => (input, replicates),
+        Some(_) if !scenario.is_one_job() => (single, 1),
+        _ => (input, replicates),
     };
     let plan = full_plan.only(|cell| chosen.contains(&cell));
     let results = execute(&input.loaded, &plan, execution, None)?;

@@ -1,4 +1,4 @@
-//! The keys of models, quotas, routes, bodies, sessions, recordings and admission control.
+//! The keys of models, quotas, routes, bodies, inboxes, sessions, recordings and admission control.
 //!
 //! These keys depend on each other, so a scenario tries all rows in order, each with its own probability.
 
@@ -171,6 +171,17 @@ pub(super) const BEHAVIOR: &[Extra] = &[
     extra("body", "1/3", &["continues_session = true"]),
     extra("body", "1/3", &["compact = { above = $(1300..3000), to = $(0..1200)$(|, summary = $(1..200)) }"]),
     extra("body", "1/4", &["prompt_per_agent = true"]),
+    // Posts. A cycle has a budget, so that the run has results.
+    extra("body", "1/3 !trace", &[
+        r#"do += { post = "reply"$(|, to = "$(all|one|next)")$(|, tokens = $(number 100)), probability = "$(5..60) %" }"#,
+    ]),
+    extra("do", "1/3 .post role", &[r#"to = "@role""#]),
+    extra("", "post", &[concat!(
+        r#"body += { name = "reply", do = [{ call = "@callee", output = $(number 10) }, "#,
+        r#"{ post = "reply", to = "$(sender|one|next|all)", probability = "$(0..70) %" }] }"#,
+    )]),
+    extra("", "post", &[r#"inbox = { max_turns = $(1..12), delivery = "$(one|batch)" }"#]),
+    extra("inbox", "1/2", &["capacity = $(0..5)", r#"when_full = "$(drop|cancel)""#]),
     // A server determines the duration of its calls.
     extra("model", concat!(
         "1/2 !provider !trace !solve !do.time -time_to_first_token -time_per_output_token -time_per_input_token ",

@@ -29,6 +29,7 @@ pub(super) const EXTRAS: &[Extra] = &[
     extra("closed", "", &["think = $(time 1000)"]),
     extra("poisson", "-rate_per_agent", &[r#"rate = "$(1..12) /s""#]),
     extra("arrivals.gamma", "-rate_per_agent", &[r#"rate = "$(1..12) /s""#]),
+    extra("bursts", "", &[r#"every = "$(2..9) s""#, r#"jitter = "$(0..2000) ms""#]),
     // A backlog excludes a warm-up. Without arrivals and a duration, a run lasts until the backlog is done.
     extra("", "1/2 !closed !trace", &[
         r#"workload.backlog = { jobs = $(scaled 200)$(|, deadline = "$(1..60) s") }"#, r#"warm_up = "$(auto|0 s)""#,
@@ -118,6 +119,10 @@ pub(super) const EXTRAS: &[Extra] = &[
     extra("resource", "", &[r#"memory = "8 GiB""#, r#"memory_per_agent = "$(1..8) GiB""#]),
     extra("resource", "!closed !workflow.holds -asks_again", &["kills = true"]),
     extra("record", "", &[r#"on_conflict = "$(overwrite|retry)""#]),
+    extra("record", "-on_conflict", &[concat!(
+        r#"retry = { $(|max_attempts = $(1..5), )wait = "$(0..900) ms", factor = $(1..3)"#,
+        r#"$(|, max_delay = "$(1..9) s", jitter = "$(0..100) %") }"#,
+    )]),
     // Coordination strategies.
     extra("hub", "", &["submit = $(time 1)", r#"handle = "$(0..900) us""#, r#"send = "$(0..900) us""#]),
     extra("hub", "!.supervisor", &[

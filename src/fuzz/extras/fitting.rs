@@ -67,8 +67,8 @@ pub(super) fn remove_replaced_keys(root: &mut Table) {
     if root.contains_key("model") || root.contains_key("body") {
         paths.extend(["workload.kind.preempts", "workload.workflow.step.cached", "workload.tokens.history"]);
     }
-    // Both turn a single task into a workflow.
-    if has(root, "spawn") || has(root, "recording") {
+    // These turn a single task into a workflow.
+    if has(root, "spawn") || has(root, "post") || has(root, "recording") {
         paths.extend(["workload.correlation.round", "workload.tokens.history"]);
         paths.extend(["workload.problems.specialisation", "workload.problems.interests"]);
     }

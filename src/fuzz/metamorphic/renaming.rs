@@ -72,7 +72,8 @@ pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
         roles.update(&mut body.role);
         visit_actions(&mut body.actions, &|action| {
             callees.update(&mut action.call);
-            work.update(&mut action.spawn);
+            work.update(action.spawn.iter_mut().chain(&mut action.post));
+            roles.update(&mut action.to);
             resources.update(&mut action.holds);
         });
     }

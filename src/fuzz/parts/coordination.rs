@@ -135,6 +135,15 @@ fn work_queue() -> impl Strategy<Value = String> {
     )
 }
 
+fn shared_list() -> impl Strategy<Value = String> {
+    let delay = prop::option::weighted(0.6, 1..3_000_u32);
+    (delay, prop::option::of(1..9_u32), duration_or_none(300)).prop_map(|(delay_ms, choices, pause)| {
+        let delay = delay_ms.map_or_else(String::new, |ms| format!("claim_delay = \"{ms} ms\"\n"));
+        let choices = choices.map_or_else(String::new, |count| format!("choices = {count}\n"));
+        format!("pause = {pause}\n{delay}{choices}")
+    })
+}
+
 /// Generates any registered coordination strategy.
 pub fn coordination() -> impl Strategy<Value = Coordination> {
     let for_plane = |plane: &'static PlaneEntry| {
@@ -145,6 +154,7 @@ pub fn coordination() -> impl Strategy<Value = Coordination> {
             "point_to_point" => point_to_point().boxed(),
             "event_spine" => event_spine().boxed(),
             "work_queue" => work_queue().boxed(),
+            "shared_list" => shared_list().boxed(),
             _ => return Just(Coordination { plane, text: plane.example.to_owned() }).boxed(),
         };
         let table = format!("[topology.coordination.{}]\n", plane.name);

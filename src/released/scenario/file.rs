@@ -41,10 +41,24 @@ released_table! {
 released_table! {
     #[derive(Clone, Debug, PartialEq)]
     WorkloadFile = "" {
-        arrivals: ArrivalsFile, backlog: Option<BacklogFile>, phase: Vec<PhaseFile>, kind: Vec<WorkKindFile>,
+        backlog: Option<BacklogFile>, phase: Vec<PhaseFile>, kind: Vec<WorkKindFile>,
         start_within: Option<SimDuration>, task: TaskFile, tokens: TokensFile, prices: Option<PricesFile>,
-        correlation: CorrelationFile; workflow: Option<WorkflowFile>, problems: Option<ProblemsFile>
+        correlation: CorrelationFile; arrivals: ArrivalsFile, workflow: Option<WorkflowFile>, problems: Option<ProblemsFile>
     }
+}
+
+released_enum! {
+    #[derive(Clone, Debug, PartialEq)]
+    ArrivalsFile = current::ArrivalsFile, "this arrival process" {
+        ; Closed(ClosedFile), Poisson(PoissonFile), Gamma(GammaFile), Trace(TraceFile); Bursts(BurstsFile)
+    }
+}
+
+forward_serde!(ArrivalsFile);
+
+released_table! {
+    #[derive(Clone, Copy, Debug, PartialEq)]
+    BurstsFile = "count = 1\nevery = '1 s'" { count: NonZeroU32, every: SimDuration; }
 }
 
 released_table! {
@@ -103,7 +117,7 @@ released_enum! {
 }
 
 forward_serde!(OnConflict);
-forward_default!(WorkloadFile, WorkflowFile, ProblemsFile, KnowledgeFile, OnConflict);
+forward_default!(ArrivalsFile, WorkloadFile, WorkflowFile, ProblemsFile, KnowledgeFile, OnConflict);
 
 released_table! {
     #[derive(Clone, Debug, PartialEq)]

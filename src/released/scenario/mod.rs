@@ -6,20 +6,20 @@ mod loaded;
 mod model;
 
 pub use ceiling_scenario::{
-    AgentClassFile, AgentFile, AggregateFile, Aggregation, ArrivalsFile, Axis, AxisFile, BacklogFile, Bound,
-    Bounds, BudgetFile, BurstsFile, CallRetryFile, CallsFailed, CeilingFile, ClosedFile, Combine,
-    CorrelationFile, DefinitionFile, EmitFile, EpochFile, FaultFile, FilesIn, GammaFile, GateFile,
-    HistoryFile, Horizon, LevelFile, MeetsFile, MisleadingFile, NetworkFile, NetworksFile, NoFiles, PaceFile,
-    Parameter, Persistence, PhaseFile, PoissonFile, PricesFile, ProviderFile, RangeFile, RangeScale,
-    ReadsFile, Relation, ResourceFile, RetryFile, ReworkFile, RoleFile, ScenarioFiles, SimilarityFile,
-    SizeRange, Sizes, StatedSizes, StatementFile, StatementKind, Subject, SweptKeys, SweptValue, TablesRead,
-    TaskFile, TokensFile, TopologyLines, TraceFile, TraceOpener, TransportFile, VARIATION_RATIO, Variation,
-    VerifyFile, WarmUp, WorkKindFile, number_and_unit,
+    AgentClassFile, AgentFile, AggregateFile, Aggregation, Axis, AxisFile, BacklogFile, Bound, Bounds,
+    BudgetFile, CallRetryFile, CallsFailed, CeilingFile, ClosedFile, Combine, CorrelationFile,
+    DefinitionFile, EmitFile, EpochFile, FaultFile, FilesIn, GammaFile, GateFile, HistoryFile, Horizon,
+    LevelFile, MeetsFile, MisleadingFile, NetworkFile, NetworksFile, NoFiles, PaceFile, Parameter,
+    Persistence, PhaseFile, PoissonFile, PricesFile, ProviderFile, RangeFile, RangeScale, ReadsFile,
+    Relation, ResourceFile, RetryFile, ReworkFile, RoleFile, ScenarioFiles, SimilarityFile, SizeRange, Sizes,
+    StatedSizes, StatementFile, StatementKind, Subject, SweptKeys, SweptValue, TablesRead, TaskFile,
+    TokensFile, TopologyLines, TraceFile, TraceOpener, TransportFile, VARIATION_RATIO, Variation, VerifyFile,
+    WarmUp, WorkKindFile, number_and_unit,
 };
 pub use checks::{CeilingQuestion, Limit, Limited, Measure, Statement, SweepMap};
 pub use file::{
-    KnowledgeFile, OnConflict, ProblemsFile, RecordFile, ScenarioFile, StepFile, SweepFile, SweepMapFile,
-    TopologyFile, VariedKey, WorkflowFile, WorkloadFile,
+    ArrivalsFile, BurstsFile, KnowledgeFile, OnConflict, ProblemsFile, RecordFile, ScenarioFile, StepFile,
+    SweepFile, SweepMapFile, TopologyFile, VariedKey, WorkflowFile, WorkloadFile,
 };
 pub use loaded::{Loaded, LoadedSweep};
 pub use model::{Scenario, Topology};

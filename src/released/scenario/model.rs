@@ -61,6 +61,9 @@ macro_rules! scenario {
                 if behavior.reuse != Default::default() {
                     return Err(TooNew("`workload.queries`, `knowledge.outcome_tokens` or `knowledge.scan`".to_owned()));
                 }
+                if !behavior.conflict_retries.is_empty() || !behavior.burst_jitter.is_zero() {
+                    return Err(TooNew("`record.retry` or the `jitter` of bursts".to_owned()));
+                }
                 if behavior.hosts.is_some() || !cpu.is_empty() {
                     return Err(TooNew("`workload.result`, `hosts` or `measured`".to_owned()));
                 }

@@ -42,7 +42,7 @@ fn an_unknown_coordination_strategy_without_a_similar_name_lists_all_strategies(
     9 | [topology.coordination.kanban]
       |                        ^^^^^^
       |
-      = help: expected one of `independent`, `hub`, `sharded_hub`, `hierarchy`, `point_to_point`, `peer`, `event_spine` or `work_queue`
+      = help: expected one of `independent`, `hub`, `sharded_hub`, `hierarchy`, `point_to_point`, `peer`, `event_spine`, `work_queue` or `shared_list`
     ");
 }
 
@@ -211,7 +211,7 @@ fn a_missing_topology_is_reported_with_an_example() {
              cores = 8
              dispatch = "with_result"
              result = { exponential = { mean = "40 ms" } }
-             coordination strategies: independent, hub, sharded_hub, hierarchy, point_to_point, peer, event_spine, work_queue
+             coordination strategies: independent, hub, sharded_hub, hierarchy, point_to_point, peer, event_spine, work_queue, shared_list
     "#);
 }
 

@@ -58,6 +58,7 @@ mod signals;
 mod spellings;
 mod sweep_axes;
 mod sweeps;
+mod teams;
 mod trace_command;
 mod trace_formats;
 mod verdicts;

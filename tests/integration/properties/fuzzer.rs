@@ -23,9 +23,9 @@ struct Unobserved;
 
 impl Observer for Unobserved {}
 
-fn fuzzed(count: u64, job_count: usize, properties: &[Property]) -> Fuzzed {
+fn fuzzed(seed: u64, count: u64, job_count: usize, properties: &[Property]) -> Fuzzed {
     let fuzzing = Fuzzing {
-        seed: 1,
+        seed,
         count,
         event_count_min: 10_000,
         job_count,
@@ -40,7 +40,7 @@ fn fuzzed(count: u64, job_count: usize, properties: &[Property]) -> Fuzzed {
 fn every_property_holds_for_random_scenarios() {
     two_forms!();
     let count = sized(9, 150);
-    let fuzzed = fuzzed(count, 2, Property::ALL);
+    let fuzzed = fuzzed(1, count, 2, Property::ALL);
     assert_eq!(fuzzed.findings, []);
     assert!(fuzzed.event_count >= count * 10_000, "{} events", fuzzed.event_count);
     assert!(
@@ -87,9 +87,9 @@ fn no_message_is_lost(trial: &Trial<'_>) -> Result<(), String> {
 fn a_violated_property_is_found_and_minimized() {
     two_forms!();
     let injected = [Property { name: "no message is lost", check: no_message_is_lost }];
-    let found = fuzzed(12, 2, &injected);
+    let found = fuzzed(3, 12, 2, &injected);
     if sized(false, true) {
-        assert_eq!(found, fuzzed(12, 1, &injected), "the result must not depend on the number of threads");
+        assert_eq!(found, fuzzed(3, 12, 1, &injected), "the result must not depend on the number of threads");
     }
     let is_injected = |finding: &&Finding| finding.complaint.property == injected[0].name;
     let finding = found.findings.iter().find(is_injected).expect("some scenario loses a message");

@@ -33,6 +33,7 @@ const NEITHER: &[MetricKey] = &[
     MetricKey::Subagents,
     MetricKey::Compactions,
     MetricKey::CallsInService,
+    MetricKey::TurnRate,
 ];
 
 /// Metrics for which higher is better. Lower is better for any metric in neither list.
@@ -47,6 +48,8 @@ const HIGHER: &[MetricKey] = &[
     MetricKey::ProblemsMastered,
     MetricKey::CacheHits,
     MetricKey::OutputRate,
+    MetricKey::Speedup,
+    MetricKey::UsefulTime,
 ];
 
 impl MetricKey {

@@ -136,7 +136,7 @@ metrics! {
         ProviderRequests "provider_requests_ratio" "1" "Calls admitted ÷ calls that the provider's request limit allows in the window. Above 1 while the burst allowance drains.";
         CallFailures "provider_failures_per_task" "1" "Attempts of model calls that failed, hung or timed out, per completed task.";
         WastedMind "wasted_mind_s_per_task" "s" "Agent time per completed task spent on calls that returned no answer, including their queueing at the provider.";
-        GivenUp "given_up_ratio" "1" "Fraction of the workflows arriving in the window that are abandoned: a model call used up its attempts, a resource had no free unit, or admission control rejected them.";
+        GivenUp "given_up_ratio" "1" "Fraction of the workflows arriving in the window that are abandoned: a model call or a write used up its attempts, a resource had no free unit, an inbox was full, or admission control rejected them.";
         Lost "lost_ratio" "1" "Fraction of the workflows arriving in the window that are lost because a failed component held their state.";
         Redone "redone_s_per_task" "s" "Service time per completed task that is repeated because a station failed during the job.";
         Availability "availability_ratio" "1" "Fraction of the window in which throughput is at least half that of the same run without faults. Measured in intervals in which that run completes at least 30 workflows.";
@@ -146,7 +146,7 @@ metrics! {
         ResourceWait "resource_wait_s_mean" "s" "Mean time to acquire a lock or a pool slot, at the resource with the longest wait.";
         LostUpdates "lost_updates_ratio" "1" "Fraction of writes to shared records that overwrite an update that the writer had not read.";
         DisorderedUpdates "disordered_updates_ratio" "1" "Fraction of writes to shared records whose workflow arrived before that of the newest update in the record.";
-        Conflicts "conflicts_per_task" "1" "Steps repeated because a shared record changed during the step, per completed task.";
+        Conflicts "conflicts_per_task" "1" "Attempts that find that a shared record has changed during their step, per completed task.";
         RecordAge "record_age_s_mean" "s" "Mean age of a shared record, counted from the arrival of the workflow that made its newest update. Averaged over the window and all written records.";
         Overtaken "overtaken_ratio" "1" "Fraction of the workflows arriving in the window that are canceled before they start, by newer work for the same record.";
         ContextAge "context_age_s_mean" "s" "Mean age of the context that a step uses, counted from when that version of it was written.";
@@ -216,6 +216,22 @@ metrics! {
         WrongByReuse "wrong_by_reuse_ratio" "1" "Fraction of answers that a reuse makes wrong, and that solving from scratch would have got right. Empty if the answers of the queries are unknown.";
         EvictedMatches "evicted_matches_ratio" "1" "With outcome routing: a lower bound on the fraction of steps that find no outcome because a full bucket has evicted one that matches. Empty if there is none.";
         PathsInWindow "synthesis_paths_in_window_count" "1" "With generated queries: pairs of agents in which one reused an outcome of the other during the measurement window.";
+        Speedup "speedup" "1" "For a backlog without arrivals: the time that one agent needs (or the fewest that fill all roles) ÷ the time with this many agents. The values of the runs are scaled so that their mean is the ratio of the mean times. Empty if work fails.";
+        RelativeCost "relative_cost" "1" "For a backlog without arrivals: its cost ÷ that with one agent, like speedup. Without prices it compares tokens, and without tokens work_time_s.";
+        TotalCost "total_cost" "currency" "For a backlog without arrivals: the cost of all billed tokens.";
+        WorkTime "work_time_s" "s" "For a backlog without arrivals: the time for which agents work on it, summed over the agents.";
+        UsefulTime "useful_time_ratio" "1" "For a backlog without arrivals: the fraction of all agents' time, until it is done, that goes into work that is needed and kept.";
+        DuplicatedTime "duplicated_time_ratio" "1" "The fraction of that time that goes into jobs or problems that an agent has finished before.";
+        RedoneTime "redone_time_ratio" "1" "The fraction of that time that goes into attempts that conflict, fail or crash, failed reuses, abandoned jobs and rework.";
+        ReadingTime "reading_time_ratio" "1" "The fraction of that time that goes into turns that posts cause, and into reading the outcomes of others.";
+        WaitingTime "waiting_time_ratio" "1" "The fraction of that time in which agents are idle, or wait for a coordinator, a resource, a model's queue, a subagent or a retry.";
+        ConflictingWrites "conflicting_writes_ratio" "1" "Fraction of the attempts to write a shared record that find a conflict.";
+        DuplicateJobs "duplicate_jobs_ratio" "1" "Fraction of the jobs that agents finish that another agent has finished before.";
+        TurnRate "turn_rate_hz" "1/s" "With posts: turns per second, including those of requests. A batch is one turn.";
+        Turns "turns_per_task" "1" "With posts: turns per request that ends, including its own.";
+        BranchingFactor "branching_factor" "1" "With posts: the turns that each turn causes in the long run, computed without batches, bounds and budgets. From 1 upward, posts do not die out.";
+        DroppedMessages "dropped_messages_ratio" "1" "Fraction of the posted messages that find their inbox full.";
+        CutCascades "cut_cascades_ratio" "1" "Fraction of the requests whose posts `inbox.max_turns` ends.";
     }
 }
 

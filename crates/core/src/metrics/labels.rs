@@ -34,7 +34,9 @@ const HEADERS: [(&str, MetricKey); 26] = [
     ("too late", MetricKey::BacklogLate),
 ];
 /// Other words for labels.
-const SYNONYMS: [(&str, &str); 19] = [
+const SYNONYMS: [(&str, &str); 21] = [
+    ("speed up", "speedup"),
+    ("turns", "turns per task"),
     ("latency", "task latency"),
     ("wrong reuse", "wrong by reuse"),
     ("wrong answers caused by reuse", "wrong by reuse"),
@@ -81,6 +83,7 @@ const LABELS: &[(&str, &str)] = &[
     ("halted", "throughput lost during faults"),
     ("disordered updates", "out of order updates"),
     ("done again", "duplicate completions"),
+    ("speedup", "speed-up"),
 ];
 
 impl MetricKey {

@@ -91,6 +91,8 @@ streams! {
     SUBAGENT_HOME = 92, 1, 1;
     /// The replica that the router of a self-hosted model picks. The draw is mixed with the attempt number.
     REPLICA = 93, 1, 1;
+    /// The jitter of the backoff after a write conflict. The draw is mixed with the attempt number.
+    CONFLICT_BACKOFF = 94, 1, 1;
     /// Whether a problem is new, similar or from the catalog.
     PROBLEM_KIND = 96, 1, 1;
     /// The key of a problem that occurs only once.

@@ -1,7 +1,8 @@
 //! Assigns steps to agents, and queues steps for which no agent is idle.
 //!
 //! An agent stays reserved until the plane frees it. With early binding, a step is bound to one agent and waits for
-//! that agent. With late binding, it waits for any agent of its role.
+//! that agent. With late binding, it waits for any agent of its role. An agent that has turns is not idle: it is set
+//! aside until the plane's `on_available`, which must free it again.
 
 mod loads;
 mod partners;
@@ -158,11 +159,18 @@ impl Dispatcher {
 
     /// Reserves `partner` or, if that is `None`, the longest idle agent of `group`. Returns `None` if no such agent is
     /// idle.
-    pub(super) fn reserve(&mut self, group: usize, partner: Option<AgentId>) -> Option<AgentId> {
+    #[inline]
+    pub(super) fn reserve<P: Ports>(
+        &mut self,
+        group: usize,
+        partner: Option<AgentId>,
+        fabric: &mut Fabric<P>,
+    ) -> Option<AgentId> {
         match partner {
             _ if self.groups[group].is_gate => self.groups[group].idle.front().copied(),
             Some(agent) => (!std::mem::replace(&mut self.is_reserved[agent.index()], true)).then_some(agent),
-            None => self.groups[group].idle.pop_front(),
+            None => std::iter::from_fn(|| self.groups[group].idle.pop_front())
+                .find(|agent| !fabric.set_aside_if_in_turns(*agent)),
         }
     }
 
@@ -175,10 +183,14 @@ impl Dispatcher {
     }
 
     /// Binds `task` and reserves an agent for it. If no agent is idle, queues the task and returns `None`.
-    pub(super) fn reserve_or_queue<P: Ports>(&mut self, task: TaskId, fabric: &Fabric<P>) -> Option<AgentId> {
+    pub(super) fn reserve_or_queue<P: Ports>(
+        &mut self,
+        task: TaskId,
+        fabric: &mut Fabric<P>,
+    ) -> Option<AgentId> {
         let group = self.group(0, fabric.role(task));
         let partner = self.bind(task, group, fabric);
-        let agent = self.reserve(group, partner);
+        let agent = self.reserve(group, partner, fabric);
         if agent.is_none() {
             self.wait(task, fabric.task(task).work.priority, group, partner);
         }
@@ -187,10 +199,10 @@ impl Dispatcher {
 
     /// Handles the end of a step at `agent`. Returns the agent's next queued step, for which it stays reserved. If
     /// there is none, the agent becomes idle.
-    pub(super) fn free(&mut self, agent: AgentId) -> Option<TaskId> {
-        let task = self.take_waiting(agent);
+    pub(super) fn free<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) -> Option<TaskId> {
+        let task = self.take_waiting(agent, fabric);
         if task.is_none() {
-            self.idle(agent);
+            self.idle(agent, fabric);
         }
         task
     }
@@ -202,10 +214,12 @@ impl Dispatcher {
     }
 
     /// Dequeues the next step for `agent`, which must still be reserved.
-    pub(super) fn take_waiting(&mut self, agent: AgentId) -> Option<TaskId> {
+    #[inline]
+    pub(super) fn take_waiting<P: Ports>(&mut self, agent: AgentId, fabric: &Fabric<P>) -> Option<TaskId> {
         let group = self.group_of(agent);
         let task = match self.bound.get_mut(agent.index()) {
             Some(bound) => bound.pop(),
+            None if fabric.has_turns(agent) => None,
             None => self.groups[group].waiting.pop(),
         };
         if task.is_some() {
@@ -222,16 +236,17 @@ impl Dispatcher {
     }
 
     /// Marks a reserved agent as idle.
-    pub(super) fn idle(&mut self, agent: AgentId) {
+    #[inline]
+    pub(super) fn idle<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         self.lower_load(agent);
         let group = self.group_of(agent);
         if self.groups[group].is_gate {
             return;
         }
-        if self.bound.is_empty() {
-            self.groups[group].idle.push_back(agent);
-        } else {
+        if !self.bound.is_empty() {
             self.is_reserved[agent.index()] = false;
+        } else if !fabric.set_aside_if_in_turns(agent) {
+            self.groups[group].idle.push_back(agent);
         }
     }
 }

@@ -219,8 +219,11 @@ impl EventSpine {
         let unbound_count = &mut self.unbound_counts[usize::from(role)];
         let group = self.dispatcher.group(0, role);
         let may_be_held = self.parameters.orders_records && fabric.record_of(task).is_some();
-        let member =
-            if *unbound_count == 0 && !may_be_held { self.dispatcher.reserve(group, None) } else { None };
+        let member = if *unbound_count == 0 && !may_be_held {
+            self.dispatcher.reserve(group, None, fabric)
+        } else {
+            None
+        };
         let Some(member) = member else {
             *unbound_count += 1;
             return Binding::Unbound;
@@ -332,7 +335,8 @@ impl Coordination for EventSpine {
             PUBLISH => self.begin_append(message, fabric),
             READY => {
                 let handling = self.handle(fabric.costs(), message.bytes);
-                let Some(task) = self.take_waiting(message, fabric) else { return handling };
+                let agent = fabric.task(message.task).agent().expect("a ready message comes from an agent");
+                let Some(task) = self.take_waiting(agent, fabric) else { return handling };
                 message.tag = Tag(task.0);
                 handling + self.send(fabric.costs(), self.delivery_bytes(task, fabric))
             }
@@ -369,6 +373,10 @@ impl Coordination for EventSpine {
             PUBLISH => self.publish_done(agent, job.task, fabric),
             _ => self.deliver(agent, job.task, fabric),
         }
+    }
+
+    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        self.free(agent, fabric);
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {

@@ -243,6 +243,9 @@ impl<L: Layout> Coordination for Hubs<L> {
         }
         self.is_open = fabric.source() == Source::Open;
         self.has_steps = fabric.has_steps();
+        if self.supervisor.as_ref().is_some_and(|supervisor| !supervisor.has_no_history()) {
+            fabric.keep_sessions();
+        }
         self.free_kinds = self.free_kinds(fabric.costs(), fabric.is_archive_free());
         if self.has_steps {
             fabric.keep_activities();
@@ -351,6 +354,10 @@ impl<L: Layout> Coordination for Hubs<L> {
         let bytes = result.bytes.saturating_add(fabric.carried_bytes(task));
         let bytes = bytes.saturating_add(fabric.context_of(task));
         fabric.send(Message { bytes, ..result }, fabric.costs().step_cpu);
+    }
+
+    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        self.free_agent(agent, fabric);
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {

@@ -5,8 +5,9 @@
 //! ```
 //!
 //! A closed-loop client's tasks run on its home agent. An open-loop task goes to a random agent, and waits if that
-//! agent is busy. The steps of a workflow follow each other without messages or delay, so latency consists only of the
-//! work itself and the wait for an agent. An agent is free as soon as its step ends, while its inbox spends `step_cpu`.
+//! agent is busy, unless `assignment` says otherwise. The steps of a workflow follow each other without messages or
+//! delay, so latency consists only of the work itself and the wait for an agent. An agent is free as soon as its step
+//! ends, while its inbox spends `step_cpu`.
 //!
 //! *Modeled costs*: only the agent's `step_cpu`. There are no messages.
 
@@ -33,6 +34,8 @@ const STEP: Kind = Kind(0);
 #[derive(Clone, Debug)]
 pub struct Independent {
     dispatcher: Dispatcher,
+    /// Whether the dispatcher assigns single tasks too.
+    dispatches_tasks: bool,
     /// Reusable buffer for the successors of a finished step.
     followers: Vec<TaskId>,
 }
@@ -46,7 +49,7 @@ impl PlaneParameters for IndependentParameters {
     const CONTEXT_FLOWS: &'static [ContextFlow] = &[];
 
     fn prepare(&self, _samplers: &mut Samplers<'_>) -> Independent {
-        Independent { dispatcher: Dispatcher::default(), followers: Vec::new() }
+        Independent { dispatcher: Dispatcher::default(), dispatches_tasks: false, followers: Vec::new() }
     }
 
     fn bottleneck(_: &Independent, _: &Costs, _: Source, _: u32, _: u64) -> Option<Bottleneck> {
@@ -65,14 +68,19 @@ impl Independent {
             fabric.retire(task);
         }
         for next in followers.drain(..) {
-            if fabric.gather(next)
-                && let Some(agent) = self.dispatcher.reserve_or_queue(next, fabric)
-            {
-                fabric.assign(next, agent);
-                fabric.decide(next);
+            if fabric.gather(next) {
+                self.dispatch(next, fabric);
             }
         }
         self.followers = followers;
+    }
+
+    /// Starts `task` on an agent, or queues it.
+    fn dispatch<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+        if let Some(agent) = self.dispatcher.reserve_or_queue(task, fabric) {
+            fabric.assign(task, agent);
+            fabric.decide(task);
+        }
     }
 
     /// Completes a single task, or hands a finished step off to its successors.
@@ -85,7 +93,7 @@ impl Independent {
 
     /// Starts the next queued step, if any, on an agent that has just finished one.
     fn free<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        if let Some(next) = self.dispatcher.free(agent) {
+        if let Some(next) = self.dispatcher.free(agent, fabric) {
             fabric.assign_waiting(next, agent);
             fabric.decide(next);
         }
@@ -100,7 +108,9 @@ impl Coordination for Independent {
     }
 
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
-        if fabric.has_steps() {
+        let has_own_agents = matches!(fabric.source(), Source::Closed { client_count } if client_count <= fabric.agent_count());
+        self.dispatches_tasks = fabric.assignment() != Assignment::Fixed && !has_own_agents;
+        if fabric.has_steps() || self.dispatches_tasks {
             self.dispatcher = Dispatcher::of(fabric);
             fabric.keep_activities();
         }
@@ -109,6 +119,9 @@ impl Coordination for Independent {
     fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         if fabric.has_steps() {
             return self.hand_off(task, fabric);
+        }
+        if self.dispatches_tasks {
+            return self.dispatch(task, fabric);
         }
         fabric.assign(task, fabric.home(task));
         fabric.decide(task);
@@ -119,7 +132,7 @@ impl Coordination for Independent {
     }
 
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
-        if fabric.has_steps() {
+        if fabric.has_steps() || self.dispatches_tasks {
             fabric.let_go(task);
             self.free(agent, fabric);
         }
@@ -129,6 +142,10 @@ impl Coordination for Independent {
         }
         let (from, to) = (Party::Station(agent.inbox()), agent.inbox());
         fabric.serve(Message::new(from, to, task, 0, STEP), step_cpu);
+    }
+
+    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        self.free(agent, fabric);
     }
 
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {

@@ -13,6 +13,7 @@
 //!   that.
 
 mod bottleneck;
+mod claims;
 mod dispatcher;
 mod event_spine;
 mod hierarchy;
@@ -23,6 +24,7 @@ mod peer;
 mod point_to_point;
 mod registry;
 mod sharded_hub;
+mod shared_list;
 mod waiting_list;
 mod work_queue;
 
@@ -36,4 +38,5 @@ pub use peer::{Peer, PeerParameters};
 pub use point_to_point::{PointToPoint, PointToPointParameters, Watch};
 pub use registry::{CoordinationChoice, CoordinationPlane, CoordinationVisitor, PlaneEntry, PlaneParameters};
 pub use sharded_hub::{ShardedHub, ShardedHubParameters, Shards};
+pub use shared_list::{SharedList, SharedListParameters};
 pub use work_queue::{Fetch, LongPollParameters, PollParameters, WorkQueue, WorkQueueParameters};

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     Bottleneck, EventSpine, EventSpineParameters, Hierarchy, HierarchyParameters, Hub, HubParameters,
     Independent, IndependentParameters, Peer, PeerParameters, PointToPoint, PointToPointParameters,
-    ShardedHub, ShardedHubParameters, WorkQueue, WorkQueueParameters,
+    ShardedHub, ShardedHubParameters, SharedList, SharedListParameters, WorkQueue, WorkQueueParameters,
 };
 use crate::swarm::{Assignment, Blueprint, ContextFlow, Coordination, Costs, Kind, Source, Team};
 
@@ -182,7 +182,11 @@ macro_rules! coordination_planes {
         impl CoordinationPlane {
             /// Whether idle agents poll for work.
             pub fn is_asked_by_idle_agents(&self) -> bool {
-                matches!(self, CoordinationPlane::WorkQueue(queue) if queue.is_asked_by_idle_agents())
+                match self {
+                    CoordinationPlane::WorkQueue(queue) => queue.is_asked_by_idle_agents(),
+                    CoordinationPlane::SharedList(list) => list.is_asked_by_idle_agents(),
+                    _ => false,
+                }
             }
 
             /// Whether the plane's demands or active agents depend on past work, as with a supervisor's history or
@@ -260,4 +264,5 @@ coordination_planes! {
     peer Peer PeerParameters;
     event_spine EventSpine EventSpineParameters;
     work_queue WorkQueue WorkQueueParameters;
+    shared_list SharedList SharedListParameters;
 }

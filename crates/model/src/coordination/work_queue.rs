@@ -30,7 +30,6 @@
 //! and `done` times; the size of carried context.
 //! *Not modeled*: persisting jobs, and writing claims and leases.
 
-mod claims;
 mod fetching;
 mod job_queue;
 mod parameters;
@@ -41,13 +40,13 @@ mod workers;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{Sampler, Samplers};
 
-use self::claims::Claims;
 use self::job_queue::Waiting;
 pub use self::parameters::{Fetch, LongPollParameters, PollParameters, WorkQueueParameters};
 use self::scaling::{SCALE_TIMER, STARTUP_TIMER, Scaling};
 use self::serving::Visits;
 use self::workers::Workers;
 use super::bottleneck::JobDemand;
+use super::claims::Claims;
 use super::{Bottleneck, PlaneParameters};
 use crate::coordination::registry::ParameterError;
 use crate::swarm::{
@@ -279,6 +278,7 @@ impl Coordination for WorkQueue {
     }
 
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
+        self.claims.note_executed(task, fabric);
         let bytes = Message::length(self.parameters.done_bytes).saturating_add(fabric.context_of(task));
         let done = Message::new(Party::Station(agent.inbox()), self.station, task, bytes, DONE);
         fabric.send(done, fabric.costs().step_cpu);
@@ -290,6 +290,10 @@ impl Coordination for WorkQueue {
         if worker.unfinished_count == 0 {
             self.request_work(agent, fabric);
         }
+    }
+
+    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        self.request_work(agent, fabric);
     }
 
     fn running_agents_max<P: Ports>(&self, role: u16, fabric: &Fabric<P>) -> Option<u32> {

@@ -1,9 +1,11 @@
 //! The configuration of what agents do inside a step, and of the models, sessions and admission control around them.
 
 pub(crate) mod actions;
+mod branching;
 pub(crate) mod count;
 pub(crate) mod estimate;
 pub(crate) mod models;
+pub(crate) mod posts;
 pub(crate) mod quotas;
 pub(crate) mod replay;
 pub(crate) mod routes;
@@ -17,7 +19,9 @@ use ceiling_core::random::Sampler;
 use self::actions::Bodies;
 use self::count::DrawnCount;
 use self::models::Models;
+use self::posts::{InboxConfig, WhenFull};
 use self::replay::Replay;
+use self::routes::RetryPolicy;
 
 /// The optional configuration of models, bodies, sessions and admission control.
 #[derive(Clone, Debug, Default)]
@@ -34,6 +38,10 @@ pub struct Behavior {
     pub reuse: ReuseConfig,
     /// The hosts whose cores the agents share. With `None`, each agent has a core of its own.
     pub hosts: Option<HostsConfig>,
+    /// By kind of record: when a write is retried after a conflict. Empty if every write is retried at once, without limit.
+    pub conflict_retries: Vec<Option<RetryPolicy>>,
+    /// The longest random delay of an arrival in a burst.
+    pub burst_jitter: SimDuration,
 }
 
 /// The hosts whose cores the agents share.
@@ -124,8 +132,23 @@ impl AdmissionConfig {
 impl Behavior {
     /// Whether there are no models, bodies, sessions or admission control.
     pub fn is_empty(&self) -> bool {
-        let Behavior { models, bodies, sessions, admission, reuse: _, hosts: _ } = self;
+        let Behavior { models, bodies, sessions, admission, .. } = self;
         models.is_none() && bodies.is_none() && sessions.is_none() && admission.is_none()
+    }
+
+    /// Whether a write can be abandoned after its last conflict.
+    pub fn abandons_writes(&self) -> bool {
+        self.conflict_retries.iter().flatten().any(|retry| retry.attempt_count_max.is_some())
+    }
+
+    /// The inboxes of the agents, if any body posts.
+    pub fn inbox(&self) -> Option<InboxConfig> {
+        self.bodies.as_ref().filter(|bodies| bodies.have_posts()).map(|bodies| bodies.inbox)
+    }
+
+    /// Whether a full inbox can abandon a request.
+    pub fn cancels_senders(&self) -> bool {
+        self.inbox().is_some_and(|inbox| inbox.when_full == WhenFull::Cancel)
     }
 
     /// The mean number of requests in a session.

@@ -24,6 +24,8 @@
 //!   needs no workflow steps, and planes see only the step. Draws are addressed by the path to the action.
 //! - **A subagent is a workflow of one step**, whose client is its parent. Every plane assigns it without code for
 //!   subagents.
+//! - **A turn is a workflow of one step too**, which no plane sees. Its request ends with the last turn of its cascade
+//!   (`runtime/inboxes.rs`).
 //! - **Deadlocks are found once, at the end of a run**, from a graph of waits. They never resolve, so the event loop
 //!   need not look for them.
 //! - **Tokens and money are integers**, in a ledger per model that the conservation checks balance.
@@ -68,6 +70,7 @@ mod station_config;
 mod task;
 pub(crate) mod token_time;
 mod transport;
+pub(crate) mod work_event;
 mod workflow_graph;
 mod workflow_status;
 

@@ -64,6 +64,10 @@ pub trait Coordination {
     /// Called when `agent` has finished the work on `task`.
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>);
 
+    /// Called when an agent that the plane has set aside may be able to take work again.
+    #[doc(hidden)]
+    fn on_available<P: Ports>(&mut self, _agent: AgentId, _fabric: &mut Fabric<P>) {}
+
     /// The coordinator that has the only copy of the state of `task`, if any. The task is lost if it crashes.
     fn memory_of<P: Ports>(&self, _task: TaskId, _fabric: &Fabric<P>) -> Option<StationId> {
         None

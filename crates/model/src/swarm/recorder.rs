@@ -3,7 +3,8 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 
 use super::runtime::knowledge::Answered;
-use super::{AgentId, ContextAge, Decision, Event, Fate, Packet, StationId, Task, Work};
+use super::work_event::WorkEvent;
+use super::{AgentId, ContextAge, Decision, Event, Fate, Packet, StationId, Task, TaskId, Work};
 
 /// An observer of a run. By default each method does nothing and costs nothing.
 pub trait Recorder {
@@ -139,6 +140,18 @@ pub trait Recorder {
 
     /// Called when a write detects a conflict on a shared record, so that the step is repeated.
     fn on_conflict(&mut self, _now: SimTime) {}
+
+    /// Called at each event in the work of an agent on a task.
+    #[doc(hidden)]
+    fn on_work(&mut self, _now: SimTime, _id: TaskId, _task: &Task, _event: WorkEvent) {}
+
+    /// Called with the tokens of an attempt that no step or task ends with, such as one that is repeated.
+    #[doc(hidden)]
+    fn on_tokens_wasted(&mut self, _at: SimTime, _input_tokens: u32, _output_tokens: u32) {}
+
+    /// Called with the service time of an attempt of a model call that has got no answer.
+    #[doc(hidden)]
+    fn on_service_wasted(&mut self, _now: SimTime, _spent: SimDuration) {}
 
     /// Called when a crash interrupts a job that must then restart, with the service time that is lost.
     fn on_redone(&mut self, _now: SimTime, _spent: SimDuration) {}

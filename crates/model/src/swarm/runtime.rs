@@ -8,6 +8,7 @@
 //! | --- | --- |
 //! | `accounting` | latency components, counters and the trace log |
 //! | `engine` | the event queue, stations, tasks and workflows, which all subsystems share |
+//! | `inboxes` | the posts that wait for each agent, and the cascades of turns; the engine owns it |
 //! | `messaging` | the network, message counts and polls |
 //! | `knowledge` | the agents' memories and the coordinator's archive |
 //! | `calls` | model calls: routes, retries, servers, quotas, prompt caches and billing |
@@ -25,6 +26,7 @@ pub(super) mod deadlock;
 pub(super) mod engine;
 pub(super) mod execution;
 pub(super) mod faults;
+pub(crate) mod inboxes;
 pub(crate) mod knowledge;
 pub(super) mod messaging;
 pub(crate) mod meter;

@@ -6,7 +6,7 @@
 mod problems;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::random::{Address, Block, Purpose, mixed};
+use ceiling_core::random::{Address, Block, Purpose, mixed, uniform};
 use ceiling_outcome::Signature;
 
 use super::queries::Queries;
@@ -31,6 +31,8 @@ pub struct Generator<'a> {
     interested_counts: Vec<u32>,
     /// The mean number of requests that an open arrival starts.
     session_turns_mean: f64,
+    /// The longest random delay of an arrival in a burst, and the fraction of it that the last arrival had.
+    burst_jitter: (SimDuration, f64),
     queries: Option<Queries>,
 }
 
@@ -54,6 +56,7 @@ impl<'a> Generator<'a> {
             repetition_offset: SimDuration::ZERO,
             interested_counts: Vec::new(),
             session_turns_mean: 1.0,
+            burst_jitter: (SimDuration::ZERO, 0.0),
             queries: None,
         };
         Ok(Generator { interested_counts: generator.count_interested(), ..generator })
@@ -64,6 +67,21 @@ impl<'a> Generator<'a> {
     #[must_use]
     pub fn with_sessions(self, turns_mean: f64) -> Self {
         Generator { session_turns_mean: turns_mean, ..self }
+    }
+
+    /// Delays each arrival of a burst by a uniform time of up to `jitter`, which must not exceed the time between bursts.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_burst_jitter(self, jitter: SimDuration) -> Self {
+        Generator { burst_jitter: (jitter, 0.0), ..self }
+    }
+
+    /// The delay of the arrival at `position` among the `count` of a burst. It is the least of the remaining delays.
+    fn next_jitter(&mut self, position: u64, count: u64, draw: u64) -> SimDuration {
+        let (jitter, last) = &mut self.burst_jitter;
+        let rest = if position == 0 { 1.0 } else { 1.0 - *last };
+        *last = 1.0 - rest * libm::pow(uniform(draw), 1.0 / (count - position) as f64);
+        jitter.scaled(*last).min(*jitter)
     }
 
     /// The random draws of the next arrival, and its index.
@@ -265,8 +283,12 @@ impl Workload for Generator<'_> {
                 self.arrived_at = plan.phases.next(self.arrived_at, gap_s);
             }
             ArrivalPlan::Bursts { count, every } => {
-                let burst = (number - waiting_count) / u64::from(*count);
-                self.arrived_at = SimTime::ZERO + SimDuration::from_ns(burst * every.as_ns());
+                let (index, count) = (number - waiting_count, u64::from(*count));
+                self.arrived_at = SimTime::ZERO + SimDuration::from_ns(index / count * every.as_ns());
+                if !self.burst_jitter.0.is_zero() {
+                    let jitter = self.next_jitter(index % count, count, block.draw(draw::GAP));
+                    self.arrived_at += jitter;
+                }
             }
             ArrivalPlan::Closed { .. } | ArrivalPlan::Trace(_) => {
                 unreachable!("closed-loop and trace arrivals were handled above")

@@ -228,9 +228,9 @@ impl WorkloadPlan {
         single_tasks.chain(steps.filter(|(step, _)| !step.is_human).map(|(_, distributions)| distributions))
     }
 
-    /// Whether tasks have token counts.
+    /// Whether any task or step has token counts.
     pub fn knows_tokens(&self) -> bool {
-        self.task_distributions().any(TaskLaw::has_tokens)
+        self.task_distributions().chain(self.decided()).any(TaskLaw::has_tokens)
             || self.recorded().is_some_and(|trace| trace.has_tokens)
     }
 }

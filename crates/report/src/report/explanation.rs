@@ -15,7 +15,7 @@ use super::latency_components::{LatencyPart, latency_components, sentence};
 use super::models::with_models;
 use super::records::of_cells;
 use super::remedies::{Answer, with_remedies};
-use super::run_answer::of_replay;
+use super::run_answer::{of_backlog, of_replay};
 use super::table::{cost, grouped};
 
 /// Formats the verdict on each topology, a table of its latency components with their 95 % intervals, a summary
@@ -50,6 +50,8 @@ fn verdict_of(study: &Study<'_>, cell: &CellResult) -> String {
     let clause = verdict(&sizes.all[0].judgement, cell.cell.agent_count, scenario.grows_with_agents());
     let answer =
         Answer::about(format!("{clause}.{}", sentences(&sizes.all[0].judgement.caveats)), &sizes.all);
+    let has_deadline = scenario.workload.backlog.is_some_and(|backlog| backlog.deadline.is_some());
+    let answer = of_backlog(study, &sizes).filter(|_| !has_deadline).unwrap_or(answer);
     let text = with_remedies(answer, study, cell.cell.topology, "") + &caveats(scenario, None);
     format!("{}: {}", study.topology_name(cell), in_own_noun(scenario, text))
 }

@@ -23,6 +23,7 @@ pub(super) fn unit(metric: MetricKey) -> Unit {
         "1" => Unit::Count,
         _ if metric == MetricKey::Throughput => Unit::Named("tasks/s".to_owned()),
         _ if metric == MetricKey::EmptyFetches => Unit::Named("polls/s".to_owned()),
+        _ if metric == MetricKey::TurnRate => Unit::Named("turns/s".to_owned()),
         other => Unit::Named(other.to_owned()),
     }
 }

@@ -95,11 +95,11 @@ pub(super) fn convert_map(unit: RateUnit, mut chart: Chart) -> Chart {
     chart
 }
 
-/// Relabels an axis of tasks or polls per second. Returns `false` for any other axis.
+/// Relabels an axis of tasks, polls or turns per second. Returns `false` for any other axis.
 #[cfg(feature = "charts")]
 fn convert_axis(unit: RateUnit, axis: &mut ChartAxis) -> bool {
     let Unit::Named(name) = &mut axis.unit else { return false };
-    let Some(noun @ ("tasks" | "polls")) = name.strip_suffix("/s") else { return false };
+    let Some(noun @ ("tasks" | "polls" | "turns")) = name.strip_suffix("/s") else { return false };
     *name = format!("{noun}{}", unit.symbol());
     true
 }

@@ -1,4 +1,4 @@
-//! Sentences on deadlocks, oversized calls and rejected requests, with their remedies.
+//! Sentences on deadlocks, endless posts, oversized calls and rejected requests, with their remedies.
 
 use ceiling_core::internal::{Deadlock, Renewal};
 use ceiling_core::metrics::{MetricKey, RunStatus};
@@ -78,6 +78,14 @@ pub(super) fn with_remedies(answer: Answer, study: &Study<'_>, topology: usize, 
 
 fn positive(cell: &CellResult, metric: MetricKey) -> Option<f64> {
     cell.estimate_of(metric).map(|estimate| estimate.mean).filter(|mean| *mean > 0.0)
+}
+
+/// An indented line with the ways to end posts, if they do not die out at an agent count that `answer` reports.
+pub(super) fn against_endless_posts(answer: &Answer) -> &'static str {
+    match answer.stated.iter().any(|one| matches!(one, Violation::Runaway(_))) {
+        true => "\n  To end the posts, set `inbox.max_turns`, or post less often or to fewer agents.",
+        false => "",
+    }
 }
 
 /// States that a single run deadlocks, and why, as a clause.

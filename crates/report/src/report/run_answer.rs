@@ -5,6 +5,8 @@
 
 mod backlog;
 mod headline;
+mod notes;
+pub(super) mod one_job;
 mod ranking;
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
@@ -27,7 +29,7 @@ use super::ceilings::narrowed;
 use super::cost_note::cost_line;
 use super::headline_metric::HeadlineMetric;
 use super::hosting::notes_of_run;
-use super::remedies::{Answer, needs_remedy, with_remedies};
+use super::remedies::{Answer, against_endless_posts, needs_remedy, with_remedies};
 use super::sharing_notes::reuse_line;
 use super::{Study, SweepStudy};
 
@@ -61,7 +63,10 @@ pub(super) fn answers(study: &SweepStudy<'_>, has_reuse: bool) -> String {
         };
         let of_servers =
             if study.is_swept() { of_parameters(scenario) } else { notes_of_run(&first, topology) };
-        Some(format!("{name}: {}\n", in_own_noun(scenario, format!("{answer}{of_servers}{reuse}{cost}"))))
+        let of_job = if study.is_swept() { String::new() } else { one_job::lines(&first, topology) };
+        let binding = notes::of_binding(&first, topology).unwrap_or_default();
+        let text = format!("{answer}{of_job}{binding}{of_servers}{reuse}{cost}");
+        Some(format!("{name}: {}\n", in_own_noun(scenario, text)))
     };
     let notes = study
         .ranking_note()
@@ -69,6 +74,7 @@ pub(super) fn answers(study: &SweepStudy<'_>, has_reuse: bool) -> String {
         .into_iter()
         .chain(study.cpu_notes())
         .chain(study.sharing_notes())
+        .chain(notes::of_cost(&first))
         .map(|note| note + "\n");
     first.topologies().into_iter().filter_map(line).chain(notes).collect()
 }
@@ -90,6 +96,13 @@ impl Study<'_> {
         let found = self.found.iter().find(|(index, _)| *index == topology).map(|(_, found)| found);
         SupportedSizes::of(&self.loaded.scenario, self.of_topology(topology)).narrowed(found)
     }
+}
+
+/// The answer on a backlog whose only requirement, if any, is its deadline.
+pub(super) fn of_backlog(study: &Study<'_>, sizes: &SupportedSizes<'_>) -> Option<Answer> {
+    let end =
+        backlog::end_of_backlog(study.loaded).filter(|end| !backlog::has_other_limit(study.loaded, *end))?;
+    backlog::time_of_backlog(study, sizes, end)
 }
 
 /// States the largest simulated load that a replay supports, and the next that it does not.
@@ -119,6 +132,7 @@ pub(super) fn of_replay(
 
 /// Appends the remedies for the first combination that needs any.
 fn with_first_remedies(answer: Answer, swept: &SweepStudy<'_>, topology: usize) -> String {
+    let answer = Answer { text: answer.text.clone() + against_endless_posts(&answer), ..answer };
     let is_troubled = |cell: &CellResult| cell.cell.topology == topology && needs_remedy(cell);
     let Some(index) = swept.results.iter().position(|cells| cells.iter().any(is_troubled)) else {
         return answer.text;
@@ -162,8 +176,8 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
             .and_then(|subject| headline::ends(swept, topology, &subject))
             .or_else(first_combination);
     }
-    if let Some(metric) = backlog.filter(|metric| !backlog::has_other_limit(loaded, *metric)) {
-        return backlog::time_of_backlog(study, &sizes, metric);
+    if let Some(answer) = of_backlog(study, &sizes) {
+        return Some(answer);
     }
     // A requirement on the command line does not change the question of the scenario.
     let has_checks = loaded.statements.iter().any(|one| !one.is_from_command_line())

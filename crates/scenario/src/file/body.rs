@@ -8,17 +8,17 @@ use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What an agent does inside a step: model calls, tool calls, loops and subagents. A step runs the body that its
+/// What an agent does inside a step: model calls, tool calls, loops, subagents and posts. A step runs the body that its
 /// key `body` names, or else the one with the name of the step or of its kind of work. A workflow with at most one step
 /// runs the first body, unless a kind of work has that name.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Body")]
 pub struct BodyFile {
-    /// The name that a step's `body` and `spawn` refer to. A step or kind of work with this name runs the body too.
+    /// The name that `body`, `spawn` and `post` refer to. A step or kind of work with this name runs the body too.
     pub name: String,
     /// The role whose agents run the body as a subagent, or as the only step. Required for those if the scenario has
-    /// several roles.
+    /// several roles. Only agents of this role receive posts to the body.
     pub role: Option<String>,
     /// The distribution of the tokens that the body adds to its context at the start. Default: 0.
     pub prompt: Option<Distribution<Number>>,
@@ -53,8 +53,8 @@ pub struct CompactFile {
     pub summary: Option<NonZeroU32>,
 }
 
-/// An action. It has exactly one of the keys `call`, `tool`, `cpu`, `loop`, `one_of`, `parallel`, `do`, `spawn` and
-/// `join`.
+/// An action. It has exactly one of the keys `call`, `tool`, `cpu`, `loop`, `one_of`, `parallel`, `do`, `spawn`,
+/// `join` and `post`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Action")]
@@ -79,6 +79,14 @@ pub struct ActionFile {
     pub spawn: Option<String>,
     /// If true, waits for the subagents and parallel actions that the agent has started in the `background`.
     pub join: Option<bool>,
+    /// Sends a message to other agents, and continues. Each receiver then runs the body with this name, in a turn of its
+    /// own. See `[inbox]`.
+    pub post: Option<String>,
+    /// For `post`: the receivers. They are `all` other agents, `one` of them at random, the `next` in a ring, the `sender`
+    /// whose post has caused this turn, or all other agents of the role with this name. Default: `all`.
+    pub to: Option<String>,
+    /// For `post`: the distribution of the tokens that the message adds to a receiver's context. Default: 0.
+    pub tokens: Option<Distribution<Number>>,
     /// For `call`: the distribution of the tokens of a prompt that replaces the context. The context then does not
     /// change. Default: the prompt is the context.
     pub input: Option<Distribution<Number>>,
@@ -145,6 +153,11 @@ impl ActionFile {
 }
 
 impl super::ScenarioFile {
+    /// Each action that posts.
+    pub(crate) fn posts(&self) -> impl Iterator<Item = &ActionFile> {
+        self.body.iter().flat_map(BodyFile::all_actions).filter(|action| action.post.is_some())
+    }
+
     /// Each action that starts subagents, with its path in the syntax of `--set`.
     pub fn spawns(&self) -> Vec<(String, &ActionFile)> {
         let mut spawns = Vec::new();

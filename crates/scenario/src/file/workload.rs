@@ -190,6 +190,9 @@ pub struct BurstsFile {
     pub count: NonZeroU32,
     /// The interval between bursts. The first burst arrives at the start of the run.
     pub every: SimDuration,
+    /// Each arrival is delayed by a uniform random time up to this duration, at most `every`. Default: 0 s.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub jitter: Option<SimDuration>,
 }
 
 /// A replay of a recorded trace.

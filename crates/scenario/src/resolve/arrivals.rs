@@ -6,6 +6,7 @@ use std::sync::Arc;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::quantities::{Number, Positive, Rate};
 use ceiling_core::random::{Distribution, Sampler};
+use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::workload::trace::{TraceError, TraceReader, TraceSummary};
 use ceiling_model::workload::{ArrivalPlan, Backlog, OpenRate, Phase, Phases, TokenLaw, TracePlan};
 
@@ -115,7 +116,10 @@ pub(super) fn check_time_advances(file: &ScenarioFile, findings: &mut Findings) 
     let is_silent = |topology: &TopologyFile| {
         let result = topology.result.as_ref().or(workload.result.as_ref());
         result.is_none_or(|result| result.cpu.as_ref() == Some(&zero))
-            && topology.coordination.name() == "independent"
+            && match &topology.coordination {
+                CoordinationChoice::SharedList(list) => list.pause == zero,
+                plane => plane.name() == "independent",
+            }
             && topology.learning.name() == "none"
     };
     let has_no_pause = matches!(&workload.arrivals, ArrivalsFile::Closed(closed) if closed.think == zero);
@@ -126,6 +130,18 @@ pub(super) fn check_time_advances(file: &ScenarioFile, findings: &mut Findings) 
         let help = "set a think time, such as `think = \"1 s\"`, or give the work a duration";
         findings.report(error.at(format!("{ARRIVALS}.closed")).help(help));
     }
+}
+
+/// Validates the jitter of bursts.
+pub(super) fn burst_jitter(file: &ScenarioFile, findings: &mut Findings) -> SimDuration {
+    let ArrivalsFile::Bursts(BurstsFile { every, jitter: Some(jitter), .. }) = file.workload.arrivals else {
+        return SimDuration::ZERO;
+    };
+    if jitter > every {
+        let error = Mistake::new("`jitter` is longer than `every`").at(format!("{ARRIVALS}.bursts.jitter"));
+        findings.report(error.help(format!("use at most {every}, which spreads the arrivals evenly")));
+    }
+    jitter
 }
 
 fn burst_arrivals(file: BurstsFile, findings: &mut Findings) -> ArrivalPlan {

@@ -6,6 +6,7 @@ mod call_sizes;
 mod counts;
 mod hosting;
 mod models;
+mod posts;
 mod quotas;
 mod recording;
 mod recording_limits;
@@ -13,7 +14,7 @@ mod routes;
 mod sessions;
 mod steps;
 
-use ceiling_model::internal::{Behavior, Models};
+use ceiling_model::internal::{Behavior, Bodies, Models};
 use ceiling_model::workload::WorkloadPlan;
 
 use crate::document::suggest::remedy;
@@ -60,7 +61,8 @@ pub(super) fn behavior(
     let Workload { plan, step_indices } = workload?;
     let (sessions, admission) = (sessions::sessions(context), sessions::admission(context, plan));
     sessions::check_continued(context);
-    let (models, mut bodies) = (models?, bodies?);
+    let inbox = posts::inbox(context);
+    let (models, mut bodies) = (models?, bodies?.map(|bodies| Bodies { inbox, ..bodies }));
     if let (Some(models), Some(bodies)) = (&models, &mut bodies) {
         steps::attach(context, bodies, models, plan, step_indices)?;
     }

@@ -1,15 +1,21 @@
 //! Validates the shared records that tasks update.
 
-use ceiling_model::swarm::RecordLaw;
+use std::num::NonZeroU16;
+
+use ceiling_model::internal::RetryPolicy;
+use ceiling_model::swarm::{RecordLaw, Retry};
 
 use super::resources::check_exclusive_jobs;
 use crate::document::suggest::remedy;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
-use crate::file::record::OnConflict;
+use crate::file::record::{OnConflict, RecordFile};
 
 /// The maximum total number of records. Each takes a few bytes of memory in every run.
 const COUNT_MAX: u64 = 100_000_000;
+
+/// The default `max_delay`, as a multiple of `wait`.
+const DELAY_FACTOR_MAX: f64 = 1_000.0;
 
 /// Validates the `[[record]]` tables.
 pub(crate) fn records(file: &ScenarioFile, findings: &mut Findings) -> Vec<RecordLaw> {
@@ -44,13 +50,43 @@ pub(crate) fn records(file: &ScenarioFile, findings: &mut Findings) -> Vec<Recor
             findings,
         );
     }
-    let resolve = |record: &crate::file::record::RecordFile| RecordLaw {
+    let resolve = |record: &RecordFile| RecordLaw {
         name: record.name.clone(),
         count: record.count.get(),
         notices_conflicts: record.on_conflict == OnConflict::Retry,
         cancels_waiting: record.newest_only,
     };
     file.record.iter().map(resolve).collect()
+}
+
+/// Validates the retry policy of each `[[record]]` table. The result is empty if none has one.
+pub(super) fn retries(file: &ScenarioFile, findings: &mut Findings) -> Vec<Option<RetryPolicy>> {
+    let policy = |(index, record): (usize, &RecordFile)| {
+        let (retry, at) = (record.retry?, format!("record[{index}].retry"));
+        if record.on_conflict != OnConflict::Retry {
+            let error = Mistake::new("`retry` has no effect: a conflicting write overwrites the record");
+            findings.report(error.at(at.as_str()).help("remove `on_conflict`, or `retry`"));
+        }
+        if retry.factor.get() < 1.0 {
+            let error = Mistake::new("`factor` is below 1, so retry delays would shrink");
+            findings.report(error.at(format!("{at}.factor")).help("use 1 or more"));
+        }
+        let longest = retry.max_delay.unwrap_or(retry.wait.scaled(DELAY_FACTOR_MAX));
+        Some(RetryPolicy {
+            attempt_count_max: retry.max_attempts.map(NonZeroU16::get),
+            backoff: Retry {
+                timeout: retry.wait,
+                factor: retry.factor.get(),
+                longest,
+                jitter: retry.jitter.get(),
+            },
+            heeds_retry_after: false,
+            retry_after_max: None,
+            stops_at_long_retry_after: false,
+        })
+    };
+    let all: Vec<Option<RetryPolicy>> = file.record.iter().enumerate().map(policy).collect();
+    if all.iter().any(Option::is_some) { all } else { Vec::new() }
 }
 
 /// Returns the index of the `[[record]]` table called `name`. Reports an unknown name at the path `at`.

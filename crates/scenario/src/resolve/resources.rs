@@ -96,17 +96,21 @@ fn units(resource: &ResourceFile, path: &str, findings: &mut Findings) -> u32 {
     u32::try_from(agents_per_host.saturating_mul(units.into())).unwrap_or(u32::MAX).max(1)
 }
 
-/// Reports `message` for the key at `at` if a work queue can deliver the same job to several agents.
+/// Reports `message` for the key at `at` if several agents can get the same job.
 pub(super) fn check_exclusive_jobs(file: &ScenarioFile, at: &str, message: &str, findings: &mut Findings) {
     let is_shared = |topology: &TopologyFile| match &topology.coordination {
         CoordinationChoice::WorkQueue(queue) => queue.lease.is_some() || !queue.claim_gap.is_zero(),
+        CoordinationChoice::SharedList(list) => !list.claim_delay.is_zero(),
         _ => false,
     };
     if let Some(index) = file.topology.iter().position(is_shared) {
         let error = Mistake::new(message).at(at);
         let error = error
             .also(format!("topology[{index}].coordination"), "several agents can claim the same job here");
-        findings.report(error.help("remove this key, or remove `lease` and `claim_gap` from the queue"));
+        findings.report(error.help(match file.topology[index].coordination {
+            CoordinationChoice::SharedList(_) => "remove this key, or remove `claim_delay` from the list",
+            _ => "remove this key, or remove `lease` and `claim_gap` from the queue",
+        }));
     }
 }
 

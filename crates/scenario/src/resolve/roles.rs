@@ -75,6 +75,7 @@ pub(super) fn check_unused_roles(file: &ScenarioFile, workflow: &WorkflowFile, f
     for (index, role) in file.role.iter().enumerate() {
         let named =
             workflow.step.iter().map(|step| &step.role).chain(file.body.iter().map(|body| &body.role));
+        let named = named.chain(file.posts().map(|action| &action.to));
         if !named.flatten().any(|name| *name == role.name) {
             let error = Mistake::new(format!("no step uses the role `{}`", role.name));
             let help = "remove the role, or set `role = \"…\"` in a step";

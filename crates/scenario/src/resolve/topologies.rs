@@ -12,6 +12,9 @@ use crate::document::{Findings, Mistake};
 use crate::file::{ScenarioFile, TopologyFile, TransportFile};
 use crate::files::ScenarioFiles;
 
+/// Admission control with a higher limit only guards against overload. It must change nothing until it is reached.
+const SLOTS_PER_AGENT_MAX: u64 = 100;
+
 pub(super) fn check_names(topologies: &[TopologyFile], findings: &mut Findings) {
     if topologies.is_empty() && !findings.is_doubtful("topology") {
         let planes: Vec<&str> = CoordinationChoice::PLANES.iter().map(|plane| plane.name).collect();
@@ -73,14 +76,23 @@ fn assignment(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Ass
     let topology = &file.topology[index];
     let supported = topology.coordination.assignments();
     let Some(written) = topology.assignment else {
-        // Recorded requests did not wait for a particular agent.
-        let binds_late = file.recording.is_some() && supported.contains(&Assignment::AnyIdle);
-        return if binds_late { Assignment::AnyIdle } else { supported[0] };
+        // Recorded requests did not wait for a particular agent, and admission control counts on any free one.
+        let needs_own_agent = file.session.is_some() || file.workload.kind.iter().any(|kind| kind.preempts);
+        let agent_count = file.agents.iter().map(|count| u64::from(count.get())).max().unwrap_or(1);
+        let slots = file.admission.and_then(|admission| admission.max_in_progress);
+        let has_slots =
+            slots.is_some_and(|slots| u64::from(slots.get()) <= SLOTS_PER_AGENT_MAX * agent_count);
+        let binds_late = file.recording.is_some() || (has_slots && !needs_own_agent);
+        return if binds_late && supported.contains(&Assignment::AnyIdle) {
+            Assignment::AnyIdle
+        } else {
+            supported[0]
+        };
     };
     let mut reject = |message: String, help: String| {
         findings.report(Mistake::new(message).at(format!("topology[{index}].assignment")).help(help));
     };
-    if file.workload.workflow.is_none() {
+    if file.workload.workflow.is_none() && topology.coordination.name() != "independent" {
         let message = "`assignment` has no effect: the scenario has no workflow".to_owned();
         reject(message, "remove `assignment`, or add a `[[workload.workflow.step]]`".to_owned());
     } else if !supported.contains(&written) {

@@ -30,11 +30,12 @@ pub(super) fn set_statuses(scenario: &Model, cell: Cell, start: Start, runs: &mu
     // Polls and background work can pile up even if tasks do not, so with either each run keeps its status.
     let has_polls = matches!(topology.coordination, CoordinationPlane::PointToPoint(_));
     let has_background = scenario.behavior.bodies.as_ref().is_some_and(Bodies::have_background);
+    let is_runaway = scenario.is_runaway(cell.agent_count);
     for RunSummary { status, is_growing, counts, .. } in runs.iter_mut().map(|run| &mut run.summary) {
         if *status == RunStatus::Unstable {
             continue;
         }
-        if is_overloaded {
+        if is_overloaded || is_runaway {
             (*status, *is_growing) = (RunStatus::NoSteadyState, true);
         } else if *is_growing && !has_polls && !has_background {
             let completion_status =

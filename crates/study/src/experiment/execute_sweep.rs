@@ -11,8 +11,9 @@ use super::execute::Timelines;
 use super::pool::in_pool;
 use super::precise::execute_to_precision;
 use super::run_cache::CacheKeys;
+use super::speedup::{missing_baselines, set_speedups};
 use super::work::Work;
-use super::{CellResult, Execution, ExperimentError, Piece, Plan, SweepCell, SweepPlan};
+use super::{Cell, CellResult, Execution, ExperimentError, Piece, Plan, SweepCell, SweepPlan};
 use crate::analysis::Precision;
 
 /// The number of combinations in a block.
@@ -89,7 +90,7 @@ pub(super) fn on_threads<Done: Send>(
     done.map_err(|error| SweepError { combination: None, error: ExperimentError::Threads(error) })?
 }
 
-/// Runs the planned cells of one block of combinations as a single work list.
+/// Runs the planned cells of one block of combinations as a single work list, with the baselines of their speed-ups.
 fn execute_block(
     loaded: &LoadedSweep,
     plan: &SweepPlan,
@@ -100,13 +101,26 @@ fn execute_block(
     let variants: Vec<(Loaded, Option<CacheKeys>)> =
         planned.par_iter().map(|(index, _)| variant(loaded, *index, execution)).collect();
     let plans = planned.iter().zip(&variants).map(|((_, cells), (variant, cache_keys))| {
-        let cells = cells.clone().map(|index| plan.cell(index).cell).collect();
+        let mut cells: Vec<Cell> = cells.clone().map(|index| plan.cell(index).cell).collect();
+        let baselines =
+            Plan { scenario: &variant.scenario, cells: missing_baselines(&variant.scenario, &cells) };
+        if !baselines.cells.is_empty() {
+            execution.observer.on_started(&baselines.pieces(0..variant.scenario.replicate_count));
+            cells.extend(baselines.cells);
+        }
         (Plan { scenario: &variant.scenario, cells }, cache_keys.clone())
     });
     let plans: Vec<(Plan<'_>, Option<CacheKeys>)> = plans.collect();
     let work = Work::of(&plans, timelines(plan));
-    execute_to_precision(&work, execution, precision)
-        .map_err(|(index, error)| SweepError { combination: Some(planned[index].0), error })
+    let done = execute_to_precision(&work, execution, precision);
+    let mut done =
+        done.map_err(|(index, error)| SweepError { combination: Some(planned[index].0), error })?.into_iter();
+    let compared = plans.iter().zip(planned).flat_map(|((plan, _), (_, wanted))| {
+        let mut cells: Vec<CellResult> = done.by_ref().take(plan.cells.len()).collect();
+        set_speedups(plan.scenario, &mut cells);
+        cells.into_iter().take(wanted.len())
+    });
+    Ok(compared.collect())
 }
 
 /// Returns the scenario for a combination, and its cache keys if there is a run cache.

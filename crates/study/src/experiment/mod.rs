@@ -39,6 +39,7 @@ mod run_cache;
 mod searched;
 mod sensitivity;
 pub(crate) mod session_start;
+pub(crate) mod speedup;
 mod start;
 mod sweep_plan;
 pub(crate) mod threads;

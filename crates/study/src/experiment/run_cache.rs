@@ -187,8 +187,9 @@ mod tests {
 
     /// The scenario keys that affect runs, and are hashed as written. Every new key must be added here or to
     /// `UNHASHED_KEYS`.
-    const HASHED_KEYS: [&str; 22] = [
+    const HASHED_KEYS: [&str; 23] = [
         "hosts",
+        "inbox",
         "measured",
         "recording",
         "admission",

@@ -4,7 +4,7 @@ use ceiling_core::metrics::MetricKey;
 
 use super::{Searched, Study};
 use crate::experiment::{CellResult, Execution, ExperimentError, FoundCeiling, find_ceiling};
-use crate::internal::{SizeJudgement, Support, SupportedSizes};
+use crate::internal::{Caveat, SizeJudgement, Support, SupportedSizes, is_of_speedup};
 
 /// A search may simulate as many events as the runs of its topology did, or this multiple up to [`SMALL_EVENT_COUNT`].
 const SMALL_FACTOR: u64 = 40;
@@ -35,7 +35,11 @@ impl Study {
         let (base, mut found) = (self.base(), Vec::new());
         let only_finishes =
             base.scenario.workload.backlog.is_some() && base.scenario.ceiling.is_of_busy_shares();
-        if !self.loaded.axes().is_empty() || Searched::load_of(base) != Searched::Agents || only_finishes {
+        if !self.loaded.axes().is_empty()
+            || Searched::load_of(base) != Searched::Agents
+            || only_finishes
+            || base.scenario.ceiling.limits.iter().any(is_of_speedup)
+        {
             return Ok(found);
         }
         for cells in results[0].chunk_by(|one, other| one.cell.topology == other.cell.topology) {
@@ -62,9 +66,11 @@ fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, 
     let event_count: u64 = cells.iter().map(events_of).sum();
     let budget = event_count.max((SMALL_FACTOR * event_count).clamp(EVENT_COUNT_MIN, SMALL_EVENT_COUNT));
     let (reported, largest) = (sizes.reported()?, cells.last()?);
-    // More runs of the same kind would neither remove a doubt, nor make failing work succeed.
+    // More runs of the same kind would not remove a doubt, end posts, or make failing work succeed.
     let is_settled = |size: &&SizeJudgement<'_>| {
-        size.judgement.doubt.is_some() || size.judgement.violations.iter().any(|one| !one.is_overload())
+        size.judgement.doubt.is_some()
+            || size.judgement.caveats.iter().any(|one| matches!(one, Caveat::SustainedPosts(_)))
+            || size.judgement.violations.iter().any(|one| !one.is_overload())
     };
     if Some(reported).iter().chain(&sizes.beyond()).any(is_settled) {
         return None;

@@ -170,7 +170,7 @@ fn assert_conforms(case: &str, mut loaded: Loaded) {
     loaded.scenario.seed += 1;
     let other = of(&loaded, QueueKind::Auto);
     // With a constant step duration and no recurring problems, these pairs make no random draws.
-    let draws_nothing = ["independent + none", "point_to_point + none", "peer + none"];
+    let draws_nothing = ["independent + none", "point_to_point + none", "peer + none", "shared_list + none"];
     let draws_nothing = draws_nothing.iter().any(|pair| case.contains(pair));
     let is_constant = draws_nothing && case.contains("solve=1 s");
     assert_eq!(

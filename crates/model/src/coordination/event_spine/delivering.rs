@@ -36,7 +36,7 @@ impl EventSpine {
             Binding::Incomplete => unreachable!("only events that start a step become visible"),
             Binding::Unbound => {
                 let group = self.dispatcher.group(0, fabric.role(task));
-                match self.dispatcher.reserve(group, None) {
+                match self.dispatcher.reserve(group, None, fabric) {
                     Some(member) => {
                         fabric.assign(task, member);
                         self.queue_delivery(task, fabric);
@@ -75,14 +75,13 @@ impl EventSpine {
         fabric.serve(Message::new(Party::Station(station), station, task, bytes, DELIVER), demand);
     }
 
-    /// Assigns the oldest waiting event, if any, to the sender of `ready`.
+    /// Assigns the oldest waiting event, if any, to `agent`.
     pub(super) fn take_waiting<P: Ports>(
         &mut self,
-        ready: &Message,
+        agent: AgentId,
         fabric: &mut Fabric<P>,
     ) -> Option<TaskId> {
-        let agent = fabric.task(ready.task).agent().expect("a ready message comes from an agent");
-        let task = self.dispatcher.take_waiting(agent)?;
+        let task = self.dispatcher.take_waiting(agent, fabric)?;
         fabric.assign_waiting(task, agent);
         Some(task)
     }
@@ -93,12 +92,18 @@ impl EventSpine {
         if let Some(task) = ready.tag.get().map(TaskId) {
             fabric.end_visit(task);
             self.deliver(agent, task, fabric);
-        } else if let Some(task) = self.take_waiting(&ready, fabric) {
-            self.queue_delivery(task, fabric);
         } else {
-            self.dispatcher.idle(agent);
+            self.free(agent, fabric);
         }
         fabric.retire(ready.task);
+    }
+
+    /// Sends `agent` a waiting event in a separate job, or marks it as idle.
+    pub(super) fn free<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        match self.take_waiting(agent, fabric) {
+            Some(task) => self.queue_delivery(task, fabric),
+            None => self.dispatcher.idle(agent, fabric),
+        }
     }
 
     /// If a delivery is next in order, starts its step and the steps of any later deliveries that waited for it.

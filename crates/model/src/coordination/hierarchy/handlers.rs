@@ -194,6 +194,11 @@ impl Coordination for Hierarchy {
         self.hubs.on_decided(agent, task, fabric);
     }
 
+    fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        self.hubs.on_available(agent, fabric);
+        self.use_permits(self.hubs.hub_of_member(agent), fabric);
+    }
+
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
         if timer.purpose != SUMMARY_TIMER {
             return self.hubs.on_timer_fired(timer, fabric);

@@ -169,7 +169,8 @@ pub struct SupervisorParameters {
     /// Prompt tokens per connected agent. Agent state keeps changing, so these tokens are never cached. Default: 50
     /// (assumed; consider sweeping it).
     pub tokens_per_agent: u32,
-    /// Tokens that each call adds to the history, which later prompts include. Default: 0.
+    /// Tokens that each call adds to the history, which later prompts of the same session or workflow include. Single
+    /// tasks without sessions share one history. Default: 0.
     #[serde(skip_serializing_if = "is_zero")]
     pub tokens_per_turn: u32,
     /// Maximum length of the history, in tokens. A longer history is compacted. Required if `tokens_per_turn` is

@@ -18,6 +18,6 @@ pub(in crate::coordination) struct HubQueue {
     pub(in crate::coordination) gate_count: u32,
     /// CPU time per result that depends on the number of agents: `per_agent` × `agent_count`.
     pub(super) agents_cpu: SimDuration,
-    /// The current length of the supervisor's history.
+    /// The length of the supervisor's history of single tasks.
     pub(super) history_tokens: u32,
 }

@@ -7,6 +7,8 @@
 //! A call takes base + per_output × output tokens + per_input × input tokens, a formula fitted to measured calls of
 //! coding agents. Its tokens are added to those of the tasks. The hub's cores are its concurrent calls, which do not go
 //! through the scenario's model provider.
+//!
+//! The history belongs to the session or, without sessions, to the workflow. Single tasks share one history per hub.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Sampler, Samplers};
@@ -108,8 +110,8 @@ impl<L: Layout> Hubs<L> {
         let queue = &mut self.queues[hub];
         match &self.supervisor {
             Some(supervisor) => {
-                let history_tokens = queue.history_tokens;
-                queue.history_tokens = supervisor.next_history(history_tokens);
+                let history = fabric.supervisor_tokens(task).unwrap_or(&mut queue.history_tokens);
+                let history_tokens = std::mem::replace(history, supervisor.next_history(*history));
                 supervisor.call(queue.agent_count, history_tokens, task, fabric)
             }
             None => fabric.sample(&self.result, task, RESULT) + queue.agents_cpu,

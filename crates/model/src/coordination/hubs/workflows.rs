@@ -137,10 +137,10 @@ impl<L: Layout> Hubs<L> {
         }
         let group = self.dispatcher.group(hub, fabric.role(task));
         let partner = self.dispatcher.bind(task, group, fabric);
-        let agent = self.dispatcher.reserve(group, partner).or_else(|| {
+        let agent = self.dispatcher.reserve(group, partner, fabric).or_else(|| {
             let own = idle_agent.filter(|own| match partner {
                 Some(partner) => partner == *own,
-                None => self.dispatcher.group_of(*own) == group,
+                None => self.dispatcher.group_of(*own) == group && !fabric.has_turns(*own),
             })?;
             self.dispatcher.lower_load(own);
             idle_agent.take()
@@ -244,7 +244,7 @@ impl<L: Layout> Hubs<L> {
             Binding::NoneIdle(partner) => partner,
             Binding::OtherHub(_) | Binding::Incomplete => self.dispatcher.bind(task, group, fabric),
         };
-        if let Some(agent) = self.dispatcher.reserve(group, partner) {
+        if let Some(agent) = self.dispatcher.reserve(group, partner, fabric) {
             fabric.assign(task, agent);
             self.instruct_if_permitted(task, fabric);
         } else {
@@ -254,17 +254,17 @@ impl<L: Layout> Hubs<L> {
     }
 
     /// Sends `agent` its next queued step in a separate job, or marks it as idle.
-    fn free_agent<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+    pub(super) fn free_agent<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         if let Some(task) = self.take_waiting(agent, fabric) {
             self.instruct_if_permitted(task, fabric);
         } else {
-            self.dispatcher.idle(agent);
+            self.dispatcher.idle(agent, fabric);
         }
     }
 
     /// Assigns the next queued step, if any, to an agent that has just finished one.
     fn take_waiting<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) -> Option<TaskId> {
-        let task = self.dispatcher.take_waiting(agent)?;
+        let task = self.dispatcher.take_waiting(agent, fabric)?;
         fabric.discard(self.length(RESULT));
         fabric.assign_waiting(task, agent);
         Some(task)

@@ -6,9 +6,9 @@ use super::{FETCH, Fetch, LEASE_TIMER, LONG_POLL_TIMER, POLL_TIMER, WorkQueue, s
 use crate::swarm::{AgentId, Fabric, Message, Owner, Part, Party, Ports, TaskId, Timer};
 
 impl WorkQueue {
-    /// Sends a fetch request, unless the agent is not running or the autoscaler stops it.
+    /// Sends a fetch request, unless the agent is not running or has turns, or the autoscaler stops it.
     pub(super) fn request_work<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        if self.is_up(agent) && !self.stop_if_surplus(agent, fabric) {
+        if self.is_up(agent) && !fabric.set_aside_if_in_turns(agent) && !self.stop_if_surplus(agent, fabric) {
             self.fetch(agent, fabric);
         }
     }

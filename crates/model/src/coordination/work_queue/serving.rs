@@ -6,8 +6,8 @@
 use ceiling_core::internal::Pool;
 use ceiling_core::kernel::SimDuration;
 
-use super::claims::Finish;
 use super::{DELIVER, DONE, EMPTY, FINAL, PUT, WorkQueue};
+use crate::coordination::claims::Finish;
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, Tag, TaskId};
 
 /// The visits in progress.
@@ -56,7 +56,7 @@ impl WorkQueue {
                 demand += fabric.sample(&self.put, task, PUT);
             }
             let begins = !has_steps || fabric.would_begin(task);
-            let agent = if begins { self.workers.take_waiting(fabric.role(task)) } else { None };
+            let agent = if begins { self.workers.take_waiting(fabric.role(task), fabric) } else { None };
             if let Some(agent) = agent {
                 fabric.assign(task, agent);
                 demand += self.sending(self.job_length(task, fabric), fabric);
@@ -82,10 +82,7 @@ impl WorkQueue {
         for queue in &mut self.queues {
             queue.read.retain(|(read, _)| *read != task && !others.contains(read));
         }
-        let Finish::First(others) = finish else {
-            fabric.note_done_again();
-            return true;
-        };
+        let Finish::First(others) = finish else { return true };
         fabric.take_over(task);
         for other in others {
             self.claims.end_lease(other);
@@ -150,7 +147,7 @@ impl WorkQueue {
     /// Sends a job to a waiting agent, or enqueues it if no agent is waiting.
     pub(super) fn offer<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         let role = fabric.role(task);
-        let Some(agent) = self.workers.take_waiting(role) else {
+        let Some(agent) = self.workers.take_waiting(role, fabric) else {
             let bytes = self.job_length(task, fabric);
             fabric.retain(bytes);
             let priority = fabric.task(task).work.priority;

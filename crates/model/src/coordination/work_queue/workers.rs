@@ -70,15 +70,18 @@ impl Workers {
         &mut self.all[agent.index()]
     }
 
-    /// Removes and returns the agent of a role that has waited longest for work.
-    pub(super) fn take_waiting(&mut self, role: u16) -> Option<AgentId> {
+    /// Removes and returns the agent of a role that has waited longest for work. One that has turns withdraws its request.
+    pub(super) fn take_waiting<P: Ports>(&mut self, role: u16, fabric: &mut Fabric<P>) -> Option<AgentId> {
         let role = usize::from(role);
         if self.gates[role].is_some() {
             return self.gates[role];
         }
         while let Some((agent, number)) = self.waiting[role].pop_front() {
             let worker = &mut self.all[agent.index()];
-            if worker.wait_number == number && worker.waits_until.take().is_some() {
+            if worker.wait_number == number
+                && worker.waits_until.take().is_some()
+                && !fabric.set_aside_if_in_turns(agent)
+            {
                 return Some(agent);
             }
         }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use ceiling_core::random::Sampler;
 
 use super::count::DrawnCount;
+use super::posts::{InboxConfig, Post};
 use super::replay::{Replay, ReplayOp};
 
 /// The name of the station at which agents compute.
@@ -19,6 +20,8 @@ pub struct Bodies {
     pub tools: Vec<String>,
     /// By kind of work, then by step: the index of the step's body, if it has one. A single task is step 0.
     pub of_steps: Vec<Vec<Option<u16>>>,
+    /// The inboxes in which posts wait.
+    pub inbox: InboxConfig,
 }
 
 /// What an agent does in one step.
@@ -38,11 +41,13 @@ pub struct Body {
     pub compaction: Option<Compaction>,
     /// The step that runs the body as a subagent, if any action starts it through the coordination plane.
     pub subagent: Option<SubagentStep>,
+    /// The step that runs the body as a turn, if any action posts to it.
+    pub turn: Option<SubagentStep>,
     /// What the agent does.
     pub action: Action,
 }
 
-/// The place of a subagent in the workflow graph. A subagent is a workflow with this one step.
+/// The position of a subagent or a turn in the workflow graph. Each is a workflow with this one step.
 #[derive(Clone, Copy, Debug)]
 pub struct SubagentStep {
     /// The index of the step.
@@ -81,6 +86,8 @@ pub enum Action {
     Parallel(Fork, Vec<Action>),
     /// The start of subagents.
     Spawn(Fork, Spawn),
+    /// A message to other agents.
+    Post(Post),
     /// A wait for everything that the agent has started in the background.
     Join,
     /// One of the recorded requests. It is the only action of the only body.
@@ -154,6 +161,11 @@ impl Bodies {
         self.list.iter().any(|body| body.subagent.is_some())
     }
 
+    /// Whether any body posts to agents.
+    pub fn have_posts(&self) -> bool {
+        self.list.iter().any(|body| body.turn.is_some())
+    }
+
     /// Whether a body can wait for something that waiting work holds.
     pub fn can_deadlock(&self) -> bool {
         self.has_subagents()
@@ -188,7 +200,12 @@ impl Action {
                 Action::Sequence(inner) | Action::Parallel(_, inner) => pending.extend(inner.iter().rev()),
                 Action::Loop(_, inner) | Action::Holding(_, inner) => pending.push(inner),
                 Action::Choice(options) => pending.extend(options.iter().rev().map(|(_, inner)| inner)),
-                Action::Call(_) | Action::Tool(_) | Action::Spawn(..) | Action::Join | Action::Replay(_) => {}
+                Action::Call(_)
+                | Action::Tool(_)
+                | Action::Spawn(..)
+                | Action::Post(_)
+                | Action::Join
+                | Action::Replay(_) => {}
             }
             Some(action)
         })

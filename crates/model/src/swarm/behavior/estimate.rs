@@ -113,7 +113,7 @@ impl Estimator<'_> {
                 let all = child.forked(fork);
                 all.times((started_count_max(fork, spawn, depth) / all.subagent_count).min(1.0))
             }
-            Action::Spawn(..) | Action::Join => none,
+            Action::Spawn(..) | Action::Post(_) | Action::Join => none,
             Action::Replay(replay) => Estimate {
                 duration_s: replay.mean(|request| request.latency.as_s()),
                 action_count: replay.mean_total(|_| 1.0),

@@ -2,7 +2,7 @@
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::{Address, Purpose, Sampler, mixed, uniform};
+use ceiling_core::random::{Address, Purpose, Sampler, below, mixed, uniform};
 
 use super::Fabric;
 use crate::swarm::{AgentId, Kind, Ports, TaskId};
@@ -55,6 +55,11 @@ impl<P: Ports> Fabric<P> {
     #[doc(hidden)]
     pub fn phase_of_agent(&self, period: SimDuration, agent: AgentId) -> SimDuration {
         period.scaled(uniform(self.tick(agent.0, 0).block().draw(2)))
+    }
+
+    /// Draws an index below `count` for the tick number `index` of the timer of `entity`.
+    pub(crate) fn pick_of_beat(&self, count: usize, entity: u32, index: u64) -> usize {
+        below(self.tick(entity, index).block().draw(3), count as u64) as usize
     }
 
     /// The seed of the run, for a plane that arranges something at random before the run starts.

@@ -14,6 +14,7 @@ use crate::swarm::runtime::engine::outages::Outages;
 use crate::swarm::runtime::engine::{Agents, Engine, Optional, Pending};
 use crate::swarm::runtime::execution::{Executor, PlainCall, Priorities};
 use crate::swarm::runtime::faults::Faults;
+use crate::swarm::runtime::inboxes::Inboxes;
 use crate::swarm::runtime::knowledge::Knowledge;
 use crate::swarm::runtime::messaging::Messaging;
 use crate::swarm::runtime::messaging::polling::Polling;
@@ -30,8 +31,8 @@ use crate::swarm::state::workflow::Workflows;
 use crate::swarm::task::Tasks;
 use crate::swarm::transport::Wire;
 use crate::swarm::{
-    Assignment, Blueprint, ContextFlow, Costs, FaultEffect, FaultLaw, Gate, HeldResources, KnowledgeLaw,
-    Ports, ProviderLaw, RecordLaw, RunSettings, StationShape, Team, Transport,
+    Assignment, Blueprint, ContextFlow, Costs, Event, FaultEffect, FaultLaw, Gate, HeldResources,
+    KnowledgeLaw, Ports, ProviderLaw, RecordLaw, RunSettings, StationShape, Team, Transport,
 };
 
 /// The configuration from which a [`Fabric`] is built.
@@ -111,7 +112,8 @@ impl<P: Ports> Fabric<P> {
         let features = parts.features(step_model.as_ref()).with(Feature::Behavior, !behavior.is_empty());
         let features = features.with(Feature::Hosts, behavior.hosts.is_some());
         let has_simple_inboxes = parts.faults.is_empty() && behavior.hosts.is_none();
-        let Behavior { models, bodies, sessions, admission, reuse, hosts } = behavior;
+        let Behavior { models, bodies, sessions, admission, reuse, hosts, conflict_retries, .. } = behavior;
+        let inboxes = bodies.as_ref().and_then(|bodies| Inboxes::new(bodies, parts.agent_count));
         let plain_call = if models.is_some() { PlainCall::TimedByModel } else { PlainCall::TimedByStep };
         let models = models.or(step_model);
         let conversations = Conversations::new(models.as_ref().map_or(0, cached_model_count));
@@ -121,8 +123,6 @@ impl<P: Ports> Fabric<P> {
         let servers = models.as_ref().map_or(&[][..], |models| &models.servers);
         let tools = bodies.as_ref().map_or(&[][..], |bodies| &bodies.tools);
         let stations = Stations::new(&parts, servers, tools, settings.window);
-        let mut calendar = Calendar::with_queue(settings.queue_kind, settings.tie_order);
-        calendar.reserve(2 * agent_count + 16);
         let loses_messages = parts.faults.iter().any(|config| matches!(config.effect, FaultEffect::Loss(_)));
         // All clients together count as one additional sender.
         let wire = Wire::new(parts.transport, settings.seed, stations.station_count() + 1, loses_messages);
@@ -130,7 +130,7 @@ impl<P: Ports> Fabric<P> {
             Messaging::new(wire, parts.costs, stations.station_count(), parts.knowledge.is_some());
         let executor = Executor {
             priorities: Optional::new(Priorities::new(&parts.kinds, parts.agent_count)),
-            records: Optional::new(Records::new(parts.records, &parts.held)),
+            records: Optional::new(Records::new(parts.records, conflict_retries, &parts.held)),
             resources: Optional::new(Resources::new(parts.held)),
             knowledge: Optional::new(
                 parts.knowledge.map(|config| Knowledge::new(config, reuse, agent_count, settings.seed)),
@@ -146,8 +146,8 @@ impl<P: Ports> Fabric<P> {
             })),
         };
         let engine = Engine {
+            calendar: calendar(&settings, agent_count),
             settings,
-            calendar,
             pending: Pending::new(),
             workload: parts.workload,
             recorder: parts.recorder,
@@ -165,6 +165,7 @@ impl<P: Ports> Fabric<P> {
             conversations,
             sessions: Optional::new(has_sessions.then(|| Sessions::new(sessions))),
             admission: Optional::new(admission.map(Admission::new)),
+            inboxes: Optional::new(inboxes.map(Box::new)),
             stations,
         };
         Fabric {
@@ -180,6 +181,13 @@ impl<P: Ports> Fabric<P> {
             features,
         }
     }
+}
+
+/// An event queue with room for two events of each agent.
+fn calendar(settings: &RunSettings, agent_count: usize) -> Calendar<Event> {
+    let mut calendar = Calendar::with_queue(settings.queue_kind, settings.tie_order);
+    calendar.reserve(2 * agent_count + 16);
+    calendar
 }
 
 /// The number of models for which a conversation tracks its cached prefix.

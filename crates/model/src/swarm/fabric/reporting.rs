@@ -3,6 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 
 use super::Fabric;
+use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{AgentId, Part, Ports, Recorder, StationId, TaskId};
 
 /// The plane's own costs.
@@ -72,6 +73,15 @@ impl<P: Ports> Fabric<P> {
     /// Reports that a job was completed for a second time.
     pub fn note_done_again(&mut self) {
         self.engine.recorder.on_done_again(self.now());
+    }
+
+    /// Reports that another agent had finished the job of `task` before. A step was billed when it ended.
+    pub(crate) fn note_duplicate(&mut self, task: TaskId) {
+        self.note_done_again();
+        self.engine.note_work(task, WorkEvent::Duplicate);
+        if !self.has_steps() {
+            self.engine.waste_tokens(self.task(task).work.own_tokens());
+        }
     }
 
     /// Reports the number of agents that are running or starting.

@@ -3,6 +3,8 @@
 use ceiling_core::random::below;
 
 use super::Fabric;
+use crate::swarm::runtime::engine::Optional;
+use crate::swarm::runtime::workflows::sessions::Sessions;
 use crate::swarm::runtime::workflows::{self, steps};
 use crate::swarm::{AgentId, Assignment, Fate, Ports, Source, Task, TaskId, Team, Workload};
 
@@ -90,9 +92,51 @@ impl<P: Ports> Fabric<P> {
         self.engine.latency.charge_wait_for(&mut self.engine.tasks, task, agent, self.engine.calendar.now());
     }
 
+    /// Whether turns run or wait at `agent`. With late binding, such an agent takes no other work.
+    #[inline]
+    pub(crate) fn has_turns(&self, agent: AgentId) -> bool {
+        self.engine.has_turns(agent)
+    }
+
+    /// Returns whether `agent` has turns. If so, the plane's `on_available` is called after the last.
+    #[inline]
+    pub(crate) fn set_aside_if_in_turns(&mut self, agent: AgentId) -> bool {
+        self.set_aside_if(self.has_turns(agent), agent)
+    }
+
+    /// Returns whether `agent` has crashed. If so, the plane's `on_available` is called after its repair.
+    pub(crate) fn set_aside_if_stopped(&mut self, agent: AgentId) -> bool {
+        self.set_aside_if(self.engine.outages.get().is_some_and(|all| all.is_stopped(agent.mind())), agent)
+    }
+
+    #[inline]
+    fn set_aside_if(&mut self, condition: bool, agent: AgentId) -> bool {
+        if condition {
+            self.engine.agents.set_aside.insert(agent);
+        }
+        condition
+    }
+
     /// Logs the activities of every agent from now on, for [`Fabric::assign_waiting`].
     pub fn keep_activities(&mut self) {
         self.engine.latency.start_activity_logs(self.agent_count());
+    }
+
+    /// Gives every workflow a session, so that a supervisor can keep a history of each. Call this at the start.
+    pub(crate) fn keep_sessions(&mut self) {
+        let engine = &mut self.engine;
+        if engine.has_steps() && !engine.sessions.is_some() {
+            let mut sessions = Sessions::new(None);
+            for (id, task) in engine.tasks.entries() {
+                sessions.begin(&mut engine.conversations, id, task.work.key, task.released_at);
+            }
+            engine.sessions = Optional::new(Some(sessions));
+        }
+    }
+
+    /// The length of a supervisor's history of the session of `task`, if it is in one.
+    pub(crate) fn supervisor_tokens(&mut self, task: TaskId) -> Option<&mut u32> {
+        self.engine.sessions.get_mut()?.supervisor_tokens(task)
     }
 
     /// Whether `task` has arrived, and does not wait for admission.

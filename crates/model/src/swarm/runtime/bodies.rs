@@ -12,28 +12,30 @@ mod forks;
 mod frames;
 mod free_agents;
 mod interpreter;
+mod posting;
 mod program;
 mod replay;
+mod starting;
 
 use std::collections::BTreeMap;
 
-use ceiling_core::internal::{Pool, Stream};
+use ceiling_core::internal::Pool;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::random::mixed;
+use ceiling_core::random::Sampler;
 use ceiling_core::stations::JobId;
 
-use self::frames::{Activation, FrameStart, Frames, Group, Scope, State};
+use self::frames::{Frames, Group, Scope, State};
 use self::free_agents::FreeAgents;
-use self::interpreter::{compact, draw, frame_of, request, send, tokens};
+use self::interpreter::{compact, frame_of};
+pub(in crate::swarm) use self::posting::Posting;
 use self::program::{Op, Program};
-use super::calls::{CallClient, CallRequest};
+pub(in crate::swarm) use self::starting::{Opening, Reuse};
+use super::calls::CallClient;
 use super::engine::{Engine, Optional};
-use super::execution::work_time::WorkTime;
 use super::resources::Resources;
 use super::workflows::steps;
 use crate::swarm::behavior::actions::{Action, Bodies};
-use crate::swarm::state::conversations::ConversationId;
-use crate::swarm::{AgentId, Assignment, Fate, Message, Part, Ports, Recorder, StationId, Tag, TaskId, Team};
+use crate::swarm::{AgentId, Assignment, Fate, Part, Ports, Recorder, StationId, Tag, TaskId, Team};
 
 /// The bodies of a run.
 pub(in crate::swarm) struct BodyRunner {
@@ -41,6 +43,8 @@ pub(in crate::swarm) struct BodyRunner {
     program: Program,
     /// By body: the route of its first call, if it makes any.
     first_routes: Vec<Option<u16>>,
+    /// By body: the `input` of its first call, if that states one.
+    first_inputs: Vec<Option<Sampler>>,
     /// The station of the first tool. The others follow.
     first_tool: StationId,
     table: Frames,
@@ -55,6 +59,8 @@ pub(in crate::swarm) struct BodyRunner {
     /// The number of groups in the background that have not ended.
     background_backlog: u64,
     agent_count: usize,
+    /// The agents of each role.
+    teams: Vec<Team>,
     /// The number of subagents that were passed to the coordination plane and have not ended.
     submitted_count: usize,
 }
@@ -92,17 +98,10 @@ pub(in crate::swarm) enum Yield {
     Waiting,
     /// The caller must free this unit, and run the frame again.
     Released(JobId),
-    /// The body of an execution has ended. It `is_instant` if it took no time.
+    /// The caller must deliver a post, and run the frame again.
+    Posted,
+    /// The body of an execution has ended. It `is_instant` if it has run and took no time.
     Finished { execution: JobId, is_instant: bool },
-}
-
-/// An agent's attempt to reuse an outcome in place of its body.
-#[derive(Clone, Copy, Debug)]
-pub(in crate::swarm) struct Reuse {
-    pub(in crate::swarm) time: SimDuration,
-    /// `None` if the agent only spends time on its search, and has no outcome to try.
-    pub(in crate::swarm) output_tokens: Option<u32>,
-    pub(in crate::swarm) works: bool,
 }
 
 /// Marks the tags that name a frame.
@@ -133,9 +132,14 @@ impl BodyRunner {
             Action::Replay(replay) => replay::first_route(replay),
             _ => None,
         };
+        let input = |action: &Action| match action {
+            Action::Call(call) => Some(call.input.clone()),
+            _ => None,
+        };
         let binds_subagents = config.has_subagents() && assignment != Assignment::AnyIdle;
         BodyRunner {
             first_routes: config.list.iter().map(|body| body.action.flattened().find_map(route)).collect(),
+            first_inputs: config.list.iter().map(|body| body.action.flattened().find_map(input)?).collect(),
             first_tool,
             table: Frames::new(program.nesting_max),
             groups: Pool::default(),
@@ -145,6 +149,7 @@ impl BodyRunner {
             progress_count: 0,
             background_backlog: 0,
             agent_count: agent_count as usize,
+            teams: teams.to_vec(),
             submitted_count: 0,
             program,
             config,
@@ -184,101 +189,6 @@ impl BodyRunner {
 
     pub(in crate::swarm) fn totals(&self) -> BodyTotals {
         self.totals
-    }
-
-    /// Starts the body of an execution, after the attempt to reuse an outcome if there is one. Returns its frame.
-    pub(in crate::swarm) fn start<P: Ports>(
-        &mut self,
-        run: &mut Services<'_, P>,
-        execution: JobId,
-        body: u16,
-        reuse: Option<Reuse>,
-        outcome_tokens: u32,
-    ) -> u32 {
-        let engine = &mut *run.engine;
-        let (entry, now) = (*engine.stations.jobs.get(execution), engine.now());
-        let Message { task, .. } = entry.message;
-        let state = engine.tasks.get(task);
-        let key = mixed(Stream::BODY.draw(state.work.key), entry.attempt.into());
-        let agent = state.agent().expect("a task is assigned before it is executed");
-        let parentage = engine.workflows.parentage_mut(state.workflow).map(|parentage| {
-            parentage.has_begun = true;
-            *parentage
-        });
-        let group = parentage.and_then(|parentage| parentage.group).map(|group| self.groups[group as usize]);
-        let top = group.map(|group| self.table.activation(group.frame).top);
-        let first_op = match group {
-            Some(group) => self.program.entry_of_member(group.op, 0),
-            None => self.program.entries[usize::from(body)],
-        };
-        let activation = Activation {
-            execution: Some((execution, task)),
-            agent,
-            began_at: now,
-            fate: Fate::Open,
-            top: 0,
-            running_subagents: 0,
-            user_count: 0,
-        };
-        let start = FrameStart {
-            activation: self.table.activate(activation, top),
-            group: None,
-            conversation: self.open_conversation(engine, body, key, task, entry.attempt > 0),
-            key,
-            body,
-            depth: parentage.map_or(0, |parentage| parentage.depth),
-        };
-        engine.conversations.append(start.conversation, outcome_tokens);
-        let index = self.table.open(engine, start, first_op, task);
-        match reuse {
-            Some(reuse) => self.start_reuse(run, index, reuse),
-            None => engine.pending.frames.push_back(index),
-        }
-        index
-    }
-
-    /// Tries an outcome in one call to the body's first model. If the outcome works, the frame then ends.
-    fn start_reuse<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32, reuse: Reuse) {
-        let frame = self.table.get(index);
-        let body = usize::from(frame.start.body);
-        frame.state = State::Reusing;
-        if reuse.works {
-            frame.next_op = self.program.ops.len() as u32 - 1;
-        }
-        let Some((route, output_tokens)) = self.first_routes[body].zip(reuse.output_tokens) else {
-            // The last tool is the agent's own computation.
-            let station = StationId(self.first_tool.0 + self.config.tools.len() as u32 - 1);
-            let time =
-                WorkTime { reuse: reuse.time, solve: SimDuration::ZERO }.begin(run.engine, frame.account);
-            return interpreter::work(run.engine, frame, index, station, time);
-        };
-        let request = CallRequest {
-            output_tokens,
-            time: Some(reuse.time),
-            ..request(run.engine, frame, index, &self.config.list[body], route, None)
-        };
-        send(run, frame, mixed(frame.start.key, u64::MAX), request);
-    }
-
-    /// Returns the conversation of a body that starts for `task`, with the body's prompt added.
-    fn open_conversation<P: Ports>(
-        &self,
-        engine: &mut Engine<P>,
-        body: u16,
-        key: u64,
-        task: TaskId,
-        is_repeated: bool,
-    ) -> ConversationId {
-        let body = &self.config.list[usize::from(body)];
-        let sessions = engine.sessions.get().filter(|_| body.continues_session);
-        let conversation = match sessions.and_then(|sessions| sessions.conversation(task)) {
-            // The session already has the prompt of a step that is repeated.
-            Some(conversation) if is_repeated => return engine.conversations.share(conversation),
-            Some(conversation) => engine.conversations.share(conversation),
-            None => engine.conversations.open(key),
-        };
-        engine.conversations.append(conversation, tokens(body.prompt.as_ref(), mixed(key, 0), draw::INPUT));
-        conversation
     }
 
     /// Draws another duration for the call of a frame, if the call's action has a `time`.

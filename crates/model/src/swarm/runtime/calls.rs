@@ -118,6 +118,7 @@ struct Attempt {
     number: u16,
     model: u16,
     began_at: SimTime,
+    served_at: SimTime,
     times_out_at: SimTime,
     response: Response,
     size: AttemptSize,
@@ -204,7 +205,7 @@ impl CallClient {
         engine.end_wait(job, Part::Provider);
         let Message { task, tag, to: station, .. } = engine.message(job);
         let Call { request, attempt, was_served, .. } = &mut self.calls[tag.0 as usize];
-        *was_served = true;
+        (*was_served, attempt.served_at) = (true, engine.now());
         let is_hosted = self.providers.server(station).fleet().is_some();
         let demand = if attempt.response == Response::Hang {
             attempt.times_out_at.since(engine.now())
@@ -327,11 +328,11 @@ impl CallClient {
         self.providers.server(station).fleet().into_iter().for_each(Fleet::clear_caches);
     }
 
-    /// Runs the conservation checks of calls, tokens and money, and returns the totals.
-    pub(in crate::swarm) fn close<P: Ports>(self, engine: &Engine<P>) -> CallTotals {
+    /// Runs the conservation checks of calls, tokens and money, and returns the totals. See [`Providers::close`].
+    pub(in crate::swarm) fn close<P: Ports>(self, engine: &Engine<P>, is_done: bool) -> CallTotals {
         let jobs = engine.stations.jobs.iter().filter(|(_, job)| job.stage == Stage::Calling);
         let attempts = jobs.map(|(_, job)| &self.calls[job.message.tag.0 as usize].attempt);
-        CallTotals { hosted: self.hosted, ..self.providers.close(engine, attempts) }
+        CallTotals { hosted: self.hosted, ..self.providers.close(engine, attempts, is_done) }
     }
 
     /// Frees a slot of a server, and starts the next call in its queue.

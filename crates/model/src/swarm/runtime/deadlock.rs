@@ -85,7 +85,11 @@ pub(in crate::swarm) fn find<P: Ports>(
     resources.inspect(|resources| resources.describe_waits(engine, &mut graph));
     for (id, job) in engine.stations.jobs.iter().filter(|(_, job)| job.stage == Stage::Executing) {
         let (waiter, task) = (Waiter::Execution(id), engine.tasks.get(job.message.task));
-        let Some(agent) = task.agent().filter(|_| job.visit.is_in_service()) else { continue };
+        let Some(agent) =
+            task.agent().filter(|_| job.visit.is_in_service() && !engine.is_turn(job.message.task))
+        else {
+            continue;
+        };
         let role = task.step().map_or(0, |step| engine.workflows.graph().steps[usize::from(step)].role);
         graph.holds(waiter, Supply::Agent(agent));
         graph.holds(waiter, Supply::Role(role, ALL_POOLS));

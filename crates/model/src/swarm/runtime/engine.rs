@@ -6,7 +6,7 @@ pub(in crate::swarm) mod locks;
 pub(in crate::swarm) mod outages;
 mod service;
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use ceiling_core::kernel::{Calendar, SimDuration, SimTime};
 use ceiling_core::stations::JobId;
@@ -15,6 +15,7 @@ use self::hosts::Hosts;
 use self::locks::SerialLocks;
 use self::outages::Outages;
 use super::accounting::{Counters, LatencyAccounts};
+use super::inboxes::Inboxes;
 use super::meter::Meter;
 pub(in crate::swarm) use super::optional::Optional;
 use super::workflows::admission::Admission;
@@ -24,8 +25,9 @@ use crate::swarm::state::conversations::Conversations;
 use crate::swarm::state::job::Stage;
 use crate::swarm::state::stations::Stations;
 use crate::swarm::state::workflow::Workflows;
-use crate::swarm::task::Tasks;
-use crate::swarm::{AgentId, Event, Fate, Message, Part, Ports, RunSettings, StationId, TaskId};
+use crate::swarm::task::{Tasks, Tokens};
+use crate::swarm::work_event::WorkEvent;
+use crate::swarm::{AgentId, Event, Fate, Message, Part, Ports, Recorder, RunSettings, StationId, TaskId};
 
 /// The shared tables. Each table keeps its own fields private.
 pub(in crate::swarm) struct Engine<P: Ports> {
@@ -53,6 +55,7 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) conversations: Conversations,
     pub(in crate::swarm) sessions: Optional<P, Sessions>,
     pub(in crate::swarm) admission: Optional<P, Admission>,
+    pub(in crate::swarm) inboxes: Optional<P, Box<Inboxes>>,
 }
 
 /// Work that is due at the current instant. The event loop does it when the plane's handler has returned, which
@@ -96,11 +99,13 @@ pub(in crate::swarm) struct Agents {
     count: u32,
     /// By agent; empty if all have speed 1.
     speeds: Vec<f64>,
+    /// The idle agents that the coordination plane has set aside until their turns or faults end.
+    pub(in crate::swarm) set_aside: BTreeSet<AgentId>,
 }
 
 impl Agents {
     pub(in crate::swarm) fn new(count: u32, speeds: Vec<f64>) -> Agents {
-        Agents { count, speeds }
+        Agents { count, speeds, set_aside: BTreeSet::new() }
     }
 
     #[inline]
@@ -160,10 +165,34 @@ impl<P: Ports> Engine<P> {
         self.settings.window.contains(self.now())
     }
 
-    /// Whether `task` belongs to a subagent.
+    /// Whether `task` belongs to a subagent or a turn.
     #[inline]
     pub(in crate::swarm) fn is_subagent(&self, task: TaskId) -> bool {
         !P::IS_PLAIN && self.workflows.parentage(self.tasks.get(task).workflow).is_some()
+    }
+
+    /// Whether `task` is a turn that a post has caused.
+    #[inline]
+    pub(in crate::swarm) fn is_turn(&self, task: TaskId) -> bool {
+        self.inboxes.is_some()
+            && self.workflows.parentage(self.tasks.get(task).workflow).is_some_and(|one| one.is_turn)
+    }
+
+    /// Whether turns run or wait at `agent`.
+    #[inline]
+    pub(in crate::swarm) fn has_turns(&self, agent: AgentId) -> bool {
+        self.inboxes.get().is_some_and(|inboxes| inboxes.has_turns(agent))
+    }
+
+    /// Reports an event in the work on `task`.
+    #[inline(always)]
+    pub(in crate::swarm) fn note_work(&mut self, task: TaskId, event: WorkEvent) {
+        self.recorder.on_work(self.calendar.now(), task, self.tasks.get(task), event);
+    }
+
+    /// Bills the tokens of an attempt that no step or task ends with.
+    pub(in crate::swarm) fn waste_tokens(&mut self, tokens: Tokens) {
+        self.recorder.on_tokens_wasted(self.calendar.now(), tokens.input, tokens.output);
     }
 
     /// The random key of the workflow of `task`. All its steps have the same key.

@@ -7,11 +7,12 @@
 //! This module puts these phases in order. Each phase belongs to a subsystem that only some runs have.
 
 mod look_ups;
+mod posting;
 mod priorities;
+mod repeats;
 mod work;
 pub(in crate::swarm) mod work_time;
 
-use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::{JobId, VisitTable};
 
@@ -27,7 +28,8 @@ use super::knowledge::Knowledge;
 use super::resources::Resources;
 use super::resources::records::Records;
 use crate::swarm::state::job::Stage;
-use crate::swarm::{AgentId, Event, Message, Part, Ports, Recorder, StationId, Tag, TaskId, Workload};
+use crate::swarm::work_event::WorkEvent;
+use crate::swarm::{AgentId, Event, Message, Part, Ports, Recorder, StationId, Tag, TaskId};
 
 /// The subsystems that take part in an execution. Each keeps its own fields private.
 pub(in crate::swarm) struct Executor<P> {
@@ -85,6 +87,9 @@ impl<P: Ports> Executor<P> {
         }
         if let Some(bodies) = self.bodies.get_mut() {
             bodies.occupy(agent);
+        }
+        if engine.inboxes.is_some() {
+            self.add_to_inbox(engine, task, agent);
         }
         let job = engine.stations.jobs.insert(Message::execution(task, agent.mind()), Stage::Executing);
         if look_up == LookUp::OnArrival {
@@ -153,7 +158,11 @@ impl<P: Ports> Executor<P> {
 
     /// Starts the first phase of an execution that blocks its agent.
     pub(in crate::swarm) fn begin_blocked(&mut self, engine: &mut Engine<P>, execution: JobId) {
-        if self.needs_resources(engine, engine.message(execution).task) {
+        let task = engine.message(execution).task;
+        if let Some(records) = self.records.get_mut() {
+            records.end_backoff(task);
+        }
+        if self.needs_resources(engine, task) {
             let ready = self.resources.present().acquire(engine, execution);
             self.work_if_ready(engine, ready);
         } else {
@@ -170,6 +179,9 @@ impl<P: Ports> Executor<P> {
 
     fn begin_next_phase(&mut self, engine: &mut Engine<P>, execution: JobId) -> bool {
         let Message { tag, task, to: model_slot, .. } = engine.message(execution);
+        if self.records.get_mut().is_some_and(|records| records.end_backoff(task)) {
+            return self.end_backoff(engine, execution);
+        }
         if engine.is_aborted(task) {
             return false;
         }
@@ -186,32 +198,7 @@ impl<P: Ports> Executor<P> {
             return false;
         }
         engine.charge(task, processing_component(engine, model_slot));
-        self.repeat(engine, execution);
-        true
-    }
-
-    /// Repeats an execution after a write conflict, with a new duration.
-    fn repeat(&mut self, engine: &mut Engine<P>, execution: JobId) {
-        let Message { task, tag, to: model_slot, .. } = engine.message(execution);
-        let entry = engine.stations.jobs.get_mut(execution);
-        entry.attempt = entry.attempt.saturating_add(1);
-        let state = engine.tasks.get_mut(task);
-        let draw = Stream::TIME_AFTER_CONFLICT.draw_at(state.work.key, u64::from(entry.attempt));
-        state.work.solve = engine.workload.solve_anew(&state.work, state.step(), draw);
-        if self.blocks_agent(engine, execution) {
-            if let Link::Holder(holder) = Link::of(tag) {
-                self.resources.present().repeat_after_work(engine, holder, task);
-            }
-            return self.work_if_ready(engine, Some(execution));
-        }
-        let demand = match engine.is_at_gate(model_slot) {
-            true => self.human_demand(engine, task),
-            false => self.plan_work(engine, task).begin(engine, task),
-        };
-        let (now, demand) = (engine.now(), engine.at_current_speed(model_slot, execution, demand));
-        engine.interrupt(model_slot, execution);
-        let ends_at = engine.stations.resume(now, model_slot, execution, demand);
-        engine.calendar.schedule(ends_at, Event::Served { station: model_slot, job: execution });
+        self.on_conflict(engine, execution)
     }
 
     /// The service time of an execution at an agent; zero if a model call or a resource determines its end.
@@ -219,6 +206,7 @@ impl<P: Ports> Executor<P> {
     fn agent_demand(&mut self, engine: &mut Engine<P>, task: TaskId) -> SimDuration {
         let now = engine.now();
         engine.recorder.on_minds_changed(now, 1);
+        engine.note_work(task, WorkEvent::Begun);
         if engine.is_aborted(task) {
             engine.tasks.get_mut(task).skip_work();
             return SimDuration::ZERO;
@@ -303,8 +291,11 @@ impl<P: Ports> Executor<P> {
         } else if frame_of_tag(engine.message(unit).tag).is_some() {
             self.bodies.present().on_unit_denied(engine, unit);
         } else {
+            let has_worked = resources.has_worked(engine, engine.message(unit).tag, task);
+            let execution = resources.end_current(engine, unit);
+            self.discard_work(engine, task, has_worked.then_some(1.0));
             engine.tasks.get_mut(task).skip_work();
-            return Some(resources.end_current(engine, unit));
+            return Some(execution);
         }
         None
     }

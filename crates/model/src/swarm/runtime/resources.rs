@@ -114,6 +114,11 @@ impl Resources {
         self.holders[tag.0 as usize].phase_count <= needs.throughout.len() + needs.for_parts.len()
     }
 
+    /// Whether an execution has done its work, and is in one of the phases after it.
+    pub(in crate::swarm) fn has_worked<P: Ports>(&self, engine: &Engine<P>, tag: Tag, task: TaskId) -> bool {
+        self.holders[tag.0 as usize].phase_count > self.needs(engine, task).throughout.len() + 1
+    }
+
     /// Requests the next unit of a holder, or lets it work once it has all the units that it holds throughout.
     pub(in crate::swarm) fn begin_next_phase<P: Ports>(
         &mut self,

@@ -92,6 +92,9 @@ pub(in crate::swarm) fn release<P: Ports>(
     engine.recorder.on_released(now);
     if has_steps {
         state.workflow = engine.workflows.begin(state.work.key, state.work.kind, None);
+        if let Some(inboxes) = engine.inboxes.get_mut() {
+            inboxes.cascades.begin(task, state.workflow);
+        }
     }
     let window = engine.settings.window;
     let is_admitted = is_of_capped_sessions(engine, |sessions| sessions.is_admitted(task));
@@ -165,7 +168,22 @@ pub(in crate::swarm) fn notify_client<P: Ports>(
     }
 }
 
-/// Ends the workflow of `task`. Returns the next task of its client, if it has a client.
+/// Ends a turn, and its request if that waits for no other turn. A turn that fails makes its request fail.
+#[inline(never)]
+pub(in crate::swarm) fn end_turn<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, turn: TaskId) {
+    let (status, inboxes) = (engine.status(turn), engine.inboxes.present());
+    let origin = inboxes.close(turn);
+    let request = origin.and_then(|origin| inboxes.cascades.waiting_request(origin));
+    if let Some(origin) = origin.filter(|origin| engine.workflows.status(origin.request) == Fate::Open) {
+        engine.workflows.abort(origin.request, status);
+    }
+    request.inspect(|request| steps::copy_account(engine, turn, *request));
+    engine.workflows.complete(engine.tasks.get(turn).workflow);
+    steps::retire(engine, turn);
+    request.and_then(|request| complete(engine, executor, request));
+}
+
+/// Ends the workflow of `task`, unless turns of its cascade are left. Returns the next task of its client, if any.
 pub(in crate::swarm) fn complete<P: Ports>(
     engine: &mut Engine<P>,
     executor: &mut Executor<P>,
@@ -178,6 +196,9 @@ pub(in crate::swarm) fn complete<P: Ports>(
         return None;
     }
     let (now, window) = (engine.now(), engine.settings.window);
+    if engine.inboxes.get_mut().is_some_and(|inboxes| !inboxes.end_request(task, window.contains(now))) {
+        return None;
+    }
     let stays_admitted = is_of_capped_sessions(engine, |sessions| sessions.continues(task));
     meter_admission(engine);
     let admission = engine.admission.get_mut().filter(|_| !stays_admitted);

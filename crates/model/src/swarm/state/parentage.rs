@@ -2,7 +2,7 @@
 
 use crate::swarm::AgentId;
 
-/// The part of a workflow's state that only a subagent has.
+/// The part of a workflow's state that only a subagent or a turn has.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::swarm) struct Parentage {
     /// The group that the subagent is a member of, until it ends.
@@ -13,4 +13,6 @@ pub(in crate::swarm) struct Parentage {
     pub(in crate::swarm) agent: Option<AgentId>,
     /// Whether an agent has started its body.
     pub(in crate::swarm) has_begun: bool,
+    /// Whether the workflow is a turn that a post has caused. It then has no group.
+    pub(in crate::swarm) is_turn: bool,
 }

@@ -356,6 +356,9 @@ pub(super) fn cause(found: &FoundCeiling, unit: &str) -> String {
         let value = if unit == " agents" { agents(value) } else { exact(value) + unit };
         return format!("At {value}, {}.", deadlock(&deadlocked));
     }
+    if let Some((beyond, value)) = found.check().and_then(|check| check.beyond.clone()).zip(found.breaks_at) {
+        return format!("At {}, {}.", agents(value), violations(&[beyond]));
+    }
     let name = bottleneck(found);
     let bottleneck = name.as_deref().unwrap_or("unknown");
     match &found.broke_first {

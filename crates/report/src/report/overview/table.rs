@@ -3,8 +3,9 @@
 use ceiling_core::metrics::{MetricKey, RunCounts, RunStatus};
 use ceiling_numbers::{RateUnit, price};
 use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{SizeJudgement, Support};
+use ceiling_study::internal::{Doubt, SizeJudgement, Support};
 use ceiling_wording::columns::{aligned, width, wrapped};
+use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notation::{Notation, count};
 
 use super::WIDTH;
@@ -71,15 +72,22 @@ fn columns(swept: &SweepStudy<'_>, rate_unit: RateUnit) -> Vec<Column> {
     let is_positive = |metric| {
         swept.results.iter().flatten().any(|cell| cell.estimate_of(metric).is_some_and(|one| one.mean > 0.0))
     };
-    let mut all = vec![
-        ("all done", MetricKey::BacklogDoneMax),
-        ("latency", MetricKey::TaskLatencyMean),
-        ("utilization", MetricKey::BusiestResource),
-    ];
+    let mut all = vec![("all done", MetricKey::BacklogDoneMax)];
+    let failures = [("late starts", MetricKey::LateStarts), ("failed", MetricKey::GivenUp)];
+    if is_positive(MetricKey::WorkTime) {
+        all.extend([("speed-up", MetricKey::Speedup), ("rel. cost", MetricKey::RelativeCost)]);
+        all.extend(failures.into_iter().chain(TIME_USES.map(|(metric, label)| (label, metric))));
+        all.push(("total cost", MetricKey::TotalCost));
+        all.retain(|column| is_positive(column.1));
+        return all;
+    }
+    all.extend([("latency", MetricKey::TaskLatencyMean), ("utilization", MetricKey::BusiestResource)]);
+    all.extend(failures);
     all.extend([
-        ("late starts", MetricKey::LateStarts),
-        ("failed", MetricKey::GivenUp),
         ("cost/request", MetricKey::CostPerRequest),
+        ("turns/request", MetricKey::Turns),
+        ("duplicates", MetricKey::DuplicateJobs),
+        ("conflicts", MetricKey::ConflictingWrites),
     ]);
     if is_positive(MetricKey::AvoidableWork) || is_positive(MetricKey::Reuse) {
         all.extend([("reuse", MetricKey::Reuse), ("avoidable", MetricKey::AvoidableWork), WRONG]);
@@ -102,6 +110,8 @@ fn row(
 ) -> Vec<String> {
     let status = match size.judgement.support() {
         Support::Supported => "",
+        // Without a deadline, there is nothing to decide.
+        Support::Unknown if size.judgement.doubt == Some(Doubt::NoDeadline) => "",
         Support::Unsupported => "unsupported",
         Support::Unknown => "undecided",
     };
@@ -129,7 +139,8 @@ fn field(
             100.0 * size.judgement.bottleneck.as_ref().map_or(mean, |queue| queue.resource.busy_ratio)
         ),
         MetricKey::Throughput => Notation::BareRate(rate_unit).number(mean, 3),
-        MetricKey::CostPerRequest => price(mean),
+        MetricKey::CostPerRequest | MetricKey::TotalCost => price(mean),
+        MetricKey::Speedup | MetricKey::RelativeCost | MetricKey::Turns => Notation::Plain.number(mean, 3),
         MetricKey::PathsRealised if mean < 1e3 => format!("{mean:.0}"),
         MetricKey::PathsRealised => count(mean),
         _ if metric.unit() == "s" => format!(

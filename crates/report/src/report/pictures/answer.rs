@@ -27,6 +27,18 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
     if study.has_overview() {
         return super::ceiling::ceiling(study);
     }
+    let is_of_job = |metric| {
+        matches!(
+            metric,
+            MetricKey::Speedup | MetricKey::RelativeCost | MetricKey::BusiestResource | MetricKey::Throughput
+        )
+    };
+    let asks_for_speedup = HeadlineMetric::of(loaded, |metric| study.has_values(metric))
+        .is_some_and(|one| is_of_job(one.metric))
+        && loaded.scenario.workload.backlog.is_some_and(|backlog| backlog.deadline.is_none());
+    if let Some(chart) = asks_for_speedup.then(|| super::one_job::speedup(study)).flatten() {
+        return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
+    }
     // Utilization can look healthy even though the work fails.
     let fails = |topology| study.supported_sizes(topology).all.iter().any(super::supported::fails);
     if asks_for_ceilings

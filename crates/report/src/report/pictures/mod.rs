@@ -14,6 +14,7 @@ mod latency;
 mod latency_breakdown;
 mod links;
 mod load;
+mod one_job;
 mod propagation;
 mod provider;
 mod redundant_work;
@@ -106,11 +107,13 @@ const SIDE_PX_MAX: u32 = 8_000;
 type ChartBuilder = fn(&Study<'_>) -> Option<Chart>;
 
 /// The charts for every scenario.
-const CHARTS: [(&str, ChartBuilder); 14] = [
+const CHARTS: [(&str, ChartBuilder); 16] = [
     ("ceiling", ceiling::ceiling),
     ("answer", answer::answer),
     ("servers", servers::servers),
     ("backlog", backlog::backlog),
+    ("speedup", one_job::speedup),
+    ("agent_time", one_job::agent_time),
     ("latency", latency::latency),
     ("hub_cpu", hub_cpu::hub_cpu),
     ("resources", resources::resources),

@@ -114,30 +114,36 @@ fn columns(study: &Study<'_>, rows: &[Row<'_>]) -> Vec<Column> {
     columns
 }
 
+/// The names of the models for which `is_listed` holds in any cell, as text.
+fn names(study: &Study<'_>, is_listed: fn(&ModelSummary<'_>) -> bool) -> Vec<String> {
+    let models = study.cells.iter().flat_map(ModelSummary::of_cell).filter(is_listed);
+    Vec::from_iter(models.map(|model| model.name.to_owned()).collect::<std::collections::BTreeSet<String>>())
+}
+
+/// A clause on the models that have tokens but no prices, if there are any.
+pub(in crate::report) fn unpriced_models(study: &Study<'_>) -> Option<String> {
+    let unpriced = names(study, |model| model.has_tokens() && model.cost.is_none());
+    let is_named = |name: &String| study.loaded.file.model.iter().any(|model| model.name == *name);
+    let remedy = if unpriced.iter().all(is_named) {
+        "`prices_per_million` in `[[model]]`"
+    } else {
+        "`workload.prices`"
+    };
+    (!unpriced.is_empty())
+        .then(|| format!("there are no prices for `{}`; set {remedy}", unpriced.join("`, `")))
+}
+
 /// A line for the models that lack prices, and one for those that lack token counts.
 fn gaps(study: &Study<'_>, is_priced: bool) -> String {
-    let names = |is_listed: fn(&ModelSummary<'_>) -> bool| {
-        let models = study.cells.iter().flat_map(ModelSummary::of_cell).filter(is_listed);
-        let names: std::collections::BTreeSet<&str> = models.map(|model| model.name).collect();
-        Vec::from_iter(names)
-    };
-    let listed = |names: &[&str]| format!("`{}`", names.join("`, `"));
-    let mut text = String::new();
-    let unpriced = names(|model| model.has_tokens() && model.cost.is_none());
-    if !unpriced.is_empty() {
-        let is_named = |name: &&str| study.loaded.file.model.iter().any(|model| model.name == *name);
-        let remedy = match unpriced.iter().all(is_named) {
-            true => "`prices_per_million` in `[[model]]`",
-            false => "`workload.prices`",
-        };
-        text += &format!(
-            "the cost is unknown, because there are no prices for {}; set {remedy}\n",
-            listed(&unpriced)
-        );
-    }
-    let uncounted = names(|model| !model.has_tokens() && model.calls > Some(0.0));
+    let mut text = unpriced_models(study)
+        .map(|clause| format!("the cost is unknown, because {clause}\n"))
+        .unwrap_or_default();
+    let uncounted = names(study, |model| !model.has_tokens() && model.calls > Some(0.0));
     if is_priced && !uncounted.is_empty() {
-        text += &format!("the cost omits the calls to {}, which have no token counts\n", listed(&uncounted));
+        text += &format!(
+            "the cost omits the calls to `{}`, which have no token counts\n",
+            uncounted.join("`, `")
+        );
     }
     text
 }

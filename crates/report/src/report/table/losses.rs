@@ -7,19 +7,20 @@ use super::{MetricColumn, metric_table};
 use crate::report::Study;
 
 /// The metrics and their headings. A column is shown only if some value is not zero.
-const COLUMNS: [MetricColumn; 13] = [
+const COLUMNS: [MetricColumn; 14] = [
     (MetricKey::Availability, "availability", Notation::Percent),
     (MetricKey::Halted, "throughput lost in faults", Notation::Percent),
     (MetricKey::Lost, "work lost", Notation::Percent),
     (MetricKey::GivenUp, "abandoned", Notation::Percent),
     (MetricKey::Rejected, "rejected", Notation::Percent),
     (MetricKey::Overtaken, "canceled", Notation::Percent),
-    (MetricKey::DoneAgain, "duplicates", Notation::Percent),
+    (MetricKey::DuplicateJobs, "duplicate jobs", Notation::Percent),
     (MetricKey::Redone, "repeated service/task", Notation::Seconds),
     (MetricKey::CallFailures, "failed calls/task", Notation::Plain),
     (MetricKey::OversizedCalls, "oversized calls/request", Notation::Plain),
     (MetricKey::LostUpdates, "lost updates", Notation::Percent),
     (MetricKey::Conflicts, "conflicts/task", Notation::Plain),
+    (MetricKey::ConflictingWrites, "conflicting writes", Notation::Percent),
     (MetricKey::Superseded, "outdated context", Notation::Percent),
 ];
 

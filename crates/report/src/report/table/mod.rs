@@ -17,9 +17,9 @@ use ceiling_wording::notation::Notation;
 use super::Study;
 use super::groups::groups_table;
 use super::remedies::{deadlock, status_label};
-use activity::{activity, hosted};
+use activity::{activity, hosted, one_job, posts};
 use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_learning, in_rate_unit};
-pub(super) use cost::cost;
+pub(super) use cost::{cost, unpriced_models};
 use losses::losses;
 use sharing::sharing;
 #[cfg(feature = "files")]
@@ -48,7 +48,9 @@ pub(super) fn table_in(study: &Study<'_>, rate_unit: RateUnit) -> String {
     let further = [
         sharing(study),
         groups_table(study, rate_unit),
+        one_job(study),
         activity(study),
+        posts(study),
         hosted(study),
         utilization(study),
         losses(study),

@@ -46,6 +46,10 @@ impl TraceLabels {
                 let text = format!("subagent {}", body.name);
                 steps[usize::from(subagent.step)] = StepLabel { text, is_subagent: true };
             }
+            if let Some(turn) = body.turn {
+                steps[usize::from(turn.step)] =
+                    StepLabel { text: format!("turn {}", body.name), is_subagent: true };
+            }
         }
         if let Some(step) = steps.get_mut(1).filter(|_| model.recording.is_some()) {
             step.is_subagent = true;

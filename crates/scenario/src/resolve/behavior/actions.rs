@@ -74,6 +74,7 @@ impl ActionBuilder<'_, '_> {
             ("do", file.sequence.is_some()),
             ("spawn", file.spawn.is_some()),
             ("join", file.join == Some(true)),
+            ("post", file.post.is_some()),
         ];
         match types.iter().filter(|(_, is_set)| *is_set).collect::<Vec<_>>()[..] {
             [(key, _)] => return Some(key),
@@ -92,7 +93,7 @@ impl ActionBuilder<'_, '_> {
     /// Reports the keys that do not apply to an action of the type `key`.
     fn check_options(&mut self, path: &str, file: &ActionFile, key: &str, allows_weight: bool) {
         let (counted, forks): (&[&str], &[&str]) = (&["loop", "parallel", "spawn"], &["parallel", "spawn"]);
-        let options: [(&str, bool, &[&str]); 14] = [
+        let options: [(&str, bool, &[&str]); 16] = [
             ("input", file.input.is_some(), &["call"]),
             ("output", file.output.is_some(), &["call"]),
             ("max_tokens", file.max_tokens.is_some(), &["call"]),
@@ -107,6 +108,8 @@ impl ActionBuilder<'_, '_> {
             ("max_depth", file.max_depth.is_some(), &["spawn"]),
             ("max_running", file.max_running.is_some(), &["spawn"]),
             ("in_process", file.in_process.is_some(), &["spawn"]),
+            ("to", file.to.is_some(), &["post"]),
+            ("tokens", file.tokens.is_some(), &["post"]),
         ];
         for (option, _, types) in options.iter().filter(|(_, is_set, types)| *is_set && !types.contains(&key))
         {
@@ -157,6 +160,8 @@ impl ActionBuilder<'_, '_> {
             Action::Sequence(self.list(&format!("{path}.do"), inner, false)?)
         } else if let Some(name) = &file.spawn {
             Action::Spawn(self.fork(path, file), self.spawn(path, file, name)?)
+        } else if let Some(name) = &file.post {
+            Action::Post(super::posts::post(self.context, path, file, name)?)
         } else {
             Action::Join
         })

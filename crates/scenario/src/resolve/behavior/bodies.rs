@@ -28,7 +28,12 @@ pub(super) fn bodies(context: &mut Context<'_>, models: Option<&Option<Models>>)
         files.iter().enumerate().map(|(index, file)| body(&mut builder, index, file)).collect();
     check_recursion(context, &names)?;
     let tools = tools.iter().map(|name| format!("tool {name}")).chain([LOCAL_CPU.to_owned()]).collect();
-    Some(Some(Bodies { list: list.into_iter().collect::<Option<_>>()?, tools, of_steps: Vec::new() }))
+    Some(Some(Bodies {
+        list: list.into_iter().collect::<Option<_>>()?,
+        tools,
+        of_steps: Vec::new(),
+        inbox: Default::default(),
+    }))
 }
 
 fn body(builder: &mut ActionBuilder<'_, '_>, index: usize, file: &BodyFile) -> Option<Body> {
@@ -50,6 +55,7 @@ fn body(builder: &mut ActionBuilder<'_, '_>, index: usize, file: &BodyFile) -> O
             summary_tokens: compact.summary.map_or(0, NonZeroU32::get),
         }),
         subagent: None,
+        turn: None,
         action: Action::Sequence(builder.list(&format!("{path}.do"), &file.actions, false)?),
     })
 }

@@ -86,10 +86,11 @@ pub(super) fn bodies(
         has_prompt_per_agent: false,
         compaction: None,
         subagent: None,
+        turn: None,
         action: Action::Replay(Arc::new(replay)),
     };
     let tools = tools.iter().map(|name| format!("tool {name}")).chain([LOCAL_CPU.to_owned()]).collect();
-    Some(Bodies { list: vec![body], tools, of_steps: Vec::new() })
+    Some(Bodies { list: vec![body], tools, of_steps: Vec::new(), inbox: Default::default() })
 }
 
 /// Reports the tables that describe work in another way. Returns `None` if there are any.

@@ -13,18 +13,20 @@ use crate::file::workload::ArrivalsFile;
 pub(super) fn sessions(context: &mut Context<'_>) -> Option<SessionConfig> {
     let scenario = context.file;
     let file = scenario.session.as_ref()?;
+    let mut hubs = (0..scenario.topology.len()).filter_map(|index| scenario.hub_of(index));
+    let has_effect =
+        scenario.body.iter().any(|body| body.continues_session) || hubs.any(|hub| hub.supervisor.is_some());
     match scenario.workload.arrivals {
         ArrivalsFile::Closed(_) if file.think.is_some() => context.reject(
             "session.think",
             "closed-loop clients have their own think time",
             "move it to `workload.arrivals.closed.think`",
         ),
-        ArrivalsFile::Closed(_) if !scenario.body.iter().any(|body| body.continues_session) => context
-            .reject(
-                "session",
-                "`[session]` has no effect: no body continues the session",
-                "set `continues_session = true` in a `[[body]]`, or remove the table",
-            ),
+        ArrivalsFile::Closed(_) if !has_effect => context.reject(
+            "session",
+            "`[session]` has no effect: no body continues the session",
+            "set `continues_session = true` in a `[[body]]`, or remove the table",
+        ),
         ArrivalsFile::Closed(_) => (),
         ArrivalsFile::Poisson(_) | ArrivalsFile::Gamma(_) if scenario.workload.backlog.is_none() => (),
         _ => context.reject(
@@ -59,7 +61,11 @@ pub(super) fn check_continued(context: &mut Context<'_>) {
     // Admission control can add a workflow of one step, which is not written.
     let has_steps = context.findings.is_written("workload.workflow")
         || matches!(scenario.workload.arrivals, ArrivalsFile::Trace(_))
-        || scenario.body.iter().flat_map(BodyFile::all_actions).any(|action| action.spawn.is_some());
+        || scenario
+            .body
+            .iter()
+            .flat_map(BodyFile::all_actions)
+            .any(|action| action.spawn.is_some() || action.post.is_some());
     let has_session = scenario.session.is_some()
         || context.findings.is_written("session")
         || context.findings.is_mistyped("session");

@@ -1,4 +1,6 @@
-//! Connects the bodies to the steps that run them, and adds a step for each type of subagent.
+//! Connects the bodies to the steps that run them, and adds a step for each type of subagent and of turn.
+
+use std::collections::BTreeSet;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Distribution;
@@ -55,7 +57,7 @@ pub(super) fn attach(
     let of_kind = |kind| steps.iter().map(|step| body_of(file, kind, *step)).collect();
     bodies.of_steps = (0..plan.kinds.0.len().max(1)).map(of_kind).collect();
     check_settings(context, bodies, &steps);
-    check_use(context, bodies, models)?;
+    check_use(context, bodies, models, plan)?;
     add_subagents(context, bodies, plan)?;
     let mut laws = Vec::new();
     for index in 0..bodies.list.len() as u16 {
@@ -154,12 +156,20 @@ fn check_settings(context: &mut Context<'_>, bodies: &Bodies, steps: &[Option<us
 }
 
 /// Reports bodies that nothing runs, and steps that take no time or are too large. Returns `None` for the last.
-fn check_use(context: &mut Context<'_>, bodies: &Bodies, models: &Models) -> Option<()> {
+fn check_use(context: &mut Context<'_>, bodies: &Bodies, models: &Models, plan: &WorkloadPlan) -> Option<()> {
     let mut used: Vec<u16> = bodies.of_steps.iter().flatten().flatten().copied().collect();
     used.sort_unstable();
     used.dedup();
     let mut is_bounded = true;
-    for index in &used {
+    let posted = |action: &Action| if let Action::Post(post) = action { Some(post.body) } else { None };
+    let turns: BTreeSet<u16> = bodies.actions().filter_map(posted).collect();
+    // An open arrival may only wake other agents. Anything else that takes no time could stop the clock.
+    let only_wakes = |index: &u16| {
+        !turns.contains(index)
+            && !matches!(plan.arrivals, ArrivalPlan::Closed { .. })
+            && bodies.list[usize::from(*index)].action.flattened().any(|action| posted(action).is_some())
+    };
+    for index in used.iter().chain(turns.iter().filter(|index| !used.contains(index))) {
         let (estimate, at) = (Estimate::of(bodies, models, *index), format!("body[{index}].name"));
         let name = &bodies.list[usize::from(*index)].name;
         if estimate.action_count > ACTION_COUNT_MAX {
@@ -170,7 +180,7 @@ fn check_use(context: &mut Context<'_>, bodies: &Bodies, models: &Models) -> Opt
                 message,
                 "lower the `count`, `mean`, `max` or `max_depth` of its loops and spawns",
             );
-        } else if estimate.duration_s < 1e-9 {
+        } else if estimate.duration_s < 1e-9 && !only_wakes(index) {
             context.reject(
                 at,
                 format!("`{name}` takes no time"),
@@ -182,11 +192,9 @@ fn check_use(context: &mut Context<'_>, bodies: &Bodies, models: &Models) -> Opt
     while let Some(body) = used.get(visited_count) {
         visited_count += 1;
         for action in bodies.list[usize::from(*body)].action.flattened() {
-            if let Action::Spawn(_, spawn) = action
-                && !used.contains(&spawn.body)
-            {
-                used.push(spawn.body);
-            }
+            let started =
+                if let Action::Spawn(_, spawn) = action { Some(spawn.body) } else { posted(action) };
+            used.extend(started.filter(|body| !used.contains(body)));
         }
     }
     for (index, body) in (0..).zip(&bodies.list).filter(|(index, _)| !used.contains(index)) {
@@ -194,7 +202,7 @@ fn check_use(context: &mut Context<'_>, bodies: &Bodies, models: &Models) -> Opt
         let other = steps.filter(|step| step.name == body.name).find_map(|step| step.body.as_ref());
         let help = match other {
             Some(other) => format!("the step of this name sets `body = \"{other}\"`; remove that key, or this body"),
-            None => "name it in a step's `body`, give it the name of a step or a kind of work, start it with `spawn`, \
+            None => "name it in a step's `body`, give it the name of a step or a kind of work, start it with `spawn` or `post`, \
                      or remove it"
                 .to_owned(),
         };
@@ -203,7 +211,7 @@ fn check_use(context: &mut Context<'_>, bodies: &Bodies, models: &Models) -> Opt
     is_bounded.then_some(())
 }
 
-/// Adds a step without predecessors for each body that is spawned through the coordination strategy.
+/// Adds a step without predecessors for each body that is posted to, or spawned through the coordination strategy.
 fn add_subagents(context: &mut Context<'_>, bodies: &mut Bodies, plan: &mut WorkloadPlan) -> Option<()> {
     let file = context.file;
     let roles: Vec<&str> = file.role.iter().map(|role| role.name.as_str()).collect();
@@ -211,6 +219,10 @@ fn add_subagents(context: &mut Context<'_>, bodies: &mut Bodies, plan: &mut Work
         let path = format!("body[{index}]");
         let role =
             body.role.as_ref().map(|name| context.index_of("role", &roles, name, &format!("{path}.role")));
+        if file.posts().any(|action| action.post.as_ref() == Some(&body.name)) {
+            bodies.list[index].turn =
+                Some(add_step(context, bodies, plan, index, role.flatten().unwrap_or(0))?);
+        }
         let mut actions = file.body.iter().flat_map(BodyFile::all_actions);
         if !actions.any(|action| action.coordinated_spawn() == Some(&body.name)) {
             continue;
@@ -219,25 +231,26 @@ fn add_subagents(context: &mut Context<'_>, bodies: &mut Bodies, plan: &mut Work
             let help = format!("set `role = {:?}`, or another of the roles", roles[roles.len() - 1]);
             context.reject(format!("{path}.name"), format!("the subagent `{}` has no role", body.name), help);
         }
-        add_subagent(context, bodies, plan, index, role.flatten().unwrap_or(0))?;
+        bodies.list[index].subagent =
+            Some(add_step(context, bodies, plan, index, role.flatten().unwrap_or(0))?);
     }
     if super::recording::has_subagents(bodies) {
-        add_subagent(context, bodies, plan, 0, 0)?;
+        bodies.list[0].subagent = Some(add_step(context, bodies, plan, 0, 0)?);
     }
     Some(())
 }
 
-/// Adds the step in which an agent of `role` runs the body `index` as a subagent.
-fn add_subagent(
+/// Adds the step in which an agent of `role` runs the body `index` as a subagent or a turn.
+fn add_step(
     context: &mut Context<'_>,
     bodies: &mut Bodies,
     plan: &mut WorkloadPlan,
     index: usize,
     role: u16,
-) -> Option<()> {
+) -> Option<SubagentStep> {
     let graph = &mut plan.blueprint;
     if graph.steps.len() == STEPS_MAX {
-        let help = format!("steps and types of subagent together can be at most {STEPS_MAX}");
+        let help = format!("steps and types of subagent and turn together can be at most {STEPS_MAX}");
         context.reject(format!("body[{index}].name"), "the workflow has too many steps", help);
         return None;
     }
@@ -245,14 +258,14 @@ fn add_subagent(
         graph.entries = vec![graph.first(); bodies.of_steps.len()];
     }
     let step = graph.steps.len() as u16;
-    bodies.list[index].subagent = Some(SubagentStep { step, entry: graph.entries.len() as u8 });
+    let added = SubagentStep { step, entry: graph.entries.len() as u8 };
     bodies.of_steps.iter_mut().for_each(|of_steps| of_steps.push(Some(index as u16)));
     graph.entries.push(StepSet::EMPTY.with(step));
     graph.steps.push(subagent_step(&bodies.list[index].name, role));
     plan.held.needs.push(Needs::default());
     let of_kinds = plan.kinds.0.iter_mut().map(|kind| &mut kind.steps).filter(|steps| !steps.is_empty());
     of_kinds.chain([&mut plan.steps]).for_each(|steps| steps.push(plan.task.clone()));
-    Some(())
+    Some(added)
 }
 
 fn subagent_step(name: &str, role: u16) -> Step {

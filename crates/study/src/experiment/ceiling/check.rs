@@ -10,7 +10,7 @@ use ceiling_scenario::internal::DefaultValue;
 use ceiling_scenario::{CeilingQuestion, Model};
 
 use super::evaluation::Evaluation;
-use super::found::{Criterion, FoundCeiling};
+use super::found::{Criterion, Ending, FoundCeiling};
 use super::remedy::Remedy;
 use crate::experiment::deadlock::DeadlockedRuns;
 use crate::experiment::execute::runs_of_cell;
@@ -36,6 +36,8 @@ pub struct Check {
     pub defaults: Vec<DefaultValue>,
     /// The changes that avoid a deadlock at the scenario's own agent count, or else at `value`.
     pub remedy: Option<Remedy>,
+    /// The violation at the next agent count, if it is known without a run.
+    pub beyond: Option<Violation>,
 }
 
 /// Returns the original scenario and its agent count at a value of the searched variable.
@@ -74,6 +76,18 @@ impl FoundCeiling {
     pub(super) fn set_remedy(&mut self, remedy: Option<Remedy>) {
         if let Some(check) = self.check_mut() {
             check.remedy = remedy;
+        }
+    }
+
+    /// Ends a search that has met all criteria up to the end of its range at `value`, the next one, which has a `violation`.
+    pub(super) fn end_at(&mut self, value: f64, violation: Violation) {
+        if self.is_need || self.ending != Ending::HoldsThroughout {
+            return;
+        }
+        (self.breaks_at, self.broke_first, self.ending) =
+            (Some(value), Some(Criterion::Stability), Ending::WholeNumbers);
+        if let Some(check) = self.check_mut() {
+            check.beyond = Some(violation);
         }
     }
 

@@ -51,5 +51,6 @@ fn can_abandon(scenario: &Model) -> bool {
     let can_reject = admission.is_some_and(|admission| admission.can_reject());
     let can_fail = models.iter().chain(&scenario.step_model).any(Models::can_abandon)
         || scenario.workload.held.laws.iter().any(|resource| resource.kills);
-    can_reject || (can_fail && (models.is_some() || bodies.is_some() || sessions.is_some()))
+    let gives_up = scenario.behavior.abandons_writes() || scenario.behavior.cancels_senders();
+    can_reject || gives_up || (can_fail && (models.is_some() || bodies.is_some() || sessions.is_some()))
 }

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::internal::Bodies;
+
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
 
 use super::super::{Cell, Execution, ExperimentError, fullest_resource};
@@ -75,7 +75,16 @@ fn find(
             })
         })
     };
+    // From this count upward posts never die out, which takes no run to show.
+    let runaway = searched
+        .first_runaway_count(range.min as u32..=range.max as u32)
+        .filter(|_| question.is_stability_asked);
+    let range = Range { max: runaway.map_or(range.max, |count| (count - 1).into()), ..range };
     let mut found = find_in(range)?;
+    if let Some((count, factor)) = runaway.and_then(|count| Some((count, searched.branching_factor(count)?)))
+    {
+        found.end_at(count.into(), Violation::Runaway(factor));
+    }
     if !found.has_deadlocked() {
         return Ok(found);
     }
@@ -119,7 +128,7 @@ fn find_in(
     let theory = closed_form_ceiling(scenario, &scenario.topologies[topology], question);
     // Once a budget is spent, closed-loop clients fail and resubmit at once, which takes very many events.
     let stays_below = !is_need && !LongQuotas::of(scenario).never_restored.is_empty();
-    let start = if stays_below { range.min } else { scenario.agent_counts[0].into() };
+    let start = if stays_below { range.min } else { first_count(scenario, range) };
     let mut found = search(&variable, topology, question, range, execution, |search| {
         let ending = match theory.filter(|_| !is_need) {
             Some(expected) => search.bracket_near(range.nearest(expected), is_need),
@@ -148,6 +157,15 @@ fn find_in(
     }
     let reported = found.whole().map(|whole| (whole as f64).max(range.min)).or(found.holds_at);
     found.checked(reported, topology, question, execution, &|size| Some((original.clone(), size as u32)))
+}
+
+/// The agent count at which a search starts. Agents that wake each other can be both too few and too many for a fixed
+/// load, so their search starts in between.
+fn first_count(scenario: &Model, range: Range) -> f64 {
+    let arrivals = &scenario.workload.arrivals;
+    let is_fixed = arrivals.rate_hz(1).is_some_and(|hz| arrivals.rate_hz(2) == Some(hz));
+    let best = is_fixed.then(|| scenario.agent_count_of_highest_capacity(range.max as u32)).flatten();
+    best.map_or(scenario.agent_counts[0].into(), |count| range.nearest(count.into()))
 }
 
 /// If idle agents generate events, the search for an upper limit stops at this multiple of the required agent count.
@@ -216,8 +234,9 @@ pub(super) fn sizes(scenario: &Model, question: &CeilingQuestion) -> Range {
     let min = f64::from(scenario.agent_count_min());
     // If a backlog is the only work, there is no use for more agents than it has steps.
     let step_count = scenario.workload.blueprint.steps.len().max(1) as f64;
-    let has_subagents = scenario.behavior.bodies.as_ref().is_some_and(Bodies::has_subagents);
-    let has_ends = scenario.lasts_until_done() && scenario.roles.len() == 1 && !has_subagents;
+    let wakes_agents =
+        scenario.behavior.bodies.as_ref().is_some_and(|bodies| bodies.has_subagents() || bodies.have_posts());
+    let has_ends = scenario.lasts_until_done() && scenario.roles.len() == 1 && !wakes_agents;
     let backlog = scenario.workload.backlog.filter(|_| has_ends);
     let most = backlog.map_or(f64::INFINITY, |backlog| f64::from(backlog.job_count) * step_count);
     Range { min, max: f64::from(question.agent_count_max).min(most).max(min), is_whole: true }

@@ -190,6 +190,13 @@ impl FoundCeiling {
                 .map(|peak| peak.top.value)
                 .filter(|_| station.ends_with(ResourceLoad::KV_CACHE));
         }
+        // Posts add more than proportional load with every agent.
+        let has_posts = |one: &Evaluation| one.first().figures.value(MetricKey::BranchingFactor).is_some();
+        if self.evaluations.iter().all(|one| one.value == f64::from(one.agent_count))
+            && self.evaluations.iter().any(has_posts)
+        {
+            return None;
+        }
         let capacity =
             self.capacity_at_light_load(mean).filter(|capacity| (*capacity > mean) != self.is_need);
         capacity.filter(|capacity| self.peak().is_none_or(|peak| *capacity < peak.top.value))

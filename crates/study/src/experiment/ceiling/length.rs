@@ -292,6 +292,8 @@ impl LengthChoice<'_> {
         let has_history = scenario.workload.history.is_some() || topology.coordination.has_history();
         // The utilization of a quota that is never restored grows with the length of the run.
         let has_history = has_history || !LongQuotas::of(scenario).never_restored.is_empty();
+        // Near the threshold, cascades last far longer than those of earlier runs.
+        let has_history = has_history || scenario.branching_factor(self.agent_count) > Some(0.0);
         has_constant_work(scenario) && !has_history && (scenario.knowledge.is_none() || learns_independently)
     }
 

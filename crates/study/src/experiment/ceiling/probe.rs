@@ -48,8 +48,11 @@ impl Evaluations<'_> {
 
     /// Returns the length of a probe, or `None` if it would be unrepresentative or not much shorter than a normal run.
     fn probe_length(&self, scenario: &Model, value: f64, agent_count: u32) -> Option<Length> {
-        // A probe ends before sessions have grown or a long quota is used up.
-        if scenario.behavior.sessions.is_some() || !self.long_quotas.is_empty() {
+        // A probe ends before sessions or cascades have grown, or a long quota is used up.
+        if scenario.behavior.sessions.is_some()
+            || scenario.behavior.inbox().is_some()
+            || !self.long_quotas.is_empty()
+        {
             return None;
         }
         let whole =

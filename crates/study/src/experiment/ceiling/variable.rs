@@ -87,7 +87,7 @@ impl Variable for Size<'_> {
 
     fn has_constant_agent_utilization(&self) -> bool {
         let all_grow = self.scenario.roles.iter().all(|role| matches!(role.headcount, Headcount::Share(_)));
-        all_grow && self.scenario.grows_with_agents()
+        all_grow && self.scenario.grows_with_agents() && !self.scenario.has_growing_posts()
     }
 
     fn length(&self) -> Option<Length> {

@@ -49,6 +49,12 @@ pub enum Caveat {
     Fallbacks(f64),
     /// This fraction of the subagents never starts.
     SkippedSubagents(f64),
+    /// Full inboxes drop this fraction of the messages.
+    DroppedMessages(f64),
+    /// The budget of turns ends this fraction of the cascades.
+    CutCascades(f64),
+    /// Each turn would cause this many more, so only batches or full inboxes limit the turns.
+    SustainedPosts(f64),
     /// A limit of `[provider]` does not apply to the model with this name, which has its own.
     OwnLimits(String),
     /// The load lies outside those at which the CPU time of the bottleneck was measured.
@@ -78,6 +84,9 @@ impl Caveat {
             Caveat::Rejected(_) => "rejected",
             Caveat::Fallbacks(_) => "fallbacks",
             Caveat::SkippedSubagents(_) => "skipped_subagents",
+            Caveat::DroppedMessages(_) => "dropped_messages",
+            Caveat::CutCascades(_) => "cut_cascades",
+            Caveat::SustainedPosts(_) => "sustained_posts",
             Caveat::OwnLimits(_) => "own_limits",
             Caveat::BeyondMeasured(_) => "beyond_measured",
             Caveat::SearchesGrow => "searches_grow",
@@ -96,6 +105,8 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
     let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.busy_ratio > 1.0;
     let is_unseen =
         may_deadlock(scenario) && !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none();
+    let is_sustained =
+        scenario.has_endless_posts(sample.agent_count) && !scenario.is_runaway(sample.agent_count);
     let of_runs = [
         short_runs(sample, bottleneck).filter(|_| limits_utilization),
         is_young.then_some(Caveat::YoungSessions),
@@ -107,6 +118,9 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
         material(sample.mean(MetricKey::Fallbacks)).map(Caveat::Fallbacks),
         material(subagents.map(|(skipped, started)| skipped / (skipped + started)))
             .map(Caveat::SkippedSubagents),
+        material(sample.mean(MetricKey::DroppedMessages)).map(Caveat::DroppedMessages),
+        material(sample.mean(MetricKey::CutCascades)).map(Caveat::CutCascades),
+        sample.mean(MetricKey::BranchingFactor).filter(|_| is_sustained).map(Caveat::SustainedPosts),
     ];
     let periods = &sample.runs[0].summary.figures.queues().latencies;
     let is_pooled = |check: &&LimitCheck| {

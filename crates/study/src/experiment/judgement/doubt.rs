@@ -2,7 +2,7 @@
 
 use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::internal::EvidenceCheck;
@@ -64,6 +64,8 @@ pub enum Doubt {
     MoreCallsThanRecorded,
     /// A self-hosted model lacks a parameter without which its collapse cannot be forecast.
     CollapseUnknown,
+    /// A quota is saturated, and the scenario only assumes that rejected calls are retried without limit.
+    AssumedRetries,
     /// A forecast from a recording fails this check, and passes the earlier ones.
     Failed(EvidenceCheck),
     /// A requirement is violated, but the real limit may be higher than the scenario's.
@@ -80,6 +82,7 @@ impl Doubt {
                 | Doubt::SignsOfLimit
                 | Doubt::MoreCallsThanRecorded
                 | Doubt::CollapseUnknown
+                | Doubt::AssumedRetries
                 | Doubt::Failed(_)
                 | Doubt::MayBeHigher
         )
@@ -147,6 +150,7 @@ fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&Forec
             Doubt::Batches
         }
         () if scenario.origin.caveats.iter().any(|caveat| caveat.has_failures) => Doubt::SignsOfLimit,
+        () if sample.rests_on_assumed_retries(queues) && failed.is_none() => Doubt::AssumedRetries,
         () if !is_beyond => return None,
         () if hosted.any(|(_, one)| one.is_prefill_guessed || one.fleet.kv_tokens.is_none()) => {
             Doubt::CollapseUnknown
@@ -186,6 +190,17 @@ impl Sample<'_> {
     fn peak_hz(&self) -> Option<f64> {
         let open_hz = self.scenario.workload.arrivals.rate_hz(self.agent_count);
         open_hz.map(|hz| hz * self.scenario.peak_load().unwrap_or(1.0)).or(self.mean(MetricKey::Throughput))
+    }
+
+    fn rests_on_assumed_retries(&self, queues: &[QueueLoad]) -> bool {
+        let is_saturated_quota = |queue: &QueueLoad| {
+            matches!(queue.resource.kind, ResourceKind::ProviderRequests | ResourceKind::ProviderTokens)
+                && queue.resource.busy_ratio >= SATURATED_RATIO
+        };
+        let mut routes = self.scenario.behavior.models.iter().flat_map(|models| &models.routes);
+        self.scenario.recording.is_some()
+            && routes.all(|route| route.retry.is_none())
+            && queues.iter().any(is_saturated_quota)
     }
 
     fn has_young_sessions(&self) -> bool {

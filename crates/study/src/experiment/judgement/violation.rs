@@ -4,7 +4,7 @@
 //! `start_within`. An explicit limit on the same metric replaces the requirement, and so sets a tolerance.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_core::random::Sampler;
 use ceiling_model::internal::{Models, Route};
 use ceiling_model::swarm::{Assignment, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
@@ -49,6 +49,8 @@ pub enum Violation {
     Outage { target: FaultTarget, is_down: bool, from: SimDuration, stopped_ratio: Option<f64> },
     /// Work holds the agents or the units of a resource that it waits for.
     Deadlock(DeadlockedRuns),
+    /// Posts do not die out, because each turn causes this many more.
+    Runaway(f64),
     /// A backlog can never finish. `left_count` is the mean number of unfinished workflows.
     Stuck { left_count: u64 },
     /// Work arrives, but none completes. `timeout_s` is set if the call timeout is so short that a call may always
@@ -95,6 +97,9 @@ impl Violation {
 pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violation> {
     let scenario = sample.scenario;
     let limits = &scenario.ceiling.limits;
+    if let Some(runaway) = runaway(sample) {
+        return vec![runaway];
+    }
     let is_limited = |metric| limits.iter().any(|limit| limit.figure() == Some(metric));
     let unlimited = |metric| sample.mean(metric).filter(|_| !is_limited(metric));
     let late = |metric, key, allowed: Option<SimDuration>| {
@@ -126,6 +131,21 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
         unlimited(MetricKey::LostUpdates).filter(|ratio| *ratio > 0.0).map(Violation::LostUpdates),
     ];
     all.into_iter().flatten().collect()
+}
+
+fn runaway(sample: Sample<'_>) -> Option<Violation> {
+    let Sample { scenario, agent_count, runs, .. } = sample;
+    let is_left = |run: &RunResult| {
+        run.summary.status == RunStatus::Unstable
+            || (scenario.is_one_job() && run.summary.counts.censored > 0)
+    };
+    let never_ends = scenario.has_endless_posts(agent_count)
+        && runs.iter().any(is_left)
+        && DeadlockedRuns::of(runs).is_none();
+    scenario
+        .branching_factor(agent_count)
+        .filter(|_| never_ends || scenario.is_runaway(agent_count))
+        .map(Violation::Runaway)
 }
 
 fn stuck(sample: Sample<'_>) -> Option<Violation> {

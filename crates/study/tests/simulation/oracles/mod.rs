@@ -51,6 +51,7 @@ mod serial_work;
 mod sharded_hub;
 mod shared_store;
 mod supervisor;
+mod teams;
 mod theory;
 mod work_queue;
 mod workload;

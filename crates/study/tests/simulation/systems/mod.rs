@@ -2,6 +2,7 @@
 
 mod known;
 mod reported;
+mod teams;
 
 use ceiling_core::metrics::MetricKey;
 

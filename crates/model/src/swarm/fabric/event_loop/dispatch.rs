@@ -9,8 +9,9 @@ use crate::swarm::runtime::faults::{self, Affected, Crash, FaultId};
 use crate::swarm::runtime::messaging;
 use crate::swarm::runtime::workflows::{self, context};
 use crate::swarm::state::job::Stage;
+use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{
-    Coordination, Event, Fabric, Fate, Learning, Message, Owner, Part, Ports, StationId, Tag, TaskId,
+    AgentId, Coordination, Event, Fabric, Fate, Learning, Message, Owner, Part, Ports, StationId, Tag, TaskId,
 };
 
 /// The number of frames that can run after one event without counting as events themselves.
@@ -230,6 +231,15 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         while let Some(station) = self.fabric.faults.present().take_freed_core() {
             self.free_core(station);
         }
+        self.take_back(AgentId(fault.entity));
+    }
+
+    /// Returns an agent to the plane that has set it aside, unless it has turns. The plane checks the rest.
+    #[inline(never)]
+    fn take_back(&mut self, agent: AgentId) {
+        if !self.fabric.has_turns(agent) && self.fabric.engine.agents.set_aside.remove(&agent) {
+            self.coordination.on_available(agent, &mut self.fabric);
+        }
     }
 
     /// Starts the next phase of a job whose service has ended. Returns `false` if the job is complete.
@@ -319,8 +329,16 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         let has_outcome = !P::IS_PLAIN && problem.is_some() && !engine.is_aborted(task);
         let emitted = executor.knowledge.get_mut().map(|knowledge| knowledge.conclude(engine, agent, task));
         self.finished_step_count += 1;
-        context.end_step(engine, task);
-        self.coordination.on_decided(agent, task, &mut self.fabric);
+        if engine.is_turn(task) {
+            engine.note_work(task, WorkEvent::FinishedTurn);
+            workflows::end_turn(engine, executor, task);
+            self.take_back(agent);
+        } else {
+            let is_lost = !P::IS_PLAIN && engine.is_aborted(task);
+            engine.note_work(task, if is_lost { WorkEvent::Discarded } else { WorkEvent::Finished });
+            context.end_step(engine, task);
+            self.coordination.on_decided(agent, task, &mut self.fabric);
+        }
         if has_outcome {
             let emitted = emitted.unwrap_or_default();
             if emitted.feedback.is_some() {

@@ -9,6 +9,8 @@ use crate::swarm::runtime::accounting::poll_spans::Growth;
 use crate::swarm::runtime::bodies::{BodyRunner, BodyTotals};
 use crate::swarm::runtime::calls::ledger::CallTotals;
 use crate::swarm::runtime::engine::{Engine, locks};
+use crate::swarm::runtime::execution::Executor;
+use crate::swarm::runtime::inboxes::InboxTotals;
 use crate::swarm::runtime::meter::Meter;
 use crate::swarm::runtime::workflows::admission::AdmissionTotals;
 use crate::swarm::state::agent_group::AgentGrouping;
@@ -17,8 +19,9 @@ use crate::swarm::state::peak_utilization::BusyStation;
 use crate::swarm::state::station_totals::StationTotals;
 use crate::swarm::state::traffic::Traffic;
 use crate::swarm::state::workflow::Workflows;
-use crate::swarm::task::Tasks;
-use crate::swarm::{BooksError, Fabric, Kind, Part, Ports, Recorder, Task};
+use crate::swarm::task::{Tasks, Tokens};
+use crate::swarm::work_event::WorkEvent;
+use crate::swarm::{BooksError, Fabric, Kind, Part, Ports, Recorder, Source, Task, Workload};
 
 /// The totals of a run that has ended.
 pub struct RunTotals<R> {
@@ -52,6 +55,8 @@ pub struct RunTotals<R> {
     pub bodies: Option<BodyTotals>,
     /// The results of admission control, if the run has it.
     pub admission: Option<AdmissionTotals>,
+    /// The posts and turns, if any body posts.
+    pub inboxes: Option<InboxTotals>,
     /// The deadlock in which the run has ended, if any.
     pub deadlock: Option<Deadlock>,
     /// The work that was offered to each queue, if that was measured.
@@ -66,7 +71,7 @@ pub(super) fn close<P: Ports>(
     fabric: Fabric<P>,
     deadlock: Option<Deadlock>,
 ) -> Result<RunTotals<P::Recorder>, BooksError> {
-    let Fabric { mut engine, messaging, polling, mut executor, teams, .. } = fabric;
+    let Fabric { mut engine, messaging, polling, mut executor, teams, arrivals, .. } = fabric;
     if let Some(error) = engine.counters.take_error() {
         return Err(error);
     }
@@ -77,6 +82,11 @@ pub(super) fn close<P: Ports>(
     let until = now.min(engine.settings.drain_until);
     let poll_growth = engine.latency.polls().growth();
 
+    let is_open = engine.workload.source() == Source::Open;
+    let is_done = is_open && !arrivals.has_next() && counts.in_progress == 0 && now <= window.closes_at();
+    if is_done {
+        bill_duplicates(&mut engine, &executor);
+    }
     charge_jobs(&mut engine, until, executor.may_block());
     executor.bodies.get().inspect(|bodies| bodies.charge_executions(&mut engine));
     engine.latency.charge_open_branches(&mut engine.tasks, until);
@@ -91,9 +101,10 @@ pub(super) fn close<P: Ports>(
     busiest.extend(engine.hosts.get().map(|hosts| hosts.busiest(window)));
     Ok(RunTotals {
         busiest,
-        calls: executor.calls.take().map(|calls| calls.close(&engine)),
+        calls: executor.calls.take().map(|calls| calls.close(&engine, is_done)),
         bodies: executor.bodies.get().map(BodyRunner::totals),
         admission: engine.admission.take().map(|admission| admission.close(now, window)),
+        inboxes: engine.inboxes.get().map(|inboxes| inboxes.totals()),
         deadlock,
         meter,
         updating_ns: executor.records.get().map_or_else(Vec::new, |records| records.updating_ns().to_vec()),
@@ -121,6 +132,23 @@ fn final_counts<P: Ports>(engine: &Engine<P>, traffic: &Traffic) -> RunCounts {
         in_progress: in_progress(&engine.tasks, &engine.workflows).count() as u64,
         censored: engine.counters.measured_in_progress(),
         ..*engine.counters.counts()
+    }
+}
+
+/// Bills the steps that agents still execute although all work is done. No agent knows that its step is a duplicate.
+fn bill_duplicates<P: Ports>(engine: &mut Engine<P>, executor: &Executor<P>) {
+    for slot in 0..engine.stations.jobs.slot_count() {
+        let Some((id, job)) = engine.stations.jobs.at(slot) else { continue };
+        let is_running =
+            job.stage == Stage::Executing && job.visit.is_in_service() && !engine.is_at_gate(job.message.to);
+        if is_running && executor.done_ratio(engine, id).is_some() {
+            let task = job.message.task;
+            let Tokens { input, output } = executor.tokens(engine, task);
+            engine.recorder.on_tokens_wasted(job.visit.began_at, input, output);
+            engine.charge(task, Part::Decide);
+            engine.note_work(task, WorkEvent::Finished);
+            engine.note_work(task, WorkEvent::Duplicate);
+        }
     }
 }
 

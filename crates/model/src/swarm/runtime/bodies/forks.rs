@@ -4,6 +4,7 @@
 //! and so spends no CPU time on its messages. A member of a group continues the latency account of what started it, and
 //! a frame that waits for a group continues the account of the member that ends last.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::mixed;
 
 use super::BodyRunner;
@@ -15,6 +16,7 @@ use crate::swarm::behavior::replay::ReplayOp;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::workflows::steps;
 use crate::swarm::state::parentage::Parentage;
+use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{Fate, Part, Ports, TaskId};
 
 /// The counter under a group's key from which the keys of its members' results are derived.
@@ -119,7 +121,13 @@ impl BodyRunner {
     fn submit<P: Ports>(&mut self, engine: &mut Engine<P>, start: FrameStart, template: TaskId) {
         let place = self.config.list[usize::from(start.body)].subagent.expect("a spawned body has a step");
         self.submitted_count += 1;
-        let parentage = Parentage { group: start.group, depth: start.depth, agent: None, has_begun: false };
+        let parentage = Parentage {
+            group: start.group,
+            depth: start.depth,
+            agent: None,
+            has_begun: false,
+            is_turn: false,
+        };
         let task = steps::open_subagent(engine, template, start.key, place.entry, parentage);
         match &mut self.free_agents {
             Some(agents) => {
@@ -167,6 +175,13 @@ impl BodyRunner {
         let Frame { state, group_count, account: own, .. } = *parent;
         if state == State::AwaitingGroup(index) || (state == State::Joining && group_count == 0) {
             parent.state = State::Ready;
+            let processing_ns = |task| engine.tasks.get(task).parts_ns()[Part::Decide as usize];
+            if let Some((_, task)) =
+                self.table.activation(frame).execution.filter(|_| engine.is_subagent(account))
+            {
+                let time = SimDuration::from_ns(processing_ns(account).saturating_sub(processing_ns(own)));
+                engine.note_work(task, WorkEvent::Delegated(time));
+            }
             steps::copy_account(engine, account, own);
             engine.latency.log_activity(self.table.activation(frame).agent, engine.now(), Part::WaitForAgent);
             engine.pending.frames.push_back(frame);

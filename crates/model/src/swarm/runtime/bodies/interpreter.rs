@@ -71,6 +71,7 @@ impl BodyRunner {
             }
             Op::Acquire(resource) => self.acquire(run, index, *resource),
             Op::Release => return Some(release(frame)),
+            Op::Post(_) => return Some(Yield::Posted),
             Op::Replay => {
                 self.choose_request(run.engine, index);
                 return None;
@@ -153,7 +154,12 @@ impl BodyRunner {
             if activation.fate != Fate::Open {
                 engine.abort(task, activation.fate);
             }
-            outcome = Yield::Finished { execution, is_instant: activation.began_at == engine.now() };
+            // A letter that has nothing to do must not let simultaneous events overtake the next.
+            let is_skipped = || engine.inboxes.get().is_some_and(|inboxes| inboxes.is_skipped(task));
+            outcome = Yield::Finished {
+                execution,
+                is_instant: activation.began_at == engine.now() && !is_skipped(),
+            };
         }
         self.table.get(index).state = State::Ended;
         self.table.close_if_unused(engine, index);

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::swarm::behavior::actions::{Action, Bodies, CallAction, Fork, Spawn, ToolAction};
 use crate::swarm::behavior::count::DrawnCount;
+use crate::swarm::behavior::posts::Post;
 use crate::swarm::behavior::replay::{Replay, ReplayOp};
 
 /// The instructions of all bodies.
@@ -40,6 +41,7 @@ pub(super) enum Op {
     /// Releases the unit that was acquired last.
     Release,
     Fork(Fork, Members),
+    Post(Post),
     Join,
     /// Jumps to a recorded request.
     Replay,
@@ -148,6 +150,7 @@ impl Program {
             Action::Spawn(fork, spawn) => {
                 self.ops.push(Op::Fork(fork.clone(), Members::Subagents(spawn.clone())));
             }
+            Action::Post(post) => self.ops.push(Op::Post(post.clone())),
             Action::Join => self.ops.push(Op::Join),
             Action::Replay(_) => {
                 self.nesting_max = REPLAY_NESTING;

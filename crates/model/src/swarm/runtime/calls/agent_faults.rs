@@ -36,6 +36,13 @@ impl CallClient {
         Some(CallRequest { remaining, ..self.calls[tag.0 as usize].request })
     }
 
+    /// The job of a call, if a server works on it.
+    pub(in crate::swarm) fn job_in_service<P: Ports>(&self, engine: &Engine<P>, tag: Tag) -> Option<JobId> {
+        let id = self.calls[tag.0 as usize].job;
+        let job = engine.stations.jobs.get(id);
+        (job.stage == Stage::Calling && job.visit.is_in_service()).then_some(id)
+    }
+
     /// The job of a call that is in service, and whose end neither a batch, a replica nor a timeout determines.
     fn scheduled_job<P: Ports>(&mut self, engine: &Engine<P>, tag: Tag) -> Option<JobId> {
         let call = self.calls[tag.0 as usize];

@@ -37,6 +37,7 @@ impl Attempt {
         number: 0,
         model: 0,
         began_at: SimTime::ZERO,
+        served_at: SimTime::MAX,
         times_out_at: SimTime::MAX,
         response: Response::Answer,
         size: AttemptSize {
@@ -166,7 +167,7 @@ impl CallClient {
 
     fn record_failure<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId, failure: Failure) {
         let (now, Message { task, tag, .. }) = (engine.now(), engine.message(job));
-        let Attempt { model, began_at, .. } = self.calls[tag.0 as usize].attempt;
+        let Attempt { model, began_at, served_at, .. } = self.calls[tag.0 as usize].attempt;
         let station = self.providers.station(model);
         let incident = match failure {
             Failure::Blocked(_) => Incident::BreakerOpen(station),
@@ -184,6 +185,7 @@ impl CallClient {
             }
             Failure::Failed => {
                 engine.recorder.on_call_failed(now, &engine.tasks.get(task).work, now - began_at);
+                engine.recorder.on_service_wasted(now, now.since(served_at));
                 self.balancer.on_outcome(now, model, began_at, Outcome::Failed);
                 if engine.settings.window.contains(now) {
                     self.providers.count_failure(model);

@@ -270,15 +270,21 @@ impl Providers {
         self.quotas.refill_time(now)
     }
 
-    /// Checks the accounts against the admitted attempts that are `in_progress`, and returns the totals.
+    /// Checks the accounts against the admitted attempts that are `in_progress`, and returns the totals. If all work
+    /// `is_done`, those in service belong to duplicates, and are billed as if they had finished.
     pub(super) fn close<'a, P: Ports>(
         mut self,
         engine: &Engine<P>,
         in_progress: impl Iterator<Item = &'a Attempt>,
+        is_done: bool,
     ) -> CallTotals {
         let mut volumes = vec![Volume::default(); self.ledgers.len()];
         for attempt in in_progress {
             volumes[usize::from(attempt.model)].add(self.model(attempt.model), attempt.size.tokens);
+            if is_done && attempt.served_at <= engine.now() {
+                let tokens = &mut self.ledgers[usize::from(attempt.model)].window.tokens;
+                *tokens = tokens.zip(attempt.size.tokens, |sum, count| sum + u64::from(count));
+            }
         }
         for ((ledger, model), volume) in self.ledgers.iter().zip(&self.config.list).zip(volumes) {
             ledger.check(model, volume);

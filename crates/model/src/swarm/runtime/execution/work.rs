@@ -5,9 +5,11 @@ use ceiling_core::stations::JobId;
 
 use super::work_time::WorkTime;
 use super::{Executor, Link};
-use crate::swarm::runtime::bodies::{Reuse, Services, Yield, frame_of_tag, frame_tag};
+use crate::swarm::runtime::bodies::{Opening, Reuse, Services, Yield, frame_of_tag, frame_tag};
 use crate::swarm::runtime::calls::{CallRequest, Caller, Ended, Prompt};
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::task::Tokens;
+use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{Event, Message, Ports, Tag, TaskId, Workload};
 
 /// The model call of a step without a body.
@@ -29,9 +31,20 @@ impl<P: Ports> Executor<P> {
         };
         let tokens = knowledge.read_outcomes(engine.tasks.get(task).agent());
         if tokens > 0 {
-            engine.workload.add_input(&mut engine.tasks.get_mut(task).work, tokens);
+            let work = &mut engine.tasks.get_mut(task).work;
+            let before = work.solve;
+            engine.workload.add_input(work, tokens);
+            let reading = work.solve.saturating_sub(before);
+            engine.note_work(task, WorkEvent::Read(reading));
         }
         knowledge.begin(engine, task)
+    }
+
+    /// The tokens of the current attempt at `task`, which has no body.
+    #[inline]
+    pub(in crate::swarm) fn tokens(&self, engine: &Engine<P>, task: TaskId) -> Tokens {
+        let state = engine.tasks.get(task);
+        self.knowledge.get().map_or(state.work.own_tokens(), |knowledge| knowledge.tokens(state))
     }
 
     /// Whether the work on `task` is a model call or a body.
@@ -57,8 +70,7 @@ impl<P: Ports> Executor<P> {
         let task = engine.message(execution).task;
         let time = self.plan_work(engine, task);
         let state = engine.tasks.get(task);
-        let tokens =
-            self.knowledge.get().map_or(state.work.own_tokens(), |knowledge| knowledge.tokens(state));
+        let tokens = self.tokens(engine, task);
         let is_timed_by_model = self.plain_call == PlainCall::TimedByModel
             && !time.solve.is_zero()
             && engine.workload.is_timed_by_tokens(&state.work);
@@ -76,7 +88,19 @@ impl<P: Ports> Executor<P> {
     }
 
     fn start_body(&mut self, engine: &mut Engine<P>, execution: JobId, body: u16) -> u32 {
-        let task = engine.message(execution).task;
+        let (task, is_measured) = (engine.message(execution).task, engine.is_measuring());
+        let opening =
+            match engine.inboxes.get_mut().map_or(Some(0), |inboxes| inboxes.open(task, is_measured)) {
+                Some(message_tokens) => self.plan_body(engine, task, message_tokens),
+                None => Opening::Skips,
+            };
+        let mut run = Services { engine, calls: &mut self.calls, resources: &mut self.resources };
+        self.bodies.present().start(&mut run, execution, body, opening)
+    }
+
+    /// Lets the agent of `task` read its messages and new outcomes, and choose an outcome to reuse.
+    #[inline]
+    fn plan_body(&mut self, engine: &mut Engine<P>, task: TaskId, message_tokens: u32) -> Opening {
         let agent = engine.tasks.get(task).agent();
         let read_tokens = self.knowledge.get_mut().map_or(0, |knowledge| knowledge.read_outcomes(agent));
         let time = self.plan_work(engine, task);
@@ -87,8 +111,7 @@ impl<P: Ports> Executor<P> {
             output_tokens: tried.map(|(_, output_tokens)| output_tokens),
             works: tried.is_some_and(|(works, _)| works),
         });
-        let mut run = Services { engine, calls: &mut self.calls, resources: &mut self.resources };
-        self.bodies.present().start(&mut run, execution, body, reuse, read_tokens)
+        Opening::Reads { tokens: message_tokens.saturating_add(read_tokens), reuse }
     }
 
     /// Passes on the end of a call. Returns its execution, if the call was that execution's whole work.
@@ -113,6 +136,7 @@ impl<P: Ports> Executor<P> {
             match self.bodies.present().run(&mut run, frame) {
                 Yield::Waiting => return None,
                 Yield::Released(unit) => self.release_unit(engine, unit),
+                Yield::Posted => self.post(engine, frame),
                 Yield::Finished { execution: job, is_instant } => {
                     self.unlink_call(engine, job);
                     if is_instant {

@@ -172,6 +172,7 @@ fn interrupt<P: Ports>(
     let is_agent_step = stage == Stage::Executing && !engine.is_at_gate(station);
     let was_blocked = is_agent_step && executor.is_blocked(engine, old_slot);
     let call = (was_blocked && keeps_work).then(|| executor.rest_of_call(engine, old_slot)).flatten();
+    let done_ratio = (is_agent_step && !keeps_work).then(|| executor.done_ratio(engine, old_slot));
     // A body that keeps its work only pauses.
     if is_agent_step && !(keeps_work && executor.runs_body(engine, old_slot)) {
         executor.cancel(engine, old_slot);
@@ -180,6 +181,7 @@ fn interrupt<P: Ports>(
     let part =
         if stage == Stage::Executing { processing_component(engine, station) } else { Part::StationService };
     engine.charge(message.task, part);
+    done_ratio.inspect(|ratio| executor.discard_work(engine, message.task, *ratio));
     let remaining = engine.interrupt(station, old_slot);
     if !keeps_work {
         engine.recorder.on_redone(now, now - visit.began_at);
@@ -219,7 +221,11 @@ fn resume<P: Ports>(
         return executor.bodies.present().resume(engine, agent);
     }
     let blocks = is_execution && executor.blocks_agent(engine, job);
-    let demand = if blocks || (is_execution && engine.is_aborted(task)) { SimDuration::ZERO } else { demand };
+    let is_abandoned = is_execution && engine.is_aborted(task);
+    if is_abandoned && !keeps_work {
+        engine.tasks.get_mut(task).skip_work();
+    }
+    let demand = if blocks || is_abandoned { SimDuration::ZERO } else { demand };
     let demand = engine.at_current_speed(station, job, demand);
     let is_repeated = !keeps_work && !engine.stage(job).is_execution();
     let begins_at = if is_repeated { engine.start_on_host(station, demand) } else { engine.now() };

@@ -104,7 +104,9 @@ impl Views {
 
     /// Records that the agent of `task` starts a step. Returns the time that its network's rules add.
     pub(in crate::swarm) fn begin(&mut self, task: &Task, now: SimTime) -> SimDuration {
-        let (Some(networks), Some(agent)) = (&mut self.networks, task.agent()) else {
+        // Work without a problem, such as a turn, is in no network.
+        let (Some(networks), Some(agent), 1..) = (&mut self.networks, task.agent(), task.view().network)
+        else {
             return SimDuration::ZERO;
         };
         networks.begin(agent, now);

@@ -13,9 +13,10 @@
 //! its steps has started. The messages that read and write a record are not modeled.
 
 use ceiling_core::internal::Stream;
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::below;
 
+use crate::swarm::behavior::routes::RetryPolicy;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::state::workflow::WorkflowId;
@@ -37,6 +38,8 @@ pub struct RecordLaw {
 /// The records of a run. Records of all kinds are numbered consecutively.
 pub(in crate::swarm) struct Records {
     configs: Vec<RecordLaw>,
+    /// By kind, or empty: when a write is retried after a conflict.
+    retries: Vec<Option<RetryPolicy>>,
     /// By step: the kind that it updates.
     updates: Vec<Option<u16>>,
     /// By kind: the number of its first record.
@@ -55,6 +58,8 @@ pub(in crate::swarm) struct Records {
 struct Read {
     version: u32,
     at: SimTime,
+    /// Whether the write has found a conflict, and waits for its next attempt.
+    is_in_backoff: bool,
 }
 
 /// A workflow that has not started any step.
@@ -73,7 +78,11 @@ impl Waiting {
 
 impl Records {
     /// Returns `None` if there are no records.
-    pub(in crate::swarm) fn new(configs: Vec<RecordLaw>, held: &HeldResources) -> Option<Self> {
+    pub(in crate::swarm) fn new(
+        configs: Vec<RecordLaw>,
+        retries: Vec<Option<RetryPolicy>>,
+        held: &HeldResources,
+    ) -> Option<Self> {
         if configs.is_empty() {
             return None;
         }
@@ -93,6 +102,7 @@ impl Records {
             updating_ns: vec![0; configs.len()],
             waiting: vec![None; waiting_count],
             configs,
+            retries,
         })
     }
 
@@ -112,7 +122,8 @@ impl Records {
         if self.reads.len() <= task.index() {
             self.reads.resize(task.index() + 1, Read::default());
         }
-        self.reads[task.index()] = Read { version: self.versions[record], at: engine.now() };
+        let read = &mut self.reads[task.index()];
+        (read.version, read.at) = (self.versions[record], engine.now());
     }
 
     /// Writes the record of a step that ends. Returns `false` if it detects a conflict instead.
@@ -132,6 +143,30 @@ impl Records {
         }
         engine.recorder.on_record_written(now, record, engine.tasks.get(task).released_at, has_changed);
         true
+    }
+
+    /// Starts the backoff after the attempt `number`, counted from zero, has found a conflict. Returns its length, or
+    /// `None` if that attempt was the last. `chance` is a uniform draw between 0 and 1.
+    pub(in crate::swarm) fn backoff<P: Ports>(
+        &mut self,
+        engine: &Engine<P>,
+        task: TaskId,
+        number: u16,
+        chance: f64,
+    ) -> Option<SimDuration> {
+        let retry = self.kind(engine, task).and_then(|kind| *self.retries.get(usize::from(kind))?);
+        let delay = retry.map_or(Some(SimDuration::ZERO), |retry| retry.delay(number, None, chance))?;
+        self.reads[task.index()].is_in_backoff = !delay.is_zero();
+        Some(delay)
+    }
+
+    pub(in crate::swarm) fn is_in_backoff(&self, task: TaskId) -> bool {
+        self.reads.get(task.index()).is_some_and(|read| read.is_in_backoff)
+    }
+
+    /// Ends the backoff of `task`. Returns whether it was in one.
+    pub(in crate::swarm) fn end_backoff(&mut self, task: TaskId) -> bool {
+        self.reads.get_mut(task.index()).is_some_and(|read| std::mem::take(&mut read.is_in_backoff))
     }
 
     /// Lets a new workflow overtake the workflows that wait for the same records.

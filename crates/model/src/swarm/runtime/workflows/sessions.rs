@@ -28,6 +28,8 @@ struct Session {
     request: u32,
     /// Whether admission control has let a request of the session in.
     is_admitted: bool,
+    /// The length of the history that a supervisor keeps of the session.
+    supervisor_tokens: u32,
 }
 
 /// A reference to a session that may have ended.
@@ -66,6 +68,7 @@ impl Sessions {
             remaining_count,
             request: requests.start,
             is_admitted: false,
+            supervisor_tokens: 0,
         });
         self.set(task, Some(SessionRef { slot, serial, key }));
         remaining_count
@@ -132,6 +135,12 @@ impl Sessions {
     /// The conversation of the session of `task`, unless that has ended.
     pub(in crate::swarm) fn conversation(&self, task: TaskId) -> Option<ConversationId> {
         Some(self.session(task)?.conversation)
+    }
+
+    /// The length of a supervisor's history of the session of `task`, unless that has ended.
+    pub(in crate::swarm) fn supervisor_tokens(&mut self, task: TaskId) -> Option<&mut u32> {
+        let reference = self.of_tasks[task.index()].filter(|_| self.session(task).is_some())?;
+        Some(&mut self.table[reference.slot as usize].supervisor_tokens)
     }
 
     /// The index of the recorded request that `task` replays, if its session is recorded and has not ended.

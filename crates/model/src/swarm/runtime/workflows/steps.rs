@@ -2,6 +2,7 @@
 
 use ceiling_core::internal::Stream;
 
+use crate::swarm::behavior::actions::SubagentStep;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::parentage::Parentage;
 use crate::swarm::state::workflow::{HandOff, WorkflowId};
@@ -121,6 +122,22 @@ pub(in crate::swarm) fn open_subagent<P: Ports>(
     task
 }
 
+/// Starts the workflow of a turn of `agent`, which continues the latency account of `sender`. Returns its only step.
+pub(in crate::swarm) fn open_turn<P: Ports>(
+    engine: &mut Engine<P>,
+    sender: TaskId,
+    key: u64,
+    place: SubagentStep,
+    agent: AgentId,
+) -> TaskId {
+    let parentage = Parentage { group: None, depth: 0, agent: Some(agent), has_begun: false, is_turn: true };
+    let turn = open_subagent(engine, sender, key, place.entry, parentage);
+    let task = engine.tasks.get_mut(turn);
+    *task = task.followed_by(place.step, task.work);
+    assign(engine, turn, agent);
+    turn
+}
+
 /// Draws a new duration for the work of `task`. Each `number` gives another duration.
 pub(in crate::swarm) fn redraw<P: Ports>(engine: &mut Engine<P>, task: TaskId, number: u64) {
     let task = engine.tasks.get_mut(task);
@@ -135,7 +152,7 @@ pub(in crate::swarm) fn copy_account<P: Ports>(engine: &mut Engine<P>, from: Tas
     inherit(engine, from, to);
 }
 
-/// Passes the trace entries, the age of the context and the session from one task to another.
+/// Passes the trace entries, the age of the context, the session and the cascade from one task to another.
 fn inherit<P: Ports>(engine: &mut Engine<P>, from: TaskId, to: TaskId) {
     if let Some(log) = engine.latency.trace() {
         log.note_continued(from, to, engine.tasks.get(to));
@@ -145,5 +162,8 @@ fn inherit<P: Ports>(engine: &mut Engine<P>, from: TaskId, to: TaskId) {
     }
     if let Some(sessions) = engine.sessions.get_mut() {
         sessions.copy(from, to);
+    }
+    if let Some(inboxes) = engine.inboxes.get_mut() {
+        inboxes.cascades.copy(from, to);
     }
 }

@@ -20,10 +20,12 @@ pub(super) struct Claims {
 
 #[derive(Clone, Debug, Default)]
 struct Job {
-    /// The copies that have not finished.
+    /// All copies, until the first has finished.
     copies: Vec<TaskId>,
     copy_count: u64,
-    is_done: bool,
+    finished_count: u64,
+    /// Whether an agent has executed a copy. A queue learns of that later.
+    is_executed: bool,
 }
 
 /// The outcome of finishing one copy of a job.
@@ -52,18 +54,27 @@ impl Claims {
         copy
     }
 
+    /// Reports the work on `task`, which has just ended, as a duplicate if an agent has executed another copy before.
+    #[inline]
+    pub(super) fn note_executed<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+        let job = self.job_of.get(&task).and_then(|number| self.jobs.get_mut(number));
+        if job.is_some_and(|job| std::mem::replace(&mut job.is_executed, true)) {
+            fabric.note_duplicate(task);
+        }
+    }
+
     /// Marks one copy of a job as finished.
     pub(super) fn finish(&mut self, task: TaskId) -> Finish {
         self.end_lease(task);
         let Some(number) = self.job_of.remove(&task) else { return Finish::First(Vec::new()) };
         let job = self.jobs.get_mut(&number).expect("a job exists while it has copies");
-        job.copies.retain(|copy| *copy != task);
-        let was_done = std::mem::replace(&mut job.is_done, true);
-        let others = job.copies.clone();
-        if others.is_empty() {
+        job.finished_count += 1;
+        let (is_first, mut others) = (job.finished_count == 1, std::mem::take(&mut job.copies));
+        others.retain(|copy| *copy != task);
+        if job.finished_count > job.copy_count {
             self.jobs.remove(&number);
         }
-        if was_done { Finish::Duplicate } else { Finish::First(others) }
+        if is_first { Finish::First(others) } else { Finish::Duplicate }
     }
 
     /// Starts a lease on `task`, and returns the lease number.

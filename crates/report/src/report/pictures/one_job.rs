@@ -1,0 +1,82 @@
+//! The charts of one job: its speed-up and relative cost, and where the agents' time goes.
+
+use ceiling_charts::{
+    Axis, Bar, BarPanel, Chart, Colour, Guide, Measure, Panel, Part, Point, Series, Size, StackedBars, Unit,
+};
+use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_study::experiment::CellResult;
+
+use ceiling_wording::metrics::TIME_USES;
+use ceiling_wording::phrases;
+
+use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
+use super::{heading, short_count};
+use crate::report::Study;
+use crate::report::remedies::status_label;
+use crate::report::run_answer::one_job::{cost_noun, helpful_count_max};
+
+/// The index of the color of each use of time, in the order of [`TIME_USES`].
+const USE_COLORS: [usize; 5] = [6, 1, 2, 5, 0];
+
+pub(super) fn speedup(study: &Study<'_>) -> Option<Chart> {
+    let scenario = &study.loaded.scenario;
+    let [first, .., last] = scenario.agent_counts[..] else { return None };
+    let compared = study.cells.iter().find(|cell| cell.estimate_of(MetricKey::Speedup).is_some())?;
+    let fewest = scenario.agent_count_min();
+    let ideal = [first, last].map(|count| Point::at(count.into(), f64::from(count) / f64::from(fewest)));
+    let mut speedups = topology_series(study, MetricKey::Speedup);
+    speedups.push(Series::new("linear scaling", Colour::Ideal).with_points(ideal).dotted());
+    let cost = cost_noun(compared).unwrap_or("cost");
+    let mut ends: Vec<Option<u32>> =
+        study.topologies().into_iter().map(|index| helpful_count_max(study, index)).collect();
+    ends.dedup();
+    let end = ends[0]
+        .filter(|_| ends.len() == 1)
+        .map(|count| Guide::vertical(count.into(), "more do not help", Colour::Guide));
+    let label = format!("relative to {}", phrases::agents(fewest));
+    let costs = topology_series(study, MetricKey::RelativeCost);
+    let highest = costs.iter().flat_map(|line| &line.points).filter_map(Point::value).fold(0.0, f64::max);
+    let cost_axis = match highest > 10.0 {
+        true => Axis::log(label.clone(), Unit::Count),
+        false => Axis::linear(label.clone(), Unit::Count).covering(0.0, 2.0),
+    };
+    let panels = [
+        Panel::new("speed-up", Axis::log(label, Unit::Count)).with_series(speedups).with_guides(end),
+        Panel::new(cost, cost_axis).with_series(costs),
+    ];
+    let lines = lines_over(agents(), panels)?.side_by_side().with_own_ranges().with_keys(run_keys(study));
+    let title = format!("Speed-up and {cost} of the job by number of agents");
+    Some(Chart::lines(heading(study, &title), lines).with_size(Size::WIDE))
+}
+
+pub(super) fn agent_time(study: &Study<'_>) -> Option<Chart> {
+    let ratio = |cell: &CellResult, metric| cell.estimate_of(metric).map(|estimate| estimate.mean);
+    let uses = TIME_USES.into_iter().zip(USE_COLORS);
+    let uses: Vec<_> = uses
+        .filter(|((metric, _), _)| study.cells.iter().any(|cell| ratio(cell, *metric) > Some(0.0)))
+        .collect();
+    let bar = |cell: &CellResult| {
+        let all_s =
+            ratio(cell, MetricKey::BacklogDoneMax).map(|done_s| done_s * f64::from(cell.cell.agent_count));
+        let amounts: Option<Vec<f64>> =
+            uses.iter().map(|((metric, _), _)| Some(ratio(cell, *metric)? * all_s?)).collect();
+        let label =
+            if cell.status() == RunStatus::Complete { "no data".to_owned() } else { status_label(cell) };
+        amounts.map_or(Bar::Absent(label), Bar::Amounts)
+    };
+    let panels = study.topologies().into_iter().map(|index| BarPanel {
+        title: study.loaded.scenario.topologies[index].name.clone(),
+        colour: Colour::Topology(index),
+        rows: vec![study.of_topology(index).map(bar).collect()],
+    });
+    let bars = StackedBars {
+        category_label: "agents".to_owned(),
+        categories: study.loaded.scenario.agent_counts.iter().copied().map(short_count).collect(),
+        measures: vec![Measure::shares("time of all agents", Unit::Seconds)],
+        panels: panels.collect(),
+        parts: uses.iter().map(|((_, label), color)| Part::new(*label, *color)).collect(),
+    };
+    let size = Size::WIDE.with_room_for(study.topologies().len());
+    (!uses.is_empty())
+        .then(|| Chart::bars(heading(study, "Where the agents' time goes"), bars).with_size(size))
+}

@@ -1,0 +1,78 @@
+//! The notes of an answer on what its cost omits, and on work that waits at a busy agent by default.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_model::swarm::Assignment;
+use ceiling_model::workload::ArrivalPlan;
+
+use crate::report::Study;
+use crate::report::table::unpriced_models;
+
+/// A note lists at most this many steps.
+const NAME_COUNT_MAX: usize = 3;
+
+/// Says what is missing if the cost is unknown or incomplete, although the scenario has prices or is one job with tokens.
+pub(super) fn of_cost(study: &Study<'_>) -> Option<String> {
+    let scenario = &study.loaded.scenario;
+    let is_measured =
+        study.cells.iter().flat_map(|cell| &cell.runs).any(|run| run.summary.counts.completed > 0);
+    if !is_measured || scenario.recording.is_some() {
+        return None;
+    }
+    let has = |metric| {
+        study.cells.iter().any(|cell| cell.estimate_of(metric).is_some_and(|tokens| tokens.mean > 0.0))
+    };
+    let (has_input, has_output) = (has(MetricKey::InputTokens), has(MetricKey::OutputTokens));
+    if !scenario.has_prices() {
+        let note = "The cost is unknown, because there are no prices. Set `workload.prices`.";
+        return (scenario.is_one_job() && (has_input || has_output)).then(|| note.to_owned());
+    }
+    if let Some(clause) = unpriced_models(study) {
+        return Some(format!("The cost is unknown, because {clause}."));
+    }
+    let mut names = scenario.work_without_tokens();
+    let more = names.split_off(names.len().min(NAME_COUNT_MAX)).len();
+    names.extend((more > 0).then(|| format!("{more} more")));
+    let effect = if study.has_values(MetricKey::Cost) { "incomplete" } else { "unknown" };
+    let keys = if scenario.behavior.bodies.is_some() {
+        "`output`"
+    } else {
+        "`input` and `output`, or `workload.tokens`"
+    };
+    let missing = if has_input { "output" } else { "input" };
+    match names.is_empty() {
+        true => (has_input != has_output)
+            .then(|| format!("The cost includes no {missing} tokens, because the scenario states none.")),
+        false => Some(format!(
+            "The cost is {effect}, because token counts are missing for {}. Set {keys}.",
+            names.join(", ")
+        )),
+    }
+}
+
+/// An indented line if a backlog or admitted work waits at busy agents, although the scenario does not ask for that.
+pub(super) fn of_binding(study: &Study<'_>, topology: usize) -> Option<String> {
+    let (scenario, written) = (&study.loaded.scenario, &study.loaded.file.topology[topology]);
+    let has_own_agents =
+        matches!(scenario.workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, .. })
+            && scenario.workload.blueprint.is_a_task_alone();
+    let has_jobs =
+        scenario.is_one_job() && scenario.workload.backlog.is_some_and(|backlog| backlog.job_count > 1);
+    let is_shared = (has_jobs || scenario.behavior.admission.is_some()) && !has_own_agents;
+    let is_bound = written.assignment.is_none()
+        && scenario.topologies[topology].assignment == Assignment::Fixed
+        && (!scenario.workload.blueprint.is_a_task_alone() || !has_coordinator(study, topology));
+    let waits = study.of_topology(topology).any(|cell| {
+        cell.cell.agent_count > 1
+            && cell.estimate_of(MetricKey::WaitForAgentMean).is_some_and(|wait| wait.mean > 0.0)
+    });
+    let remedy = match written.coordination.assignments().contains(&Assignment::AnyIdle) {
+        true => "set `assignment = \"any_idle\"`",
+        false => "use `shared_list` or `work_queue`",
+    };
+    (is_shared && is_bound && waits)
+        .then(|| format!("\n  Each job waits for an agent that is chosen in advance, even if others are idle. To avoid that, {remedy}."))
+}
+
+fn has_coordinator(study: &Study<'_>, topology: usize) -> bool {
+    study.loaded.scenario.topologies[topology].coordination.coordinator_count(1) > 0
+}

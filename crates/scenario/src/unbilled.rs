@@ -1,0 +1,47 @@
+//! Finds the work that a scenario's cost omits, because it has no token counts.
+
+use ceiling_model::internal::Action;
+use ceiling_model::workload::{ArrivalPlan, TaskLaw};
+
+use super::Model;
+
+#[doc(hidden)]
+impl Model {
+    /// Whether the scenario states any price.
+    pub fn has_prices(&self) -> bool {
+        let mut models = self.behavior.models.iter().flat_map(|models| &models.list);
+        self.workload.prices.is_some() || models.any(|model| model.prices.is_some())
+    }
+
+    /// Names each step, kind of work and body whose model calls have no token counts, such as `` step `plan` ``.
+    pub fn work_without_tokens(&self) -> Vec<String> {
+        let (plan, bodies) = (&self.workload, self.behavior.bodies.as_ref());
+        let steps = &plan.blueprint.steps;
+        let is_counted = steps.is_empty()
+            && (plan.history.is_some()
+                || matches!(&plan.arrivals, ArrivalPlan::Trace(trace) if trace.has_tokens));
+        let mut names: Vec<String> = Vec::new();
+        for kind in (0..plan.kinds.0.len().max(1)).filter(|_| !is_counted) {
+            let own = plan.kinds.0.get(kind);
+            let is_plain = |step: usize| bodies.is_none_or(|bodies| bodies.of_steps[kind][step].is_none());
+            let law = |step: usize| -> &TaskLaw {
+                own.and_then(|own| own.steps.get(step)).unwrap_or(&plan.steps[step])
+            };
+            let plain = steps.iter().enumerate().filter(|(index, step)| !step.is_human && is_plain(*index));
+            let uncounted = plain.filter(|(index, _)| !law(*index).has_tokens());
+            names.extend(uncounted.map(|(_, step)| format!("step `{}`", step.name)));
+            if steps.is_empty() && is_plain(0) && !own.map_or(&plan.task, |own| &own.law).has_tokens() {
+                names.push(own.map_or_else(|| "the tasks".to_owned(), |own| format!("`{}` work", own.name)));
+            }
+        }
+        let lacks_output = |action: &Action| matches!(action, Action::Call(call) if call.output.is_none());
+        let uncounted = bodies
+            .iter()
+            .flat_map(|bodies| &bodies.list)
+            .filter(|body| body.action.flattened().any(lacks_output));
+        names.extend(uncounted.map(|body| format!("a call of `{}`", body.name)));
+        let mut seen = std::collections::BTreeSet::new();
+        names.retain(|name| seen.insert(name.clone()));
+        names
+    }
+}

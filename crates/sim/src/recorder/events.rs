@@ -1,0 +1,307 @@
+//! What the recorder does at each event of a run.
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_model::internal::{Answered, WorkEvent};
+use ceiling_model::swarm::{AgentId, ContextAge, Decision, Fate, Packet, Recorder, Task, TaskId, Work};
+
+use super::StandardRecorder;
+use crate::agent_time::Waste;
+use crate::counters::GateVisits;
+use crate::latency_record::LatencyRecord;
+
+impl StandardRecorder {
+    /// Returns the latency records for the kind of `task` and for the arrival phase at time `at`.
+    fn groups_of(&mut self, task: &Task, at: SimTime) -> impl Iterator<Item = &mut LatencyRecord> {
+        let kind = Some(usize::from(task.work.kind)).filter(|kind| *kind < self.kind_count);
+        let phase = self.phases.at(at).map(|phase| self.kind_count + phase);
+        let is_own = move |index: usize| Some(index) == kind || Some(index) == phase;
+        self.groups.iter_mut().enumerate().filter(move |(index, _)| is_own(*index)).map(|(_, group)| group)
+    }
+
+    /// Records the latency of a task that arrived in the window and has completed or been censored.
+    fn record_latency(&mut self, now: SimTime, task: &Task) {
+        let (latency, deadline) = (now - task.released_at, self.deadline);
+        self.whole.record_latency(latency, task, deadline);
+        if !self.groups.is_empty() {
+            self.groups_of(task, task.released_at)
+                .for_each(|group| group.record_latency(latency, task, deadline));
+        }
+        let period = self.periods.as_mut().map(|periods| periods.at(task.released_at));
+        period.into_iter().for_each(|period| period.record_latency(latency, task, deadline));
+        if let Some(rounds) = &mut self.rounds {
+            rounds.record(task.work.round as usize, task.work.solve.as_s());
+        }
+    }
+
+    fn is_rework(&self, task: &Task) -> bool {
+        task.step().is_some_and(|step| self.repetitions.contains(step))
+    }
+
+    #[inline(never)]
+    fn note_work(&mut self, now: SimTime, id: TaskId, task: &Task, event: WorkEvent) {
+        let of_reuse = self.learning.as_mut().map(|learning| std::mem::take(&mut learning.waste));
+        let done_at = self.backlog.as_ref().and_then(|backlog| backlog.done_at);
+        let late_ns = done_at.map_or(0, |done_at| now.since(done_at).as_ns());
+        let waste = Waste { is_rework: self.is_rework(task), late_ns, ..of_reuse.unwrap_or_default() };
+        self.agent_time.iter_mut().for_each(|time| time.note(id, task, event, waste));
+    }
+}
+
+/// Declares methods that only call the method of the same name of the learning recorder, if there is one.
+macro_rules! forward_to_learning {
+    ($($method:ident($($argument:ident: $type:ty),*);)*) => {
+        $(fn $method(&mut self, $($argument: $type),*) {
+            if let Some(learning) = &mut self.learning {
+                learning.$method($($argument),*);
+            }
+        })*
+    };
+}
+
+impl Recorder for StandardRecorder {
+    #[inline]
+    fn on_released(&mut self, now: SimTime) {
+        self.released_in_window += u64::from(self.window.contains(now));
+        if let Some(backlog) = &mut self.backlog {
+            backlog.note_released(now);
+        }
+        if let Some(timeline) = &mut self.timeline {
+            timeline.count_released(now);
+        }
+    }
+
+    fn on_step_ended(&mut self, now: SimTime, task: &Task, is_done: bool) {
+        if self.window.contains(now) {
+            self.input_tokens += u64::from(task.work.input_tokens);
+            self.output_tokens += u64::from(task.work.output_tokens);
+            self.ended_step_count += 1;
+            self.step_count += u64::from(is_done);
+            self.repeated_count += u64::from(is_done && self.is_rework(task));
+        }
+    }
+
+    fn on_joined(&mut self, task: &Task, barrier_ns: i64) {
+        if self.window.contains(task.released_at) {
+            self.barrier_ns += i128::from(barrier_ns);
+            self.joined_count += 1;
+        }
+    }
+
+    fn on_completed(&mut self, now: SimTime, task: &Task) {
+        if let Some(latencies) = &mut self.pilot {
+            return latencies.record(now, (now - task.released_at).as_ns());
+        }
+        if self.window.contains(task.released_at) {
+            self.record_latency(now, task);
+        }
+        let is_in_window = u64::from(self.window.contains(now));
+        self.whole.completed_in_window += is_in_window;
+        if !self.groups.is_empty() {
+            self.groups_of(task, now).for_each(|group| group.completed_in_window += is_in_window);
+        }
+        if let Some(backlog) = &mut self.backlog {
+            backlog.note_ended(now, task, Fate::Open);
+        }
+        if let Some(completions) = &mut self.completions {
+            completions.count(now);
+        }
+        if let Some(timeline) = &mut self.timeline {
+            timeline.count_completed(now);
+        }
+        if let Some(learning) = &mut self.learning {
+            learning.on_completed(now);
+        }
+    }
+
+    forward_to_learning! {
+        on_decided(now: SimTime, agent: AgentId, task: &Task, decision: &Decision);
+        on_answered(now: SimTime, answered: Answered);
+        on_match_evicted(now: SimTime);
+        on_similarity_judged(now: SimTime, preferring_first_count: u32);
+        on_networks_compared(now: SimTime, first_count: u32, has_moved: bool);
+        on_emitted(now: SimTime, interested_count: u32);
+        on_usable(now: SimTime, agent: AgentId, packet: &Packet, is_interested: bool);
+        on_copy(now: SimTime);
+        on_routed(now: SimTime, hop_count: u8);
+    }
+
+    fn on_censored(&mut self, now: SimTime, task: &Task) {
+        // The time elapsed so far is a lower bound on the latency.
+        if self.window.contains(task.released_at) {
+            self.record_latency(now, task);
+        }
+        // If no agent has started the task, its wait so far is a lower bound on its start wait.
+        if !task.has_begun() {
+            self.on_begun(now, task);
+        }
+        if let Some(backlog) = &mut self.backlog {
+            backlog.note_done(now, task);
+        }
+    }
+
+    fn on_coordinator_served(&mut self, now: SimTime, index: usize, wait: SimDuration, stay: SimDuration) {
+        if self.window.contains(now)
+            && let Some(visits) = self.coordinators.get_mut(index)
+        {
+            visits.waits.record(wait.as_ns());
+            visits.waited_count += u64::from(!wait.is_zero());
+            visits.stay_ns += u128::from(stay.as_ns());
+        }
+    }
+
+    fn on_gate_reached(&mut self, now: SimTime) {
+        self.backlog.iter_mut().for_each(|backlog| backlog.note_at_gate(now, true));
+    }
+
+    fn on_gate_served(&mut self, now: SimTime, index: usize, wait: SimDuration) {
+        self.backlog.iter_mut().for_each(|backlog| backlog.note_at_gate(now, false));
+        if self.window.contains(now) {
+            GateVisits::note(&mut self.gates, index, wait);
+        }
+    }
+
+    fn on_unit_taken(&mut self, now: SimTime, index: usize, wait: SimDuration) {
+        if self.window.contains(now) {
+            GateVisits::note(&mut self.units, index, wait);
+        }
+    }
+
+    fn on_lost(&mut self, now: SimTime, task: &Task, fate: Fate) {
+        self.losses.ended_count += u64::from(self.window.contains(now));
+        self.backlog.iter_mut().for_each(|backlog| backlog.note_ended(now, task, fate));
+        self.agent_time.iter_mut().for_each(|time| time.note_failed_job(task));
+        self.timeline.iter_mut().for_each(|timeline| timeline.count_lost(now));
+        if self.window.contains(task.released_at) {
+            self.losses.given_up_count += u64::from(fate == Fate::GivenUp);
+            self.losses.lost_count += u64::from(fate == Fate::Lost);
+            self.losses.overtaken_count += u64::from(fate == Fate::Overtaken);
+        }
+    }
+
+    fn on_fetched(&mut self, now: SimTime, wait: SimDuration) {
+        if self.window.contains(now) {
+            self.fetches.job_count += 1;
+            self.fetches.wait_ns += u128::from(wait.as_ns());
+            self.fetches.wait_max = self.fetches.wait_max.max(wait);
+        }
+    }
+
+    fn on_agents_up(&mut self, now: SimTime, count: u32) {
+        let level = self.agents_up.get_or_insert_default();
+        level.set(now, count.into(), self.window);
+    }
+
+    #[inline]
+    fn on_begun(&mut self, now: SimTime, task: &Task) {
+        if self.whole.starts.is_some() && self.window.contains(task.released_at) {
+            let wait = now - task.released_at;
+            self.whole.note_start(wait);
+            self.groups_of(task, task.released_at).for_each(|group| group.note_start(wait));
+            self.periods.iter_mut().for_each(|periods| periods.at(task.released_at).note_start(wait));
+        }
+    }
+
+    fn on_empty_fetch(&mut self, now: SimTime) {
+        self.fetches.empty_count += u64::from(self.window.contains(now));
+    }
+
+    fn on_done_again(&mut self, now: SimTime) {
+        self.fetches.done_again_count += u64::from(self.window.contains(now));
+    }
+
+    fn on_call_failed(&mut self, now: SimTime, work: &Work, spent: SimDuration) {
+        if self.window.contains(now) {
+            self.calls.failed_count += 1;
+            self.calls.wasted_ns += u128::from(spent.as_ns());
+            self.input_tokens += u64::from(work.input_tokens);
+        }
+    }
+
+    fn on_record_written(&mut self, now: SimTime, index: usize, released_at: SimTime, is_overwrite: bool) {
+        if let Some(records) = &mut self.records {
+            records.note_written(now, index, released_at, is_overwrite);
+        }
+    }
+
+    fn on_conflict(&mut self, now: SimTime) {
+        if let Some(records) = &mut self.records {
+            records.note_conflict(now);
+        }
+    }
+
+    fn on_context_used(&mut self, now: SimTime, context: ContextAge) {
+        if self.window.contains(now) {
+            self.contexts.note(context);
+        }
+    }
+
+    #[inline(always)]
+    fn on_work(&mut self, now: SimTime, id: TaskId, task: &Task, event: WorkEvent) {
+        if self.agent_time.is_some() {
+            self.note_work(now, id, task, event);
+        }
+    }
+
+    fn on_tokens_wasted(&mut self, at: SimTime, input_tokens: u32, output_tokens: u32) {
+        if self.window.contains(at) {
+            self.input_tokens += u64::from(input_tokens);
+            self.output_tokens += u64::from(output_tokens);
+        }
+    }
+
+    fn on_service_wasted(&mut self, _now: SimTime, spent: SimDuration) {
+        self.agent_time.iter_mut().for_each(|time| time.note_failed_service(spent));
+    }
+
+    fn on_redone(&mut self, now: SimTime, spent: SimDuration) {
+        if self.window.contains(now) {
+            self.losses.redone_ns += u128::from(spent.as_ns());
+        }
+    }
+
+    fn on_adapted(&mut self, _now: SimTime) {
+        self.losses.adapted_count += 1;
+    }
+
+    fn on_fault(&mut self, now: SimTime, begins: bool) {
+        if let Some(completions) = &mut self.completions {
+            completions.note_fault(now, begins);
+        }
+    }
+
+    fn watches_load(&self) -> bool {
+        self.timeline.is_some()
+    }
+
+    fn on_load_changed(&mut self, now: SimTime, busy_cores: i64, waiting_jobs: i64) {
+        if let Some(timeline) = &mut self.timeline {
+            timeline.change_coordinator(now, busy_cores, waiting_jobs);
+        }
+    }
+
+    fn on_tokens_spent(&mut self, now: SimTime, input_tokens: u32, output_tokens: u32) {
+        let tokens = self.supervisor_tokens.get_or_insert_default();
+        if self.window.contains(now) {
+            tokens.input += u64::from(input_tokens);
+            tokens.output += u64::from(output_tokens);
+        }
+    }
+
+    fn on_call_refused(&mut self, now: SimTime) {
+        self.calls.refused_count += u64::from(self.window.contains(now));
+    }
+
+    fn on_call_served(&mut self, now: SimTime, wait: SimDuration) {
+        if self.window.contains(now) {
+            self.calls.served_count += 1;
+            self.calls.wait_ns += u128::from(wait.as_ns());
+        }
+    }
+
+    #[inline]
+    fn on_minds_changed(&mut self, now: SimTime, busy_model_slots: i64) {
+        if let Some(timeline) = &mut self.timeline {
+            timeline.change_minds(now, busy_model_slots);
+        }
+    }
+}
