@@ -63,6 +63,7 @@ directories! {
     loops_under_a_quota
     network_partition
     new_output_form
+    one_job
     outcome_packet
     poisoned_outcomes
     polling_rate
@@ -74,6 +75,7 @@ directories! {
     real_queries
     routing_at_scale
     sequencer_failover
+    shards_and_locks
     shards_and_trees
     shards_and_trees_ceilings = "shards_and_trees"
     shared_lock
