@@ -15,6 +15,9 @@ use super::footprint::Footprint;
 use super::input::Input;
 use super::output::eprint;
 
+/// The resolved combinations of a sweep may use the memory that its results leave, divided by this.
+const KEPT_COMBINATIONS_DIVISOR: u64 = 8;
+
 /// Memory for one run's results, including its CSV rows, which is held until all files are written. Measured as 866 MB
 /// for 100,000 runs of two agents.
 pub(super) const BYTES_PER_RUN: u64 = 8_700;
@@ -134,9 +137,11 @@ impl Capacity {
     /// The capacity for all cells of `plan`. Fails if its results or one of its runs do not fit.
     pub(super) fn for_plan(input: &Input, plan: &SweepPlan) -> Result<Capacity, Failure> {
         let (limits, result_bytes) = (Limits::detect(), check_results_of(input, plan)?);
+        let spare_bytes = limits.resident.min(limits.address_space).saturating_sub(result_bytes);
+        input.loaded.keep_up_to(spare_bytes / KEPT_COMBINATIONS_DIVISOR);
         let mut count = usize::MAX;
         for combination in 0..plan.combination_count() {
-            let loaded = input.loaded.combination(combination);
+            let loaded = input.loaded.shared(combination);
             for index in plan.cells_of(combination) {
                 count = count.min(limits.check(&loaded, plan.cell(index).cell, result_bytes)?);
             }

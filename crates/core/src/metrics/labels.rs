@@ -1,5 +1,7 @@
 //! The names of metrics for people: `p99 coordination latency` for `coordination_latency_s_p99`.
 
+use std::sync::LazyLock;
+
 use super::MetricKey;
 
 /// The statistics that can end the name of a metric.
@@ -86,6 +88,18 @@ const LABELS: &[(&str, &str)] = &[
     ("speedup", "speed-up"),
 ];
 
+/// A metric with its label and the words of its column, both in lower case, and its statistic.
+type Names = (MetricKey, [String; 2], Option<&'static str>);
+
+/// Every combination of a sweep looks up metrics, so their names are built once.
+static NAMES: LazyLock<Vec<Names>> = LazyLock::new(|| {
+    let names = |metric: &MetricKey| {
+        let (label, qualifier) = metric.words();
+        (*metric, [label, metric.column_words().0].map(|name| name.to_lowercase()), qualifier)
+    };
+    MetricKey::ALL.iter().map(names).collect()
+});
+
 impl MetricKey {
     /// The label, and the statistic if the metric has one: `coordination latency` and `p99`.
     pub fn words(self) -> (String, Option<&'static str>) {
@@ -148,15 +162,14 @@ impl MetricKey {
         let words = words.join(" ");
         let words =
             SYNONYMS.iter().find(|(synonym, _)| *synonym == words).map_or(&*words, |(_, label)| label);
-        let is_named = |metric: &&MetricKey| {
-            let (own, qualifier) = metric.words();
+        let is_named = |(_, names, qualifier): &&Names| {
             let is_asked = match asked {
-                Some(_) => qualifier == asked,
+                Some(_) => *qualifier == asked,
                 None => matches!(qualifier, None | Some("mean")),
             };
-            is_asked && [own, metric.column_words().0].iter().any(|name| name.to_lowercase() == words)
+            is_asked && names.iter().any(|name| name == words)
         };
-        MetricKey::ALL.iter().find(is_named).copied()
+        NAMES.iter().find(is_named).map(|(metric, ..)| *metric)
     }
 }
 

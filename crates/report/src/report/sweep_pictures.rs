@@ -4,6 +4,8 @@
 //! counts, each metric is a file with a panel per count. With several axes, each metric is a file with a panel per
 //! combination of the other axes. A heat map is added if the scenario requests one.
 
+use std::sync::Arc;
+
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::{Axis as SweptAxis, Loaded};
@@ -41,8 +43,8 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
         Ok(sweep_panels) => sweep_panels,
         Err(note) => return Ok((Vec::new(), note)),
     };
-    let variants: Vec<Loaded> =
-        (0..study.results.len()).map(|index| study.loaded.combination(index)).collect();
+    let variants: Vec<Arc<Loaded>> =
+        (0..study.results.len()).map(|index| study.loaded.shared(index)).collect();
     let studies = variants
         .iter()
         .zip(study.results)

@@ -3,7 +3,7 @@
 //! Each study is formatted by the functions for a single study, preceded by its axis values. Without a sweep there is
 //! one study and no axis values.
 
-use ceiling_scenario::{Axis, Loaded, LoadedSweep, SweptValue};
+use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
 use ceiling_study::experiment::{CellResult, FoundCeiling, Searched};
 use serde_json::{Map, Value};
 
@@ -43,11 +43,10 @@ impl<'a> SweepStudy<'a> {
         !self.loaded.axes().is_empty()
     }
 
-    /// Calls `visit` with the axis values and the study of each combination. Only one resolved scenario is in memory at
-    /// a time.
+    /// Calls `visit` with the axis values and the study of each combination.
     pub fn visit(&self, mut visit: impl FnMut(&[String], &Study<'_>)) {
         for (combination, cells) in self.results.iter().enumerate() {
-            let variant: Loaded = self.loaded.combination(combination);
+            let variant = self.loaded.shared(combination);
             let values: Vec<String> =
                 self.loaded.values(combination).into_iter().map(SweptValue::text).collect();
             visit(&values, &Study { loaded: &variant, cells, found: self.found() });

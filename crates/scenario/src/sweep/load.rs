@@ -1,9 +1,10 @@
 //! Loads and validates a scenario with every combination of its sweep.
 //!
-//! The combinations may not all fit in memory. Only the document and the list of combinations to run are retained, and
-//! each combination is resolved again on demand.
+//! Validation retains only the document and the list of combinations to run. A combination is resolved again when it is
+//! first needed, and is then kept if memory allows.
 
-use std::sync::{LazyLock, Mutex, PoisonError};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
 use ceiling_core::metrics::ResourceLoad;
 
@@ -21,6 +22,10 @@ use crate::statement::{Sizes, Statement};
 /// The top-level keys that apply to the whole sweep, and so are not read for each combination.
 const SWEEP_WIDE_KEYS: [&str; 3] = ["sweep", "expect", "claim"];
 
+/// The memory of a resolved combination, measured with one hub.
+const BYTES_PER_COMBINATION: u64 = 10_000;
+const KEPT_BYTES_DEFAULT: u64 = 20_000_000;
+
 /// A scenario whose combinations are all valid. Without a sweep, it has one combination.
 pub struct LoadedSweep {
     document: Document,
@@ -28,6 +33,10 @@ pub struct LoadedSweep {
     /// The files that the scenario refers to, and their cache.
     files: Mutex<(Box<dyn ScenarioFiles + Send>, FileCache)>,
     checked: Checked,
+    /// The memory that `kept` may use.
+    kept_bytes_max: AtomicU64,
+    /// By combination. It is empty with a recording, whose combinations can be large.
+    kept: Vec<OnceLock<Arc<Loaded>>>,
 }
 
 /// The result of validating a scenario with all its combinations.
@@ -60,8 +69,22 @@ impl LoadedSweep {
         let document = document(sources);
         let mut cached = CachedFiles { files: &mut files, cache: &mut cache };
         let checked = check_document(&document, default_name, &mut cached)?;
+        let kept_count = checked
+            .swept
+            .as_ref()
+            .filter(|_| checked.first.scenario.recording.is_none())
+            .map_or(0, |swept| swept.selected.len());
+        let kept = vec![OnceLock::new(); kept_count];
+        let kept_bytes_max = AtomicU64::new(KEPT_BYTES_DEFAULT);
         let files: Mutex<(Box<dyn ScenarioFiles + Send>, FileCache)> = Mutex::new((Box::new(files), cache));
-        Ok(LoadedSweep { document, default_name: default_name.to_owned(), files, checked })
+        Ok(LoadedSweep {
+            document,
+            default_name: default_name.to_owned(),
+            files,
+            checked,
+            kept,
+            kept_bytes_max,
+        })
     }
 
     /// Returns the `[sweep]` table as written, if the scenario has one.
@@ -137,6 +160,21 @@ impl LoadedSweep {
     #[doc(hidden)]
     pub fn base(&self) -> &Loaded {
         &self.checked.first
+    }
+
+    /// Like [`LoadedSweep::combination`], for callers that only read it.
+    #[doc(hidden)]
+    pub fn shared(&self, combination: usize) -> Arc<Loaded> {
+        let resolve = || Arc::new(self.combination(combination));
+        let bytes = (combination * self.base().scenario.topologies.len()) as u64 * BYTES_PER_COMBINATION;
+        let kept = self.kept.get(combination).filter(|_| bytes < self.kept_bytes_max.load(Ordering::Relaxed));
+        kept.map_or_else(resolve, |kept| Arc::clone(kept.get_or_init(resolve)))
+    }
+
+    /// Limits the memory of the combinations that [`LoadedSweep::shared`] keeps. It affects only the speed.
+    #[doc(hidden)]
+    pub fn keep_up_to(&self, bytes: u64) {
+        self.kept_bytes_max.store(bytes, Ordering::Relaxed);
     }
 
     /// Resolves and returns the scenario of a combination, without its `[sweep]` table.

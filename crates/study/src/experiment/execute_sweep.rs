@@ -3,6 +3,7 @@
 //! Only the scenarios of one block of combinations are in memory at a time.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use ceiling_scenario::{Loaded, LoadedSweep, SweptValue};
 use rayon::prelude::*;
@@ -75,7 +76,7 @@ pub fn execute_cell(
     }
     let SweepCell { combination, cell } = plan.cell(index);
     let planned = [(combination, index..index + 1)];
-    let scenario = &loaded.combination(combination).scenario;
+    let scenario = &loaded.shared(combination).scenario;
     execution.observer.on_started(&Plan { scenario, cells: vec![cell] }.pieces(0..scenario.replicate_count));
     let cells = on_threads(execution, || execute_block(loaded, plan, &planned, execution, None))?;
     Ok(cells.into_iter().next())
@@ -98,7 +99,7 @@ fn execute_block(
     execution: &Execution<'_>,
     precision: Option<&Precision>,
 ) -> Result<Vec<CellResult>, SweepError> {
-    let variants: Vec<(Loaded, Option<CacheKeys>)> =
+    let variants: Vec<(Arc<Loaded>, Option<CacheKeys>)> =
         planned.par_iter().map(|(index, _)| variant(loaded, *index, execution)).collect();
     let plans = planned.iter().zip(&variants).map(|((_, cells), (variant, cache_keys))| {
         let mut cells: Vec<Cell> = cells.clone().map(|index| plan.cell(index).cell).collect();
@@ -128,8 +129,8 @@ pub(super) fn variant(
     loaded: &LoadedSweep,
     combination: usize,
     execution: &Execution<'_>,
-) -> (Loaded, Option<CacheKeys>) {
-    let variant = loaded.combination(combination);
+) -> (Arc<Loaded>, Option<CacheKeys>) {
+    let variant = loaded.shared(combination);
     // The scenario only contains the file names of its traces, which need not be unique across directories.
     let several = if loaded.traces().len() > 1 { loaded.values(combination) } else { Vec::new() };
     let values: Vec<String> = several.into_iter().map(SweptValue::text).collect();
@@ -157,9 +158,7 @@ fn pieces(loaded: &LoadedSweep, plan: &SweepPlan) -> Vec<Piece> {
     let replicates = 0..replicate_count(loaded);
     let combination_units = |combination| {
         if is_warm_up_swept {
-            return plan
-                .plan(combination, &loaded.combination(combination).scenario)
-                .pieces(replicates.clone());
+            return plan.plan(combination, &loaded.shared(combination).scenario).pieces(replicates.clone());
         }
         plan.plan(combination, &loaded.base().scenario).pieces(replicates.clone())
     };

@@ -56,12 +56,13 @@ impl<'de, Q: Measure + Deserialize<'de>> Visitor<'de> for DistributionVisitor<Q>
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<Self::Value, E> {
-        match (Q::from_text(text), closest(text, Family::NAMES)) {
-            (Err(error @ QuantityError::NoNumber { .. }), Some(family)) => {
-                Err(E::custom(with_help(error.message(), example::<Q>(family))))
-            }
-            (value, _) => Self::constant(value),
+        let value = Q::from_text(text);
+        if let Err(error @ QuantityError::NoNumber { .. }) = &value
+            && let Some(family) = closest(text, Family::NAMES)
+        {
+            return Err(E::custom(with_help(error.message(), example::<Q>(family))));
         }
+        Self::constant(value)
     }
 
     fn visit_i64<E: Error>(self, number: i64) -> Result<Self::Value, E> {
