@@ -220,8 +220,10 @@ test("on a phone, the answer stays in view and follows the work for each result"
 });
 
 test("nothing overflows, and no accessibility rule is violated", async () => {
-  ceiling("run", join(ROOT, "scenarios/polling_rate.toml"), "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]", "--out", "polling");
-  const pages = [plan, address, page("all.html", results("every_topology"), "polling"), page("alone.html")];
+  const brief = ["--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
+  ceiling("run", join(ROOT, "scenarios/polling_rate.toml"), ...brief, "--out", "polling");
+  ceiling("run", join(ROOT, "scenarios/every_topology.toml"), ...brief, "--agents", "10,30,100", "--out", "every");
+  const pages = [plan, address, page("all.html", "every", "polling"), page("alone.html")];
   for (const one of pages) {
     for (const settings of [{ width: 390 }, { width: 1400, colorScheme: "dark" as const }]) {
       const shown = await opened(one, settings);
