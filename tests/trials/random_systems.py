@@ -330,7 +330,9 @@ def show(trial: Trial) -> None:
     for limit, size in case.sizes.items():
         evidence = "evident" if limit in case.evident else "not evident"
         evidence += f" ({case.delays[limit]} waits or refusals)"
-        print(f"limit     {limit} = {size}; saturates at {system.capacity(limit):.3g} {case.unit}; {evidence}")
+        print(
+            f"limit     {limit} = {size}; saturates at {system.capacity(limit):.3g} {case.unit}; {evidence}"
+        )
     print(f"latency   p95 is {system.free_p95():.1f} s if nothing waits")
     print(f"target    {case.target:.3g} {case.unit}\ntruth     {case.verdict}: {case.reason}")
     for settings, result in case.changes.items():
