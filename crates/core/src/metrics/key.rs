@@ -34,17 +34,20 @@ macro_rules! metrics {
 
             /// The column name: the quantity, then the unit, then the statistic.
             pub fn name(self) -> &'static str {
-                [$($old_name,)* $($name,)*][self as usize]
+                static ALL: &[&str] = &[$($old_name,)* $($name,)*];
+                ALL[self as usize]
             }
 
             /// The unit; `1` for a plain number or a ratio.
             pub fn unit(self) -> &'static str {
-                [$($old_unit,)* $($unit,)*][self as usize]
+                static ALL: &[&str] = &[$($old_unit,)* $($unit,)*];
+                ALL[self as usize]
             }
 
             /// The description that `ceiling list metrics` prints.
             pub fn description(self) -> &'static str {
-                [$($old_text,)* $($text,)*][self as usize]
+                static ALL: &[&str] = &[$($old_text,)* $($text,)*];
+                ALL[self as usize]
             }
         }
     };

@@ -57,6 +57,9 @@ impl Contents {
     fn add_table(&mut self, text: &str) {
         let mut reader = csv::ReaderBuilder::new().flexible(true).from_reader(text.as_bytes());
         let header = reader.headers().cloned().unwrap_or_default();
+        if !header.iter().any(|column| NAME_KEYS.contains(&column)) {
+            return;
+        }
         for row in reader.records().flatten() {
             let cells = header.iter().zip(&row).filter(|(column, _)| NAME_KEYS.contains(column));
             cells.for_each(|(_, name)| self.add_name(name));
@@ -70,10 +73,17 @@ impl Contents {
     }
 
     fn add_words(&mut self, text: &str) {
-        let words = text.split(|one: char| one.is_whitespace() || ",;=\"`()[]{}".contains(one));
+        let words = text.split(|one: char| {
+            matches!(one, ',' | ';' | '=' | '"' | '`' | '(' | ')' | '[' | ']' | '{' | '}')
+                || one.is_whitespace()
+        });
+        // Most of a table is plain numbers.
+        let words = words.filter(|word| !word.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'.')));
         for word in words.map(|word| word.trim_matches(['.', ':', '\''])) {
-            let is_text = word.contains(char::is_alphanumeric) && word.parse::<f64>().is_err();
-            if is_text && !self.words.contains(word) {
+            if !self.words.contains(word)
+                && word.contains(char::is_alphanumeric)
+                && word.parse::<f64>().is_err()
+            {
                 self.words.insert(word.to_owned());
             }
         }

@@ -18,6 +18,9 @@ const SCRIPT: &str = include_str!("assets/page.js");
 const STYLE: &str = include_str!("assets/page.css");
 const SIMULATOR: &[u8] = include_bytes!("assets/simulator.wasm.gz");
 
+/// Larger data get a faster compression, because the best one would take longer than a sweep of small cells.
+const LARGE_DATA_BYTES: usize = 4 << 20;
+
 /// An HTML page with the simulator, and optionally with results.
 #[derive(Clone, Debug, Default)]
 pub struct Page {
@@ -112,8 +115,10 @@ impl Page {
 }
 
 fn compressed(data: &Value) -> String {
-    let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
-    encoder.write_all(data.to_string().as_bytes()).expect("writing to memory cannot fail");
+    let text = data.to_string();
+    let level = if text.len() < LARGE_DATA_BYTES { Compression::best() } else { Compression::new(3) };
+    let mut encoder = GzEncoder::new(Vec::new(), level);
+    encoder.write_all(text.as_bytes()).expect("writing to memory cannot fail");
     STANDARD.encode(encoder.finish().expect("writing to memory cannot fail"))
 }
 

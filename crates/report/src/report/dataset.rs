@@ -3,11 +3,13 @@
 //! A column is declared where its values are computed, which keeps the two consistent. CSV and JSON are generated from
 //! a dataset, and front ends can read the typed values directly.
 
+use std::borrow::Cow;
+use std::fmt::Write;
 use std::sync::Arc;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_study::analysis::Estimate;
-use csv::{Terminator, WriterBuilder};
+use csv::{ByteRecord, Terminator, WriterBuilder};
 use serde_json::{Map, Value, json};
 
 use super::spreadsheet_text;
@@ -91,12 +93,17 @@ impl Column {
 }
 
 impl Values {
-    fn field(&self, row: usize) -> String {
+    /// The text of a CSV field. A number is formatted into `buffer`.
+    fn field<'a>(&'a self, row: usize, buffer: &'a mut String) -> Cow<'a, str> {
         match self {
-            Values::Texts(all) => spreadsheet_text::escaped(&all[row]).into_owned(),
-            Values::Numbers(all) if all[row].is_nan() => String::new(),
-            Values::Numbers(all) => all[row].to_string(),
-            Values::Truths(all) => all[row].to_string(),
+            Values::Texts(all) => spreadsheet_text::escaped(&all[row]),
+            Values::Numbers(all) if all[row].is_nan() => "".into(),
+            Values::Numbers(all) => {
+                buffer.clear();
+                write!(buffer, "{}", all[row]).expect("writing to memory cannot fail");
+                buffer.as_str().into()
+            }
+            Values::Truths(all) => if all[row] { "true" } else { "false" }.into(),
         }
     }
 
@@ -136,12 +143,20 @@ impl Dataset {
     pub fn to_csv(&self) -> Vec<u8> {
         let columns: Vec<&Column> = self.columns().collect();
         let mut writer = WriterBuilder::new().terminator(Terminator::Any(b'\n')).from_writer(Vec::new());
-        let mut write = |fields: &mut dyn Iterator<Item = String>| {
-            writer.write_record(fields).expect("rows match the header, and writing to memory cannot fail");
+        let (mut buffer, mut record) = (String::new(), ByteRecord::new());
+        let mut write = |record: &mut ByteRecord| {
+            writer
+                .write_byte_record(record)
+                .expect("rows match the header, and writing to memory cannot fail");
+            record.clear();
         };
-        write(&mut columns.iter().map(|column| spreadsheet_text::escaped(&column.name).into_owned()));
+        record.extend(columns.iter().map(|column| spreadsheet_text::escaped(&column.name).into_owned()));
+        write(&mut record);
         for row in 0..self.row_count {
-            write(&mut columns.iter().map(|column| column.values.field(row)));
+            for column in &columns {
+                record.push_field(column.values.field(row, &mut buffer).as_bytes());
+            }
+            write(&mut record);
         }
         writer.into_inner().expect("writing to memory cannot fail")
     }
