@@ -37,22 +37,32 @@ pub(super) fn time_parts(study: &Study<'_>) -> Option<Chart> {
         RunStatus::Unstable => Bar::Absent(status_label(cell)),
         _ => Bar::Amounts(parts.iter().map(|(stacked, _)| amount(study, cell, *stacked)).collect()),
     };
+    let measure = Measure::shares("task latency", Unit::Seconds).with_shared_unit(study.has_problems());
+    let labeled = parts.iter().map(|(_, part)| part.clone()).collect();
+    Some(bars_of_cells(study, "Task latency breakdown", measure, labeled, bar))
+}
+
+/// A chart with a panel for each topology, and a stacked bar for each agent count.
+pub(super) fn bars_of_cells(
+    study: &Study<'_>,
+    title: &str,
+    measure: Measure,
+    parts: Vec<Part>,
+    bar: impl Fn(&CellResult) -> Bar,
+) -> Chart {
     let panels = study.topologies().into_iter().map(|index| BarPanel {
         title: study.loaded.scenario.topologies[index].name.clone(),
         colour: Colour::Topology(index),
-        rows: vec![study.of_topology(index).map(bar).collect()],
+        rows: vec![study.of_topology(index).map(&bar).collect()],
     });
     let bars = StackedBars {
         category_label: "agents".to_owned(),
         categories: study.loaded.scenario.agent_counts.iter().copied().map(short_count).collect(),
-        measures: vec![Measure::shares("task latency", Unit::Seconds).with_shared_unit(study.has_problems())],
+        measures: vec![measure],
         panels: panels.collect(),
-        parts: parts.into_iter().map(|(_, part)| part).collect(),
+        parts,
     };
-    Some(
-        Chart::bars(heading(study, "Task latency breakdown"), bars)
-            .with_size(Size::WIDE.with_room_for(study.topologies().len())),
-    )
+    Chart::bars(heading(study, title), bars).with_size(Size::WIDE.with_room_for(study.topologies().len()))
 }
 
 fn amount(study: &Study<'_>, cell: &CellResult, stacked: Stacked) -> f64 {

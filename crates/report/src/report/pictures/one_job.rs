@@ -1,8 +1,6 @@
 //! The charts of one job: its speed-up and relative cost, and where the agents' time goes.
 
-use ceiling_charts::{
-    Axis, Bar, BarPanel, Chart, Colour, Guide, Measure, Panel, Part, Point, Series, Size, StackedBars, Unit,
-};
+use ceiling_charts::{Axis, Bar, Chart, Colour, Guide, Measure, Panel, Part, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::experiment::CellResult;
 
@@ -10,7 +8,8 @@ use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::phrases;
 
 use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
-use super::{heading, short_count};
+use super::heading;
+use super::latency_breakdown::bars_of_cells;
 use crate::report::Study;
 use crate::report::remedies::status_label;
 use crate::report::run_answer::one_job::{cost_noun, helpful_count_max};
@@ -64,19 +63,7 @@ pub(super) fn agent_time(study: &Study<'_>) -> Option<Chart> {
             if cell.status() == RunStatus::Complete { "no data".to_owned() } else { status_label(cell) };
         amounts.map_or(Bar::Absent(label), Bar::Amounts)
     };
-    let panels = study.topologies().into_iter().map(|index| BarPanel {
-        title: study.loaded.scenario.topologies[index].name.clone(),
-        colour: Colour::Topology(index),
-        rows: vec![study.of_topology(index).map(bar).collect()],
-    });
-    let bars = StackedBars {
-        category_label: "agents".to_owned(),
-        categories: study.loaded.scenario.agent_counts.iter().copied().map(short_count).collect(),
-        measures: vec![Measure::shares("time of all agents", Unit::Seconds)],
-        panels: panels.collect(),
-        parts: uses.iter().map(|((_, label), color)| Part::new(*label, *color)).collect(),
-    };
-    let size = Size::WIDE.with_room_for(study.topologies().len());
-    (!uses.is_empty())
-        .then(|| Chart::bars(heading(study, "Where the agents' time goes"), bars).with_size(size))
+    let measure = Measure::shares("time of all agents", Unit::Seconds);
+    let parts = uses.iter().map(|((_, label), color)| Part::new(*label, *color)).collect();
+    (!uses.is_empty()).then(|| bars_of_cells(study, "Where the agents' time goes", measure, parts, bar))
 }
