@@ -25,7 +25,7 @@ pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
     // Fit only the half of the calls with the least excess, so that the delayed ones do not distort it.
     let mut token_fit = TokenFit::default();
     for _ in 0..4 {
-        calls.sort_by(|one, other| excess_s(&token_fit, one).total_cmp(&excess_s(&token_fit, other)));
+        calls.sort_by_cached_key(|call| (excess_s(&token_fit, call) * 1e9) as i64);
         token_fit = TokenFit::fit(calls[..calls.len() / 2].iter().map(point));
     }
     let occupancy = Occupancy::new(calls.iter().map(|call| (call.start_ns, call.end_ns)));

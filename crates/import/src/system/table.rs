@@ -115,5 +115,7 @@ impl Replicas {
 /// Formats nanoseconds as seconds, rounded to microseconds.
 fn seconds(ns: i64) -> String {
     let us = (ns + 500) / 1_000;
-    format!("{}.{:06}", us / 1_000_000, us % 1_000_000).trim_end_matches('0').trim_end_matches('.').to_owned()
+    let mut text = format!("{}.{:06}", us / 1_000_000, us % 1_000_000);
+    text.truncate(text.trim_end_matches('0').trim_end_matches('.').len());
+    text
 }

@@ -332,7 +332,10 @@ impl Record {
 
     /// Prepares [`Record::detail`].
     pub(crate) fn sort_details(&mut self) {
-        self.details.sort_by_cached_key(|detail| (detail.trace, detail.id));
+        let key = |detail: &Detail| (detail.trace, detail.id);
+        if !self.details.is_sorted_by_key(key) {
+            self.details.sort_by_cached_key(key);
+        }
     }
 
     pub(crate) fn detail(&self, span: &Span) -> Detail {
