@@ -236,6 +236,7 @@ impl OutcomeRouting {
         let band_count = self.directory.band_count;
         let is_remote = |band: &u32| {
             let bucket = self.directory.bucket(signature, *band);
+            self.directory.prefetch_queues(bucket);
             !is_local(&self.directory.buckets[bucket].holders)
         };
         (0..band_count).filter(is_remote).count()

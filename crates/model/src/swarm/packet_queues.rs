@@ -16,6 +16,9 @@ use self::table::{PacketId, PacketTable};
 use super::matcher::Matcher;
 use super::{Packet, Problem};
 
+/// The number of packets that a search prefetches before it reads them.
+const BATCH_LEN: usize = 32;
+
 /// Queues with the same capacity, numbered from zero.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PacketQueues {
@@ -98,7 +101,18 @@ impl PacketQueues {
             None => Near::Bits { folded: folded(problem.signature), distance_max: self.distance_max },
             Some(radius) => Near::around(problem.position(), radius),
         };
-        ring.for_each_near(near, |id| visit(self.table.get(id)));
+        // The packets are visited in batches, so that their cache misses overlap.
+        let (mut batch, mut count) = ([PacketId::default(); BATCH_LEN], 0);
+        let mut visit_all = |ids: &[PacketId]| ids.iter().for_each(|id| visit(self.table.get(*id)));
+        ring.for_each_near(near, |id| {
+            prefetch_whole(self.table.get(id));
+            batch[count % BATCH_LEN] = id;
+            count += 1;
+            if count % BATCH_LEN == 0 {
+                visit_all(&batch);
+            }
+        });
+        visit_all(&batch[..count % BATCH_LEN]);
     }
 
     /// The number of packets in a queue.

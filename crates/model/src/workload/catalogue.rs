@@ -67,13 +67,9 @@ impl Catalogue {
             Some(family) => self.interests.member(family, u),
             None => self.popularity.index(u) as u32,
         };
-        let version = self.version(seed, entry, step);
-        if self.new_ratio + self.similar_ratio == 0.0 {
-            return self.entry(seed, entry, version);
-        }
         let kind = uniform(Stream::PROBLEM_KIND.draw(draws.key));
         if kind >= self.new_ratio + self.similar_ratio {
-            return self.entry(seed, entry, version);
+            return self.entry(seed, entry, self.version(seed, entry, step));
         }
         let own = Stream::UNIQUE_PROBLEM.draw(draws.key);
         let (bits, mark) = match kind < self.new_ratio {

@@ -92,6 +92,12 @@ impl Directory {
         Some(bucket * self.holder_count + self.buckets[bucket].holders.position(holder)?)
     }
 
+    /// Hints that a message is about to be sent to a holder of a bucket.
+    #[inline(always)]
+    pub(super) fn prefetch_queues(&self, bucket: usize) {
+        (0..self.holder_count).for_each(|holder| self.packets.prefetch(bucket * self.holder_count + holder));
+    }
+
     /// Whether an agent's index can be out of date.
     #[inline]
     pub(super) fn can_be_stale(&self) -> bool {

@@ -86,7 +86,9 @@ impl OutcomeRouting {
             return Self::sending(message.bytes, 1, fabric);
         };
         self.directory.packets.prefetch_signatures(queue);
-        self.directory.buckets[bucket].subscriptions.prefetch_for_adding();
+        if self.pushes() {
+            self.directory.buckets[bucket].subscriptions.prefetch_for_adding();
+        }
         let search = self.search_demand(queue, fabric.asker(message.task), message.tag.0, fabric);
         let bytes = match fabric.costs().cpu_per_kib.is_zero() {
             true => 0,

@@ -20,7 +20,7 @@ mod starting;
 use std::collections::BTreeMap;
 
 use ceiling_core::internal::Pool;
-use ceiling_core::kernel::SimDuration;
+use ceiling_core::kernel::{SimDuration, prefetch_whole};
 use ceiling_core::random::Sampler;
 use ceiling_core::stations::JobId;
 
@@ -166,6 +166,12 @@ impl BodyRunner {
     #[inline]
     pub(in crate::swarm) fn is_tool(&self, station: StationId) -> bool {
         (station.0.wrapping_sub(self.first_tool.0) as usize) < self.config.tools.len()
+    }
+
+    /// Hints that the frame with this index will run soon.
+    #[inline(always)]
+    pub(in crate::swarm) fn prefetch(&self, frame: u32) {
+        self.table.frames.get(frame as usize).into_iter().for_each(prefetch_whole);
     }
 
     /// Whether any frame is in progress.

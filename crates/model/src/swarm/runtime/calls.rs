@@ -22,7 +22,7 @@ pub(crate) mod quotas;
 mod server;
 
 use ceiling_core::internal::{Pool, Stream};
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::{SimDuration, SimTime, prefetch_whole};
 use ceiling_core::random::mixed;
 use ceiling_core::stations::{JobId, Window};
 use ceiling_serving::{Fleet, Ticket};
@@ -151,6 +151,12 @@ impl CallClient {
     #[inline]
     pub(in crate::swarm) fn is_server(&self, station: StationId) -> bool {
         self.providers.is_server(station)
+    }
+
+    /// Hints that the call with this tag will end soon.
+    #[inline(always)]
+    pub(in crate::swarm) fn prefetch(&self, tag: Tag) {
+        self.calls.get(tag.0 as usize).into_iter().for_each(prefetch_whole);
     }
 
     /// The route that a step without a body calls.

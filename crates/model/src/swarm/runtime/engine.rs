@@ -225,7 +225,7 @@ impl<P: Ports> Engine<P> {
         let task = self.tasks.get_mut(task);
         match task.workflow.is_some() {
             true => self.workflows.abort(task.workflow, cause),
-            false => task.status = cause,
+            false => (task.status, self.workflows.has_aborts) = (cause, true),
         }
     }
 

@@ -68,6 +68,8 @@ pub(in crate::swarm) struct Workflows {
     joins: Vec<Join>,
     /// By workflow and step: the assigned agent.
     agents: Vec<AgentId>,
+    /// Whether any workflow or task of the run has been aborted.
+    pub(in crate::swarm) has_aborts: bool,
 }
 
 /// The hand-offs that have reached the join before a step.
@@ -119,6 +121,7 @@ impl Workflows {
             table: Pool::default(),
             joins: Vec::new(),
             agents: Vec::new(),
+            has_aborts: false,
         }
     }
 
@@ -192,6 +195,7 @@ impl Workflows {
     /// Marks a workflow as aborted.
     pub(in crate::swarm) fn abort(&mut self, workflow: WorkflowId, status: Fate) {
         self.table[workflow.index()].status = status;
+        self.has_aborts = true;
     }
 
     /// Stores the holder of the resource units that a workflow holds from start to end.

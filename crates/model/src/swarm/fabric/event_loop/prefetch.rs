@@ -5,6 +5,7 @@
 use ceiling_core::kernel::{SimTime, prefetch_read};
 
 use crate::swarm::runtime::accounting::LatencyAccounts;
+use crate::swarm::runtime::bodies::frame_of_tag;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::runtime::knowledge::Knowledge;
 use crate::swarm::state::stations::Stations;
@@ -40,6 +41,13 @@ pub(super) fn next_event<P: Ports>(fabric: &mut Fabric<P>) -> Option<(SimTime, E
         if !P::IS_PLAIN {
             latency.prefetch_last_activity(deciding_agent(upcoming) as usize);
             memories().inspect(|memories| memories.prefetch_end(deciding_agent(upcoming) as usize));
+        }
+        if let (Some(bodies), Event::Served { job, .. }) = (executor.bodies.get(), upcoming) {
+            let tag = stations.jobs.get(*job).message.tag;
+            match frame_of_tag(tag) {
+                Some(frame) => bodies.prefetch(frame),
+                None => executor.calls.get().into_iter().for_each(|calls| calls.prefetch(tag)),
+            }
         }
     };
     calendar.pop_hinted_twice(hint, last_hint)

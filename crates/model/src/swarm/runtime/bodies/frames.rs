@@ -212,8 +212,12 @@ impl Frames {
     }
 
     /// Whether a frame may start no further action, and why. A failure of the frame also stops its activation.
-    #[inline]
+    #[inline(always)]
     pub(super) fn fate<P: Ports>(&mut self, engine: &Engine<P>, frame: u32) -> Fate {
+        if engine.workflows.has_aborts { self.fate_after_aborts(engine, frame) } else { Fate::Open }
+    }
+
+    fn fate_after_aborts<P: Ports>(&mut self, engine: &Engine<P>, frame: u32) -> Fate {
         let own = engine.status(self.frames[frame as usize].account);
         let Activation { execution, fate, top, .. } = *self.activation(frame);
         let of_task = execution.map_or(Fate::Open, |(_, task)| engine.status(task));

@@ -4,7 +4,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Sampler, mixed, uniform};
 use ceiling_core::stations::JobId;
 
-use super::frames::{Frame, Scope, State};
+use super::frames::{Activation, Frame, Scope, State};
 use super::program::{Members, Op};
 use super::{BodyRunner, Services, Yield, frame_tag};
 use crate::swarm::behavior::actions::{Body, CallAction, ToolAction};
@@ -26,9 +26,9 @@ impl BodyRunner {
     /// Runs a frame until it waits, releases a unit or ends.
     #[inline]
     pub(in crate::swarm) fn run<P: Ports>(&mut self, run: &mut Services<'_, P>, index: u32) -> Yield {
-        let agent = self.table.activation(index).agent;
-        if run.engine.outages.get().is_some_and(|outages| outages.is_stopped(agent.mind()))
-            && self.table.activation(index).execution.is_some()
+        if let Some(outages) = run.engine.outages.get()
+            && let Activation { agent, execution: Some(_), .. } = *self.table.activation(index)
+            && outages.is_stopped(agent.mind())
         {
             self.table.get(index).state = State::Paused;
             self.paused.entry(agent).or_default().push(index);

@@ -109,11 +109,10 @@ impl TimeAxis {
             if until <= from {
                 return;
             }
-            let (bins, cycle_ns) = (self.bins(profile, *state), self.cycle().as_ns());
-            bins[self.edges_ns.len() - 1].rate_before +=
-                rate * (until.as_ns() / cycle_ns - from.as_ns() / cycle_ns) as f64;
-            for (at, rate) in [(until, rate), (from, -rate)] {
-                let (index, inside_ns) = self.locate(at);
+            let (bins, [end, start]) = (self.bins(profile, *state), [until, from].map(|at| self.fold(at)));
+            bins[self.edges_ns.len() - 1].rate_before += rate * (end.0 - start.0) as f64;
+            for (offset_ns, rate) in [(end.1, rate), (start.1, -rate)] {
+                let (index, inside_ns) = self.locate(offset_ns);
                 bins[index].rate_before += rate;
                 bins[index].amount += rate * inside_ns as f64;
             }
@@ -124,7 +123,7 @@ impl TimeAxis {
     /// Adds an amount at one instant, if that lies in the window.
     pub(super) fn add_at(&self, profile: &mut Profile, at: SimTime, amount: f64) {
         if self.window.contains(at) {
-            self.bins(profile, self.state_at(at))[self.locate(at).0].amount += amount;
+            self.bins(profile, self.state_at(at))[self.locate(self.fold(at).1).0].amount += amount;
         }
     }
 
@@ -144,14 +143,21 @@ impl TimeAxis {
     }
 
     fn bins<'p>(&self, profile: &'p mut Profile, state: usize) -> &'p mut [Bin] {
-        profile.states.resize(self.states.len(), Vec::new());
-        profile.states[state].resize(self.edges_ns.len(), Bin::default());
+        if profile.states.get(state).is_none_or(Vec::is_empty) {
+            profile.states.resize(self.states.len(), Vec::new());
+            profile.states[state].resize(self.edges_ns.len(), Bin::default());
+        }
         &mut profile.states[state]
     }
 
-    /// The bin of an instant, and the time since that bin began.
-    fn locate(&self, at: SimTime) -> (usize, u64) {
-        let offset_ns = at.as_ns() % self.cycle().as_ns();
+    /// The number of whole cycles before an instant, and its offset in the next. Most runs have one, and need no division.
+    fn fold(&self, at: SimTime) -> (u64, u64) {
+        let (at_ns, cycle_ns) = (at.as_ns(), self.cycle().as_ns());
+        if at_ns < cycle_ns { (0, at_ns) } else { (at_ns / cycle_ns, at_ns % cycle_ns) }
+    }
+
+    /// The bin of an offset in the cycle, and the time since that bin began.
+    fn locate(&self, offset_ns: u64) -> (usize, u64) {
         let index = self.edges_ns.partition_point(|edge_ns| *edge_ns <= offset_ns) - 1;
         (index, offset_ns - self.edges_ns[index])
     }
