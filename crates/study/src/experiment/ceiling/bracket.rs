@@ -311,7 +311,11 @@ pub(super) fn bracket_both_ways(
     range: Range,
     start: f64,
 ) -> Result<Bracket, Halt> {
-    let holds_at_start = !broken_at(objective, range, start)?.is_any();
+    let at_start = measure_roughly(objective, range, start)?;
+    let holds_at_start = !objective.broken(&at_start).is_any();
+    // An overloaded replay may retry its calls very often, so the steps upward first stop just beyond the capacity.
+    let is_careful = holds_at_start && objective.is_rough() && !at_start.is_saturated;
+    let mut stop = at_start.load.filter(|_| is_careful).map(|load| STEP_MARGIN * start / load.min(1.0));
     let ended = |farthest: f64, is_budget_spent| match holds_at_start {
         true => Bracket::Holds { up_to: farthest, is_budget_spent },
         false => Bracket::Breaks { from: farthest, is_budget_spent },
@@ -322,7 +326,9 @@ pub(super) fn bracket_both_ways(
     while ways.iter().any(|(_, last)| last.is_some()) {
         for (factor, last) in &mut ways {
             let Some(from) = *last else { continue };
-            let value = range.nearest(from * *factor);
+            let stopped = stop.take_if(|stop| *factor > 1.0 && *stop < from * *factor);
+            let value = stopped.map(|stop| range.nearest(stop)).filter(|stop| *stop > from);
+            let value = value.unwrap_or(range.nearest(from * *factor));
             let is_new = value != from;
             match if is_new { broken_at(objective, range, value) } else { Err(Halt::OutOfRange) } {
                 Ok(broken) if broken.is_any() == holds_at_start => {

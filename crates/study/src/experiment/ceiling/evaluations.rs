@@ -47,6 +47,8 @@ pub(super) struct Evaluations<'a> {
     /// Whether the search may change the run length, which is allowed if it only needs utilizations.
     pub(super) chooses_lengths: bool,
     pub(super) long_quotas: LongQuotas,
+    /// Whether the scenario replays a recording.
+    pub(super) is_replay: bool,
     pub(super) probes: Vec<Evaluation>,
     pub(super) early_runs: RefCell<Vec<EarlyRun>>,
     /// Whether probes show the same loads as longer runs. `None` until this has been tested.
@@ -74,6 +76,7 @@ impl<'a> Evaluations<'a> {
             are_probes_valid: None,
             chooses_lengths: false,
             long_quotas: LongQuotas::default(),
+            is_replay: false,
             probes: Vec::new(),
             early_runs: RefCell::default(),
             excesses: Vec::new(),
@@ -205,7 +208,7 @@ impl<'a> Evaluations<'a> {
         agent_count: u32,
         replicate_count: u32,
     ) -> Result<(), Halt> {
-        self.long_quotas = LongQuotas::of(scenario);
+        (self.long_quotas, self.is_replay) = (LongQuotas::of(scenario), scenario.recording.is_some());
         let is_chosen = self.settled_length(value, agent_count).is_none();
         let mut length = self.length(scenario, value, agent_count);
         let index = self.done.len();

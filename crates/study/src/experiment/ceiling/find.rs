@@ -260,6 +260,7 @@ pub(super) fn search(
         known: (None, None),
         limits: &question.limits,
         is_stability_asked: question.is_stability_asked,
+        precision: question.precision,
     };
     let mut search = Search::new(&mut criteria, range, question.precision);
     let mut ending = search.ended(begin)?;

@@ -26,6 +26,9 @@ const CLEAR_DISTANCE: f64 = 0.05;
 /// The approximate utilization at which latencies start to grow quickly.
 const LATENCY_ONSET_UTILIZATION: f64 = 0.9;
 
+/// The sampling error of a recording is larger than this.
+const ROUGH_PRECISION_MIN: f64 = 0.015;
+
 /// The result of the replicates at a value.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Measurement {
@@ -83,6 +86,16 @@ pub(super) trait Objective {
         true
     }
 
+    /// Whether the scenario replays a recording, and the search needs no finer precision than that recording has.
+    fn is_rough(&self) -> bool {
+        false
+    }
+
+    /// The events that the search has simulated.
+    fn event_count(&self) -> u64 {
+        0
+    }
+
     /// Whether a run of the search has ended in a deadlock.
     fn has_deadlocked(&self) -> bool {
         false
@@ -130,6 +143,7 @@ pub(super) struct Criteria<'a> {
     pub(super) known: (Option<f64>, Option<f64>),
     pub(super) limits: &'a [Limit],
     pub(super) is_stability_asked: bool,
+    pub(super) precision: f64,
 }
 
 impl Objective for Criteria<'_> {
@@ -165,6 +179,14 @@ impl Objective for Criteria<'_> {
 
     fn affords(&self, value: f64, run_count: f64) -> bool {
         self.evaluations.affords(value, run_count)
+    }
+
+    fn is_rough(&self) -> bool {
+        self.evaluations.is_replay && self.precision >= ROUGH_PRECISION_MIN
+    }
+
+    fn event_count(&self) -> u64 {
+        self.evaluations.event_count.get()
     }
 
     fn has_deadlocked(&self) -> bool {

@@ -158,17 +158,21 @@ fn anchored(
 ) -> Result<Option<Crossing>, Halt> {
     let found = mean(&first.per_replicate);
     let nearest = nearest(first.design, found);
-    let is_near = (nearest - found).abs() <= NEAR_RATIO_MAX * found;
+    let near_ratio = if first.is_proportional { LARGE_NEAR_RATIO_MAX } else { NEAR_RATIO_MAX };
+    let is_near = (nearest - found).abs() <= near_ratio * found;
     let anchor = Some(if is_near { nearest } else { range.nearest(found) });
     let crossing = measure(objective, &Crossing { anchor, ..first }, is_rising, replicate_count)?;
     Ok(crossing.filter(|one| one.is_within))
 }
 
-/// Within this relative distance between a crossing and its anchor, an error in the slope is negligible.
-const ANCHOR_RATIO_MAX: f64 = 0.03;
+/// The largest relative distance between a crossing and its anchor. It is less than the distance over which the slope is
+/// measured.
+const ANCHOR_RATIO_MAX: f64 = 0.05;
 
 /// A design value is reused as the anchor if it is within this relative distance of the first crossing.
 const NEAR_RATIO_MAX: f64 = 0.018;
+/// That distance for a proportional design, whose runs are expensive and whose interval covers an error in the slope.
+const LARGE_NEAR_RATIO_MAX: f64 = 0.025;
 
 /// One in `FULL_ONE_IN` replicates is measured at all three values, and at least `FULL_COUNT_MIN` if there is no
 /// anchor. The others differ only by an offset, so they are measured at one value near the crossing.

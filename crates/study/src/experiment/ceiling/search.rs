@@ -35,6 +35,9 @@ const DEADLOCK_WIDTH_RATIO: f64 = 0.1;
 /// A search for a finer precision measures the slope at the crossing, and not at smaller values.
 const PROPORTIONAL_PRECISION_MIN: f64 = 0.01;
 
+/// After this many events, a rough search adds no replicates to its estimate.
+const ROUGH_EVENT_COUNT: u64 = 4_000_000;
+
 /// The state of a search in progress.
 pub(super) struct Search<'g> {
     objective: &'g mut dyn Objective,
@@ -182,7 +185,8 @@ impl<'g> Search<'g> {
         if located.is_none() {
             bracket = narrow(self.objective, self.range, holds, breaks)?;
             (self.holds_at, self.breaks_at) = (Some(bracket.holds), Some(bracket.breaks));
-            located = locate(self.objective, self.range, bracket, BLOCK_REPLICATES)?;
+            let replicate_count = self.block_replicates(RunSize::Small);
+            located = locate(self.objective, self.range, bracket, replicate_count)?;
         }
         let (is_within, candidate_limit) = match &located {
             Some(crossing) => (crossing.is_within, Some(crossing.limit)),
@@ -259,10 +263,11 @@ impl<'g> Search<'g> {
         Ok(locate(self.objective, self.range, bracket, replicate_count)?.filter(|one| one.is_within))
     }
 
-    /// Returns the number of replicates to add at a time. Large runs and paired comparisons need fewer.
+    /// Returns the number of replicates to add at a time. Large runs, paired comparisons and rough searches need fewer.
     fn block_replicates(&self, size: RunSize) -> u32 {
         let is_paired = size > RunSize::Small && !self.references.is_empty();
-        if size == RunSize::Large || is_paired { BRIEF_REPLICATES } else { BLOCK_REPLICATES }
+        let is_brief = size == RunSize::Large || is_paired || self.objective.is_rough();
+        if is_brief { BRIEF_REPLICATES } else { BLOCK_REPLICATES }
     }
 
     /// Adds replicates until the crossing of a limit is precise enough.
@@ -274,7 +279,8 @@ impl<'g> Search<'g> {
             if let Some(ending) = self.current_ending() {
                 return Ok(ending);
             }
-            if self.is_out_of_reach(&crossing) {
+            let has_enough = self.objective.is_rough() && self.objective.event_count() >= ROUGH_EVENT_COUNT;
+            if has_enough || self.is_out_of_reach(&crossing) {
                 return Ok(Ending::BudgetSpent);
             }
             let replicate_count = crossing.per_replicate.len() as u32 + block;
