@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use crate::names;
 use crate::performance::Interval;
-use crate::runner::Point;
+use crate::point::Point;
 use crate::setting::Setting;
 use crate::survey::Survey;
 

@@ -11,6 +11,7 @@ mod headroom;
 mod load;
 mod names;
 mod performance;
+mod point;
 mod query_fit;
 mod runner;
 mod search;

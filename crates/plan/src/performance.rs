@@ -4,7 +4,8 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_study::analysis::Estimate;
 use serde::Serialize;
 
-use crate::runner::{Point, peak_to_mean};
+use crate::point::Point;
+use crate::runner::peak_to_mean;
 use crate::survey::Survey;
 
 const DAY_S: f64 = 86_400.0;

@@ -1,25 +1,25 @@
 //! Runs a scenario at one load, for about as long as a plan needs.
 
+use std::cell::RefCell;
 use std::num::NonZeroU32;
 
 use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Limit, Model};
-use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{Cell, Execution, Plan, RunResult, execute, pooled_estimate};
-use ceiling_study::internal::{
-    Doubt, Extrapolation, Judgement, LongQuotas, QueueLoad, Sample, SamplingError, judge, queue_loads,
-};
+use ceiling_study::experiment::{Cell, Execution, Plan, execute};
+use ceiling_study::internal::{Doubt, LongQuotas, SamplingError, may_deadlock};
 use ceiling_study::session::{RequestError, Study, StudyError};
 
 use crate::PlanRequest;
 use crate::load::LoadAxis;
-use crate::survey::FAILURE_RATIO_MAX;
+use crate::point::Point;
 
 /// The requests that one run measures, if its length can be chosen.
 const REQUEST_COUNT: f64 = 2_000.0;
+/// A run with more requests, including those of its warm-up, counts as several replicates.
+const LONG_REQUEST_COUNT: f64 = 2.0 * REQUEST_COUNT;
 /// A window is not shortened below this, so that a quota per minute takes effect.
 const WINDOW_S_MIN: f64 = 300.0;
 /// A load is not simulated if two runs would take more events.
@@ -28,6 +28,8 @@ const EVENT_COUNT_MAX: f64 = 40e6;
 const WRITTEN_EVENT_COUNT_MAX: f64 = 30e6;
 /// The replicates of a quick plan.
 const QUICK_REPLICATE_COUNT: u32 = 3;
+/// The replicates of a replay that run first. The sampling error of its recording is larger than theirs.
+const FIRST_REPLICATE_COUNT: u32 = 3;
 /// The fraction of the window that a quick plan simulates, and that a search by latency does.
 const QUICK_WINDOW_RATIO: f64 = 0.25;
 const SEARCH_WINDOW_RATIO: f64 = 0.5;
@@ -36,21 +38,26 @@ const SEARCH_USER_COUNT: f64 = 15.0;
 
 /// Runs a scenario and its variants.
 pub(crate) struct Runner<'a> {
-    /// The scenario at today's load, without its checks.
+    /// The scenario at today's load, without its checks, and with the replicates that run first.
     pub(crate) study: Study,
     pub(crate) axis: LoadAxis,
+    /// The load that needs a verdict.
+    pub(crate) target: f64,
     pub(crate) topology: usize,
     pub(crate) replicate_count: u32,
     /// Whether the scenario lists other agent counts than today's.
     pub(crate) has_several_counts: bool,
-    /// The timing of the runs as the scenario has it.
+    /// The timing and the number of the runs as the scenario has them.
     horizon: Horizon,
+    written_count: u32,
+    /// The latest result of [`Runner::run_as_written`], which a change needs twice.
+    last_written: RefCell<Option<(Variant, Point)>>,
     pub(crate) is_quick: bool,
     pub(crate) execution: &'a Execution<'a>,
 }
 
 /// A change to the scenario.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Variant {
     /// Overrides in the syntax of `--set`.
     pub(crate) settings: Vec<String>,
@@ -68,21 +75,6 @@ pub(crate) struct Pace {
     /// The highest throughput.
     pub(crate) capacity_hz: f64,
     pub(crate) events_per_request: f64,
-}
-
-/// The runs at one load.
-pub(crate) struct Point {
-    pub(crate) load: f64,
-    pub(crate) model: Model,
-    pub(crate) cell: Cell,
-    pub(crate) runs: Vec<RunResult>,
-    pub(crate) judgement: Judgement,
-    /// Whether the runs have exceeded the plan's own budget, which shows nothing about the scenario.
-    pub(crate) is_cut_off: bool,
-    pub(crate) queues: Vec<QueueLoad>,
-    /// The utilization of each queue in its worst period, and the throughput in the peak phase.
-    pub(crate) resources: Vec<ResourceLoad>,
-    pub(crate) throughput_hz: f64,
 }
 
 impl<'a> Runner<'a> {
@@ -118,15 +110,29 @@ impl<'a> Runner<'a> {
         };
         let replicate_count =
             if request.is_quick { QUICK_REPLICATE_COUNT } else { scenario.replicate_count.max(2) };
+        let has_even_runs = scenario.recording.is_some()
+            && scenario.horizon.warm_up.is_some()
+            && scenario.faults.is_empty()
+            && scenario.hosted().next().is_none()
+            && !may_deadlock(scenario);
+        let first_count = match has_even_runs {
+            true => scenario.replicate_count.min(FIRST_REPLICATE_COUNT),
+            false => scenario.replicate_count,
+        };
+        let (sources, written_count) =
+            (sources.with_override(&format!("replicates={first_count}")), scenario.replicate_count);
         let (study, topology) = (study.with_sources(sources)?, selected.cells[0].topology);
         let (has_several_counts, horizon) = (scenario.agent_counts.len() > 1, scenario.horizon);
         Ok(Runner {
             study,
+            target: axis.load(request.target)?,
             axis,
             topology,
             replicate_count,
             has_several_counts,
             horizon,
+            written_count,
+            last_written: RefCell::default(),
             is_quick: request.is_quick,
             execution,
         })
@@ -163,17 +169,28 @@ impl<'a> Runner<'a> {
         if affordable_count < 2.0 {
             return Ok(None);
         }
-        model.replicate_count = replicate_count.min(affordable_count as u32);
+        // A run with phases cannot be shortened, so fewer of them measure as many requests.
+        let request_count =
+            pace.zip(event_count).map_or(0.0, |(pace, count)| count / pace.events_per_request);
+        let enough_count = (f64::from(replicate_count) * LONG_REQUEST_COUNT / request_count) as u32;
+        let enough_count = enough_count.max(model.replicate_count).max(FIRST_REPLICATE_COUNT);
+        model.replicate_count = replicate_count.min(affordable_count as u32).min(enough_count);
         self.execute(model, variant, load, agent_count, event_count).map(Some)
     }
 
-    /// Runs the scenario at a load as `ceiling run` does. Returns `None` if that would take too long.
+    /// Runs the scenario at a load as `ceiling run` does, but a replay only until its verdict is clear. Returns `None` if
+    /// that would take too long.
     pub(crate) fn run_as_written(
         &self,
         variant: &Variant,
         load: f64,
         pace: Pace,
     ) -> Result<Option<Point>, StudyError> {
+        if let Some((known, point)) = &*self.last_written.borrow()
+            && (known, point.load) == (variant, load)
+        {
+            return Ok(Some(point.clone()));
+        }
         let Some((mut model, agent_count)) = self.model(variant, load) else { return Ok(None) };
         model.horizon = self.horizon;
         let offered_hz = load * pace.hz_per_load / peak_to_mean(&model);
@@ -181,8 +198,16 @@ impl<'a> Runner<'a> {
         let event_count =
             (hz * model.closes_at(agent_count).as_s() + f64::from(agent_count)) * pace.events_per_request;
         let event_count_max = WRITTEN_EVENT_COUNT_MAX * if self.is_quick { 0.1 } else { 1.0 };
-        let is_affordable = event_count * f64::from(model.replicate_count) <= event_count_max;
-        is_affordable.then(|| self.execute(model, variant, load, agent_count, Some(event_count))).transpose()
+        if event_count * f64::from(self.written_count) > event_count_max {
+            return Ok(None);
+        }
+        let mut point = self.execute(model.clone(), variant, load, agent_count, Some(event_count))?;
+        if load == self.target && model.replicate_count < self.written_count && !point.is_clear() {
+            model.replicate_count = self.written_count;
+            point = self.execute(model, variant, load, agent_count, Some(event_count))?;
+        }
+        self.last_written.replace(Some((variant.clone(), point.clone())));
+        Ok(Some(point))
     }
 
     fn execute(
@@ -286,85 +311,4 @@ fn is_stationary(scenario: &Model) -> bool {
 pub(crate) fn peak_to_mean(scenario: &Model) -> f64 {
     let Some(peak) = scenario.peak_load() else { return 1.0 };
     peak / scenario.workload.phases.mean_load(SimTime::ZERO, SimTime::MAX)
-}
-
-impl Point {
-    fn of(load: f64, model: Model, cell: Cell, runs: Vec<RunResult>) -> Point {
-        let Cell { topology, agent_count } = cell;
-        let judgement =
-            judge(Sample { scenario: &model, topology, agent_count, runs: &runs, solo_throughput_hz: None });
-        let (queues, factor) = (queue_loads(&runs), peak_to_mean(&model));
-        let resources = queues
-            .iter()
-            .map(|queue| queue.resource.clone())
-            .filter(|one| one.is_limit() && one.busy_ratio > 0.0)
-            .collect();
-        let throughput_hz = pooled_estimate(&runs, MetricKey::Throughput).map_or(0.0, |hz| factor * hz.mean);
-        Point { load, model, cell, runs, judgement, is_cut_off: false, queues, resources, throughput_hz }
-    }
-
-    pub(crate) fn mean(&self, metric: MetricKey) -> Option<f64> {
-        let values: Option<Vec<f64>> =
-            self.runs.iter().map(|run| run.summary.figures.value(metric)).collect();
-        Some(Estimate::of(&values?)?.mean)
-    }
-
-    /// The estimate of a metric in its worst period, with the errors of a recording and of a fitted server.
-    pub(crate) fn estimate(&self, metric: MetricKey) -> Option<Estimate> {
-        let Cell { topology, agent_count } = self.cell;
-        let sample = Sample {
-            scenario: &self.model,
-            topology,
-            agent_count,
-            runs: &self.runs,
-            solo_throughput_hz: None,
-        };
-        Some(sample.worst_estimate(metric)?.0)
-    }
-
-    pub(crate) fn queue(&self, resource: &ResourceLoad) -> Option<&QueueLoad> {
-        self.queues.iter().find(|queue| queue.resource.sort() == resource.sort())
-    }
-
-    /// The error of a fitted server at this load.
-    pub(crate) fn extrapolation(&self) -> Option<Extrapolation> {
-        Extrapolation::of(&self.runs)
-    }
-
-    pub(crate) fn busiest(&self) -> Option<&ResourceLoad> {
-        ResourceLoad::fullest(&self.resources)
-    }
-
-    pub(crate) fn peak_utilization(&self) -> f64 {
-        self.busiest().map_or(0.0, |resource| resource.busy_ratio)
-    }
-
-    pub(crate) fn utilization(&self, resource: &ResourceLoad) -> f64 {
-        self.resources.iter().find(|own| own.sort() == resource.sort()).map_or(0.0, |own| own.busy_ratio)
-    }
-
-    /// The fraction of the requests that are lost, abandoned or rejected.
-    pub(crate) fn failure_ratio(&self) -> f64 {
-        [MetricKey::GivenUp, MetricKey::Lost]
-            .into_iter()
-            .filter_map(|metric| self.mean(metric))
-            .fold(0.0, |sum, ratio| sum + ratio)
-    }
-
-    /// Whether failures or a fallback take load off the bottleneck, so that more than its capacity can be offered.
-    pub(crate) fn sheds_load(&self) -> bool {
-        self.failure_ratio() >= FAILURE_RATIO_MAX
-            || self.mean(MetricKey::Fallbacks).is_some_and(|ratio| ratio > 0.0)
-    }
-
-    /// Whether a budget has stopped the runs before they showed anything.
-    pub(crate) fn is_over_budget(&self) -> bool {
-        matches!(self.judgement.doubt, Some(Doubt::OverBudget(_))) && self.judgement.violations.is_empty()
-    }
-
-    /// Whether work completes, and the queues do not grow.
-    pub(crate) fn is_steady(&self) -> bool {
-        let growing_count = self.runs.iter().filter(|run| run.summary.is_growing).count();
-        self.throughput_hz > 0.0 && 2 * growing_count <= self.runs.len()
-    }
 }

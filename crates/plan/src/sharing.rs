@@ -13,7 +13,8 @@ use ceiling_study::session::StudyError;
 use serde::Serialize;
 
 use crate::QueryFit;
-use crate::runner::{Point, Variant, peak_to_mean};
+use crate::point::Point;
+use crate::runner::{Variant, peak_to_mean};
 use crate::survey::Survey;
 
 /// Below this fraction of identical requests, nothing is simulated.

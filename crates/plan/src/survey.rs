@@ -10,7 +10,8 @@ use ceiling_wording::phrases;
 use crate::PlanRequest;
 use crate::headroom::Demand;
 use crate::performance::{Interval, Performance};
-use crate::runner::{Pace, Point, Runner, Variant};
+use crate::point::Point;
+use crate::runner::{Pace, Runner, Variant};
 
 /// Up to this utilization, requests hardly wait.
 const LIGHT_RATIO: f64 = 0.35;
@@ -22,12 +23,14 @@ pub(crate) const FAILURE_RATIO_MAX: f64 = 0.01;
 /// The loads of the curve, as fractions of the capacity. Only closed-loop clients have a steady state above 1.
 const CURVE_RATIOS: [f64; 9] = [0.1, 0.3, 0.55, 0.75, 0.87, 0.95, 1.1, 1.4, 2.0];
 /// From this multiple of the capacity upward, a load gets only two runs.
-const HOPELESS_RATIO: f64 = 1.15;
+pub(crate) const HOPELESS_RATIO: f64 = 1.15;
 /// Such a load still runs as written if one run takes at most this many events, and no quota makes its calls retry.
 const HOPELESS_EVENT_COUNT_MAX: f64 = 200_000.0;
 const CURVE_REPLICATE_COUNT: u32 = 3;
 /// The curve omits a load at which one run takes more events.
 const CURVE_EVENT_COUNT_MAX: f64 = 2e6;
+/// The curve ends at a load at which retries double the events of a run, and raise them above this.
+const RETRYING_EVENT_COUNT_MAX: f64 = 150_000.0;
 
 /// The measurements of the unchanged system.
 pub(crate) struct Survey<'a> {
@@ -51,7 +54,7 @@ impl<'a> Survey<'a> {
         request: &'a PlanRequest,
         on_stage: &dyn Fn(&str),
     ) -> Result<Self, RequestError> {
-        let (today, target) = (runner.axis.today, runner.axis.load(request.target)?);
+        let (today, target) = (runner.axis.today, runner.target);
         on_stage("searching for the ceiling");
         // If an import has found no limit, a search would only find the end of its range.
         let is_fitted = request.report.is_some() && runner.scenario().recording.is_none();
@@ -110,6 +113,12 @@ impl<'a> Survey<'a> {
             if load != self.today && load != self.target && is_cheap {
                 self.add(load, if is_quick { 2 } else { CURVE_REPLICATE_COUNT })?;
                 self.measure_demands();
+            }
+            let event_count = self.at(load).map_or(0.0, |point| point.runs[0].summary.counts.events as f64);
+            if ratio > 1.0
+                && event_count > RETRYING_EVENT_COUNT_MAX.max(2.0 * self.runner.event_count(load, self.pace))
+            {
+                break;
             }
         }
         Ok(())
