@@ -158,10 +158,14 @@ fn duplicates_that_end_with_the_backlog_are_billed() {
 
 #[test]
 fn a_crashed_agent_claims_no_job() {
-    let fault = "fault = [{ of = 'agent 0', at = '10 s', duration = '1 h' }]\n\
-                 workload.workflow.step = [{ name = 'one', solve = '20 s' }, { name = 'two', after = ['one'], solve = '10 s' }]";
-    let options = ["--agents", "2", "--set", "workload.backlog.jobs=1", "--set", "fault[0].of=agent 1"];
-    assert_eq!(values(&job(fault), &options, "backlog_done_s_max"), [30.0]);
+    // Agent 1 is idle when it crashes, and the next to be offered the job that arrives after 60 s.
+    let sandbox = Sandbox::with(
+        "agents = [2]\nreplicates = 1\nduration = '100 s'\nwarm_up = '0 s'\ndrain = '2000 s'\n\
+         workload = { arrivals.bursts = { count = 1, every = '60 s' }, task.solve = '10 s' }\n\
+         fault = [{ of = 'agent 1', at = '20 s', duration = '1000 s' }]\n\
+         topology = [{ name = 'list', coordination.shared_list = {} }]\n",
+    );
+    assert_eq!(values(&sandbox, &[], "task_latency_s_max"), [10.0]);
 }
 
 #[test]
