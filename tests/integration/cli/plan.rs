@@ -235,6 +235,24 @@ fn repetition_is_measured_and_only_its_counts_are_written() {
     }
 }
 
+#[test]
+fn a_replay_gets_all_its_replicates_only_if_the_target_is_near_a_limit() {
+    let sandbox = Sandbox::with("");
+    let spans: Vec<String> = repeating_requests().0.lines().take(500).map(str::to_owned).collect();
+    sandbox.write("spans.jsonl", spans.join("\n"));
+    let limit = "provider.concurrency=10";
+    sandbox
+        .ceiling(&["import", "spans.jsonl", "--out", "mine.toml", "--holdout", "0", "--set", limit])
+        .data();
+    let at_target = |rate: &str, replicates: &str| {
+        let options = ["--rate", rate, "--replicates", replicates, "--set", "duration=20 min"];
+        plan(&sandbox, &[&["mine.toml"], &options[..]].concat())["at_target"].clone()
+    };
+    // A request takes 4 s of the ten slots, so the utilization is 80 % at two requests per second.
+    assert_eq!(at_target("1", "3"), at_target("1", "5"));
+    assert_ne!(at_target("2", "3"), at_target("2", "5"));
+}
+
 /// Plans a replay of 100 requests of four calls, of which 30 are identical. `rest` completes its `repetition`.
 fn plan_of_repetition(rest: &str) -> Value {
     let sandbox = Sandbox::with("");
