@@ -13,6 +13,16 @@ use crate::survey::{FAILURE_RATIO_MAX, HOPELESS_RATIO};
 
 /// More runs do not change the verdict on a metric that is this many half-widths of its interval from its limit.
 const CLEAR_WIDTH_COUNT: f64 = 1.5;
+/// Above this utilization, a further run may have a growing queue.
+const CLEAR_UTILIZATION_MAX: f64 = 0.85;
+/// The metrics that violate a requirement of every scenario if they are more than slightly above zero.
+const FAILURES: [MetricKey; 5] = [
+    MetricKey::GivenUp,
+    MetricKey::Lost,
+    MetricKey::LateRatio,
+    MetricKey::LateStarts,
+    MetricKey::LostUpdates,
+];
 
 /// The runs at one load.
 #[derive(Clone)]
@@ -105,14 +115,18 @@ impl Point {
         let is_far = |LimitCheck { limit, value, .. }: &LimitCheck| {
             value.half_width.is_some_and(|half| (value.mean - limit.level).abs() >= CLEAR_WIDTH_COUNT * half)
         };
-        match self.runs.iter().filter(|run| run.summary.is_growing).count() {
-            _ if checks.iter().any(|check| check.standing == Standing::Broken && is_far(check)) => true,
-            _ if !violations.is_empty() && self.peak_utilization() >= HOPELESS_RATIO => true,
-            0 => {
-                violations.is_empty() && doubt.is_none_or(Doubt::is_of_scenario) && checks.iter().all(is_far)
-            }
-            growing_count => growing_count == self.runs.len() && !violations.is_empty(),
-        }
+        let is_broken = checks.iter().any(|check| check.standing == Standing::Broken && is_far(check));
+        let is_overloaded = !violations.is_empty() && self.peak_utilization() >= HOPELESS_RATIO;
+        let is_calm = |run: &RunResult| {
+            let has = |metric| run.summary.figures.value(metric) > Some(0.0);
+            !run.summary.is_growing && !FAILURES.into_iter().any(has)
+        };
+        let holds = violations.is_empty()
+            && doubt.is_none_or(Doubt::is_of_scenario)
+            && checks.iter().all(is_far)
+            && self.peak_utilization() <= CLEAR_UTILIZATION_MAX
+            && self.runs.iter().all(is_calm);
+        is_broken || is_overloaded || holds
     }
 
     /// Whether a budget has stopped the runs before they showed anything.

@@ -9,7 +9,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Limit, Model};
 use ceiling_study::experiment::{Cell, Execution, Plan, execute};
-use ceiling_study::internal::{Doubt, LongQuotas, SamplingError, may_deadlock};
+use ceiling_study::internal::{Doubt, LongQuotas, SamplingError, is_steady_replay};
 use ceiling_study::session::{RequestError, Study, StudyError};
 
 use crate::PlanRequest;
@@ -18,7 +18,7 @@ use crate::point::Point;
 
 /// The requests that one run measures, if its length can be chosen.
 const REQUEST_COUNT: f64 = 2_000.0;
-/// A run with more requests, including those of its warm-up, counts as several replicates.
+/// A run that measures more requests counts as several replicates.
 const LONG_REQUEST_COUNT: f64 = 2.0 * REQUEST_COUNT;
 /// A window is not shortened below this, so that a quota per minute takes effect.
 const WINDOW_S_MIN: f64 = 300.0;
@@ -28,7 +28,7 @@ const EVENT_COUNT_MAX: f64 = 40e6;
 const WRITTEN_EVENT_COUNT_MAX: f64 = 30e6;
 /// The replicates of a quick plan.
 const QUICK_REPLICATE_COUNT: u32 = 3;
-/// The replicates of a replay that run first. The sampling error of its recording is larger than theirs.
+/// The replicates of a replay that run first. The sampling error of a typical recording is larger than theirs.
 const FIRST_REPLICATE_COUNT: u32 = 3;
 /// The fraction of the window that a quick plan simulates, and that a search by latency does.
 const QUICK_WINDOW_RATIO: f64 = 0.25;
@@ -47,9 +47,10 @@ pub(crate) struct Runner<'a> {
     pub(crate) replicate_count: u32,
     /// Whether the scenario lists other agent counts than today's.
     pub(crate) has_several_counts: bool,
-    /// The timing and the number of the runs as the scenario has them.
+    /// The timing of the runs as the scenario has it.
     horizon: Horizon,
-    written_count: u32,
+    /// The replicates of `ceiling run`.
+    written_replicate_count: u32,
     /// The latest result of [`Runner::run_as_written`], which a change needs twice.
     last_written: RefCell<Option<(Variant, Point)>>,
     pub(crate) is_quick: bool,
@@ -110,16 +111,11 @@ impl<'a> Runner<'a> {
         };
         let replicate_count =
             if request.is_quick { QUICK_REPLICATE_COUNT } else { scenario.replicate_count.max(2) };
-        let has_even_runs = scenario.recording.is_some()
-            && scenario.horizon.warm_up.is_some()
-            && scenario.faults.is_empty()
-            && scenario.hosted().next().is_none()
-            && !may_deadlock(scenario);
-        let first_count = match has_even_runs {
+        let first_count = match is_steady_replay(scenario) {
             true => scenario.replicate_count.min(FIRST_REPLICATE_COUNT),
             false => scenario.replicate_count,
         };
-        let (sources, written_count) =
+        let (sources, written_replicate_count) =
             (sources.with_override(&format!("replicates={first_count}")), scenario.replicate_count);
         let (study, topology) = (study.with_sources(sources)?, selected.cells[0].topology);
         let (has_several_counts, horizon) = (scenario.agent_counts.len() > 1, scenario.horizon);
@@ -131,7 +127,7 @@ impl<'a> Runner<'a> {
             replicate_count,
             has_several_counts,
             horizon,
-            written_count,
+            written_replicate_count,
             last_written: RefCell::default(),
             is_quick: request.is_quick,
             execution,
@@ -169,16 +165,19 @@ impl<'a> Runner<'a> {
         if affordable_count < 2.0 {
             return Ok(None);
         }
-        // A run with phases cannot be shortened, so fewer of them measure as many requests.
+        // Fewer long runs measure as many requests, but the target needs all for its verdict.
+        let warm_up_s = model.horizon.warm_up.unwrap_or_default().as_s();
+        let window_ratio = 1.0 - warm_up_s / model.closes_at(agent_count).as_s();
+        let measured = pace.zip(event_count).filter(|_| load != self.target);
         let request_count =
-            pace.zip(event_count).map_or(0.0, |(pace, count)| count / pace.events_per_request);
+            measured.map_or(0.0, |(pace, count)| window_ratio * count / pace.events_per_request);
         let enough_count = (f64::from(replicate_count) * LONG_REQUEST_COUNT / request_count) as u32;
         let enough_count = enough_count.max(model.replicate_count).max(FIRST_REPLICATE_COUNT);
         model.replicate_count = replicate_count.min(affordable_count as u32).min(enough_count);
         self.execute(model, variant, load, agent_count, event_count).map(Some)
     }
 
-    /// Runs the scenario at a load as `ceiling run` does, but a replay only until its verdict is clear. Returns `None` if
+    /// Runs the scenario at a load as `ceiling run` does, but a steady replay only until the verdict at the target is clear. Returns `None` if
     /// that would take too long.
     pub(crate) fn run_as_written(
         &self,
@@ -198,12 +197,12 @@ impl<'a> Runner<'a> {
         let event_count =
             (hz * model.closes_at(agent_count).as_s() + f64::from(agent_count)) * pace.events_per_request;
         let event_count_max = WRITTEN_EVENT_COUNT_MAX * if self.is_quick { 0.1 } else { 1.0 };
-        if event_count * f64::from(self.written_count) > event_count_max {
+        if event_count * f64::from(self.written_replicate_count) > event_count_max {
             return Ok(None);
         }
         let mut point = self.execute(model.clone(), variant, load, agent_count, Some(event_count))?;
-        if load == self.target && model.replicate_count < self.written_count && !point.is_clear() {
-            model.replicate_count = self.written_count;
+        if load == self.target && model.replicate_count < self.written_replicate_count && !point.is_clear() {
+            model.replicate_count = self.written_replicate_count;
             point = self.execute(model, variant, load, agent_count, Some(event_count))?;
         }
         self.last_written.replace(Some((variant.clone(), point.clone())));

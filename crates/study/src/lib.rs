@@ -17,6 +17,7 @@ pub mod internal {
     pub use crate::experiment::answer::{Answer, Bounds};
     pub use crate::experiment::ceiling::collapse::Level;
     pub use crate::experiment::ceiling::peak::Peak;
+    pub use crate::experiment::ceiling::recorded::is_steady_replay;
     pub use crate::experiment::ceiling::remedy::{Remedy, Slots};
     pub use crate::experiment::deadlock::{DeadlockedRuns, may_deadlock};
     pub use crate::experiment::encoding::{decoded, encoded};

@@ -25,7 +25,10 @@ pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
     // Fit only the half of the calls with the least excess, so that the delayed ones do not distort it.
     let mut token_fit = TokenFit::default();
     for _ in 0..4 {
-        calls.sort_by_cached_key(|call| (excess_s(&token_fit, call) * 1e9) as i64);
+        let mut ranked: Vec<(f64, &Node)> =
+            calls.iter().map(|call| (excess_s(&token_fit, call), *call)).collect();
+        ranked.sort_by(|one, other| one.0.total_cmp(&other.0));
+        calls = ranked.into_iter().map(|(_, call)| call).collect();
         token_fit = TokenFit::fit(calls[..calls.len() / 2].iter().map(point));
     }
     let occupancy = Occupancy::new(calls.iter().map(|call| (call.start_ns, call.end_ns)));

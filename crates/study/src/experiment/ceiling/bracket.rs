@@ -313,8 +313,8 @@ pub(super) fn bracket_both_ways(
 ) -> Result<Bracket, Halt> {
     let at_start = measure_roughly(objective, range, start)?;
     let holds_at_start = !objective.broken(&at_start).is_any();
-    // An overloaded replay may retry its calls very often, so the steps upward first stop just beyond the capacity.
-    let is_careful = holds_at_start && objective.is_rough() && !at_start.is_saturated;
+    // An overloaded replay may retry its calls very often, so the steps upward first stop just beyond the limit on utilization.
+    let is_careful = holds_at_start && objective.is_coarse_replay() && !at_start.is_saturated;
     let mut stop = at_start.load.filter(|_| is_careful).map(|load| STEP_MARGIN * start / load.min(1.0));
     let ended = |farthest: f64, is_budget_spent| match holds_at_start {
         true => Bracket::Holds { up_to: farthest, is_budget_spent },

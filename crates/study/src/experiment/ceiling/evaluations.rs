@@ -12,6 +12,7 @@ use super::length::{
     Length, LengthChoice, RunSize, Volume, has_common_shocks, is_mostly_uncensored, is_throttled, start_up,
 };
 use super::look_ahead::EarlyRun;
+use super::recorded::is_steady_replay;
 use super::variable::Variable;
 use crate::analysis::Excess;
 use crate::experiment::long_quotas::LongQuotas;
@@ -47,8 +48,8 @@ pub(super) struct Evaluations<'a> {
     /// Whether the search may change the run length, which is allowed if it only needs utilizations.
     pub(super) chooses_lengths: bool,
     pub(super) long_quotas: LongQuotas,
-    /// Whether the scenario replays a recording.
-    pub(super) is_replay: bool,
+    /// See [`is_steady_replay`].
+    pub(super) is_steady_replay: bool,
     pub(super) probes: Vec<Evaluation>,
     pub(super) early_runs: RefCell<Vec<EarlyRun>>,
     /// Whether probes show the same loads as longer runs. `None` until this has been tested.
@@ -76,7 +77,7 @@ impl<'a> Evaluations<'a> {
             are_probes_valid: None,
             chooses_lengths: false,
             long_quotas: LongQuotas::default(),
-            is_replay: false,
+            is_steady_replay: false,
             probes: Vec::new(),
             early_runs: RefCell::default(),
             excesses: Vec::new(),
@@ -208,7 +209,7 @@ impl<'a> Evaluations<'a> {
         agent_count: u32,
         replicate_count: u32,
     ) -> Result<(), Halt> {
-        (self.long_quotas, self.is_replay) = (LongQuotas::of(scenario), scenario.recording.is_some());
+        (self.long_quotas, self.is_steady_replay) = (LongQuotas::of(scenario), is_steady_replay(scenario));
         let is_chosen = self.settled_length(value, agent_count).is_none();
         let mut length = self.length(scenario, value, agent_count);
         let index = self.done.len();

@@ -26,7 +26,7 @@ mod objective;
 mod observed;
 pub(crate) mod peak;
 mod probe;
-mod recorded;
+pub(crate) mod recorded;
 mod refine;
 pub(crate) mod remedy;
 mod search;

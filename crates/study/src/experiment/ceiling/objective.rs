@@ -26,8 +26,8 @@ const CLEAR_DISTANCE: f64 = 0.05;
 /// The approximate utilization at which latencies start to grow quickly.
 const LATENCY_ONSET_UTILIZATION: f64 = 0.9;
 
-/// The sampling error of a recording is larger than this.
-const ROUGH_PRECISION_MIN: f64 = 0.015;
+/// From this precision upward, a search is coarse. The sampling error of a typical recording is larger.
+const COARSE_PRECISION_MIN: f64 = 0.015;
 
 /// The result of the replicates at a value.
 #[derive(Clone, Debug, PartialEq)]
@@ -86,14 +86,9 @@ pub(super) trait Objective {
         true
     }
 
-    /// Whether the scenario replays a recording, and the search needs no finer precision than that recording has.
-    fn is_rough(&self) -> bool {
+    /// Whether the scenario is a replay with similar replicates, and the search needs only a coarse precision.
+    fn is_coarse_replay(&self) -> bool {
         false
-    }
-
-    /// The events that the search has simulated.
-    fn event_count(&self) -> u64 {
-        0
     }
 
     /// Whether a run of the search has ended in a deadlock.
@@ -181,12 +176,8 @@ impl Objective for Criteria<'_> {
         self.evaluations.affords(value, run_count)
     }
 
-    fn is_rough(&self) -> bool {
-        self.evaluations.is_replay && self.precision >= ROUGH_PRECISION_MIN
-    }
-
-    fn event_count(&self) -> u64 {
-        self.evaluations.event_count.get()
+    fn is_coarse_replay(&self) -> bool {
+        self.evaluations.is_steady_replay && self.precision >= COARSE_PRECISION_MIN
     }
 
     fn has_deadlocked(&self) -> bool {

@@ -158,21 +158,22 @@ fn anchored(
 ) -> Result<Option<Crossing>, Halt> {
     let found = mean(&first.per_replicate);
     let nearest = nearest(first.design, found);
-    let near_ratio = if first.is_proportional { LARGE_NEAR_RATIO_MAX } else { NEAR_RATIO_MAX };
+    let near_ratio = if first.is_proportional { PROPORTIONAL_NEAR_RATIO_MAX } else { NEAR_RATIO_MAX };
     let is_near = (nearest - found).abs() <= near_ratio * found;
     let anchor = Some(if is_near { nearest } else { range.nearest(found) });
     let crossing = measure(objective, &Crossing { anchor, ..first }, is_rising, replicate_count)?;
     Ok(crossing.filter(|one| one.is_within))
 }
 
-/// The largest relative distance between a crossing and its anchor. It is less than the distance over which the slope is
-/// measured.
-const ANCHOR_RATIO_MAX: f64 = 0.05;
+/// Within this relative distance between a crossing and its anchor, an error in the slope is negligible.
+const ANCHOR_RATIO_MAX: f64 = 0.03;
 
 /// A design value is reused as the anchor if it is within this relative distance of the first crossing.
 const NEAR_RATIO_MAX: f64 = 0.018;
-/// That distance for a proportional design, whose runs are expensive and whose interval covers an error in the slope.
-const LARGE_NEAR_RATIO_MAX: f64 = 0.025;
+
+/// The largest value of a proportional design is reused as the anchor within this relative distance of the first
+/// crossing, and stays it within twice the distance. Its runs are expensive, and its interval covers an error in the slope.
+const PROPORTIONAL_NEAR_RATIO_MAX: f64 = 0.025;
 
 /// One in `FULL_ONE_IN` replicates is measured at all three values, and at least `FULL_COUNT_MIN` if there is no
 /// anchor. The others differ only by an offset, so they are measured at one value near the crossing.
@@ -204,6 +205,9 @@ pub(super) fn measure(
     Ok(crossing.map(|crossing| {
         let found = mean(&crossing.per_replicate);
         let is_within = match anchor {
+            Some(anchor) if is_proportional => {
+                (found - anchor).abs() <= 2.0 * PROPORTIONAL_NEAR_RATIO_MAX * found
+            }
             Some(anchor) => (found - anchor).abs() <= ANCHOR_RATIO_MAX * found,
             None => crossing.is_within,
         };

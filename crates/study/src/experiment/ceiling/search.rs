@@ -35,9 +35,6 @@ const DEADLOCK_WIDTH_RATIO: f64 = 0.1;
 /// A search for a finer precision measures the slope at the crossing, and not at smaller values.
 const PROPORTIONAL_PRECISION_MIN: f64 = 0.01;
 
-/// After this many events, a rough search adds no replicates to its estimate.
-const ROUGH_EVENT_COUNT: u64 = 4_000_000;
-
 /// The state of a search in progress.
 pub(super) struct Search<'g> {
     objective: &'g mut dyn Objective,
@@ -263,10 +260,10 @@ impl<'g> Search<'g> {
         Ok(locate(self.objective, self.range, bracket, replicate_count)?.filter(|one| one.is_within))
     }
 
-    /// Returns the number of replicates to add at a time. Large runs, paired comparisons and rough searches need fewer.
+    /// Returns the number of replicates to add at a time. Large runs, paired comparisons and coarse replays need fewer.
     fn block_replicates(&self, size: RunSize) -> u32 {
         let is_paired = size > RunSize::Small && !self.references.is_empty();
-        let is_brief = size == RunSize::Large || is_paired || self.objective.is_rough();
+        let is_brief = size == RunSize::Large || is_paired || self.objective.is_coarse_replay();
         if is_brief { BRIEF_REPLICATES } else { BLOCK_REPLICATES }
     }
 
@@ -279,8 +276,7 @@ impl<'g> Search<'g> {
             if let Some(ending) = self.current_ending() {
                 return Ok(ending);
             }
-            let has_enough = self.objective.is_rough() && self.objective.event_count() >= ROUGH_EVENT_COUNT;
-            if has_enough || self.is_out_of_reach(&crossing) {
+            if self.is_out_of_reach(&crossing) {
                 return Ok(Ending::BudgetSpent);
             }
             let replicate_count = crossing.per_replicate.len() as u32 + block;
