@@ -25,9 +25,9 @@ use ceiling_core::internal::{Pool, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime, prefetch_whole};
 use ceiling_core::random::mixed;
 use ceiling_core::stations::{JobId, Window};
-use ceiling_serving::{Fleet, Ticket};
+use ceiling_serving::Fleet;
 
-use self::attempts::Failure;
+use self::attempts::{Attempt, Failure};
 use self::balancer::{Balancer, Tried};
 use self::breaker::Outcome;
 use self::hosted::HostedTotals;
@@ -38,7 +38,6 @@ use self::server::{Response, Server};
 use super::engine::Engine;
 use super::execution::work_time::WorkTime;
 use crate::swarm::behavior::models::Models;
-use crate::swarm::behavior::quotas::AttemptSize;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{Message, Part, Ports, StationId, Tag, TaskId, Workload};
 
@@ -107,26 +106,6 @@ struct Call {
     /// Whether a model of that route has begun to serve an attempt.
     was_served: bool,
     attempt: Attempt,
-}
-
-/// The latest attempt of a call.
-#[derive(Clone, Copy, Debug)]
-struct Attempt {
-    /// A timeout event with another id is outdated. It is 0 once the attempt has ended.
-    id: u32,
-    /// The number of earlier attempts on all routes.
-    number: u16,
-    model: u16,
-    began_at: SimTime,
-    served_at: SimTime,
-    times_out_at: SimTime,
-    response: Response,
-    size: AttemptSize,
-    expired_tokens: u32,
-    /// Exists while the attempt is at a replica of a self-hosted model.
-    ticket: Option<Ticket>,
-    /// The input tokens that such a replica had cached.
-    hit_tokens: u32,
 }
 
 impl CallClient {

@@ -7,12 +7,13 @@ use ceiling_core::internal::{ByToken, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{Sampler, mixed, uniform};
 use ceiling_core::stations::JobId;
+use ceiling_serving::Ticket;
 
 use super::balancer::{Choice, Tried};
 use super::breaker::Outcome;
 use super::providers::Rejection;
 use super::server::Response;
-use super::{Attempt, Call, CallClient};
+use super::{Call, CallClient};
 use crate::swarm::behavior::quotas::AttemptSize;
 use crate::swarm::behavior::routes::Balancing;
 use crate::swarm::runtime::accounting::trace::Incident;
@@ -20,6 +21,26 @@ use crate::swarm::runtime::accounting::trace_log::log_incident;
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{Event, Fate, Message, Ports, Recorder};
+
+/// The latest attempt of a call.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Attempt {
+    /// A timeout event with another id is outdated. It is 0 once the attempt has ended.
+    pub(super) id: u32,
+    /// The number of earlier attempts on all routes.
+    pub(super) number: u16,
+    pub(super) model: u16,
+    pub(super) began_at: SimTime,
+    pub(super) served_at: SimTime,
+    pub(super) times_out_at: SimTime,
+    pub(super) response: Response,
+    pub(super) size: AttemptSize,
+    pub(super) expired_tokens: u32,
+    /// Exists while the attempt is at a replica of a self-hosted model.
+    pub(super) ticket: Option<Ticket>,
+    /// The input tokens that such a replica had cached.
+    pub(super) hit_tokens: u32,
+}
 
 /// Why an attempt has ended without an answer.
 #[derive(Clone, Copy, Debug)]
