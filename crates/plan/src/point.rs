@@ -12,7 +12,7 @@ use crate::runner::peak_to_mean;
 use crate::survey::{FAILURE_RATIO_MAX, HOPELESS_RATIO};
 
 /// More runs do not change the verdict on a metric that is this many half-widths of its interval from its limit.
-const CLEAR_WIDTH_COUNT: f64 = 1.5;
+const CLEAR_WIDTH_COUNT: f64 = 3.0;
 /// Above this utilization, a further run may have a growing queue.
 const CLEAR_UTILIZATION_MAX: f64 = 0.85;
 /// The metrics that violate a requirement of every scenario if they are more than slightly above zero.

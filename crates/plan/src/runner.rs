@@ -111,12 +111,16 @@ impl<'a> Runner<'a> {
         };
         let replicate_count =
             if request.is_quick { QUICK_REPLICATE_COUNT } else { scenario.replicate_count.max(2) };
-        let first_count = match is_steady_replay(scenario) {
-            true => scenario.replicate_count.min(FIRST_REPLICATE_COUNT),
-            false => scenario.replicate_count,
+        // A single run has no interval, to which the error of a recording could be added.
+        let written_replicate_count =
+            scenario.replicate_count.max(if scenario.recording.is_some() { 2 } else { 1 });
+        let is_chosen =
+            study.sources().changes().any(|(_, change)| change.trim_start().starts_with("replicates"));
+        let first_count = match is_steady_replay(scenario) && !is_chosen {
+            true => written_replicate_count.min(FIRST_REPLICATE_COUNT),
+            false => written_replicate_count,
         };
-        let (sources, written_replicate_count) =
-            (sources.with_override(&format!("replicates={first_count}")), scenario.replicate_count);
+        let sources = sources.with_override(&format!("replicates={first_count}"));
         let (study, topology) = (study.with_sources(sources)?, selected.cells[0].topology);
         let (has_several_counts, horizon) = (scenario.agent_counts.len() > 1, scenario.horizon);
         Ok(Runner {

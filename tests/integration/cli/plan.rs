@@ -244,13 +244,15 @@ fn a_replay_gets_all_its_replicates_only_if_the_target_is_near_a_limit() {
     sandbox
         .ceiling(&["import", "spans.jsonl", "--out", "mine.toml", "--holdout", "0", "--set", limit])
         .data();
-    let at_target = |rate: &str, replicates: &str| {
-        let options = ["--rate", rate, "--replicates", replicates, "--set", "duration=20 min"];
-        plan(&sandbox, &[&["mine.toml"], &options[..]].concat())["at_target"].clone()
+    let planned = |rate: &str, more: &[&str]| {
+        plan(&sandbox, &[&["mine.toml", "--rate", rate, "--set", "duration=20 min"], more].concat())
     };
+    let at_target = |rate: &str, more: &[&str]| planned(rate, more)["at_target"].clone();
     // A request takes 4 s of the ten slots, so the utilization is 80 % at two requests per second.
-    assert_eq!(at_target("1", "3"), at_target("1", "5"));
-    assert_ne!(at_target("2", "3"), at_target("2", "5"));
+    assert_eq!(at_target("1", &[]), at_target("1", &["--replicates", "3"]));
+    assert_eq!(at_target("2", &[]), at_target("2", &["--replicates", "10"]));
+    assert_ne!(at_target("1", &[]), at_target("1", &["--replicates", "5"]));
+    assert_eq!(at_target("1", &["--replicates", "1"]), at_target("1", &["--replicates", "2"]));
 }
 
 /// Plans a replay of 100 requests of four calls, of which 30 are identical. `rest` completes its `repetition`.
