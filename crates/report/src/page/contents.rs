@@ -77,8 +77,9 @@ impl Contents {
             matches!(one, ',' | ';' | '=' | '"' | '`' | '(' | ')' | '[' | ']' | '{' | '}')
                 || one.is_whitespace()
         });
-        // Most of a table is plain numbers.
-        let words = words.filter(|word| !word.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'.')));
+        // Most of a table is plain numbers. An address or a version has more than one point.
+        let words =
+            words.filter(|word| !matches!(word.trim_matches(|one: char| one.is_ascii_digit()), "" | "."));
         for word in words.map(|word| word.trim_matches(['.', ':', '\''])) {
             if !self.words.contains(word)
                 && word.contains(char::is_alphanumeric)
