@@ -58,8 +58,8 @@ pub(super) fn write_results(
     let study = SweepStudy { loaded: &input.loaded, results, searched: Some(searched) };
     let files = outputs::run_files(input, &study, precision, memory_bytes_max());
     let (files, note) = files.map_err(Failure::internal)?;
-    interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
-    let page = write_page(folder.path());
+    let write = || folder.write(&files).map(|_| write_page(folder.path()));
+    let page = interrupt.while_writing(write).map_err(|error| unwritable(&error))?;
     print(&match *format {
         Format::Table if *is_verbose => answer(&study) + &study.table(),
         Format::Table => overview(&study),
