@@ -244,15 +244,17 @@ fn a_replay_gets_all_its_replicates_only_if_the_target_is_near_a_limit() {
     sandbox
         .ceiling(&["import", "spans.jsonl", "--out", "mine.toml", "--holdout", "0", "--set", limit])
         .data();
-    let planned = |rate: &str, more: &[&str]| {
-        plan(&sandbox, &[&["mine.toml", "--rate", rate, "--set", "duration=20 min"], more].concat())
+    // The mean over the runs at the target shows which replicates were run.
+    let mean = |rate: &str, more: &[&str]| {
+        let options = [&["mine.toml", "--rate", rate, "--set", "duration=20 min"], more].concat();
+        plan(&sandbox, &options)["at_target"]["calls_at_once"].as_f64().expect("the target was simulated")
     };
-    let at_target = |rate: &str, more: &[&str]| planned(rate, more)["at_target"].clone();
     // A request takes 4 s of the ten slots, so the utilization is 80 % at two requests per second.
-    assert_eq!(at_target("1", &[]), at_target("1", &["--replicates", "3"]));
-    assert_eq!(at_target("2", &[]), at_target("2", &["--replicates", "10"]));
-    assert_ne!(at_target("1", &[]), at_target("1", &["--replicates", "5"]));
-    assert_eq!(at_target("1", &["--replicates", "1"]), at_target("1", &["--replicates", "2"]));
+    let clear = mean("1", &[]);
+    assert_eq!(clear, mean("1", &["--replicates", "3"]));
+    assert_ne!(clear, mean("1", &["--replicates", "5"]));
+    assert_eq!(mean("2", &[]), mean("2", &["--replicates", "10"]));
+    assert_eq!(mean("1", &["--replicates", "1"]), mean("1", &["--replicates", "2"]));
 }
 
 /// Plans a replay of 100 requests of four calls, of which 30 are identical. `rest` completes its `repetition`.
