@@ -43,22 +43,20 @@ pub enum ImportError {
 }
 
 impl ImportError {
+    pub(crate) fn file(file: impl Into<String>, message: impl Into<String>, help: &str) -> ImportError {
+        ImportError::File { file: file.into(), message: message.into(), help: help.to_owned() }
+    }
+
     /// Returns advice on how to fix the error.
     pub fn help(&self) -> Option<&str> {
-        match self {
-            ImportError::File { help, .. } => Some(help),
-            ImportError::NothingUsed { .. } => {
-                Some("make sure that each job or span has a start time and an end time")
+        Some(match self {
+            Self::File { help, .. } => help,
+            Self::NothingUsed { .. } => "make sure that each job or span has a start time and an end time",
+            Self::HardlyUsed { .. } => {
+                "fix the skipped entries, or select other columns, such as `--column ended=DONE`"
             }
-            ImportError::HardlyUsed { .. } => {
-                Some("fix the skipped entries, or select other columns, such as `--column ended=DONE`")
-            }
-            ImportError::Scenario(_) | ImportError::UnknownFormat(_) | ImportError::UnknownQueryColumn(_) => {
-                None
-            }
-            ImportError::TemporaryFile(_) => {
-                Some("free some disk space, or set `TMPDIR` to another directory")
-            }
-        }
+            Self::TemporaryFile(_) => "free some disk space, or set `TMPDIR` to another directory",
+            Self::Scenario(_) | Self::UnknownFormat(_) | Self::UnknownQueryColumn(_) => return None,
+        })
     }
 }

@@ -9,13 +9,12 @@ use crate::backtest::Trial;
 use crate::error::ImportError;
 use crate::limits::thresholds::Threshold;
 use crate::limits::{self, Given, thresholds};
-use crate::read::formats::{self, Format, NamedColumn, ReadOptions, Reader};
+use crate::read::formats::{self, Format, ReadOptions, Reader};
 use crate::read::record::{KnownServer, Record};
 use crate::read::{self, Clock};
 use crate::report::Imported;
 use crate::requests::Workload;
-use crate::scenario::ImportedScenario;
-use crate::system::{Deck, System};
+use crate::system::System;
 use crate::timeline;
 
 /// The largest holdout fraction. The rest of the data is needed to fit the scenario.
@@ -66,7 +65,7 @@ impl Import {
         let known = formats::job_column(column).ok_or_else(|| {
             format!("unknown column `{column}`; expected one of {}", formats::job_column_names().join(", "))
         })?;
-        self.options.columns.push((known, name.to_owned()) as NamedColumn);
+        self.options.columns.push((known, name.to_owned()));
         Ok(self)
     }
 
@@ -106,19 +105,14 @@ impl Import {
             "server.replicas" if value.get() <= REPLICA_COUNT_MAX => &mut self.known_server.replica_count,
             "server.replicas" => {
                 let message = format!("a server can have at most {REPLICA_COUNT_MAX} replicas");
-                let help = "test a part of the fleet".to_owned();
-                return Err(ImportError::File { file: key.to_owned(), message, help });
+                return Err(ImportError::file(key, message, "test a part of the fleet"));
             }
             "server.kv_tokens" => &mut self.known_server.kv_tokens,
             "server.max_running" => &mut self.known_server.running_max,
             _ => {
-                return Err(ImportError::File {
-                    file: key.to_owned(),
-                    message: "an import cannot set this key".to_owned(),
-                    help: "use `provider.concurrency`, `provider.requests_per_minute`, `provider.tokens_per_minute`, \
-                           `server.replicas`, `server.kv_tokens` or `server.max_running`; set other keys in the scenario"
-                        .to_owned(),
-                });
+                let help = "use `provider.concurrency`, `provider.requests_per_minute`, `provider.tokens_per_minute`, \
+                            `server.replicas`, `server.kv_tokens` or `server.max_running`; set other keys in the scenario";
+                return Err(ImportError::file(key, "an import cannot set this key", help));
             }
         };
         *limit = Some(value.get());
@@ -135,8 +129,8 @@ impl Import {
     /// States that at most `size` spans with these `names`, which commas separate, run at once.
     #[must_use]
     pub fn with_pool(mut self, names: &str, size: NonZeroU32) -> Self {
-        self.given =
-            Given { pools: vec![(names.to_owned(), size.get())], ..Given::default() }.or(&self.given);
+        self.given.pools.retain(|(known, _)| known != names);
+        self.given.pools.push((names.to_owned(), size.get()));
         self
     }
 
@@ -145,19 +139,16 @@ impl Import {
     /// # Errors
     /// If `ratio` is not from 0.000001 to 1.
     pub fn with_sampled(mut self, ratio: f64) -> Result<Self, String> {
-        self.given.sampled_ratio = Some(ratio).filter(|ratio| (1e-6..=1.0).contains(ratio));
-        self.given
-            .sampled_ratio
-            .map(|_| self)
-            .ok_or_else(|| "a sampling rate is from 0.0001 % to 100 %, as in `10%`".to_owned())
+        self.given.sampled_ratio = Some(ratio);
+        let message = "a sampling rate is from 0.0001 % to 100 %, as in `10%`";
+        if (1e-6..=1.0).contains(&ratio) { Ok(self) } else { Err(message.to_owned()) }
     }
 
     /// Whether workers, a pool or a sampling rate are stated, for which a scenario has no single key.
     #[doc(hidden)]
     pub fn has_statements(&self) -> bool {
-        self.given.worker_count.is_some()
-            || !self.given.pools.is_empty()
-            || self.given.sampled_ratio.is_some()
+        let Given { worker_count, pools, sampled_ratio, .. } = &self.given;
+        worker_count.is_some() || !pools.is_empty() || sampled_ratio.is_some()
     }
 
     /// Replaces all recorded names with numbers.
@@ -183,45 +174,19 @@ impl Import {
         let holdout =
             (!held_back.is_empty()).then(|| self.holdout_workload(held_back, &mut record)).transpose()?;
         let timeline = timeline::encode(&workload, self);
-        let (system, deck, scenario) = self.fit(&mut workload, &mut record, timeline, table_name)?;
-        let trial =
-            Trial { workload: &workload, deck: &deck, system: &system, scenario: &scenario, table_name };
+        let trial = Trial::fit(&mut workload, &self.given, &mut record, timeline, table_name)?;
         let backtest =
             holdout.as_ref().map_or_else(|| trial.against_end(self.holdout), |other| trial.against(other))?;
-        let mut imported = Imported { record, system, scenario, backtest };
-        if holdout.is_some() && imported.backtest.is_none() {
-            let need = match workload.tests.is_empty() {
-                true => "at least ten completed requests or jobs",
-                false => {
-                    "a load test with answers, which is open if the others are, and which has kept its rate"
-                }
+        let Trial { mut system, scenario, .. } = trial;
+        if holdout.is_some() && backtest.is_none() {
+            let need = if workload.tests.is_empty() {
+                "at least ten completed requests or jobs"
+            } else {
+                "a load test with answers, which is open if the others are, and which has kept its rate"
             };
-            imported.system.origin.warnings.push(format!("the holdout is skipped: it needs {need}"));
+            system.origin.warnings.push(format!("the holdout is skipped: it needs {need}"));
         }
-        Ok(imported)
-    }
-
-    /// Finds the limits of `workload`, writes its scenario, and checks that it reproduces the recording.
-    pub(crate) fn fit(
-        &self,
-        workload: &mut Workload,
-        record: &mut Record,
-        timeline: Vec<u8>,
-        table_name: &str,
-    ) -> Result<(System, Deck, ImportedScenario), ImportError> {
-        let (limits, load) = limits::find(workload, &self.given, record)?;
-        if self.known_server != KnownServer::default() && limits.servers.is_empty() {
-            record.warn("no model server was fitted, so the `server` keys of `--set` have no effect");
-        }
-        let (mut system, deck) = System::new(workload, load, limits, record);
-        system.origin.timeline = timeline;
-        let mut scenario = ImportedScenario::of(&system, &record.source(), table_name);
-        let trial = Trial { workload, deck: &deck, system: &system, scenario: &scenario, table_name };
-        if let Some(caveat) = trial.reproduction()? {
-            system.caveats.insert(0, caveat);
-            scenario = ImportedScenario::of(&system, &record.source(), table_name);
-        }
-        Ok((system, deck, scenario))
+        Ok(Imported { record, system, scenario, backtest })
     }
 
     fn holdout_workload(&self, files: &[PathBuf], record: &mut Record) -> Result<Workload, ImportError> {
@@ -244,7 +209,8 @@ impl Import {
         let findings = |is_replayed: bool| {
             let (mut workload, mut record) = (workload.clone(), record.clone());
             if is_replayed {
-                return Ok(self.fit(&mut workload, &mut record, Vec::new(), "times.csv")?.0.findings());
+                let trial = Trial::fit(&mut workload, &self.given, &mut record, Vec::new(), "times.csv")?;
+                return Ok(trial.system.findings());
             }
             let (limits, load) = limits::find(&mut workload, &self.given, &mut record)?;
             Ok::<_, ImportError>(System::new(&workload, load, limits, &mut record).0.findings())

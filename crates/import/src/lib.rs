@@ -49,25 +49,19 @@ mod system;
 mod timeline;
 
 #[cfg(feature = "pipeline")]
-pub use self::backtest::{Backtest, Comparison};
-#[cfg(feature = "pipeline")]
-pub use self::common::Sample;
-#[cfg(feature = "pipeline")]
-pub use self::error::ImportError;
-#[cfg(feature = "pipeline")]
-pub use self::import::{HOLDOUT_MAX, Import};
-#[cfg(feature = "pipeline")]
-pub use self::read::formats::Format;
-#[cfg(feature = "pipeline")]
-pub use self::read::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind};
-#[cfg(feature = "pipeline")]
-pub use self::report::{Imported, told, told_to_programs};
-#[cfg(feature = "pipeline")]
-pub use self::requests::load::Arrivals;
-#[cfg(feature = "pipeline")]
-pub use self::scenario::{Assumption, ImportedScenario, Parameter};
-#[cfg(feature = "pipeline")]
-pub use self::system::System;
+pub use self::{
+    backtest::{Backtest, Comparison},
+    common::Sample,
+    error::ImportError,
+    import::{HOLDOUT_MAX, Import},
+    read::formats::Format,
+    read::record::{LeftOut, MeasuredLoad, Name, Names, Record, Span, SpanKind},
+    report::{Imported, told, told_to_programs},
+    requests::load::Arrivals,
+    scenario::{ImportedScenario, Parameter},
+    summary::Assumption,
+    system::System,
+};
 
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[cfg(feature = "pipeline")]

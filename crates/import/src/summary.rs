@@ -27,15 +27,15 @@ pub struct ImportSummary {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub input_warnings: Vec<String>,
     /// What the input does not show.
-    pub assumed: Vec<Assumed>,
+    pub assumed: Vec<Assumption>,
     /// The forecast for the holdout.
     pub backtest: Option<BacktestSummary>,
     pub(crate) parameters: Vec<ParameterSummary>,
 }
 
-/// An assumption of the import.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Assumed {
+/// An assumption that the import made because the input lacks the information.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Assumption {
     /// What is assumed.
     pub what: String,
     /// How to measure it.

@@ -13,6 +13,7 @@ use ceiling_study::session::Study;
 use ceiling_tables::internal::reopen;
 use toml::Value;
 
+use crate::backtest::Trial;
 use crate::error::ImportError;
 use crate::import::Import;
 use crate::limits::Given;
@@ -27,7 +28,7 @@ const SPAN_COUNT_MAX: usize = 250_000;
 /// Neither a timeline nor a table is larger.
 const BYTE_COUNT_MAX: u64 = 1 << 28;
 
-type Contents = (Workload, Given, [Option<u32>; 3]);
+type Contents = (Workload, Given, KnownServer);
 
 /// The outcome of [`refitted`].
 pub enum Refit {
@@ -41,8 +42,7 @@ pub enum Refit {
 
 /// The timeline of `workload`. It is empty for load tests, and for very many spans.
 pub(crate) fn encode(workload: &Workload, import: &Import) -> Vec<u8> {
-    let KnownServer { replica_count, kv_tokens, running_max } = import.known_server;
-    let contents = (workload, &import.given, [replica_count, kv_tokens, running_max]);
+    let contents = (workload, &import.given, import.known_server);
     let is_kept = workload.tests.is_empty() && workload.requests.nodes.len() <= SPAN_COUNT_MAX;
     let body = is_kept.then(|| postcard::to_allocvec(&contents).ok()).flatten();
     body.map(|body| [HEADER, &checksum(&body), &body].concat()).unwrap_or_default()
@@ -64,27 +64,24 @@ fn decode(timeline: &[u8]) -> Option<Contents> {
 /// If a limit does not fit the recording, such as a pool of spans that it does not have.
 pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
     let with_override = |import: Import, (_, assignment): (&str, &str)| {
-        let (key, value) = assignment
-            .split_once('=')
-            .filter(|(key, _)| key.trim().starts_with("provider."))
-            .unwrap_or_default();
-        let value = value.trim().replace('_', "").parse().ok();
+        let (key, value) = assignment.split_once('=').unwrap_or_default();
+        let value =
+            value.trim().replace('_', "").parse().ok().filter(|_| key.trim().starts_with("provider."));
         value.and_then(|value| import.clone().with_limit(key.trim(), value).ok()).unwrap_or(import)
     };
-    let (mut later, file) =
-        (study.sources().changes().fold(later.clone(), with_override), &study.base().file);
+    let (sources, file) = (study.sources(), &study.base().file);
+    let mut later = sources.changes().fold(later.clone(), with_override);
     if later.given != Given::default() {
-        let written = toml::from_str::<Value>(study.sources().text()).ok();
+        let written = toml::from_str::<Value>(sources.text()).ok();
         let has =
             |key: &str| written.as_ref().and_then(|all| key.split('.').try_fold(all, Value::get)).is_some();
         let has_agents = !has("recording.assumed_agents") && !has("origin.assumed.agents");
         later.given = later.given.without(|key| if key == "agents" { has_agents } else { has(key) });
     }
-    let origin =
-        file.origin.as_ref().filter(|origin| origin.timeline.is_some() && later.given != Given::default());
-    let is_needed = later.given != Given::default()
-        && file.origin.as_ref().is_some_and(|origin| origin.reached.is_some());
-    let Some((origin, recording)) = origin.zip(file.recording.as_ref()) else {
+    let origin = file.origin.as_ref().filter(|_| later.given != Given::default());
+    let timeline = origin.and_then(|origin| origin.timeline.as_deref());
+    let Some((timeline, recording)) = timeline.zip(file.recording.as_ref()) else {
+        let is_needed = origin.is_some_and(|origin| origin.reached.is_some());
         return Ok(if later.has_statements() || is_needed { Refit::Impossible } else { Refit::Unneeded });
     };
     let folder = study.path().parent().unwrap_or(Path::new(""));
@@ -92,45 +89,35 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
         let mut bytes = Vec::new();
         reopen(&folder.join(name)).ok()?.take(BYTE_COUNT_MAX).read_to_end(&mut bytes).ok().map(|_| bytes)
     };
-    let contents = origin.timeline.as_deref().and_then(read).and_then(|bytes| decode(&bytes));
+    let contents = read(timeline).and_then(|bytes| decode(&bytes));
     let table = read(&recording.file).and_then(|bytes| String::from_utf8(bytes).ok());
     let Some((contents, table)) = contents.zip(table) else { return Ok(Refit::Impossible) };
-    let Some((text, table)) =
-        refit(study.sources().text(), (&recording.file, &table), contents, &later.given)?
-    else {
-        return Ok(Refit::Impossible);
-    };
-    let sources = Sources::from_text(study.sources().name(), text);
-    let sources = study
-        .sources()
-        .changes()
-        .fold(sources, |sources, (flag, assignment)| sources.with_flag(flag, assignment));
+    let changed = refit(sources.text(), (&recording.file, &table), contents, &later.given)?;
+    let Some((text, table)) = changed else { return Ok(Refit::Impossible) };
+    let plain = Sources::from_text(sources.name(), text);
+    let sources = sources.changes().fold(plain, |all, (flag, assignment)| all.with_flag(flag, assignment));
     let files = FilesIn::new(folder).with_table(&recording.file, table.as_bytes());
-    let study = Study::with_files(sources, study.path(), files)
-        .map_err(|error| ImportError::Scenario(error.to_string()))?;
-    Ok(Refit::Done(Box::new(study)))
+    let study = Study::with_files(sources, study.path(), files);
+    Ok(Refit::Done(Box::new(study.map_err(|error| ImportError::Scenario(error.to_string()))?)))
 }
 
 /// The scenario `text` and its `table` with the `later` limits.
 fn refit(
     text: &str,
     (table_name, table): (&str, &str),
-    contents: Contents,
+    (workload, given, known_server): Contents,
     later: &Given,
 ) -> Result<Option<(String, String)>, ImportError> {
-    let (workload, given, [replica_count, kv_tokens, running_max]) = contents;
     let scenario = |given: Given| {
-        let mut import = Import::default();
-        (import.given, import.known_server) = (given, KnownServer { replica_count, kv_tokens, running_max });
-        let mut record = Record { known_server: import.known_server, ..Record::default() };
-        Ok::<_, ImportError>(import.fit(&mut workload.clone(), &mut record, Vec::new(), table_name)?.2)
+        let (mut workload, mut record) = (workload.clone(), Record { known_server, ..Record::default() });
+        Trial::fit(&mut workload, &given, &mut record, Vec::new(), table_name).map(|trial| trial.scenario)
     };
     let (after, before) = (scenario(later.or(&given))?, scenario(given)?);
     let parsed = [text, &before.text, &after.text].map(|text| toml::from_str::<Value>(text).ok());
     let [Some(own), Some(base), Some(changed)] = parsed else { return Ok(None) };
     let merged =
-        merged(Some(&own), Some(&base), Some(&changed)).and_then(|value| toml::to_string(&value).ok());
-    let merged = merged.filter(|_| before.table.lines().eq(table.lines()));
+        merged(Some(&own), Some(&base), Some(&changed)).filter(|_| before.table.lines().eq(table.lines()));
+    let merged = merged.and_then(|value| toml::to_string(&value).ok());
     Ok(merged.map(|text| (format!("{GENERATED}.\n{text}"), after.table)))
 }
 
@@ -139,24 +126,18 @@ fn merged(own: Option<&Value>, base: Option<&Value>, changed: Option<&Value>) ->
     match (own, changed) {
         _ if own == base => changed.cloned(),
         (Some(Value::Table(own)), Some(Value::Table(changed))) => {
-            let keys = own.keys().chain(changed.keys());
-            let entry = |key: &String| {
-                Some((
-                    key.clone(),
-                    merged(own.get(key), base.and_then(|base| base.get(key)), changed.get(key))?,
-                ))
-            };
-            Some(Value::Table(keys.filter_map(entry).collect()))
+            let value =
+                |key: &str| merged(own.get(key), base.and_then(|base| base.get(key)), changed.get(key));
+            let entries = own.keys().chain(changed.keys()).filter_map(|key| Some((key.clone(), value(key)?)));
+            Some(Value::Table(entries.collect()))
         }
         (Some(Value::Array(own)), _) if own.iter().all(Value::is_table) => {
             let [base, changed] =
                 [base, changed].map(|all| all.and_then(Value::as_array).map_or(&[][..], Vec::as_slice));
             // Tables correspond by their name, or else by their content.
-            let find = |all: &'_ [Value], one: &Value| {
-                all.iter()
-                    .find(|other| other.get("name").unwrap_or(other) == one.get("name").unwrap_or(one))
-                    .cloned()
-            };
+            let identity = |one: &Value| one.get("name").unwrap_or(one).clone();
+            let find =
+                |all: &[Value], one| all.iter().find(|other| identity(other) == identity(one)).cloned();
             let all = own.iter().chain(changed.iter().filter(|one| find(own, one).is_none()));
             let element =
                 |one| merged(find(own, one).as_ref(), find(base, one).as_ref(), find(changed, one).as_ref());

@@ -2,23 +2,23 @@
 
 use std::path::Path;
 
-use ceiling_core::metrics::{MetricKey, Observations};
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_serving::fit::forecast_factor;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::experiment::{CellResult, RunResult};
 use ceiling_study::internal::SamplingError;
 use ceiling_study::session::{Study, StudyError};
 
-use super::metrics::{HoldoutMetrics, QUANTILES};
+use super::metrics::HoldoutMetrics;
 use super::result::{NEGLIGIBLE_RATIO, WAIT};
 use super::{Backtest, Comparison, Trial};
 use crate::common::duration;
 use crate::error::ImportError;
 use crate::requests::WorkKind;
 use crate::requests::load::Arrivals;
-use crate::system::System;
+use crate::system::{Structure, System};
 
 /// The confidence level of each metric, chosen so that five metrics are all within their intervals with 95 %
 /// probability.
@@ -35,7 +35,7 @@ impl Trial<'_> {
         table: &str,
         run_count: usize,
     ) -> Result<Backtest, ImportError> {
-        let system = self.system;
+        let system = &self.system;
         let warm_up_s = (measured.latency_s.max(system.structure.latency.mean) * 10.0).max(1.0);
         let mut changes = vec![
             format!("agents=[{}]", measured.agent_count),
@@ -56,8 +56,7 @@ impl Trial<'_> {
         let study = Study::with_files(sources, Path::new("scenario.toml"), files).map_err(failed)?;
         let cells = study.run(&["recorded".to_owned()]).map_err(failed)?;
         let comparisons = comparisons_for(measured, &cells[0][0], system);
-        let (agent_count, work_count, length_s) =
-            (measured.agent_count, measured.work_count, measured.length_s);
+        let HoldoutMetrics { agent_count, work_count, length_s, .. } = *measured;
         let likely_cause = likely_cause(&comparisons, system).map(str::to_owned);
         let is_load_given = measured.is_load_given();
         Ok(Backtest { agent_count, work_count, length_s, is_load_given, comparisons, likely_cause })
@@ -70,58 +69,40 @@ fn comparisons_for(measured: &HoldoutMetrics, cell: &CellResult, system: &System
         return Vec::new();
     }
     let quantiles = |ratio: f64| -> Vec<f64> {
-        let observed = |run: &ceiling_study::experiment::RunResult| {
-            let (observed, _) = run.summary.figures.distribution(MetricKey::TaskLatencyP50)?;
-            quantile(observed, ratio)
-        };
-        cell.runs.iter().map(observed).collect::<Option<_>>().unwrap_or_default()
+        cell.runs.iter().map(|run| latency_s(run, ratio)).collect::<Option<_>>().unwrap_or_default()
     };
+    let or_zeros =
+        |metric| Some(values(metric)).filter(|runs| !runs.is_empty()).unwrap_or(vec![0.0; cell.runs.len()]);
+    // If the arrival rate is an input to the simulation, throughput is not a forecast.
+    let throughput_hz = (!measured.is_load_given()).then_some(measured.throughput_hz);
+    let if_timed = |seconds: Option<f64>| seconds.filter(|_| measured.has_latencies);
+    let metrics = [
+        ("throughput", "1/s", throughput_hz, values(MetricKey::Throughput)),
+        ("latency, mean", "s", if_timed(Some(measured.latency_s)), values(MetricKey::TaskLatencyMean)),
+        ("latency, median", "s", if_timed(measured.median_s), quantiles(0.5)),
+        ("latency, p95", "s", if_timed(measured.p95_s), quantiles(0.95)),
+        (WAIT, "s", measured.waits.mean().map(|wait| wait.mean), values(MetricKey::WaitForAgentMean)),
+        (ABANDONED, "%", measured.abandoned_ratio, or_zeros(MetricKey::GivenUp)),
+        (REJECTED, "1", measured.rejections_per_request, or_zeros(MetricKey::ProviderRefusals)),
+        ("workers busy", "%", measured.workers_ratio, values(MetricKey::AgentsBusy)),
+    ];
     let of_server =
         cell.estimate_of(MetricKey::MeasuredLoad).map_or(0.0, |ratio| forecast_factor(ratio.mean) - 1.0);
     let parameter_error = libm::hypot(parameter_error(system, measured), of_server);
-    let mean_s = measured.latency_s;
-    let mut comparisons = Vec::new();
-    let mut compare = |what, unit, measured: f64, runs: &[f64]| {
-        // A sample determines the tail of a distribution less precisely than the mean.
-        let parameter_error = if what == "latency, p95" { 1.5 * parameter_error } else { parameter_error };
-        let estimate = Estimate::with_confidence(runs, CONFIDENCE);
-        let Some(Estimate { mean, half_width: Some(half_width), count }) = estimate else { return };
+    let compare = |(what, unit, value, runs): (&'static str, &'static str, Option<f64>, Vec<f64>)| {
+        let scale = if unit == "%" { 100.0 } else { 1.0 };
+        let runs: Vec<f64> = runs.iter().map(|value| scale * value).collect();
+        let Estimate { mean, half_width, count } = Estimate::with_confidence(&runs, CONFIDENCE)?;
         // The holdout corresponds to a single run, so convert the confidence interval of the mean to a prediction
         // interval.
-        let prediction_half_width = half_width * ((count + 1) as f64).sqrt();
-        let half_width = (prediction_half_width * prediction_half_width
-            + (parameter_error * mean) * (parameter_error * mean))
-            .sqrt();
-        let negligible = if what == WAIT { NEGLIGIBLE_RATIO * mean_s } else { 0.0 };
-        comparisons.push(Comparison { what, unit, measured, forecast: mean, half_width, negligible });
+        let of_runs = half_width? * ((count + 1) as f64).sqrt();
+        // A sample determines the tail of a distribution less precisely than the mean.
+        let of_parameters = if what == "latency, p95" { 1.5 } else { 1.0 } * parameter_error * mean;
+        let half_width = (of_runs * of_runs + of_parameters * of_parameters).sqrt();
+        let negligible = if what == WAIT { NEGLIGIBLE_RATIO * measured.latency_s } else { 0.0 };
+        Some(Comparison { what, unit, measured: scale * value?, forecast: mean, half_width, negligible })
     };
-    // If the arrival rate is an input to the simulation, throughput is not a forecast.
-    if !measured.is_load_given() {
-        compare("throughput", "1/s", measured.throughput_hz, &values(MetricKey::Throughput));
-    }
-    if measured.has_latencies {
-        compare("latency, mean", "s", mean_s, &values(MetricKey::TaskLatencyMean));
-        for ((what, ratio), seconds) in QUANTILES.into_iter().zip(measured.quantiles_s) {
-            if let Some(seconds) = seconds {
-                compare(what, "s", seconds, &quantiles(ratio));
-            }
-        }
-    }
-    if let Some(wait) = measured.waits.mean() {
-        compare(WAIT, "s", wait.mean, &values(MetricKey::WaitForAgentMean));
-    }
-    let or_zeros =
-        |metric| Some(values(metric)).filter(|runs| !runs.is_empty()).unwrap_or(vec![0.0; cell.runs.len()]);
-    if let Some(ratio) = measured.abandoned_ratio {
-        compare(ABANDONED, "%", 100.0 * ratio, &in_percent(&or_zeros(MetricKey::GivenUp)));
-    }
-    if let Some(count) = measured.rejections_per_request {
-        compare(REJECTED, "1", count, &or_zeros(MetricKey::ProviderRefusals));
-    }
-    if let Some(ratio) = measured.workers_ratio {
-        compare("workers busy", "%", 100.0 * ratio, &in_percent(&values(MetricKey::AgentsBusy)));
-    }
-    comparisons
+    metrics.into_iter().filter_map(compare).collect()
 }
 
 /// The relative uncertainty of the fitted parameters, which widens the prediction interval.
@@ -134,24 +115,17 @@ fn parameter_error(system: &System, measured: &HoldoutMetrics) -> f64 {
         _ => 0.0,
     };
     // If slow requests come in periods, the holdout's mean is as uncertain as that of the rest.
-    let pairs: Vec<(f64, f64)> =
-        system.structure.latencies.values().iter().map(|seconds| (*seconds, 1.0)).collect();
-    let of_periods =
-        SamplingError::of_periods(&pairs).filter(|_| system.phases.iter().all(|phase| phase.window == 0));
-    of_periods
-        .map(|ratio| 2.0 * ratio)
-        .or(relative(system.structure.latency))
-        .filter(|_| system.limits.servers.is_empty() || system.kind != WorkKind::Requests)
-        .unwrap_or(0.0)
-        .hypot(rate_error)
+    let Structure { latency, latencies, .. } = &system.structure;
+    let pairs: Vec<(f64, f64)> = latencies.values().iter().map(|seconds| (*seconds, 1.0)).collect();
+    let of_periods = SamplingError::of_periods(&pairs).filter(|_| !system.has_windows());
+    let latency_error = of_periods.map(|ratio| 2.0 * ratio).or(relative(*latency));
+    let has_recorded_times = system.limits.servers.is_empty() || system.kind != WorkKind::Requests;
+    latency_error.filter(|_| has_recorded_times).unwrap_or(0.0).hypot(rate_error)
 }
 
-fn in_percent(ratios: &[f64]) -> Vec<f64> {
-    ratios.iter().map(|ratio| 100.0 * ratio).collect()
-}
-
-/// Returns the `ratio` quantile of the observations.
-fn quantile(observed: &Observations, ratio: f64) -> Option<f64> {
+/// Returns the `ratio` quantile of the latencies of a run.
+fn latency_s(run: &RunResult, ratio: f64) -> Option<f64> {
+    let (observed, _) = run.summary.figures.distribution(MetricKey::TaskLatencyP50)?;
     let wanted = ratio * observed.count() as f64 - 1e-6;
     let is_below = |value_s: &f32| observed.ranks_of(*value_s)[0] < wanted;
     let index = observed.values_s().partition_point(is_below);

@@ -21,38 +21,29 @@ pub(crate) fn backtest(server: &FittedServer, tests: &[LoadTest], holdout: f64) 
     training.add_calls(fitted, measured);
     all.add_calls(calls, 0..0);
     let config = training.fit(server.known)?.config;
-    config.kv_tokens.is_none_or(|tokens| tokens >= all.tokens_max()).then_some(())?;
+    all.fits_into(config.kv_tokens).then_some(())?;
     let replayed = all.experiments[0].replay(&config);
-    let [mut latencies_s, mut first_tokens_s] = [(); 2].map(|()| [Sample::default(), Sample::default()]);
+    let [mut latencies_s, mut first_tokens_s] = <[(Sample, Sample); 2]>::default();
     for (call, simulated) in calls.iter().zip(&replayed).skip(first) {
         let Some((latency_s, first_token_s)) = call.latency_s.zip(call.first_token_s) else { continue };
-        latencies_s.iter_mut().zip([latency_s, simulated.latency_s]).for_each(|(all, one)| all.push(one));
-        first_tokens_s
-            .iter_mut()
-            .zip([first_token_s, simulated.first_token_s])
-            .for_each(|(all, one)| all.push(one));
+        latencies_s.0.push(latency_s);
+        latencies_s.1.push(simulated.latency_s);
+        first_tokens_s.0.push(first_token_s);
+        first_tokens_s.1.push(simulated.first_token_s);
     }
-    let work_count = Some(latencies_s[0].count()).filter(|count| *count > 0)?;
-    let compare = |what, [measured, forecast]: [f64; 2]| {
+    let work_count = Some(latencies_s.0.count()).filter(|count| *count > 0)?;
+    let compare = |what, (measured, forecast): &(Sample, Sample), statistic: fn(&Sample) -> f64| {
+        let (measured, forecast) = (statistic(measured), statistic(forecast));
         let half_width = forecast * (forecast_factor(1.0) - 1.0);
         Comparison { what, unit: "s", measured, forecast, half_width, negligible: 0.0 }
     };
     let comparisons = vec![
-        compare("latency, mean", latencies_s.each_ref().map(Sample::mean_s)),
-        compare("latency, p99", latencies_s.each_ref().map(|all| all.quantile(0.99))),
-        compare("time to first token, mean", first_tokens_s.each_ref().map(Sample::mean_s)),
+        compare("latency, mean", &latencies_s, Sample::mean_s),
+        compare("latency, p99", &latencies_s, |all| all.quantile(0.99)),
+        compare("time to first token, mean", &first_tokens_s, Sample::mean_s),
     ];
-    let likely_cause = comparisons.iter().any(|one| !one.is_covered()).then(|| {
-        "the later requests reached a limit that the earlier ones did not. The scenario is fitted to all requests"
-            .to_owned()
-    });
-    let length_s = calls[calls.len() - 1].start_s - calls[first].start_s;
-    Some(Backtest {
-        agent_count: test.whole.user_count(),
-        work_count,
-        length_s,
-        is_load_given: true,
-        comparisons,
-        likely_cause,
-    })
+    let cause = "the later requests reached a limit that the earlier ones did not. The scenario is fitted to all requests";
+    let likely_cause = comparisons.iter().any(|one| !one.is_covered()).then(|| cause.to_owned());
+    let (agent_count, length_s) = (test.whole.user_count(), calls.last()?.start_s - calls[first].start_s);
+    Some(Backtest { agent_count, work_count, length_s, is_load_given: true, comparisons, likely_cause })
 }

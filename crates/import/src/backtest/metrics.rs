@@ -2,10 +2,8 @@
 
 use super::load::HoldoutLoad;
 use crate::common::Sample;
-use crate::requests::{Recording, Workflow, Workload};
+use crate::requests::{Node, Recording, Workflow, Workload};
 use crate::system::System;
-
-pub(crate) const QUANTILES: [(&str, f64); 2] = [("latency, median", 0.5), ("latency, p95", 0.95)];
 
 /// The metrics of the workflows that finished within the measurement window.
 #[derive(Default)]
@@ -19,7 +17,8 @@ pub(crate) struct HoldoutMetrics {
     /// Whether the latencies include the waits, as simulated ones do.
     pub(crate) has_latencies: bool,
     pub(crate) latency_s: f64,
-    pub(crate) quantiles_s: [Option<f64>; 2],
+    pub(crate) median_s: Option<f64>,
+    pub(crate) p95_s: Option<f64>,
     pub(crate) waits: Sample,
     /// The fraction of the requests that were abandoned, if any was.
     pub(crate) abandoned_ratio: Option<f64>,
@@ -31,7 +30,7 @@ pub(crate) struct HoldoutMetrics {
 
 impl HoldoutMetrics {
     pub(crate) fn is_load_given(&self) -> bool {
-        matches!(self.load, Some(HoldoutLoad::Given { .. }))
+        self.load.as_ref().is_some_and(|load| load.is_given)
     }
 
     /// Measures `holdout`, a part of `workload`. Returns `None` if fewer than ten workflows finished in the measurement window.
@@ -42,10 +41,9 @@ impl HoldoutMetrics {
         load: Option<HoldoutLoad>,
     ) -> Option<HoldoutMetrics> {
         let workflows = &holdout.workflows;
-        let latency_ns = workflows.iter().map(|workflow| workflow.end_ns - workflow.start_ns).max()?;
+        let latency_ns = workflows.iter().map(Workflow::latency_ns).max()?;
         // A separate recording may start with an empty system, so skip a warm-up period.
-        let skipped_ns =
-            if holdout.is_later_part { 0 } else { latency_ns.min((holdout.until_ns - holdout.from_ns) / 4) };
+        let skipped_ns = if holdout.is_later_part { 0 } else { latency_ns.min(holdout.length_ns() / 4) };
         let from_ns = holdout.from_ns + skipped_ns;
         // After the last arrival, an open system only drains, so end the window there.
         let last_ns = workflows.last()?.start_ns;
@@ -58,22 +56,21 @@ impl HoldoutMetrics {
         if ended.len() < 10 || length_s <= 0.0 {
             return None;
         }
-        let seconds = |workflow: &&Workflow| (workflow.end_ns - workflow.start_ns) as f64 / 1e9;
         // A run measures the latency of work that arrives during its window. Under a constant load, the work that finishes
         // in the window has the same latency.
         let timed = match load {
             Some(_) => answered().filter(|workflow| workflow.start_ns >= from_ns).collect(),
             None => ended.clone(),
         };
-        let latencies: Sample = timed.iter().map(seconds).collect();
-        let (requests, has_workers) =
-            (&workload.requests, system.is_queue() && system.limits.of_agents().is_some());
+        let latencies: Sample = timed.iter().map(|one| one.latency_s()).collect();
+        let has_workers = system.is_queue() && system.limits.of_agents().is_some();
         let waits = timed.iter().filter(|_| has_workers && workload.has_queue_times && !workload.are_runs);
         // Work in progress at the end of the window is omitted, and work in progress at its start is counted in full. On
         // average these cancel out.
-        let nodes =
-            ended.iter().flat_map(|one| requests.nodes_of(one.request)).map(|node| requests.node(node));
-        let busy_s: f64 = nodes.filter(|node| node.is_queued).map(|job| job.recorded_ns() as f64 / 1e9).sum();
+        let nodes = ended.iter().flat_map(|one| workload.requests.spans_of(one.request));
+        let busy_s: f64 = nodes.filter(|node| node.is_queued).map(Node::recorded_s).sum();
+        let busy_count = holdout.weight * busy_s / length_s;
+        let abandoned_ratio = 1.0 - answered().count() as f64 / workflows.len() as f64;
         // The end of a recording may be too short to show all its users.
         let users = holdout.user_count.filter(|_| !system.is_open() && !holdout.is_later_part);
         let agent_count = users.or(system.agent_counts().last().copied())?;
@@ -86,12 +83,11 @@ impl HoldoutMetrics {
             throughput_hz: holdout.weight * ended.len() as f64 / length_s,
             has_latencies: !system.is_queue() || workload.has_queue_times,
             latency_s: latencies.mean_s(),
-            quantiles_s: QUANTILES.map(|(_, ratio)| Some(latencies.quantile(ratio))),
+            median_s: Some(latencies.quantile(0.5)),
+            p95_s: Some(latencies.quantile(0.95)),
             waits: waits.map(|one| (one.began_ns - one.start_ns) as f64 / 1e9).collect(),
-            abandoned_ratio: Some(1.0 - answered().count() as f64 / workflows.len() as f64)
-                .filter(|ratio| *ratio > 0.0),
-            workers_ratio: has_workers
-                .then_some(holdout.weight * busy_s / length_s / f64::from(agent_count.max(1))),
+            abandoned_ratio: (abandoned_ratio > 0.0).then_some(abandoned_ratio),
+            workers_ratio: has_workers.then_some(busy_count / f64::from(agent_count.max(1))),
             ..HoldoutMetrics::default()
         })
     }

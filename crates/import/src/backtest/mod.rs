@@ -1,19 +1,20 @@
 //! The sixth stage: simulates an imported scenario at a recorded load, and compares the results with the recording.
 
 mod forecast;
-pub(crate) mod hosted;
+mod hosted;
 mod load;
 mod metrics;
 mod reproduction;
 mod result;
 
 use self::load::HoldoutLoad;
-use self::metrics::{HoldoutMetrics, QUANTILES};
+use self::metrics::HoldoutMetrics;
 pub use self::result::{Backtest, Comparison};
-use crate::common::rate;
+use crate::common::{highest, rate};
 use crate::error::ImportError;
-use crate::read::record::{FAILURE_RATIO_MIN, LoadTest, Pacing};
-use crate::requests::{HOLDOUT_WORKFLOWS_MIN, Workload};
+use crate::limits::Given;
+use crate::read::record::{FAILURE_RATIO_MIN, KnownServer, LoadTest, Pacing, Record};
+use crate::requests::Workload;
 use crate::scenario::ImportedScenario;
 use crate::system::{Deck, System, table};
 
@@ -24,30 +25,47 @@ const HOLDOUT_SPAN_COUNT_MAX: usize = 50_000;
 
 /// An imported scenario, and what it was made from.
 pub(crate) struct Trial<'a> {
-    pub(crate) workload: &'a Workload,
-    pub(crate) deck: &'a Deck,
-    pub(crate) system: &'a System,
-    pub(crate) scenario: &'a ImportedScenario,
-    pub(crate) table_name: &'a str,
+    workload: &'a Workload,
+    deck: Deck,
+    pub(crate) system: System,
+    pub(crate) scenario: ImportedScenario,
+    table_name: &'a str,
 }
 
-impl Trial<'_> {
+impl<'a> Trial<'a> {
+    /// Finds the limits of `workload`, writes its scenario, and checks that it reproduces the recording.
+    pub(crate) fn fit(
+        workload: &'a mut Workload,
+        given: &Given,
+        record: &mut Record,
+        timeline: Vec<u8>,
+        table_name: &'a str,
+    ) -> Result<Self, ImportError> {
+        let (limits, load) = crate::limits::find(workload, given, record)?;
+        if record.known_server != KnownServer::default() && limits.servers.is_empty() {
+            record.warn("no model server was fitted, so the `server` keys of `--set` have no effect");
+        }
+        let (mut system, deck) = System::new(workload, load, limits, record);
+        system.origin.timeline = timeline;
+        let scenario = ImportedScenario::of(&system, &record.source(), table_name);
+        let mut trial = Trial { workload, deck, system, scenario, table_name };
+        if let Some(caveat) = trial.reproduction()? {
+            trial.system.caveats.insert(0, caveat);
+            trial.scenario = ImportedScenario::of(&trial.system, &record.source(), table_name);
+        }
+        Ok(trial)
+    }
+
     /// Tests the scenario on the last `fraction` of the recording with the highest load. It replays only the other requests.
     pub(crate) fn against_end(&self, fraction: f64) -> Result<Option<Backtest>, ImportError> {
-        if !self.workload.tests.is_empty() {
-            return Ok(self
-                .system
-                .limits
-                .servers
-                .first()
-                .and_then(|server| hosted::backtest(server, &self.workload.tests, fraction)));
+        let Trial { workload, system, .. } = self;
+        if !workload.tests.is_empty() {
+            let server = system.limits.servers.first();
+            return Ok(server.and_then(|server| hosted::backtest(server, &workload.tests, fraction)));
         }
-        let recording = &self.workload.recordings[self.system.origin.peak_index];
+        let recording = &workload.recordings[system.origin.peak_index];
         // The two parts of a batch are not comparable.
-        if recording.workflows.len() < HOLDOUT_WORKFLOWS_MIN
-            || fraction == 0.0
-            || self.system.batches().is_some()
-        {
+        if !recording.is_long() || fraction == 0.0 || system.batches().is_some() {
             return Ok(None);
         }
         let (training, holdout) =
@@ -57,8 +75,8 @@ impl Trial<'_> {
         let decks = [&self.deck.of_period(&holdout), &self.deck.as_one_window()]
             .map(|deck| deck.without(|request| is_held_out[request as usize]));
         let Some(deck) = decks.into_iter().find(|deck| !deck.cards.is_empty()) else { return Ok(None) };
-        let load = HoldoutLoad::choose(self.system, &[training], &holdout);
-        self.tested(HoldoutMetrics::measure(self.system, self.workload, &holdout, load), &deck)
+        let load = HoldoutLoad::choose(system, &[training], &holdout);
+        self.tested(HoldoutMetrics::measure(system, workload, &holdout, load), &deck)
     }
 
     /// Tests the scenario on another input.
@@ -67,12 +85,11 @@ impl Trial<'_> {
             return self.against_load_tests(&other.tests);
         }
         // A backtest simulates a single agent count, so it uses only one recording.
-        let Some(holdout) = other.real().iter().max_by_key(|recording| recording.workflows.len()) else {
-            return Ok(None);
-        };
-
-        let load = HoldoutLoad::choose(self.system, self.workload.real(), holdout);
-        self.tested(HoldoutMetrics::measure(self.system, other, holdout, load), &self.deck.as_one_window())
+        let measured = other.real().iter().max_by_key(|one| one.workflows.len()).and_then(|holdout| {
+            let load = HoldoutLoad::choose(&self.system, self.workload.real(), holdout);
+            HoldoutMetrics::measure(&self.system, other, holdout, load)
+        });
+        self.tested(measured, &self.deck.as_one_window())
     }
 
     fn tested(&self, measured: Option<HoldoutMetrics>, deck: &Deck) -> Result<Option<Backtest>, ImportError> {
@@ -82,13 +99,13 @@ impl Trial<'_> {
     /// The table of a part of the deck. That may lack a span that a limit names, so it gets one request with each name.
     fn table_of(&self, deck: &Deck) -> String {
         let requests = &self.workload.requests;
-        let deck = deck.sampled(requests, HOLDOUT_SPAN_COUNT_MAX).with_all_names(self.deck, requests);
+        let deck = deck.sampled(requests, HOLDOUT_SPAN_COUNT_MAX).with_all_names(&self.deck, requests);
         table::csv(requests, &deck, &self.system.limits.list)
     }
 
     /// Tests the scenario on the highest load of `holdout` that it can state.
     fn against_load_tests(&self, holdout: &[LoadTest]) -> Result<Option<Backtest>, ImportError> {
-        let system = self.system;
+        let system = &self.system;
         let is_comparable = |test: &&LoadTest| match test.pacing {
             // An overloaded server has no steady state.
             Pacing::Open(_) => system.is_open() && test.has_kept_rate(),
@@ -96,16 +113,10 @@ impl Trial<'_> {
         };
         let loads = holdout.iter().filter(is_comparable).flat_map(LoadTest::loads);
         let loads = loads.filter(|load| load.answers.count > 0);
-        let Some(tested) = loads.max_by(|one, other| one.pressure().total_cmp(&other.pressure())) else {
-            return Ok(None);
-        };
+        let Some(tested) = highest(loads, |load| load.pressure()) else { return Ok(None) };
         let load = &tested.answers;
-        let quantile = |ratio: f64| {
-            load.quantiles_s
-                .iter()
-                .find(|(quantile_ratio, _)| *quantile_ratio == ratio)
-                .map(|(_, seconds)| *seconds)
-        };
+        let quantile_s = |ratio: f64| load.quantiles_s.iter().find(|one| one.0 == ratio).map(|one| one.1);
+        let change = format!("workload.arrivals.poisson.rate={}", rate(tested.request_hz));
 
         let measured = HoldoutMetrics {
             agent_count: if system.is_open() { system.agent_counts()[0] } else { tested.user_count() },
@@ -115,10 +126,9 @@ impl Trial<'_> {
             // The scenario queues the requests that the server has rejected, so that their latency differs.
             has_latencies: tested.failure_ratio() < FAILURE_RATIO_MIN,
             latency_s: load.mean_s,
-            quantiles_s: QUANTILES.map(|(_, ratio)| quantile(ratio)),
-            change: system
-                .is_open()
-                .then(|| format!("workload.arrivals.poisson.rate={}", rate(tested.request_hz))),
+            median_s: quantile_s(0.5),
+            p95_s: quantile_s(0.95),
+            change: system.is_open().then_some(change),
             ..HoldoutMetrics::default()
         };
         self.forecast(&measured, &self.scenario.table, RUN_COUNT).map(Some)

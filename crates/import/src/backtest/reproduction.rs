@@ -6,11 +6,11 @@ use super::forecast::{ABANDONED, REJECTED};
 use super::load::HoldoutLoad;
 use super::metrics::HoldoutMetrics;
 use super::{Comparison, Trial};
-use crate::common::{Caveat, duration};
+use crate::common::{Caveat, duration, highest};
 use crate::error::ImportError;
 use crate::limits::{Evidence, Limit, thresholds};
 use crate::requests::load::Profile;
-use crate::requests::{HOLDOUT_WORKFLOWS_MIN, Outcome, Recording, Workflow};
+use crate::requests::{HOLDOUT_WORKFLOWS_MIN, Recording, Workflow};
 
 const RUN_COUNT: usize = 8;
 /// The most spans of the period.
@@ -19,97 +19,78 @@ const SPAN_COUNT_MAX: usize = 12_000;
 impl Trial<'_> {
     /// Returns a caveat if the replay differs from the recording in the p95 latency or the rejections.
     pub(crate) fn reproduction(&self) -> Result<Option<Caveat>, ImportError> {
-        let (system, peak_index) = (self.system, self.system.origin.peak_index);
+        let (system, peak_index) = (&self.system, self.system.origin.peak_index);
         // An overload has no steady state, and a limit that the recording contradicts belongs to another system.
         let is_comparable = self.workload.tests.is_empty()
             && system.batches().is_none()
             && !self.deck.strains[peak_index].is_overloaded
             && system.limits.list.iter().all(|limit| limit.conflict.is_none());
-        let Some((earlier, period)) = self.busiest_period().filter(|_| is_comparable) else {
-            return Ok(None);
-        };
-        let load = HoldoutLoad::given(system, Some(&earlier), &period);
-        let Some(mut measured) = HoldoutMetrics::measure(system, self.workload, &period, load) else {
-            return Ok(None);
-        };
+        let measured = self.busiest_period().filter(|_| is_comparable).and_then(|(earlier, period)| {
+            let load = HoldoutLoad::given(system, Some(&earlier), &period);
+            Some((HoldoutMetrics::measure(system, self.workload, &period, load)?, period))
+        });
+        let Some((mut measured, period)) = measured else { return Ok(None) };
+        let requests = &self.workload.requests;
         if system.limits.list.iter().any(|limit| limit.evidence == Evidence::Rejections) {
-            let requests = &self.workload.requests;
-            let nodes = period.workflows.iter().flat_map(|one| requests.nodes_of(one.request));
-            let count = nodes
-                .filter(|node| requests.is_leaf(*node) && requests.node(*node).outcome == Outcome::Rejected)
-                .count();
+            let count = period.nodes(requests).filter(|node| requests.is_rejection(*node)).count();
             measured.rejections_per_request = Some(count as f64 / period.workflows.len() as f64);
         }
-        let deck = self.deck.of_period(&period).sampled(&self.workload.requests, SPAN_COUNT_MAX);
+        let deck = self.deck.of_period(&period).sampled(requests, SPAN_COUNT_MAX);
         let comparisons = self.forecast(&measured, &self.table_of(&deck), RUN_COUNT)?.comparisons;
-        let difference = match comparisons.iter().find_map(difference) {
-            None if comparisons.is_empty() && !system.limits.is_empty() => {
-                Some(("the replay cannot keep up with the recorded load".to_owned(), true))
-            }
-            found => found,
+        let is_overloaded = comparisons.is_empty() && !system.limits.is_empty();
+        let overload =
+            is_overloaded.then(|| ("the replay cannot keep up with the recorded load".to_owned(), true));
+        let Some((what, is_too_slow)) = comparisons.iter().find_map(difference).or(overload) else {
+            return Ok(None);
         };
         // A replay that is several times too slow has too little of its tightest limit, which then cannot give a "no".
         let factor_max = thresholds::REPRODUCED_FAILURE_FACTOR_MAX.get();
-        let is_far_off = comparisons
-            .iter()
-            .filter(|one| one.what == "latency, p95")
-            .all(|one| one.forecast > factor_max * one.measured);
+        let mut p95 = comparisons.iter().filter(|one| one.what == "latency, p95");
+        let is_far_off = is_too_slow && p95.all(|one| one.forecast > factor_max * one.measured);
         let demand = |limit: &&Limit| limit.demands.iter().sum::<f32>().to_bits();
         let tightest = system.limits.list.iter().max_by_key(demand).filter(|_| is_far_off);
-        Ok(difference.map(|(what, is_too_slow)| {
-            let remedy = if is_too_slow {
-                "check the limits in the scenario"
-            } else {
-                "run `ceiling probe` to find what the requests wait for"
-            };
-            let about = tightest.filter(|_| is_too_slow).map(|limit| limit.name(&system.replay.names));
-            Caveat {
-                underestimates: is_too_slow,
-                about,
-                ..Caveat::warning(what, remedy).failing(EvidenceCheck::Reproduces)
-            }
-        }))
+        let about = tightest.map(|limit| limit.name(&system.replay.names));
+        let remedy = match is_too_slow {
+            true => "check the limits in the scenario",
+            false => "run `ceiling probe` to find what the requests wait for",
+        };
+        let caveat = Caveat::warning(what, remedy).failing(EvidenceCheck::Reproduces);
+        Ok(Some(Caveat { underestimates: is_too_slow, about, ..caveat }))
     }
 
     /// The phase of the recording with the most requests in progress, and the part before it.
     fn busiest_period(&self) -> Option<(Recording, Recording)> {
-        let (system, peak) = (self.system, &self.workload.recordings[self.system.origin.peak_index]);
+        let (system, peak) = (&self.system, &self.workload.recordings[self.system.origin.peak_index]);
         let cycle = system.profile.clone().or_else(|| Profile::along(peak))?;
-        let phase = |one: &Workflow| {
-            system.phases.partition_point(|phase| phase.offset_s <= cycle.offset_s(one.start_ns))
-        };
-        let concurrency = |all: &[Workflow]| {
-            let total_ns: f64 = all.iter().map(|one| (one.end_ns - one.start_ns) as f64).sum();
+        let phase =
+            |one: &Workflow| system.phases.partition_point(|at| at.offset_s <= cycle.offset_s(one.start_ns));
+        let concurrency = |all: &&[Workflow]| {
+            let total_ns: f64 = all.iter().map(|one| one.latency_ns() as f64).sum();
             total_ns / (all[all.len() - 1].start_ns - all[0].start_ns + 1) as f64
         };
-        let periods = peak
-            .workflows
-            .chunk_by(|one, next| phase(one) == phase(next))
-            .filter(|all| all.len() >= HOLDOUT_WORKFLOWS_MIN);
-        let all = periods.max_by(|one, other| concurrency(one).total_cmp(&concurrency(other)))?;
+        let periods = peak.workflows.chunk_by(|one, next| phase(one) == phase(next));
+        let all = highest(periods.filter(|all| all.len() >= HOLDOUT_WORKFLOWS_MIN), concurrency)?;
         let count = (SPAN_COUNT_MAX * peak.workflows.len() / peak.span_count())
             .clamp(HOLDOUT_WORKFLOWS_MIN, all.len());
         let own = &all[(all.len() - count) / 2..][..count];
-        let (from_ns, first) =
-            (own[0].start_ns, peak.workflows.partition_point(|one| one.start_ns < own[0].start_ns));
-        let part = |workflows: &[Workflow]| Recording {
-            weight: peak.weight,
-            user_count: peak.user_count,
-            ..Recording::new(workflows.to_vec())
-        };
-        let earlier =
-            Recording { until_ns: from_ns, ..part(&peak.workflows[first.saturating_sub(count)..first]) };
-        Some((earlier, Recording { is_later_part: first > 0, ..part(own) }))
+        let from_ns = own[0].start_ns;
+        let first = peak.workflows.partition_point(|one| one.start_ns < from_ns);
+        let (weight, user_count) = (peak.weight, peak.user_count);
+        let part = |all: &[Workflow]| Recording { weight, user_count, ..Recording::new(all.to_vec()) };
+        let earlier = part(&peak.workflows[first.saturating_sub(count)..first]);
+        Some((
+            Recording { until_ns: from_ns, ..earlier },
+            Recording { is_later_part: first > 0, ..part(own) },
+        ))
     }
 }
 
 /// How a metric differs by more than chance and its tolerance, and whether the replay is the worse one.
 fn difference(one: &Comparison) -> Option<(String, bool)> {
     let (&Comparison { measured, forecast, .. }, error_max) = (one, thresholds::REPRODUCED_ERROR_MAX.get());
+    let least = thresholds::REPRODUCED_FAILURE_FACTOR_MAX.get() * measured.min(forecast);
     let fails_differently = |scale: f64| {
-        measured.max(forecast)
-            > (thresholds::REPRODUCED_FAILURE_FACTOR_MAX.get() * measured.min(forecast))
-                .max(scale * thresholds::REPRODUCED_FAILURE_RATIO_MIN.get())
+        measured.max(forecast) > least.max(scale * thresholds::REPRODUCED_FAILURE_RATIO_MIN.get())
     };
     let what = match one.what {
         _ if one.is_covered() => return None,

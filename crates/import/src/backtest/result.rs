@@ -83,16 +83,13 @@ impl Backtest {
             || timed.any(|one| one.error().is_finite() && one.error().abs() > ERROR_RATIO_MAX)
     }
 
-    /// Returns the larger of the absolute relative errors of throughput and mean latency.
+    /// Returns the larger of the absolute relative errors of throughput and mean latency, or the largest of the others if
+    /// neither was compared.
     pub fn worst_error(&self) -> f64 {
-        self.main().iter().map(|one| one.error().abs()).fold(0.0, f64::max)
-    }
-
-    /// Returns the comparisons of throughput and mean latency, or all the others if neither was compared.
-    pub(crate) fn main(&self) -> Vec<&Comparison> {
         let (main, others): (Vec<_>, Vec<_>) =
             self.comparisons.iter().partition(|one| matches!(one.what, "throughput" | "latency, mean"));
-        if main.is_empty() { others } else { main }
+        let compared = if main.is_empty() { others } else { main };
+        compared.iter().map(|one| one.error().abs()).fold(0.0, f64::max)
     }
 }
 

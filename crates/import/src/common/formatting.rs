@@ -1,9 +1,8 @@
 //! Formats durations, rates and names for scenarios and reports.
 
-use std::fmt::Write;
-
 use ceiling_core::kernel::SimDuration;
 use ceiling_numbers::RateUnit;
+use ceiling_wording::columns::aligned;
 
 /// Formats a duration with four significant digits, in scenario syntax.
 pub(crate) fn duration(seconds: f64) -> String {
@@ -30,18 +29,19 @@ pub(crate) fn unique(name: &str, is_taken: impl Fn(&str) -> bool) -> String {
     names.find(|name| !is_taken(name)).expect("some numbered name is free")
 }
 
+/// Formats `rows` as aligned columns under a `heading`.
+pub(crate) fn table(
+    heading: &[&str],
+    rows: impl IntoIterator<Item = Vec<String>>,
+    is_left: &[bool],
+) -> String {
+    let heading = heading.iter().copied().map(str::to_owned).collect();
+    aligned(&Vec::from_iter([heading].into_iter().chain(rows)), is_left)
+}
+
 /// Formats numbers as a list, such as "1, 2 and 3".
 pub(crate) fn listed(counts: &[u32]) -> String {
-    let mut text = String::new();
-    for (index, count) in counts.iter().enumerate() {
-        let separator = if index == 0 {
-            ""
-        } else if index + 1 == counts.len() {
-            " and "
-        } else {
-            ", "
-        };
-        let _ = write!(text, "{separator}{count}");
-    }
-    text
+    let mut texts: Vec<String> = counts.iter().map(u32::to_string).collect();
+    let last = texts.pop().unwrap_or_default();
+    if texts.is_empty() { last } else { format!("{} and {last}", texts.join(", ")) }
 }

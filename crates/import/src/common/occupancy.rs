@@ -6,13 +6,6 @@ pub(crate) struct Occupancy {
     steps: Vec<(i64, u32)>,
 }
 
-/// The work that an interval has received since the start, if all open intervals share a server.
-pub(crate) struct Progress<'a> {
-    steps: &'a [(i64, u32)],
-    /// For each step: the work until it, and the speed from then on.
-    totals: Vec<(f64, f64)>,
-}
-
 /// The most intervals that are open at once.
 pub(crate) fn peak(intervals: impl Iterator<Item = (i64, i64)>) -> u32 {
     Occupancy::new(intervals).peak()
@@ -56,30 +49,19 @@ impl Occupancy {
         self.steps.windows(2).map(|pair| f64::from(pair[0].1) * (pair[1].0 - pair[0].0) as f64 / 1e9).sum()
     }
 
-    /// The progress of an interval, given its `speed` at each number of open intervals.
-    pub(crate) fn progress(&self, speed: impl Fn(f64) -> f64) -> Progress<'_> {
-        let mut totals: Vec<(f64, f64)> = Vec::with_capacity(self.steps.len());
-        for (index, (at_ns, level)) in self.steps.iter().enumerate() {
-            let total = totals
-                .last()
-                .map_or(0.0, |(total, speed)| total + speed * (at_ns - self.steps[index - 1].0) as f64);
-            totals.push((total, speed(f64::from(*level).max(1.0))));
+    /// The nanoseconds of work that an interval receives between two instants, if all open intervals share a server. `speed`
+    /// gets their number.
+    pub(crate) fn progress(&self, speed: impl Fn(f64) -> f64) -> impl Fn(i64, i64) -> f64 {
+        // For each step: its instant, the work until it, and the speed from then on.
+        let mut totals: Vec<(i64, f64, f64)> = Vec::with_capacity(self.steps.len());
+        let work_ns = |last: Option<&(i64, f64, f64)>, at_ns: i64| {
+            last.map_or(0.0, |(from_ns, total, speed)| total + speed * (at_ns - from_ns) as f64)
+        };
+        for &(at_ns, level) in &self.steps {
+            totals.push((at_ns, work_ns(totals.last(), at_ns), speed(f64::from(level).max(1.0))));
         }
-        Progress { steps: &self.steps, totals }
-    }
-}
-
-impl Progress<'_> {
-    /// The nanoseconds of work between two instants.
-    pub(crate) fn between(&self, from_ns: i64, until_ns: i64) -> f64 {
-        self.until(until_ns) - self.until(from_ns)
-    }
-
-    fn until(&self, at_ns: i64) -> f64 {
-        let count = self.steps.partition_point(|(from_ns, _)| *from_ns <= at_ns);
-        let at =
-            |last: usize| self.totals[last].0 + self.totals[last].1 * (at_ns - self.steps[last].0) as f64;
-        count.checked_sub(1).map_or(0.0, at)
+        let until = move |ns: i64| work_ns(totals[..totals.partition_point(|step| step.0 <= ns)].last(), ns);
+        move |from_ns, until_ns| until(until_ns) - until(from_ns)
     }
 }
 
@@ -96,6 +78,6 @@ mod tests {
     #[test]
     fn intervals_that_share_a_server_divide_its_time() {
         let occupancy = Occupancy::new([(0, 10), (4, 14)].into_iter());
-        assert_eq!(occupancy.progress(|count| 1.0 / count).between(0, 10), 7.0);
+        assert_eq!(occupancy.progress(|count| 1.0 / count)(0, 10), 7.0);
     }
 }

@@ -1,7 +1,10 @@
-//! A sample of observed durations, with its summary statistics.
+//! The statistics of a sample of observed durations.
 
+use ceiling_core::random::normal_quantile;
 use ceiling_numbers::nearest_rank;
 use ceiling_study::analysis::Estimate;
+
+use super::sorted;
 
 /// Observed durations, in seconds.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -9,13 +12,27 @@ pub struct Sample {
     seconds: Vec<f64>,
 }
 
+/// See [`Sample::mean_s`].
+pub(crate) fn mean_of(values: impl Iterator<Item = f64>) -> f64 {
+    Sample::from_iter(values).mean_s()
+}
+
+/// See [`Sample::quantile`].
+pub(crate) fn quantile_of(values: impl Iterator<Item = f64>, ratio: f64) -> f64 {
+    Sample::from_iter(values).quantile(ratio)
+}
+
+/// The normal quantiles of the ranks of `values`. Ties get the same score, because breaking them in input order would create a
+/// false correlation.
+pub(crate) fn normal_scores(values: &[i64]) -> Vec<f64> {
+    let all = sorted(values.iter().copied());
+    let ranks = |own: &i64| all.partition_point(|one| one < own) + all.partition_point(|one| one <= own);
+    values.iter().map(|value| normal_quantile(ranks(value) as f64 / (2 * values.len()) as f64)).collect()
+}
+
 impl Sample {
     pub(crate) fn push(&mut self, seconds: f64) {
         self.seconds.push(seconds.max(0.0));
-    }
-
-    pub(crate) fn extend(&mut self, other: &Sample) {
-        self.seconds.extend(&other.seconds);
     }
 
     /// Returns the values in the order of observation.
@@ -40,27 +57,21 @@ impl Sample {
 
     /// Returns the coefficient of variation (standard deviation ÷ mean).
     pub fn cv(&self) -> f64 {
-        let Some(Estimate { mean, .. }) = self.mean().filter(|estimate| estimate.mean > 0.0) else {
-            return 0.0;
-        };
+        let Some(Estimate { mean, .. }) = self.mean().filter(|one| one.mean > 0.0) else { return 0.0 };
         let squares: f64 = self.seconds.iter().map(|seconds| (seconds - mean) * (seconds - mean)).sum();
         (squares / self.seconds.len() as f64).sqrt() / mean
     }
 
     /// Returns the `ratio` quantile, or zero if the sample is empty.
     pub fn quantile(&self, ratio: f64) -> f64 {
-        nearest_rank(&self.sorted(), ratio).unwrap_or(0.0)
+        let mut seconds = self.seconds.clone();
+        seconds.sort_unstable_by(f64::total_cmp);
+        nearest_rank(&seconds, ratio).unwrap_or(0.0)
     }
 
     /// Returns `true` if the coefficient of variation is below 0.001.
     pub fn is_constant(&self) -> bool {
         self.cv() < 1e-3
-    }
-
-    fn sorted(&self) -> Vec<f64> {
-        let mut sorted = self.seconds.clone();
-        sorted.sort_unstable_by(f64::total_cmp);
-        sorted
     }
 }
 

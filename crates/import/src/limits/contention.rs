@@ -4,10 +4,14 @@
 //! *arrivals*, not with the concurrency: a random slow period also raises the concurrency, but does not cause more
 //! arrivals.
 
+use std::collections::BTreeMap;
+
 use ceiling_study::analysis::Estimate;
 
-use crate::common::{Sample, normal_scores, peak};
+use super::token_fit::{TokenFit, terms};
+use crate::common::{Sample, mean_of, normal_scores, peak};
 use crate::limits::thresholds;
+use crate::requests::{Label, Node, Outcome, Requests};
 
 /// Consecutive durations are correlated, so errors are estimated by batch means: `BLOCK_COUNT` blocks of at least
 /// `TIMES_PER_BLOCK_MIN` durations.
@@ -18,6 +22,39 @@ const WINDOW_TIMES: f64 = 2.0;
 
 /// The arrival time and the duration of a span, in nanoseconds.
 pub(crate) type Timed = (i64, i64);
+
+/// By label: the first leaf of each complete request. By recording: the mean gap of each such request.
+pub(crate) fn leaves_and_gaps(requests: &Requests) -> (BTreeMap<Label, Vec<u32>>, Vec<Vec<Timed>>) {
+    let mut leaves: BTreeMap<Label, Vec<u32>> = BTreeMap::new();
+    let mut gaps: Vec<Vec<Timed>> = vec![Vec::new(); requests.recording_count];
+    for request in requests.list.iter().filter(|request| request.is_inner && !request.is_probe) {
+        let Some(recording) = request.recording else { continue };
+        let (root, mut total_ns) = (request.nodes.start, 0);
+        for (index, node) in request.nodes.clone().map(|index| (index, requests.node(index))) {
+            let (is_leaf, own) = (requests.is_leaf(index), leaves.entry(node.label).or_default());
+            total_ns += node.gap_ns + if is_leaf { 0 } else { node.own_ns };
+            // The calls of one request are not independent, so only its first counts.
+            let is_first = own.last().is_none_or(|last| *last < root);
+            own.extend((is_leaf && is_first && node.outcome == Outcome::Done).then_some(index));
+        }
+        let mean_ns = total_ns / request.nodes.len() as i64;
+        gaps[usize::from(recording)].push((requests.node(root).start_ns, mean_ns));
+    }
+    (leaves, gaps)
+}
+
+/// By recording: the starts of the nodes, and the durations that they would have with the mean tokens.
+pub(crate) fn without_token_effects(requests: &Requests, nodes: &[u32]) -> Vec<Vec<Timed>> {
+    let token_fit = TokenFit::of_calls(requests.select(nodes));
+    let mean_s = mean_of(requests.select(nodes).map(Node::own_s));
+    let mut times = vec![Vec::new(); requests.recording_count];
+    for call in requests.select(nodes) {
+        let recording = requests.list[call.request as usize].recording.unwrap_or(0);
+        let length_ns = call.own_ns as f64 * mean_s / token_fit.seconds(terms(call));
+        times[usize::from(recording)].push((call.start_ns, length_ns as i64));
+    }
+    times
+}
 
 /// Returns the factor by which work is slower at high load, if that is at least `least`. `recorded` has the work of each recording.
 pub(crate) fn slowdown(mut recorded: Vec<Vec<Timed>>, least: f64) -> Option<f64> {
@@ -33,30 +70,25 @@ pub(crate) fn slowdown(mut recorded: Vec<Vec<Timed>>, least: f64) -> Option<f64>
 fn within_recording(times: &[Timed]) -> Option<f64> {
     let window_ns = (WINDOW_TIMES * seconds(times.iter()).mean_s() * 1e9) as i64;
     let before = |at_ns: i64| times.partition_point(|(arrived_ns, _)| *arrived_ns < at_ns);
-    let counts: Sample = times
-        .iter()
-        .map(|(arrived_ns, _)| (before(*arrived_ns) - before(arrived_ns.saturating_sub(window_ns))) as f64)
-        .collect();
+    let recent_count = |at_ns: i64| before(at_ns) - before(at_ns.saturating_sub(window_ns));
+    let counts: Sample = times.iter().map(|(arrived_ns, _)| recent_count(*arrived_ns) as f64).collect();
     let mean_count = counts.mean()?.mean;
     let scores = normal_scores(&times.iter().map(|(_, work_ns)| *work_ns).collect::<Vec<i64>>());
     let products: Vec<f64> =
         counts.values().iter().zip(scores).map(|(count, score)| (count - mean_count) * score).collect();
     let covariance = batch_means(&products)?;
     let [quiet_s, busy_s] = [false, true].map(|is_busy| {
-        let selected =
-            times.iter().zip(counts.values()).filter(|(_, count)| (**count > mean_count) == is_busy);
+        let selected = times.iter().zip(counts.values()).filter(|one| (*one.1 > mean_count) == is_busy);
         seconds(selected.map(|(timed, _)| timed)).mean_s()
     });
-    (covariance.mean > thresholds::SLOWDOWN_HALF_WIDTHS_MIN.get() * covariance.half_width?
-        && max_in_progress(times) > 1)
-        .then(|| busy_s / quiet_s)
+    let chance = thresholds::SLOWDOWN_HALF_WIDTHS_MIN.get() * covariance.half_width?;
+    (covariance.mean > chance && max_in_progress(times) > 1).then(|| busy_s / quiet_s)
 }
 
 /// Returns the mean duration in the recording with the highest concurrency ÷ that in the recording with the lowest, if
 /// the concurrency differs by at least a factor of 2 and the effect is significant.
 fn between_recordings(recorded: &[Vec<Timed>]) -> Option<f64> {
-    let by_concurrency: Vec<(u32, &Vec<Timed>)> =
-        recorded.iter().map(|times| (max_in_progress(times), times)).collect();
+    let by_concurrency: Vec<_> = recorded.iter().map(|times| (max_in_progress(times), times)).collect();
     let (least, most) = (by_concurrency.iter().min()?, by_concurrency.iter().max()?);
     let mean = |times: &[Timed]| batch_means(seconds(times.iter()).values());
     let (quiet, busy) = (mean(least.1)?, mean(most.1)?);

@@ -3,12 +3,10 @@
 //! Most calls then take the time that their tokens predict. The others take at least one backoff longer, and they start
 //! when more calls are open.
 
-use ceiling_model::internal::RowKind;
-
 use super::token_fit::{TokenFit, terms};
 use crate::common::{Occupancy, Sample};
 use crate::limits::thresholds;
-use crate::requests::{Label, Node, Outcome, Requests};
+use crate::requests::{Label, Node, Requests};
 
 /// The client libraries of OpenAI and Anthropic wait at least 0.375 s before a retry.
 const BACKOFF_S_MIN: f64 = 0.35;
@@ -17,21 +15,18 @@ const USUAL_S_MAX: f64 = 0.15;
 
 /// The fraction of a model's calls that seem to contain retries.
 pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
-    let is_own =
-        |node: &&Node| node.kind == RowKind::Model && node.label == model && node.outcome == Outcome::Done;
-    let mut calls: Vec<&Node> = requests.nodes.iter().filter(is_own).collect();
-    let point = |call: &&Node| (terms(call), call.own_ns as f64 / 1e9);
-    let excess_s = |token_fit: &TokenFit, call: &&Node| point(call).1 - token_fit.seconds(terms(call));
+    let mut calls: Vec<&Node> =
+        requests.nodes.iter().filter(|one| one.is_answer() && one.label == model).collect();
+    let excess_s = |token_fit: &TokenFit, call: &Node| call.own_s() - token_fit.seconds(terms(call));
     // Fit only the half of the calls with the least excess, so that the delayed ones do not distort it.
     let mut token_fit = TokenFit::default();
     for _ in 0..4 {
-        let mut ranked: Vec<(f64, &Node)> =
-            calls.iter().map(|call| (excess_s(&token_fit, call), *call)).collect();
+        let mut ranked: Vec<_> = calls.iter().map(|call| (excess_s(&token_fit, call), *call)).collect();
         ranked.sort_by(|one, other| one.0.total_cmp(&other.0));
         calls = ranked.into_iter().map(|(_, call)| call).collect();
-        token_fit = TokenFit::fit(calls[..calls.len() / 2].iter().map(point));
+        token_fit = TokenFit::of_calls(calls[..calls.len() / 2].iter().copied());
     }
-    let occupancy = Occupancy::new(calls.iter().map(|call| (call.start_ns, call.end_ns)));
+    let occupancy = Occupancy::new(calls.iter().map(|call| call.times()));
     let levels = |is_selected: &dyn Fn(f64) -> bool| -> Sample {
         let selected = calls.iter().filter(|call| is_selected(excess_s(&token_fit, call)));
         selected.map(|call| occupancy.at(call.start_ns).into()).collect()
@@ -39,11 +34,8 @@ pub(crate) fn delayed_ratio(requests: &Requests, model: Label) -> Option<f64> {
     let usual = levels(&|excess_s| excess_s.abs() <= USUAL_S_MAX);
     let delayed = levels(&|excess_s| excess_s >= BACKOFF_S_MIN);
     let other_count = calls.len() - usual.count() - delayed.count();
-    if delayed.count() < thresholds::RETRY_COUNT_MIN.count().max(4 * other_count)
-        || usual.count() < thresholds::RETRY_COUNT_MIN.count()
-    {
-        return None;
-    }
+    let least = thresholds::RETRY_COUNT_MIN.count();
+    (delayed.count() >= least.max(4 * other_count) && usual.count() >= least).then_some(())?;
     let error = |levels: &Sample| levels.cv() * levels.mean_s() / (levels.count() as f64).sqrt();
     let is_load_dependent = delayed.mean_s() - usual.mean_s()
         > thresholds::RETRY_ERRORS_MIN.get() * libm::hypot(error(&usual), error(&delayed));

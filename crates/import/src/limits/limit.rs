@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ceiling_model::internal::{Counted, PROVIDER, RowKind};
 
 use super::token_fit::TokenFit;
-use crate::common::{Caveat, quoted};
+use crate::common::{Caveat, quoted, sorted};
 use crate::requests::load::Load;
 use crate::requests::{Label, Requests, Workload};
 
@@ -22,7 +22,9 @@ pub(crate) struct Limit {
     pub(crate) count: usize,
     /// The fraction by which each further call in service lengthens all calls.
     pub(crate) slowdown: f64,
-    pub(crate) response: Response,
+    /// How callers repeat a call that it has rejected. Without that they wait.
+    pub(crate) retry: Option<Backoff>,
+    pub(crate) fallback: Option<Fallback>,
     /// The number of replicas between which the slots are divided.
     pub(crate) replica_count: u32,
     /// For a given limit: how the recording contradicts it, as a clause.
@@ -41,19 +43,13 @@ pub(crate) struct Limit {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Subject {
     /// The calls of one model, or of all.
-    Models {
-        labels: Vec<Label>,
-        are_all: bool,
-    },
+    Models { labels: Vec<Label>, are_all: bool },
+    /// The spans with these names.
     Spans(Vec<Label>),
     /// The time from a span to the end of its parent.
     Opened(Label),
     /// The spans that workers run. A request waits for a particular worker if they are sticky.
-    Workers {
-        labels: Vec<Label>,
-        is_sticky: bool,
-        placement: Placement,
-    },
+    Workers { labels: Vec<Label>, is_sticky: bool, placement: Placement },
     /// The gaps of a process.
     Cpu(Label),
 }
@@ -90,18 +86,12 @@ pub(crate) enum Evidence {
     Assumed,
 }
 
-/// What a caller does when it meets a limit.
+/// The model that a caller turns to after its attempts. Its durations vary by `cv` around `token_fit`.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Response {
-    Wait,
-    Retry(Backoff),
-    /// After its attempts it calls `model`, whose durations vary by `cv` around `token_fit`.
-    Fallback {
-        backoff: Backoff,
-        model: Label,
-        token_fit: TokenFit,
-        cv: f64,
-    },
+pub(crate) struct Fallback {
+    pub(crate) model: Label,
+    pub(crate) token_fit: TokenFit,
+    pub(crate) cv: f64,
 }
 
 /// An exponential backoff.
@@ -132,11 +122,9 @@ impl Subject {
     /// The names of the spans that it applies to.
     pub(crate) fn labels(&self) -> &[Label] {
         match self {
-            Subject::Models { labels, .. } | Subject::Spans(labels) | Subject::Workers { labels, .. } => {
-                labels
-            }
-            Subject::Opened(label) => std::slice::from_ref(label),
-            Subject::Cpu(_) => &[],
+            Self::Models { labels, .. } | Self::Spans(labels) | Self::Workers { labels, .. } => labels,
+            Self::Opened(label) => std::slice::from_ref(label),
+            Self::Cpu(_) => &[],
         }
     }
 }
@@ -159,10 +147,6 @@ impl Supply {
             Supply::PerMinute(..) => "tokens_per_minute",
         }
     }
-
-    pub(super) fn is_like(self, other: Supply) -> bool {
-        self.key() == other.key()
-    }
 }
 
 /// A name as part of a key. It needs quotes if it contains the separators of keys.
@@ -171,15 +155,15 @@ fn segment(name: &str) -> String {
 }
 
 impl Limit {
-    pub(super) fn new(subject: Subject, supply: Supply, count: usize) -> Limit {
-        let (evidence, response) = (Evidence::Given, Response::Wait);
+    pub(super) fn new(subject: Subject, supply: Supply, evidence: Evidence, count: usize) -> Limit {
         Limit {
             subject,
             supply,
             evidence,
             count,
             slowdown: 0.0,
-            response,
+            retry: None,
+            fallback: None,
             replica_count: 1,
             conflict: None,
             is_exceeded: false,
@@ -187,6 +171,10 @@ impl Limit {
             remarks: Vec::new(),
             demands: Vec::new(),
         }
+    }
+
+    pub(super) fn remark(&mut self, what: impl Into<String>, remedy: &str) {
+        self.remarks.push(Caveat::warning(what, remedy));
     }
 
     /// Notes that the system has handled more than this given limit allows.
@@ -204,13 +192,19 @@ impl Limit {
         !matches!(self.evidence, Evidence::Given | Evidence::Assumed)
     }
 
+    /// Whether it is no mere assumption, and the recording does not contradict it.
+    pub(crate) fn is_confirmed(&self) -> bool {
+        self.conflict.is_none() && self.evidence != Evidence::Assumed
+    }
+
+    pub(crate) fn mean_demand_s(&self) -> f64 {
+        self.demands.iter().copied().map(f64::from).sum::<f64>() / self.demands.len() as f64
+    }
+
     /// Whether it is a CPU of several cores that are too idle at `rate_hz` for any work to wait.
     pub(super) fn has_idle_cores(&self, rate_hz: f64) -> bool {
-        let demand_s =
-            || self.demands.iter().copied().map(f64::from).sum::<f64>() / self.demands.len() as f64;
-        matches!(self.subject, Subject::Cpu(_))
-            && self.supply != Supply::Slots(1)
-            && rate_hz * demand_s() < super::thresholds::CORES_UTILIZATION_MIN.get()
+        let has_cores = matches!(self.subject, Subject::Cpu(_)) && self.supply != Supply::Slots(1);
+        has_cores && rate_hz * self.mean_demand_s() < super::thresholds::CORES_UTILIZATION_MIN.get()
     }
 
     /// Whether the `[provider]` table states the limit.
@@ -219,7 +213,7 @@ impl Limit {
             matches!(self.supply, Supply::PerMinute(Counted::InputTokens | Counted::OutputTokens, _));
         matches!(self.subject, Subject::Models { are_all: true, .. })
             && !is_partial
-            && !matches!(self.response, Response::Fallback { .. })
+            && self.fallback.is_none()
     }
 
     /// The name of the resource in results, without a suffix such as `(calls)`. `names` are the texts of the labels.
@@ -232,13 +226,8 @@ impl Limit {
             Subject::Spans(labels) if self.replica_count > 1 => format!("{} concurrency", text(&labels[0])),
             Subject::Spans(labels) if labels.len() > 3 => format!("pool of {} spans", labels.len()),
             Subject::Spans(labels) => {
-                let mut all: Vec<&str> = labels.iter().map(text).collect();
-                all.sort_unstable();
-                format!(
-                    "{} {}",
-                    all.join(" and "),
-                    if self.supply == Supply::Slots(1) { "lock" } else { "pool" }
-                )
+                let noun = if self.supply == Supply::Slots(1) { "lock" } else { "pool" };
+                format!("{} {noun}", sorted(labels.iter().map(text)).join(" and "))
             }
             Subject::Opened(label) => format!("{} pool", text(label)),
             _ if self.is_of_agents() => "agents".to_owned(),
@@ -261,39 +250,34 @@ impl Limit {
 
     /// How the limit is known, as a clause.
     pub(crate) fn source(&self) -> &'static str {
-        match (self.evidence, &self.subject, self.supply) {
-            (Evidence::Given, ..) => "given",
-            (Evidence::Assumed, ..) => "*assumed*: a lower bound, for which no work was seen to wait",
-            (Evidence::Backlog, ..) => "this many ran while others waited in their queue",
-            (Evidence::Throughput, ..) => "inferred from the throughput at the highest load",
-            (Evidence::Rejections, _, Supply::Slots(_)) => {
-                "calls were rejected while this many were in progress"
-            }
-            (Evidence::Rejections, ..) => "this much was accepted per minute between rejections",
-            (Evidence::Plateau, Subject::Cpu(_), _) => "gaps between spans started when others ended",
-            (Evidence::Plateau, Subject::Workers { .. }, _) => {
-                "work waited until one of this many workers was free"
-            }
-            (Evidence::Plateau, ..) => "at this concurrency, a span started only when another ended",
-            (Evidence::Queue, Subject::Cpu(_), _) => "gaps between spans queued for one core",
-            (Evidence::Queue, ..) => "calls waited for a slot inside their spans",
-            (Evidence::Step, ..) => {
+        let is_cpu = matches!(self.subject, Subject::Cpu(_));
+        let are_workers = matches!(self.subject, Subject::Workers { .. });
+        let is_quota = matches!(self.supply, Supply::PerMinute(..));
+        match self.evidence {
+            Evidence::Given => "given",
+            Evidence::Assumed => "*assumed*: a lower bound, for which no work was seen to wait",
+            Evidence::Backlog => "this many ran while others waited in their queue",
+            Evidence::Throughput => "inferred from the throughput at the highest load",
+            Evidence::Rejections if is_quota => "this much was accepted per minute between rejections",
+            Evidence::Rejections => "calls were rejected while this many were in progress",
+            Evidence::Plateau if is_cpu => "gaps between spans started when others ended",
+            Evidence::Plateau if are_workers => "work waited until one of this many workers was free",
+            Evidence::Plateau => "at this concurrency, a span started only when another ended",
+            Evidence::Queue if is_cpu => "gaps between spans queued for one core",
+            Evidence::Queue => "calls waited for a slot inside their spans",
+            Evidence::Step => {
                 "calls that started at this concurrency took longer, as with retries in the client"
             }
         }
     }
 
     pub(crate) fn sentence(&self, names: &[String]) -> String {
-        let (key, amount) = (self.key(names), self.supply.amount());
+        let size = format!("{} = {}", self.key(names), self.supply.amount());
         match (self.evidence, &self.conflict) {
-            (Evidence::Given, Some(conflict)) => {
-                format!("Limit given: {key} = {amount}, although {conflict}.")
-            }
-            (Evidence::Given, None) => format!("Limit given: {key} = {amount}."),
-            (Evidence::Assumed, _) => {
-                format!("Limit assumed: {key} = {amount}; no work was seen to wait for it.")
-            }
-            _ => format!("Limit found: {key} = {amount} ({}).", self.source()),
+            (Evidence::Given, Some(conflict)) => format!("Limit given: {size}, although {conflict}."),
+            (Evidence::Given, None) => format!("Limit given: {size}."),
+            (Evidence::Assumed, _) => format!("Limit assumed: {size}; no work was seen to wait for it."),
+            _ => format!("Limit found: {size} ({}).", self.source()),
         }
     }
 

@@ -7,17 +7,14 @@ mod hidden_retries;
 pub(crate) mod hosted;
 mod limit;
 mod load_tests;
-mod slowdown;
 pub(crate) mod thresholds;
 mod token_fit;
 
-pub(crate) use self::contention::Timed;
 use self::finder::Finder;
 pub(crate) use self::given::Given;
 pub(crate) use self::hidden_retries::delayed_ratio;
 use self::hosted::FittedServer;
-pub(crate) use self::limit::{Backoff, Evidence, Limit, Placement, Response, Subject, Supply};
-pub(crate) use self::slowdown::{leaves_and_gaps, without_token_effects};
+pub(crate) use self::limit::{Backoff, Evidence, Fallback, Limit, Placement, Subject, Supply};
 pub(crate) use self::token_fit::{TokenFit, terms};
 use crate::common::Caveat;
 use crate::error::ImportError;
@@ -46,19 +43,12 @@ pub(crate) fn find(
     given: &Given,
     record: &mut Record,
 ) -> Result<(Limits, Load), ImportError> {
-    let (mut limits, load) = match workload.kind {
-        WorkKind::Requests => {
-            given
-                .sampled_ratio
-                .into_iter()
-                .for_each(|_| record.warn("a load test has all its requests, so `--sampled` has no effect"));
-            load_tests::find(workload, given, record)?
-        }
-        _ => {
-            given.sampled_ratio.into_iter().for_each(|ratio| workload.set_sampled(ratio));
-            let load = Load::measure(workload);
-            (Limits { list: Finder::find_all(workload, &load, given, record)?, ..Limits::default() }, load)
-        }
+    let (mut limits, load) = if workload.kind == WorkKind::Requests {
+        load_tests::find(workload, given, record)?
+    } else {
+        given.sampled_ratio.into_iter().for_each(|ratio| workload.set_sampled(ratio));
+        let load = Load::measure(workload);
+        (Limits { list: Finder::find_all(workload, &load, given, record)?, ..Limits::default() }, load)
     };
     limit::measure(workload, &load, &mut limits.list);
     let peak_hz = load.profile.as_ref().map_or(0.0, |profile| profile.peak().rate_hz());

@@ -34,6 +34,11 @@ impl TokenFit {
         TokenFit { coefficients, least_s: (0.05 * mean_s).max(1e-9) }
     }
 
+    /// Fits the coefficients to the durations of `calls` without waits.
+    pub(crate) fn of_calls<'n>(calls: impl Iterator<Item = &'n Node> + Clone) -> TokenFit {
+        TokenFit::fit(calls.map(|call| (terms(call), call.own_s())))
+    }
+
     pub(crate) fn seconds(&self, terms: Terms) -> f64 {
         dot(self.coefficients, terms).max(self.least_s)
     }

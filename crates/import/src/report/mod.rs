@@ -1,19 +1,37 @@
 //! The last stage: formats the result of an import as text and as JSON, and summarizes it for a plan.
 
-mod imported;
-mod summary;
-
 use ceiling_numbers::RateUnit;
-use ceiling_wording::columns::aligned;
 use serde_json::{Value, json};
 
-pub use self::imported::Imported;
 use crate::backtest::{Backtest, Comparison};
+use crate::common::table;
 use crate::limits::hosted::FittedServer;
+use crate::read::record::Record;
 use crate::requests::{HOLDOUT_WORKFLOWS_MIN, WorkKind};
-use crate::scenario::Parameter;
-use crate::summary::INPUT;
+use crate::scenario::{ImportedScenario, Parameter};
+use crate::summary::{INPUT, ImportSummary};
 use crate::system::System;
+
+/// The result of an import.
+#[derive(Clone, Debug)]
+pub struct Imported {
+    /// The input statistics and notes, without the spans.
+    #[doc(hidden)]
+    pub record: Record,
+    /// The fitted system.
+    #[doc(hidden)]
+    pub system: System,
+    /// The generated scenario.
+    pub scenario: ImportedScenario,
+    /// The forecast for the holdout, or `None` if the holdout is too small.
+    pub backtest: Option<Backtest>,
+}
+
+impl From<&Imported> for ImportSummary {
+    fn from(imported: &Imported) -> ImportSummary {
+        serde_json::from_value(told_to_programs(imported)).expect("the report has the fields of a summary")
+    }
+}
 
 /// Returns the text report of an import: its verdict and warnings, the input, the backtest, the parameters and the
 /// assumptions.
@@ -30,20 +48,11 @@ pub fn told(imported: &Imported) -> String {
     text += "\n";
     text += &match backtest {
         Some(backtest) => verdict(backtest) + &holdout_section(backtest, system, rate_unit),
-        None if system.batches().is_some() => {
-            "No backtest: a log of batches cannot be split. Pass a second log with `--holdout-file`.\n"
-                .to_owned()
-        }
-        None if system.kind == WorkKind::Requests => {
-            "No backtest: pass another load test with `--holdout-file`.\n".to_owned()
-        }
-        None => format!(
-            "No backtest: it needs a holdout, and at least {HOLDOUT_WORKFLOWS_MIN} completed {}.\n",
-            system.work_name()
-        ),
+        None => format!("No backtest: {}.\n", without_backtest(system)),
     };
-    for rows in system.limits.servers.iter().map(FittedServer::forecasts).filter(|rows| rows.len() > 1) {
-        text += &format!("\n{}", aligned(&rows, &[false, false, true]));
+    for rows in system.limits.servers.iter().map(FittedServer::forecasts).filter(|rows| !rows.is_empty()) {
+        let heading = ["calls at once", "forecast latency", "90 % interval"];
+        text += &format!("\n{}", table(&heading, rows, &[false, false, true]));
     }
     if !scenario.parameters.is_empty() {
         text += &format!("\n{}", parameter_table(&scenario.parameters, rate_unit));
@@ -55,6 +64,17 @@ pub fn told(imported: &Imported) -> String {
         }
     }
     text
+}
+
+/// Why there is no backtest.
+fn without_backtest(system: &System) -> String {
+    if system.batches().is_some() {
+        "a log of batches cannot be split. Pass a second log with `--holdout-file`".to_owned()
+    } else if system.kind == WorkKind::Requests {
+        "pass another load test with `--holdout-file`".to_owned()
+    } else {
+        format!("it needs a holdout, and at least {HOLDOUT_WORKFLOWS_MIN} completed {}", system.work_name())
+    }
 }
 
 /// Chooses one unit for all the rates of a report, from the arrival rate or else from the measured throughput.
@@ -80,15 +100,13 @@ fn verdict(backtest: &Backtest) -> String {
 /// Describes the holdout, and compares each measured metric with its forecast in a table.
 fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) -> String {
     let Backtest { agent_count, work_count, length_s, .. } = backtest;
-    let load = match system.is_open() {
-        _ if backtest.is_load_given && system.kind == WorkKind::Requests => {
-            "with their own arrival times".to_owned()
+    let load = match (backtest.is_load_given, system.kind == WorkKind::Requests) {
+        (true, true) => "with their own arrival times",
+        _ if !system.is_open() => {
+            &format!("with {}", ceiling_numbers::counted_ungrouped(*agent_count, "user"))
         }
-        true if backtest.is_load_given || system.kind == WorkKind::Requests => {
-            "at its own arrival rate".to_owned()
-        }
-        true => "at the arrival rate of the rest".to_owned(),
-        false => format!("with {}", ceiling_numbers::counted_ungrouped(*agent_count, "user")),
+        (false, false) => "at the arrival rate of the rest",
+        _ => "at its own arrival rate",
     };
     let text =
         format!("\nHoldout: {work_count} {} in {length_s:.0} s, simulated {load}.\n", system.work_name());
@@ -107,10 +125,8 @@ fn holdout_section(backtest: &Backtest, system: &System, rate_unit: RateUnit) ->
             if comparison.is_covered() { "" } else { "missed" }.to_owned(),
         ]
     };
-    let heading = ["", "measured", "replayed", "", "error", ""].map(str::to_owned).to_vec();
-    let rows: Vec<Vec<String>> =
-        std::iter::once(heading).chain(backtest.comparisons.iter().map(row)).collect();
-    text + &aligned(&rows, &[true, false, false, true, false, true])
+    let heading = ["", "measured", "replayed", "", "error", ""];
+    text + &table(&heading, backtest.comparisons.iter().map(row), &[true, false, false, true, false, true])
 }
 
 fn parameter_table(parameters: &[Parameter], rate_unit: RateUnit) -> String {
@@ -118,21 +134,13 @@ fn parameter_table(parameters: &[Parameter], rate_unit: RateUnit) -> String {
         let formatted = |value: f64| quantity(value, parameter.mean, parameter.unit, rate_unit);
         let interval = parameter.half_width.map(|half| format!("± {}", formatted(half))).unwrap_or_default();
         // These keys identify a duration in the JSON report, but the table of requests sets it.
-        let job = parameter
-            .key
-            .strip_suffix(".solve")
-            .map(|key| key.strip_prefix("workload.workflow.step.").unwrap_or("a request"));
-        vec![
-            job.map_or_else(|| parameter.key.clone(), |name| format!("duration of {name}")),
-            formatted(parameter.mean),
-            interval,
-            parameter.count.to_string(),
-            parameter.how.clone(),
-        ]
+        let step = parameter.key.strip_suffix(".solve");
+        let job = step.map(|key| key.strip_prefix("workload.workflow.step.").unwrap_or("a request"));
+        let name = job.map_or_else(|| parameter.key.clone(), |name| format!("duration of {name}"));
+        vec![name, formatted(parameter.mean), interval, parameter.count.to_string(), parameter.how.clone()]
     };
-    let heading = ["parameter", "mean", "", "observations", "source"].map(str::to_owned).to_vec();
-    let rows: Vec<Vec<String>> = std::iter::once(heading).chain(parameters.iter().map(row)).collect();
-    aligned(&rows, &[true, false, true, false, true])
+    let heading = ["parameter", "mean", "", "observations", "source"];
+    table(&heading, parameters.iter().map(row), &[true, false, true, false, true])
 }
 
 /// Formats `value` with about three digits and its unit. A duration is shown in the unit that suits `reference`.
@@ -155,18 +163,6 @@ pub fn told_to_programs(imported: &Imported) -> Value {
     let Imported { record, system, scenario, backtest } = imported;
     let skipped: serde_json::Map<String, Value> =
         record.left_out.iter().map(|(reason, count)| (reason.words().to_owned(), json!(count))).collect();
-    let parameters: Vec<Value> = scenario
-        .parameters
-        .iter()
-        .map(|parameter| {
-            json!({
-                "key": parameter.key, "mean": parameter.mean, "half_width": parameter.half_width,
-                "unit": parameter.unit, "observed": parameter.count, "how": parameter.how,
-            })
-        })
-        .collect();
-    let assumed: Vec<Value> =
-        scenario.assumptions.iter().map(|one| json!({ "what": one.what, "measure": one.measure })).collect();
     let backtest = backtest.as_ref().map(|backtest| {
         let compared = backtest.comparisons.iter().map(|one| {
             json!({
@@ -183,7 +179,7 @@ pub fn told_to_programs(imported: &Imported) -> Value {
     json!({
         "formats": record.formats, "read": record.read_count,
         "used": record.used_count(), "left_out": skipped, "notes": record.notes, "input_warnings": system.origin.warnings,
-        "system": system.sentence(), "parameters": parameters, "assumed": assumed, "backtest": backtest,
+        "system": system.sentence(), "parameters": scenario.parameters, "assumed": scenario.assumptions, "backtest": backtest,
         "load_test_failure_ratio": record.load_test_failure_ratio,
         "unexplained_failure_ratio": system.limits.unexplained_failure_ratio,
         "agents": system.agent_counts().last(), "warning": system.warning(), "structure": (system.kind == WorkKind::Workflows).then(|| system.structure.json()),

@@ -1,8 +1,9 @@
 //! Decides whether a request waits for work that outlasts its parent span, as a task does that is sent to a queue.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use super::workflow::parent_of;
+use super::workflow::{extent, parent_of, traces};
+use crate::common::elected;
 use crate::read::record::{Name, Record, Span, SpanKind};
 
 /// A span that ends later than another by more than this, and by a tenth of its duration, outlasts it.
@@ -16,7 +17,6 @@ const TRACE_COUNT_MAX: usize = 5_000;
 const SPAN_COUNT_MAX: usize = 500;
 
 /// The spans that a request waits for although they outlast their parent.
-#[derive(Default)]
 pub(super) struct Awaited {
     /// The names of the spans that usually end within an earlier ancestor, while the request makes no call of its own.
     names: BTreeSet<Name>,
@@ -29,31 +29,11 @@ pub(super) fn outlasts(span: &Span, end_ns: i64) -> bool {
     span.end_ns > end_ns.saturating_add(LATE_NS.max((span.end_ns - span.start_ns) / 10))
 }
 
-/// How many of some spans have a property, and their number.
-#[derive(Default)]
-struct Votes(BTreeMap<Name, (f64, f64)>);
-
-impl Votes {
-    fn add(&mut self, name: Name, is_for: bool) {
-        let (count, all) = self.0.entry(name).or_default();
-        (*count, *all) = (*count + f64::from(is_for), *all + 1.0);
-    }
-
-    fn most(self) -> BTreeSet<Name> {
-        self.0
-            .into_iter()
-            .filter(|(_, (count, all))| *count >= MOST_RATIO * all)
-            .map(|(name, _)| name)
-            .collect()
-    }
-}
-
 impl Awaited {
     /// `spans` are sorted by trace and ID.
     pub(super) fn infer(spans: &[Span], record: &mut Record) -> Awaited {
-        let [mut enclosed, mut beside_calls, mut triggers] = [(); 3].map(|()| Votes::default());
-        let traces = spans.chunk_by(|one, other| one.trace == other.trace);
-        for trace in traces.filter(|trace| trace.len() <= SPAN_COUNT_MAX).take(TRACE_COUNT_MAX) {
+        let [mut enclosed, mut beside_calls, mut triggers] = <[Vec<(Name, bool)>; 3]>::default();
+        for trace in traces(spans).filter(|trace| trace.len() <= SPAN_COUNT_MAX).take(TRACE_COUNT_MAX) {
             let ancestors = |span: &Span| {
                 std::iter::successors(parent_of(trace, span), |span| parent_of(trace, span)).take(trace.len())
             };
@@ -67,20 +47,21 @@ impl Awaited {
             let has_late = trace.iter().any(is_late);
             let own_calls: Vec<&Span> = trace.iter().filter(|_| has_late).filter(is_own_call).collect();
             for span in trace.iter().filter(|span| is_late(span)) {
-                enclosed.add(span.name, ancestors(span).any(|above| !outlasts(span, above.end_ns)));
+                enclosed.push((span.name, ancestors(span).any(|above| !outlasts(span, above.end_ns))));
                 let runs_beside = |call: &&Span| {
                     (call.start_ns..call.end_ns).contains(&span.end_ns)
                         && ancestors(span).all(|above| above.id != call.id)
                 };
-                beside_calls.add(span.name, own_calls.iter().any(runs_beside));
+                beside_calls.push((span.name, own_calls.iter().any(runs_beside)));
             }
-            let end_ns = trace.iter().map(|span| span.end_ns).max().unwrap_or(0);
+            let (_, end_ns) = extent(trace);
             for root in trace.iter().filter(|span| span.parent == 0) {
                 let ratio = (root.end_ns - root.start_ns) as f64 / (end_ns - root.start_ns) as f64;
-                triggers.add(root.name, has_late && own_calls.is_empty() && ratio < TRIGGER_RATIO_MAX);
+                triggers.push((root.name, has_late && own_calls.is_empty() && ratio < TRIGGER_RATIO_MAX));
             }
         }
-        let awaited = Awaited { names: &enclosed.most() - &beside_calls.most(), triggers: triggers.most() };
+        let most = |votes: Vec<(Name, bool)>| elected(votes, |count, all| count >= MOST_RATIO * all);
+        let awaited = Awaited { names: &most(enclosed) - &most(beside_calls), triggers: most(triggers) };
         if !awaited.triggers.is_empty() {
             record.warn("root spans end long before the work that they start, so a request lasts until that work ends");
         }

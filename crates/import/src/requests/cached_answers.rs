@@ -1,9 +1,7 @@
 //! Recognizes the model calls that a cache of responses has answered. They repeat the stored usage, but reach no provider.
 
-use std::collections::BTreeMap;
-
-use crate::common::Sample;
-use crate::read::record::{Name, Record, Span, SpanKind};
+use crate::common::{grouped, quantile_of};
+use crate::read::record::{Record, Span, SpanKind};
 
 /// No model generates this many tokens in this time.
 const OUTPUT_TOKENS_MIN: u32 = 10;
@@ -20,15 +18,11 @@ pub(super) fn remove(spans: &mut [Span], record: &mut Record) {
     let is_instant = |span: &Span| {
         span.tokens.1 >= OUTPUT_TOKENS_MIN && span.end_ns > span.start_ns && span.seconds() < CACHED_S_MAX
     };
-    let mut durations: BTreeMap<Name, Sample> = BTreeMap::new();
-    for span in spans.iter().filter(|span| is_answer(span)) {
-        durations.entry(span.name).or_default().push(span.seconds());
-    }
-    durations.retain(|_, seconds| seconds.quantile(0.9) >= SLOW_S_MIN);
-    let cached = spans
-        .iter_mut()
-        .filter(|span| is_answer(span) && is_instant(span) && durations.contains_key(&span.name));
-    let cached: Vec<&mut Span> = cached.collect();
+    let mut durations =
+        grouped(spans.iter().filter(|one| is_answer(one)).map(|one| (one.name, one.seconds())));
+    durations.retain(|_, seconds| quantile_of(seconds.iter().copied(), 0.9) >= SLOW_S_MIN);
+    let is_cached = |span: &Span| is_answer(span) && is_instant(span) && durations.contains_key(&span.name);
+    let cached: Vec<&mut Span> = spans.iter_mut().filter(|span| is_cached(span)).collect();
     if !cached.is_empty() {
         record.warn(format!(
             "{} model calls were answered within {} ms, and count as hits of a cache, without a slot, a quota or a cost",

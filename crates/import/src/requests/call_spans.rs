@@ -79,11 +79,8 @@ fn attempts(call: Span, detail: Detail, children: &[Branch]) -> Vec<Branch> {
     });
     // The span of a streamed request ends with its headers, so the last attempt ends with the call.
     let is_rate_limited = detail.is_rate_limited || call.has_failed && last.detail.is_rate_limited;
-    let last = leaf(
-        Span { start_ns: last.span.start_ns.min(call.end_ns), ..call },
-        Detail { is_rate_limited, ..detail },
-    );
-    failed.chain([last]).collect()
+    let start_ns = last.span.start_ns.min(call.end_ns);
+    failed.chain([leaf(Span { start_ns, ..call }, Detail { is_rate_limited, ..detail })]).collect()
 }
 
 /// The part of a model call before or after `tools`, whichever is longer.

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::workflow::parent_of;
+use super::workflow::{parent_of, traces};
 use crate::read::public_span_name;
 use crate::read::record::{Name, Record, Span};
 
@@ -34,12 +34,10 @@ pub(crate) fn correct(record: &mut Record) {
     for (service, offset_ns) in &offsets {
         let service = public_span_name(record.names.text(*service)).filter(|_| !record.is_anonymous);
         let service = service.as_deref().unwrap_or("a service");
-        let offset_s = *offset_ns as f64 / 1e9;
-        let direction = if offset_s > 0.0 { "behind" } else { "ahead of" };
+        let (seconds, direction) =
+            (offset_ns.abs() as f64 / 1e9, if *offset_ns > 0 { "behind" } else { "ahead of" });
         record.notes.push(format!(
-            "the clock of {service} is {:.3} s {direction} that of its callers; its timestamps were \
-                 corrected",
-            offset_s.abs()
+            "the clock of {service} is {seconds:.3} s {direction} that of its callers; its timestamps were corrected"
         ));
     }
 }
@@ -47,15 +45,12 @@ pub(crate) fn correct(record: &mut Record) {
 /// Returns the offset to add to the timestamps of each service. `spans` are sorted by trace and ID.
 fn offsets(spans: &[Span]) -> BTreeMap<Name, i64> {
     let mut pairs: BTreeMap<(Name, Name), Bounds> = BTreeMap::new();
-    let traces = spans.chunk_by(|one, other| one.trace == other.trace);
-    for (parent, child) in
-        traces.flat_map(|trace| trace.iter().filter_map(|span| Some((parent_of(trace, span)?, span))))
-    {
-        if parent.service != child.service {
-            let bounds = pairs.entry((parent.service, child.service)).or_default();
-            bounds.lower_ns.push(parent.start_ns - child.start_ns);
-            bounds.upper_ns.push(parent.end_ns - child.end_ns);
-        }
+    let calls =
+        traces(spans).flat_map(|all| all.iter().filter_map(|span| Some((parent_of(all, span)?, span))));
+    for (parent, child) in calls.filter(|(parent, child)| parent.service != child.service) {
+        let bounds = pairs.entry((parent.service, child.service)).or_default();
+        bounds.lower_ns.push(parent.start_ns - child.start_ns);
+        bounds.upper_ns.push(parent.end_ns - child.end_ns);
     }
     // Services with root spans are the reference. Every other service is aligned with a caller that is already aligned.
     let roots = spans.iter().filter(|span| span.parent == 0);
@@ -85,19 +80,15 @@ impl Bounds {
         let count = self.lower_ns.len();
         // Ignore the most extreme 5 % of the bounds, which may be outliers.
         let (lower_ns, upper_ns) = (self.lower_ns[count - 1 - count / 20], self.upper_ns[count / 20]);
-        match () {
-            () if lower_ns <= TOLERANCE_NS && upper_ns >= -TOLERANCE_NS => Some(0),
-            () if lower_ns <= upper_ns + TOLERANCE_NS => {
-                // If both sides of a call have spans, both bounds are tight. Otherwise one bound varies with the work,
-                // so weight each bound by the inverse of its squared spread.
-                let spread = |sorted: &[i64]| (sorted[count * 3 / 4] - sorted[count / 4] + 1_000) as f64;
-                let (lower_spread, upper_spread) = (spread(&self.lower_ns), spread(&self.upper_ns));
-                let (lower_variance, upper_variance) =
-                    (lower_spread * lower_spread, upper_spread * upper_spread);
-                let weight = lower_variance / (lower_variance + upper_variance);
-                Some(lower_ns + ((upper_ns - lower_ns) as f64 * weight).round() as i64)
-            }
-            () => None,
+        if lower_ns <= TOLERANCE_NS && upper_ns >= -TOLERANCE_NS {
+            return Some(0);
         }
+        // If both sides of a call have spans, both bounds are tight. Otherwise one bound varies with the work,
+        // so weight each bound by the inverse of its squared spread.
+        let spreads =
+            [&self.lower_ns, &self.upper_ns].map(|all| (all[count * 3 / 4] - all[count / 4] + 1_000) as f64);
+        let [lower_variance, upper_variance] = spreads.map(|spread| spread * spread);
+        let shift_ns = (upper_ns - lower_ns) as f64 * (lower_variance / (lower_variance + upper_variance));
+        (lower_ns <= upper_ns + TOLERANCE_NS).then(|| lower_ns + shift_ns.round() as i64)
     }
 }

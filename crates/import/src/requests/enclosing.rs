@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::iter::successors;
 
 use super::workflow::parent_of;
+use crate::common::sorted;
 use crate::read::record::{Span, SpanKind};
 
 /// Attaches each span with a missing parent to the shortest enclosing span of another service, if the trace has exactly
@@ -32,17 +33,14 @@ fn enclosing(trace: &[Span], mut inner: Vec<&Span>) -> BTreeMap<u64, u64> {
     inner.sort_by_key(|span| span.start_ns);
     let mut outer: Vec<&Span> = trace.iter().collect();
     outer.sort_by_key(|span| Reverse(span.start_ns));
-    let mut ends_ns: Vec<i64> = trace.iter().map(|span| span.end_ns).collect();
-    ends_ns.sort_unstable_by_key(|end_ns| Reverse(*end_ns));
-    let rank = |span: &Span| ends_ns.partition_point(|end_ns| *end_ns >= span.end_ns);
+    let ends_ns = sorted(trace.iter().map(|span| span.end_ns));
+    let rank = |span: &Span| trace.len() - ends_ns.partition_point(|end_ns| *end_ns < span.end_ns);
     let mut tree: Vec<Vec<&Span>> = vec![Vec::new(); trace.len() + 1];
     let mut found = BTreeMap::new();
     for span in inner {
         while let Some(begun) = outer.pop_if(|other| other.start_ns <= span.start_ns) {
             let indices = successors(Some(rank(begun)), |index| Some(index + (1 << index.trailing_zeros())));
-            indices
-                .take_while(|index| *index <= trace.len())
-                .for_each(|index| offer(&mut tree[index], begun));
+            indices.take_while(|at| *at <= trace.len()).for_each(|at| offer(&mut tree[at], begun));
         }
         let indices = successors(Some(rank(span)), |index| Some(index & index.checked_sub(1)?));
         let candidates = indices.flat_map(|index| &tree[index]).filter(|other| other.service != span.service);

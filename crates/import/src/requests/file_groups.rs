@@ -2,13 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::workflow::{extent, traces};
+use crate::common::sorted;
 use crate::read::record::{Span, SpanKind};
 
 /// Returns the index of the recording for each file. Files that share a workflow belong to the same recording.
 pub(crate) fn recordings_of_files(spans: &[Span], is_probe: impl Fn(u16) -> bool) -> Vec<usize> {
     let count = spans.iter().map(|span| usize::from(span.file) + 1).max().unwrap_or(0);
     let mut first: Vec<usize> = (0..count).collect();
-    for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
+    for trace in traces(spans) {
         let lowest = trace.iter().map(|span| first[usize::from(span.file)]).min().unwrap_or(0);
         for span in trace {
             let joined = first[usize::from(span.file)];
@@ -19,11 +21,11 @@ pub(crate) fn recordings_of_files(spans: &[Span], is_probe: impl Fn(u16) -> bool
     }
     join_overlapping(spans, &mut first, is_probe);
     let mut numbers = BTreeMap::new();
-    for one in &first {
+    let number = |one: &usize| {
         let next = numbers.len();
-        numbers.entry(*one).or_insert(next);
-    }
-    first.iter().map(|one| numbers[one]).collect()
+        *numbers.entry(*one).or_insert(next)
+    };
+    first.iter().map(number).collect()
 }
 
 /// January 1, 2000. Earlier timestamps are assumed to be relative to an arbitrary origin, and are not compared across
@@ -46,13 +48,10 @@ struct FileGroup {
 fn are_sessions_repeated(spans: &[Span], first: &[usize]) -> bool {
     let request = |trace: &[Span]| {
         let session = trace.iter().map(|span| span.session).find(|session| *session != 0)?;
-        let (starts_ns, ends_ns) =
-            (trace.iter().map(|span| span.start_ns), trace.iter().map(|span| span.end_ns));
-        Some((session, starts_ns.min()?, ends_ns.max()?, first[usize::from(trace[0].file)]))
+        let (start_ns, end_ns) = extent(trace);
+        Some((session, start_ns, end_ns, first[usize::from(trace[0].file)]))
     };
-    let mut requests: Vec<(u64, i64, i64, usize)> =
-        spans.chunk_by(|one, other| one.trace == other.trace).filter_map(request).collect();
-    requests.sort_unstable();
+    let requests = sorted(traces(spans).filter_map(request));
     let collides = |pair: &&[(u64, i64, i64, usize)]| {
         let [(session, _, end_ns, group), (next_session, start_ns, _, next_group)] = [pair[0], pair[1]];
         session == next_session && start_ns < end_ns && group != next_group
@@ -66,18 +65,14 @@ fn are_sessions_repeated(spans: &[Span], first: &[usize]) -> bool {
 fn join_overlapping(spans: &[Span], first: &mut [usize], is_probe: impl Fn(u16) -> bool) {
     let are_sessions_repeated = are_sessions_repeated(spans, first);
     let mut group: BTreeMap<usize, FileGroup> = BTreeMap::new();
-    for trace in
-        spans.chunk_by(|one, other| one.trace == other.trace).filter(|trace| !is_probe(trace[0].file))
-    {
-        let one = group.entry(first[usize::from(trace[0].file)]).or_insert_with(|| FileGroup {
-            start_ns: i64::MAX,
-            end_ns: i64::MIN,
-            ..FileGroup::default()
-        });
+    for trace in traces(spans).filter(|trace| !is_probe(trace[0].file)) {
+        let (start_ns, end_ns) = extent(trace);
+        let new = FileGroup { start_ns, end_ns, ..FileGroup::default() };
+        let one = group.entry(first[usize::from(trace[0].file)]).or_insert(new);
+        (one.start_ns, one.end_ns) = (one.start_ns.min(start_ns), one.end_ns.max(end_ns));
         one.work_count += 1;
         one.is_job_log = trace.iter().all(|span| span.kind == SpanKind::Job);
         for span in trace {
-            (one.start_ns, one.end_ns) = (one.start_ns.min(span.start_ns), one.end_ns.max(span.end_ns));
             one.workers.extend(Some(span.session).filter(|session| are_sessions_repeated && *session != 0));
             one.workers.extend(Some(span.instance).filter(|instance| *instance != 0));
         }

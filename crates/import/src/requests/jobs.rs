@@ -1,16 +1,18 @@
 //! Turns jobs into requests. A job is a request with one span, and a run is a request with a span for each of its jobs.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
-use super::labels::{Label, Noun};
+use super::labels::Noun;
 use super::nodes::order_children;
 use super::request::{Node, Outcome, Requests};
+use super::workflow::{extent, traces};
+use crate::common::elected;
 use crate::read::record::{Detail, Name, Names, Record, Span};
 
 /// A job depends on another if it starts after that one's end in this fraction of at least `RUN_COUNT_MIN` runs. The rest may
 /// have clock errors.
 const ORDER_RATIO_MIN: f64 = 0.98;
-const RUN_COUNT_MIN: u32 = 8;
+const RUN_COUNT_MIN: f64 = 8.0;
 /// Dependencies are inferred from this many runs, each with at most `JOB_COUNT_MAX` jobs.
 const RUN_COUNT_MAX: usize = 2_000;
 const JOB_COUNT_MAX: usize = 64;
@@ -18,8 +20,8 @@ const JOB_COUNT_MAX: usize = 64;
 /// Builds the requests of a job log.
 pub(super) struct Jobs<'a> {
     details: &'a [Detail],
-    /// For two names: the number of runs in which the first ended before the second started, and of those with both.
-    orders: BTreeMap<(Name, Name), (u32, u32)>,
+    /// The pairs of names of which the second depends on the first.
+    dependencies: BTreeSet<(Name, Name)>,
     /// The names of a job without one, and of a run.
     job: Name,
     run: Name,
@@ -28,15 +30,13 @@ pub(super) struct Jobs<'a> {
 impl<'a> Jobs<'a> {
     /// `spans` are sorted by trace, and `details` by trace and ID.
     pub(super) fn new(spans: &[Span], details: &'a [Detail], record: &mut Record) -> Self {
-        let runs = spans.chunk_by(|one, other| one.trace == other.trace);
-        let mut orders: BTreeMap<(Name, Name), (u32, u32)> = BTreeMap::new();
-        for run in runs.filter(|run| (2..=JOB_COUNT_MAX).contains(&run.len())).take(RUN_COUNT_MAX) {
-            for (one, other) in run.iter().flat_map(|one| run.iter().map(move |other| (one, other))) {
-                let (before, all) = orders.entry((one.name, other.name)).or_default();
-                (*before, *all) = (*before + u32::from(one.end_ns <= other.start_ns), *all + 1);
-            }
-        }
-        Jobs { details, orders, job: record.names.of("job"), run: record.names.of("run") }
+        let runs = traces(spans).filter(|run| (2..=JOB_COUNT_MAX).contains(&run.len())).take(RUN_COUNT_MAX);
+        let pairs =
+            runs.flat_map(|run| run.iter().flat_map(move |one| run.iter().map(move |other| (one, other))));
+        let orders = pairs.map(|(one, other)| ((one.name, other.name), one.end_ns <= other.start_ns));
+        let dependencies =
+            elected(orders, |before, all| all >= RUN_COUNT_MIN && before >= ORDER_RATIO_MIN * all);
+        Jobs { details, dependencies, job: record.names.of("job"), run: record.names.of("run") }
     }
 
     /// Adds the request of one job, or of the jobs of one run.
@@ -46,13 +46,13 @@ impl<'a> Jobs<'a> {
         let mut jobs: Vec<(i64, &Span)> = run.iter().map(|job| (self.ready_ns(job, run), job)).collect();
         jobs.sort_by_key(|(ready_ns, job)| (*ready_ns, job.end_ns));
         if run.len() > 1 {
-            let end_ns = run.iter().map(|job| job.end_ns).max().unwrap_or(0);
             let label = requests.labels.intern(Noun::Span, self.run, names);
-            requests.push(root, label, jobs[0].0..end_ns).subtree_end += run.len() as u32;
+            requests.push(root, label, jobs[0].0..extent(run).1).subtree_end += run.len() as u32;
         }
         let first = requests.nodes.len();
         for (ready_ns, job) in &jobs {
-            let label = self.label(job, names, requests);
+            let name = if job.name == Name::NONE { self.job } else { job.name };
+            let label = requests.labels.intern(Noun::Job, name, names);
             let node = requests.push(root, label, *ready_ns..job.end_ns);
             (node.host, node.is_queued) = ((job.instance >> 16) as u32, true);
             node.outcome = Outcome::new(job.has_failed, Detail::find(job, self.details).is_rate_limited);
@@ -69,16 +69,9 @@ impl<'a> Jobs<'a> {
         requests.end();
     }
 
-    fn label(&self, job: &Span, names: &Names, requests: &mut Requests) -> Label {
-        requests.labels.intern(Noun::Job, if job.name == Name::NONE { self.job } else { job.name }, names)
-    }
-
     /// The time from which a job has waited for a worker. Some logs queue all jobs at the start of their run.
     fn ready_ns(&self, job: &Span, run: &[Span]) -> i64 {
-        let precedes = |other: &&Span| {
-            let (before, all) = self.orders.get(&(other.name, job.name)).copied().unwrap_or_default();
-            all >= RUN_COUNT_MIN && f64::from(before) >= ORDER_RATIO_MIN * f64::from(all)
-        };
+        let precedes = |other: &&Span| self.dependencies.contains(&(other.name, job.name));
         let others = if run.len() <= JOB_COUNT_MAX { run } else { &[] };
         let ends_ns = others.iter().filter(precedes).map(|other| other.end_ns);
         ends_ns.fold(job.queued_ns.unwrap_or(job.start_ns), i64::max).min(job.start_ns)

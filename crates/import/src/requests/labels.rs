@@ -1,6 +1,6 @@
 //! The names under which spans and processes appear in an imported scenario. They contain no private data.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -40,7 +40,7 @@ pub(crate) struct Labels {
     counts: [usize; 6],
     /// The names that occur in one or two requests of many.
     #[serde(skip)]
-    is_rare: BTreeMap<Name, bool>,
+    rare: BTreeSet<Name>,
     is_anonymous: bool,
 }
 
@@ -69,16 +69,9 @@ impl Labels {
                 (*trace, *count) = (span.trace, *count + usize::from(*trace != span.trace));
             }
         }
-        let are_many =
-            spans.chunk_by(|one, other| one.trace == other.trace).nth(REQUEST_COUNT_MIN - 1).is_some();
-        Labels {
-            texts: vec![String::new()],
-            of_names: BTreeMap::new(),
-            of_texts: BTreeMap::new(),
-            counts: [0; 6],
-            is_rare: traces.into_iter().map(|(name, (_, count))| (name, are_many && count <= 2)).collect(),
-            is_anonymous,
-        }
+        let are_many = super::workflow::traces(spans).nth(REQUEST_COUNT_MIN - 1).is_some();
+        let rare = traces.into_iter().filter(|(_, (_, count))| are_many && *count <= 2).map(|(name, _)| name);
+        Labels { texts: vec![String::new()], rare: rare.collect(), is_anonymous, ..Labels::default() }
     }
 
     /// The label of a name. Different nouns never share a label.
@@ -87,7 +80,7 @@ impl Labels {
             return *label;
         }
         let text = shortened(noun, names.text(name));
-        let is_data = noun != Noun::Model && self.is_rare.get(&name) == Some(&true);
+        let is_data = noun != Noun::Model && self.rare.contains(&name);
         let is_host = noun == Noun::Service && public_span_name(names.text(name)).is_none();
         let public = if noun == Noun::Job { public_name(text) } else { public_span_name(text) };
         let public = public.filter(|public| !is_data && !is_host && public != "provider");

@@ -8,7 +8,7 @@ use ceiling_study::analysis::Estimate;
 use super::labels::{Labels, Noun};
 use super::load::Arrivals;
 use super::{Outcome, Recording, Requests, WorkKind, Workload};
-use crate::common::Sample;
+use crate::common::{Sample, distinct, highest, sorted};
 use crate::read::record::{
     DURATION_S_MAX, DURATION_S_MIN, KEPT_RATIO, LOAD_MAX, Lengths, Load, LoadTest, Names, Pacing, Record,
     TimedRequest, interpolated,
@@ -70,14 +70,13 @@ impl Workload {
     }
 
     /// Like [`Workload::set_calls`] for calls of which only the seconds are known. They get a fixed random order.
-    pub(crate) fn set_durations(&mut self, name: &str, calls: Vec<(f64, Lengths)>) {
-        let mut calls: Vec<(u64, (f64, Lengths))> = (0..).zip(calls).collect();
-        calls.sort_by_key(|(index, _)| mixed(1, *index));
-        let timed = |(index, (_, (seconds, lengths))): (i64, (u64, (f64, Lengths)))| {
-            let end_ns = index + (seconds * 1e9) as i64;
-            (TimedRequest { start_ns: index, end_ns, is_failed: false, is_rejected: false }, lengths)
-        };
-        self.set_calls(name, (0..).zip(calls).map(timed));
+    pub(crate) fn set_durations(&mut self, name: &str, calls: &[(f64, Lengths)]) {
+        let order = sorted((0..calls.len()).map(|index| (mixed(1, index as u64), index)));
+        let timed = (0..).zip(order).map(|(start_ns, (_, index))| {
+            let end_ns = start_ns + (calls[index].0 * 1e9) as i64;
+            (TimedRequest { start_ns, end_ns, is_failed: false, is_rejected: false }, calls[index].1)
+        });
+        self.set_calls(name, timed);
     }
 }
 
@@ -88,14 +87,12 @@ fn report(test: &LoadTest, record: &mut Record) {
     if failed_count > 0 {
         let ratio_pct = 100.0 * test.whole.failure_ratio();
         let decimals = if ratio_pct < 1.0 { 2 } else { 0 };
-        let rejected = match rejected_count {
-            0 => String::new(),
-            count => format!(", {count} of them rejected by the server"),
-        };
+        let rejected =
+            (rejected_count > 0).then(|| format!(", {rejected_count} of them rejected by the server"));
         record.warn(format!(
-            "{failed_count} of the {} requests of a load test failed ({ratio_pct:.decimals$} %){rejected}; they do \
-             not count as answers",
-            test.whole.request_count()
+            "{failed_count} of the {} requests of a load test failed ({ratio_pct:.decimals$} %){}; they do not count as answers",
+            test.whole.request_count(),
+            rejected.unwrap_or_default()
         ));
     }
     test.guesses.iter().for_each(|guess| record.warn(*guess));
@@ -139,11 +136,8 @@ impl<'t> Points<'t> {
     /// The load with the highest throughput. Among many short stages that would be a matter of chance, so each rate is
     /// reduced by its standard error.
     pub(crate) fn most_productive(&self) -> Point<'t> {
-        let sure_hz = |point: &Point<'_>| {
-            point.load.answers.rate_hz * (1.0 - 1.0 / (point.load.answers.count as f64).sqrt())
-        };
-        let best = self.all.iter().max_by(|one, other| sure_hz(one).total_cmp(&sure_hz(other)));
-        best.copied().unwrap_or(self.heavy)
+        let sure_hz = |load: &Load| load.answers.rate_hz * (1.0 - 1.0 / (load.answers.count as f64).sqrt());
+        *highest(&self.all, |point| sure_hz(point.load)).unwrap_or(&self.heavy)
     }
 
     /// The arrivals of the heaviest test. `is_limited` says whether a limit explains a test that has fallen behind.
@@ -174,12 +168,8 @@ impl<'t> Points<'t> {
             record.warn("a test does not report its users, so the scenario has the fewest users that can send its requests");
         }
         let closed = self.all.iter().filter(|point| !matches!(point.test.pacing, Pacing::Open(_)));
-        let peak = |point: &Point<'_>| {
-            point.test.stages.iter().chain([&point.test.whole]).map(Load::user_count).max()
-        };
-        let mut client_counts: Vec<u32> = closed.filter_map(peak).collect();
-        client_counts.sort_unstable();
-        client_counts.dedup();
+        let peak = |test: &LoadTest| test.stages.iter().chain([&test.whole]).map(Load::user_count).max();
+        let client_counts = distinct(closed.filter_map(|point| peak(point.test)));
         let (think_s, how) = self.think();
         Arrivals::Closed { client_counts, think: [think_s].into_iter().collect(), how }
     }
@@ -214,12 +204,9 @@ impl Point<'_> {
         let values =
             interpolated(if own.is_empty() { &self.test.whole.answers.quantiles_s } else { own }, count);
         let scale = mean_s * count as f64 / values.iter().sum::<f64>();
-        let values = if scale.is_finite() && scale > 0.0 {
-            values.iter().map(|seconds| seconds * scale).collect()
-        } else {
-            vec![mean_s; count]
-        };
-        values.into_iter().map(|seconds| seconds.clamp(DURATION_S_MIN, DURATION_S_MAX)).collect()
+        let scaled =
+            |index: usize| if scale.is_finite() && scale > 0.0 { values[index] * scale } else { mean_s };
+        (0..count).map(|index| scaled(index).clamp(DURATION_S_MIN, DURATION_S_MAX)).collect()
     }
 
     /// The upper end of the 95 % confidence interval of the mean response time.

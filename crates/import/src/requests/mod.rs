@@ -29,5 +29,4 @@ pub(crate) use self::model_use::ModelUse;
 pub(crate) use self::recording::{HOLDOUT_WORKFLOWS_MIN, Recording};
 pub(crate) use self::request::{Node, Outcome, RECEIPT_NS_MAX, Requests};
 pub(crate) use self::workflow::{TRACE_NS_MAX, Workflow};
-pub(crate) use self::workload::WorkKind;
-pub(crate) use self::workload::Workload;
+pub(crate) use self::workload::{WorkKind, Workload};

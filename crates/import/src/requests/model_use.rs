@@ -59,11 +59,9 @@ impl ModelUse {
 
     fn accounting(&self) -> Accounting {
         let preset = self.of_preset();
-        if self.lacks_max_tokens() {
-            Accounting { max_tokens_rule: MaxTokensRule::Ignored, ..preset }
-        } else {
-            preset
-        }
+        let max_tokens_rule =
+            if self.lacks_max_tokens() { MaxTokensRule::Ignored } else { preset.max_tokens_rule };
+        Accounting { max_tokens_rule, ..preset }
     }
 
     /// What a call takes of a quota that `counts`.

@@ -15,7 +15,7 @@ use crate::read::record::{Name, Names, SpanKind};
 const OVERLAP_NS: i64 = 20_000_000;
 
 /// Where a branch stands in its tree.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 struct Place {
     /// The index of its parent's node.
     parent: u32,
@@ -33,14 +33,8 @@ struct Place {
 /// Adds the request whose root is `branch`.
 pub(super) fn add_request(branch: &Branch, session: u64, names: &Names, requests: &mut Requests) {
     let (root, span) = (requests.begin(session), branch.span);
-    let place = Place {
-        parent: root,
-        service: span.service,
-        is_top: true,
-        agent: Label::NONE,
-        is_only: true,
-        is_phase: false,
-    };
+    let place =
+        Place { parent: root, service: span.service, is_top: true, is_only: true, ..Place::default() };
     add_nodes(branch, place, names, requests);
     let wait_ns = span.queued_ns.map_or(0, |queued_ns| (span.start_ns - queued_ns).max(0));
     *requests.node_mut(root) = Node { gap_ns: wait_ns, wait_ns, ..*requests.node(root) };
@@ -61,21 +55,11 @@ fn add_nodes(branch: &Branch, place: Place, names: &Names, requests: &mut Reques
         false => requests.labels.intern(Noun::Service, span.service, names),
     };
     let node = requests.push(place.parent, label, span.start_ns..span.end_ns);
-    *node = Node {
-        tokens: ByToken {
-            input: input - cache_write,
-            cache_write,
-            cache_read: detail.cache_read_tokens,
-            output,
-        },
-        cost: detail.cost,
-        host: detail.host ^ span.service.0,
-        process,
-        kind,
-        outcome: Outcome::new(span.has_failed, detail.is_rate_limited),
-        is_queued: detail.is_queued,
-        ..*node
-    };
+    let cache_read = detail.cache_read_tokens;
+    node.tokens = ByToken { input: input - cache_write, cache_write, cache_read, output };
+    node.outcome = Outcome::new(span.has_failed, detail.is_rate_limited);
+    let host = detail.host ^ span.service.0;
+    *node = Node { cost: detail.cost, host, process, kind, is_queued: detail.is_queued, ..*node };
     if kind == RowKind::Model && !span.has_failed {
         requests.models.entry(label).or_default().add(detail, output);
     }
@@ -85,12 +69,8 @@ fn add_nodes(branch: &Branch, place: Place, names: &Names, requests: &mut Reques
         place.is_top && phases().zip(phases().skip(1)).any(|(one, next)| one.span.name != next.span.name);
     for child in children {
         let (is_top, is_phase) = (place.is_top && is_only, has_phases && child.has_calls);
-        add_nodes(
-            child,
-            Place { parent: index, service: span.service, is_top, agent, is_only, is_phase },
-            names,
-            requests,
-        );
+        let below = Place { parent: index, service: span.service, is_top, agent, is_only, is_phase };
+        add_nodes(child, below, names, requests);
     }
     requests.node_mut(index).subtree_end = requests.nodes.len() as u32;
     order_children(requests, index);
@@ -140,9 +120,7 @@ pub(super) fn order_children(requests: &mut Requests, parent: u32) {
     let (mut stage, mut predecessor, mut since_ns, mut last_ns) = (0, parent, start_ns, start_ns);
     for index in requests.children(parent).collect::<Vec<u32>>() {
         let child = *requests.node(index);
-        while let Some(Reverse((_, ended))) =
-            running.peek().copied().filter(|first| first.0.0 <= child.start_ns)
-        {
+        while let Some(&Reverse((_, ended))) = running.peek().filter(|first| first.0.0 <= child.start_ns) {
             running.pop();
             (predecessor, since_ns) = (ended, requests.node(ended).end_ns);
         }

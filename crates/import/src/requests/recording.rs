@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use ceiling_numbers::upper_quantile;
 use serde::{Deserialize, Serialize};
 
-use super::workflow::Workflow;
-use crate::common::Sample;
+use super::{Requests, Workflow};
+use crate::common::{most_within, quantile_of, sorted};
 
 /// One continuous observation of a system.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -59,6 +59,20 @@ impl Recording {
         Some(self.workflows.first()?.probe_clients).filter(|count| *count > 0)
     }
 
+    pub(crate) fn is_probe(&self) -> bool {
+        self.probe_clients().is_some()
+    }
+
+    /// Whether it has enough workflows for a holdout.
+    pub(crate) fn is_long(&self) -> bool {
+        self.workflows.len() >= HOLDOUT_WORKFLOWS_MIN
+    }
+
+    /// The indices of the nodes of its requests.
+    pub(crate) fn nodes(&self, requests: &Requests) -> impl Iterator<Item = u32> {
+        self.workflows.iter().flat_map(|one| requests.nodes_of(one.request))
+    }
+
     /// Whether some of its traces were dropped by a sampler, so that it shows no concurrency.
     pub(crate) fn is_sampled(&self) -> bool {
         self.weight > SAMPLED_WEIGHT_MIN
@@ -68,9 +82,12 @@ impl Recording {
         self.workflows.iter().map(|one| one.span_count as usize).sum()
     }
 
-    /// Returns the duration in seconds.
+    pub(crate) fn length_ns(&self) -> i64 {
+        self.until_ns - self.from_ns
+    }
+
     pub(crate) fn seconds(&self) -> f64 {
-        (self.until_ns - self.from_ns).max(1) as f64 / 1e9
+        self.length_ns().max(1) as f64 / 1e9
     }
 
     /// Returns the mean arrivals per second.
@@ -82,14 +99,12 @@ impl Recording {
 
     /// Returns the time at each end of the recording in which a slow workflow may be missing.
     pub(crate) fn margin_ns(&self) -> i64 {
-        if self.is_whole { 0 } else { self.long_ns().min((self.until_ns - self.from_ns) / 4) }
+        if self.is_whole { 0 } else { self.long_ns().min(self.length_ns() / 4) }
     }
 
     /// Returns the duration of a slow workflow.
     fn long_ns(&self) -> i64 {
-        let mut lengths_ns: Vec<i64> =
-            self.workflows.iter().map(|workflow| workflow.end_ns - workflow.start_ns).collect();
-        lengths_ns.sort_unstable();
+        let lengths_ns = sorted(self.workflows.iter().map(Workflow::latency_ns));
         upper_quantile(&lengths_ns, SETTLED_QUANTILE).copied().unwrap_or(0)
     }
 
@@ -98,7 +113,7 @@ impl Recording {
         let pause_ns = PAUSE_NS_MIN.max(10 * self.long_ns());
         let periods = || self.workflows.chunk_by(|one, next| next.start_ns - one.start_ns < pause_ns);
         let busy_ns: i64 = periods().map(|all| all[all.len() - 1].end_ns - all[0].start_ns).sum();
-        let is_idle = busy_ns as f64 <= (1.0 - IDLE_RATIO_MIN) * (self.until_ns - self.from_ns) as f64;
+        let is_idle = busy_ns as f64 <= (1.0 - IDLE_RATIO_MIN) * self.length_ns() as f64;
         let most = (self.workflows.len() / PERIOD_COUNT_MIN).min(PERIOD_COUNT_MAX);
         match is_idle && periods().count() <= most && self.workflows.iter().all(|one| one.session == 0) {
             true => periods().map(|period| Recording::new(period.to_vec())).collect(),
@@ -113,12 +128,10 @@ impl Recording {
         let longest =
             (PERIOD_COUNT_MIN..self.workflows.len().saturating_sub(PERIOD_COUNT_MIN)).max_by_key(pause_ns);
         let is_break = |next: &usize| {
-            let ratio = pause_ns(next) as f64 / (self.until_ns - self.from_ns) as f64;
+            let ratio = pause_ns(next) as f64 / self.length_ns() as f64;
             ratio > 0.5 || ratio > SILENT_RATIO_MIN && self.do_users_return(*next, pause_ns(next))
         };
-        let Some(next) = longest.filter(is_break) else {
-            return vec![self];
-        };
+        let Some(next) = longest.filter(is_break) else { return vec![self] };
         let later = Recording::new(self.workflows.split_off(next));
         [Recording::new(self.workflows), later].into_iter().flat_map(Recording::split_at_pause).collect()
     }
@@ -141,19 +154,15 @@ impl Recording {
     pub(crate) fn settled(&self) -> impl Iterator<Item = &Workflow> + Clone {
         let middle_ns = self.workflows.get(self.workflows.len() / 2).map_or(0, |workflow| workflow.start_ns);
         let last_ns = (self.until_ns - self.long_ns()).max(middle_ns);
-        self.workflows
-            .iter()
-            .filter(move |workflow| workflow.start_ns <= last_ns && !workflow.is_carried_over)
+        self.workflows.iter().filter(move |one| one.start_ns <= last_ns && !one.is_carried_over)
     }
 
     /// Splits the recording in time. The second part has the `fraction` of the workflows that finished last.
     pub(crate) fn split(&self, fraction: f64) -> (Recording, Recording) {
-        let mut ends_ns: Vec<i64> = self.workflows.iter().map(|workflow| workflow.end_ns).collect();
-        ends_ns.sort_unstable();
+        let ends_ns = sorted(self.workflows.iter().map(|workflow| workflow.end_ns));
         let kept_count = ((1.0 - fraction) * ends_ns.len() as f64).round() as usize;
         let cut_ns = ends_ns.get(kept_count.max(1) - 1).copied().unwrap_or(self.until_ns);
-        let (workflows, later) =
-            self.workflows.iter().cloned().partition(|workflow| workflow.end_ns <= cut_ns);
+        let (workflows, later) = self.workflows.iter().cloned().partition(|one| one.end_ns <= cut_ns);
         let later = Recording { workflows: later, from_ns: cut_ns, is_later_part: true, ..*self };
         (Recording { workflows, until_ns: cut_ns, ..*self }, later)
     }
@@ -161,39 +170,18 @@ impl Recording {
     /// Removes and returns the workflows that were probably still running when the recording stopped, but were logged
     /// as finished. The sign of this is that more workflows end in the final window than in any other.
     pub(crate) fn remove_truncated(&mut self) -> Vec<Workflow> {
-        let lengths: Sample = self
-            .workflows
-            .iter()
-            .map(|workflow| (workflow.end_ns - workflow.start_ns) as f64 / 1e9)
-            .collect();
+        let median_s = quantile_of(self.workflows.iter().map(Workflow::latency_s), 0.5);
         // Limit the window to the median duration. In a long recording with pauses, it could otherwise contain a whole
         // batch of finished work.
-        let window_ns =
-            ((self.until_ns - self.from_ns) / END_WINDOW_DIVISOR).min((lengths.quantile(0.5) * 1e9) as i64);
+        let window_ns = (self.length_ns() / END_WINDOW_DIVISOR).min((median_s * 1e9) as i64);
         let last_ns = self.until_ns - window_ns;
         let (count, usual_count) = (self.workflows.len(), self.workflows.len() / END_WINDOW_DIVISOR as usize);
-        let cut_count = self.workflows.iter().filter(|workflow| workflow.end_ns >= last_ns).count();
-        if cut_count <= 3 + 5 * usual_count
-            || 2 * cut_count >= count
-            || cut_count <= self.most_ends_within(window_ns, last_ns)
-        {
-            return Vec::new();
-        }
-        self.workflows.extract_if(.., |workflow| workflow.end_ns >= last_ns).collect()
-    }
-
-    /// Returns the largest number of workflows that ended within `window_ns` of each other, before `until_ns`.
-    fn most_ends_within(&self, window_ns: i64, until_ns: i64) -> usize {
-        let mut ends_ns: Vec<i64> = self
-            .workflows
-            .iter()
-            .map(|workflow| workflow.end_ns)
-            .filter(|end_ns| *end_ns < until_ns)
-            .collect();
-        ends_ns.sort_unstable();
-        let count_from =
-            |first: usize| ends_ns[first..].partition_point(|end_ns| end_ns - ends_ns[first] <= window_ns);
-        (0..ends_ns.len()).map(count_from).max().unwrap_or(0)
+        let earlier_ns = sorted(self.workflows.iter().map(|one| one.end_ns).filter(|ns| *ns < last_ns));
+        let cut_count = count - earlier_ns.len();
+        let is_cut = cut_count > 3 + 5 * usual_count
+            && 2 * cut_count < count
+            && cut_count > most_within(&earlier_ns, |length_ns| length_ns <= window_ns);
+        self.workflows.extract_if(.., |workflow| is_cut && workflow.end_ns >= last_ns).collect()
     }
 }
 

@@ -11,7 +11,7 @@ use super::labels::{Label, Labels};
 use super::model_use::ModelUse;
 use super::recording::Recording;
 use super::workflow::Workflow;
-use crate::common::Sample;
+use crate::common::{Occupancy, quantile_of};
 use crate::read::record::Record;
 
 /// A span that starts at most this long before another belongs to its start.
@@ -32,7 +32,6 @@ pub(crate) struct Node {
     pub(crate) wait_ns: i64,
     /// The duration of a leaf, or the time after the last child, without the waits that were removed.
     pub(crate) own_ns: i64,
-    #[serde(with = "StoredTokens")]
     pub(crate) tokens: ByToken<u32>,
     /// The cost that the span reports, or 0.
     pub(crate) cost: f32,
@@ -61,15 +60,6 @@ pub(crate) struct Node {
 }
 
 #[derive(Serialize, Deserialize)]
-#[serde(remote = "ByToken<u32>")]
-struct StoredTokens {
-    input: u32,
-    cache_write: u32,
-    cache_read: u32,
-    output: u32,
-}
-
-#[derive(Serialize, Deserialize)]
 #[serde(remote = "RowKind")]
 enum StoredKind {
     Agent,
@@ -87,8 +77,7 @@ pub(crate) enum Outcome {
     Rejected,
 }
 
-/// One request.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Request {
     pub(crate) nodes: Range<u32>,
     /// The ID of its session, or 0.
@@ -134,6 +123,27 @@ impl Node {
         self.end_ns - self.start_ns
     }
 
+    pub(crate) fn recorded_s(&self) -> f64 {
+        self.recorded_ns() as f64 / 1e9
+    }
+
+    pub(crate) fn own_s(&self) -> f64 {
+        self.own_ns as f64 / 1e9
+    }
+
+    pub(crate) fn times(&self) -> (i64, i64) {
+        (self.start_ns, self.end_ns)
+    }
+
+    /// Whether it is a model call that has succeeded.
+    pub(crate) fn is_answer(&self) -> bool {
+        self.kind == RowKind::Model && self.outcome == Outcome::Done
+    }
+
+    pub(crate) fn all_tokens(&self) -> f64 {
+        self.tokens.values().map(f64::from).iter().sum()
+    }
+
     /// The input tokens that take time to read.
     pub(crate) fn new_tokens(&self) -> f64 {
         f64::from(self.tokens.input) + f64::from(self.tokens.cache_write)
@@ -144,15 +154,7 @@ impl Requests {
     /// Starts a request. Returns the index that its root will have.
     pub(super) fn begin(&mut self, session: u64) -> u32 {
         let root = self.nodes.len() as u32;
-        self.list.push(Request {
-            nodes: root..root,
-            session,
-            recording: None,
-            is_inner: false,
-            is_sampled: false,
-            is_probe: false,
-            lead: Label::NONE,
-        });
+        self.list.push(Request { nodes: root..root, session, ..Request::default() });
         root
     }
 
@@ -199,19 +201,16 @@ impl Requests {
 
     /// Warns of what only some model calls lack. If all lack tokens, the scenario says so.
     pub(super) fn warn_of_gaps(&self, record: &mut Record) {
-        let calls =
-            || self.nodes.iter().filter(|node| node.kind == RowKind::Model && node.outcome == Outcome::Done);
-        let (count, untimed_count) =
-            (calls().count(), calls().filter(|call| call.recorded_ns() == 0).count());
-        let uncounted_count = calls().filter(|call| call.tokens.values() == [0; 4]).count();
-        if (1..count).contains(&uncounted_count) {
-            record.warn(format!(
-                "{uncounted_count} of {count} model calls have no token counts, and count as none"
-            ));
+        let calls = || self.nodes.iter().filter(|node| node.is_answer());
+        let (count, untimed) = (calls().count(), calls().filter(|call| call.recorded_ns() == 0).count());
+        let uncounted = calls().filter(|call| call.all_tokens() == 0.0).count();
+        if (1..count).contains(&uncounted) {
+            record
+                .warn(format!("{uncounted} of {count} model calls have no token counts, and count as none"));
         }
-        if 10 * untimed_count > count {
+        if 10 * untimed > count {
             record.warn(format!(
-                "{untimed_count} of {count} model calls take no time; the timestamps may be too coarse"
+                "{untimed} of {count} model calls take no time; the timestamps may be too coarse"
             ));
         }
     }
@@ -219,9 +218,9 @@ impl Requests {
     /// The times of the latest request.
     pub(super) fn last_workflow(&self, span_count: usize, probe_clients: Option<u32>) -> Workflow {
         let request = self.list.len() as u32 - 1;
-        let (root, nodes) = (self.root(request), self.nodes_of(request));
+        let root = self.root(request);
         let queued =
-            nodes.map(|node| self.node(node)).filter(|node| node.is_queued && root.process == Label::NONE);
+            self.spans_of(request).iter().filter(|node| node.is_queued && root.process == Label::NONE);
         Workflow {
             session: self.list[request as usize].session,
             start_ns: root.start_ns - root.wait_ns,
@@ -242,15 +241,14 @@ impl Requests {
         for (index, recording) in (0..=u16::MAX).zip(recordings) {
             let margin_ns = recording.margin_ns();
             let last = &recording.workflows[recording.workflows.len() * 3 / 4..];
-            let lengths: Sample = last.iter().map(|one| (one.end_ns - one.start_ns) as f64).collect();
-            let end_margin_ns =
-                (margin_ns + lengths.quantile(0.5) as i64).min((recording.until_ns - recording.from_ns) / 3);
+            let median_ns = quantile_of(last.iter().map(|one| one.latency_ns() as f64), 0.5) as i64;
+            let end_margin_ns = (margin_ns + median_ns).min(recording.length_ns() / 3);
             let inner_ns = recording.from_ns + margin_ns..=recording.until_ns - end_margin_ns;
             for workflow in &recording.workflows {
                 let request = &mut self.list[workflow.request as usize];
                 (request.recording, request.is_inner) = (Some(index), inner_ns.contains(&workflow.start_ns));
-                (request.is_sampled, request.is_probe) =
-                    (recording.is_sampled(), recording.is_test && recording.probe_clients().is_some());
+                request.is_sampled = recording.is_sampled();
+                request.is_probe = recording.is_test && recording.is_probe();
                 let root = &mut self.nodes[request.nodes.start as usize];
                 if workflow.is_carried_over {
                     (root.gap_ns, root.wait_ns) = (0, 0);
@@ -275,9 +273,35 @@ impl Requests {
         self.node(self.list[request as usize].nodes.start)
     }
 
+    pub(crate) fn roots(&self) -> impl Iterator<Item = &Node> {
+        self.list.iter().map(|request| self.node(request.nodes.start))
+    }
+
     /// The indices of the nodes of a request.
     pub(crate) fn nodes_of(&self, request: u32) -> Range<u32> {
         self.list[request as usize].nodes.clone()
+    }
+
+    pub(crate) fn spans_of(&self, request: u32) -> &[Node] {
+        let Range { start, end } = self.nodes_of(request);
+        &self.nodes[start as usize..end as usize]
+    }
+
+    pub(crate) fn select(&self, nodes: &[u32]) -> impl Iterator<Item = &Node> + Clone {
+        nodes.iter().map(|node| self.node(*node))
+    }
+
+    pub(crate) fn occupancy(&self, nodes: &[u32]) -> Occupancy {
+        Occupancy::new(self.select(nodes).map(Node::times))
+    }
+
+    pub(crate) fn indexed(&self) -> impl Iterator<Item = (u32, &Node)> + Clone {
+        (0..).zip(&self.nodes)
+    }
+
+    /// Whether a limit has rejected the node itself. A span with children has only passed on the rejection of one of them.
+    pub(crate) fn is_rejection(&self, node: u32) -> bool {
+        self.node(node).outcome == Outcome::Rejected && self.is_leaf(node)
     }
 
     pub(crate) fn is_leaf(&self, node: u32) -> bool {
@@ -285,17 +309,19 @@ impl Requests {
     }
 
     pub(crate) fn children(&self, node: u32) -> impl Iterator<Item = u32> {
-        let end = self.node(node).subtree_end;
-        let first = Some(node + 1).filter(|child| *child < end);
-        std::iter::successors(first, move |child| {
-            Some(self.node(*child).subtree_end).filter(|next| *next < end)
-        })
+        let inside = move |child: u32| (child < self.node(node).subtree_end).then_some(child);
+        std::iter::successors(inside(node + 1), move |child| inside(self.node(*child).subtree_end))
     }
 
     /// The parent of a node, its parent, and so on.
     pub(crate) fn ancestors(&self, node: u32) -> impl Iterator<Item = u32> {
         let above = |node: &u32| Some(self.node(*node).parent).filter(|parent| parent != node);
         std::iter::successors(above(&node), above)
+    }
+
+    /// Whether a node or one of its ancestors has one of the `labels`.
+    pub(crate) fn is_within(&self, node: u32, labels: &[Label]) -> bool {
+        [node].into_iter().chain(self.ancestors(node)).any(|one| labels.contains(&self.node(one).label))
     }
 
     /// The nodes with which a request ends, from its root downward.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::common::{distinct, sorted};
 use crate::read::record::{DEPTH_MAX, JobLink, Record, Span};
 
 /// Fewer runs would show too little of the arrivals.
@@ -17,7 +18,7 @@ pub(crate) fn join(record: &mut Record) -> bool {
     }
     let run = |span: &Span| run_of.get(&span.id).copied().unwrap_or(span.trace);
     let jobs: BTreeSet<(u64, u64)> = record.spans.iter().map(|span| (run(span), span.id)).collect();
-    let run_count = jobs.iter().map(|(run, _)| run).collect::<BTreeSet<_>>().len();
+    let run_count = distinct(jobs.iter().map(|(run, _)| *run)).len();
     if run_count == jobs.len() {
         return false;
     }
@@ -31,9 +32,8 @@ pub(crate) fn join(record: &mut Record) -> bool {
         return false;
     }
     if run_count < RUN_COUNT_MIN {
-        record.notes.push(format!(
-            "jobs were not grouped into runs, because there are fewer than {RUN_COUNT_MIN} runs"
-        ));
+        let reason = format!("there are fewer than {RUN_COUNT_MIN} runs");
+        record.notes.push(format!("jobs were not grouped into runs, because {reason}"));
         return false;
     }
     if let Some(name) = guess {
@@ -50,8 +50,7 @@ pub(crate) fn join(record: &mut Record) -> bool {
 /// a category are spread over the log with long pauses.
 fn are_categories(spans: &[Span], run: impl Fn(&Span) -> u64) -> bool {
     let period = |span: &Span| (run(span), span.queued_ns.unwrap_or(span.start_ns), span.end_ns);
-    let mut jobs: Vec<(u64, i64, i64)> = spans.iter().map(period).collect();
-    jobs.sort_unstable();
+    let jobs = sorted(spans.iter().map(period));
     let first_ns = jobs.iter().map(|job| job.1).min().unwrap_or(0);
     let log_ns = jobs.iter().map(|job| job.2).max().unwrap_or(0) - first_ns;
     let is_spread = |jobs: &&[(u64, i64, i64)]| {

@@ -2,6 +2,7 @@
 
 use ceiling_core::random::{mixed, uniform};
 
+use super::workflow::traces;
 use crate::read::record::{LeftOut, Record, Span};
 
 /// Traces are thinned to the weight below which this fraction of all requests lies.
@@ -16,9 +17,8 @@ pub(super) fn equalize(spans: &mut Vec<Span>, record: &mut Record) -> f64 {
     let weight = |trace: &[Span]| {
         (trace[0].trace, trace.iter().map(|span| f64::from(record.detail(span).weight)).fold(1.0, f64::max))
     };
-    let traces = spans.chunk_by(|one, other| one.trace == other.trace);
     let is_real = |trace: &&[Span]| !record.probe_clients.contains_key(&trace[0].file);
-    let weights: Vec<(u64, f64)> = traces.filter(is_real).map(weight).collect();
+    let weights: Vec<(u64, f64)> = traces(spans).filter(is_real).map(weight).collect();
     let mut sorted: Vec<f64> = weights.iter().map(|(_, weight)| *weight).collect();
     sorted.sort_by(f64::total_cmp);
     let total: f64 = sorted.iter().sum();
@@ -32,10 +32,7 @@ pub(super) fn equalize(spans: &mut Vec<Span>, record: &mut Record) -> f64 {
     let dropped: Vec<u64> = weights.iter().filter(is_dropped).map(|(trace, _)| *trace).collect();
     let count = spans.extract_if(.., |span| dropped.binary_search(&span.trace).is_ok()).count();
     (0..count).for_each(|_| record.skip(LeftOut::Aside));
-    if count > 0 {
-        record
-            .notes
-            .push(format!("skipped {} traces that the sampler has favored over others", dropped.len()));
-    }
+    let note = format!("skipped {} traces that the sampler has favored over others", dropped.len());
+    record.notes.extend((count > 0).then_some(note));
     (total / (weights.len() - dropped.len()).max(1) as f64).max(1.0)
 }

@@ -5,7 +5,8 @@
 
 use std::ops::RangeInclusive;
 
-use super::workflow::Workflow;
+use super::workflow::{Workflow, skip};
+use crate::common::sorted;
 use crate::read::record::{LeftOut, Record};
 
 /// The minimum number of jobs that is needed to identify the main period.
@@ -25,21 +26,18 @@ pub(crate) fn filter_out(workflows: &mut Vec<Workflow>, record: &mut Record) {
     if workflows.len() < WORK_COUNT_MIN || workflows.iter().any(|workflow| workflow.session != 0) {
         return;
     }
-    let ran = main_period(workflows.iter().map(|workflow| workflow.began_ns).collect());
-    let ended = main_period(workflows.iter().map(|workflow| workflow.end_ns).collect());
+    let ran = main_period(&sorted(workflows.iter().map(|workflow| workflow.began_ns)));
+    let ended = main_period(&sorted(workflows.iter().map(|workflow| workflow.end_ns)));
     let hung_ns =
         ended.end().saturating_add(ended.end().saturating_sub(*ran.start()).saturating_mul(HUNG_FACTOR));
     let is_outside = |workflow: &mut Workflow| {
         workflow.end_ns < *ran.start() || workflow.began_ns > *ran.end() || workflow.end_ns > hung_ns
     };
     let outside: Vec<Workflow> = workflows.extract_if(.., is_outside).collect();
-    if !outside.is_empty() {
-        let span_count: u64 = outside.iter().map(|workflow| u64::from(workflow.span_count)).sum();
-        *record.left_out.entry(LeftOut::Aside).or_default() += span_count;
-        record.notes.push(format!(
-            "jobs skipped because they ran long before or after all other work: {}",
-            outside.len()
-        ));
+    if let Some(count) = skip(&outside, LeftOut::Aside, record) {
+        record
+            .notes
+            .push(format!("jobs skipped because they ran long before or after all other work: {count}"));
     }
     let from_ns = first_arrival_ns(workflows, *ran.start());
     let carried_over = workflows.iter_mut().filter(|workflow| workflow.start_ns < from_ns);
@@ -54,18 +52,16 @@ pub(crate) fn filter_out(workflows: &mut Vec<Workflow>, record: &mut Record) {
 /// Returns the first arrival that is not a straggler. Jobs that were queued before any work started are the initial
 /// backlog, which may include up to half of all jobs.
 fn first_arrival_ns(workflows: &[Workflow], first_began_ns: i64) -> i64 {
-    let mut arrivals_ns: Vec<i64> = workflows.iter().map(|workflow| workflow.start_ns).collect();
-    arrivals_ns.sort_unstable();
+    let arrivals_ns = sorted(workflows.iter().map(|workflow| workflow.start_ns));
     let backlog_count = arrivals_ns.partition_point(|at_ns| *at_ns < first_began_ns);
     let few = workflows.len() / STRAGGLER_DIVISOR;
     let candidates = if 2 * backlog_count < workflows.len() { backlog_count.max(few) } else { few };
     *period_without(&arrivals_ns, candidates, few).start()
 }
 
-fn main_period(mut times_ns: Vec<i64>) -> RangeInclusive<i64> {
-    times_ns.sort_unstable();
+fn main_period(times_ns: &[i64]) -> RangeInclusive<i64> {
     let few = times_ns.len() / STRAGGLER_DIVISOR;
-    period_without(&times_ns, few, few)
+    period_without(times_ns, few, few)
 }
 
 /// The range of sorted times without the stragglers among the first `early` and the last `late` ones.

@@ -4,12 +4,13 @@
 //! extends those whose work continues behind a queue.
 
 use std::cell::Cell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::awaited::{Awaited, outlasts};
 use super::call_spans::{end_streams, resolve_call};
 use super::nodes::add_request;
 use super::request::Requests;
+use crate::common::elected;
 use crate::read::record::{Detail, Name, Names, Record, Span, SpanKind};
 
 /// Spans at this depth become leaves.
@@ -23,7 +24,8 @@ pub(crate) struct TreeBuilder<'a> {
     /// The names of the spans that are usually very short.
     minor: BTreeSet<Name>,
     awaited: Awaited,
-    duplicate_count: Cell<u64>,
+    /// The number of spans that were a second report of a model call.
+    pub(super) duplicate_count: Cell<u64>,
 }
 
 /// A span with its children.
@@ -50,37 +52,25 @@ struct Above {
     worker_end_ns: i64,
 }
 
-impl Above {
-    const ROOT: Above = Above { depth: 0, horizon_ns: i64::MIN, worker_end_ns: i64::MAX };
-}
-
 impl<'a> TreeBuilder<'a> {
     /// `details` are sorted by trace and ID.
     pub(crate) fn new(spans: &[Span], details: &'a [Detail], record: &mut Record) -> Self {
-        let mut counts: BTreeMap<Name, (usize, usize)> = BTreeMap::new();
-        for span in spans.iter().filter(|span| span.kind == SpanKind::Other) {
-            let (all, long) = counts.entry(span.name).or_default();
-            (*all, *long) = (*all + 1, *long + usize::from(span.end_ns - span.start_ns >= MINOR_NS));
-        }
-        let minor = counts.into_iter().filter(|(_, (all, long))| 10 * long < *all).map(|(name, _)| name);
+        let plain = spans.iter().filter(|span| span.kind == SpanKind::Other);
+        let votes = plain.map(|span| (span.name, span.end_ns - span.start_ns >= MINOR_NS));
+        let minor = elected(votes, |long_count, count| 10.0 * long_count < count);
         let awaited = Awaited::infer(spans, record);
-        TreeBuilder { details, minor: minor.collect(), awaited, duplicate_count: Cell::new(0) }
-    }
-
-    /// The number of spans that were a second report of a model call.
-    pub(crate) fn duplicate_count(&self) -> u64 {
-        self.duplicate_count.get()
+        TreeBuilder { details, minor, awaited, duplicate_count: Cell::new(0) }
     }
 
     /// Adds the request of a trace, which is sorted by span ID and has a span without a known parent.
     pub(crate) fn add(&self, trace: &[Span], names: &Names, requests: &mut Requests) {
         let parent_of = |span: &Span| super::workflow::parent_of(trace, span).map(|parent| parent.id);
-        let mut by_parent: Vec<(Option<u64>, &Span)> =
-            trace.iter().map(|span| (parent_of(span), span)).collect();
+        let mut by_parent: Vec<_> = trace.iter().map(|span| (parent_of(span), span)).collect();
         by_parent.sort_by_key(|(parent, span)| (*parent, span.start_ns, span.end_ns));
         let details = &self.details[self.details.partition_point(|detail| detail.trace < trace[0].trace)..];
         let count = details.iter().take_while(|detail| detail.trace == trace[0].trace).count();
-        let mut roots = self.branches(&by_parent, &details[..count], None, Above::ROOT, &mut Vec::new());
+        let above = Above { depth: 0, horizon_ns: i64::MIN, worker_end_ns: i64::MAX };
+        let mut roots = self.branches(&by_parent, &details[..count], None, above, &mut Vec::new());
         let root = if roots.len() == 1 { roots.remove(0) } else { Branch::around(roots) };
         let mut sessions = std::iter::once(&root.span).chain(trace).map(|span| span.session);
         add_request(&root, sessions.find(|session| *session != 0).unwrap_or(0), names, requests);
@@ -97,10 +87,8 @@ impl<'a> TreeBuilder<'a> {
         lifted: &mut Vec<Branch>,
     ) -> Vec<Branch> {
         let from = by_parent.partition_point(|(id, _)| *id < parent);
-        let mut branches = Vec::new();
-        for (_, span) in
-            by_parent[from..].iter().take_while(|(id, _)| *id == parent && above.depth < DEPTH_MAX)
-        {
+        let (later, mut branches) = (&by_parent[from..], Vec::new());
+        for (_, span) in later.iter().take_while(|(id, _)| *id == parent && above.depth < DEPTH_MAX) {
             let (detail, mut sent) = (Detail::find(span, details), Vec::new());
             let is_trigger = parent.is_none() && self.awaited.is_trigger(span);
             let below = Above {
@@ -108,13 +96,8 @@ impl<'a> TreeBuilder<'a> {
                 horizon_ns: if is_trigger { i64::MAX } else { above.horizon_ns.max(span.end_ns) },
                 worker_end_ns: if detail.is_queued { span.end_ns } else { above.worker_end_ns },
             };
-            let children = self.branches(
-                by_parent,
-                details,
-                Some(span.id),
-                below,
-                if detail.is_queued { &mut sent } else { &mut *lifted },
-            );
+            let sent_off = if detail.is_queued { &mut sent } else { &mut *lifted };
+            let children = self.branches(by_parent, details, Some(span.id), below, sent_off);
             let branch = self.branch(**span, detail, children, below.horizon_ns);
             let is_sent_off = detail.is_queued
                 && outlasts(&branch.span, above.worker_end_ns)
@@ -160,9 +143,7 @@ impl<'a> TreeBuilder<'a> {
 
 impl Branch {
     fn new(mut span: Span, detail: Detail, mut children: Vec<Branch>) -> Branch {
-        for child in &children {
-            span.start_ns = span.start_ns.min(child.span.start_ns);
-        }
+        span.start_ns = children.iter().map(|child| child.span.start_ns).fold(span.start_ns, i64::min);
         let awaited = children.iter().map(|child| &child.span).filter(|child| !outlasts(child, span.end_ns));
         span.end_ns = awaited.map(|child| child.end_ns).fold(span.end_ns, i64::max);
         children.sort_by_key(|child| (child.span.start_ns, child.span.end_ns));
@@ -177,17 +158,12 @@ impl Branch {
         let span = Span { name, agent, kind, end_ns, has_failed: false, ..children[0].span };
         Branch::new(span, Detail::default(), without_wrappers(children))
     }
-
-    fn overlap_ns(&self, other: &Branch) -> i64 {
-        self.span.end_ns.min(other.span.end_ns) - self.span.start_ns.max(other.span.start_ns)
-    }
 }
 
 /// Removes the spans that only wait for the result of work that a sibling has sent off, such as a blocking read. They would
 /// replay the recorded wait in the queue as a fixed delay.
 fn remove_waiting_spans(siblings: &mut Vec<Branch>) {
-    let sent = siblings.iter().filter(|one| one.is_extended).map(|one| one.span);
-    let mut sent: Vec<Span> = sent.collect();
+    let mut sent: Vec<Span> = siblings.iter().filter(|one| one.is_extended).map(|one| one.span).collect();
     sent.sort_by_key(|span| span.end_ns);
     siblings.retain(|Branch { span, children, .. }| {
         let last = sent[..sent.partition_point(|one| !outlasts(one, span.end_ns))].last();
@@ -206,12 +182,14 @@ fn without_wrappers(siblings: Vec<Branch>) -> Vec<Branch> {
     for branch in siblings {
         let length_ns = |one: &Branch| one.span.end_ns - one.span.start_ns;
         let wraps = |outer: &Branch, inner: &Branch| {
+            let overlap_ns =
+                outer.span.end_ns.min(inner.span.end_ns) - outer.span.start_ns.max(inner.span.start_ns);
             let is_empty = outer.children.is_empty() && !outer.detail.is_client;
             let is_plain = matches!(outer.span.kind, SpanKind::Other | SpanKind::Workflow);
             let is_work = !inner.children.is_empty() || (is_plain && inner.span.kind == SpanKind::Model);
             let is_twin = outer.span.kind == SpanKind::Agent && inner.span.kind == SpanKind::Other;
             (is_empty && is_work && (is_plain || is_twin) && outer.span.service == inner.span.service)
-                && 2 * outer.overlap_ns(inner) > length_ns(outer).max(length_ns(inner))
+                && 2 * overlap_ns > length_ns(outer).max(length_ns(inner))
         };
         let is_call = matches!(branch.span.kind, SpanKind::Model | SpanKind::Tool);
         if let Some(agent) = open.filter(|agent| is_call && branch.span.end_ns <= kept[*agent].span.end_ns) {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_model::internal::RowKind;
 
-use super::{Label, Node, Recording, Requests, Workload};
+use super::{Label, Node, Recording, Requests, Workflow, Workload, workflow};
 use crate::read::record::{LeftOut, Record};
 
 /// Two recordings are of one system if this fraction of their calls has the same names.
@@ -15,36 +15,27 @@ const REQUEST_COUNT_MIN: usize = 30;
 /// Keeps the recordings that are like the one with the most requests.
 pub(super) fn remove(workload: &mut Workload, record: &mut Record) {
     let Workload { requests, recordings, .. } = workload;
-    let is_real = |one: &&Recording| one.probe_clients().is_none();
+    let is_real = |one: &&Recording| !one.is_probe();
     let largest = recordings.iter().filter(is_real).max_by_key(|one| one.workflows.len());
     let Some(own) = largest.filter(|_| recordings.len() > 1).map(|one| mix(requests, one)) else { return };
     let is_unlike = |one: &mut Recording| {
         let common = |(label, ratio): (Label, f64)| own.get(&label).map_or(0.0, |own| own.min(ratio));
-        is_real(&&*one)
+        !one.is_probe()
             && one.workflows.len() >= REQUEST_COUNT_MIN
             && mix(requests, one).into_iter().map(common).sum::<f64>() < COMMON_RATIO_MIN
     };
-    let unlike: Vec<_> = recordings.extract_if(.., is_unlike).flat_map(|one| one.workflows).collect();
+    let mut skip = |workflows: Vec<Workflow>, cause: &str| {
+        if let Some(count) = workflow::skip(&workflows, LeftOut::Aside, record) {
+            record.warn(format!("{count} requests are skipped, because {cause}"));
+        }
+    };
+    let cause = "their recording has other models, tools or jobs than the largest; import different systems separately";
+    skip(recordings.extract_if(.., is_unlike).flat_map(|one| one.workflows).collect(), cause);
     let real = recordings.iter().filter(is_real).flat_map(|one| nodes(requests, one));
     let known: BTreeSet<(RowKind, Label)> = real.map(|node| (node.kind, node.label)).collect();
-    let foreign =
-        recordings.extract_if(.., |one| one.probe_clients().is_some() && !is_probe_of(&known, requests, one));
-    let foreign: Vec<_> = foreign.flat_map(|one| one.workflows).collect();
-    let causes = [
-        (
-            unlike,
-            "their recording has other models, tools or jobs than the largest; import different systems separately",
-        ),
-        (
-            foreign,
-            "their probe lacks the spans of the recording; probe the same application, and let it export its spans",
-        ),
-    ];
-    for (unlike, cause) in causes.into_iter().filter(|(unlike, _)| !unlike.is_empty()) {
-        *record.left_out.entry(LeftOut::Aside).or_default() +=
-            unlike.iter().map(|workflow| u64::from(workflow.span_count)).sum::<u64>();
-        record.warn(format!("{} requests are skipped, because {cause}", unlike.len()));
-    }
+    let foreign = recordings.extract_if(.., |one| one.is_probe() && !is_probe_of(&known, requests, one));
+    let cause = "their probe lacks the spans of the recording; probe the same application, and let it export its spans";
+    skip(foreign.flat_map(|one| one.workflows).collect(), cause);
 }
 
 /// Whether a probe has tested the application with the `known` spans. Its mock model may have another name, and call no tool.
@@ -56,12 +47,12 @@ fn is_probe_of(known: &BTreeSet<(RowKind, Label)>, requests: &Requests, probe: &
 }
 
 fn nodes<'r>(requests: &'r Requests, recording: &'r Recording) -> impl Iterator<Item = &'r Node> {
-    recording.workflows.iter().flat_map(|one| requests.nodes_of(one.request)).map(|node| requests.node(node))
+    recording.nodes(requests).map(|node| requests.node(node))
 }
 
 /// The fraction of the calls with each name. Without calls, it is that of the innermost spans.
 fn mix(requests: &Requests, recording: &Recording) -> BTreeMap<Label, f64> {
-    let nodes = || recording.workflows.iter().flat_map(|workflow| requests.nodes_of(workflow.request));
+    let nodes = || recording.nodes(requests);
     let is_call = |node: &u32| matches!(requests.node(*node).kind, RowKind::Model | RowKind::Tool);
     let has_calls = nodes().any(|node| is_call(&node));
     let counted = || nodes().filter(|node| if has_calls { is_call(node) } else { requests.is_leaf(*node) });

@@ -15,16 +15,12 @@ pub(crate) fn join_conversations(record: &mut Record) {
     if users.is_empty() {
         return;
     }
-    let mut conversation_of: BTreeMap<u64, u64> = BTreeMap::new();
-    for span in record.spans.iter().filter(|span| span.session != 0) {
-        conversation_of.insert(span.trace, span.session);
-    }
+    let named = record.spans.iter().filter(|span| span.session != 0);
+    let conversation_of: BTreeMap<u64, u64> = named.map(|span| (span.trace, span.session)).collect();
     let mut files: BTreeMap<u16, TimeRange> = BTreeMap::new();
     let mut conversations: BTreeMap<(u16, u64), TimeRange> = BTreeMap::new();
     for span in &record.spans {
-        let widen = |range: &mut TimeRange| {
-            *range = (range.0.min(span.start_ns), range.1.max(span.start_ns));
-        };
+        let widen = |range: &mut TimeRange| *range = (range.0.min(span.start_ns), range.1.max(span.start_ns));
         let conversation = conversation_of.get(&span.trace).copied().unwrap_or(0);
         widen(files.entry(span.file).or_insert((i64::MAX, i64::MIN)));
         widen(conversations.entry((span.file, conversation)).or_insert((i64::MAX, i64::MIN)));

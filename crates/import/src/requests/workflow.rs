@@ -27,15 +27,19 @@ pub(crate) struct Workflow {
     pub(crate) is_abandoned: bool,
 }
 
+impl Workflow {
+    pub(crate) fn latency_ns(&self) -> i64 {
+        self.end_ns - self.start_ns
+    }
+
+    pub(crate) fn latency_s(&self) -> f64 {
+        self.latency_ns() as f64 / 1e9
+    }
+}
+
 /// Takes the spans of a record, sorted by trace and ID, without duplicates and clock skew.
 pub(crate) fn prepared_spans(record: &mut Record) -> Vec<Span> {
-    let before = record.spans.len();
-    record.spans.sort_unstable_by_key(|span| (span.trace, span.id, span.start_ns, span.end_ns));
-    record.spans.dedup_by_key(|span| (span.trace, span.id));
-    let duplicate_count = (before - record.spans.len()) as u64;
-    if duplicate_count > 0 {
-        *record.left_out.entry(LeftOut::Twice).or_default() += duplicate_count;
-    }
+    record.sort_spans();
     super::clock_skew::correct(record);
     let mut spans = std::mem::take(&mut record.spans);
     // If only some services record spans, most traces have missing parents.
@@ -56,25 +60,17 @@ pub(crate) fn by_recording(
 ) -> Vec<Vec<Workflow>> {
     let allows_incomplete = are_mostly_incomplete(spans);
     let recording_of = recordings_of_files(spans, |file| record.probe_clients.contains_key(&file));
-    let mut workflows: Vec<Vec<Workflow>> =
-        vec![Vec::new(); recording_of.iter().max().map_or(0, |last| last + 1)];
-    for trace in spans.chunk_by(|one, other| one.trace == other.trace) {
+    let mut workflows = vec![Vec::new(); recording_of.iter().max().map_or(0, |last| last + 1)];
+    for trace in traces(spans) {
         let has_root = trace.iter().any(|span| parent_of(trace, span).is_none());
+        let (start_ns, end_ns) = extent(trace);
         if !has_root || !allows_incomplete && !is_complete(trace) {
-            *record.left_out.entry(LeftOut::Unfinished).or_default() += trace.len() as u64;
-            continue;
+            trace.iter().for_each(|_| record.skip(LeftOut::Unfinished));
+        } else if end_ns - start_ns > TRACE_NS_MAX {
+            trace.iter().for_each(|_| record.skip(LeftOut::WithoutTime));
+        } else {
+            workflows[recording_of[usize::from(trace[0].file)]].push(build(trace));
         }
-        let (starts_ns, ends_ns) =
-            (trace.iter().map(|span| span.start_ns), trace.iter().map(|span| span.end_ns));
-        if ends_ns
-            .max()
-            .zip(starts_ns.min())
-            .is_some_and(|(end_ns, start_ns)| end_ns - start_ns > TRACE_NS_MAX)
-        {
-            *record.left_out.entry(LeftOut::WithoutTime).or_default() += trace.len() as u64;
-            continue;
-        }
-        workflows[recording_of[usize::from(trace[0].file)]].push(build(trace));
     }
     workflows
 }
@@ -85,21 +81,33 @@ pub(crate) fn recordings_of(mut workflows: Vec<Vec<Workflow>>, record: &mut Reco
     let workflows = workflows.into_iter().filter(|workflows| !workflows.is_empty());
     let mut recordings: Vec<Recording> = workflows.map(Recording::new).collect();
     let truncated: Vec<Workflow> = recordings.iter_mut().flat_map(Recording::remove_truncated).collect();
-    let truncated_count = truncated.len();
-    if truncated_count > 0 {
-        *record.left_out.entry(LeftOut::Unfinished).or_default() +=
-            truncated.iter().map(|workflow| u64::from(workflow.span_count)).sum::<u64>();
-        record.notes.push(format!(
-            "skipped {truncated_count} workflows that were still running at the end of the recording"
-        ));
+    if let Some(count) = skip(&truncated, LeftOut::Unfinished, record) {
+        record
+            .notes
+            .push(format!("skipped {count} workflows that were still running at the end of the recording"));
     }
     recordings
 }
 
+/// Counts the spans of `workflows` as skipped. Returns the number of workflows, if there are any.
+pub(super) fn skip(workflows: &[Workflow], reason: LeftOut, record: &mut Record) -> Option<usize> {
+    workflows.iter().flat_map(|one| 0..one.span_count).for_each(|_| record.skip(reason));
+    Some(workflows.len()).filter(|count| *count > 0)
+}
+
+/// The traces of `spans`, which are sorted by trace.
+pub(super) fn traces(spans: &[Span]) -> impl Iterator<Item = &[Span]> {
+    spans.chunk_by(|one, other| one.trace == other.trace)
+}
+
+/// The first start and the last end of a trace.
+pub(super) fn extent(trace: &[Span]) -> (i64, i64) {
+    trace.iter().fold((i64::MAX, i64::MIN), |all, span| (all.0.min(span.start_ns), all.1.max(span.end_ns)))
+}
+
 /// Returns `true` if most traces have missing spans.
 fn are_mostly_incomplete(spans: &[Span]) -> bool {
-    let traces = || spans.chunk_by(|one, other| one.trace == other.trace);
-    traces().filter(|trace| is_complete(trace)).count() * 2 < traces().count()
+    traces(spans).filter(|trace| is_complete(trace)).count() * 2 < traces(spans).count()
 }
 
 /// Returns `true` if the trace has a root, and contains the parent of every other span.

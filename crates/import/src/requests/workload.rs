@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::jobs::Jobs;
 use super::labels::Labels;
 use super::load::{Arrivals, Schedule};
-use super::recording::{HOLDOUT_WORKFLOWS_MIN, Recording};
+use super::recording::Recording;
 use super::request::Requests;
 use super::tree::TreeBuilder;
 use super::{cached_answers, probe, runs, sampling, unlike, users, workflow};
@@ -56,11 +56,9 @@ impl Workload {
             return Ok(Workload::from_load_tests(record));
         }
         if record.has_jobs_beside_probe {
-            return Err(ImportError::File {
-                file: record.formats.join(", "),
-                message: "a probe cannot be combined with a job log".to_owned(),
-                help: "use the log alone, or record the traces of the application".to_owned(),
-            });
+            let help = "use the log alone, or record the traces of the application";
+            let message = "a probe cannot be combined with a job log";
+            return Err(ImportError::file(record.formats.join(", "), message, help));
         }
         if !record.loads.is_empty() {
             record.warn("the load tests are skipped, because the input also has jobs or spans; import them separately");
@@ -71,7 +69,6 @@ impl Workload {
             repetition: std::mem::take(&mut record.inputs).repetition(&record.spans),
             are_runs: are_jobs && runs::join(record),
             has_queue_times: are_jobs && record.spans.iter().any(|span| span.queued_ns.is_some()),
-
             ..Workload::default()
         };
         workload.add_requests(record);
@@ -83,13 +80,12 @@ impl Workload {
             return Err(ImportError::NothingUsed { counts: record.counts_with_times() });
         }
         let lost_ratio = record.count_of(LeftOut::Unfinished) as f64 / record.read_count as f64;
-        workload.gap =
-            match record.has_unstated_sampling && workload.recordings.iter().all(|one| !one.is_sampled()) {
-                true => Some("the traces were sampled, but do not say at which rate".to_owned()),
-                false => (lost_ratio > LOST_RATIO_MAX).then(|| {
-                    format!("{:.0} % of the spans belong to requests that are incomplete", 100.0 * lost_ratio)
-                }),
-            };
+        if record.has_unstated_sampling && !workload.recordings.iter().any(Recording::is_sampled) {
+            workload.gap = Some("the traces were sampled, but do not say at which rate".to_owned());
+        } else if lost_ratio > LOST_RATIO_MAX {
+            let pct = 100.0 * lost_ratio;
+            workload.gap = Some(format!("{pct:.0} % of the spans belong to requests that are incomplete"));
+        }
         unlike::remove(&mut workload, record);
         workload.mark_tests(record);
         workload.requests.assign(&workload.recordings);
@@ -124,7 +120,7 @@ impl Workload {
             requests.last_workflow(trace.len(), clients.get(&trace[0].file).copied())
         });
         record.names = names;
-        (0..builder.duplicate_count()).for_each(|_| record.skip(LeftOut::Twice));
+        (0..builder.duplicate_count.get()).for_each(|_| record.skip(LeftOut::Twice));
         drop(spans);
         let all = workflow::recordings_of(workflows, record);
         let are_batches = self.kind == WorkKind::Jobs && Schedule::of_jobs(&all).is_some();
@@ -132,14 +128,12 @@ impl Workload {
             if are_batches { all } else { all.into_iter().flat_map(Recording::split_at_pauses).collect() };
         for recording in &mut self.recordings {
             recording.is_whole = record.has_whole_sessions;
-            recording.weight = if recording.probe_clients().is_some() { 1.0 } else { weight };
+            recording.weight = if recording.is_probe() { 1.0 } else { weight };
         }
     }
 
     /// Marks the recordings that test the system, and are not its real load: probes, and closed loops beside open arrivals.
     fn mark_tests(&mut self, record: &mut Record) {
-        let is_long = |one: &Recording| one.workflows.len() >= HOLDOUT_WORKFLOWS_MIN;
-        let has_others = self.recordings.len() > 1;
         let are_queued = self.are_queued();
         let users = |one: &Recording| match Arrivals::infer(std::slice::from_ref(one), are_queued) {
             Arrivals::Closed { client_counts, .. } => client_counts.last().copied(),
@@ -148,15 +142,15 @@ impl Workload {
         for recording in &mut self.recordings {
             recording.user_count = recording.probe_clients().or_else(|| users(recording));
         }
-        if self.recordings.iter().all(|one| one.probe_clients().is_some()) {
+        if self.recordings.iter().all(Recording::is_probe) {
             return record.warn("the input has only a probe, so the durations and tokens are those of its mock model; add a recording of real requests");
         }
-        let has_open =
-            has_others && self.recordings.iter().any(|one| one.user_count.is_none() && is_long(one));
+        let has_open = self.recordings.len() > 1
+            && self.recordings.iter().any(|one| one.user_count.is_none() && one.is_long());
         for recording in &mut self.recordings {
-            let users = recording.user_count.filter(|_| has_open && is_long(recording));
-            recording.is_test = users.is_some() || recording.probe_clients().is_some();
-            if let Some(count) = users.filter(|_| recording.probe_clients().is_none()) {
+            let users = recording.user_count.filter(|_| has_open && recording.is_long());
+            recording.is_test = users.is_some() || recording.is_probe();
+            if let Some(count) = users.filter(|_| !recording.is_probe()) {
                 record.warn(format!(
                     "a recording of {count} users who wait for their responses is read as a load test; it shows limits, but not today's load"
                 ));
@@ -177,7 +171,7 @@ impl Workload {
 
     /// Takes the fraction of the traces that were kept, unless the spans state it.
     pub(crate) fn set_sampled(&mut self, ratio: f64) {
-        let is_unstated = |one: &&mut Recording| one.weight == 1.0 && one.probe_clients().is_none();
+        let is_unstated = |one: &&mut Recording| one.weight == 1.0 && !one.is_probe();
         self.recordings.iter_mut().filter(is_unstated).for_each(|one| one.weight = 1.0 / ratio);
         self.gap = None;
     }

@@ -2,7 +2,7 @@
 
 use ceiling_study::analysis::Estimate;
 
-use super::Writer;
+use super::{Writer, exactly};
 use crate::common::{Sample, duration, quoted};
 use crate::requests::WorkKind;
 use crate::requests::load::{Arrivals, Schedule};
@@ -11,7 +11,7 @@ use crate::requests::load::{Arrivals, Schedule};
 const GAMMA_CV_MAX: f64 = 30.0;
 
 impl Writer<'_> {
-    pub(crate) fn arrivals(&mut self) {
+    pub(super) fn arrivals(&mut self) {
         match &self.system.arrivals {
             Arrivals::Closed { think, how, .. } => self.closed(think, how),
             Arrivals::Open { rate_hz, gap_cv, .. } => match self.system.schedule {
@@ -24,7 +24,9 @@ impl Writer<'_> {
     }
 
     fn closed(&mut self, think: &Sample, how: &str) {
-        let (system, comment) = (self.system, self.found("workload.arrivals.closed.think", think, how));
+        let system = self.system;
+        self.line("[workload.arrivals.closed]");
+        self.comment_on_sample("workload.arrivals.closed.think", think, how);
         let has_column =
             system.replay.has_think_times && system.structure.session_count < system.structure.replayed_count;
         let (file, mean) = (quoted(self.table_name), quoted(&duration(think.mean_s())));
@@ -35,25 +37,23 @@ impl Writer<'_> {
             false if system.origin.weight > 1.0 => format!("{{ exponential = {{ mean = {mean} }} }}"),
             _ => mean,
         };
-        self.line(format!("[workload.arrivals.closed]\n{comment}\nthink = {think}"));
+        self.line(format!("think = {think}"));
     }
 
     fn bursts(&mut self, Schedule { job_count, every_s, burst_count, batch_sizes }: Schedule) {
         self.line("[workload.arrivals.bursts]");
-        let exactly = |mean| Estimate { mean, half_width: None, count: burst_count };
-        self.comment("workload.arrivals.bursts.count", exactly(job_count as f64), "1", "jobs per burst");
+        let [count, every] = [job_count as f64, every_s].map(|mean| exactly(mean, burst_count));
+        self.comment("workload.arrivals.bursts.count", count, "1", "jobs per burst");
         self.line(format!("count = {job_count}"));
-        self.comment("workload.arrivals.bursts.every", exactly(every_s), "s", "time between bursts");
-        self.line(format!("every = {}", quoted(&duration(every_s))));
+        self.comment("workload.arrivals.bursts.every", every, "s", "time between bursts");
+        self.string("every", &duration(every_s));
         if let Some((smallest, largest)) = batch_sizes {
-            self.assume(
-                format!(
-                    "all batches are equal and evenly spaced; the {burst_count} recorded batches had \
-                     {smallest} to {largest} jobs"
-                ),
-                "pass the longest acceptable wait to `find` as a `--require`; mean utilization is not \
-                     enough to size for batches",
+            let what = format!(
+                "all batches are equal and evenly spaced; the {burst_count} recorded batches had {smallest} to {largest} jobs"
             );
+            let measure = "pass the longest acceptable wait to `find` as a `--require`; mean utilization is not \
+                           enough to size for batches";
+            self.assume(what, measure);
         }
     }
 
@@ -62,14 +62,9 @@ impl Writer<'_> {
         let (rate_hz, how) = match &system.profile {
             Some(profile) => {
                 let peak = profile.peak();
-                let offset_s = profile
-                    .offsets_s()
-                    .find(|(phase, _)| *phase == peak)
-                    .map_or(0.0, |(_, offset_s)| offset_s);
-                (
-                    profile.estimate(peak.rate_hz(), peak.count),
-                    format!("peak arrival rate, {}", profile.name(offset_s)),
-                )
+                let offset_s = profile.offsets_s().find(|(one, _)| *one == peak).map_or(0.0, |own| own.1);
+                let how = format!("peak arrival rate, {}", profile.name(offset_s));
+                (profile.estimate(peak.rate_hz(), peak.count), how)
             }
             None if system.kind == WorkKind::Requests => (mean_hz, "rate of the heaviest test".to_owned()),
             None => (
@@ -79,10 +74,8 @@ impl Writer<'_> {
         };
         self.line(format!("[workload.arrivals.{}]", system.process()));
         self.comment("workload.arrivals.rate", rate_hz, "1/s", &how);
-        self.line(format!(
-            "rate = {}",
-            quoted(&system.rate_unit(rate_hz.mean.max(1e-6)).format(rate_hz.mean.max(1e-6)))
-        ));
+        let hz = rate_hz.mean.max(1e-6);
+        self.string("rate", &system.rate_unit(hz).format(hz));
         if system.kind == WorkKind::Requests {
             let what = "requests arrive at random (Poisson), even if the generator has spaced them evenly";
             return self.assume(what, "import a log of real arrivals");
@@ -92,13 +85,11 @@ impl Writer<'_> {
             self.line(format!("cv = {:.3}", gap_cv.clamp(0.05, GAMMA_CV_MAX)));
         }
         if gap_cv > GAMMA_CV_MAX {
-            self.assume(
-                format!(
-                    "interarrival times have a cv of {GAMMA_CV_MAX}, the maximum for `gamma`; the \
-                     recorded cv is {gap_cv:.0}"
-                ),
-                "import a single busy period, or replay the log with `[workload.arrivals.trace]`",
+            let what = format!(
+                "interarrival times have a cv of {GAMMA_CV_MAX}, the maximum for `gamma`; the recorded cv is {gap_cv:.0}"
             );
+            let measure = "import a single busy period, or replay the log with `[workload.arrivals.trace]`";
+            self.assume(what, measure);
         }
     }
 
@@ -108,15 +99,14 @@ impl Writer<'_> {
         let unit = system.rate_unit(peak_hz);
         for phase in &system.phases {
             self.line(format!("\n[[workload.phase]]\nname = {}", quoted(&phase.name)));
-            self.line(format!("duration = {}", quoted(&duration(phase.seconds))));
+            self.string("duration", &duration(phase.seconds));
             if let Some(Estimate { mean, half_width: Some(half), count }) = phase.rate_hz {
                 self.line(format!("# {count} arrivals: {} ± {}", unit.format(mean), unit.format(half)));
             }
             self.line(format!("load = {:.4}", phase.rate_hz.map_or(1.0, |rate_hz| rate_hz.mean / peak_hz)));
         }
-        if !system.phases.is_empty()
-            && system.profile.as_ref().is_none_or(|profile| profile.period_ns.is_none())
-        {
+        let is_periodic = system.profile.as_ref().is_some_and(|profile| profile.period_ns.is_some());
+        if !system.phases.is_empty() && !is_periodic {
             self.assume("the recorded load pattern repeats", "record several whole days or weeks");
         }
     }

@@ -1,40 +1,28 @@
 //! Writes a fitted server into the scenario.
 
-use super::{Parameter, Writer};
+use super::{Writer, exactly};
 use crate::common::{duration, quoted};
 use crate::limits::hosted::FittedServer;
 
 impl Writer<'_> {
     /// Writes the `[model.server]` table of the model that was written last.
-    pub(crate) fn fitted_server(&mut self, server: &FittedServer) {
+    pub(super) fn fitted_server(&mut self, server: &FittedServer) {
         let (config, known) = (server.fit.config, server.known);
-        let mut parameter = |key: &str, mean: f64, unit, how: &str| {
-            let (key, how) = (format!("model.{}.server.{key}", server.name), how.to_owned());
-            let count = if how == "given" { 0 } else { server.call_count };
-            self.parameters.push(Parameter { key, mean, half_width: None, unit, count, how });
+        let write = |writer: &mut Self, key: &str, mean: f64, unit: &'static str, how: &str| {
+            let estimate = exactly(mean, if how == "given" { 0 } else { server.call_count });
+            writer.parameter(&format!("model.{}.server.{key}", server.name), estimate, unit, how);
+            let value = if unit == "s" { quoted(&duration(mean)) } else { mean.to_string() };
+            writer.line(format!("{key} = {value}"));
         };
-        let mut lines = vec![format!("[model.server]\nreplicas = {}", config.replica_count)];
+        self.line(format!("[model.server]\nreplicas = {}", config.replica_count));
         for (key, value, given) in [
             ("kv_tokens", config.kv_tokens, known.kv_tokens),
             ("max_running", config.running_max, known.running_max),
         ] {
-            let Some(value) = value else { continue };
-            parameter(
-                key,
-                value.into(),
-                "1",
-                if given.is_some() {
-                    "given"
-                } else {
-                    "inferred from the calls that ran while others waited"
-                },
-            );
-            lines.push(format!("{key} = {value}"));
+            let how = given.map_or("inferred from the calls that ran while others waited", |_| "given");
+            value.into_iter().for_each(|value| write(self, key, value.into(), "1", how));
         }
-        lines.push(
-            "# These durations were fitted together. They trade off, and are no physical constants."
-                .to_owned(),
-        );
+        self.line("# These durations were fitted together. They trade off, and are no physical constants.");
         let source = |is_fitted| if is_fitted { "fitted" } else { "*assumed*: the data do not determine it" };
         let timing = config.timing;
         for (key, seconds, how) in [
@@ -44,18 +32,14 @@ impl Writer<'_> {
             ("prefill_per_1k_tokens", 1e3 * timing.prefill_s, source(server.fit.determines_prefill)),
             ("delay", timing.delay_s, "fitted"),
         ] {
-            let seconds = if seconds < 0.5e-9 { 0.0 } else { seconds };
-            parameter(key, seconds, "s", how);
-            lines.push(format!("{key} = {}", quoted(&duration(seconds))));
+            write(self, key, if seconds < 0.5e-9 { 0.0 } else { seconds }, "s", how);
         }
-        lines.push(format!("measured_calls = {}", server.measured_calls()));
-        lines.extend((!server.fit.determines_prefill).then(|| "prefill_is_guessed = true".to_owned()));
-        self.line(lines.join("\n") + "\n");
+        self.line(format!("measured_calls = {}", server.measured_calls()));
+        self.flag("prefill_is_guessed", !server.fit.determines_prefill);
+        self.line("");
         if known.replica_count.is_none() {
-            self.assume(
-                format!("`{}` has one replica", server.name),
-                "import again with `--set server.replicas=N`",
-            );
+            let what = format!("`{}` has one replica", server.name);
+            self.assume(what, "import again with `--set server.replicas=N`");
         }
         if config.kv_tokens != known.kv_tokens || config.running_max != known.running_max {
             self.assume(

@@ -2,7 +2,7 @@
 
 use super::Writer;
 use crate::common::{duration, quoted};
-use crate::limits::{Backoff, Limit, Response, Subject, Supply};
+use crate::limits::{Backoff, Fallback, Limit, Subject, Supply};
 use crate::requests::load::Arrivals;
 use crate::requests::{Label, WorkKind};
 use crate::system::Part;
@@ -14,13 +14,9 @@ impl Writer<'_> {
     pub(super) fn models(&mut self) {
         let (system, limits) = (self.system, &self.system.limits.list);
         let shared: Vec<&Limit> = limits.iter().filter(|limit| limit.is_of_provider()).collect();
-        let fallback = |limit: &Limit| {
-            if let Response::Fallback { model, .. } = limit.response { Some(model) } else { None }
-        };
+        let fallbacks = || limits.iter().filter_map(|limit| limit.fallback);
         let mut labels: Vec<_> = system.structure.models().map(|model| model.label).collect();
-        let only_fallbacks: Vec<_> =
-            limits.iter().filter_map(fallback).filter(|label| !labels.contains(label)).collect();
-        labels.extend(only_fallbacks);
+        labels.extend(fallbacks().map(|one| one.model).filter(|one| system.structure.model(*one).is_none()));
         labels.dedup();
         // The quotas of the provider also apply to models with limits of their own.
         let mut is_provider_used = system.kind == WorkKind::Jobs
@@ -32,21 +28,14 @@ impl Writer<'_> {
             if fitted.is_none() {
                 self.provider_rules(label);
             }
-            system
-                .structure
-                .models()
-                .filter(|model| model.label == label)
-                .for_each(|model| self.prices(model));
-            let of_fallback =
-                limits.iter().find(|limit| fallback(limit) == Some(label)).map(|limit| limit.response);
-            if let Some(Response::Fallback { token_fit, cv, .. }) = of_fallback {
-                let [base, input, output] = token_fit.coefficients.map(|seconds| quoted(&duration(seconds)));
-                self.line(format!(
-                    "# The duration of the calls that it answers as a fallback.\ntime_to_first_token = {base}"
-                ));
-                self.line(format!(
-                    "time_per_input_token = {input}\ntime_per_output_token = {output}\nlatency_cv = {cv:.2}"
-                ));
+            system.structure.model(label).into_iter().for_each(|model| self.prices(model));
+            if let Some(Fallback { token_fit, cv, .. }) = fallbacks().find(|one| one.model == label) {
+                self.line("# The duration of the calls that it answers as a fallback.");
+                let keys = ["time_to_first_token", "time_per_input_token", "time_per_output_token"];
+                for (key, seconds) in keys.into_iter().zip(token_fit.coefficients) {
+                    self.string(key, &duration(seconds));
+                }
+                self.line(format!("latency_cv = {cv:.2}"));
             }
             let is_own = |limit: &&Limit| {
                 !limit.is_of_provider()
@@ -66,10 +55,8 @@ impl Writer<'_> {
     fn provider_rules(&mut self, label: Label) {
         let Some(model) = self.system.replay.models.get(&label) else { return };
         if let Some((preset, rule)) = model.preset().zip(model.rule()) {
-            self.line(format!(
-                "# The calls name this provider. It counts {rule}.\npreset = {}",
-                quoted(preset)
-            ));
+            self.line(format!("# The calls name this provider. It counts {rule}."));
+            self.string("preset", preset);
         }
         if model.lacks_max_tokens() {
             self.line("accounting = { max_tokens_rule = \"ignored\" }");
@@ -80,18 +67,11 @@ impl Writer<'_> {
     fn prices(&mut self, model: &Part) {
         let Some(prices) = model.prices else { return };
         let entry = |key: &str, price: f64| format!("{key} = {}", ceiling_numbers::rounded(price * 1e6, 4));
-        let of_cache = [("cache_read", prices.cache_read), ("cache_write", prices.cache_write)]
-            .into_iter()
-            .filter(|(_, price)| *price > 0.0);
-        let entries: Vec<String> = [("input", prices.input), ("output", prices.output)]
-            .into_iter()
-            .chain(of_cache)
-            .map(|(key, price)| entry(key, price))
-            .collect();
-        self.line(format!(
-            "# These prices reproduce the recorded costs.\nprices_per_million = {{ {} }}",
-            entries.join(", ")
-        ));
+        let mut entries = vec![entry("input", prices.input), entry("output", prices.output)];
+        entries.extend((prices.cache_read > 0.0).then(|| entry("cache_read", prices.cache_read)));
+        entries.extend((prices.cache_write > 0.0).then(|| entry("cache_write", prices.cache_write)));
+        self.line("# These prices reproduce the recorded costs.");
+        self.line(format!("prices_per_million = {{ {} }}", entries.join(", ")));
     }
 
     /// Writes the limits of one model or of the provider, and how callers respond to them.
@@ -100,22 +80,16 @@ impl Writer<'_> {
             self.source_of(limit);
             self.line(format!("{} = {}", limit.supply.key(), limit.supply.amount()));
             if limit.slowdown > 0.0 {
-                self.line(format!(
-                    "# Each further call in service lengthens all calls.\nslowdown = {:.5}",
-                    limit.slowdown
-                ));
+                self.line("# Each further call in service lengthens all calls.");
+                self.line(format!("slowdown = {:.5}", limit.slowdown));
             }
-            if matches!(limit.supply, Supply::Slots(_)) && limit.response != Response::Wait {
+            if matches!(limit.supply, Supply::Slots(_)) && limit.retry.is_some() {
                 self.line("queue_capacity = 0");
             }
         }
-        match limits.iter().map(|limit| limit.response).find(|response| *response != Response::Wait) {
-            Some(Response::Retry(backoff)) => self.retry(backoff),
-            Some(Response::Fallback { backoff, model, .. }) => {
-                self.line(format!("fallback = {}", self.name(model)));
-                self.retry(backoff);
-            }
-            _ => (),
+        if let Some((backoff, fallback)) = limits.iter().find_map(|one| Some((one.retry?, one.fallback))) {
+            fallback.iter().for_each(|one| self.line(format!("fallback = {}", self.name(one.model))));
+            self.retry(backoff);
         }
         self.line("");
     }

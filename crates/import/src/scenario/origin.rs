@@ -12,17 +12,14 @@ impl Writer<'_> {
         self.line("\n# What the import has seen and assumed. It affects the verdicts, but no run.\n[origin]");
         for limit in system.limits.list.iter().filter(|limit| limit.evidence != Evidence::Given) {
             let table = if limit.is_measured() { "measured" } else { "assumed" };
-            self.line(format!(
-                "{table}.{} = {}",
-                quoted(&limit.key(&system.replay.names)),
-                limit.supply.amount()
-            ));
+            let key = quoted(&limit.key(&system.replay.names));
+            self.line(format!("{table}.{key} = {}", limit.supply.amount()));
         }
         if !origin.frameworks.is_empty() {
             self.line(format!("frameworks = {:?}", origin.frameworks));
         }
         if let Some((name, _)) = system.timeline(self.table_name) {
-            self.line(format!("timeline = {}", quoted(&name)));
+            self.string("timeline", &name);
         }
         if let Ok(reached) = toml::Value::try_from(&origin.reached) {
             self.line(format!("reached = {reached}"));
@@ -36,16 +33,10 @@ impl Writer<'_> {
 
     fn caveat(&mut self, caveat: &Caveat) {
         self.line(format!("\n[[origin.caveat]]\ntext = {}", quoted(&caveat.text())));
-        caveat.about.iter().for_each(|about| self.line(format!("about = {}", quoted(about))));
-        let flags = [
-            ("overestimates", caveat.overestimates),
-            ("underestimates", caveat.underestimates),
-            ("has_failures", caveat.has_failures),
-        ];
-        flags
-            .into_iter()
-            .filter(|(_, is_set)| *is_set)
-            .for_each(|(key, _)| self.line(format!("{key} = true")));
+        caveat.about.iter().for_each(|about| self.string("about", about));
+        self.flag("overestimates", caveat.overestimates);
+        self.flag("underestimates", caveat.underestimates);
+        self.flag("has_failures", caveat.has_failures);
         match caveat.fails.map(toml::Value::try_from) {
             Some(Ok(check)) => self.line(format!("fails = {check}")),
             _ if caveat.about.is_some() => self.assume(&caveat.what, &caveat.remedy),
@@ -56,30 +47,22 @@ impl Writer<'_> {
     fn general_assumptions(&mut self) {
         let system = self.system;
         let are_spans = system.kind == WorkKind::Workflows;
-        let all = [
-            (
-                true,
-                "the system has no further limit; a limit is visible only in a recording that reaches it",
-                "run `ceiling probe`, or look up the limits of your provider, pools and workers",
-            ),
-            (
-                are_spans && system.origin.weight <= 1.0,
-                "the recording has all requests that share its limits",
-                "state a sampling rate with `--sampled`, and check for other clients of the provider",
-            ),
-            (
-                are_spans && system.is_open(),
-                "the workload is open: requests arrive regardless of those in progress",
-                "record `gen_ai.conversation.id` or `user.id`, so that the import can detect users who wait for responses",
-            ),
-            (
-                system.is_queue() && !system.origin.has_queue_times,
-                "each job arrived at its start time, because the log has no queue times",
-                "log the time at which each job was queued, in a column named `queued`",
-            ),
-        ];
-        all.into_iter()
-            .filter(|(applies, ..)| *applies)
-            .for_each(|(_, what, measure)| self.assume(what, measure));
+        self.assume(
+            "the system has no further limit; a limit is visible only in a recording that reaches it",
+            "run `ceiling probe`, or look up the limits of your provider, pools and workers",
+        );
+        if are_spans && system.origin.weight <= 1.0 {
+            let measure =
+                "state a sampling rate with `--sampled`, and check for other clients of the provider";
+            self.assume("the recording has all requests that share its limits", measure);
+        }
+        if are_spans && system.is_open() {
+            let measure = "record `gen_ai.conversation.id` or `user.id`, so that the import can detect users who wait for responses";
+            self.assume("the workload is open: requests arrive regardless of those in progress", measure);
+        }
+        if system.is_queue() && !system.origin.has_queue_times {
+            let measure = "log the time at which each job was queued, in a column named `queued`";
+            self.assume("each job arrived at its start time, because the log has no queue times", measure);
+        }
     }
 }

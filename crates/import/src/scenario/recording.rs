@@ -1,8 +1,6 @@
 //! Writes the recorded requests of a scenario, and the resources that they hold.
 
-use ceiling_study::analysis::Estimate;
-
-use super::{Parameter, Writer};
+use super::{Writer, exactly};
 use crate::common::quoted;
 use crate::limits::{Limit, Placement, Subject};
 use crate::requests::{Label, WorkKind};
@@ -11,11 +9,8 @@ use crate::system::ASSUMED_AGENT_COUNT;
 impl Writer<'_> {
     pub(super) fn recording(&mut self) {
         let (system, structure) = (self.system, &self.system.structure);
-        self.line(format!(
-            "[recording]\n# {} {}, without the time that they waited for the limits below.",
-            structure.replayed_count,
-            system.work_name()
-        ));
+        let work = format!("{} {}", structure.replayed_count, system.work_name());
+        self.line(format!("[recording]\n# {work}, without the time that they waited for the limits below."));
         self.durations();
         self.line(format!("file = {}\npeak_calls = {}", quoted(self.table_name), structure.peak_call_count));
         let load = system.scenario_rate_hz().or(system.agent_counts().last().copied().map(f64::from));
@@ -25,14 +20,11 @@ impl Writer<'_> {
         if let Some(Ok(repetition)) = system.replay.repetition.map(toml::Value::try_from) {
             self.line(format!("repetition = {repetition}"));
         }
-        if system.kind == WorkKind::Jobs {
-            self.line("jobs = true");
-        }
-        if system.phases.iter().any(|phase| phase.window > 0) {
+        self.flag("jobs", system.kind == WorkKind::Jobs);
+        if system.has_windows() {
             let windows: Vec<u16> = system.phases.iter().map(|phase| phase.window + 1).collect();
-            self.line(format!(
-                "# The requests differ over time, so each phase replays its own.\nwindows = {windows:?}"
-            ));
+            self.line("# The requests differ over time, so each phase replays its own.");
+            self.line(format!("windows = {windows:?}"));
         }
         self.workers();
         for limit in &system.limits.list {
@@ -48,20 +40,14 @@ impl Writer<'_> {
     /// Reports the durations of jobs and load tests, under the keys by which programs know them.
     fn durations(&mut self) {
         let system = self.system;
-        let of_test = (system.kind == WorkKind::Requests).then_some(("", &system.structure.latencies));
-        for (name, seconds) in
-            system.structure.jobs.iter().map(|(name, seconds)| (&name[..], seconds)).chain(of_test)
-        {
-            let (key, how) = match system.kind {
-                WorkKind::Jobs
-                    if system.is_open() || system.origin.are_runs || system.origin.has_queue_times =>
-                {
-                    (format!("workload.workflow.step.{name}.solve"), "duration at the worker; replayed")
-                }
-                _ => ("workload.task.solve".to_owned(), "duration without waits; replayed"),
-            };
-            let comment = self.found(&key, seconds, how);
-            self.line(comment);
+        let has_steps = system.is_open() || system.origin.are_runs || system.origin.has_queue_times;
+        for (name, seconds) in system.times().filter(|_| system.kind != WorkKind::Workflows) {
+            if system.kind == WorkKind::Jobs && has_steps {
+                let key = format!("workload.workflow.step.{name}.solve");
+                self.comment_on_sample(&key, seconds, "duration at the worker; replayed");
+            } else {
+                self.comment_on_sample("workload.task.solve", seconds, "duration without waits; replayed");
+            }
         }
     }
 
@@ -71,11 +57,8 @@ impl Writer<'_> {
             Some(Subject::Workers { labels, placement: Placement::Spans, .. }) => &labels[..],
             None if system.is_open() => {
                 self.line(format!("assumed_agents = {ASSUMED_AGENT_COUNT}"));
-                if system.kind == WorkKind::Jobs && !system.origin.are_runs {
-                    &[]
-                } else {
-                    &system.replay.queued[..]
-                }
+                let are_single_jobs = system.kind == WorkKind::Jobs && !system.origin.are_runs;
+                if are_single_jobs { &[] } else { &system.replay.queued[..] }
             }
             _ => &[],
         };
@@ -96,17 +79,12 @@ impl Writer<'_> {
     /// Records the size of a limit as a parameter, and writes a comment on its source.
     pub(super) fn source_of(&mut self, limit: &Limit) {
         let (key, mean) = (limit.key(&self.system.replay.names), limit.supply.amount());
+        let how = limit.source();
         if limit.is_measured() {
-            return self.comment(
-                &key,
-                Estimate { mean, half_width: None, count: limit.count },
-                "1",
-                limit.source(),
-            );
+            return self.comment(&key, exactly(mean, limit.count), "1", how);
         }
-        let how = limit.source().to_owned();
-        self.line(format!("# {}", if how == "given" { "Given to the import." } else { &how }));
-        self.parameters.push(Parameter { key, mean, half_width: None, unit: "1", count: 0, how });
+        self.line(format!("# {}", if how == "given" { "Given to the import." } else { how }));
+        self.parameter(&key, exactly(mean, 0), "1", how);
     }
 }
 

@@ -6,12 +6,10 @@ use ceiling_scenario::internal::EvidenceCheck;
 use super::deck::Deck;
 use super::strain::Fall;
 use super::structure::Structure;
-use crate::common::{Caveat, Sample};
+use crate::common::{Caveat, Sample, highest, mean_of, sorted};
+use crate::limits::contention::{self, Timed, leaves_and_gaps, without_token_effects};
 use crate::limits::finder::is_lagging;
-use crate::limits::{
-    Evidence, Limit, Limits, Placement, Response, Subject, Timed, contention, delayed_ratio, leaves_and_gaps,
-    thresholds, without_token_effects,
-};
+use crate::limits::{Evidence, Limit, Limits, Placement, Subject, delayed_ratio, thresholds};
 use crate::requests::{Label, Node, Recording, Requests, WorkKind, Workload};
 
 /// A recording is too short if it has fewer requests.
@@ -25,55 +23,42 @@ const SKEWNESS_MIN: f64 = 4.0;
 /// Spans that take less than this fraction of a request are not checked for contention.
 const CONTENTION_RATIO_MIN: f64 = 0.01;
 
-pub(crate) fn collect(
-    workload: &Workload,
-    deck: &Deck,
-    limits: &Limits,
-    structure: &Structure,
-) -> Vec<Caveat> {
-    let (requests, list) = (&workload.requests, &limits.list[..]);
-    let of_spans = || {
-        [
+pub(super) fn of(workload: &Workload, deck: &Deck, limits: &Limits, structure: &Structure) -> Vec<Caveat> {
+    let (requests, list, mut warnings) = (&workload.requests, &limits.list[..], Vec::new());
+    if workload.kind != WorkKind::Requests {
+        let sign = retries(requests, limits, structure).or_else(|| contention(requests, limits, structure));
+        warnings = vec![
             overload(deck),
             failures(list, structure),
-            retries(requests, limits, structure)
-                .or_else(|| contention(requests, limits, structure))
-                .or_else(|| lag(requests, list))
-                .map(Caveat::overestimating),
+            sign.or_else(|| lag(requests, list)).map(Caveat::overestimating),
             fall(deck),
             shortness(workload.real(), structure),
             heavy_tail(requests, deck, list),
             missing_tokens(structure),
-        ]
-    };
-    let warnings = (workload.kind != WorkKind::Requests).then(of_spans).into_iter().flatten().flatten();
+        ];
+    }
     let of_limits = list.iter().flat_map(|limit| assumptions(limit, deck, requests.labels.texts()));
-    warnings.chain(limits.caveats.iter().cloned()).chain(of_limits).collect()
+    warnings.into_iter().flatten().chain(limits.caveats.iter().cloned()).chain(of_limits).collect()
 }
 
 fn overload(deck: &Deck) -> Option<Caveat> {
     deck.strains.iter().find(|strain| strain.is_overloaded)?;
-    Some(match deck.is_of_overload {
-        true => Caveat::warning(
-            "the system was overloaded during the recording. Long requests then fail or stay unfinished, so the \
-             capacity may be too high",
-            "import a recording at a lower load together with this one",
-        ).overestimating(),
-        false => Caveat::warning(
-            "the system was overloaded during one recording, so only the requests of the others are replayed",
-            "compare the ceiling with the load of that recording",
-        ),
-    })
+    if deck.is_of_overload {
+        let what = "the system was overloaded during the recording. Long requests then fail or stay unfinished, so the \
+                    capacity may be too high";
+        let remedy = "import a recording at a lower load together with this one";
+        return Some(Caveat::warning(what, remedy).overestimating());
+    }
+    let what =
+        "the system was overloaded during one recording, so only the requests of the others are replayed";
+    Some(Caveat::warning(what, "compare the ceiling with the load of that recording"))
 }
 
 fn failures(limits: &[Limit], structure: &Structure) -> Option<Caveat> {
     let Structure { request_count, failed_count, rejected_count, .. } = *structure;
     let failed = format!("{failed_count} of the {request_count} recorded requests failed");
-    if rejected_count > 0
-        && limits
-            .iter()
-            .all(|limit| limit.response == Response::Wait && limit.evidence != Evidence::Rejections)
-    {
+    let rejects = |limit: &Limit| limit.retry.is_some() || limit.evidence == Evidence::Rejections;
+    if rejected_count > 0 && !limits.iter().any(rejects) {
         let what = format!(
             "{rejected_count} calls were rate-limited and {failed}, but the rejections fit no limit. Retries inside a \
              client library may hide the limit, and the forecast leaves these failures out"
@@ -101,10 +86,8 @@ fn retries(requests: &Requests, limits: &Limits, structure: &Structure) -> Optio
         100.0 * ratio,
         model.name
     );
-    Some(Caveat::warning(
-        what,
-        "record the HTTP requests as spans too, or import again with `--set provider.concurrency=N`",
-    ))
+    let remedy = "record the HTTP requests as spans too, or import again with `--set provider.concurrency=N`";
+    Some(Caveat::warning(what, remedy))
 }
 
 /// Warns if some spans, or the gaps, take longer under load although all known waits are removed. A self-hosted model does so
@@ -113,37 +96,26 @@ fn contention(requests: &Requests, limits: &Limits, structure: &Structure) -> Op
     let (mut leaves, gaps) = leaves_and_gaps(requests);
     leaves.retain(|label, _| limits.servers.iter().all(|server| server.name != requests.labels.text(*label)));
     let least_ns = CONTENTION_RATIO_MIN * structure.latency.mean * 1e9;
-    let is_material = |times: &Vec<Vec<Timed>>, least_ns: f64| {
-        times.iter().flatten().map(|timed| timed.1 as f64).collect::<Sample>().mean_s() >= least_ns
-    };
-    let of_leaves = leaves
-        .iter()
-        .map(|(label, nodes)| (*label, without_token_effects(requests, nodes)))
-        .filter(|(_, times)| is_material(times, least_ns));
-    let of_gaps = Some((Label::NONE, gaps)).filter(|(_, times)| is_material(times, least_ns / 10.0));
-    let is_unlimited_model =
-        |label: Label| structure.models().any(|model| model.label == label) && !limits.is_limited(label);
+    let mean_ns = |times: &[Vec<Timed>]| mean_of(times.iter().flatten().map(|timed| timed.1 as f64));
+    let of_leaves = leaves.iter().map(|(label, nodes)| (*label, without_token_effects(requests, nodes)));
+    let of_leaves = of_leaves.filter(|(_, times)| mean_ns(times) >= least_ns);
+    let of_gaps = Some((Label::NONE, gaps)).filter(|(_, times)| mean_ns(times) >= least_ns / 10.0);
+    let is_unlimited_model = |label: Label| structure.model(label).is_some() && !limits.is_limited(label);
     let slowdowns = of_leaves.chain(of_gaps).filter_map(|(label, times)| {
         let least =
-            if is_unlimited_model(label) { thresholds::BATCH_SLOWDOWN_MIN } else { thresholds::SLOWDOWN_MIN }
-                .get();
-        Some((label, contention::slowdown(times, least)?))
+            if is_unlimited_model(label) { thresholds::BATCH_SLOWDOWN_MIN } else { thresholds::SLOWDOWN_MIN };
+        Some((label, contention::slowdown(times, least.get())?))
     });
-    let (label, factor) = slowdowns.max_by(|one, other| one.1.total_cmp(&other.1))?;
-    let (subject, remedy) = match label {
-        Label::NONE => (
-            "the gaps between spans".to_owned(),
-            "check the CPU of the process, and look for a pool or a rate limiter without a span",
-        ),
-        _ if is_unlimited_model(label) => (
-            format!("`{}`", requests.labels.text(label)),
-            "if the server batches calls, or the client library retries them, import again with \
-             `--set provider.concurrency=N`, which accounts for this",
-        ),
-        _ => (
-            format!("`{}`", requests.labels.text(label)),
-            "look for a lock, a pool or a busy process, and add it as a `[[resource]]`",
-        ),
+    let (label, factor) = highest(slowdowns, |one| one.1)?;
+    let name = format!("`{}`", requests.labels.text(label));
+    let subject = if label == Label::NONE { "the gaps between spans" } else { &name };
+    let remedy = if label == Label::NONE {
+        "check the CPU of the process, and look for a pool or a rate limiter without a span"
+    } else if is_unlimited_model(label) {
+        "if the server batches calls, or the client library retries them, import again with \
+         `--set provider.concurrency=N`, which accounts for this"
+    } else {
+        "look for a lock, a pool or a busy process, and add it as a `[[resource]]`"
     };
     let what = format!(
         "the scenario is probably missing a shared resource, so it may overestimate the capacity. Under load, {subject} took \
@@ -154,22 +126,15 @@ fn contention(requests: &Requests, limits: &Limits, structure: &Structure) -> Op
 }
 
 fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
-    let mut calls: Vec<u32> = (0..)
-        .zip(&requests.nodes)
-        .filter(|(index, node)| {
-            node.kind == RowKind::Model && requests.request_of(*index).recording.is_some()
-        })
-        .map(|(index, _)| index)
-        .collect();
-    calls.sort_by_cached_key(|call| requests.node(*call).start_ns);
+    let calls = requests.indexed().filter(|(_, node)| node.kind == RowKind::Model);
+    let calls = calls.filter(|(index, _)| requests.request_of(*index).recording.is_some());
+    let starts = sorted(calls.map(|(index, call)| (call.start_ns, index)));
+    let calls: Vec<u32> = starts.into_iter().map(|(_, index)| index).collect();
     let has_cpu = limits.iter().any(|limit| matches!(limit.subject, Subject::Cpu(_)));
-    (!has_cpu && is_lagging(requests, &calls)).then(|| {
-        Caveat::warning(
-            "the gaps between spans were long for many requests at once, as if the process were short of CPU, or waited \
-             for a pool or a rate limiter. The scenario replays them as fixed delays, so it may overestimate the capacity",
-            "find the cause, and add a span around the work that it limits",
-        )
-    })
+    let what = "the gaps between spans were long for many requests at once, as if the process were short of CPU, or waited \
+                for a pool or a rate limiter. The scenario replays them as fixed delays, so it may overestimate the capacity";
+    let remedy = "find the cause, and add a span around the work that it limits";
+    (!has_cpu && is_lagging(requests, &calls)).then(|| Caveat::warning(what, remedy))
 }
 
 fn fall(deck: &Deck) -> Option<Caveat> {
@@ -199,36 +164,25 @@ fn shortness(recordings: &[Recording], structure: &Structure) -> Option<Caveat> 
         }
         _ => return None,
     };
-    Some(Caveat::warning(
-        format!("the recording is too short for a reliable forecast: {reason}"),
-        "record for longer",
-    ))
+    let what = format!("the recording is too short for a reliable forecast: {reason}");
+    Some(Caveat::warning(what, "record for longer"))
 }
 
 /// Warns if a few requests decide the mean of the model time, the tokens, or the demand on a limit.
 fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<Caveat> {
-    let of_calls = |amount: fn(&Node) -> f64| -> Sample {
-        let calls = |request| {
-            requests
-                .nodes_of(request)
-                .map(|node| requests.node(node))
-                .filter(|node| node.kind == RowKind::Model)
-        };
-        deck.cards.iter().map(|card| calls(card.request).map(amount).sum()).collect()
-    };
-    let of_models = [
-        of_calls(|call| call.own_ns as f64),
-        of_calls(|call| call.tokens.values().map(f64::from).iter().sum()),
+    let of_requests =
+        |demand: &dyn Fn(u32) -> f64| deck.cards.iter().map(|card| demand(card.request)).collect();
+    let calls = |request| requests.spans_of(request).iter().filter(|node| node.kind == RowKind::Model);
+    let of_models: [Sample; 2] = [
+        of_requests(&|request| calls(request).map(|call| call.own_ns as f64).sum()),
+        of_requests(&|request| calls(request).map(Node::all_tokens).sum()),
     ];
-    let of_limits = limits
-        .iter()
-        .map(|limit| deck.cards.iter().map(|card| limit.demands[card.request as usize].into()).collect());
+    let of_limits = limits.iter().map(|limit| of_requests(&|request| limit.demands[request as usize].into()));
     let top_ratio = |demands: Sample| {
         let (count, mean, deviation) =
             (demands.count() as f64, demands.mean_s(), demands.cv() * demands.mean_s());
-        let skewness =
-            demands.values().iter().map(|value| libm::pow((value - mean) / deviation, 3.0)).sum::<f64>()
-                / count;
+        let cubes = demands.values().iter().map(|value| libm::pow((value - mean) / deviation, 3.0));
+        let skewness = cubes.sum::<f64>() / count;
         let bound = demands.quantile(0.99);
         let ratio = demands.values().iter().filter(|value| **value >= bound).sum::<f64>() / (count * mean);
         (skewness >= SKEWNESS_MIN && count < COUNT_PER_SQUARED_SKEWNESS * skewness * skewness && ratio >= 0.1)
@@ -244,78 +198,61 @@ fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<Cave
 }
 
 fn missing_tokens(structure: &Structure) -> Option<Caveat> {
-    let model = structure.models().find(|model| !model.has_tokens())?;
-    let what = format!(
-        "the calls of `{}` have no token counts, so token quotas and the cost leave them out",
-        model.name
-    );
+    let name = &structure.models().find(|model| !model.has_tokens())?.name;
+    let what =
+        format!("the calls of `{name}` have no token counts, so token quotas and the cost leave them out");
     Some(Caveat::warning(what, "record `gen_ai.usage.input_tokens` and `gen_ai.usage.output_tokens`"))
 }
 
 /// What the scenario assumes about a limit.
 fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
     let (name, key) = (limit.name(names), limit.key(names));
-    let is_always_saturated =
-        deck.strains.iter().all(|strain| strain.utilization >= thresholds::SATURATED_RATIO.get());
-    let is_pooled = matches!(
-        limit.subject,
-        Subject::Workers { is_sticky: true, placement: Placement::Spans | Placement::Resource, .. }
-    );
-    let has_assumed_retries = matches!(limit.response, Response::Retry(backoff) if backoff.is_assumed);
-    let all = [
-        (
-            limit.slowdown > 0.0,
-            format!(
-                "each further call in service at {name} lengthens all calls by {:.1} %. Slow periods of the provider look \
-                 similar, and would make the capacity too low",
-                100.0 * limit.slowdown
-            ),
-            "compare the time per call at two steady loads",
-        ),
-        (
-            matches!(limit.subject, Subject::Cpu(_)),
-            format!(
-                "the gaps between spans are all the work of {name}, and their cost does not change with load. The cost per \
-                 request often falls with load, because wake-ups are shared; the capacity is then higher, so this one is a lower bound"
-            ),
-            "compare with the CPU time of the process at a higher load",
-        ),
-        (
-            is_always_saturated && limit.evidence == Evidence::Queue,
-            format!(
-                "{name} serves in FIFO order. It was saturated throughout, so the capacity is measured, but the latency at a low load is not"
-            ),
-            "import a recording at a lower load together with this one",
-        ),
-        (
-            is_pooled,
-            format!("{name} are one pool, although requests wait for particular instances"),
-            "expect a higher latency near the ceiling",
-        ),
-        (
-            has_assumed_retries,
-            "the client library makes 3 attempts inside each span, like those of OpenAI and Anthropic"
-                .to_owned(),
-            "set `retry` to the settings of your client",
-        ),
-    ];
-    let conflict = limit.conflict.as_ref().map(|conflict| {
+    let mut all = Vec::from_iter(limit.conflict.as_ref().map(|conflict| {
         let given = match limit.subject {
             Subject::Models { .. } => format!("`{key}`"),
             Subject::Workers { .. } => "the number of workers".to_owned(),
             _ => format!("the size of the {name}"),
         };
         let what = format!("{given} is given as {}, but {conflict}", limit.supply.amount());
-        let remedy = match limit.is_exceeded {
-            true => "check the value, how it is counted, and whether it applies per replica",
-            false => "check the value, and whether other clients share it; if you have raised it since, confirm that with `ceiling probe`",
+        let remedy = if limit.is_exceeded {
+            "check the value, how it is counted, and whether it applies per replica"
+        } else {
+            "check the value, and whether other clients share it; if you have raised it since, confirm that with `ceiling probe`"
         };
-        Caveat { underestimates: limit.is_exceeded, ..Caveat::warning(what, remedy).failing(EvidenceCheck::Consistent) }
-    });
-    let assumed = all
-        .into_iter()
-        .filter(|(applies, ..)| *applies)
-        .map(|(_, what, remedy)| Caveat::warning(what, remedy));
-    let all = conflict.into_iter().chain(limit.remarks.iter().cloned()).chain(assumed);
-    all.map(|caveat| Caveat { about: Some(name.clone()), ..caveat }).collect()
+        let caveat = Caveat::warning(what, remedy).failing(EvidenceCheck::Consistent);
+        Caveat { underestimates: limit.is_exceeded, ..caveat }
+    }));
+    all.extend_from_slice(&limit.remarks);
+    if limit.slowdown > 0.0 {
+        let what = format!(
+            "each further call in service at {name} lengthens all calls by {:.1} %. Slow periods of the provider look \
+             similar, and would make the capacity too low",
+            100.0 * limit.slowdown
+        );
+        all.push(Caveat::warning(what, "compare the time per call at two steady loads"));
+    }
+    if matches!(limit.subject, Subject::Cpu(_)) {
+        let what = format!(
+            "the gaps between spans are all the work of {name}, and their cost does not change with load. The cost per \
+             request often falls with load, because wake-ups are shared; the capacity is then higher, so this one is a lower bound"
+        );
+        all.push(Caveat::warning(what, "compare with the CPU time of the process at a higher load"));
+    }
+    let is_saturated = deck.strains.iter().all(|one| one.utilization >= thresholds::SATURATED_RATIO.get());
+    if is_saturated && limit.evidence == Evidence::Queue {
+        let what = format!(
+            "{name} serves in FIFO order. It was saturated throughout, so the capacity is measured, but the latency at a low load is not"
+        );
+        all.push(Caveat::warning(what, "import a recording at a lower load together with this one"));
+    }
+    if matches!(limit.subject, Subject::Workers { is_sticky: true, placement, .. } if placement != Placement::Requests)
+    {
+        let what = format!("{name} are one pool, although requests wait for particular instances");
+        all.push(Caveat::warning(what, "expect a higher latency near the ceiling"));
+    }
+    if limit.fallback.is_none() && limit.retry.is_some_and(|backoff| backoff.is_assumed) {
+        let what = "the client library makes 3 attempts inside each span, like those of OpenAI and Anthropic";
+        all.push(Caveat::warning(what, "set `retry` to the settings of your client"));
+    }
+    all.into_iter().map(|caveat| Caveat { about: Some(name.clone()), ..caveat }).collect()
 }

@@ -3,18 +3,17 @@
 //! The choice must not favor short requests. They are the ones that survive the end of a recording, an overload and a
 //! quota.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use ceiling_core::random::mixed;
 use ceiling_model::internal::RowKind;
 
 use super::strain::{Fall, Strain, fall};
-use crate::common::Sample;
+use crate::common::{Sample, grouped, sorted};
 use crate::limits::Limit;
 use crate::read::record::Record;
-
 use crate::requests::load::Load;
-use crate::requests::{Label, Recording, Requests, TRACE_NS_MAX, WorkKind, Workflow, Workload};
+use crate::requests::{Label, Node, Recording, Requests, TRACE_NS_MAX, WorkKind, Workflow, Workload};
 
 /// The most spans in a deck. Of a larger recording, random sessions are kept.
 pub(crate) const SPAN_COUNT_MAX: usize = 250_000;
@@ -64,36 +63,29 @@ impl Deck {
         let strains: Vec<Strain> =
             recordings.iter().map(|one| Strain::measure(requests, &lengths_ns, one, load, limits)).collect();
         let is_usable = |index: usize| !strains[index].is_overloaded;
-        let usable_count: usize = (0..recordings.len())
-            .filter(|index| is_usable(*index))
-            .map(|index| recordings[index].workflows.len())
-            .sum();
+        let usable = recordings.iter().zip(&strains).filter(|(_, strain)| !strain.is_overloaded);
+        let usable_count: usize = usable.map(|(one, _)| one.workflows.len()).sum();
         let is_of_overload =
             usable_count < REQUEST_COUNT_MIN && strains.iter().any(|strain| strain.is_overloaded);
-        let fall = fall(requests, recordings, load, limits).filter(|_| is_usable(load.peak_index));
+        let fall = fall(workload, load, limits).filter(|_| is_usable(load.peak_index));
         let is_chosen = |index: &usize| {
             if fall.is_some() { *index == load.peak_index } else { is_of_overload || is_usable(*index) }
         };
-        let chosen = (0..recordings.len()).filter(is_chosen);
-        let mut cards: Vec<Card> = chosen
-            .flat_map(|index| cards(requests, (&recordings[index], index as u16), strains[index], load))
-            .collect();
+        let of_recording =
+            |index: usize| cards(requests, &recordings[index], index as u16, strains[index], load);
+        let mut cards: Vec<Card> = (0..recordings.len()).filter(is_chosen).flat_map(of_recording).collect();
         replace_abandoned(requests, &mut cards);
         let mut deck = Deck { cards, strains, fall, is_of_overload };
         if let Some(first) = warm_up(requests, recordings, &lengths_ns).filter(|_| load.is_closed()) {
-            deck = Some(deck.without(|request| first.contains(&request)))
-                .filter(|rest| !rest.cards.is_empty())
-                .unwrap_or(deck);
+            let rest = deck.without(|request| first.contains(&request));
+            deck = if rest.cards.is_empty() { deck } else { rest };
             record
                 .warn("each user's first request took much longer than the later ones, and is not replayed");
         }
         let sample = deck.sampled(requests, SPAN_COUNT_MAX).with_all_names(&deck, requests);
-        if sample.cards.len() < deck.cards.len() {
-            let (count, all) = (sample.cards.len(), deck.cards.len());
-            record
-                .notes
-                .push(format!("the scenario replays a random sample of {count} of the {all} requests"));
-        }
+        let (count, all) = (sample.cards.len(), deck.cards.len());
+        let note = format!("the scenario replays a random sample of {count} of the {all} requests");
+        record.notes.extend((count < all).then_some(note));
         sample
     }
 
@@ -112,7 +104,10 @@ impl Deck {
         self.cards.sort_by_key(|card| card.window);
     }
 
-    /// The deck with all its cards in one window.
+    pub(crate) fn nodes<'r>(&self, requests: &'r Requests) -> impl Iterator<Item = &'r Node> {
+        self.cards.iter().flat_map(|card| requests.spans_of(card.request))
+    }
+
     pub(crate) fn as_one_window(&self) -> Deck {
         self.with_cards(self.cards.iter().map(|card| Card { window: 0, ..*card }).collect())
     }
@@ -120,11 +115,10 @@ impl Deck {
     /// The deck as one window, with only the cards of the windows in which most requests of `period` have arrived.
     pub(crate) fn of_period(&self, period: &Recording) -> Deck {
         let last_ns = period.workflows.last().map_or(period.from_ns, |one| one.start_ns);
-        let mut counts: BTreeMap<u16, usize> = BTreeMap::new();
         let inside = self.cards.iter().filter(|card| (period.from_ns..=last_ns).contains(&card.arrived_ns));
-        inside.for_each(|card| *counts.entry(card.window).or_default() += 1);
-        let least = counts.values().max().map_or(0, |most| most.div_ceil(4));
-        let own = self.cards.iter().filter(|card| counts.get(&card.window).copied().unwrap_or(0) >= least);
+        let inside = grouped(inside.map(|card| (card.window, card)));
+        let least = inside.values().map(Vec::len).max().map_or(0, |most| most.div_ceil(4));
+        let own = self.cards.iter().filter(|card| inside.get(&card.window).map_or(0, Vec::len) >= least);
         self.with_cards(own.copied().collect()).as_one_window()
     }
 
@@ -134,22 +128,17 @@ impl Deck {
 
     /// The deck without the requests that are `excluded`.
     pub(crate) fn without(&self, is_excluded: impl Fn(u32) -> bool) -> Deck {
-        let kept = |session: &[Card]| {
-            let mut cards: Vec<Card> =
-                session.iter().filter(|card| !is_excluded(card.request)).copied().collect();
-            cards.first_mut().into_iter().for_each(|first| first.starts_session = true);
-            cards
-        };
-        self.with_cards(self.sessions().flat_map(kept).collect())
+        let kept = self.sessions().flat_map(|session| {
+            let cards = session.iter().filter(|card| !is_excluded(card.request)).enumerate();
+            cards.map(|(index, card)| Card { starts_session: index == 0, ..*card })
+        });
+        self.with_cards(kept.collect())
     }
 
     /// Adds a request of `whole` for each name that the deck lacks, because the scenario may refer to any name.
     pub(crate) fn with_all_names(mut self, whole: &Deck, requests: &Requests) -> Deck {
-        let labels = |card: &Card| {
-            requests
-                .nodes_of(card.request)
-                .flat_map(|node| [requests.node(node).label, requests.node(node).process])
-        };
+        let labels =
+            |card: &Card| requests.spans_of(card.request).iter().flat_map(|one| [one.label, one.process]);
         let mut seen: BTreeSet<Label> = self.cards.iter().flat_map(labels).collect();
         for card in &whole.cards {
             if labels(card).any(|label| !seen.contains(&label)) {
@@ -166,14 +155,12 @@ impl Deck {
 
     /// The deck, or a random sample of it with about `span_count_max` spans.
     pub(crate) fn sampled(&self, requests: &Requests, span_count_max: usize) -> Deck {
-        let span_count: usize = self.cards.iter().map(|card| requests.nodes_of(card.request).len()).sum();
-        let ratio = span_count_max as f64 / span_count as f64;
+        let ratio = span_count_max as f64 / self.nodes(requests).count() as f64;
         let is_kept = |request: u32| ceiling_core::random::uniform(mixed(0, request.into())) < ratio;
+        let sessions = self.sessions().filter(|cards| is_kept(cards[0].request));
         match self.sessions().count() as f64 * ratio >= REQUEST_COUNT_MIN as f64 {
             _ if ratio >= 1.0 => self.clone(),
-            true => self.with_cards(
-                self.sessions().filter(|cards| is_kept(cards[0].request)).flatten().copied().collect(),
-            ),
+            true => self.with_cards(sessions.flatten().copied().collect()),
             false => self.without(|request| !is_kept(request)),
         }
     }
@@ -185,14 +172,8 @@ impl Deck {
 
 impl Card {
     fn new(workflow: &Workflow, recording: u16, think_ns: Option<i64>, starts_session: bool) -> Card {
-        Card {
-            request: workflow.request,
-            think_ns,
-            starts_session,
-            recording,
-            arrived_ns: workflow.start_ns,
-            window: 0,
-        }
+        let Workflow { request, start_ns: arrived_ns, .. } = *workflow;
+        Card { request, think_ns, starts_session, recording, arrived_ns, window: 0 }
     }
 }
 
@@ -214,30 +195,21 @@ fn warm_up(requests: &Requests, recordings: &[Recording], lengths_ns: &[i64]) ->
 }
 
 /// The representative requests of a recording by session, or all of them if it is short.
-fn cards(
-    requests: &Requests,
-    (recording, index): (&Recording, u16),
-    strain: Strain,
-    load: &Load,
-) -> Vec<Card> {
-    let (is_closed, card) =
-        (load.is_closed(), |one, think_ns, starts_session| Card::new(one, index, think_ns, starts_session));
+fn cards(requests: &Requests, recording: &Recording, number: u16, strain: Strain, load: &Load) -> Vec<Card> {
+    let (is_closed, all) = (load.is_closed(), &recording.workflows);
     let settled_ns = recording.until_ns - recording.margin_ns();
     let is_usable = |workflow: &Workflow| match strain.utilization < LIGHT_RATIO {
         _ if load.schedule.is_some() => true,
         true => workflow.start_ns <= settled_ns,
         false => requests.list[workflow.request as usize].is_inner,
     };
-    let is_short =
-        recording.workflows.iter().filter(|workflow| is_usable(workflow)).count() < REQUEST_COUNT_MIN;
-    let total_ns: f64 =
-        recording.workflows.iter().map(|workflow| (workflow.end_ns - workflow.start_ns) as f64).sum();
-    let pause_ns =
-        if is_closed { f64::MAX } else { PAUSE_FACTOR * total_ns / recording.workflows.len() as f64 };
+    let is_short = all.iter().filter(|workflow| is_usable(workflow)).count() < REQUEST_COUNT_MIN;
+    let total_ns: f64 = all.iter().map(|workflow| workflow.latency_ns() as f64).sum();
+    let pause_ns = if is_closed { f64::MAX } else { PAUSE_FACTOR * total_ns / all.len() as f64 };
     let pause_ns = pause_ns.min(TRACE_NS_MAX as f64);
-    let mut workflows: Vec<_> = recording.workflows.iter().collect();
+    let (mut workflows, mut cards) = (Vec::from_iter(all), Vec::new());
     workflows.sort_by_key(|workflow| workflow.session);
-    let mut cards = Vec::new();
+    let part = |one: &Workflow| requests.session_starts_ns.partition_point(|ns| *ns <= one.start_ns);
     for session in
         workflows.chunk_by(|one, next| load.has_sessions && one.session != 0 && one.session == next.session)
     {
@@ -246,25 +218,21 @@ fn cards(
             let think_ns = index.checked_sub(1).map(|previous| workflow.start_ns - session[previous].end_ns);
             // A request that overlaps the previous one has not waited for its response.
             let think_ns = think_ns.filter(|think_ns| (0.0..pause_ns).contains(&(*think_ns as f64)));
-            let number =
-                |one: &Workflow| requests.session_starts_ns.partition_point(|ns| *ns <= one.start_ns);
-            let starts_session =
-                !is_open || think_ns.is_none() || number(session[index - 1]) != number(workflow);
+            let starts_session = !is_open || think_ns.is_none() || part(session[index - 1]) != part(workflow);
             is_open = is_short || is_usable(workflow);
             let think_ns = think_ns.filter(|_| is_closed || !starts_session);
-            cards.extend(is_open.then(|| card(workflow, think_ns, starts_session)));
+            cards.extend(is_open.then(|| Card::new(workflow, number, think_ns, starts_session)));
         }
     }
     if is_closed {
-        lengthen_think_times(&mut cards, (recording.until_ns - recording.from_ns) as f64);
+        lengthen_think_times(&mut cards, recording.length_ns() as f64);
     }
     cards
 }
 
 /// Corrects the think times for the length of their recording, which contains a long one less often than a short one.
 fn lengthen_think_times(cards: &mut [Card], length_ns: f64) {
-    let thinks_ns: Sample =
-        cards.iter().filter_map(|card| card.think_ns).map(|think_ns| think_ns as f64).collect();
+    let thinks_ns: Sample = cards.iter().filter_map(|card| Some(card.think_ns? as f64)).collect();
     let weight = |think_ns: &f64| 1.0 / (1.0 - think_ns / length_ns).max(0.5);
     let weighted_ns: f64 = thinks_ns.values().iter().map(|think_ns| think_ns * weight(think_ns)).sum();
     let factor = weighted_ns / thinks_ns.values().iter().map(weight).sum::<f64>() / thinks_ns.mean_s();
@@ -276,12 +244,10 @@ fn lengthen_think_times(cards: &mut [Card], length_ns: f64) {
 /// Replaces each request that a rejection has ended with a complete one that has made more model calls than it got to.
 /// Leaving it out would lose the long requests, which meet more rejections.
 fn replace_abandoned(requests: &Requests, cards: &mut [Card]) {
-    let call_count = |request: u32| {
-        requests.nodes_of(request).filter(|node| requests.node(*node).kind == RowKind::Model).count()
-    };
+    let call_count =
+        |request| requests.spans_of(request).iter().filter(|one| one.kind == RowKind::Model).count();
     let complete = cards.iter().map(|card| card.request).filter(|request| !requests.is_abandoned(*request));
-    let mut complete: Vec<(usize, u32)> = complete.map(|request| (call_count(request), request)).collect();
-    complete.sort_unstable();
+    let complete = sorted(complete.map(|request| (call_count(request), request)));
     let Some(last) = complete.len().checked_sub(1) else { return };
     for card in cards.iter_mut().filter(|card| requests.is_abandoned(card.request)) {
         let reached = call_count(card.request);

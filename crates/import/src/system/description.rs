@@ -10,7 +10,7 @@ use crate::common::{Caveat, duration, listed};
 use crate::limits::Limit;
 use crate::limits::hosted::FittedServer;
 use crate::requests::WorkKind;
-use crate::requests::load::{Arrivals, Schedule};
+use crate::requests::load::Arrivals;
 
 impl System {
     /// Returns the warnings of the import, each of which starts a line.
@@ -36,10 +36,8 @@ impl System {
         let work = if self.origin.are_runs { format!("{work} of {per_run} jobs") } else { work };
         let remark = match (self.kind, self.limits.of_agents()) {
             (WorkKind::Jobs, Some(workers)) => {
-                format!(
-                    ", served from a queue by {}",
-                    counted_ungrouped(workers.supply.amount() as u32, "worker")
-                )
+                let workers = counted_ungrouped(workers.supply.amount() as u32, "worker");
+                format!(", served from a queue by {workers}")
             }
             (WorkKind::Workflows, _) => format!(", of which {} failed", self.structure.failed_count),
             (WorkKind::Jobs | WorkKind::Requests, _) => String::new(),
@@ -51,13 +49,10 @@ impl System {
             Arrivals::Closed { client_counts, .. } => {
                 format!("{} users send requests in a closed loop", listed(client_counts))
             }
-            Arrivals::Open { .. }
-                if let Some(Schedule { job_count, every_s, burst_count, .. }) = self.batches() =>
-            {
-                format!(
-                    "work arrives in {burst_count} batches of about {job_count}, one every {}",
-                    duration(every_s)
-                )
+            Arrivals::Open { .. } if let Some(batches) = self.batches() => {
+                let (count, size, period) =
+                    (batches.burst_count, batches.job_count, duration(batches.every_s));
+                format!("work arrives in {count} batches of about {size}, one every {period}")
             }
             Arrivals::Open { rate_hz, busiest_hz, .. } => {
                 let unit = self.rate_unit(busiest_hz.unwrap_or(rate_hz.mean));
@@ -76,20 +71,12 @@ impl System {
         let limit = |one: &Limit| {
             format!("{} = {}", one.key(&self.replay.names), ceiling_numbers::rounded(one.supply.amount(), 2))
         };
-        let checks = self
-            .caveats
-            .iter()
-            .filter_map(|one| one.fails.or(one.overestimates.then_some(EvidenceCheck::Consistent)));
-        let overload =
-            self.caveats.iter().any(|one| one.what.contains("overloaded")).then(|| "overloaded".to_owned());
-        let all: BTreeSet<String> = self
-            .limits
-            .list
-            .iter()
-            .map(limit)
-            .chain(checks.map(|check| format!("fails {check:?}")))
-            .chain(overload)
-            .collect();
+        let mut all: BTreeSet<String> = self.limits.list.iter().map(limit).collect();
+        for caveat in &self.caveats {
+            let check = caveat.fails.or(caveat.overestimates.then_some(EvidenceCheck::Consistent));
+            all.extend(check.map(|check| format!("fails {check:?}")));
+            all.extend(caveat.what.contains("overloaded").then(|| "overloaded".to_owned()));
+        }
         Vec::from_iter(all).join("; ")
     }
 

@@ -20,8 +20,8 @@ pub use self::caveats::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 pub(crate) use self::deck::Deck;
 pub(crate) use self::structure::{Part, Structure};
 pub(crate) use self::windows::Phase;
-use crate::common::{Caveat, Sample};
-use crate::limits::{Limit, Limits, Subject};
+use crate::common::{Caveat, Sample, distinct};
+use crate::limits::{Limits, Subject};
 use crate::read::record::Record;
 use crate::requests::load::{Arrivals, Load, Profile, Schedule};
 use crate::requests::{Label, ModelUse, WorkKind, Workload};
@@ -103,18 +103,15 @@ impl System {
         let requests = &workload.requests;
         let mut deck = Deck::choose(workload, &load, &limits.list, record);
         let phases = windows::phases(workload, &load, &mut deck);
-        let nodes = || {
-            deck.cards.iter().flat_map(|card| requests.nodes_of(card.request)).map(|node| requests.node(node))
-        };
-        let used: BTreeSet<Label> = nodes().flat_map(|node| [node.label, node.process]).collect();
+        let used: BTreeSet<Label> =
+            deck.nodes(requests).flat_map(|node| [node.label, node.process]).collect();
         limits.list.retain_mut(|limit| limit.subject.retain(&used));
-        let queued: BTreeSet<Label> = nodes().filter(|node| node.is_queued).map(|node| node.label).collect();
         let structure = Structure::summarize(workload, &deck);
-        let mut caveats = caveats::collect(workload, &deck, &limits, &structure);
-        caveats.extend(checks::of_recordings(workload, &load, &deck, &structure));
+        let mut caveats = caveats::of(workload, &deck, &limits, &structure);
+        caveats.extend(checks::failed(workload, &load, &deck, &structure));
         let failed = format!("{} of {} requests failed", structure.failed_count, structure.request_count);
-        let failed =
-            Some(failed).filter(|_| structure.failed_count > 0 && workload.kind != WorkKind::Requests);
+        let has_failures = structure.failed_count > 0 && workload.kind != WorkKind::Requests;
+        let losses = has_failures.then_some(failed).into_iter().chain(record.losses());
         let origin = Origin {
             peak_index: load.peak_index,
             busy_s: windows::busy_s(&phases, &deck, &structure.latencies),
@@ -123,39 +120,36 @@ impl System {
             weight: workload.recordings[load.peak_index].weight,
             reached: reached::measure(workload, &load, &limits, &structure, &caveats),
             frameworks: record.frameworks.iter().map(|name| (*name).to_owned()).collect(),
-            warnings: failed
-                .into_iter()
-                .chain(record.losses())
-                .chain(record.warnings.iter().cloned())
-                .collect(),
+            warnings: losses.chain(record.warnings.iter().cloned()).collect(),
             timeline: Vec::new(),
         };
         let replay = Replay {
             table: table::csv(requests, &deck, &limits.list),
             names: requests.labels.texts().to_vec(),
             models: requests.models.clone(),
-            queued: queued.into_iter().collect(),
+            queued: distinct(deck.nodes(requests).filter(|node| node.is_queued).map(|node| node.label)),
             has_think_times: load.is_closed() && load.has_sessions,
             repetition: workload.repetition,
         };
-        let (Load { arrivals, profile, schedule, .. }, kind) = (load, workload.kind);
-        let correlation = None;
-        (
-            System {
-                arrivals,
-                kind,
-                correlation,
-                profile,
-                schedule,
-                phases,
-                replay,
-                structure,
-                limits,
-                caveats,
-                origin,
-            },
-            deck,
-        )
+        let system = System {
+            arrivals: load.arrivals,
+            kind: workload.kind,
+            correlation: None,
+            profile: load.profile,
+            schedule: load.schedule,
+            phases,
+            replay,
+            structure,
+            limits,
+            caveats,
+            origin,
+        };
+        (system, deck)
+    }
+
+    /// Whether some phases replay other requests than the first.
+    pub(crate) fn has_windows(&self) -> bool {
+        self.phases.iter().any(|phase| phase.window > 0)
     }
 
     /// Returns the schedule if it approximates irregular batches.
@@ -224,25 +218,18 @@ impl System {
     pub fn full_at(&self) -> Option<u32> {
         let Arrivals::Closed { think, .. } = &self.arrivals else { return None };
         let cpus = self.limits.list.iter().filter(|limit| matches!(limit.subject, Subject::Cpu(_)));
-        let capacity_hz =
-            |cpu: &Limit| cpu.demands.len() as f64 / cpu.demands.iter().copied().map(f64::from).sum::<f64>();
-        Some(
-            (cpus.map(capacity_hz).reduce(f64::min)? * (self.structure.latency.mean + think.mean_s())).round()
-                as u32,
-        )
+        let capacity_hz = cpus.map(|cpu| 1.0 / cpu.mean_demand_s()).reduce(f64::min)?;
+        Some((capacity_hz * (self.structure.latency.mean + think.mean_s())).round() as u32)
     }
 
     /// Returns the agent counts that the scenario simulates: the recorded ones, and multiples for users and the workers of jobs.
     pub(crate) fn compared_counts(&self) -> Vec<u32> {
-        let mut counts = self.agent_counts();
+        let counts = self.agent_counts();
         let largest = counts.last().copied().unwrap_or(1);
         let are_compared = !self.is_open() || self.is_queue() && self.limits.of_agents().is_some();
-        counts.extend(
-            SCALE_FACTORS.iter().filter(|_| are_compared).map(|times| largest.saturating_mul(*times)),
-        );
-        counts.iter_mut().for_each(|count| *count = AGENTS_MAX.min(*count));
-        counts.dedup();
-        counts
+        let multiples =
+            SCALE_FACTORS.iter().filter(|_| are_compared).map(|times| largest.saturating_mul(*times));
+        distinct(counts.into_iter().chain(multiples).map(|count| count.min(AGENTS_MAX)))
     }
 
     /// Returns the unit in which a rate of about `hz` is written. Requests are per second unless they are rare.
@@ -252,13 +239,10 @@ impl System {
 
     /// Returns the agent counts of the recordings: their users, or their workers.
     pub fn agent_counts(&self) -> Vec<u32> {
+        let workers = self.limits.of_agents().map(|limit| limit.supply.amount() as u32);
         match &self.arrivals {
             Arrivals::Closed { client_counts, .. } => client_counts.clone(),
-            Arrivals::Open { .. } => {
-                vec![
-                    self.limits.of_agents().map_or(ASSUMED_AGENT_COUNT, |limit| limit.supply.amount() as u32),
-                ]
-            }
+            Arrivals::Open { .. } => vec![workers.unwrap_or(ASSUMED_AGENT_COUNT)],
         }
     }
 

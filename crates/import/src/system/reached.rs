@@ -7,9 +7,9 @@ use ceiling_model::internal::RowKind;
 use ceiling_scenario::internal::ReachedFile;
 
 use super::Structure;
-use crate::common::{Caveat, Occupancy};
+use crate::common::{Caveat, Occupancy, grouped, sorted};
 use crate::limits::finder::throughput::Service;
-use crate::limits::{Evidence, Limit, Limits, Supply, thresholds};
+use crate::limits::{Limit, Limits, Supply, thresholds};
 use crate::requests::load::{Arrivals, Load};
 use crate::requests::load_tests::Points;
 use crate::requests::{Label, Outcome, Recording, Requests, WorkKind, Workload};
@@ -36,21 +36,15 @@ pub(super) fn measure(
             && (!one.is_test || failure_ratio(requests, one) < thresholds::TEST_FAILURE_RATIO_MAX.get())
     };
     for (index, recording) in workload.recordings.iter().enumerate().filter(|(_, one)| is_seen(one)) {
-        let roots: Vec<(i64, i64)> = recording
-            .workflows
-            .iter()
-            .filter(|one| !one.is_abandoned)
-            .map(|one| (one.began_ns, one.end_ns))
-            .collect();
+        let answered = recording.workflows.iter().filter(|one| !one.is_abandoned);
+        let roots: Vec<(i64, i64)> = answered.map(|one| (one.began_ns, one.end_ns)).collect();
         let level = level_of(&roots, recording);
         let rate_hz = match &load.arrivals {
             Arrivals::Open { busiest_hz: Some(hz), .. } if index == load.peak_index => *hz,
             _ => recording.rate_hz(),
         };
-        (most, sustained) = (
-            most.max(level),
-            f64::max(sustained, if recording.is_test { level.into() } else { rate_hz * latency_s }),
-        );
+        most = most.max(level);
+        sustained = f64::max(sustained, if recording.is_test { level.into() } else { rate_hz * latency_s });
         for (label, times) in innermost_spans(requests, recording) {
             let known = calls.entry(label).or_default();
             *known = level_of(&times, recording).max(*known);
@@ -77,12 +71,9 @@ pub(super) fn failure_ratio(requests: &Requests, recording: &Recording) -> f64 {
 
 /// Spans that wait inside for a limit are not in service, and work that has waited has reached it.
 fn within(level: u32, limit: &Limit) -> u32 {
+    let has_waits = limit.count > 0 && limit.is_confirmed();
     match limit.supply {
-        Supply::Slots(slots)
-            if limit.count > 0 && limit.conflict.is_none() && limit.evidence != Evidence::Assumed =>
-        {
-            slots
-        }
+        Supply::Slots(slots) if has_waits => slots,
         Supply::Slots(slots) if !limit.is_exceeded => level.min(slots),
         _ => level,
     }
@@ -90,16 +81,10 @@ fn within(level: u32, limit: &Limit) -> u32 {
 
 /// The times of the successful calls of each model and tool, and of the other innermost spans that take much time.
 fn innermost_spans(requests: &Requests, recording: &Recording) -> BTreeMap<Label, Vec<(i64, i64)>> {
-    let mut all: BTreeMap<(Label, RowKind), Vec<(i64, i64)>> = BTreeMap::new();
-    for index in recording.workflows.iter().flat_map(|one| requests.nodes_of(one.request)) {
-        let node = requests.node(index);
-        if requests.is_leaf(index) && node.outcome == Outcome::Done {
-            all.entry((node.label, node.kind)).or_default().push((node.start_ns, node.end_ns));
-        }
-    }
-    let total_ns = |times: &Vec<(i64, i64)>| {
-        times.iter().map(|(from_ns, until_ns)| (until_ns - from_ns) as f64).sum::<f64>()
-    };
+    let leaves = recording.nodes(requests).filter(|node| requests.is_leaf(*node));
+    let done = leaves.map(|node| requests.node(node)).filter(|node| node.outcome == Outcome::Done);
+    let mut all = grouped(done.map(|node| ((node.label, node.kind), node.times())));
+    let total_ns = |times: &Vec<(i64, i64)>| times.iter().map(|one| (one.1 - one.0) as f64).sum::<f64>();
     let least_ns = thresholds::REACHED_TIME_RATIO_MIN.get() * all.values().map(total_ns).sum::<f64>();
     all.retain(|(_, kind), times| *kind == RowKind::Model || total_ns(times) >= least_ns);
     all.into_iter().map(|((label, _), times)| (label, times)).collect()
@@ -111,8 +96,7 @@ fn level_of(times: &[(i64, i64)], recording: &Recording) -> u32 {
     if recording.is_sampled() {
         return (recording.weight * occupancy.total_s() / recording.seconds()).ceil() as u32;
     }
-    let mut levels: Vec<u32> = times.iter().map(|(start_ns, _)| occupancy.at(*start_ns)).collect();
-    levels.sort_unstable();
+    let levels = sorted(times.iter().map(|(start_ns, _)| occupancy.at(*start_ns)));
     let count = ((thresholds::REACHED_START_RATIO.get() * levels.len() as f64) as usize).min(START_COUNT_MAX);
     levels.iter().rev().nth(count).copied().unwrap_or(0).max(1).min(unhindered(times, recording))
 }
@@ -120,7 +104,6 @@ fn level_of(times: &[(i64, i64)], recording: &Recording) -> u32 {
 /// In a test, spans that take much longer at the highest load have waited. Returns the most that count as handled.
 fn unhindered(times: &[(i64, i64)], recording: &Recording) -> u32 {
     let service = recording.is_test.then(|| Service::measure(times)).flatten();
-    service
-        .filter(|one| one.open > thresholds::SLOWER_FACTOR.get() * one.served)
-        .map_or(u32::MAX, |one| one.served.ceil() as u32)
+    let slowed = service.filter(|one| one.open > thresholds::SLOWER_FACTOR.get() * one.served);
+    slowed.map_or(u32::MAX, |one| one.served.ceil() as u32)
 }

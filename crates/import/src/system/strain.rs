@@ -3,10 +3,10 @@
 use ceiling_study::analysis::Estimate;
 
 use super::deck::REQUEST_COUNT_MIN;
-use crate::common::Sample;
-use crate::limits::{Evidence, Limit, thresholds};
+use crate::common::{highest, quantile_of};
+use crate::limits::{Limit, thresholds};
 use crate::requests::load::Load;
-use crate::requests::{Recording, Requests, Workflow};
+use crate::requests::{Recording, Requests, Workflow, Workload};
 
 /// A demand per request that falls with load.
 #[derive(Clone, Debug)]
@@ -36,32 +36,24 @@ impl Strain {
         load: &Load,
         limits: &[Limit],
     ) -> Strain {
-        let demands = limits
-            .iter()
-            .filter(|limit| limit.conflict.is_none() && limit.evidence != Evidence::Assumed)
-            .filter_map(|limit| demand(requests, recording, limit));
+        let confirmed = limits.iter().filter(|limit| limit.is_confirmed());
+        let demands = confirmed.filter_map(|limit| demand(requests, recording, limit));
         let utilization = recording.rate_hz() * demands.map(|demand| demand.mean).fold(0.0, f64::max);
+        let count = recording.workflows.len();
         let abandoned_count =
-            recording.workflows.iter().filter(|workflow| requests.is_abandoned(workflow.request)).count();
-        let total_ns = |length_ns: &dyn Fn(&Workflow) -> i64| {
-            recording.settled().map(|one| length_ns(one) as f64).sum::<f64>()
-        };
-        let slowdown = total_ns(&|one| one.end_ns - one.start_ns)
-            / total_ns(&|one| requests.latency_ns(one.request, lengths_ns));
+            recording.workflows.iter().filter(|one| requests.is_abandoned(one.request)).count();
+        let recorded_ns: f64 = recording.settled().map(|one| one.latency_ns() as f64).sum();
+        let own_ns: f64 =
+            recording.settled().map(|one| requests.latency_ns(one.request, lengths_ns) as f64).sum();
+        let full = if load.is_closed() { thresholds::SATURATED_RATIO } else { thresholds::OVERLOAD_RATIO };
+        let is_throttled = utilization >= thresholds::THROTTLED_RATIO.get()
+            && recorded_ns / own_ns >= thresholds::THROTTLED_FACTOR.get();
+        let has_signs = abandoned_count as f64 >= thresholds::ABANDONED_RATIO_MIN.get() * count as f64
+            || utilization >= full.get()
+            || is_throttled
+            || !load.is_closed() && has_growing_latency(recording);
         // The queue of a batch grows by design.
-        let is_overloaded = load.schedule.is_none()
-            && recording.workflows.len() >= REQUEST_COUNT_MIN
-            && (abandoned_count as f64
-                >= thresholds::ABANDONED_RATIO_MIN.get() * recording.workflows.len() as f64
-                || utilization
-                    >= if load.is_closed() {
-                        thresholds::SATURATED_RATIO.get()
-                    } else {
-                        thresholds::OVERLOAD_RATIO.get()
-                    }
-                || utilization >= thresholds::THROTTLED_RATIO.get()
-                    && slowdown >= thresholds::THROTTLED_FACTOR.get()
-                || !load.is_closed() && has_growing_latency(recording));
+        let is_overloaded = load.schedule.is_none() && count >= REQUEST_COUNT_MIN && has_signs;
         Strain { utilization, is_overloaded }
     }
 }
@@ -75,25 +67,18 @@ fn demand(requests: &Requests, recording: &Recording, limit: &Limit) -> Option<E
 }
 
 /// Whether the median latency rises from each quarter of a recording to the next, and by much in all.
-fn has_growing_latency(recording: &Recording) -> bool {
-    let median_s = |quarter: &[Workflow]| {
-        quarter.iter().map(|one| (one.end_ns - one.start_ns) as f64).collect::<Sample>().quantile(0.5)
-    };
-    let medians: Vec<f64> =
-        recording.workflows.chunks(recording.workflows.len().div_ceil(4)).map(median_s).collect();
-    recording.workflows.len() >= 4 * REQUEST_COUNT_MIN
+fn has_growing_latency(Recording { workflows, .. }: &Recording) -> bool {
+    let median_ns =
+        |quarter: &[Workflow]| quantile_of(quarter.iter().map(|one| one.latency_ns() as f64), 0.5);
+    let medians: Vec<f64> = workflows.chunks(workflows.len().div_ceil(4)).map(median_ns).collect();
+    workflows.len() >= 4 * REQUEST_COUNT_MIN
         && medians.is_sorted()
         && medians[medians.len() - 1] >= thresholds::GROWTH_FACTOR.get() * medians[0]
 }
 
 /// The limit whose demand per request is significantly lower at the highest load than in the lighter recordings.
-pub(super) fn fall(
-    requests: &Requests,
-    recordings: &[Recording],
-    load: &Load,
-    limits: &[Limit],
-) -> Option<Fall> {
-    let peak = &recordings[load.peak_index];
+pub(super) fn fall(workload: &Workload, load: &Load, limits: &[Limit]) -> Option<Fall> {
+    let (requests, peak) = (&workload.requests, &workload.recordings[load.peak_index]);
     let is_lighter =
         |one: &&Recording| one.workflows.len() >= REQUEST_COUNT_MIN && 1.5 * one.rate_hz() <= peak.rate_hz();
     let of_limit = |limit: &Limit| {
@@ -103,17 +88,10 @@ pub(super) fn fall(
             let is_significant = low.mean - high.mean > 1.5 * libm::hypot(low.half_width?, high.half_width?);
             let exponent = libm::log(low.mean / high.mean) / libm::log(peak.rate_hz() / lighter.rate_hz());
             let ratio = 1.0 - high.mean / low.mean;
-            (is_significant && ratio >= thresholds::FALL_RATIO_MIN.get()).then(|| Fall {
-                limit: limit.name(requests.labels.texts()),
-                ratio,
-                exponent,
-            })
+            let fall = Fall { limit: limit.name(requests.labels.texts()), ratio, exponent };
+            (is_significant && ratio >= thresholds::FALL_RATIO_MIN.get()).then_some(fall)
         };
-        recordings
-            .iter()
-            .filter(is_lighter)
-            .filter_map(fall)
-            .max_by(|one, other| one.ratio.total_cmp(&other.ratio))
+        highest(workload.real().iter().filter(is_lighter).filter_map(fall), |one| one.ratio)
     };
     limits.iter().find_map(of_limit)
 }

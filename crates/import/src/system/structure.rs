@@ -6,13 +6,12 @@ use ceiling_core::internal::ByToken;
 use ceiling_model::internal::RowKind;
 use ceiling_numbers::{dot, nonnegative_least_squares, significant};
 use ceiling_study::analysis::Estimate;
-use ceiling_wording::columns::aligned;
 use serde_json::{Value, json};
 
 use super::deck::Deck;
-use crate::common::{Sample, duration, peak};
+use crate::common::{Sample, duration, grouped, peak, table};
 use crate::read::record::{Load as TestLoad, LoadTest};
-use crate::requests::{Label, Node, Outcome, Requests, WorkKind, Workload};
+use crate::requests::{Label, Node, Requests, WorkKind, Workload};
 
 /// The most agents, models or tools that the report lists of each kind.
 const ROW_COUNT_MAX: usize = 12;
@@ -64,40 +63,24 @@ impl Structure {
             recording.is_some_and(|index| usize::from(index) < workload.real().len())
         };
         let used = || (0..).zip(&requests.list).filter(|(_, request)| is_real(request.recording));
-        let mut calls: BTreeMap<Option<u16>, Vec<(i64, i64)>> = BTreeMap::new();
-        for (index, call) in (0..).zip(&requests.nodes).filter(|(_, node)| node.kind == RowKind::Model) {
-            calls.entry(requests.request_of(index).recording).or_default().push((call.start_ns, call.end_ns));
-        }
-        let is_rejected = |(index, node): &(u32, &Node)| {
-            node.outcome == Outcome::Rejected
-                && requests.is_leaf(*index)
-                && is_real(requests.request_of(*index).recording)
-        };
+        let calls = requests.indexed().filter(|(_, node)| node.kind == RowKind::Model);
+        let calls =
+            calls.filter_map(|(index, call)| Some((requests.request_of(index).recording?, call.times())));
+        let peak_count = || grouped(calls).into_values().map(|times| peak(times.into_iter())).max();
+        let nodes = used().flat_map(|(_, request)| request.nodes.clone());
         let session_count = deck.sessions().count();
         let tests = &workload.tests;
-        let of_tests = tests.iter().map(|test| test.whole.request_count() as usize);
+        let of_tests =
+            tests.iter().map(|test| test.whole.request_count() as usize).reduce(usize::saturating_add);
         let in_progress = |load: &TestLoad| (load.answers.rate_hz * load.answers.mean_s).ceil() as u32;
         let tested_count = tests.iter().flat_map(LoadTest::loads).map(in_progress).max();
         Structure {
-            request_count: if tests.is_empty() {
-                used().count()
-            } else {
-                of_tests.fold(0, usize::saturating_add)
-            },
+            request_count: of_tests.unwrap_or_else(|| used().count()),
             failed_count: used().filter(|(index, _)| requests.has_failed(*index)).count(),
             replayed_count: deck.cards.len(),
             session_count,
-            rejected_count: (0..).zip(&requests.nodes).filter(is_rejected).count(),
-            peak_call_count: tested_count
-                .or_else(|| {
-                    calls
-                        .into_iter()
-                        .filter(|(recording, _)| recording.is_some())
-                        .map(|(_, times)| times)
-                        .map(|times| peak(times.into_iter()))
-                        .max()
-                })
-                .unwrap_or(0),
+            rejected_count: nodes.filter(|node| requests.is_rejection(*node)).count(),
+            peak_call_count: tested_count.or_else(peak_count).unwrap_or(0),
             latency: latencies.mean().unwrap_or(Estimate { mean: 0.0, half_width: None, count: 0 }),
             session_s: (latencies.values().iter().sum::<f64>() + thinks_s) / session_count as f64,
             parts: parts(requests, deck, &lengths_ns),
@@ -110,6 +93,10 @@ impl Structure {
         self.parts.iter().filter(|part| part.kind == RowKind::Model)
     }
 
+    pub(crate) fn model(&self, label: Label) -> Option<&Part> {
+        self.models().find(|model| model.label == label)
+    }
+
     /// The cost of a request, if all models have prices.
     fn cost(&self) -> Option<f64> {
         let costs = self.models().map(|model| Some(dot(model.prices?.values(), model.tokens.values())));
@@ -119,10 +106,8 @@ impl Structure {
     /// A table of the agents, models and tools, and a sentence with the totals of a request.
     pub(crate) fn text(&self) -> String {
         let heading = ["", "", "per request", "mean time", "input tokens", "cached", "output tokens", ""];
-        let mut rows = vec![heading.map(str::to_owned).to_vec()];
-        for parts in self.parts.chunk_by(|one, next| one.kind == next.kind) {
-            rows.extend(parts.iter().take(ROW_COUNT_MAX).map(Part::row));
-        }
+        let kinds = self.parts.chunk_by(|one, next| one.kind == next.kind);
+        let rows = kinds.flat_map(|parts| parts.iter().take(ROW_COUNT_MAX).map(Part::row));
         let total = |of: fn(&Part) -> f64| self.models().map(of).sum::<f64>();
         let cost =
             self.cost().map(|cost| format!(", and it costs {}", significant(cost, 3))).unwrap_or_default();
@@ -136,12 +121,8 @@ impl Structure {
             ),
         };
         let time = duration(ceiling_numbers::rounded(self.latency.mean, 3));
-        let table = if self.parts.is_empty() {
-            String::new()
-        } else {
-            format!("\n{}", aligned(&rows, &[true, true]))
-        };
-        format!("A request makes {calls}. Without waits it takes {time}{cost}.\n{table}")
+        let text = format!("A request makes {calls}. Without waits it takes {time}{cost}.\n");
+        if self.parts.is_empty() { text } else { text + "\n" + &table(&heading, rows, &[true, true]) }
     }
 
     pub(crate) fn json(&self) -> Value {
@@ -170,9 +151,9 @@ impl Part {
     }
 
     fn row(&self) -> Vec<String> {
-        let tokens = [self.input_tokens(), self.tokens.cache_read, self.tokens.output];
-        let tokens = tokens
-            .map(|count| if self.kind == RowKind::Model { format!("{count:.0}") } else { String::new() });
+        let text =
+            |count: f64| if self.kind == RowKind::Model { format!("{count:.0}") } else { String::new() };
+        let tokens = [self.input_tokens(), self.tokens.cache_read, self.tokens.output].map(text);
         let time = duration(ceiling_numbers::rounded(self.seconds / self.count, 3));
         let first = [self.kind.name().to_owned(), self.name.clone(), significant(self.count, 3), time];
         first.into_iter().chain(tokens).chain([String::new()]).collect()
@@ -197,23 +178,16 @@ fn parts(requests: &Requests, deck: &Deck, lengths_ns: &[i64]) -> Vec<Part> {
         }
     }
     let part = |((kind, label), nodes): ((RowKind, Label), Vec<u32>)| {
-        let mean = |of: &dyn Fn(u32) -> f64| {
-            nodes.iter().map(|node| of(*node)).sum::<f64>() / deck.cards.len() as f64
-        };
-        let tokens = |of: fn(&ByToken<u32>) -> u32| mean(&|node| of(&requests.node(node).tokens).into());
+        let (count, calls) = (deck.cards.len() as f64, requests.select(&nodes));
+        let add = |total: ByToken<f64>, call: &Node| total.zip(call.tokens, |sum, one| sum + f64::from(one));
         Part {
             kind,
             label,
             name: requests.labels.text(label).to_owned(),
-            count: mean(&|_| 1.0),
-            seconds: mean(&|node| lengths_ns[node as usize] as f64 / 1e9),
-            tokens: ByToken {
-                input: tokens(|all| all.input),
-                cache_write: tokens(|all| all.cache_write),
-                cache_read: tokens(|all| all.cache_read),
-                output: tokens(|all| all.output),
-            },
-            prices: prices(nodes.iter().map(|node| requests.node(*node))).filter(|_| kind == RowKind::Model),
+            count: nodes.len() as f64 / count,
+            seconds: nodes.iter().map(|node| lengths_ns[*node as usize] as f64 / 1e9).sum::<f64>() / count,
+            tokens: calls.clone().fold(ByToken::default(), add).map(|total| total / count),
+            prices: prices(calls).filter(|_| kind == RowKind::Model),
         }
     };
     let mut parts: Vec<Part> = members.into_iter().map(part).collect();
@@ -222,14 +196,9 @@ fn parts(requests: &Requests, deck: &Deck, lengths_ns: &[i64]) -> Vec<Part> {
 }
 
 fn jobs(Workload { requests, are_runs, .. }: &Workload, deck: &Deck) -> Vec<(String, Sample)> {
-    let mut all: BTreeMap<&str, Sample> = BTreeMap::new();
-    let nodes =
-        deck.cards.iter().flat_map(|card| requests.nodes_of(card.request)).map(|node| requests.node(node));
-    for job in nodes.filter(|node| node.is_queued) {
-        let name = if *are_runs { requests.labels.text(job.label) } else { "worker" };
-        all.entry(name).or_default().push(job.recorded_ns() as f64 / 1e9);
-    }
-    all.into_iter().map(|(name, seconds)| (name.to_owned(), seconds)).collect()
+    let name = |job: &Node| if *are_runs { requests.labels.text(job.label) } else { "worker" };
+    let jobs = deck.nodes(requests).filter(|node| node.is_queued).map(|job| (name(job), job.recorded_s()));
+    grouped(jobs).into_iter().map(|(name, seconds)| (name.to_owned(), Sample::from_iter(seconds))).collect()
 }
 
 /// The prices per token that reproduce the recorded costs of `calls`.
@@ -242,10 +211,6 @@ fn prices<'n>(calls: impl Iterator<Item = &'n Node> + Clone) -> Option<ByToken<f
     let total: f64 = points.clone().map(|(_, cost)| cost).sum();
     let error: f64 = points.map(|(tokens, cost)| (dot(fitted, tokens) - cost).abs()).sum();
     let [input, output, cache_read, cache_write] = fitted;
-    (total > 0.0 && error <= COST_ERROR_MAX * total).then_some(ByToken {
-        input,
-        cache_write,
-        cache_read,
-        output,
-    })
+    let prices = ByToken { input, cache_write, cache_read, output };
+    (total > 0.0 && error <= COST_ERROR_MAX * total).then_some(prices)
 }

@@ -3,15 +3,14 @@
 //! The requests are put into bins in the order of their arrival. Adjacent bins form the windows that maximize the normal
 //! log-likelihood of one property of the requests, minus a penalty for each.
 
-use ceiling_model::internal::RowKind;
 use ceiling_study::analysis::Estimate;
 
 use super::checks::PEAK_S_MIN;
-use super::deck::{Card, Deck};
-use crate::common::Sample;
+use super::deck::Deck;
+use crate::common::{Sample, distinct, highest, mean_of, quantile_of};
 use crate::limits::{TokenFit, terms, thresholds};
 use crate::requests::load::{Load, Profile};
-use crate::requests::{Node, Outcome, Requests, WorkKind, Workload};
+use crate::requests::{Node, Requests, WorkKind, Workload};
 
 const BIN_COUNT_MAX: usize = 40;
 /// The fewest requests in a bin. A window has at least two bins.
@@ -37,15 +36,10 @@ type Start = (f64, u16);
 /// Returns the phases of a load that varies. If their requests differ, sorts `deck` into windows.
 pub(super) fn phases(workload: &Workload, load: &Load, deck: &mut Deck) -> Vec<Phase> {
     let has_times = load.schedule.is_none() && workload.kind != WorkKind::Requests;
-    let steady = || Some(Profile::along(&workload.recordings[load.peak_index])?.flattened());
+    let steady = || Profile::steady(&workload.recordings[load.peak_index]);
     let Some(cycle) = load.profile.clone().or_else(steady).filter(|_| has_times) else { return Vec::new() };
-    let is_of_peak = |card: &&Card| usize::from(card.recording) == load.peak_index;
-    let mut cards: Vec<(f64, u32)> = deck
-        .cards
-        .iter()
-        .filter(is_of_peak)
-        .map(|card| (cycle.offset_s(card.arrived_ns), card.request))
-        .collect();
+    let of_peak = deck.cards.iter().filter(|card| usize::from(card.recording) == load.peak_index);
+    let mut cards: Vec<_> = of_peak.map(|card| (cycle.offset_s(card.arrived_ns), card.request)).collect();
     cards.sort_by(|one, other| one.0.total_cmp(&other.0));
     let mut properties = Vec::from(properties(&workload.requests, &cards));
     // While a queue grows, the later requests wait for unrecorded ones, so their durations keep some waits. Their tokens do not.
@@ -53,9 +47,8 @@ pub(super) fn phases(workload: &Workload, load: &Load, deck: &mut Deck) -> Vec<P
         properties.truncate(1);
     }
     let starts = windows(&properties, &cards, &cycle).unwrap_or(vec![(0.0, 0)]);
-    let window_at = |offset_s: f64| starts[starts.partition_point(|start| start.0 <= offset_s) - 1].1;
     if starts.len() > 1 {
-        deck.sort_into_windows(load, |card| window_at(cycle.offset_s(card.arrived_ns)));
+        deck.sort_into_windows(load, |card| window_at(&starts, cycle.offset_s(card.arrived_ns)));
     } else if load.profile.is_none() {
         return Vec::new();
     }
@@ -65,18 +58,16 @@ pub(super) fn phases(workload: &Workload, load: &Load, deck: &mut Deck) -> Vec<P
     offsets_s.dedup();
     offsets_s.push(cycle.seconds());
     let phase = |ends_s: &[f64]| {
-        let own = cycle.offsets_s().take_while(|(_, offset_s)| *offset_s <= ends_s[0]).last();
-        Phase {
-            name: cycle.name(ends_s[0]),
-            offset_s: ends_s[0],
-            seconds: ends_s[1] - ends_s[0],
-            rate_hz: own
-                .filter(|_| load.profile.is_some())
-                .map(|(own, _)| cycle.estimate(own.rate_hz(), own.count)),
-            window: window_at(ends_s[0]),
-        }
+        let (offset_s, seconds) = (ends_s[0], ends_s[1] - ends_s[0]);
+        let own = cycle.offsets_s().take_while(|own| own.1 <= offset_s && load.profile.is_some()).last();
+        let rate_hz = own.map(|(own, _)| cycle.estimate(own.rate_hz(), own.count));
+        Phase { name: cycle.name(offset_s), offset_s, seconds, rate_hz, window: window_at(&starts, offset_s) }
     };
     offsets_s.windows(2).map(phase).collect()
+}
+
+fn window_at(starts: &[Start], offset_s: f64) -> u16 {
+    starts[starts.partition_point(|start| start.0 <= offset_s) - 1].1
 }
 
 /// The highest product of a phase's load and the mean of its `latencies`, which are in the order of the deck.
@@ -85,7 +76,7 @@ pub(super) fn busy_s(phases: &[Phase], deck: &Deck, latencies: &Sample) -> f64 {
     let peak_hz = phases.iter().map(rate_hz).fold(0.0, f64::max);
     let of_phase = |phase: &Phase| {
         let own = deck.cards.iter().zip(latencies.values()).filter(|(card, _)| card.window == phase.window);
-        own.map(|(_, seconds)| *seconds).collect::<Sample>().mean_s() * rate_hz(phase) / peak_hz
+        mean_of(own.map(|(_, seconds)| *seconds)) * rate_hz(phase) / peak_hz
     };
     phases.iter().map(of_phase).reduce(f64::max).unwrap_or(latencies.mean_s())
 }
@@ -94,12 +85,10 @@ pub(super) fn busy_s(phases: &[Phase], deck: &Deck, latencies: &Sample) -> f64 {
 fn windows(properties: &[Vec<f64>], cards: &[(f64, u32)], cycle: &Profile) -> Option<Vec<Start>> {
     let bin_count = Some((cards.len() / BIN_SIZE_MIN).min(BIN_COUNT_MAX)).filter(|count| *count >= 4)?;
     let edges: Vec<usize> = (0..=bin_count).map(|bin| bin * cards.len() / bin_count).collect();
-
-    let partitions = properties.iter().map(|values| Partition::fit(values, &edges));
-    let best = partitions.max_by(|one, other| one.gain.total_cmp(&other.gain))?;
-    (best.gain >= thresholds::WINDOW_GAIN_MIN.get() / 2.0).then_some(())?;
+    let (best, gain) = highest(properties.iter().map(|values| partition(values, &edges)), |one| one.1)?;
+    (gain >= thresholds::WINDOW_GAIN_MIN.get() / 2.0).then_some(())?;
     let mut starts: Vec<Start> = Vec::new();
-    for (first, window) in best.starts {
+    for (first, window) in best {
         let offset_s = if first == 0 { 0.0 } else { snapped(cards[first].0, cycle) };
         starts.retain(|start| start.0 < offset_s);
         if offset_s < cycle.seconds() && starts.last().is_none_or(|last| last.1 != window) {
@@ -107,13 +96,11 @@ fn windows(properties: &[Vec<f64>], cards: &[(f64, u32)], cycle: &Profile) -> Op
         }
     }
     // Number the windows that are left.
-    let mut numbers: Vec<u16> = starts.iter().map(|start| start.1).collect();
-    numbers.sort_unstable();
-    numbers.dedup();
+    let numbers = distinct(starts.iter().map(|start| start.1));
     starts.iter_mut().for_each(|start| start.1 = numbers.partition_point(|number| *number < start.1) as u16);
-    let window_of = |card: &(f64, u32)| starts[starts.partition_point(|start| start.0 <= card.0) - 1].1;
     let of_window = |window: usize, values: &[f64]| -> Sample {
-        let own = cards.iter().zip(values).filter(|(card, _)| usize::from(window_of(card)) == window);
+        let own =
+            cards.iter().zip(values).filter(|(card, _)| usize::from(window_at(&starts, card.0)) == window);
         own.map(|(_, value)| *value).collect()
     };
     let ends_s = || starts.iter().skip(1).map(|start| start.0).chain([cycle.seconds()]);
@@ -142,83 +129,58 @@ fn snapped(offset_s: f64, cycle: &Profile) -> f64 {
 
 /// For each request: its tokens, its work, its time outside the models, and its model time relative to its tokens.
 fn properties(requests: &Requests, cards: &[(f64, u32)]) -> [Vec<f64>; 4] {
-    let nodes = |request: u32| requests.nodes_of(request).map(|node| requests.node(node));
-    let is_call = |node: &&Node| node.kind == RowKind::Model && node.outcome == Outcome::Done;
-    let seconds = |node: &Node| node.own_ns as f64 / 1e9;
-    let calls = cards.iter().flat_map(|card| nodes(card.1)).filter(is_call);
-    let token_fit = TokenFit::fit(calls.map(|call| (terms(call), seconds(call))));
+    let calls = |request: u32| requests.spans_of(request).iter().filter(|node| node.is_answer());
+    let token_fit = TokenFit::of_calls(cards.iter().flat_map(|card| calls(card.1)));
     let of_request = |request: u32| {
-        let of_calls =
-            |amount: &dyn Fn(&Node) -> f64| nodes(request).filter(is_call).map(amount).sum::<f64>();
-        let (work_s, model_s): (f64, f64) = (nodes(request).map(seconds).sum(), of_calls(&seconds));
-        let slowness =
-            if model_s > 0.0 { model_s / of_calls(&|call| token_fit.seconds(terms(call))) } else { 1.0 };
-        [
-            of_calls(&|call| call.tokens.values().map(f64::from).iter().sum()),
-            work_s,
-            work_s - model_s,
-            slowness,
-        ]
+        let work_s: f64 = requests.spans_of(request).iter().map(Node::own_s).sum();
+        let model_s: f64 = calls(request).map(Node::own_s).sum();
+        let expected_s: f64 = calls(request).map(|call| token_fit.seconds(terms(call))).sum();
+        let slowness = if model_s > 0.0 { model_s / expected_s } else { 1.0 };
+        [calls(request).map(Node::all_tokens).sum(), work_s, work_s - model_s, slowness]
     };
     let all: Vec<[f64; 4]> = cards.iter().map(|card| of_request(card.1)).collect();
     std::array::from_fn(|index| all.iter().map(|values| values[index]).collect())
 }
 
-/// The most likely parts of a sequence.
-struct Partition {
-    /// The index of the first value of each part, and its window.
-    starts: Vec<(usize, u16)>,
-    /// The penalized gain in log-likelihood over one part.
-    gain: f64,
-}
-
-impl Partition {
-    /// `edges` are the indices at which a part may start or end.
-    fn fit(values: &[f64], edges: &[usize]) -> Partition {
-        // The logarithm tames heavy tails, and the offset admits zeros.
-        let offset = 0.1 * values.iter().sum::<f64>() / values.len() as f64 + 1e-9;
-        let logs: Vec<f64> = values.iter().map(|value| libm::log(value.max(0.0) + offset)).collect();
-        let mean = logs.iter().sum::<f64>() / logs.len() as f64;
-        let sums: Vec<f64> =
-            edges.iter().map(|edge| logs[..*edge].iter().map(|log| log - mean).sum()).collect();
-        let part =
-            |from: usize, until: usize| (sums[until] - sums[from], (edges[until] - edges[from]) as f64);
-        // Neighbors may be alike, as in a session. The differences of adjacent bins then show more noise than single values do.
-        let bin_mean = |bin: usize| part(bin, bin + 1).0 / part(bin, bin + 1).1;
-        let differences: Sample =
-            (2..edges.len()).map(|end| (bin_mean(end - 1) - bin_mean(end - 2)).abs()).collect();
-        let of_values = logs.windows(2).map(|pair| (pair[1] - pair[0]) * (pair[1] - pair[0])).sum::<f64>()
-            / (2 * logs.len()) as f64;
-        let variance =
-            of_values.max(part(0, 1).1 * differences.quantile(0.5) * differences.quantile(0.5)).max(1e-4);
-        let (likelihood, penalty) = (
-            |(sum, count): (f64, f64)| sum * sum / count / (2.0 * variance),
-            thresholds::WINDOW_GAIN_MIN.get() / 2.0,
-        );
-        // For each edge: the best score up to it, and the edge at which its last part starts.
-        let mut best = vec![(penalty, 0), (f64::MIN, 0)];
-        for until in 2..edges.len() {
-            let scores =
-                (0..until - 1).map(|from| (best[from].0 + likelihood(part(from, until)) - penalty, from));
-            best.extend(scores.max_by(|one, other| one.0.total_cmp(&other.0)));
-        }
-        let mut cuts: Vec<usize> =
-            std::iter::successors(Some(edges.len() - 1), |until| (*until > 0).then(|| best[*until].1))
-                .collect();
-        cuts.reverse();
-        let mut windows: Vec<(f64, f64)> = Vec::new();
-        let start = |ends: &[usize]| {
-            let own = part(ends[0], ends[1]);
-            let joined = |other: (f64, f64)| (own.0 + other.0, own.1 + other.1);
-            let alike = windows.iter().position(|other| {
-                likelihood(own) + likelihood(*other) - likelihood(joined(*other)) < penalty
-            });
-            match alike {
-                Some(window) => windows[window] = joined(windows[window]),
-                None => windows.push(own),
-            }
-            (edges[ends[0]], alike.unwrap_or(windows.len() - 1) as u16)
-        };
-        Partition { starts: cuts.windows(2).map(start).collect(), gain: best[edges.len() - 1].0 }
+/// The most likely parts of a sequence, which may start or end at the indices `edges`. Returns the first index and the window of
+/// each, and the penalized gain in log-likelihood over one part.
+fn partition(values: &[f64], edges: &[usize]) -> (Vec<(usize, u16)>, f64) {
+    // The logarithm tames heavy tails, and the offset admits zeros.
+    let offset = 0.1 * values.iter().sum::<f64>() / values.len() as f64 + 1e-9;
+    let logs: Vec<f64> = values.iter().map(|value| libm::log(value.max(0.0) + offset)).collect();
+    let mean = logs.iter().sum::<f64>() / logs.len() as f64;
+    let sums: Vec<f64> = edges.iter().map(|edge| logs[..*edge].iter().map(|log| log - mean).sum()).collect();
+    let part = |from: usize, until: usize| (sums[until] - sums[from], (edges[until] - edges[from]) as f64);
+    // Neighbors may be alike, as in a session. The differences of adjacent bins then show more noise than single values do.
+    let bin_mean = |bin: usize| part(bin, bin + 1).0 / part(bin, bin + 1).1;
+    let median = quantile_of((2..edges.len()).map(|end| (bin_mean(end - 1) - bin_mean(end - 2)).abs()), 0.5);
+    let squares = logs.windows(2).map(|pair| (pair[1] - pair[0]) * (pair[1] - pair[0]));
+    let of_values = squares.sum::<f64>() / (2 * logs.len()) as f64;
+    let variance = of_values.max(part(0, 1).1 * median * median).max(1e-4);
+    let likelihood = |(sum, count): (f64, f64)| sum * sum / count / (2.0 * variance);
+    let penalty = thresholds::WINDOW_GAIN_MIN.get() / 2.0;
+    // For each edge: the best score up to it, and the edge at which its last part starts.
+    let mut best = vec![(penalty, 0), (f64::MIN, 0)];
+    for until in 2..edges.len() {
+        let scores =
+            (0..until - 1).map(|from| (best[from].0 + likelihood(part(from, until)) - penalty, from));
+        best.extend(highest(scores, |score| score.0));
     }
+    let mut cuts: Vec<usize> =
+        std::iter::successors(Some(edges.len() - 1), |until| (*until > 0).then(|| best[*until].1)).collect();
+    cuts.reverse();
+    let mut windows: Vec<(f64, f64)> = Vec::new();
+    let start = |ends: &[usize]| {
+        let own = part(ends[0], ends[1]);
+        let joined = |other: (f64, f64)| (own.0 + other.0, own.1 + other.1);
+        let is_alike =
+            |other: &(f64, f64)| likelihood(own) + likelihood(*other) - likelihood(joined(*other)) < penalty;
+        let alike = windows.iter().position(is_alike);
+        match alike {
+            Some(window) => windows[window] = joined(windows[window]),
+            None => windows.push(own),
+        }
+        (edges[ends[0]], alike.unwrap_or(windows.len() - 1) as u16)
+    };
+    (cuts.windows(2).map(start).collect(), best[edges.len() - 1].0)
 }

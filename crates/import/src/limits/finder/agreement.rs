@@ -4,45 +4,37 @@ use ceiling_model::internal::Counted;
 
 use super::Finder;
 use super::groups::Group;
+use super::rejections::Attempts;
 use crate::common::Occupancy;
 use crate::limits::{Evidence, Limit, Subject, Supply, thresholds};
-use crate::requests::{Node, Outcome, Requests};
+use crate::requests::Outcome;
 
 const MINUTE_NS: i64 = 60_000_000_000;
 /// Some providers enforce a quota on requests in windows of this length.
 const SHORT_WINDOW_NS: i64 = 10_000_000_000;
-
-/// The calls of one recording, in the order of their starts.
-struct Attempts<'a> {
-    accepted: Vec<&'a Node>,
-    rejected_ns: Vec<i64>,
-    /// The number of calls for which each stands.
-    weight: f64,
-}
 
 impl Finder<'_> {
     /// Marks the given limits of `models` that the recordings contradict. Removes a measured quota if a given one explains
     /// its rejections.
     pub(super) fn check_agreement(&mut self, models: &Group) {
         let members = self.groups.members(self.requests, models);
-        let real = members.iter().zip(self.recordings).filter(|(_, one)| one.probe_clients().is_none());
-        let all: Vec<Attempts<'_>> =
-            real.map(|(nodes, one)| Attempts::new(self.requests, nodes, one.weight)).collect();
-        let rejected_count: usize = all.iter().map(|one| one.rejected_ns.len()).sum();
+        let real = members.iter().zip(self.recordings).filter(|(_, one)| !one.is_probe());
+        let attempts = |nodes| Attempts::new(self.requests, self.requests.select(nodes).collect(), i64::MIN);
+        let all: Vec<_> = real.map(|(nodes, one)| (attempts(nodes), one.weight)).collect();
+        let rejected_count: usize = all.iter().map(|(one, _)| one.rejected_ns.len()).sum();
         let has_rejections = rejected_count >= thresholds::REJECTION_COUNT_MIN.count();
         let is_given = |limit: &Limit| {
             limit.evidence == Evidence::Given && matches!(limit.subject, Subject::Models { .. })
         };
         let (mut by_quota, mut by_slots) = (false, false);
         for limit in self.limits.iter_mut().filter(|limit| is_given(limit)) {
-            let explained_count: usize =
-                all.iter().map(|one| one.explained_count(self.requests, limit.supply)).sum();
-            let explains = has_rejections && 2 * explained_count > rejected_count;
+            let explained = all.iter().map(|(one, weight)| one.explained_count(limit.supply, *weight));
+            let explains = has_rejections && 2 * explained.sum::<usize>() > rejected_count;
             let Supply::PerMinute(counts, amount) = limit.supply else {
                 by_slots |= explains;
                 continue;
             };
-            if all.iter().any(|one| one.exceed(self.requests, counts, amount)) {
+            if all.iter().any(|(one, weight)| one.exceed(counts, amount, *weight)) {
                 limit.exceed("the provider has accepted more during the recording");
             } else if explains && !limit.is_exceeded {
                 (limit.conflict, by_quota) = (None, true);
@@ -54,53 +46,41 @@ impl Finder<'_> {
                 && limit.subject.labels() == models.labels
         };
         self.limits.retain(|limit| !(by_quota && is_repeated(limit)));
-        if has_rejections
-            && !by_quota
-            && !by_slots
-            && self.limits.iter().all(|limit| limit.evidence != Evidence::Rejections)
-        {
+        let is_measured = self.limits.iter().any(|limit| limit.evidence == Evidence::Rejections);
+        if has_rejections && !by_quota && !by_slots && !is_measured {
             let conflict = format!("{rejected_count} calls were rejected while less of it was in use");
-            self.limits
-                .iter_mut()
-                .filter(|limit| is_given(limit))
-                .for_each(|limit| _ = limit.conflict.get_or_insert(conflict.clone()));
+            for limit in self.limits.iter_mut().filter(|limit| is_given(limit)) {
+                limit.conflict.get_or_insert(conflict.clone());
+            }
         }
     }
 }
 
-impl<'a> Attempts<'a> {
-    fn new(requests: &'a Requests, nodes: &[u32], weight: f64) -> Self {
-        let (rejected, accepted): (Vec<&Node>, Vec<&Node>) =
-            nodes.iter().map(|node| requests.node(*node)).partition(|call| call.outcome == Outcome::Rejected);
-        Attempts { accepted, rejected_ns: rejected.iter().map(|call| call.start_ns).collect(), weight }
-    }
-
+/// Each call stands for `weight` calls.
+impl Attempts<'_> {
     /// Whether the accepted calls have used more than a quota of `amount` per minute allows.
-    fn exceed(&self, requests: &Requests, counts: Counted, amount: f64) -> bool {
-        let (charge, capacity) = (requests.charges(counts), 2.0 * amount * self.weight.sqrt());
+    fn exceed(&self, counts: Counted, amount: f64, weight: f64) -> bool {
+        let (charge, capacity) = (self.requests.charges(counts), 2.0 * amount * weight.sqrt());
         let (mut available, mut last_ns) = (capacity, self.accepted.first().map_or(0, |call| call.start_ns));
         self.accepted.iter().filter(|call| call.outcome == Outcome::Done).any(|call| {
-            let refill =
-                thresholds::QUOTA_EXCESS_FACTOR_MAX.get() * amount * (call.start_ns - last_ns) as f64
-                    / MINUTE_NS as f64;
-            (available, last_ns) =
-                ((available + refill).min(capacity) - self.weight * charge(call), call.start_ns);
+            let elapsed_ns = (call.start_ns - std::mem::replace(&mut last_ns, call.start_ns)) as f64;
+            let refill = thresholds::QUOTA_EXCESS_FACTOR_MAX.get() * amount * elapsed_ns / MINUTE_NS as f64;
+            available = (available + refill).min(capacity) - weight * charge(call);
             available < 0.0
         })
     }
 
     /// The number of rejections at which nearly all of `supply` was in use.
-    fn explained_count(&self, requests: &Requests, supply: Supply) -> usize {
+    fn explained_count(&self, supply: Supply, weight: f64) -> usize {
         // In a sample, the use at an instant is too low by chance half of the time.
-        let least = thresholds::EXPLAINING_USE_RATIO.get() * supply.amount()
-            / self.weight
-            / self.weight.min(4.0).sqrt();
+        let least =
+            thresholds::EXPLAINING_USE_RATIO.get() * supply.amount() / weight / weight.min(4.0).sqrt();
         let Supply::PerMinute(counts, _) = supply else {
-            let occupancy = Occupancy::new(self.accepted.iter().map(|call| (call.start_ns, call.end_ns)));
-            let least = if self.weight > 1.0 { least.floor() } else { least };
+            let occupancy = Occupancy::new(self.accepted.iter().map(|call| call.times()));
+            let least = if weight > 1.0 { least.floor() } else { least };
             return self.rejected_ns.iter().filter(|at_ns| f64::from(occupancy.at(**at_ns)) >= least).count();
         };
-        let charge = requests.charges(counts);
+        let charge = self.requests.charges(counts);
         let mut totals = vec![0.0];
         self.accepted.iter().for_each(|call| totals.push(totals[totals.len() - 1] + charge(call)));
         let until = |at_ns: i64| totals[self.accepted.partition_point(|call| call.start_ns <= at_ns)];

@@ -5,9 +5,9 @@
 
 use ceiling_scenario::internal::EvidenceCheck;
 
-use super::plateau::{Hold, Shape, holds, lane_count, lanes};
+use super::plateau::{Hold, Shape, holds, lane_count, lanes, occupancy};
 use super::{Finder, Finding, waits};
-use crate::common::{Caveat, Occupancy, Sample, peak};
+use crate::common::{Caveat, Occupancy, Sample, quantile_of, sorted};
 use crate::limits::{Evidence, Limit, Placement, Subject, Supply, contention, thresholds};
 use crate::requests::{Label, Node, Outcome, Requests, WorkKind};
 
@@ -46,20 +46,18 @@ impl Finder<'_> {
         groups.retain(|group| group.is_queued);
         let are_jobs = self.kind == WorkKind::Jobs;
         let all = self.test(groups, |_, nodes, _| find(self.requests, nodes));
-        let describe = |mut limit: Limit, &Workers { busy_ratio, has_hosts, .. }: &Workers| {
+        self.accept(all, Evidence::Backlog, remove_waits, |limit, &Workers { busy_ratio, has_hosts, .. }| {
             if are_jobs || has_hosts {
                 limit.subject = workers(limit.subject.labels().to_vec());
             }
-            limit.remarks.extend((busy_ratio < 0.9).then(|| {
+            if busy_ratio < 0.9 {
                 let what = format!(
                     "the workers were idle for {:.0} % of the time while jobs waited, which counts as part of each job",
                     100.0 * (1.0 - busy_ratio)
                 );
-                Caveat::warning(what, "check whether they poll, or whether their number varies")
-            }));
-            Limit { evidence: Evidence::Backlog, ..limit }
-        };
-        self.accept(all, remove_waits, describe);
+                limit.remark(what, "check whether they poll, or whether their number varies");
+            }
+        });
     }
 
     /// Adds the workers that a job log names as a lower bound, unless its jobs have another limit.
@@ -73,10 +71,9 @@ impl Finder<'_> {
         let what = format!(
             "there are only the {count} workers that the log names; too few jobs waited for them to show that"
         );
-        let remark =
-            Caveat { underestimates: true, ..Caveat::warning(what, "state their number with `--workers N`") };
-        let limit = Limit::new(workers(group.labels), Supply::Slots(count), 0);
-        self.limits.push(Limit { evidence: Evidence::Assumed, remarks: vec![remark], ..limit });
+        let remark = Caveat::warning(what, "state their number with `--workers N`");
+        let limit = Limit::new(workers(group.labels), Supply::Slots(count), Evidence::Assumed, 0);
+        self.limits.push(Limit { remarks: vec![Caveat { underestimates: true, ..remark }], ..limit });
     }
 
     /// Questions the workers that no detector has found, if jobs have waited under load while some of them were idle.
@@ -107,13 +104,12 @@ fn named_count(requests: &Requests, nodes: &[u32]) -> Option<u32> {
     let holds = holds(requests, nodes, Shape::PerHost);
     // Rounded timestamps cause small overlaps.
     let overlaps = holds.windows(2).filter(|pair| {
-        let shorter_ns = pair.iter().map(|hold| hold.until_ns - hold.from_ns).min().unwrap_or(0);
+        let shorter_ns = pair.iter().map(Hold::length_ns).min().unwrap_or(0);
         pair[0].lane == pair[1].lane && pair[1].from_ns < pair[0].until_ns - shorter_ns / 10
     });
     let do_stay = holds.len() >= thresholds::WORKER_JOB_COUNT_MIN.count() * lanes(&holds).count();
-    let running_count = peak(holds.iter().map(|hold| (hold.from_ns, hold.until_ns)));
     (holds.first()?.lane != 0 && do_stay && 10 * overlaps.count() <= holds.len())
-        .then(|| lane_count(&holds).max(running_count.min(lanes(&holds).count() as u32)))
+        .then(|| lane_count(&holds).max(occupancy(&holds, 0).peak().min(lanes(&holds).count() as u32)))
 }
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<Workers>> {
@@ -123,27 +119,23 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<Workers>> {
     let fetch_ns =
         if busy_ratio < PROMPT_RATIO { (backlog.mean_ns * (1.0 / busy_ratio - 1.0)) as i64 } else { 0 };
     let has_hosts = backlog.jobs.iter().any(|job| job.host != backlog.jobs[0].host);
-    Some(Finding {
-        supply: Supply::Slots(slots as u32),
-        score: backlog.overdue_count as f64 * mean / slots,
-        count: backlog.overdue_count,
-        detail: Workers { busy_ratio, fetch_ns, has_hosts },
-    })
+    let (count, detail) = (backlog.overdue_count, Workers { busy_ratio, fetch_ns, has_hosts });
+    Some(Finding { supply: Supply::Slots(slots as u32), score: count as f64 * mean / slots, count, detail })
 }
 
 impl<'a> Backlog<'a> {
     /// Returns `None` if too few jobs were overdue.
     fn measure(requests: &'a Requests, nodes: &[u32]) -> Option<Self> {
-        let mut jobs: Vec<&Node> = nodes.iter().map(|node| requests.node(*node)).collect();
-        jobs.retain(|job| job.outcome != Outcome::Rejected);
+        let mut jobs: Vec<&Node> =
+            requests.select(nodes).filter(|job| job.outcome != Outcome::Rejected).collect();
         jobs.sort_by_key(|job| (job.start_ns - job.wait_ns, job.start_ns));
-        let running = Occupancy::new(jobs.iter().map(|job| (job.start_ns, job.end_ns)));
-        let usual_ns = jobs.iter().map(|job| job.wait_ns as f64).collect::<Sample>().quantile(0.1) as i64;
+        let running = Occupancy::new(jobs.iter().map(|job| job.times()));
+        let usual_ns = quantile_of(jobs.iter().map(|job| job.wait_ns as f64), 0.1) as i64;
         let mean_ns = 1e9 * running.total_s() / jobs.len() as f64;
         let due_ns = usual_ns + ((thresholds::OVERDUE_RATIO.get() * mean_ns) as i64).max(requests.tick_ns);
-        let overdue =
-            jobs.iter().filter(|job| job.wait_ns > due_ns && requests.list[job.request as usize].is_inner);
-        let overdue: Vec<(i64, i64)> =
+        let inner = jobs.iter().filter(|job| requests.list[job.request as usize].is_inner);
+        let overdue = inner.filter(|job| job.wait_ns > due_ns);
+        let overdue: Vec<_> =
             overdue.map(|job| (job.start_ns - job.wait_ns + due_ns, job.start_ns)).collect();
         (overdue.len() >= thresholds::OVERDUE_COUNT_MIN.count()).then_some(())?;
         let levels = instants(&overdue).map(|at_ns| running.at(at_ns).into()).collect();
@@ -164,9 +156,8 @@ impl<'a> Backlog<'a> {
         let (count, mean) = (f64::from(named_count(self.requests, nodes)?), self.levels.mean_s());
         let pause = |pair: &[Hold]| {
             let pause_ns = pair[1].from_ns - pair[0].until_ns;
-            let has_waited =
-                pair[0].lane == pair[1].lane && self.requests.node(pair[1].node).wait_ns > pause_ns;
-            has_waited.then_some(pause_ns as f64)
+            let has_waited = self.requests.node(pair[1].node).wait_ns > pause_ns;
+            (pair[0].lane == pair[1].lane && has_waited).then_some(pause_ns as f64)
         };
         let pauses: Sample =
             holds(self.requests, nodes, Shape::PerHost).windows(2).filter_map(pause).collect();
@@ -179,18 +170,16 @@ impl<'a> Backlog<'a> {
 
     /// Whether a job is overdue much more often if it finds at least `level` others that run or wait.
     fn depends_on_load(&self, level: f64) -> bool {
-        let mut ends_ns: Vec<i64> = self.jobs.iter().map(|job| job.end_ns).collect();
-        ends_ns.sort_unstable();
-        // By whether a job found that many: the number of overdue jobs, and of all.
-        let mut counts = [(0.0, 0.0); 2];
+        let ends_ns = sorted(self.jobs.iter().map(|job| job.end_ns));
+        // By whether a job found that many: whether it was overdue.
+        let mut overdue = <[Sample; 2]>::default();
         let all = self.jobs.iter().enumerate();
         for (index, job) in all.filter(|(_, job)| self.requests.list[job.request as usize].is_inner) {
             let ended_count = ends_ns.partition_point(|end_ns| *end_ns <= job.start_ns - job.wait_ns);
-            let (overdue_count, count) =
-                &mut counts[usize::from(index.saturating_sub(ended_count) as f64 >= level)];
-            (*overdue_count, *count) = (*overdue_count + f64::from(job.wait_ns > self.due_ns), *count + 1.0);
+            let is_full = index.saturating_sub(ended_count) as f64 >= level;
+            overdue[usize::from(is_full)].push((job.wait_ns > self.due_ns).into());
         }
-        let [free, full] = counts.map(|(overdue_count, count)| overdue_count / f64::max(count, 1.0));
+        let [free, full] = overdue.map(|all| all.mean_s());
         free <= thresholds::FREE_OVERDUE_RATIO_MAX.get() * full && full > 0.0
     }
 

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use super::plateau::{Hold, Plateau, lane_count, lanes, owner};
+use super::plateau::{Hold, Plateau, lane_count, lanes, occupancy, owner};
 use super::queue::{Call, Calls};
 use super::{Finder, waits};
 use crate::common::{Occupancy, Sample, normal_scores};
@@ -31,17 +31,12 @@ impl Finder<'_> {
         let all = pieces(self.requests);
         for ((process, recording), pieces) in &all {
             let recording = &self.recordings[usize::from(*recording)];
-            let is_of_users = |limit: &Limit| {
-                recording.user_count.is_some_and(|users| f64::from(users) <= limit.supply.amount())
-            };
             let limit = (!recording.is_sampled()).then(|| find(self.requests, *process, pieces)).flatten();
-            if let Some(limit) = limit.filter(|limit| !is_of_users(limit)) {
-                found
-                    .entry(*process)
-                    .and_modify(|known| {
-                        *known = if limit.count > known.count { limit.clone() } else { known.clone() }
-                    })
-                    .or_insert(limit);
+            if let Some(limit) = limit
+                && recording.user_count.is_none_or(|users| f64::from(users) > limit.supply.amount())
+                && found.get(process).is_none_or(|known| limit.count > known.count)
+            {
+                found.insert(*process, limit);
             }
         }
         for ((process, _), pieces) in all {
@@ -56,38 +51,28 @@ impl Finder<'_> {
 /// Whether the gaps before `nodes`, which are sorted by their start, are long, and long for different requests at the
 /// same time. Their process is then short of CPU, even if no core shows.
 pub(crate) fn is_lagging(requests: &Requests, nodes: &[u32]) -> bool {
-    let gap_ns = |node: &u32| waits::before_ns(requests, *node);
     let mut nodes = nodes.to_vec();
     nodes.dedup_by_key(|node| requests.node(*node).request);
-    let gaps_ns: Vec<i64> = nodes.iter().map(gap_ns).collect();
-    let recorded_ns: f64 = nodes.iter().map(|node| requests.node(*node).recorded_ns() as f64).sum();
-    if nodes.len() < 2 * thresholds::SPAN_COUNT_MIN.count()
-        || gaps_ns.iter().map(|gap_ns| *gap_ns as f64).sum::<f64>()
-            < thresholds::LAG_RATIO_MIN.get() * recorded_ns
-    {
-        return false;
-    }
-    let scores = normal_scores(&gaps_ns);
-    scores.windows(2).map(|pair| pair[0] * pair[1]).sum::<f64>()
-        >= thresholds::LAG_CORRELATION_MIN.get() * scores.len() as f64
+    let gaps_ns: Vec<i64> = nodes.iter().map(|node| waits::before_ns(requests, *node)).collect();
+    let recorded_ns: f64 = requests.select(&nodes).map(|node| node.recorded_ns() as f64).sum();
+    let products = || normal_scores(&gaps_ns).windows(2).map(|pair| pair[0] * pair[1]).sum::<f64>();
+    nodes.len() >= 2 * thresholds::SPAN_COUNT_MIN.count()
+        && gaps_ns.iter().map(|ns| *ns as f64).sum::<f64>() >= thresholds::LAG_RATIO_MIN.get() * recorded_ns
+        && products() >= thresholds::LAG_CORRELATION_MIN.get() * nodes.len() as f64
 }
 
 /// By process and recording: the gaps in which no wait was found, in the order of their requests.
 fn pieces(requests: &Requests) -> BTreeMap<(Label, u16), Vec<Piece>> {
     let mut all: BTreeMap<(Label, u16), Vec<Piece>> = BTreeMap::new();
-    for (index, node) in (0..).zip(&requests.nodes) {
+    for (index, node) in requests.indexed() {
         let Some(recording) = requests.request_of(index).recording else { continue };
         let is_after_rejection = requests.node(node.predecessor).outcome == Outcome::Rejected;
         let may_wait = node.may_wait || node.is_queued || node.wait_ns > 0;
-        let before = (
-            requests.node(node.parent),
-            node.start_ns,
-            if is_after_rejection || may_wait { 0 } else { node.gap_ns },
-            false,
-        );
-        for (span, until_ns, length_ns, is_tail) in [before, (node, node.end_ns, node.own_ns, true)] {
-            if span.process != Label::NONE && (length_ns > 0 || !is_tail && !is_after_rejection && !may_wait)
-            {
+        let before = (requests.node(node.parent), node.start_ns, node.gap_ns, false);
+        let before = (!is_after_rejection && !may_wait).then_some(before);
+        let tail = (node.own_ns > 0).then_some((node, node.end_ns, node.own_ns, true));
+        for (span, until_ns, length_ns, is_tail) in before.into_iter().chain(tail) {
+            if span.process != Label::NONE {
                 let (lane, owner) = (span.host, owner(requests, node.request));
                 let hold = Hold { lane, from_ns: until_ns - length_ns, until_ns, owner, node: index };
                 all.entry((span.process, recording)).or_default().push(Piece { hold, is_tail });
@@ -120,19 +105,16 @@ fn joined(requests: &Requests, pieces: &[Piece]) -> Vec<Hold> {
 
 fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> {
     let mut holds = joined(requests, pieces);
-    let limit = |cores, count, evidence| Limit {
-        evidence,
-        ..Limit::new(Subject::Cpu(process), Supply::Slots(cores), count)
-    };
+    let limit = |cores, count, by| Limit::new(Subject::Cpu(process), Supply::Slots(cores), by, count);
     let is_work = are_work(&holds);
-    holds.retain(|hold| hold.until_ns - hold.from_ns >= PLATEAU_GAP_NS_MIN);
+    holds.retain(|hold| hold.length_ns() >= PLATEAU_GAP_NS_MIN);
     if holds.len() < thresholds::SPAN_COUNT_MIN.count() {
         return None;
     }
     if let Some(plateau) = Plateau::find(&holds, requests.tick_ns) {
         return Some(limit(plateau.units * plateau.lane_count, plateau.handover_count, Evidence::Plateau));
     }
-    holds.retain(|hold| hold.until_ns - hold.from_ns >= QUEUE_GAP_NS_MIN);
+    holds.retain(|hold| hold.length_ns() >= QUEUE_GAP_NS_MIN);
     let call = |hold: &Hold| Call {
         start_ns: hold.from_ns,
         end_ns: hold.until_ns,
@@ -140,10 +122,9 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
         terms: [1.0, 0.0, 0.0],
         is_scored: requests.request_of(hold.node).is_inner,
     };
-    let largest = lanes(&holds)
-        .max_by_key(|lane| lane.len())
-        .filter(|lane| is_work && lane.len() >= thresholds::SPAN_COUNT_MIN.count())?;
-    let finding = Calls::new(largest.iter().map(call).collect()).find_server(false, 1..=1)?;
+    let largest = lanes(&holds).max_by_key(|lane| lane.len())?;
+    (is_work && largest.len() >= thresholds::SPAN_COUNT_MIN.count()).then_some(())?;
+    let finding = Calls::new(largest.iter().map(call).collect()).find_server(false, 1)?;
     Some(limit(lane_count(&holds), finding.count, Evidence::Queue))
 }
 
@@ -151,12 +132,11 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
 /// rate limiter also queues, but it is zero whenever a unit is free.
 fn are_work(holds: &[Hold]) -> bool {
     let lane = lanes(holds).max_by_key(|lane| lane.len()).unwrap_or_default();
-    let occupancy = Occupancy::new(lane.iter().map(|hold| (hold.from_ns, hold.until_ns)));
+    let occupancy = occupancy(lane, 0);
     let alone = lane.iter().filter(|hold| occupancy.at(hold.from_ns - 1) == 0);
-    let alone: Sample = alone.map(|hold| (hold.until_ns - hold.from_ns) as f64 / 1e9).collect();
-    alone.count() < thresholds::SPAN_COUNT_MIN.count()
-        || alone.mean_s() * lane.len() as f64
-            >= thresholds::CPU_WORK_RATIO_MIN.get() * occupancy.seconds_from(1)
+    let alone: Sample = alone.map(|hold| hold.length_ns() as f64 / 1e9).collect();
+    let least_s = thresholds::CPU_WORK_RATIO_MIN.get() * occupancy.seconds_from(1);
+    alone.count() < thresholds::SPAN_COUNT_MIN.count() || alone.mean_s() * lane.len() as f64 >= least_s
 }
 
 /// Divides the time of each core among the gaps that were open.
@@ -168,7 +148,7 @@ fn remove_waits(requests: &mut Requests, mut pieces: Vec<Piece>) {
         for Piece { hold, is_tail } in lane {
             let node = requests.node_mut(hold.node);
             *(if *is_tail { &mut node.own_ns } else { &mut node.gap_ns }) =
-                progress.between(hold.from_ns, hold.until_ns) as i64;
+                progress(hold.from_ns, hold.until_ns) as i64;
         }
     }
 }

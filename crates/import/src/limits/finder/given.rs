@@ -6,6 +6,7 @@ use super::backlog::workers;
 use super::groups::Group;
 use super::queue::{Calls, Server};
 use super::{Finder, waits};
+use crate::common::distinct;
 use crate::error::ImportError;
 use crate::limits::{Evidence, Given, Limit, Subject, Supply, thresholds};
 use crate::read::record::is_near;
@@ -26,17 +27,15 @@ impl Finder<'_> {
         finder.add_given(given, true)?;
         for limit in finder.limits.iter_mut().filter(|limit| limit.evidence == Evidence::Given) {
             // The response times of a single test may include the wait for the limit, which then sets the throughput.
-            if matches!(limit.supply, Supply::Slots(_))
-                && limit.conflict.is_none()
-                && reached > limit.supply.amount()
-                && limit.count == 0
-            {
+            let is_unseen =
+                matches!(limit.supply, Supply::Slots(_)) && limit.conflict.is_none() && limit.count == 0;
+            if is_unseen && reached > limit.supply.amount() {
                 let ratio = limit.supply.amount() / reached;
                 finder
                     .requests
                     .nodes
                     .iter_mut()
-                    .for_each(|node| node.own_ns = (node.own_ns as f64 * ratio) as i64);
+                    .for_each(|one| one.own_ns = (one.own_ns as f64 * ratio) as i64);
             }
         }
         Ok(finder.limits)
@@ -56,20 +55,18 @@ impl Finder<'_> {
             [(Counted::Requests, given.requests_per_minute), (Counted::Tokens, given.tokens_per_minute)];
         let Some(group) = self.groups.all_models().or_else(of_jobs) else {
             let has_any = given.concurrency.or(quotas[0].1).or(quotas[1].1).is_some();
-            self.notes.extend(
-                has_any.then(|| {
-                    "the input has no model calls, so the provider's limits have no effect".to_owned()
-                }),
-            );
+            let note = "the input has no model calls, so the provider's limits have no effect";
+            self.notes.extend(has_any.then(|| note.to_owned()));
             return Ok(());
         };
         let subject = Subject::Models { labels: group.labels.clone(), are_all: true };
         given.concurrency.into_iter().for_each(|count| self.add_slots(&group, subject.clone(), count));
-        for supply in
-            quotas.into_iter().filter_map(|(counts, amount)| Some(Supply::PerMinute(counts, amount?.into())))
-        {
+        for (counts, amount) in quotas {
+            let Some(supply) = amount.map(|amount| Supply::PerMinute(counts, amount.into())) else {
+                continue;
+            };
             let found =
-                self.limits.iter().position(|limit| limit.subject == subject && limit.supply.is_like(supply));
+                self.limits.iter().position(|one| one.subject == subject && one.supply.key() == supply.key());
             self.replace(found, subject.clone(), supply);
         }
         if self.kind == WorkKind::Workflows {
@@ -80,10 +77,7 @@ impl Finder<'_> {
 
     /// The spans that workers run: those of measured workers, those behind a queue, or else whole requests.
     fn worker_labels(&self, count: u32) -> Vec<Label> {
-        let mut roots: Vec<Label> =
-            (0..self.requests.list.len() as u32).map(|one| self.requests.root(one).label).collect();
-        roots.sort_unstable();
-        roots.dedup();
+        let roots = distinct(self.requests.roots().map(|root| root.label));
         let of_workers = |limit: &&Limit| match &limit.subject {
             Subject::Workers { .. } => true,
             Subject::Spans(labels) => {
@@ -97,106 +91,85 @@ impl Finder<'_> {
 
     /// The labels of the spans in a list that commas separate.
     fn pool_labels(&self, names: &str) -> Result<Vec<Label>, ImportError> {
-        let texts = self.requests.labels.texts();
-        let known = self.groups.all_labels();
+        let (texts, known) = (self.requests.labels.texts(), self.groups.all_labels());
+        let text = |label: &Label| &texts[label.index()];
         let label = |name: &str| {
-            let name = name.trim();
-            let is_named = |label: &&Label| {
-                let text = &texts[label.index()];
-                [name, name.strip_prefix("execute_tool ").unwrap_or(name)]
-                    .iter()
-                    .any(|name| text.eq_ignore_ascii_case(name))
-            };
+            let spellings = [name, name.strip_prefix("execute_tool ").unwrap_or(name)];
+            let is_named =
+                |label: &&Label| spellings.iter().any(|name| text(label).eq_ignore_ascii_case(name));
             known.iter().find(is_named).copied().ok_or_else(|| {
-                let main: Vec<String> =
-                    known.iter().take(12).map(|label| format!("`{}`", texts[label.index()])).collect();
-                ImportError::File {
-                    file: format!("--pool {names}"),
-                    message: format!("the recording has no span, tool or model `{name}`"),
-                    help: format!(
-                        "name the spans that hold a unit of the pool; those with the most time are {}",
-                        main.join(", ")
-                    ),
-                }
+                let main =
+                    Vec::from_iter(known.iter().take(12).map(|one| format!("`{}`", text(one)))).join(", ");
+                let message = format!("the recording has no span, tool or model `{name}`");
+                let help = format!(
+                    "name the spans that hold a unit of the pool; those with the most time are {main}"
+                );
+                ImportError::File { file: format!("--pool {names}"), message, help }
             })
         };
         let measured = self.limits.iter().find(|limit| limit.name(texts).eq_ignore_ascii_case(names.trim()));
         let labels =
             measured.map(|limit| limit.subject.labels().to_vec()).filter(|labels| !labels.is_empty());
-        labels.map_or_else(|| names.split(',').map(label).collect(), Ok)
+        labels.map_or_else(|| names.split(',').map(str::trim).map(label).collect(), Ok)
     }
 
     fn add_slots(&mut self, group: &Group, subject: Subject, count: u32) {
         let supply = Supply::Slots(count);
+        let are_models = |subject: &Subject| matches!(subject, Subject::Models { .. });
         let repeats = |limit: &Limit| {
             let (own, labels) = (&group.labels, limit.subject.labels());
             let is_same = own.len() == labels.len() && own.iter().all(|label| labels.contains(label));
             let is_nested = || self.are_inside(own, labels, 0.0) || self.are_inside(labels, own, 0.0);
-            let is_equal =
-                is_near(limit.supply.amount(), supply.amount(), thresholds::CHANGE_RATIO_MIN.get());
+            let is_equal = is_near(limit.supply.amount(), count.into(), thresholds::CHANGE_RATIO_MIN.get());
             // The provider's concurrency is that of all replicas together, and does not replace their own.
-            let is_of_replicas = limit.replica_count > 1 && matches!(subject, Subject::Models { .. });
-            let is_of_provider =
-                matches!(limit.subject, Subject::Models { .. }) || matches!(subject, Subject::Models { .. });
-            let is_same_kind = std::mem::discriminant(&limit.subject) == std::mem::discriminant(&subject);
-            let is_repeated =
-                is_same && (is_same_kind || !is_of_provider) || is_equal && (is_same || is_nested());
-            limit.is_measured() && limit.supply.is_like(supply) && !is_of_replicas && is_repeated
+            let is_of_replicas = limit.replica_count > 1 && are_models(&subject);
+            let is_comparable = are_models(&limit.subject) == are_models(&subject);
+            let is_repeated = is_same && is_comparable || is_equal && (is_same || is_nested());
+            limit.is_measured() && limit.supply.key() == supply.key() && !is_of_replicas && is_repeated
                 || limit.evidence == Evidence::Assumed && is_same
         };
         let found = self.limits.iter().position(repeats);
         let is_explained =
             found.is_some() || self.groups.is_explained(group) || self.kind == WorkKind::Requests;
-        let slowdown = if is_explained { None } else { Some(self.remove_given_waits(group, count)) };
-        let is_sampled = self.recordings.iter().any(Recording::is_sampled);
+        let slowdown = (!is_explained).then(|| self.remove_given_waits(group, count));
+        let conflict = match self.recordings.iter().any(Recording::is_sampled) {
+            true => "at this sampling rate, more were in progress at once",
+            false => "more were in progress at once during the recording, and did not wait",
+        };
         let limit = self.replace(found, subject, supply);
         match slowdown {
             Some(Some(slowdown)) => limit.slowdown = slowdown,
-            Some(None) if is_sampled => limit.exceed("at this sampling rate, more were in progress at once"),
-            Some(None) => {
-                limit.exceed("more were in progress at once during the recording, and did not wait");
-            }
+            Some(None) => limit.exceed(conflict),
             None => (),
         }
     }
 
     /// Adds a given limit, in place of the one at the index `found`.
     fn replace(&mut self, found: Option<usize>, subject: Subject, supply: Supply) -> &mut Limit {
-        let new = Limit::new(subject, supply, 0);
-        let limit = found.map(|index| self.limits.remove(index)).filter(Limit::is_measured).map_or(
-            new.clone(),
-            |found| {
-                let (shown, is_same) = (
-                    found.supply.amount(),
-                    std::mem::discriminant(&found.subject) == std::mem::discriminant(&new.subject),
-                );
-                let differs = !is_near(shown, supply.amount(), thresholds::CHANGE_RATIO_MIN.get());
-                let conflict = differs.then(|| format!("the recording shows {shown}"));
-                let is_exceeded = differs && shown > supply.amount();
-                let limit = if is_same {
-                    Limit { remarks: Vec::new(), ..found }
-                } else {
-                    Limit { count: found.count, ..new }
-                };
-                Limit { supply, evidence: Evidence::Given, conflict, is_exceeded, ..limit }
-            },
-        );
-        self.limits.push(limit);
-        self.limits.last_mut().expect("a limit was added")
+        let mut limit = Limit::new(subject, supply, Evidence::Given, 0);
+        if let Some(found) = found.map(|index| self.limits.remove(index)).filter(Limit::is_measured) {
+            let shown = found.supply.amount();
+            let differs = !is_near(shown, supply.amount(), thresholds::CHANGE_RATIO_MIN.get());
+            limit.count = found.count;
+            if std::mem::discriminant(&found.subject) == std::mem::discriminant(&limit.subject) {
+                limit = Limit { supply, evidence: Evidence::Given, remarks: Vec::new(), ..found };
+            }
+            limit.conflict = differs.then(|| format!("the recording shows {shown}"));
+            limit.is_exceeded = differs && shown > supply.amount();
+        }
+        self.limits.push_mut(limit)
     }
 
     /// Whether the spans `inner` lie inside the spans `outer`, and take at least `ratio_min` of their time.
     fn are_inside(&self, inner: &[Label], outer: &[Label], ratio_min: f64) -> bool {
         let (mut inner_ns, mut inside_ns, mut outer_ns) = (0.0, 0.0, 0.0);
         let lengths_ns = self.requests.lengths_ns();
-        for (index, node) in (0..).zip(&self.requests.nodes) {
+        for (index, node) in self.requests.indexed() {
             let length_ns = lengths_ns[index as usize] as f64;
             outer_ns += if outer.contains(&node.label) { length_ns } else { 0.0 };
             if inner.contains(&node.label) {
-                let mut around = std::iter::once(index).chain(self.requests.ancestors(index));
-                let is_inside = around.any(|above| outer.contains(&self.requests.node(above).label));
-                (inner_ns, inside_ns) =
-                    (inner_ns + length_ns, inside_ns + if is_inside { length_ns } else { 0.0 });
+                inner_ns += length_ns;
+                inside_ns += if self.requests.is_within(index, outer) { length_ns } else { 0.0 };
             }
         }
         inner_ns > 0.0 && inside_ns >= INSIDE_RATIO_MIN * inner_ns && inner_ns >= ratio_min * outer_ns
@@ -207,9 +180,7 @@ impl Finder<'_> {
     fn remove_given_waits(&mut self, group: &Group, slots: u32) -> Option<f64> {
         let members = self.groups.members(self.requests, group);
         // A mock model has neither the provider's limit nor its speed.
-        let applies = |(_, one): &(&Vec<u32>, &Recording)| {
-            !group.is_of_models || !one.is_test || one.probe_clients().is_none()
-        };
+        let applies = |(_, one): &(_, &Recording)| !(group.is_of_models && one.is_test && one.is_probe());
         let members = || members.iter().zip(self.recordings).filter(applies);
         let complete = members().filter(|(_, one)| !one.is_sampled()).map(|(nodes, _)| &nodes[..]);
         let calls =
@@ -221,10 +192,10 @@ impl Finder<'_> {
             if is_fitted { calls.with_best_slowdown(slots).0 } else { Server { slots, slowdown: 0.0 } };
         let mut has_applied = true;
         for (nodes, recording) in members() {
-            match recording.is_sampled() {
-                true => has_applied &= waits::remove_sampled(self.requests, nodes, slots, recording),
-                false => has_applied &= waits::remove(self.requests, nodes, server),
-            }
+            has_applied &= match recording.is_sampled() {
+                true => waits::remove_sampled(self.requests, nodes, slots, recording),
+                false => waits::remove(self.requests, nodes, server),
+            };
         }
         has_applied.then_some(server.slowdown)
     }

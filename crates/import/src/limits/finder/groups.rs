@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 
 use ceiling_model::internal::RowKind;
 
+use crate::common::sorted;
 use crate::limits::{Evidence, Limit, Subject};
 use crate::requests::{Label, Node, RECEIPT_NS_MAX, Requests};
 
@@ -39,12 +40,8 @@ pub(super) struct Groups {
     echoes: Vec<Vec<RangeInclusive<f64>>>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Start {
-    recording: u16,
-    at_ns: i64,
-    node: u32,
-}
+/// The recording of a node, its start, and its index.
+type Start = (u16, i64, u32);
 
 impl Group {
     pub(super) fn subject(&self) -> Subject {
@@ -58,7 +55,7 @@ impl Group {
 impl Groups {
     pub(super) fn new(requests: &Requests) -> Groups {
         let mut nodes = vec![Vec::new(); requests.labels.texts().len()];
-        for (index, node) in (0..).zip(&requests.nodes) {
+        for (index, node) in requests.indexed() {
             let own: &mut Vec<u32> = &mut nodes[node.label.index()];
             let is_nested = own.last().is_some_and(|last| requests.node(*last).subtree_end > index);
             if !is_nested && requests.request_of(index).recording.is_some() {
@@ -67,33 +64,16 @@ impl Groups {
         }
         let kind = |(label, own): (u16, &Vec<u32>)| Some((Label(label), requests.node(*own.first()?).kind));
         let mut ranked: Vec<(Label, RowKind)> = (0..).zip(&nodes).filter_map(kind).collect();
-        let total_ns = |label: Label| -> i128 {
-            nodes[label.index()].iter().map(|node| i128::from(requests.node(*node).recorded_ns())).sum()
-        };
-        ranked.sort_by_cached_key(|(label, _)| Reverse(total_ns(*label)));
-        let is_queued =
-            |label: &Label| nodes[label.index()].iter().any(|node| requests.node(*node).is_queued);
+        let total_ns =
+            |own: &[u32]| requests.select(own).map(|one| i128::from(one.recorded_ns())).sum::<i128>();
+        ranked.sort_by_cached_key(|(label, _)| Reverse(total_ns(&nodes[label.index()])));
+        let is_queued = |label: &Label| requests.select(&nodes[label.index()]).any(|node| node.is_queued);
         let queued = ranked.iter().map(|(label, _)| *label).filter(is_queued).collect();
-        let sorted_starts = |own: &Vec<u32>| {
-            let start = |node: &u32| {
-                Some(Start {
-                    recording: requests.request_of(*node).recording?,
-                    at_ns: requests.node(*node).start_ns,
-                    node: *node,
-                })
-            };
-            let mut starts: Vec<Start> = own.iter().filter_map(start).collect();
-            starts.sort_unstable();
-            starts
-        };
-        Groups {
-            starts: nodes.iter().map(sorted_starts).collect(),
-            is_explained: vec![false; nodes.len()],
-            echoes: vec![Vec::new(); nodes.len()],
-            nodes,
-            ranked,
-            queued,
-        }
+        let start =
+            |&node: &u32| Some((requests.request_of(node).recording?, requests.node(node).start_ns, node));
+        let starts = nodes.iter().map(|own| sorted(own.iter().filter_map(start))).collect();
+        let (is_explained, echoes) = (vec![false; nodes.len()], vec![Vec::new(); nodes.len()]);
+        Groups { nodes, starts, ranked, queued, is_explained, echoes }
     }
 
     /// The groups that are not explained yet: each name, all models, all tools, all queued spans, and combinations
@@ -101,26 +81,16 @@ impl Groups {
     pub(super) fn candidates(&self) -> Vec<Group> {
         let mut sets: Vec<Vec<Label>> =
             self.ranked.iter().take(NAME_COUNT_MAX).map(|(label, _)| vec![*label]).collect();
-        for kind in [RowKind::Model, RowKind::Tool] {
-            let all = self.labels(kind);
-            let main = &all[..all.len().min(COMBINED_COUNT_MAX)];
-            // A scenario has one provider, so only all models can share a limit.
-            for mask in (1_u32..1 << main.len()).filter(|mask| mask.count_ones() > 1 && kind == RowKind::Tool)
-            {
-                sets.push(
-                    (0..)
-                        .zip(main)
-                        .filter(|(bit, _)| mask >> bit & 1 == 1)
-                        .map(|(_, label)| *label)
-                        .collect(),
-                );
-            }
-            sets.push(all);
-        }
         let (models, tools) = (self.labels(RowKind::Model), self.labels(RowKind::Tool));
+        let main = &tools[..tools.len().min(COMBINED_COUNT_MAX)];
+        // A scenario has one provider, so only all models can share a limit.
+        sets.push(models.clone());
+        for mask in (1_u32..1 << main.len()).filter(|mask| mask.count_ones() > 1) {
+            sets.push((0..main.len()).filter(|bit| mask >> bit & 1 == 1).map(|bit| main[bit]).collect());
+        }
+        sets.push(tools.clone());
         if !models.is_empty() {
-            let main = tools.iter().take(COMBINED_COUNT_MAX).map(std::slice::from_ref);
-            sets.extend(main.chain([&tools[..]]).map(|tools| [&models, tools].concat()));
+            sets.extend(main.chunks(1).chain([&tools[..]]).map(|tools| [&models, tools].concat()));
         }
         sets.push(self.queued.clone());
         let mut seen = BTreeSet::new();
@@ -150,12 +120,8 @@ impl Groups {
     pub(super) fn group(&self, labels: Vec<Label>) -> Group {
         let models = self.labels(RowKind::Model);
         let are_among = |all: &[Label]| labels.iter().all(|label| all.contains(label));
-        Group {
-            is_of_models: are_among(&models),
-            is_of_all_models: labels == models,
-            is_queued: are_among(&self.queued),
-            labels,
-        }
+        let (is_of_models, is_queued) = (are_among(&models), are_among(&self.queued));
+        Group { is_of_models, is_of_all_models: labels == models, is_queued, labels }
     }
 
     /// By recording: the nodes of a group that are not inside another, in the order of their starts.
@@ -164,11 +130,11 @@ impl Groups {
             group.labels.iter().flat_map(|label| &self.starts[label.index()]).copied().collect();
         if group.labels.len() > 1 && !group.is_of_models {
             let is_member = |above: u32| group.labels.contains(&requests.node(above).label);
-            starts.retain(|start| !requests.ancestors(start.node).any(is_member));
+            starts.retain(|start| !requests.ancestors(start.2).any(is_member));
         }
-        starts.sort_by_key(|start| (start.recording, start.at_ns));
+        starts.sort_by_key(|(recording, at_ns, _)| (*recording, *at_ns));
         let mut members = vec![Vec::new(); requests.recording_count];
-        starts.iter().for_each(|start| members[usize::from(start.recording)].push(start.node));
+        starts.into_iter().for_each(|(recording, _, node)| members[usize::from(recording)].push(node));
         members
     }
 
@@ -178,9 +144,8 @@ impl Groups {
 
     /// Whether `limit`, which was found for `group`, only repeats a known plateau.
     pub(super) fn is_echo(&self, group: &Group, limit: &Limit) -> bool {
-        let repeats = |label: &Label| {
-            self.echoes[label.index()].iter().any(|sizes| sizes.contains(&limit.supply.amount()))
-        };
+        let size = limit.supply.amount();
+        let repeats = |label: &Label| self.echoes[label.index()].iter().any(|sizes| sizes.contains(&size));
         limit.evidence == Evidence::Plateau && group.labels.iter().any(repeats)
     }
 
@@ -198,11 +163,8 @@ impl Groups {
                 requests.nodes_of(request).contains(next)
                     && requests.node(*next).end_ns <= end_ns + RECEIPT_NS_MAX
             };
-            requests
-                .entry(holder)
-                .chain(Some(next).filter(is_reply))
-                .for_each(|near| is_around[near as usize] = true);
-            requests.ancestors(holder).for_each(|above| is_around[above as usize] = true);
+            let near = requests.entry(holder).chain(Some(next).filter(is_reply));
+            near.chain(requests.ancestors(holder)).for_each(|near| is_around[near as usize] = true);
             let wrappers =
                 requests.ancestors(holder).take_while(|above| requests.children(*above).nth(1).is_none());
             wrappers.chain([holder, *node]).for_each(|own| is_own[own as usize] = true);

@@ -32,7 +32,7 @@ mod waits;
 pub(crate) use self::cpu::is_lagging;
 use self::groups::{Group, Groups};
 use super::{Evidence, Given, Limit, Subject, Supply, thresholds};
-use crate::common::{Caveat, peak};
+use crate::common::highest;
 use crate::error::ImportError;
 use crate::read::record::Record;
 use crate::requests::load::Load;
@@ -114,26 +114,21 @@ impl<'a> Finder<'a> {
     fn test<T>(
         &self,
         groups: Vec<Group>,
-        test: impl Fn(&Group, &[u32], usize) -> Option<Finding<T>>,
+        test: impl Fn(&Group, &[u32], &Recording) -> Option<Finding<T>>,
     ) -> Vec<Findings<T>> {
         let of_group = |group: Group| {
             let members = self.groups.members(self.requests, &group);
-            let tested = members.iter().enumerate().map(|(recording, nodes)| {
-                let is_testable = nodes.len() >= thresholds::SPAN_COUNT_MIN.count()
-                    && !self.recordings[recording].is_sampled();
+            let tested = members.iter().zip(self.recordings).map(|(nodes, recording)| {
+                let is_testable =
+                    nodes.len() >= thresholds::SPAN_COUNT_MIN.count() && !recording.is_sampled();
                 is_testable.then(|| test(&group, nodes, recording))?
             });
             let mut by_recording: Vec<Option<Finding<T>>> = tested.collect();
             // The mock model of a probe says nothing about a limit that real calls have shown.
-            let is_probe = |index: usize| self.recordings[index].probe_clients().is_some();
-            if group.is_of_models
-                && (0..by_recording.len()).any(|index| by_recording[index].is_some() && !is_probe(index))
-            {
-                by_recording
-                    .iter_mut()
-                    .enumerate()
-                    .filter(|(index, _)| is_probe(*index))
-                    .for_each(|(_, finding)| *finding = None);
+            let is_real =
+                by_recording.iter().zip(self.recordings).any(|(own, one)| own.is_some() && !one.is_probe());
+            for (finding, recording) in by_recording.iter_mut().zip(self.recordings) {
+                finding.take_if(|_| group.is_of_models && is_real && recording.is_probe());
             }
             by_recording.iter().any(Option::is_some).then_some(Findings { group, by_recording })
         };
@@ -147,13 +142,14 @@ impl<'a> Finder<'a> {
     fn accept<T>(
         &mut self,
         all: Vec<Findings<T>>,
-        remove: impl Fn(&mut Requests, &[u32], &Finding<T>),
-        describe: impl Fn(Limit, &T) -> Limit,
+        evidence: Evidence,
+        remove: fn(&mut Requests, &[u32], &Finding<T>),
+        describe: impl Fn(&mut Limit, &T),
     ) {
         for findings in all {
             let (chosen, recording, has_changed) = findings.chosen(self.recordings);
-            let mut limit =
-                describe(Limit::new(findings.group.subject(), chosen.supply, chosen.count), &chosen.detail);
+            let mut limit = Limit::new(findings.group.subject(), chosen.supply, evidence, chosen.count);
+            describe(&mut limit, &chosen.detail);
             if self.groups.is_explained(&findings.group) || self.groups.is_echo(&findings.group, &limit) {
                 continue;
             }
@@ -162,18 +158,16 @@ impl<'a> Finder<'a> {
                 remove(self.requests, nodes, own.as_ref().unwrap_or(chosen));
             }
             self.groups.explain(self.requests, &findings.group, &limit);
-            limit.remarks.extend(has_changed.then(|| {
-                Caveat::warning(
-                    "the recordings show different values of this limit, and the latest applies",
-                    "check the value",
-                )
-            }));
-            match self.is_lifted(&limit, &members, recording) {
-                true => self.notes.push(format!(
-                    "a later probe has exceeded a limit of {}, so it no longer applies",
-                    limit.supply.amount()
-                )),
-                false => self.limits.push(limit),
+            if has_changed {
+                let what = "the recordings show different values of this limit, and the latest applies";
+                limit.remark(what, "check the value");
+            }
+            if self.is_lifted(&limit, &members, recording) {
+                let size = limit.supply.amount();
+                self.notes
+                    .push(format!("a later probe has exceeded a limit of {size}, so it no longer applies"));
+            } else {
+                self.limits.push(limit);
             }
         }
     }
@@ -181,15 +175,10 @@ impl<'a> Finder<'a> {
     /// Whether a probe after the `recording` had more spans at once than a limit of the application allows. A mock model
     /// does not test the limits of the provider.
     fn is_lifted(&self, limit: &Limit, members: &[Vec<u32>], recording: usize) -> bool {
-        let is_later_probe = |one: &Recording| {
-            one.probe_clients().is_some() && one.from_ns > self.recordings[recording].from_ns
-        };
-        let exceeds = |nodes: &[u32]| {
-            let times = nodes
-                .iter()
-                .map(|node| (self.requests.node(*node).start_ns, self.requests.node(*node).end_ns));
-            f64::from(peak(times)) > (1.0 + thresholds::CHANGE_RATIO_MIN.get()) * limit.supply.amount() + 1.0
-        };
+        let is_later_probe =
+            |one: &Recording| one.is_probe() && one.from_ns > self.recordings[recording].from_ns;
+        let most = (1.0 + thresholds::CHANGE_RATIO_MIN.get()) * limit.supply.amount() + 1.0;
+        let exceeds = |nodes: &[u32]| f64::from(self.requests.occupancy(nodes).peak()) > most;
         matches!(limit.evidence, Evidence::Plateau | Evidence::Backlog)
             && !matches!(limit.subject, Subject::Opened(_))
             && self.recordings.iter().zip(members).any(|(one, nodes)| is_later_probe(one) && exceeds(nodes))
@@ -213,12 +202,10 @@ impl<T> Findings<T> {
     fn chosen(&self, recordings: &[Recording]) -> (&Finding<T>, usize, bool) {
         let found =
             || self.by_recording.iter().enumerate().filter_map(|(index, one)| Some((index, one.as_ref()?)));
-        let highest = found().max_by(|one, other| one.1.supply.amount().total_cmp(&other.1.supply.amount()));
-        let highest = highest.expect("there is a finding");
-        let least = (1.0 - thresholds::CHANGE_RATIO_MIN.get()) * highest.1.supply.amount();
-        let (latest, finding) =
-            found().max_by_key(|(index, _)| recordings[*index].from_ns).unwrap_or(highest);
+        let largest = highest(found(), |one| one.1.supply.amount()).expect("there is a finding");
+        let least = (1.0 - thresholds::CHANGE_RATIO_MIN.get()) * largest.1.supply.amount();
+        let (latest, finding) = found().max_by_key(|one| recordings[one.0].from_ns).unwrap_or(largest);
         let has_changed = found().any(|(_, one)| one.supply.amount() < least);
-        (if has_changed { finding } else { highest.1 }, latest, has_changed)
+        (if has_changed { finding } else { largest.1 }, latest, has_changed)
     }
 }

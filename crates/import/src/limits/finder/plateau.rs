@@ -4,11 +4,10 @@
 //! ended, which is called a *handover*.
 
 use super::groups::Group;
-
 use super::{Finder, Finding, divergence, waits};
-use crate::common::{Occupancy, Sample};
+use crate::common::{Occupancy, Sample, highest, sorted};
 use crate::limits::{Evidence, Limit, Placement, Subject, Supply, thresholds};
-use crate::requests::{Requests, WorkKind};
+use crate::requests::{Recording, Requests, WorkKind};
 
 /// The delays of a handover that are tried.
 const WINDOWS_NS: [i64; 4] = [200_000, 1_000_000, 5_000_000, 50_000_000];
@@ -87,53 +86,38 @@ impl Finder<'_> {
                 _ => Some(finding).filter(|_| !group.is_of_models),
             }
         });
-        self.accept(all, remove_waits, describe);
+        self.accept(all, Evidence::Plateau, remove_waits, describe);
     }
 
     pub(super) fn find_plateaus(&mut self) {
-        let all =
-            self.test(self.groups.candidates(), |group, nodes, recording| {
-                let has_parts = group.labels.len() == 1 && !group.is_of_models;
-                let shapes =
-                    &[Shape::Whole, Shape::Children, Shape::RestOfParent][..if has_parts { 3 } else { 1 }];
-                let found = shapes.iter().filter_map(|shape| self.plateau(group, nodes, *shape, recording));
-                found.reduce(|best, next| {
-                    if next.score > thresholds::SHAPE_FACTOR.get() * best.score { next } else { best }
-                })
-            });
-        self.accept(all, remove_waits, describe);
+        let all = self.test(self.groups.candidates(), |group, nodes, recording| {
+            let has_parts = group.labels.len() == 1 && !group.is_of_models;
+            let shapes = [Shape::Whole, Shape::Children, Shape::RestOfParent].into_iter();
+            let shapes = shapes.filter(|shape| has_parts || *shape == Shape::Whole);
+            let found = shapes.filter_map(|shape| self.plateau(group, nodes, shape, recording));
+            let factor = thresholds::SHAPE_FACTOR.get();
+            found.reduce(|best, next| if next.score > factor * best.score { next } else { best })
+        });
+        self.accept(all, Evidence::Plateau, remove_waits, describe);
     }
 
-    fn plateau(
-        &self,
-        group: &Group,
-        nodes: &[u32],
-        shape: Shape,
-        recording: usize,
-    ) -> Option<Finding<Found>> {
+    fn plateau(&self, group: &Group, nodes: &[u32], shape: Shape, of: &Recording) -> Option<Finding<Found>> {
         let middle = (nodes.len() - nodes.len().min(HOLD_COUNT_MAX)) / 2;
         let holds = holds(self.requests, &nodes[middle..nodes.len() - middle], shape);
-        if holds.len() < thresholds::SPAN_COUNT_MIN.count()
-            || (shape == Shape::PerHost && lanes(&holds).count() < 2)
-        {
-            return None;
-        }
+        let has_lanes = shape != Shape::PerHost || lanes(&holds).count() >= 2;
+        (holds.len() >= thresholds::SPAN_COUNT_MIN.count() && has_lanes).then_some(())?;
         let plateau = Plateau::find(&holds, self.requests.tick_ns)?;
         // Many combinations of names are tested, and each has the handovers of its members.
         let is_combined = group.labels.len() > 1 && !group.is_of_models && !group.is_queued;
         (!is_combined || plateau.handover_count >= thresholds::WAITED_COUNT_MIN.count()).then_some(())?;
         let total = plateau.units * plateau.lane_count;
-        let users = self.recordings[recording].user_count;
+        let has_waits = || plateau.has_waits(self.requests, &holds, shape);
         // Closed-loop users are a maximum of their own. So are those of a load test that rises in steps.
-        let is_of_users = users == Some(total)
-            && (shape != Shape::PerHost || !plateau.has_waits(self.requests, &holds, shape));
-        if users == Some(1)
-            || is_of_users
-            || plateau.is_followed_below(&holds) && !plateau.has_waits(self.requests, &holds, shape)
-        {
+        let is_of_users = of.user_count == Some(total) && (shape != Shape::PerHost || !has_waits());
+        if of.user_count == Some(1) || is_of_users || plateau.is_followed_below(&holds) && !has_waits() {
             return None;
         }
-        let all = Occupancy::new(holds.iter().map(|hold| (hold.from_ns, hold.until_ns)));
+        let all = occupancy(&holds, 0);
         let handovers = plateau.handovers(&holds).filter(|(_, is_handover)| *is_handover);
         let beside_free_count = handovers.filter(|(hold, _)| all.at(hold.from_ns) < total).count();
         // Under overload no replica has a free unit. But a span cannot leave the replica that runs its parent.
@@ -148,13 +132,15 @@ impl Finder<'_> {
             _ => self.kind == WorkKind::Jobs && group.is_queued,
         };
         let detail = Found { plateau, shape, is_sticky, are_workers };
-        Some(Finding {
-            supply: Supply::Slots(total),
-            // The children of a span show the plateau of their first one, whose name says more.
-            score: if shape == Shape::Children { 0.8 * plateau.score } else { plateau.score },
-            count: plateau.handover_count,
-            detail,
-        })
+        // The children of a span show the plateau of their first one, whose name says more.
+        let score = if shape == Shape::Children { 0.8 * plateau.score } else { plateau.score };
+        Some(Finding { supply: Supply::Slots(total), score, count: plateau.handover_count, detail })
+    }
+}
+
+impl Hold {
+    pub(super) fn length_ns(&self) -> i64 {
+        self.until_ns - self.from_ns
     }
 }
 
@@ -168,19 +154,16 @@ impl Shape {
     }
 }
 
-fn describe(limit: Limit, found: &Found) -> Limit {
-    let Found { plateau, shape, is_sticky, are_workers } = *found;
-    let (labels, mut replica_count) = (limit.subject.labels().to_vec(), 1);
-    let subject = match shape {
-        _ if are_workers => Subject::Workers { labels, is_sticky, placement: Placement::Resource },
-        Shape::PerHost => {
-            replica_count = if is_sticky { plateau.lane_count } else { 1 };
-            Subject::Spans(labels)
-        }
-        Shape::RestOfParent => Subject::Opened(labels[0]),
-        Shape::Whole | Shape::Children => limit.subject,
-    };
-    Limit { subject, replica_count, evidence: Evidence::Plateau, ..limit }
+fn describe(limit: &mut Limit, &Found { plateau, shape, is_sticky, are_workers }: &Found) {
+    let labels = limit.subject.labels().to_vec();
+    if are_workers {
+        limit.subject = Subject::Workers { labels, is_sticky, placement: Placement::Resource };
+    } else if shape == Shape::PerHost {
+        limit.subject = Subject::Spans(labels);
+        limit.replica_count = if is_sticky { plateau.lane_count } else { 1 };
+    } else if shape == Shape::RestOfParent {
+        limit.subject = Subject::Opened(labels[0]);
+    }
 }
 
 /// Shortens the time before each start that has waited to the median of the starts that have not.
@@ -190,9 +173,7 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
     let wait_ns = |hold: &Hold| shape.wait_ns(requests, hold);
     let is_inner = |hold: &Hold| requests.request_of(hold.node).is_inner;
     let starts: Vec<(&Hold, bool)> = plateau.handovers(&holds).collect();
-    let mut handovers: Vec<(u32, i64)> =
-        starts.iter().filter(|start| start.1).map(|(hold, _)| (hold.lane, hold.from_ns)).collect();
-    handovers.sort_unstable();
+    let handovers = sorted(starts.iter().filter(|start| start.1).map(|(hold, _)| (hold.lane, hold.from_ns)));
     // A handover is missed if a span that held a unit is not in the recording. In a long queue, such a start has waited too.
     let inner_count = holds.iter().filter(|hold| is_inner(hold)).count();
     let is_saturated = 2 * starts.iter().filter(|start| start.1 && is_inner(start.0)).count() > inner_count;
@@ -207,10 +188,9 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
     let is_always_full = (free.len() as f64) <= thresholds::FREE_RATIO_MIN.get() * inner_count as f64;
     let usual_ns = waits::usual_gaps(requests, if is_always_full { &[] } else { &free });
     let waited = starts.iter().filter(|start| is_always_full || has_waited(start));
-    let excesses: Vec<(u32, i64)> = waited
-        .map(|(hold, _)| (hold.node, wait_ns(hold) - usual_ns(requests.node(hold.node).label)))
-        .collect();
-    for (node, excess_ns) in excesses.into_iter().filter(|(_, excess_ns)| *excess_ns > 0) {
+    let excess = |hold: &Hold| (hold.node, wait_ns(hold) - usual_ns(requests.node(hold.node).label));
+    let excesses: Vec<(u32, i64)> = waited.map(|start| excess(start.0)).filter(|one| one.1 > 0).collect();
+    for (node, excess_ns) in excesses {
         match shape {
             Shape::RestOfParent => requests.node_mut(node).own_ns -= excess_ns,
             _ => waits::shorten(requests, node, excess_ns),
@@ -258,15 +238,11 @@ pub(super) fn lane_count(holds: &[Hold]) -> u32 {
 impl Plateau {
     /// Tests `holds`, which are sorted by lane and start, for a plateau.
     pub(super) fn find(holds: &[Hold], tick_ns: i64) -> Option<Plateau> {
-        let mean_ns =
-            holds.iter().map(|hold| (hold.until_ns - hold.from_ns) as f64).sum::<f64>() / holds.len() as f64;
-        let delays = WINDOWS_NS
-            .into_iter()
-            .filter(|delay_ns| (*delay_ns as f64) < mean_ns && *delay_ns >= tick_ns / 10);
-        let windows = delays.flat_map(|after_ns| {
-            let early =
-                (after_ns as f64 * 20.0 < mean_ns).then_some(Window { after_ns, before_ns: after_ns });
-            std::iter::once(Window { after_ns, before_ns: 0 }).chain(early)
+        let mean_ns = holds.iter().map(|hold| hold.length_ns() as f64).sum::<f64>() / holds.len() as f64;
+        let is_possible = |delay_ns: &i64| (*delay_ns as f64) < mean_ns && *delay_ns >= tick_ns / 10;
+        let windows = WINDOWS_NS.into_iter().filter(is_possible).flat_map(|after_ns| {
+            let early = (after_ns as f64 * 20.0 < mean_ns).then_some(after_ns);
+            [0].into_iter().chain(early).map(move |before_ns| Window { after_ns, before_ns })
         });
         // The windows with the same `before_ns` have the same occupancy, and most spans fail its test.
         let plain = Level::measure(holds, 0);
@@ -274,7 +250,7 @@ impl Plateau {
             0 => plain.as_ref()?.test(holds, window, mean_ns, tick_ns),
             before_ns => Level::measure(holds, before_ns)?.test(holds, window, mean_ns, tick_ns),
         });
-        tested.max_by(|one, other| one.score.total_cmp(&other.score))
+        highest(tested, |plateau| plateau.score)
     }
 
     /// Whether most handovers end a wait that the spans show.
@@ -306,7 +282,7 @@ impl Plateau {
     }
 }
 
-fn occupancy(lane: &[Hold], shortened_ns: i64) -> Occupancy {
+pub(super) fn occupancy(lane: &[Hold], shortened_ns: i64) -> Occupancy {
     Occupancy::new(lane.iter().map(|hold| (hold.from_ns, hold.until_ns - shortened_ns)))
 }
 
@@ -342,9 +318,8 @@ impl Level {
             for hold in lane.iter().filter(|hold| is_high(occupancy.at(hold.from_ns), self.units)) {
                 count += 1;
                 handover_count += usize::from(ends.precede(hold, window));
-                mirrored_count += usize::from(
-                    ends.precede(&Hold { from_ns: hold.from_ns + width_ns + 1, ..*hold }, window),
-                );
+                let mirrored = Hold { from_ns: hold.from_ns + width_ns + 1, ..*hold };
+                mirrored_count += usize::from(ends.precede(&mirrored, window));
                 expected -= libm::expm1(-ends_per_ns * width_ns as f64);
             }
         }
@@ -366,9 +341,7 @@ impl Ends {
     const COUNT_MAX: usize = 64;
 
     fn new(lane: &[Hold]) -> Ends {
-        let mut ends: Vec<(i64, u64)> = lane.iter().map(|hold| (hold.until_ns, hold.owner)).collect();
-        ends.sort_unstable();
-        Ends(ends)
+        Ends(sorted(lane.iter().map(|hold| (hold.until_ns, hold.owner))))
     }
 
     /// Whether a hold of another owner ends just before `hold` starts.

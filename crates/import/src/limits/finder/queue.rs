@@ -11,11 +11,10 @@ use ceiling_model::internal::RowKind;
 
 use super::cpu::is_lagging;
 use super::groups::Group;
-
 use super::{Finder, Finding};
-use crate::common::{Occupancy, Sample};
+use crate::common::{Occupancy, Sample, grouped, highest};
 use crate::limits::token_fit::{Terms, TokenFit, terms};
-use crate::limits::{Evidence, Limit, Supply, thresholds};
+use crate::limits::{Evidence, Supply, thresholds};
 use crate::requests::{Label, Outcome, Requests};
 
 /// The most consecutive calls that are tested. More add little information.
@@ -48,6 +47,15 @@ pub(super) struct Calls {
     pub(super) occupancy: Occupancy,
 }
 
+/// A call at a given server.
+struct Served<'c> {
+    call: &'c Call,
+    has_waited: bool,
+    /// Its seconds of work, and those ÷ the seconds that its tokens predict.
+    work_s: f64,
+    ratio: f64,
+}
+
 /// A server with some slots, whose calls slow down by the fraction `slowdown` for each further call in service.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Server {
@@ -58,17 +66,15 @@ pub(super) struct Server {
 impl Finder<'_> {
     /// The groups whose spans make no model calls inside them. The duration of other spans has no simple distribution.
     pub(super) fn groups_of_calls(&self) -> Vec<Group> {
-        let mut has_calls = vec![false; self.requests.labels.texts().len()];
-        for (index, _) in (0..).zip(&self.requests.nodes).filter(|(_, node)| node.kind == RowKind::Model) {
-            self.requests
-                .ancestors(index)
-                .for_each(|above| has_calls[self.requests.node(above).label.index()] = true);
+        let requests = &*self.requests;
+        let mut has_calls = vec![false; requests.labels.texts().len()];
+        for (index, _) in requests.indexed().filter(|(_, node)| node.kind == RowKind::Model) {
+            requests.ancestors(index).for_each(|above| has_calls[requests.node(above).label.index()] = true);
         }
         let mut groups = self.groups.candidates();
         // A server that queues calls inside their spans serves either models or tools.
-        let is_mixed = |group: &Group| {
-            !group.is_of_models && group.labels.iter().any(|label| self.requests.models.contains_key(label))
-        };
+        let is_model = |label: &Label| requests.models.contains_key(label);
+        let is_mixed = |group: &Group| !group.is_of_models && group.labels.iter().any(is_model);
         groups.retain(|group| !is_mixed(group) && group.labels.iter().all(|label| !has_calls[label.index()]));
         groups
     }
@@ -76,7 +82,7 @@ impl Finder<'_> {
     pub(super) fn find_queues(&mut self) {
         let all = self.test(self.groups_of_calls(), |group, nodes, _| {
             let finding =
-                Calls::peak_period(self.requests, nodes).find_server(group.is_of_models, 1..=u32::MAX)?;
+                Calls::peak_period(self.requests, nodes).find_server(group.is_of_models, u32::MAX)?;
             if finding.score < thresholds::LAGGING_GAIN_MIN.get() && is_lagging(self.requests, nodes) {
                 return None;
             }
@@ -84,9 +90,8 @@ impl Finder<'_> {
             let is_leaf = self.requests.is_leaf(nodes[0]);
             Some(Finding { score: if is_leaf { finding.score } else { finding.score / 2.0 }, ..finding })
         });
-        let describe =
-            |limit, server: &Server| Limit { evidence: Evidence::Queue, slowdown: server.slowdown, ..limit };
-        self.accept(all, |requests, nodes, finding| remove_waits(requests, nodes, finding.detail), describe);
+        let remove = |all: &mut _, nodes: &_, found: &Finding<Server>| remove_waits(all, nodes, found.detail);
+        self.accept(all, Evidence::Queue, remove, |limit, server| limit.slowdown = server.slowdown);
     }
 }
 
@@ -97,8 +102,18 @@ pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], server: Serve
         requests.remove_start(*node, begins_ns);
         if server.slowdown > 0.0 {
             let call = requests.node_mut(*node);
-            call.own_ns = progress.between(begins_ns, call.end_ns).max(0.0) as i64;
+            call.own_ns = progress(begins_ns, call.end_ns).max(0.0) as i64;
         }
+    }
+}
+
+impl Call {
+    pub(super) fn seconds(&self) -> f64 {
+        (self.end_ns - self.start_ns) as f64 / 1e9
+    }
+
+    pub(super) fn expected_s(&self, token_fits: &BTreeMap<Label, TokenFit>) -> f64 {
+        token_fits[&self.label].seconds(self.terms)
     }
 }
 
@@ -127,9 +142,8 @@ impl Calls {
 
     /// The consecutive calls with the most time, if there are too many.
     pub(super) fn peak_period(requests: &Requests, nodes: &[u32]) -> Calls {
-        let total_ns = |chunk: &&[u32]| -> i128 {
-            chunk.iter().map(|node| i128::from(requests.node(*node).recorded_ns())).sum()
-        };
+        let total_ns =
+            |chunk: &&[u32]| requests.select(chunk).map(|one| i128::from(one.recorded_ns())).sum::<i128>();
         let chunks = nodes.chunks(nodes.len().div_ceil(nodes.len().div_ceil(CALL_COUNT_MAX).max(1)).max(1));
         let chunk = chunks.max_by_key(total_ns).unwrap_or_default();
         let mut calls = Calls::collect(requests, chunk);
@@ -141,19 +155,15 @@ impl Calls {
         calls
     }
 
-    /// Returns the server among the `allowed` slot counts that explains the durations, if there is one.
-    pub(super) fn find_server(
-        &self,
-        may_batch: bool,
-        allowed: std::ops::RangeInclusive<u32>,
-    ) -> Option<Finding<Server>> {
+    /// Returns the server with at most `slots_max` slots that explains the durations, if there is one.
+    pub(super) fn find_server(&self, may_batch: bool, slots_max: u32) -> Option<Finding<Server>> {
         let peak = self.occupancy.peak();
         let (mut too_few, mut fewest) = (0, peak);
         while too_few + 1 < fewest {
             let middle = u32::midpoint(too_few, fewest);
             *(if self.is_feasible(middle) { &mut fewest } else { &mut too_few }) = middle;
         }
-        let counts = fewest..peak.min(allowed.end().saturating_add(1));
+        let counts = fewest..peak.min(slots_max.saturating_add(1));
         let (mut server, mut score) = self.best_slots(counts.clone(), 0.0)?;
         let mut unlimited = self.score(Server { slots: peak, slowdown: 0.0 });
         if may_batch && score > unlimited + thresholds::GAIN_MIN.get() {
@@ -183,29 +193,23 @@ impl Calls {
     /// The server with `slots` and the most likely slowdown, which is 0 unless it is significant, and its score.
     pub(super) fn with_best_slowdown(&self, slots: u32) -> (Server, f64) {
         let scored = |slowdown: f64| (Server { slots, slowdown }, self.score(Server { slots, slowdown }));
-        let best = |all: &mut dyn Iterator<Item = f64>| {
-            all.map(scored).max_by(|one, other| one.1.total_cmp(&other.1))
-        };
         let (plain, others) = (scored(0.0), f64::from(slots.min(self.occupancy.peak()).max(2) - 1));
-        let coarse = best(&mut SLOWDOWN_FACTORS.iter().map(|factor| (factor - 1.0) / others));
-        let Some((coarse, _)) = coarse.filter(|(_, score)| *score > plain.1 + thresholds::GAIN_MIN.get())
-        else {
-            return plain;
+        let coarse = highest(SLOWDOWN_FACTORS.map(|factor| scored((factor - 1.0) / others)), |one| one.1);
+        let refined = |(coarse, _): (Server, f64)| {
+            let slowdowns = (-6..=6).map(|step| (coarse.slowdown * (1.0 + 0.05 * f64::from(step))).min(1.0));
+            highest(slowdowns.map(scored), |one| one.1)
         };
-        best(&mut (-6..=6).map(|step| (coarse.slowdown * (1.0 + 0.05 * f64::from(step))).min(1.0)))
-            .unwrap_or(plain)
+        coarse.filter(|one| one.1 > plain.1 + thresholds::GAIN_MIN.get()).and_then(refined).unwrap_or(plain)
     }
 
     /// For each call, when its service begins with this many slots.
     pub(super) fn service_starts(&self, slots: u32) -> impl Iterator<Item = i64> {
         let mut latest_ends: BinaryHeap<Reverse<i64>> = BinaryHeap::new();
         self.list.iter().map(move |call| {
-            let free_ns = latest_ends
-                .peek()
-                .filter(|_| latest_ends.len() == slots as usize)
-                .map_or(i64::MIN, |end| end.0);
+            let is_full = latest_ends.len() == slots as usize;
+            let free_ns = latest_ends.peek().filter(|_| is_full).map_or(i64::MIN, |end| end.0);
             latest_ends.push(Reverse(call.end_ns));
-            if latest_ends.len() > slots as usize {
+            if is_full {
                 latest_ends.pop();
             }
             call.start_ns.max(free_ns)
@@ -221,47 +225,39 @@ impl Calls {
         early_count <= thresholds::EARLY_RATIO_MAX.get() * count
     }
 
-    /// For each scored call: the call, whether it has waited, and its seconds of work.
-    fn services(&self, server: Server) -> Vec<(&Call, bool, f64)> {
+    /// How the scored calls were served.
+    fn services<'c>(&'c self, server: Server) -> Vec<Served<'c>> {
         let progress = (server.slowdown > 0.0).then(|| self.occupancy.progress(|count| server.speed(count)));
-        let calls =
-            self.list.iter().zip(self.service_starts(server.slots)).filter(|(call, _)| call.is_scored);
-        let work_ns = |from_ns, until_ns: i64| {
-            progress
-                .as_ref()
-                .map_or((until_ns - from_ns) as f64, |progress| progress.between(from_ns, until_ns))
+        let served = |(call, begins_ns): (&'c Call, i64)| {
+            let work_ns =
+                progress.as_ref().map_or((call.end_ns - begins_ns) as f64, |of| of(begins_ns, call.end_ns));
+            Served { call, has_waited: begins_ns > call.start_ns, work_s: work_ns / 1e9, ratio: 1.0 }
         };
-        calls
-            .map(|(call, begins_ns)| (call, begins_ns > call.start_ns, work_ns(begins_ns, call.end_ns) / 1e9))
-            .collect()
+        let calls = self.list.iter().zip(self.service_starts(server.slots));
+        let mut all: Vec<Served<'_>> = calls.filter(|(call, _)| call.is_scored).map(served).collect();
+        let token_fits = token_fits(all.iter().map(|one| (one.call, one.work_s)));
+        all.iter_mut().for_each(|one| one.ratio = one.work_s / one.call.expected_s(&token_fits));
+        all
     }
 
     /// The log-likelihood of the recorded ends.
     fn score(&self, server: Server) -> f64 {
         let services = self.services(server);
-        let token_fits = token_fits(services.iter().map(|(call, _, work_s)| (*call, *work_s)));
-        let log_ratio = |(call, _, work_s): &(&Call, bool, f64)| {
-            libm::log(work_s / token_fits[&call.label].seconds(call.terms))
-        };
-        let logs = without_level(services.iter().map(log_ratio).collect());
+        let logs = without_level(services.iter().map(|one| libm::log(one.ratio)).collect());
         let finite = || logs.iter().filter(|log| log.is_finite());
         let count = finite().count().max(1) as f64;
         let mean = finite().sum::<f64>() / count;
-        let sigma =
-            (finite().map(|log| (log - mean) * (log - mean)).sum::<f64>() / count).sqrt().max(SIGMA_MIN);
+        let variance = finite().map(|log| (log - mean) * (log - mean)).sum::<f64>() / count;
+        let sigma = variance.sqrt().max(SIGMA_MIN);
         let recorded_s = self.occupancy.total_s() / self.list.len() as f64;
-        let density = |((call, _, work_s), log): (&(&Call, bool, f64), &f64)| {
+        let density = |(Served { call, work_s, .. }, log): (&Served<'_>, &f64)| {
             let deviation = (log - mean) / sigma;
             let lognormal =
                 libm::exp(-deviation * deviation / 2.0) / (sigma * work_s * std::f64::consts::TAU.sqrt());
-            let speed = if server.slowdown > 0.0 {
-                server.speed(self.occupancy.at(call.end_ns - 1).max(1).into())
-            } else {
-                1.0
-            };
-            libm::log(
-                OUTLIER_RATIO / (10.0 * recorded_s) + if log.is_finite() { speed * lognormal } else { 0.0 },
-            )
+            let open_count = || self.occupancy.at(call.end_ns - 1).max(1).into();
+            let speed = if server.slowdown > 0.0 { server.speed(open_count()) } else { 1.0 };
+            let density = if log.is_finite() { speed * lognormal } else { 0.0 };
+            libm::log(OUTLIER_RATIO / (10.0 * recorded_s) + density)
         };
         services.iter().zip(&logs).map(density).sum()
     }
@@ -269,16 +265,13 @@ impl Calls {
     /// The number of calls that have waited, unless they are few, or served for a shorter time than the others.
     fn waited_count(&self, server: Server) -> Option<usize> {
         let services = self.services(server);
-        let token_fits = token_fits(services.iter().map(|(call, _, work_s)| (*call, *work_s)));
         let [direct, waited]: [Sample; 2] = [false, true].map(|has_waited| {
-            let selected = services.iter().filter(|service| service.1 == has_waited);
-            selected.map(|(call, _, work_s)| work_s / token_fits[&call.label].seconds(call.terms)).collect()
+            services.iter().filter(|one| one.has_waited == has_waited).map(|one| one.ratio).collect()
         });
         let is_alike =
             |ratio| waited.quantile(ratio) >= thresholds::SERVICE_RATIO_MIN.get() * direct.quantile(ratio);
         // Calls of a constant duration end in order, and so fit any queue.
-        let durations: Sample =
-            services.iter().map(|(call, ..)| (call.end_ns - call.start_ns) as f64).collect();
+        let durations: Sample = services.iter().map(|one| one.call.seconds()).collect();
         let is_plausible = if direct.count() < thresholds::WAITED_COUNT_MIN.count() {
             durations.cv() > thresholds::DURATION_CV_MIN.get()
         } else {
@@ -309,9 +302,6 @@ fn without_level(mut logs: Vec<f64>) -> Vec<f64> {
 
 /// The token fit of each name, from calls with their seconds.
 pub(super) fn token_fits<'c>(calls: impl Iterator<Item = (&'c Call, f64)>) -> BTreeMap<Label, TokenFit> {
-    let mut points: BTreeMap<Label, Vec<(Terms, f64)>> = BTreeMap::new();
-    calls.for_each(|(call, seconds)| {
-        points.entry(call.label).or_default().push((call.terms, seconds.max(0.0)));
-    });
+    let points = grouped(calls.map(|(call, seconds)| (call.label, (call.terms, seconds.max(0.0)))));
     points.into_iter().map(|(label, points)| (label, TokenFit::fit(points.into_iter()))).collect()
 }

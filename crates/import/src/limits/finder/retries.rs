@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use ceiling_model::internal::RowKind;
 
+use super::waits::first_leaf;
 use crate::common::Sample;
 use crate::limits::token_fit::{TokenFit, terms};
-use crate::limits::{Backoff, Evidence, Limit, Response, Subject};
-use crate::requests::{Label, Node, Outcome, Requests};
+use crate::limits::{Backoff, Evidence, Fallback, Limit, Subject};
+use crate::requests::{Label, Outcome, Requests};
 
 /// The fewest observations of a delay or of a fallback that are used.
 const COUNT_MIN: usize = 5;
@@ -54,9 +55,11 @@ pub(super) fn remove(requests: &mut Requests, limits: &mut [Limit]) {
         let Subject::Models { labels, .. } = &limit.subject else { continue };
         let own = labels.iter().filter_map(|label| Some((*label, observed.get(label)?)));
         if let Some((label, own)) =
-            own.max_by_key(|(_, own)| own.count()).filter(|(_, own)| own.count() >= COUNT_MIN)
+            own.filter(|one| one.1.count() >= COUNT_MIN).max_by_key(|one| one.1.count())
         {
-            limit.response = own.response(requests, label, limit.evidence == Evidence::Rejections);
+            let fallback = own.fallback();
+            limit.retry = Some(own.backoff(fallback.is_some(), limit.evidence == Evidence::Rejections));
+            limit.fallback = fallback.map(|(model, calls)| offer_first(requests, calls, label, *model));
         }
     }
 }
@@ -72,15 +75,13 @@ fn remove_attempt(requests: &mut Requests, index: u32) -> Option<u32> {
     let successor = |node: u32| {
         let end = requests.node(requests.node(node).parent).subtree_end;
         let next = |sibling: &u32| Some(requests.node(*sibling).subtree_end).filter(|next| *next < end);
-        std::iter::successors(next(&node), next)
-            .take(SIBLING_COUNT_MAX)
-            .find(|sibling| requests.node(*sibling).predecessor == node)
+        let mut later = std::iter::successors(next(&node), next).take(SIBLING_COUNT_MAX);
+        later.find(|sibling| requests.node(*sibling).predecessor == node)
     };
     let first =
         std::iter::once(index).chain(requests.ancestors(index).take_while(is_wrapper)).find_map(successor)?;
-    let next = (first..)
-        .find(|node| requests.is_leaf(*node))
-        .filter(|leaf| requests.node(*leaf).kind == RowKind::Model)?;
+    let next =
+        Some(first_leaf(requests, first)).filter(|leaf| requests.node(*leaf).kind == RowKind::Model)?;
     (first..=next).for_each(|node| requests.node_mut(node).gap_ns = 0);
     Some(next)
 }
@@ -93,46 +94,38 @@ impl Observed {
         self.delays[0].count() + self.abandoned_count + self.fallbacks.values().map(Vec::len).sum::<usize>()
     }
 
-    /// The response to a rejection by the model `asked`. `are_visible` says whether each attempt has its own span.
-    fn response(&self, requests: &mut Requests, asked: Label, are_visible: bool) -> Response {
-        let fallback = self.fallbacks.iter().max_by_key(|(_, calls)| calls.len());
-        let fallback =
-            fallback.filter(|(_, calls)| calls.len() >= COUNT_MIN && calls.len() > self.abandoned_count);
-        let [first, second] = self
-            .delays
-            .each_ref()
-            .map(|delays| (delays.count() >= COUNT_MIN).then(|| delays.mean_s().max(1e-3)));
-        let is_bounded = self.abandoned_count > 0 || fallback.is_some();
-        let backoff = match first {
-            None if !are_visible => CLIENT_BACKOFF,
-            first => Backoff {
+    /// The model that callers usually turn to, and its calls.
+    fn fallback(&self) -> Option<(&Label, &Vec<u32>)> {
+        let usual = self.fallbacks.iter().max_by_key(|(_, calls)| calls.len());
+        usual.filter(|(_, calls)| calls.len() >= COUNT_MIN && calls.len() > self.abandoned_count)
+    }
+
+    /// `are_visible` says whether each attempt has its own span.
+    fn backoff(&self, has_fallback: bool, are_visible: bool) -> Backoff {
+        let mean_s = |delays: &Sample| (delays.count() >= COUNT_MIN).then(|| delays.mean_s().max(1e-3));
+        match self.delays.each_ref().map(mean_s) {
+            [None, _] if !are_visible => CLIENT_BACKOFF,
+            [first, second] => Backoff {
                 first_s: first.unwrap_or(1.0),
                 factor: first.zip(second).map_or(2.0, |(first, second)| (second / first).max(1.0)),
-                attempt_count_max: is_bounded.then_some(self.attempt_count_max),
+                attempt_count_max: (self.abandoned_count > 0 || has_fallback)
+                    .then_some(self.attempt_count_max),
                 is_assumed: false,
             },
-        };
-        let Some((model, calls)) = fallback else { return Response::Retry(backoff) };
-        let ((own, _), (token_fit, cv)) =
-            (token_fit_and_cv(requests, asked), token_fit_and_cv(requests, *model));
-        // The request has asked for the first model, so the replay offers the call to it.
-        for index in calls {
-            let call = requests.node_mut(*index);
-            call.own_ns =
-                (call.own_ns as f64 * own.seconds(terms(call)) / token_fit.seconds(terms(call))) as i64;
-            (call.label, call.cost) = (asked, 0.0);
         }
-        Response::Fallback { backoff, model: *model, token_fit, cv }
     }
 }
 
-/// The token fit of a model's answers, and the coefficient of variation around it.
-fn token_fit_and_cv(requests: &Requests, model: Label) -> (TokenFit, f64) {
-    let calls = requests.nodes.iter().filter(|node| node.label == model && node.outcome == Outcome::Done);
-    let point = |call: &Node| (terms(call), call.own_ns as f64 / 1e9);
-    let token_fit = TokenFit::fit(calls.clone().map(point));
-    (
-        token_fit,
-        calls.map(point).map(|(terms, seconds)| seconds / token_fit.seconds(terms)).collect::<Sample>().cv(),
-    )
+/// Turns the `calls` that `model` has answered into calls of the model `asked`, so that the replay offers them to that one first.
+fn offer_first(requests: &mut Requests, calls: &[u32], asked: Label, model: Label) -> Fallback {
+    let answers =
+        |label| requests.nodes.iter().filter(move |one| one.label == label && one.outcome == Outcome::Done);
+    let [own, token_fit] = [asked, model].map(|label| TokenFit::of_calls(answers(label)));
+    let ratios: Sample = answers(model).map(|call| call.own_s() / token_fit.seconds(terms(call))).collect();
+    for index in calls {
+        let call = requests.node_mut(*index);
+        call.own_ns = (call.own_ns as f64 * own.seconds(terms(call)) / token_fit.seconds(terms(call))) as i64;
+        (call.label, call.cost) = (asked, 0.0);
+    }
+    Fallback { model, token_fit, cv: ratios.cv() }
 }

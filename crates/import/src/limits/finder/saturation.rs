@@ -1,22 +1,15 @@
 //! Finds a server's concurrency limit in the summaries of load tests, from the requests that it has queued or rejected.
 
 use crate::common::Caveat;
-use crate::limits::{Evidence, Limit, Subject, Supply, thresholds};
+use crate::limits::{Evidence, Limit, Limits, Subject, Supply, thresholds};
 use crate::read::record::{FAILURE_RATIO_MIN, LOAD_MAX, is_near};
 use crate::requests::Label;
 use crate::requests::load_tests::{Point, Points};
 
-/// What the loads show.
-pub(crate) struct Saturation {
-    /// The limit, and the mean seconds for which a request holds a slot.
-    pub(crate) limit: Option<(Limit, f64)>,
-    pub(crate) caveats: Vec<Caveat>,
-    pub(crate) unexplained_failure_ratio: f64,
-}
-
-pub(crate) fn find(points: &Points<'_>) -> Saturation {
+/// What the loads show. With a limit, also the mean seconds for which a request holds a slot.
+pub(crate) fn find(points: &Points<'_>) -> (Limits, Option<f64>) {
     let mut caveats = Vec::new();
-    let limit = by_queueing(points).or_else(|| by_rejections(points, &mut caveats));
+    let (limit, service_s) = by_queueing(points).or_else(|| by_rejections(points, &mut caveats)).unzip();
     let (light_s, heavy_s) = (points.light.load.answers.mean_s, points.heavy.load.answers.mean_s);
     if limit.is_none() && heavy_s > thresholds::SLOWER_FACTOR.get() * points.light.mean_s_max() {
         let what = format!(
@@ -25,27 +18,23 @@ pub(crate) fn find(points: &Points<'_>) -> Saturation {
         );
         caveats.push(Caveat::warning(what, "import a heavier test").overestimating());
     }
-    let unexplained = |point: &Point<'_>| match &limit {
-        Some((limit, _))
-            if limit.evidence != Evidence::Rejections && is_failing_under_load(*point, points.light) =>
-        {
-            0.0
-        }
+    let is_queue = limit.as_ref().is_some_and(|limit| limit.evidence != Evidence::Rejections);
+    let unexplained = |point: &Point<'_>| match limit {
+        _ if is_queue && is_failing_under_load(*point, points.light) => 0.0,
         Some(_) => point.load.failure_ratio() - rejected_ratio(*point, points),
         None => point.load.failure_ratio(),
     };
     // A few failures in a short stage are chance.
     let has_failures = |point: &&Point<'_>| point.test.stages.is_empty() || point.load.failed_count >= 5;
-    let unexplained_failure_ratio =
-        points.all.iter().filter(has_failures).map(unexplained).fold(0.0, f64::max);
-    Saturation { limit, caveats, unexplained_failure_ratio }
+    let ratio = points.all.iter().filter(has_failures).map(unexplained).fold(0.0, f64::max);
+    let list = Vec::from_iter(limit);
+    (Limits { list, servers: Vec::new(), caveats, unexplained_failure_ratio: Some(ratio) }, service_s)
 }
 
-/// The limit of the only model of a load test, with the `remarks` that apply.
-fn of_server(slots: u32, count: u64, evidence: Evidence, remarks: [(bool, Caveat); 2]) -> Limit {
+/// The limit of the only model of a load test.
+fn of_server(slots: u32, count: u64, evidence: Evidence) -> Limit {
     let subject = Subject::Models { labels: vec![Label(1)], are_all: true };
-    let remarks = remarks.into_iter().filter(|(applies, _)| *applies).map(|(_, remark)| remark).collect();
-    Limit { evidence, remarks, ..Limit::new(subject, Supply::Slots(slots), count as usize) }
+    Limit::new(subject, Supply::Slots(slots), evidence, count as usize)
 }
 
 /// Finds the limit of a server whose response time has grown because its throughput could not.
@@ -63,38 +52,29 @@ fn by_queueing(points: &Points<'_>) -> Option<(Limit, f64)> {
     let best = points.most_productive();
     let capacity_hz = best.load.answers.rate_hz;
     let slots = (capacity_hz * points.light.load.answers.mean_s).round().clamp(1.0, LOAD_MAX);
-    let saturated = points
-        .all
-        .iter()
-        .filter(|point| is_near(point.load.answers.rate_hz, capacity_hz, thresholds::FLAT_RATIO_MAX.get()));
-    let least = saturated.map(|point| point.load.pressure()).fold(f64::INFINITY, f64::min);
+    let is_flat = |point: &&Point<'_>| {
+        is_near(point.load.answers.rate_hz, capacity_hz, thresholds::FLAT_RATIO_MAX.get())
+    };
+    let least =
+        points.all.iter().filter(is_flat).map(|point| point.load.pressure()).fold(f64::INFINITY, f64::min);
     let is_confirmed = points.heavy.load.pressure() > thresholds::SLOWER_FACTOR.get() * least;
     let may_batch = points.heavy.test.generation.is_some();
     let least_factor = if may_batch { thresholds::SATURATED_FACTOR } else { thresholds::QUEUEING_FACTOR };
     let is_seen = is_confirmed || heavy_s > least_factor.get() * light_s;
-    let remarks = [
-        (
-            points.light.load.answers.rate_hz > 0.6 * capacity_hz,
-            Caveat::warning(
-                "no request waited at the lowest load; otherwise the server has fewer and faster slots",
-                "import a test with a single user too",
-            ),
-        ),
-        (
-            !is_confirmed,
-            Caveat {
-                underestimates: !is_seen,
-                ..Caveat::warning(
-                    "the highest measured throughput is the capacity, but the server may not have been saturated; one \
-                     that batches requests may reach more",
-                    "import a heavier test too, and see whether the throughput rises",
-                )
-            },
-        ),
-    ];
     let evidence = if is_seen { Evidence::Throughput } else { Evidence::Assumed };
+    let mut limit = of_server(slots as u32, best.load.request_count(), evidence);
+    if points.light.load.answers.rate_hz > 0.6 * capacity_hz {
+        let what = "no request waited at the lowest load; otherwise the server has fewer and faster slots";
+        limit.remark(what, "import a test with a single user too");
+    }
+    if !is_confirmed {
+        let what = "the highest measured throughput is the capacity, but the server may not have been saturated; one \
+                    that batches requests may reach more";
+        let remedy = "import a heavier test too, and see whether the throughput rises";
+        limit.remarks.push(Caveat { underestimates: !is_seen, ..Caveat::warning(what, remedy) });
+    }
     // The slots are a whole number, so this time keeps the capacity at the measured throughput.
-    Some((of_server(slots as u32, best.load.request_count(), evidence, remarks), slots / capacity_hz))
+    Some((limit, slots / capacity_hz))
 }
 
 /// Finds the limit of a server that has rejected requests.
@@ -112,9 +92,8 @@ fn by_rejections(points: &Points<'_>, caveats: &mut Vec<Caveat>) -> Option<(Limi
     let slot_count_max = (losses(offered(points.heavy)).position(is_enough)? as u32).max(1);
     let in_service = points.most_productive().load.answers.rate_hz * service_s;
     // The requests in progress include those in a queue, if the server has one.
-    let observed = heavy
-        .level_at_rejection
-        .filter(|_| heavy.answers.mean_s < thresholds::SLOWER_FACTOR.get() * service_s);
+    let has_no_queue = heavy.answers.mean_s < thresholds::SLOWER_FACTOR.get() * service_s;
+    let observed = heavy.level_at_rejection.filter(|_| has_no_queue);
     let slot_count =
         ((0.97 * in_service).ceil().max(observed.unwrap_or(0.0)) as u32).clamp(1, slot_count_max);
     let fits = |point: &Point<'_>| {
@@ -131,25 +110,17 @@ fn by_rejections(points: &Points<'_>, caveats: &mut Vec<Caveat>) -> Option<(Limi
         caveats.push(Caveat::warning(what, remedy).overestimating());
         return None;
     }
-    let remarks = [
-        (
-            observed.is_none() && slot_count_max > slot_count,
-            Caveat::warning(
-                format!(
-                    "the server has {slot_count} slots; the rejections fit {slot_count} to {slot_count_max} slots"
-                ),
-                "import a test with more rejections, or look up the server's limit",
-            ),
-        ),
-        (
-            true,
-            Caveat::warning(
-                "a concurrency limit caused the rejections, and not a quota; in the scenario, the excess waits",
-                "look up the server's limits",
-            ),
-        ),
-    ];
-    Some((of_server(slot_count, heavy.request_count(), Evidence::Rejections, remarks), service_s))
+    let mut limit = of_server(slot_count, heavy.request_count(), Evidence::Rejections);
+    if observed.is_none() && slot_count_max > slot_count {
+        let what = format!(
+            "the server has {slot_count} slots; the rejections fit {slot_count} to {slot_count_max} slots"
+        );
+        limit.remark(what, "import a test with more rejections, or look up the server's limit");
+    }
+    let what =
+        "a concurrency limit caused the rejections, and not a quota; in the scenario, the excess waits";
+    limit.remark(what, "look up the server's limits");
+    Some((limit, service_s))
 }
 
 /// Erlang's loss probabilities for 0, 1, 2, … slots.

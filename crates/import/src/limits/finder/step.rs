@@ -6,11 +6,10 @@
 use std::collections::BTreeMap;
 
 use super::cpu::is_lagging;
-
 use super::queue::{Calls, token_fits};
 use super::{Finder, Finding};
-use crate::common::Occupancy;
-use crate::limits::{Evidence, Limit, Supply, thresholds};
+use crate::common::highest;
+use crate::limits::{Evidence, Supply, thresholds};
 use crate::requests::{Outcome, Requests};
 
 impl Finder<'_> {
@@ -20,27 +19,27 @@ impl Finder<'_> {
         let all = self.test(groups, |_, nodes, _| {
             find(self.requests, nodes).filter(|_| !is_lagging(self.requests, nodes))
         });
-        let remove = |requests: &mut Requests, nodes: &[u32], finding: &Finding<u32>| {
-            remove_waits(requests, nodes, finding.detail);
-        };
-        self.accept(all, remove, |limit, _| Limit { evidence: Evidence::Step, ..limit });
+        self.accept(all, Evidence::Step, remove_found_waits, |_, _| ());
     }
+}
+
+pub(super) fn remove_found_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<u32>) {
+    remove_waits(requests, nodes, finding.detail);
 }
 
 /// For each node, the number of other calls that were open at its start. Calls that were rejected in the end count too.
 fn levels(requests: &Requests, nodes: &[u32]) -> Vec<u32> {
-    let times = || nodes.iter().map(|node| (requests.node(*node).start_ns, requests.node(*node).end_ns));
-    let occupancy = Occupancy::new(times());
-    times().map(|(start_ns, _)| occupancy.at(start_ns).saturating_sub(1)).collect()
+    let occupancy = requests.occupancy(nodes);
+    requests.select(nodes).map(|node| occupancy.at(node.start_ns).saturating_sub(1)).collect()
 }
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     let calls = Calls::collect(requests, nodes);
     let scored = || calls.list.iter().zip(levels(requests, nodes)).filter(|(call, _)| call.is_scored);
-    let token_fits = token_fits(scored().map(|(call, _)| (call, (call.end_ns - call.start_ns) as f64 / 1e9)));
+    let token_fits = token_fits(scored().map(|(call, _)| (call, call.seconds())));
     let mut by_level: BTreeMap<u32, [f64; 3]> = BTreeMap::new();
     for (call, level) in scored() {
-        let ratio = (call.end_ns - call.start_ns) as f64 / 1e9 / token_fits[&call.label].seconds(call.terms);
+        let ratio = call.seconds() / call.expected_s(&token_fits);
         let (log, [count, sum, squares]) = (libm::log(ratio.max(1e-3)), by_level.entry(level).or_default());
         (*count, *sum, *squares) = (*count + 1.0, *sum + log, *squares + log * log);
     }
@@ -73,34 +72,25 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
             && trend <= thresholds::STEP_TREND_RATIO_MAX.get() * jump)
             .then_some(finding)
     };
-    by_level.keys().filter_map(jump_at).max_by(|one, other| one.score.total_cmp(&other.score))
+    highest(by_level.keys().filter_map(jump_at), |finding| finding.score)
 }
 
 /// Shortens the calls that found all slots taken, so that on average they take as long as the others. Returns
 /// `false`, and changes nothing, if they were not longer, or if the slots could not have served them.
 pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) -> bool {
     let (calls, levels) = (Calls::collect(requests, nodes), levels(requests, nodes));
-    let is_done = |node: &u32| requests.node(*node).outcome == Outcome::Done;
-    let of_side = |is_full: bool| {
-        let selected = nodes
-            .iter()
-            .zip(&calls.list)
-            .zip(&levels)
-            .filter(move |((node, _), level)| (**level >= slots) == is_full && is_done(node));
-        selected.map(|((node, call), _)| (*node, call, (call.end_ns - call.start_ns) as f64 / 1e9))
-    };
-    let token_fits = token_fits(of_side(false).map(|(_, call, seconds)| (call, seconds)));
-    let waited = || of_side(true).filter(|(_, call, _)| token_fits.contains_key(&call.label));
-    let expected_s: f64 = waited().map(|(_, call, _)| token_fits[&call.label].seconds(call.terms)).sum();
-    let factor = (expected_s / waited().map(|(.., seconds)| seconds).sum::<f64>()).min(1.0);
-    let work_s = factor * calls.occupancy.total_s();
-    let is_possible = work_s
-        <= (1.0 + thresholds::STEP_RATIO_MIN.get()) * f64::from(slots) * calls.occupancy.seconds_from(0);
-    if factor * (1.0 + thresholds::STEP_RATIO_MIN.get()) > 1.0 || !is_possible {
+    let done = (0..nodes.len()).filter(|index| requests.node(nodes[*index]).outcome == Outcome::Done);
+    let (mut waited, free): (Vec<usize>, Vec<usize>) = done.partition(|index| levels[*index] >= slots);
+    let token_fits = token_fits(free.iter().map(|index| (&calls.list[*index], calls.list[*index].seconds())));
+    waited.retain(|index| token_fits.contains_key(&calls.list[*index].label));
+    let expected_s: f64 = waited.iter().map(|index| calls.list[*index].expected_s(&token_fits)).sum();
+    let factor = (expected_s / waited.iter().map(|index| calls.list[*index].seconds()).sum::<f64>()).min(1.0);
+    let (work_s, margin) = (factor * calls.occupancy.total_s(), 1.0 + thresholds::STEP_RATIO_MIN.get());
+    if factor * margin > 1.0 || work_s > margin * f64::from(slots) * calls.occupancy.seconds_from(0) {
         return false;
     }
-    for node in waited().map(|(node, ..)| node).collect::<Vec<u32>>() {
-        let call = requests.node_mut(node);
+    for index in waited {
+        let call = requests.node_mut(nodes[index]);
         call.own_ns = (call.own_ns as f64 * factor) as i64;
     }
     true

@@ -5,9 +5,9 @@
 
 use super::cpu::is_lagging;
 use super::{Finder, Finding, step, waits};
-use crate::common::{Caveat, Occupancy, Sample};
+use crate::common::{Occupancy, Sample, highest, sorted};
 use crate::limits::{Evidence, Limit, Subject, Supply, thresholds};
-use crate::requests::{Outcome, Requests};
+use crate::requests::{Node, Outcome, Requests};
 
 /// The highest load lasts while spans start at this fraction of their usual maximum.
 const HIGH_RATIO: f64 = 0.75;
@@ -40,9 +40,8 @@ impl Service {
     /// Measures the spans with these starts and ends. Returns `None` if too few ran at a low concurrency.
     pub(crate) fn measure(times: &[(i64, i64)]) -> Option<Service> {
         let occupancy = Occupancy::new(times.iter().copied());
-        let mut spans: Vec<(u32, i64, i64)> =
-            times.iter().map(|(from_ns, until_ns)| (occupancy.at(*from_ns), *from_ns, *until_ns)).collect();
-        spans.sort_unstable();
+        let spans =
+            sorted(times.iter().map(|&(from_ns, until_ns)| (occupancy.at(from_ns), from_ns, until_ns)));
         let high = HIGH_RATIO * f64::from(spans.get(spans.len() * 19 / 20)?.0);
         let starts_ns = || spans.iter().filter(|span| f64::from(span.0) >= high).map(|span| span.1);
         let (from_ns, until_ns) = (starts_ns().min()?, starts_ns().max()?);
@@ -56,13 +55,12 @@ impl Service {
         };
         (count >= COUNT_MIN && f64::from(spans[COUNT_MIN - 1].0) < high).then_some(())?;
         let served = |durations: &Sample| durations.mean_s() * count as f64 / length_ns;
-        let mut ends_ns: Vec<i64> = times.iter().map(|(_, until_ns)| *until_ns).collect();
-        ends_ns.sort_unstable();
+        let ends_ns = sorted(times.iter().map(|(_, until_ns)| *until_ns));
         let third = (ends_ns.len() / 3).max(STEADY_COUNT_MIN);
         let least_ns = ends_ns.windows(third + 1).map(|ends_ns| ends_ns[third] - ends_ns[0]).min();
         let most_served = |durations: &Sample| {
-            served(durations)
-                .max(least_ns.map_or(0.0, |ns| durations.mean_s() * third as f64 / ns.max(1) as f64))
+            let of_third = least_ns.map_or(0.0, |ns| durations.mean_s() * third as f64 / ns.max(1) as f64);
+            served(durations).max(of_third)
         };
         let durations = light(most_served(&light(0.0)).min(high / 2.0));
         let (usual_ns, busy) =
@@ -70,37 +68,27 @@ impl Service {
         let quick_count = spans[busy..].iter().filter(|span| (span.2 - span.1) as f64 <= usual_ns).count();
         let direct_ratio =
             (quick_count as f64 / USUAL_RATIO / (spans.len() - busy) as f64).min(DIRECT_RATIO_MAX);
-        let idle = direct_ratio / (1.0 - direct_ratio);
-        Some(Service {
-            open: open_ns as f64 / length_ns,
-            served: served(&durations),
-            most_served: most_served(&durations),
-            idle,
-            count,
-            period_ns: (from_ns, until_ns),
-        })
+        let (open, idle) = (open_ns as f64 / length_ns, direct_ratio / (1.0 - direct_ratio));
+        let (served, most_served) = (served(&durations), most_served(&durations));
+        Some(Service { open, served, most_served, idle, count, period_ns: (from_ns, until_ns) })
     }
 }
 
 impl Finder<'_> {
     pub(super) fn find_flat_throughputs(&mut self) {
         let all = self.test(self.groups_of_calls(), |group, nodes, recording| {
-            self.recordings[recording].probe_clients()?;
+            recording.probe_clients()?;
             find(self.requests, nodes).filter(|_| !group.is_of_models || !is_lagging(self.requests, nodes))
         });
-        let remove = |requests: &mut Requests, nodes: &[u32], finding: &Finding<u32>| {
-            _ = step::remove_waits(requests, nodes, finding.detail);
-        };
         // The spans behind the first limit do not get the probe's load.
-        let has_limit = !self.limits.is_empty();
-        let first = all.into_iter().take(usize::from(!has_limit)).collect();
-        self.accept(first, remove, |limit, _| Limit { evidence: Evidence::Throughput, ..limit });
+        let first = all.into_iter().take(usize::from(self.limits.is_empty())).collect();
+        self.accept(first, Evidence::Throughput, step::remove_found_waits, |_, _| ());
     }
 
     /// If requests have queued in a probe while even its fullest pool was idle at times, a unit needs that time between its spans.
     /// An event loop that also handles the connections is such a pool.
     pub(super) fn add_overhead(&mut self) -> Option<()> {
-        let probes = self.recordings.iter().enumerate().filter(|(_, one)| one.probe_clients().is_some());
+        let probes = self.recordings.iter().enumerate().filter(|(_, one)| one.is_probe());
         let (index, probe) = probes.max_by_key(|(_, one)| one.from_ns)?;
         let times: Vec<(i64, i64)> = probe.workflows.iter().map(|one| (one.start_ns, one.end_ns)).collect();
         let is_queued = |all: &Service| all.open >= thresholds::QUEUEING_FACTOR.get() * all.served;
@@ -112,16 +100,16 @@ impl Finder<'_> {
         let usage = |limit: &Limit| {
             let Supply::Slots(slots) = limit.supply else { return (1.0, 0.0) };
             let nodes = &members(limit)[index];
-            let inside = nodes.iter().map(|node| self.requests.node(*node));
-            let inside = inside.map(|node| (node.end_ns.min(until_ns) - node.start_ns.max(from_ns)) as f64);
-            let lengths: Sample = inside.filter(|length_ns| *length_ns > 0.0).collect();
-            (
-                lengths.mean_s() * lengths.count() as f64 / (until_ns - from_ns) as f64 / f64::from(slots),
-                lengths.mean_s(),
-            )
+            let inside = self
+                .requests
+                .select(nodes)
+                .map(|node| node.end_ns.min(until_ns) - node.start_ns.max(from_ns));
+            let lengths: Sample = inside.filter(|ns| *ns > 0).map(|ns| ns as f64).collect();
+            let busy_count = lengths.mean_s() * lengths.count() as f64 / (until_ns - from_ns) as f64;
+            (busy_count / f64::from(slots), lengths.mean_s())
         };
-        let all = self.limits.iter().map(usage).enumerate();
-        let (fullest, (busy_ratio, mean_ns)) = all.max_by(|one, other| one.1.0.total_cmp(&other.1.0))?;
+        let (fullest, (busy_ratio, mean_ns)) =
+            highest(self.limits.iter().map(usage).enumerate(), |one| one.1.0)?;
         let limit = &self.limits[fullest];
         let is_pool = limit.evidence == Evidence::Plateau && matches!(limit.subject, Subject::Spans(_));
         let ratios = thresholds::OVERHEAD_BUSY_RATIO_MIN.get()..thresholds::SATURATED_RATIO.get();
@@ -132,16 +120,15 @@ impl Finder<'_> {
             "the fullest pool or lock was idle for {:.0} % of the time while the probe's requests waited, which counts as part of each span",
             100.0 * (1.0 - busy_ratio)
         );
-        let remedy = "check the CPU of the process, which may be the real limit";
-        self.limits[fullest].remarks.push(Caveat::warning(what, remedy));
+        self.limits[fullest].remark(what, "check the CPU of the process, which may be the real limit");
         Some(())
     }
 }
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
-    let done = nodes.iter().map(|node| requests.node(*node)).filter(|node| node.outcome == Outcome::Done);
-    let Service { open, served, most_served, idle, count, .. } =
-        Service::measure(&done.map(|node| (node.start_ns, node.end_ns)).collect::<Vec<_>>())?;
+    let done = requests.select(nodes).filter(|node| node.outcome == Outcome::Done);
+    let times: Vec<(i64, i64)> = done.map(Node::times).collect();
+    let Service { open, served, most_served, idle, count, .. } = Service::measure(&times)?;
     let slots = ((most_served + idle).round() as u32).max(1);
     let is_queued = open >= thresholds::QUEUEING_FACTOR.get() * served.max(1.0);
     is_queued.then_some(Finding { supply: Supply::Slots(slots), score: open - served, count, detail: slots })

@@ -6,9 +6,9 @@ use ceiling_core::random::mixed;
 
 use super::queue::{self, Calls, Server};
 use super::step;
-use crate::common::{Occupancy, Sample};
+use crate::common::{Occupancy, Sample, grouped, quantile_of};
 use crate::limits::thresholds;
-use crate::requests::{Label, Recording, Requests};
+use crate::requests::{Label, Node, Recording, Requests};
 
 /// In a sampled recording, the gaps at this quantile are taken to contain no wait.
 const UNDELAYED_QUANTILE: f64 = 0.1;
@@ -37,36 +37,27 @@ pub(super) fn add_overhead(requests: &mut Requests, nodes: &[u32], overhead_ns: 
 
 /// For a name: the median gap of those nodes with that name that are `free` of waits, or else of all of them.
 pub(super) fn usual_gaps(requests: &Requests, free: &[(u32, i64)]) -> impl Fn(Label) -> i64 + use<> {
-    let mut by_label: BTreeMap<Label, Sample> = BTreeMap::new();
-    for (node, gap_ns) in free {
-        by_label.entry(requests.node(*node).label).or_default().push(*gap_ns as f64);
-    }
-    let of_all = free.iter().map(|(_, gap_ns)| *gap_ns as f64).collect::<Sample>().quantile(0.5);
+    let by_label = grouped(free.iter().map(|(node, gap_ns)| (requests.node(*node).label, *gap_ns as f64)));
+    let of_all = quantile_of(free.iter().map(|(_, gap_ns)| *gap_ns as f64), 0.5);
     let medians: BTreeMap<Label, f64> =
-        by_label.into_iter().map(|(label, gaps)| (label, gaps.quantile(0.5))).collect();
+        by_label.into_iter().map(|(label, gaps)| (label, quantile_of(gaps.into_iter(), 0.5))).collect();
     move |label| medians.get(&label).copied().unwrap_or(of_all) as i64
 }
 
 /// Shortens each gap before one of `nodes` in which at least `level` of them were running, to the median of the other gaps.
 pub(super) fn remove_before(requests: &mut Requests, nodes: &[u32], level: f64) {
-    let occupancy =
-        Occupancy::new(nodes.iter().map(|node| (requests.node(*node).start_ns, requests.node(*node).end_ns)));
+    let occupancy = requests.occupancy(nodes);
     let has_waited = |(node, wait_ns): &(u32, i64)| {
-        let at = |quarters: i64| {
-            f64::from(occupancy.at(requests.node(*node).start_ns - wait_ns * quarters / 4 - 1))
-        };
-        at(1).max(at(2)).max(at(3)) >= level
+        let at = |quarters: i64| occupancy.at(requests.node(*node).start_ns - wait_ns * quarters / 4 - 1);
+        (1..=3).any(|quarters| f64::from(at(quarters)) >= level)
     };
     let (waited, free): (Vec<_>, Vec<_>) =
         nodes.iter().map(|node| (*node, before_ns(requests, *node))).partition(has_waited);
     let is_always_full = free.len() as f64 <= thresholds::FREE_RATIO_MIN.get() * nodes.len() as f64;
     let usual_ns = usual_gaps(requests, &free);
     for (node, wait_ns) in waited.into_iter().chain(free.into_iter().filter(|_| is_always_full)) {
-        shorten(
-            requests,
-            node,
-            wait_ns - if is_always_full { 0 } else { usual_ns(requests.node(node).label) },
-        );
+        let kept_ns = if is_always_full { 0 } else { usual_ns(requests.node(node).label) };
+        shorten(requests, node, wait_ns - kept_ns);
     }
 }
 
@@ -77,20 +68,16 @@ pub(super) fn remove(requests: &mut Requests, nodes: &[u32], server: Server) -> 
         remove_before(requests, nodes, server.slots.into());
     } else if nodes.iter().any(|node| !requests.is_leaf(*node) || requests.node(*node).is_queued) {
         // The wait is over when the first innermost span starts.
-        let times: Vec<(i64, i64)> = nodes
-            .iter()
-            .map(|node| (requests.node(first_leaf(requests, *node)).start_ns, requests.node(*node).end_ns))
-            .collect();
+        let held =
+            |node: &u32| (requests.node(first_leaf(requests, *node)).start_ns, requests.node(*node).end_ns);
+        let times: Vec<(i64, i64)> = nodes.iter().map(held).collect();
         let running = Occupancy::new(times.iter().copied());
-        let above_count =
-            times.iter().filter(|(start_ns, _)| running.at(*start_ns) > server.slots + 1).count();
+        let above_count = times.iter().filter(|one| running.at(one.0) > server.slots + 1).count();
         if above_count as f64 > thresholds::EARLY_RATIO_MAX.get() * nodes.len() as f64 {
             return false;
         }
-        for ((node, begins_ns), (start_ns, _)) in
-            nodes.iter().zip(calls.service_starts(server.slots)).zip(times)
-        {
-            requests.remove_start(*node, begins_ns.min(start_ns));
+        for ((node, begins_ns), own) in nodes.iter().zip(calls.service_starts(server.slots)).zip(times) {
+            requests.remove_start(*node, begins_ns.min(own.0));
         }
         remove_before(requests, nodes, server.slots.into());
         return true;
@@ -101,33 +88,26 @@ pub(super) fn remove(requests: &mut Requests, nodes: &[u32], server: Server) -> 
     true
 }
 
-fn first_leaf(requests: &Requests, node: u32) -> u32 {
+pub(super) fn first_leaf(requests: &Requests, node: u32) -> u32 {
     (node..).find(|inner| requests.is_leaf(*inner)).expect("every subtree has a leaf")
 }
 
 /// Estimates the waits of the `nodes` of a sampled recording, which does not show what they waited for. Returns `false` if the
 /// `slots` cannot have served them.
-pub(super) fn remove_sampled(
-    requests: &mut Requests,
-    nodes: &[u32],
-    slots: u32,
-    recording: &Recording,
-) -> bool {
+pub(super) fn remove_sampled(requests: &mut Requests, nodes: &[u32], slots: u32, sample: &Recording) -> bool {
     let leaves: Vec<u32> = nodes.iter().map(|node| first_leaf(requests, *node)).collect();
     let gaps_ns = |(node, leaf): (&u32, &u32)| {
         before_ns(requests, *node) + (node + 1..=*leaf).map(|inner| requests.node(inner).gap_ns).sum::<i64>()
     };
     let gaps: Sample = nodes.iter().zip(&leaves).map(|pair| gaps_ns(pair) as f64).collect();
-    let durations: Sample =
-        nodes.iter().map(|node| requests.node(*node).recorded_ns() as f64 / 1e9).collect();
+    let durations: Sample = requests.select(nodes).map(Node::recorded_s).collect();
     let usual_ns = gaps.quantile(UNDELAYED_QUANTILE);
-    let are_queued = nodes.iter().any(|node| requests.node(*node).is_queued);
+    let are_queued = requests.select(nodes).any(|node| node.is_queued);
     if are_queued || leaves != nodes || gaps.mean_s() - usual_ns > 0.01 * 1e9 * durations.mean_s() {
         let held_ns =
             |(node, leaf): (&u32, &u32)| (requests.node(*node).end_ns - requests.node(*leaf).start_ns) as f64;
-        let busy = recording.weight * nodes.iter().zip(&leaves).map(held_ns).sum::<f64>()
-            / 1e9
-            / recording.seconds();
+        let busy =
+            sample.weight * nodes.iter().zip(&leaves).map(held_ns).sum::<f64>() / 1e9 / sample.seconds();
         let is_possible = busy <= f64::from(slots) * (1.1 + 4.0 / (nodes.len() as f64).sqrt());
         for ((node, leaf), gap_ns) in nodes.iter().zip(leaves).zip(gaps.values()) {
             let longest = (*node..=leaf).max_by_key(|inner| before_ns(requests, *inner)).unwrap_or(leaf);
@@ -135,9 +115,8 @@ pub(super) fn remove_sampled(
         }
         return is_possible;
     }
-    let offered = recording.weight * nodes.len() as f64 / recording.seconds() * durations.mean_s();
-    let ratio = service_ratio(offered, slots, durations.cv());
-    keep_service(requests, nodes, ratio);
+    let offered = sample.weight * nodes.len() as f64 / sample.seconds() * durations.mean_s();
+    keep_service(requests, nodes, service_ratio(offered, slots, durations.cv()));
     true
 }
 
@@ -145,9 +124,9 @@ pub(super) fn remove_sampled(
 /// periods. Each call then gets a part of the deviation of a random other one, so that no period seems to have slow calls.
 fn keep_service(requests: &mut Requests, nodes: &[u32], ratio: f64) {
     let calls = Calls::collect(requests, nodes).list;
-    let own_ns: Vec<f64> = nodes.iter().map(|node| requests.node(*node).own_ns as f64).collect();
+    let own_ns: Vec<f64> = requests.select(nodes).map(|node| node.own_ns as f64).collect();
     let token_fits = queue::token_fits(calls.iter().zip(own_ns.iter().map(|own_ns| own_ns / 1e9)));
-    let expected_ns = |index: usize| 1e9 * token_fits[&calls[index].label].seconds(calls[index].terms);
+    let expected_ns = |index: usize| 1e9 * calls[index].expected_s(&token_fits);
     let service_ns = |index: usize| {
         let other = (mixed(1, index as u64) % nodes.len() as u64) as usize;
         match ratio < SERVED_RATIO_MIN {

@@ -6,7 +6,7 @@ use ceiling_core::random::{mixed, uniform};
 use ceiling_serving::fit::{Experiment, Fit, MeasuredCall, Stage, Summary, fit};
 use ceiling_serving::{Arrival, FleetConfig, Prompt, Timing};
 
-use crate::common::Sample;
+use crate::common::{Sample, lowest, quantile_of};
 use crate::limits::thresholds;
 use crate::read::record::{GeneratedCall, Generation, KnownServer, Lengths, LoadTest, Pacing, levels};
 
@@ -36,22 +36,16 @@ impl Evidence {
             let GeneratedCall { first_token_s, latency_s, .. } = calls[index];
             Some(MeasuredCall { index, first_token_s, latency_s: latency_s? })
         };
-        let arrivals = calls.iter().map(arrival).collect();
-        self.experiments.push(Experiment {
-            arrivals,
-            calls: measured.clone().filter_map(times).collect(),
-            ..Experiment::default()
-        });
+        let (arrivals, timed) =
+            (calls.iter().map(arrival).collect(), measured.clone().filter_map(times).collect());
+        self.experiments.push(Experiment { arrivals, calls: timed, ..Experiment::default() });
         let decoding =
             |call: &GeneratedCall| Some(call.start_s + call.first_token_s?..call.start_s + call.latency_s?);
         let (mut counts, mut tokens) = (Sample::default(), Sample::default());
         for at_s in calls[measured].iter().filter_map(|call| Some(decoding(call)?.start)) {
             let contexts = calls.iter().filter_map(|call| {
-                let period = decoding(call).filter(|period| period.contains(&at_s))?;
-                Some(
-                    call.lengths.input
-                        + call.lengths.output * (at_s - period.start) / (period.end - period.start),
-                )
+                let Range { start, end } = decoding(call).filter(|period| period.contains(&at_s))?;
+                Some(call.lengths.input + call.lengths.output * (at_s - start) / (end - start))
             });
             counts.push(contexts.clone().count() as f64);
             tokens.push(contexts.sum());
@@ -97,6 +91,11 @@ impl Evidence {
         arrivals.map(|call| call.prompt.tokens + call.output_tokens.max(1)).max().unwrap_or(0)
     }
 
+    /// Whether each call fits into a KV cache of this size.
+    pub(crate) fn fits_into(&self, kv_tokens: Option<u32>) -> bool {
+        kv_tokens.is_none_or(|tokens| tokens >= self.tokens_max())
+    }
+
     /// Fits a server with the `known` limits, and with a further one if that explains the waits. Returns `None` if a call
     /// cannot have fitted into the known KV cache.
     pub(crate) fn fit(&self, known: KnownServer) -> Option<Fit> {
@@ -104,43 +103,33 @@ impl Evidence {
         let per_replica = |amount: f64| {
             Some((amount / f64::from(base.replica_count)).round() as u32).filter(|count| *count > 0)
         };
-        let candidates = [
-            base,
+        let limited = [
             FleetConfig { running_max: known.running_max.or(per_replica(self.running_count)), ..base },
             FleetConfig { kv_tokens: known.kv_tokens.or(per_replica(self.running_tokens)), ..base },
         ];
-        let is_possible =
-            |config: &FleetConfig| config.kv_tokens.is_none_or(|tokens| tokens >= self.tokens_max());
         let has_waits =
             self.present_count >= thresholds::SERVER_WAITING_FACTOR_MIN.get() * self.running_count;
         let others =
-            candidates.into_iter().filter(|config| has_waits && *config != base && is_possible(config));
-        is_possible(&base)
-            .then(|| fit(&std::iter::once(base).chain(others).collect::<Vec<_>>(), &self.experiments))
+            limited.into_iter().filter(|one| has_waits && *one != base && self.fits_into(one.kv_tokens));
+        let candidates: Vec<FleetConfig> = std::iter::once(base).chain(others).collect();
+        self.fits_into(base.kv_tokens).then(|| fit(&candidates, &self.experiments))
     }
 }
 
 impl KnownServer {
     pub(crate) fn config(self, timing: Timing) -> FleetConfig {
-        let KnownServer { replica_count, kv_tokens, running_max } = self;
-        FleetConfig {
-            replica_count: replica_count.unwrap_or(1),
-            kv_tokens,
-            running_max,
-            ..FleetConfig::unlimited(timing)
-        }
+        let (KnownServer { kv_tokens, running_max, .. }, replica_count) =
+            (self, self.replica_count.unwrap_or(1));
+        FleetConfig { replica_count, kv_tokens, running_max, ..FleetConfig::unlimited(timing) }
     }
 }
 
 /// The densest `count` consecutive `calls`, and the range of those whose load is complete among them.
 pub(crate) fn window(calls: &[GeneratedCall], count: usize) -> (&[GeneratedCall], Range<usize>) {
     let length_s = |window: &&[GeneratedCall]| window[count - 1].start_s - window[0].start_s;
-    let Some(densest) = calls.windows(count).min_by(|one, other| length_s(one).total_cmp(&length_s(other)))
-    else {
-        return (calls, 0..calls.len());
-    };
+    let Some(densest) = lowest(calls.windows(count), length_s) else { return (calls, 0..calls.len()) };
     // If calls queue for longer than the window, it must start where the server was idle.
-    let margin_s = densest.iter().filter_map(|call| call.latency_s).collect::<Sample>().quantile(0.9);
+    let margin_s = quantile_of(densest.iter().filter_map(|call| call.latency_s), 0.9);
     let before = |at_s: f64| densest.partition_point(|call| call.start_s < at_s);
     let inner = before(densest[0].start_s + 3.0 * margin_s)..before(densest[count - 1].start_s - margin_s);
     if inner.len() >= count / 4 { (densest, inner) } else { (&calls[..count], 0..count / 2) }

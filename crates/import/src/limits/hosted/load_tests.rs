@@ -6,8 +6,7 @@ use super::FittedServer;
 use super::evidence::{Evidence, spread, window};
 use crate::common::Sample;
 use crate::read::record::{
-    FAILURE_RATIO_MIN, GeneratedCall, Generation, KnownServer, Lengths, LoadTest, Pacing, Record, Tool,
-    is_near, levels,
+    FAILURE_RATIO_MIN, Generation, KnownServer, Lengths, LoadTest, Pacing, Record, Tool, is_near, levels,
 };
 
 /// The fewest different loads that determine a server. Loads differ by at least `LOAD_FACTOR_MIN`.
@@ -44,8 +43,7 @@ pub(crate) enum TestFit {
 
 /// Fits a server to all of `tests`.
 pub(crate) fn fit_server(tests: &[LoadTest], record: &mut Record) -> TestFit {
-    let all: Option<Vec<Test<'_>>> =
-        tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect();
+    let all: Option<Vec<_>> = tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect();
     let mut tests = all.unwrap_or_default();
     // Rejections show a limit that the server's model does not have.
     if tests.iter().any(|(test, _)| test.whole.failure_ratio() >= FAILURE_RATIO_MIN) {
@@ -76,11 +74,11 @@ pub(crate) fn fit_server(tests: &[LoadTest], record: &mut Record) -> TestFit {
     let by_curve = curve(&tests, known)
         .filter(|fit| loads.len() >= LOAD_COUNT_MIN && fit.error_ratio <= CURVE_ERROR_RATIO_MAX);
     let evidence = evidence(&tests);
-    let is_possible = known.kv_tokens.is_none_or(|tokens| tokens >= evidence.tokens_max());
-    let Some(fit) = by_curve.filter(|_| is_possible).or_else(|| evidence.fit(known)) else {
+    let Some(fit) = by_curve.filter(|_| evidence.fits_into(known.kv_tokens)).or_else(|| evidence.fit(known))
+    else {
+        let tokens = evidence.tokens_max();
         record.warn(format!(
-            "no model server is fitted: a call of {} tokens does not fit into `server.kv_tokens`",
-            evidence.tokens_max()
+            "no model server is fitted: a call of {tokens} tokens does not fit into `server.kv_tokens`"
         ));
         return TestFit::Inapplicable;
     };
@@ -116,37 +114,6 @@ fn rows(test: &Generation) -> Vec<Lengths> {
     rows
 }
 
-impl FittedServer {
-    /// Fits the server of the model `name` to the calls in spans.
-    pub(crate) fn from_calls(
-        name: &str,
-        evidence: &Evidence,
-        calls: &[GeneratedCall],
-        level: f64,
-        known: KnownServer,
-    ) -> Option<FittedServer> {
-        let fit = evidence.fit(known)?;
-        let mean = |tokens: fn(&GeneratedCall) -> f64| calls.iter().map(tokens).collect::<Sample>().mean_s();
-        let lengths = Lengths {
-            input: mean(|call| call.lengths.input),
-            cached: mean(|call| call.lengths.cached),
-            output: mean(|call| call.lengths.output),
-        };
-        let measured_call_count = level / f64::from(fit.config.replica_count);
-        let (name, call_count) = (name.to_owned(), calls.len());
-        Some(FittedServer {
-            name,
-            fit,
-            known,
-            measured_call_count,
-            lengths,
-            input_tokens_max: lengths.input,
-            call_count,
-            tool: Tool::default(),
-        })
-    }
-}
-
 /// The number of calls in progress in a test.
 fn level((test, generation): Test<'_>) -> f64 {
     match test.pacing {
@@ -160,25 +127,19 @@ fn level((test, generation): Test<'_>) -> f64 {
 fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
     let (lengths, replica_count) = (tests[0].1.lengths, f64::from(known.replica_count.unwrap_or(1)));
     let point = |test: &Test<'_>| {
-        let own = test.1.lengths;
+        let (own, first_token_s, latency_s) =
+            (test.1.lengths, test.1.first_token_s, test.0.whole.answers.mean_s);
         let is_alike = is_near(own.input, lengths.input, 0.1) && is_near(own.output, lengths.output, 0.1);
         let concurrency = level(*test) / replica_count;
-        (test.0.is_back_to_back() && is_alike && own.cached == 0.0 && concurrency >= 1.0).then_some(
-            CurvePoint {
-                concurrency,
-                first_token_s: test.1.first_token_s,
-                latency_s: test.0.whole.answers.mean_s,
-            },
-        )
+        (test.0.is_back_to_back() && is_alike && own.cached == 0.0 && concurrency >= 1.0)
+            .then_some(CurvePoint { concurrency, first_token_s, latency_s })
     };
-    let points: Vec<CurvePoint> =
-        tests.iter().map(point).collect::<Option<_>>().filter(|points: &Vec<_>| points.len() > 1)?;
+    let points = tests.iter().map(point).collect::<Option<Vec<_>>>().filter(|points| points.len() > 1)?;
     // Without such waits, a call waits on average for the prefill of at most half of the others.
     let has_waited = |point: &CurvePoint| {
         let most_s = points[0].first_token_s * (point.concurrency + 1.0) / (points[0].concurrency + 1.0);
-        let reaches = |limit: Option<u32>, each: f64| {
-            limit.is_some_and(|limit| point.concurrency * each > limit.into())
-        };
+        let reaches =
+            |limit: Option<u32>, each| limit.is_some_and(|most| point.concurrency * each > f64::from(most));
         point.first_token_s > (1.3 * most_s).max(0.2 * point.latency_s)
             || reaches(known.running_max, 1.0)
             || reaches(known.kv_tokens, lengths.input + lengths.output / 2.0)

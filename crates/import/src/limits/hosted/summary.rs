@@ -52,26 +52,20 @@ impl FittedServer {
             self.call_count,
             self.measured_calls()
         );
+        let (Lengths { input, output, .. }, longest) = (self.lengths, self.input_tokens_max);
         if !self.fit.determines_prefill {
+            let command = self.tool.command("1 4 16", input.max(PROMPT_TOKENS_MIN), output.max(100.0));
             text += &format!(
                 "Warning: the data do not determine the prefill cost, as when prompts were cached, so a collapse cannot be forecast. Run this load \
-                 test with uncached prompts as long as your real ones, and import it:\n  {}\n",
-                self.tool.command(
-                    "1 4 16",
-                    self.lengths.input.max(PROMPT_TOKENS_MIN),
-                    self.lengths.output.max(100.0)
-                )
+                 test with uncached prompts as long as your real ones, and import it:\n  {command}\n"
             );
         }
         if !self.fit.determines_context {
+            let command =
+                self.tool.command("1 4 16", (4.0 * longest).min(LONG_TOKENS_MAX).max(1.5 * longest), output);
             text += &format!(
                 "Warning: the data do not determine how contexts slow the decoding, so the scenario may decode longer ones \
-                 too fast. To forecast those, also import this test:\n  {}\n",
-                self.tool.command(
-                    "1 4 16",
-                    (4.0 * self.input_tokens_max).min(LONG_TOKENS_MAX).max(1.5 * self.input_tokens_max),
-                    self.lengths.output
-                )
+                 too fast. To forecast those, also import this test:\n  {command}\n"
             );
         }
         if self.fit.config.kv_tokens.is_none() {
@@ -81,30 +75,24 @@ impl FittedServer {
         text
     }
 
-    /// The rows of a table with the latency of closed loops beyond the measured load. The first is the heading.
+    /// The rows of a table with the latency of closed loops beyond the measured load.
     pub(crate) fn forecasts(&self) -> Vec<Vec<String>> {
-        let measured = self.measured_call_count * f64::from(self.fit.config.replica_count);
+        let config = &self.fit.config;
+        let measured = self.measured_call_count * f64::from(config.replica_count);
         let row = |factor: f64| {
-            let client_count = Some((factor * measured).round().max(factor))
-                .filter(|count| *count <= CLIENT_COUNT_MAX)? as usize;
-            let arrivals: Vec<Arrival> = (0..20 * client_count as u64)
-                .map(|index| arrival(0.0, spread(self.lengths, index)))
-                .collect();
-            arrivals
-                .iter()
-                .all(|call| self.fit.config.fits(call.prompt.tokens, call.output_tokens))
-                .then_some(())?;
-            let (replayed, steady) = (
-                replay(&self.fit.config, &arrivals, Some(client_count as u32), 1),
-                5 * client_count..15 * client_count,
-            );
+            let clients = (factor * measured).round().max(factor);
+            let client_count = (clients <= CLIENT_COUNT_MAX).then_some(clients as usize)?;
+            let calls = (0..20 * client_count as u64).map(|index| spread(self.lengths, index));
+            let arrivals: Vec<Arrival> = calls.map(|lengths| arrival(0.0, lengths)).collect();
+            arrivals.iter().all(|call| config.fits(call.prompt.tokens, call.output_tokens)).then_some(())?;
+            let replayed = replay(config, &arrivals, Some(client_count as u32), 1);
+            let steady = 5 * client_count..15 * client_count;
             let latency_s = Summary::of(&arrivals[steady.clone()], &replayed[steady]).latency_s?;
             let [lower, mean, upper] = [1.0 / forecast_factor(factor), 1.0, forecast_factor(factor)]
                 .map(|ratio| format!("{} s", rounded(ratio * latency_s, 3)));
             Some(vec![client_count.to_string(), mean, format!("{lower} to {upper}")])
         };
-        let heading = ["calls at once", "forecast latency", "90 % interval"].map(str::to_owned).to_vec();
-        std::iter::once(heading).chain(FORECAST_FACTORS.into_iter().filter_map(row)).collect()
+        FORECAST_FACTORS.into_iter().filter_map(row).collect()
     }
 
     /// The latency of a lone call.

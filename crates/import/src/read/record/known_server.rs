@@ -1,7 +1,7 @@
 //! The settings of a model server that are given instead of fitted.
 
 /// What is known of a server without a fit: from the command line, or from its settings.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(crate) struct KnownServer {
     pub(crate) replica_count: Option<u32>,
     pub(crate) kv_tokens: Option<u32>,

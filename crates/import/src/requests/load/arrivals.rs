@@ -1,13 +1,11 @@
 //! Infers whether the workload is closed (clients wait for each response) or open (arrivals are independent of
 //! responses).
 
-use std::collections::BTreeMap;
-
 use ceiling_numbers::upper_median;
 use ceiling_study::analysis::Estimate;
 
 use super::profile::Profile;
-use crate::common::Sample;
+use crate::common::{Sample, distinct, grouped, sorted};
 use crate::requests::recording::Recording;
 use crate::requests::workflow::Workflow;
 
@@ -67,22 +65,18 @@ impl Arrivals {
         }
         if recordings.iter().map(Vec::len).sum::<usize>() < 3 {
             // There are too few workflows to infer anything, so assume a single client.
-            let (client_counts, think) = (vec![1], [0.0].into_iter().collect());
-            return Arrivals::Closed {
-                client_counts,
-                think,
-                how: "*assumed*: one client runs the workflows back to back",
-            };
+            let how = "*assumed*: one client runs the workflows back to back";
+            return Arrivals::Closed { client_counts: vec![1], think: Sample::from_iter([0.0]), how };
         }
         open(&recordings)
     }
 
     /// Returns open arrivals whose rate follows `profile`.
     pub(crate) fn in_phases(recordings: &[Recording], profile: &Profile) -> Arrivals {
-        let covered = recordings
-            .iter()
-            .map(|one| one.settled().filter(|workflow| profile.covers(workflow.start_ns)).collect());
-        let (covered, rate_hz): (Vec<Vec<&Workflow>>, _) = (covered.collect(), profile.mean_hz());
+        let is_covered = |workflow: &&Workflow| profile.covers(workflow.start_ns);
+        let covered: Vec<_> =
+            recordings.iter().map(|one| one.settled().filter(is_covered).collect()).collect();
+        let rate_hz = profile.mean_hz();
         let gap_cv =
             gap_cv(&covered, |from_ns, at_ns| (profile.due(at_ns) - profile.due(from_ns)) / rate_hz.mean);
         Arrivals::Open { rate_hz, gap_cv, busiest_hz: Some(profile.peak().rate_hz()) }
@@ -93,29 +87,21 @@ impl Arrivals {
 fn closed(recordings: &[Vec<&Workflow>], detect: Detector, how: &'static str) -> Option<Arrivals> {
     let detected: Vec<Clients> =
         recordings.iter().map(|workflows| detect(workflows)).collect::<Option<_>>()?;
-    let _ = detected.first()?;
-    let mut think = Sample::default();
-    detected.iter().for_each(|clients| think.extend(&clients.think));
-    let mut client_counts: Vec<u32> = detected.iter().map(|clients| clients.count).collect();
-    client_counts.sort_unstable();
-    client_counts.dedup();
-    Some(Arrivals::Closed { client_counts, think, how })
+    let think = detected.iter().flat_map(|clients| clients.think.values()).copied().collect();
+    let client_counts = distinct(detected.iter().map(|clients| clients.count));
+    (!detected.is_empty()).then_some(Arrivals::Closed { client_counts, think, how })
 }
 
 /// Treats each conversation as a client. This applies only if at least half of the conversations span more than half of
 /// the recording.
 fn by_session(workflows: &[&Workflow]) -> Option<Clients> {
-    let mut sessions: BTreeMap<u64, Vec<&Workflow>> = BTreeMap::new();
-    workflows.iter().for_each(|workflow| sessions.entry(workflow.session).or_default().push(workflow));
+    let mut sessions = grouped(workflows.iter().map(|workflow| (workflow.session, *workflow)));
     let length_ns = workflows.last()?.start_ns - workflows.first()?.start_ns;
-    let is_long_lived = |workflows: &&Vec<&Workflow>| {
-        workflows.last().map_or(0, |last| last.start_ns) - workflows[0].start_ns > length_ns / 2
-    };
+    let is_long_lived = |own: &&Vec<&Workflow>| own[own.len() - 1].start_ns - own[0].start_ns > length_ns / 2;
     // Up to 5 % of the workflows may have no conversation ID.
     let unknown_count = sessions.remove(&0).map_or(0, |workflows| workflows.len());
-    if unknown_count * 20 > workflows.len()
-        || sessions.values().filter(is_long_lived).count() * 2 < sessions.len()
-    {
+    let long_lived_count = sessions.values().filter(is_long_lived).count();
+    if unknown_count * 20 > workflows.len() || long_lived_count * 2 < sessions.len() {
         return None;
     }
     let pairs = sessions.values().flat_map(|workflows| workflows.windows(2));
@@ -129,9 +115,8 @@ fn by_session(workflows: &[&Workflow]) -> Option<Clients> {
 /// Detects clients with almost no think time: each workflow starts just after another ends, so the concurrency is
 /// steady.
 fn by_restart(workflows: &[&Workflow]) -> Option<Clients> {
-    let mut ends: Vec<i64> = workflows.iter().map(|workflow| workflow.end_ns).collect();
-    ends.sort_unstable();
-    let (mut ended_count, mut delays, mut levels) = (0, Vec::new(), Vec::new());
+    let ends = sorted(workflows.iter().map(|workflow| workflow.end_ns));
+    let (mut ended_count, mut delays, mut levels) = (0, Sample::default(), Vec::new());
     for (started_count, workflow) in (1_usize..).zip(workflows) {
         let before = ended_count;
         ended_count += ends[ended_count..].partition_point(|end_ns| *end_ns <= workflow.start_ns);
@@ -139,22 +124,17 @@ fn by_restart(workflows: &[&Workflow]) -> Option<Clients> {
             delays.push((workflow.start_ns - ends[ended_count - 1]) as f64 / 1e9);
         }
         // A workflow of zero duration counts as ended before it counts as started.
-        levels.push(started_count.saturating_sub(ended_count));
+        levels.extend((workflow.start_ns > ends[0]).then_some(started_count.saturating_sub(ended_count)));
     }
-    let first_end = ends[0];
-    let later: Vec<usize> =
-        (0..workflows.len()).filter(|index| workflows[*index].start_ns > first_end).collect();
-    let length_s = (workflows[workflows.len() - 1].start_ns - first_end) as f64 / 1e9;
-    if later.len() < 10 || length_s <= 0.0 {
+    let steady = sorted(levels.into_iter());
+    let length_s = (workflows[workflows.len() - 1].start_ns - ends[0]) as f64 / 1e9;
+    if steady.len() < 10 || length_s <= 0.0 {
         return None;
     }
-    let mut steady: Vec<usize> = later.iter().map(|index| levels[*index]).collect();
-    steady.sort_unstable();
     let level = upper_median(&steady)?;
     let is_steady =
         steady.iter().filter(|one| one.abs_diff(level) <= 1 + level / 20).count() * 10 >= steady.len() * 9;
-    let delays: Sample = delays.into_iter().collect();
-    let gap_s = length_s / later.len() as f64;
+    let gap_s = length_s / steady.len() as f64;
     // With Poisson arrivals, the median delay after the latest completion would be 0.69 mean interarrival times.
     (is_steady && delays.quantile(0.5) < 0.1 * gap_s)
         .then_some(Clients { count: level.max(1) as u32, think: delays })
@@ -163,7 +143,7 @@ fn by_restart(workflows: &[&Workflow]) -> Option<Clients> {
 /// Detects a single client: no workflows overlap, although random arrivals would have caused more than ten overlaps.
 fn by_absence_of_overlap(workflows: &[&Workflow]) -> Option<Clients> {
     const EXPECTED_OVERLAPS_MIN: f64 = 10.0;
-    let busy_ns: i64 = workflows.iter().map(|workflow| workflow.end_ns - workflow.start_ns).sum();
+    let busy_ns: i64 = workflows.iter().map(|workflow| workflow.latency_ns()).sum();
     let length_ns = workflows.last()?.end_ns - workflows.first()?.start_ns;
     let thinks = workflows.windows(2).map(|pair| pair[1].start_ns - pair[0].end_ns);
     let has_overlap = thinks.clone().any(|think_ns| think_ns < 0);
@@ -175,14 +155,11 @@ fn by_absence_of_overlap(workflows: &[&Workflow]) -> Option<Clients> {
 fn open(recordings: &[Vec<&Workflow>]) -> Arrivals {
     let mut rates = Vec::new();
     for workflows in recordings {
-        let first_ns = workflows[0].start_ns;
-        let last_ns = match workflows[workflows.len() - 1].start_ns {
+        let (first_ns, mut last_ns) = (workflows[0].start_ns, workflows[workflows.len() - 1].start_ns);
+        if last_ns == first_ns {
             // All workflows arrived at once, so divide their number by the time that it took to finish them.
-            last_ns if last_ns == first_ns => {
-                workflows.iter().map(|workflow| workflow.end_ns).max().unwrap_or(last_ns)
-            }
-            last_ns => last_ns,
-        };
+            last_ns = workflows.iter().map(|workflow| workflow.end_ns).max().unwrap_or(last_ns);
+        }
         let length_ns = (last_ns - first_ns).max(1);
         let interval_count = INTERVAL_COUNT.min(workflows.len() / 5).max(1);
         let mut counts = vec![0_u32; interval_count];
@@ -195,11 +172,8 @@ fn open(recordings: &[Vec<&Workflow>]) -> Arrivals {
         rates.extend(counts.iter().map(|count| f64::from(*count) / interval_s));
     }
     let rate_hz = Estimate::of(&rates).unwrap_or(Estimate { mean: 0.0, half_width: None, count: 0 });
-    Arrivals::Open {
-        rate_hz,
-        gap_cv: gap_cv(recordings, |from_ns, at_ns| (at_ns - from_ns) as f64 / 1e9),
-        busiest_hz: None,
-    }
+    let gap_cv = gap_cv(recordings, |from_ns, at_ns| (at_ns - from_ns) as f64 / 1e9);
+    Arrivals::Open { rate_hz, gap_cv, busiest_hz: None }
 }
 
 /// Returns the coefficient of variation (CV) of the interarrival times.
@@ -211,16 +185,14 @@ fn gap_cv(recordings: &[Vec<&Workflow>], elapsed_s: impl Fn(i64, i64) -> f64) ->
     const TICKS: f64 = 10.0;
     let starts_ns = || recordings.iter().flatten().map(|workflow| workflow.start_ns);
     let tick_ns = [1_000_000_000, 1_000_000].into_iter().find(|tick| starts_ns().all(|ns| ns % tick == 0));
-    let gaps = |group_size: usize| -> Sample {
-        let starts_s = |workflows: &Vec<&Workflow>| -> Vec<f64> {
-            workflows
-                .iter()
-                .step_by(group_size)
-                .map(|workflow| elapsed_s(workflows[0].start_ns, workflow.start_ns))
-                .collect()
-        };
-        let of = |starts_s: Vec<f64>| starts_s.windows(2).map(|pair| pair[1] - pair[0]).collect::<Vec<f64>>();
-        recordings.iter().flat_map(|workflows| of(starts_s(workflows))).collect()
+    let gaps = |group_size: usize| {
+        let mut gaps = Sample::default();
+        for all in recordings {
+            let firsts = all.iter().step_by(group_size);
+            let starts_s: Vec<f64> = firsts.map(|one| elapsed_s(all[0].start_ns, one.start_ns)).collect();
+            starts_s.windows(2).for_each(|pair| gaps.push(pair[1] - pair[0]));
+        }
+        gaps
     };
     let mean_s = gaps(1).mean().map_or(0.0, |mean| mean.mean);
     let ticks_s = tick_ns.map_or(0.0, |tick_ns| TICKS * tick_ns as f64 / 1e9);

@@ -6,14 +6,12 @@ mod schedule;
 
 use std::collections::BTreeSet;
 
-use ceiling_study::analysis::Estimate;
-
 pub use self::arrivals::Arrivals;
 pub(crate) use self::profile::Profile;
 pub(crate) use self::schedule::Schedule;
-use super::recording::{HOLDOUT_WORKFLOWS_MIN, Recording};
-use super::{WorkKind, Workload};
-use crate::common::Sample;
+use super::recording::Recording;
+use super::{WorkKind, Workflow, Workload};
+use crate::common::mean_of;
 
 /// The arrivals of a replay.
 pub(crate) struct Load {
@@ -36,13 +34,12 @@ impl Load {
     pub(crate) fn measure(workload: &Workload) -> Load {
         let recordings = workload.real();
         let mut load = Load::steady(Arrivals::infer(recordings, workload.are_queued()));
-        let (is_long, is_closed) =
-            (|one: &Recording| one.workflows.len() >= HOLDOUT_WORKFLOWS_MIN, load.is_closed());
+        let is_closed = load.is_closed();
         let rank =
-            |one: &Recording| (is_long(one), one.user_count.filter(|_| is_closed), one.rate_hz().to_bits());
+            |one: &Recording| (one.is_long(), one.user_count.filter(|_| is_closed), one.rate_hz().to_bits());
         load.peak_index = (0..recordings.len()).max_by_key(|index| rank(&recordings[*index])).unwrap_or(0);
         let peak = &recordings[load.peak_index];
-        let measured = if is_long(peak) { std::slice::from_ref(peak) } else { recordings };
+        let measured = if peak.is_long() { std::slice::from_ref(peak) } else { recordings };
         if !is_closed {
             load.schedule = Schedule::of_jobs(recordings).filter(|_| workload.kind == WorkKind::Jobs);
             load.profile = Profile::fit(measured).filter(|_| load.schedule.is_none());
@@ -63,29 +60,20 @@ impl Load {
     fn add_unsampled(&mut self, peak: &Recording) {
         let scaled = |value: f64| peak.weight * value;
         self.has_sessions = false;
-        self.profile.iter_mut().for_each(|profile| profile.scale(peak.weight));
-        self.schedule
-            .iter_mut()
-            .for_each(|bursts| bursts.job_count = scaled(bursts.job_count as f64) as usize);
+        self.profile = self.profile.take().map(|profile| profile.scaled(peak.weight));
+        self.schedule.iter_mut().for_each(|one| one.job_count = scaled(one.job_count as f64) as usize);
         match &mut self.arrivals {
             Arrivals::Open { rate_hz, busiest_hz, .. } => {
-                *rate_hz = Estimate {
-                    mean: scaled(rate_hz.mean),
-                    half_width: rate_hz.half_width.map(scaled),
-                    ..*rate_hz
-                };
+                (rate_hz.mean, rate_hz.half_width) = (scaled(rate_hz.mean), rate_hz.half_width.map(scaled));
                 *busiest_hz = busiest_hz.map(scaled);
             }
             Arrivals::Closed { client_counts, think, how } => {
-                let latencies: Sample =
-                    peak.settled().map(|one| (one.end_ns - one.start_ns) as f64 / 1e9).collect();
+                let latency_s = mean_of(peak.settled().map(Workflow::latency_s));
                 let users = peak.user_count.or(client_counts.last().copied()).unwrap_or(1);
-                let factor = (f64::from(users) / peak.rate_hz() - latencies.mean_s()) / think.mean_s();
+                let factor = (f64::from(users) / peak.rate_hz() - latency_s) / think.mean_s();
                 if factor < 0.0 {
                     // These users cannot have sent all requests, so the sampler has dropped whole users.
-                    client_counts
-                        .iter_mut()
-                        .for_each(|count| *count = scaled((*count).into()).round() as u32);
+                    client_counts.iter_mut().for_each(|one| *one = scaled((*one).into()).round() as u32);
                 } else if factor.is_finite() {
                     *think = think.values().iter().map(|seconds| factor * seconds).collect();
                     *how = "users ÷ throughput − response time (Little's law), because traces were sampled";
@@ -116,9 +104,8 @@ fn session_gap_cv(recordings: &[Recording], profile: Option<&Profile>) -> Option
     if starts.iter().zip(recordings).all(|(first, all)| first.workflows.len() == all.workflows.len()) {
         return None;
     }
-    let is_long = starts.iter().any(|one| one.workflows.len() >= HOLDOUT_WORKFLOWS_MIN);
     match open(&starts, profile) {
-        Arrivals::Open { gap_cv, .. } if is_long => Some(gap_cv),
+        Arrivals::Open { gap_cv, .. } if starts.iter().any(Recording::is_long) => Some(gap_cv),
         _ => Some(1.0),
     }
 }

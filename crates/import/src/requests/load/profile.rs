@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use ceiling_study::analysis::Estimate;
 
+use crate::common::{highest, lowest};
 use crate::requests::recording::Recording;
 
 const MINUTE_NS: i64 = 60_000_000_000;
@@ -48,12 +49,8 @@ impl Phase {
     }
 
     fn joined(self, next: Phase) -> Phase {
-        Phase {
-            from_ns: self.from_ns,
-            length_ns: self.length_ns + next.length_ns,
-            count: self.count + next.count,
-            observed_s: self.observed_s + next.observed_s,
-        }
+        let (length_ns, count) = (self.length_ns + next.length_ns, self.count + next.count);
+        Phase { length_ns, count, observed_s: self.observed_s + next.observed_s, ..self }
     }
 
     fn log_likelihood(&self) -> f64 {
@@ -80,7 +77,7 @@ impl Profile {
         let starts: Vec<Vec<i64>> =
             recordings.iter().map(starts_ns).filter(|times| times.len() > 1).collect();
         let along = recordings.iter().filter_map(Profile::along).filter(Profile::is_uneven);
-        let along = along.max_by(|one, other| one.peak().rate_hz().total_cmp(&other.peak().rate_hz()));
+        let along = highest(along, |one| one.peak().rate_hz());
         let folded =
             [DAY_NS, WEEK_NS].into_iter().filter_map(|period_ns| Profile::folded(&starts, period_ns));
         let all: Vec<Profile> = folded.filter(Profile::is_uneven).chain(along).collect();
@@ -129,9 +126,8 @@ impl Profile {
             return None;
         }
         // Start the period at the quietest hour, so that runs start and end at low load and no peak is split.
-        let quietest =
-            (0..hours.len()).min_by(|one, other| hours[*one].rate_hz().total_cmp(&hours[*other].rate_hz()));
-        hours.rotate_left(quietest?);
+        let quietest = lowest(0..hours.len(), |hour| hours[*hour].rate_hz())?;
+        hours.rotate_left(quietest);
         Profile::fitted(&hours, Some(period_ns), dispersion(starts.iter().flatten(), HOUR_NS))
     }
 
@@ -142,23 +138,20 @@ impl Profile {
         let penalty = PHASE_PENALTY * dispersion;
         let phases = partition(bins, penalty);
         let score: f64 = phases.iter().map(|phase| phase.log_likelihood() - penalty).sum();
-        Some(Profile {
-            phases,
-            period_ns,
-            dispersion,
-            gain: score - constant.log_likelihood() + penalty,
-            is_significant,
-        })
+        let gain = score - constant.log_likelihood() + penalty;
+        Some(Profile { phases, period_ns, dispersion, gain, is_significant })
     }
 
-    /// The profile with one phase, at the mean rate.
-    pub(crate) fn flattened(self) -> Profile {
-        Profile { phases: self.phases.iter().copied().reduce(Phase::joined).into_iter().collect(), ..self }
+    /// The profile of a recording as one phase, at the mean rate.
+    pub(crate) fn steady(recording: &Recording) -> Option<Profile> {
+        let profile = Profile::along(recording)?;
+        Some(Profile { phases: vec![profile.phases.iter().copied().reduce(Phase::joined)?], ..profile })
     }
 
     /// Multiplies all rates by `factor`, without changing their relative errors.
-    pub(crate) fn scale(&mut self, factor: f64) {
+    pub(crate) fn scaled(mut self, factor: f64) -> Profile {
         self.phases.iter_mut().for_each(|phase| phase.observed_s /= factor);
+        self
     }
 
     pub(crate) fn is_uneven(&self) -> bool {
@@ -167,8 +160,7 @@ impl Profile {
 
     /// Returns the phase with the highest rate.
     pub(crate) fn peak(&self) -> &Phase {
-        let peak = self.phases.iter().max_by(|one, other| one.rate_hz().total_cmp(&other.rate_hz()));
-        peak.expect("a profile has at least one phase")
+        highest(&self.phases, |phase| phase.rate_hz()).expect("a profile has at least one phase")
     }
 
     /// Returns the total duration of the phases, in seconds.
@@ -206,34 +198,28 @@ impl Profile {
 
     /// Each phase with the seconds from the start of the first to its own.
     pub(crate) fn offsets_s(&self) -> impl Iterator<Item = (&Phase, f64)> {
-        self.phases
-            .iter()
-            .scan(0.0, |end_s, phase| Some((phase, std::mem::replace(end_s, *end_s + phase.seconds()))))
+        let phases = self.phases.iter();
+        phases.scan(0.0, |end_s, phase| Some((phase, std::mem::replace(end_s, *end_s + phase.seconds()))))
     }
 
     /// Returns the duration in seconds and the rate of each phase, for one period that starts at `at_ns`.
     pub(crate) fn rates_from(&self, at_ns: i64) -> Vec<(f64, f64)> {
-        let (mut later, mut earlier) = (Vec::new(), Vec::new());
-        let mut into_s = self.since_start_s(at_ns).rem_euclid(self.seconds());
-        for phase in &self.phases {
-            let past_s = into_s.clamp(0.0, phase.seconds());
-            earlier.push((past_s, phase.rate_hz()));
-            later.push((phase.seconds() - past_s, phase.rate_hz()));
-            into_s -= phase.seconds();
-        }
-        later.into_iter().chain(earlier).filter(|(seconds, _)| *seconds > 0.0).collect()
+        let later = self.elapsed_s(at_ns).map(|(phase, past_s)| (phase.seconds() - past_s, phase.rate_hz()));
+        let earlier = self.elapsed_s(at_ns).map(|(phase, past_s)| (past_s, phase.rate_hz()));
+        later.chain(earlier).filter(|(seconds, _)| *seconds > 0.0).collect()
     }
 
     /// Returns the expected cumulative number of arrivals at `at_ns`. On this time scale the arrival rate is constant.
     pub(crate) fn due(&self, at_ns: i64) -> f64 {
-        let (since_s, period_s) = (self.since_start_s(at_ns), self.seconds());
-        let (periods, mut into_s) = (since_s.div_euclid(period_s), since_s.rem_euclid(period_s));
-        let due = self.phases.iter().map(|phase| {
-            let past_s = into_s.clamp(0.0, phase.seconds());
-            into_s -= phase.seconds();
-            phase.rate_hz() * (periods * phase.seconds() + past_s)
-        });
-        due.sum()
+        let periods = self.since_start_s(at_ns).div_euclid(self.seconds());
+        self.elapsed_s(at_ns).map(|(one, past_s)| one.rate_hz() * (periods * one.seconds() + past_s)).sum()
+    }
+
+    /// Each phase with its seconds that have passed at `at_ns`, in the current cycle.
+    fn elapsed_s(&self, at_ns: i64) -> impl Iterator<Item = (&Phase, f64)> {
+        self.phases.iter().scan(self.since_start_s(at_ns).rem_euclid(self.seconds()), |into_s, phase| {
+            Some((phase, std::mem::replace(into_s, *into_s - phase.seconds()).clamp(0.0, phase.seconds())))
+        })
     }
 
     /// Returns `true` if the profile defines the rate at `at_ns`.
@@ -253,11 +239,7 @@ impl Profile {
 }
 
 fn starts_ns(recording: &Recording) -> Vec<i64> {
-    recording
-        .settled()
-        .map(|workflow| workflow.start_ns)
-        .filter(|start_ns| *start_ns >= recording.from_ns)
-        .collect()
+    recording.settled().map(|one| one.start_ns).filter(|start_ns| *start_ns >= recording.from_ns).collect()
 }
 
 /// Counts sorted arrivals in bins that are aligned to multiples of `width_ns`. The last arrival ends the last bin, and
@@ -304,11 +286,8 @@ fn partition(bins: &[Phase], penalty: f64) -> Vec<Phase> {
             let before = first.checked_sub(1).map_or(0.0, |before| best[before].0);
             (before + phase.log_likelihood() - penalty, first, phase)
         });
-        let best_candidate = candidates.max_by(|one, other| one.0.total_cmp(&other.0));
-        best.extend(best_candidate);
+        best.extend(highest(candidates, |candidate| candidate.0));
     }
     let backwards = std::iter::successors(best.last(), |(_, first, _)| best.get(first.checked_sub(1)?));
-    let mut phases: Vec<Phase> = backwards.map(|(.., phase)| *phase).collect();
-    phases.reverse();
-    phases
+    Vec::from_iter(backwards).into_iter().rev().map(|(.., phase)| *phase).collect()
 }

@@ -2,7 +2,7 @@
 
 use ceiling_study::analysis::Estimate;
 
-use crate::common::Sample;
+use crate::common::quantile_of;
 use crate::requests::recording::Recording;
 use crate::requests::workflow::Workflow;
 
@@ -31,48 +31,38 @@ pub(crate) struct Schedule {
 }
 
 impl Schedule {
-    /// Returns the schedule or the batches in which the jobs arrive, if they do.
+    /// Returns the schedule or the batches in which the jobs of a single recording arrive, if they do.
     pub(crate) fn of_jobs(recordings: &[Recording]) -> Option<Schedule> {
-        Schedule::detect(recordings).or_else(|| Schedule::detect_batches(recordings))
+        let [recording] = recordings else { return None };
+        Schedule::detect(recording).or_else(|| Schedule::detect_batches(recording))
     }
 
     pub(crate) fn rate_hz(self) -> Estimate {
         Estimate { mean: self.job_count as f64 / self.every_s, half_width: None, count: self.burst_count }
     }
 
-    /// Returns the schedule that at least 90 % of the bursts follow. Returns `None` unless there is exactly one
-    /// recording.
-    fn detect(recordings: &[Recording]) -> Option<Schedule> {
-        let [recording] = recordings else { return None };
+    /// Returns the schedule that at least 90 % of the bursts follow.
+    fn detect(recording: &Recording) -> Option<Schedule> {
         let starts_s: Vec<f64> = recording.settled().map(|workflow| workflow.start_ns as f64 / 1e9).collect();
         let gap_s = (starts_s.last()? - starts_s[0]) / starts_s.len() as f64;
         let bursts: Vec<&[f64]> = starts_s.chunk_by(|one, next| next - one <= gap_s).collect();
-        if bursts.len() < BURST_COUNT_MIN {
-            return None;
-        }
-        let every_s = bursts.windows(2).map(|pair| pair[1][0] - pair[0][0]).collect::<Sample>().quantile(0.5);
-        let job_count =
-            bursts.iter().map(|burst| burst.len() as f64).collect::<Sample>().quantile(0.5).round() as usize;
+        let every_s = quantile_of(bursts.windows(2).map(|pair| pair[1][0] - pair[0][0]), 0.5);
+        let job_count = quantile_of(bursts.iter().map(|burst| burst.len() as f64), 0.5).round() as usize;
         let is_regular = |pair: &&[&[f64]]| {
             let (burst, next) = (pair[0], pair[1]);
             let deviation_s = (next[0] - burst[0] - every_s).abs().max(burst[burst.len() - 1] - burst[0]);
             burst.len() == job_count && deviation_s <= TOLERANCE_RATIO * every_s
         };
         let is_followed = bursts.windows(2).filter(is_regular).count() * 10 >= (bursts.len() - 1) * 9;
-        (is_followed && job_count > 1).then_some(Schedule {
-            job_count,
-            every_s,
-            burst_count: bursts.len(),
-            batch_sizes: None,
-        })
+        let schedule = Schedule { job_count, every_s, burst_count: bursts.len(), batch_sizes: None };
+        (bursts.len() >= BURST_COUNT_MIN && is_followed && job_count > 1).then_some(schedule)
     }
 
     /// Approximates irregular batches by their mean size and interval. This applies if at least 90 % of the jobs of a
     /// single log arrive in batches that follow no exact schedule. A batch arrives much faster than it is processed,
     /// and finishes before the next batch arrives.
-    fn detect_batches(recordings: &[Recording]) -> Option<Schedule> {
-        let [recording @ Recording { workflows, .. }] = recordings else { return None };
-        let gap_ns = (workflows.last()?.start_ns - recording.from_ns) / workflows.len() as i64;
+    fn detect_batches(Recording { workflows, from_ns, .. }: &Recording) -> Option<Schedule> {
+        let gap_ns = (workflows.last()?.start_ns - from_ns) / workflows.len() as i64;
         let groups = workflows.chunk_by(|one, next| next.start_ns - one.start_ns <= gap_ns);
         let batches: Vec<&[Workflow]> = groups.filter(|group| is_batch(group)).collect();
         let sizes = || batches.iter().map(|batch| batch.len());
