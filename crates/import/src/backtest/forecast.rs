@@ -132,7 +132,6 @@ fn latency_s(run: &RunResult, ratio: f64) -> Option<f64> {
     observed.values_s().get(index).map(|value_s| f64::from(*value_s))
 }
 
-/// Returns the most likely reason why the forecast missed, if there is one.
 fn likely_cause(comparisons: &[Comparison], system: &System) -> Option<&'static str> {
     let of = |what: &str| comparisons.iter().find(|one| one.what == what).filter(|one| !one.is_covered());
     Some(match (of("throughput"), of("latency, mean").or(of(WAIT))) {

@@ -77,11 +77,9 @@ impl Trial<'_> {
         let first = peak.workflows.partition_point(|one| one.start_ns < from_ns);
         let (weight, user_count) = (peak.weight, peak.user_count);
         let part = |all: &[Workflow]| Recording { weight, user_count, ..Recording::new(all.to_vec()) };
-        let earlier = part(&peak.workflows[first.saturating_sub(count)..first]);
-        Some((
-            Recording { until_ns: from_ns, ..earlier },
-            Recording { is_later_part: first > 0, ..part(own) },
-        ))
+        let earlier =
+            Recording { until_ns: from_ns, ..part(&peak.workflows[first.saturating_sub(count)..first]) };
+        Some((earlier, Recording { is_later_part: first > 0, ..part(own) }))
     }
 }
 

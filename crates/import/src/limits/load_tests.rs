@@ -1,7 +1,7 @@
 //! Finds the limit of load tests, and chooses the requests that stand for them.
 
 use super::finder::{Finder, saturation};
-use super::hosted::{TestFit, fit_server};
+use super::hosted::fit_server;
 use super::{Given, Limit, Limits};
 use crate::common::Caveat;
 use crate::error::ImportError;
@@ -11,7 +11,7 @@ use crate::requests::load::Load;
 use crate::requests::load_tests::Points;
 
 /// The name of the model that stands for a tested server.
-const SERVER: &str = "server";
+pub(super) const SERVER: &str = "server";
 /// The range of the number of requests that are interpolated between the quantiles of a test.
 const REQUEST_COUNTS: (usize, usize) = (100, 2_000);
 
@@ -28,28 +28,22 @@ pub(super) fn find(
     let points = Points::new(&tests).ok_or_else(|| {
         ImportError::file(record.formats.join(", "), "all requests of the test failed", help)
     })?;
-    let mut limits = match fit_server(&tests, record) {
-        TestFit::Fitted(server, calls) => {
+    let mut caveats = Vec::new();
+    let mut limits = match fit_server(&tests, &mut caveats, record) {
+        Some((server, calls)) => {
             let timed = calls.iter().map(|call| (server.idle_latency_s(*call), *call));
             workload.set_durations(&server.name, &Vec::from_iter(timed));
             Limits { servers: vec![server], ..Limits::default() }
         }
-        TestFit::TooFewLoads(tool, lengths) => {
-            let mut limits = without_server(workload, &points);
-            let what = "the server neither batches calls nor has a KV cache; fitting those needs tests at three loads";
-            let remedy = format!("run: {}", tool.command("1 8 32", lengths.input, lengths.output));
-            limits.caveats.push(Caveat { about: Some(SERVER.to_owned()), ..Caveat::warning(what, remedy) });
-            limits
-        }
-        TestFit::Inapplicable => without_server(workload, &points),
+        None => without_server(workload, &points),
     };
+    limits.caveats.append(&mut caveats);
     let load = Load::steady(points.arrivals(!limits.is_empty(), record));
     let reached = points.most_productive().load.answers.rate_hz * points.light.load.answers.mean_s;
     limits.list = Finder::add_to_tested(workload, limits.list, given, reached)?;
     let unanswered = tests.iter().flat_map(LoadTest::loads).filter(|load| load.answers.count == 0);
-    let ratio = unanswered
-        .map(TestLoad::failure_ratio)
-        .fold(limits.unexplained_failure_ratio.unwrap_or(0.0), f64::max);
+    let of_answered = limits.unexplained_failure_ratio.unwrap_or(0.0);
+    let ratio = unanswered.map(TestLoad::failure_ratio).fold(of_answered, f64::max);
     if ratio >= FAILURE_RATIO_MIN {
         let pct = 100.0 * ratio;
         let what = format!(

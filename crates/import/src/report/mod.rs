@@ -48,7 +48,7 @@ pub fn told(imported: &Imported) -> String {
     text += "\n";
     text += &match backtest {
         Some(backtest) => verdict(backtest) + &holdout_section(backtest, system, rate_unit),
-        None => format!("No backtest: {}.\n", without_backtest(system)),
+        None => format!("No backtest: {}.\n", why_no_backtest(system)),
     };
     for rows in system.limits.servers.iter().map(FittedServer::forecasts).filter(|rows| !rows.is_empty()) {
         let heading = ["calls at once", "forecast latency", "90 % interval"];
@@ -66,8 +66,7 @@ pub fn told(imported: &Imported) -> String {
     text
 }
 
-/// Why there is no backtest.
-fn without_backtest(system: &System) -> String {
+fn why_no_backtest(system: &System) -> String {
     if system.batches().is_some() {
         "a log of batches cannot be split. Pass a second log with `--holdout-file`".to_owned()
     } else if system.kind == WorkKind::Requests {
@@ -161,8 +160,7 @@ fn quantity(value: f64, reference: f64, unit: &str, rate_unit: RateUnit) -> Stri
 /// Returns the report of an import as JSON.
 pub fn told_to_programs(imported: &Imported) -> Value {
     let Imported { record, system, scenario, backtest } = imported;
-    let skipped: serde_json::Map<String, Value> =
-        record.left_out.iter().map(|(reason, count)| (reason.words().to_owned(), json!(count))).collect();
+    let skipped = record.left_out.iter().map(|(reason, count)| (reason.words(), *count));
     let backtest = backtest.as_ref().map(|backtest| {
         let compared = backtest.comparisons.iter().map(|one| {
             json!({
@@ -178,7 +176,7 @@ pub fn told_to_programs(imported: &Imported) -> Value {
     });
     json!({
         "formats": record.formats, "read": record.read_count,
-        "used": record.used_count(), "left_out": skipped, "notes": record.notes, "input_warnings": system.origin.warnings,
+        "used": record.used_count(), "left_out": Value::from_iter(skipped), "notes": record.notes, "input_warnings": system.origin.warnings,
         "system": system.sentence(), "parameters": scenario.parameters, "assumed": scenario.assumptions, "backtest": backtest,
         "load_test_failure_ratio": record.load_test_failure_ratio,
         "unexplained_failure_ratio": system.limits.unexplained_failure_ratio,

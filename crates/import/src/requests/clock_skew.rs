@@ -34,8 +34,8 @@ pub(crate) fn correct(record: &mut Record) {
     for (service, offset_ns) in &offsets {
         let service = public_span_name(record.names.text(*service)).filter(|_| !record.is_anonymous);
         let service = service.as_deref().unwrap_or("a service");
-        let (seconds, direction) =
-            (offset_ns.abs() as f64 / 1e9, if *offset_ns > 0 { "behind" } else { "ahead of" });
+        let seconds = offset_ns.abs() as f64 / 1e9;
+        let direction = if *offset_ns > 0 { "behind" } else { "ahead of" };
         record.notes.push(format!(
             "the clock of {service} is {seconds:.3} s {direction} that of its callers; its timestamps were corrected"
         ));

@@ -32,7 +32,6 @@ pub(crate) fn recordings_of_files(spans: &[Span], is_probe: impl Fn(u16) -> bool
 /// files.
 const DATED_FROM_NS: i64 = 946_684_800_000_000_000;
 
-/// The time range, workers and workflow count of a group of files.
 #[derive(Debug, Default)]
 struct FileGroup {
     start_ns: i64,

@@ -17,7 +17,6 @@ const RUN_COUNT_MIN: f64 = 8.0;
 const RUN_COUNT_MAX: usize = 2_000;
 const JOB_COUNT_MAX: usize = 64;
 
-/// Builds the requests of a job log.
 pub(super) struct Jobs<'a> {
     details: &'a [Detail],
     /// The pairs of names of which the second depends on the first.
@@ -41,8 +40,7 @@ impl<'a> Jobs<'a> {
 
     /// Adds the request of one job, or of the jobs of one run.
     pub(super) fn add(&self, run: &[Span], names: &Names, requests: &mut Requests) {
-        let root =
-            requests.begin(run.iter().map(|job| job.session).find(|session| *session != 0).unwrap_or(0));
+        let root = requests.begin(run.iter());
         let mut jobs: Vec<(i64, &Span)> = run.iter().map(|job| (self.ready_ns(job, run), job)).collect();
         jobs.sort_by_key(|(ready_ns, job)| (*ready_ns, job.end_ns));
         if run.len() > 1 {

@@ -56,7 +56,7 @@ impl Workload {
         for (call, lengths) in calls {
             let [input, cache_read, output] =
                 [lengths.input, lengths.cached, lengths.output].map(|count| count.round() as u32);
-            let root = requests.begin(0);
+            let root = requests.begin(std::iter::empty());
             let node = requests.push(root, label, call.start_ns..call.end_ns);
             (node.kind, node.outcome) = (RowKind::Model, Outcome::new(call.is_failed, call.is_rejected));
             node.tokens =

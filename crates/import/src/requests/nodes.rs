@@ -24,17 +24,15 @@ struct Place {
     is_top: bool,
     /// The label of the nearest agent above it.
     agent: Label,
-    /// Whether it is the only child of its parent.
-    is_only: bool,
+    is_only_child: bool,
     /// Whether it is one of several named phases of the request, such as the nodes of a graph.
     is_phase: bool,
 }
 
-/// Adds the request whose root is `branch`.
-pub(super) fn add_request(branch: &Branch, session: u64, names: &Names, requests: &mut Requests) {
-    let (root, span) = (requests.begin(session), branch.span);
-    let place =
-        Place { parent: root, service: span.service, is_top: true, is_only: true, ..Place::default() };
+/// Adds the nodes of the latest request, whose `root` is `branch`.
+pub(super) fn add_request(branch: &Branch, root: u32, names: &Names, requests: &mut Requests) {
+    let span = branch.span;
+    let place = Place { parent: root, service: span.service, is_top: true, ..Place::default() };
     add_nodes(branch, place, names, requests);
     let wait_ns = span.queued_ns.map_or(0, |queued_ns| (span.start_ns - queued_ns).max(0));
     *requests.node_mut(root) = Node { gap_ns: wait_ns, wait_ns, ..*requests.node(root) };
@@ -63,13 +61,13 @@ fn add_nodes(branch: &Branch, place: Place, names: &Names, requests: &mut Reques
     if kind == RowKind::Model && !span.has_failed {
         requests.models.entry(label).or_default().add(detail, output);
     }
-    let is_only = children.len() == 1;
+    let is_only_child = children.len() == 1;
     let phases = || children.iter().filter(|child| child.has_calls && child.span.kind == SpanKind::Other);
     let has_phases =
         place.is_top && phases().zip(phases().skip(1)).any(|(one, next)| one.span.name != next.span.name);
     for child in children {
-        let (is_top, is_phase) = (place.is_top && is_only, has_phases && child.has_calls);
-        let below = Place { parent: index, service: span.service, is_top, agent, is_only, is_phase };
+        let (is_top, is_phase) = (place.is_top && is_only_child, has_phases && child.has_calls);
+        let below = Place { parent: index, service: span.service, is_top, agent, is_only_child, is_phase };
         add_nodes(child, below, names, requests);
     }
     requests.node_mut(index).subtree_end = requests.nodes.len() as u32;
@@ -101,7 +99,7 @@ fn classify(
         SpanKind::Other if place.is_phase || is_graph_agent => Some(label(Noun::Agent, span.name)),
         _ => None,
     };
-    let is_new = agent.is_some_and(|agent| !(place.is_top || place.is_only && agent == place.agent));
+    let is_new = agent.is_some_and(|agent| !(place.is_top || place.is_only_child && agent == place.agent));
     let own = match agent {
         Some(agent) if is_new || !is_remote => agent,
         _ if is_remote => label(Noun::Service, span.service),

@@ -13,7 +13,6 @@ use crate::common::{most_within, quantile_of, sorted};
 pub(crate) struct Recording {
     /// The workflows, sorted by start time.
     pub(crate) workflows: Vec<Workflow>,
-    /// The start and end of the recording.
     pub(crate) from_ns: i64,
     pub(crate) until_ns: i64,
     /// Whether this is the second part of a split recording, and so starts with work in progress.
@@ -46,7 +45,6 @@ const SAMPLED_WEIGHT_MIN: f64 = 1.02;
 const END_WINDOW_DIVISOR: i64 = 1_000;
 
 impl Recording {
-    /// Creates a recording that spans these workflows.
     pub(crate) fn new(mut workflows: Vec<Workflow>) -> Recording {
         workflows.sort_by_key(|workflow| (workflow.start_ns, workflow.end_ns));
         let from_ns = workflows.first().map_or(0, |workflow| workflow.start_ns);
@@ -90,7 +88,7 @@ impl Recording {
         self.length_ns().max(1) as f64 / 1e9
     }
 
-    /// Returns the mean arrivals per second.
+    /// The mean arrival rate.
     pub(crate) fn rate_hz(&self) -> f64 {
         let (count, last_ns) =
             self.settled().fold((0, self.from_ns), |(count, _), one| (count + 1, one.start_ns));

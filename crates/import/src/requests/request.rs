@@ -12,7 +12,7 @@ use super::model_use::ModelUse;
 use super::recording::Recording;
 use super::workflow::Workflow;
 use crate::common::{Occupancy, quantile_of};
-use crate::read::record::Record;
+use crate::read::record::Span;
 
 /// A span that starts at most this long before another belongs to its start.
 pub(crate) const RECEIPT_NS_MAX: i64 = 1_000_000;
@@ -104,7 +104,7 @@ pub(crate) struct Requests {
     pub(crate) recording_count: usize,
     /// The resolution of the timestamps.
     pub(crate) tick_ns: i64,
-    /// See [`Record::session_starts_ns`].
+    /// See [`crate::Record::session_starts_ns`].
     pub(crate) session_starts_ns: Vec<i64>,
 }
 
@@ -151,8 +151,9 @@ impl Node {
 }
 
 impl Requests {
-    /// Starts a request. Returns the index that its root will have.
-    pub(super) fn begin(&mut self, session: u64) -> u32 {
+    /// Starts a request in the first session that its `spans` name. Returns the index that its root will have.
+    pub(super) fn begin<'s>(&mut self, spans: impl Iterator<Item = &'s Span>) -> u32 {
+        let session = spans.map(|span| span.session).find(|session| *session != 0).unwrap_or(0);
         let root = self.nodes.len() as u32;
         self.list.push(Request { nodes: root..root, session, ..Request::default() });
         root
@@ -186,7 +187,6 @@ impl Requests {
         self.node_mut(index)
     }
 
-    /// Ends the latest request.
     pub(super) fn end(&mut self) {
         self.list.last_mut().expect("a request has begun").nodes.end = self.nodes.len() as u32;
     }
@@ -197,22 +197,6 @@ impl Requests {
             self.models.iter().map(|(label, model)| (*label, model.charges(counts))).collect();
         let plain = ModelUse::default().charges(counts);
         move |call| of_models.get(&call.label).unwrap_or(&plain)(call)
-    }
-
-    /// Warns of what only some model calls lack. If all lack tokens, the scenario says so.
-    pub(super) fn warn_of_gaps(&self, record: &mut Record) {
-        let calls = || self.nodes.iter().filter(|node| node.is_answer());
-        let (count, untimed) = (calls().count(), calls().filter(|call| call.recorded_ns() == 0).count());
-        let uncounted = calls().filter(|call| call.all_tokens() == 0.0).count();
-        if (1..count).contains(&uncounted) {
-            record
-                .warn(format!("{uncounted} of {count} model calls have no token counts, and count as none"));
-        }
-        if 10 * untimed > count {
-            record.warn(format!(
-                "{untimed} of {count} model calls take no time; the timestamps may be too coarse"
-            ));
-        }
     }
 
     /// The times of the latest request.
@@ -289,6 +273,11 @@ impl Requests {
 
     pub(crate) fn select(&self, nodes: &[u32]) -> impl Iterator<Item = &Node> + Clone {
         nodes.iter().map(|node| self.node(*node))
+    }
+
+    /// The total recorded duration of `nodes`.
+    pub(crate) fn recorded_ns(&self, nodes: &[u32]) -> i128 {
+        self.select(nodes).map(|node| i128::from(node.recorded_ns())).sum()
     }
 
     pub(crate) fn occupancy(&self, nodes: &[u32]) -> Occupancy {

@@ -35,17 +35,19 @@ pub(crate) fn filter_out(workflows: &mut Vec<Workflow>, record: &mut Record) {
     };
     let outside: Vec<Workflow> = workflows.extract_if(.., is_outside).collect();
     if let Some(count) = skip(&outside, LeftOut::Aside, record) {
-        record
-            .notes
-            .push(format!("jobs skipped because they ran long before or after all other work: {count}"));
+        let cause = "they ran long before or after all other work";
+        record.notes.push(format!("jobs skipped because {cause}: {count}"));
     }
     let from_ns = first_arrival_ns(workflows, *ran.start());
-    let carried_over = workflows.iter_mut().filter(|workflow| workflow.start_ns < from_ns);
-    let count = carried_over.map(|workflow| carry_over(workflow, from_ns)).count();
+    let mut count = 0;
+    // Such a job keeps its load on the workers, but not its wait.
+    for job in workflows.iter_mut().filter(|job| job.start_ns < from_ns) {
+        (job.is_carried_over, job.start_ns) = (true, job.began_ns.max(from_ns).min(job.end_ns));
+        count += 1;
+    }
     if count > 0 {
-        record.notes.push(format!(
-            "jobs not counted as arrivals because they were queued long before all other work: {count}"
-        ));
+        let cause = "they were queued long before all other work";
+        record.notes.push(format!("jobs not counted as arrivals because {cause}: {count}"));
     }
 }
 
@@ -74,10 +76,4 @@ fn period_without(times_ns: &[i64], early: usize, late: usize) -> RangeInclusive
     let is_wide = |index: &usize| period_ns > 0 && gap_after(*index) > limit_ns;
     let first = (0..early).rev().find(is_wide).map_or(0, |index| index + 1);
     times_ns[first]..=times_ns[(last - late..last).find(is_wide).unwrap_or(last)]
-}
-
-/// Keeps the job's load on the workers, but not its wait.
-fn carry_over(workflow: &mut Workflow, from_ns: i64) {
-    workflow.is_carried_over = true;
-    workflow.start_ns = workflow.began_ns.max(from_ns).min(workflow.end_ns);
 }

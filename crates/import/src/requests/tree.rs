@@ -18,7 +18,6 @@ const DEPTH_MAX: usize = 64;
 /// An unclassified span is part of a gap if nine in ten spans of its name are shorter than this.
 const MINOR_NS: i64 = 20_000_000;
 
-/// Builds the trees of all traces.
 pub(crate) struct TreeBuilder<'a> {
     details: &'a [Detail],
     /// The names of the spans that are usually very short.
@@ -28,7 +27,6 @@ pub(crate) struct TreeBuilder<'a> {
     pub(super) duplicate_count: Cell<u64>,
 }
 
-/// A span with its children.
 pub(crate) struct Branch {
     pub(crate) span: Span,
     pub(crate) detail: Detail,
@@ -72,8 +70,8 @@ impl<'a> TreeBuilder<'a> {
         let above = Above { depth: 0, horizon_ns: i64::MIN, worker_end_ns: i64::MAX };
         let mut roots = self.branches(&by_parent, &details[..count], None, above, &mut Vec::new());
         let root = if roots.len() == 1 { roots.remove(0) } else { Branch::around(roots) };
-        let mut sessions = std::iter::once(&root.span).chain(trace).map(|span| span.session);
-        add_request(&root, sessions.find(|session| *session != 0).unwrap_or(0), names, requests);
+        let index = requests.begin([&root.span].into_iter().chain(trace));
+        add_request(&root, index, names, requests);
     }
 
     /// The children of `parent`, in the order of their starts. A task that a worker has sent off is added to `lifted`, because

@@ -82,9 +82,8 @@ pub(crate) fn recordings_of(mut workflows: Vec<Vec<Workflow>>, record: &mut Reco
     let mut recordings: Vec<Recording> = workflows.map(Recording::new).collect();
     let truncated: Vec<Workflow> = recordings.iter_mut().flat_map(Recording::remove_truncated).collect();
     if let Some(count) = skip(&truncated, LeftOut::Unfinished, record) {
-        record
-            .notes
-            .push(format!("skipped {count} workflows that were still running at the end of the recording"));
+        let cause = "were still running at the end of the recording";
+        record.notes.push(format!("skipped {count} workflows that {cause}"));
     }
     recordings
 }
@@ -105,7 +104,6 @@ pub(super) fn extent(trace: &[Span]) -> (i64, i64) {
     trace.iter().fold((i64::MAX, i64::MIN), |all, span| (all.0.min(span.start_ns), all.1.max(span.end_ns)))
 }
 
-/// Returns `true` if most traces have missing spans.
 fn are_mostly_incomplete(spans: &[Span]) -> bool {
     traces(spans).filter(|trace| is_complete(trace)).count() * 2 < traces(spans).count()
 }

@@ -89,7 +89,7 @@ impl Workload {
         unlike::remove(&mut workload, record);
         workload.mark_tests(record);
         workload.requests.assign(&workload.recordings);
-        workload.requests.warn_of_gaps(record);
+        workload.warn_of_gaps(record);
         Ok(workload)
     }
 
@@ -157,6 +157,20 @@ impl Workload {
             }
         }
         self.recordings.sort_by_key(|one| one.is_test);
+    }
+
+    /// Warns of what only some model calls lack. If all lack tokens, the scenario says so.
+    fn warn_of_gaps(&self, record: &mut Record) {
+        let calls = || self.requests.nodes.iter().filter(|node| node.is_answer());
+        let (all, untimed) = (calls().count(), calls().filter(|call| call.recorded_ns() == 0).count());
+        let uncounted = calls().filter(|call| call.all_tokens() == 0.0).count();
+        if (1..all).contains(&uncounted) {
+            record.warn(format!("{uncounted} of {all} model calls have no token counts, and count as none"));
+        }
+        if 10 * untimed > all {
+            let what = format!("{untimed} of {all} model calls take no time");
+            record.warn(what + "; the timestamps may be too coarse");
+        }
     }
 
     /// Whether the work is known to come from a queue, so that it is never tested for closed-loop users.

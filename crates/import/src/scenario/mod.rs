@@ -1,7 +1,6 @@
 //! The fifth stage: writes a [`System`] as an editable TOML scenario, with a comment on the source of each number.
 
 mod arrivals;
-mod hosted;
 mod models;
 mod origin;
 mod recording;
@@ -52,7 +51,6 @@ pub struct ImportedScenario {
     pub assumptions: Vec<Assumption>,
 }
 
-/// Builds the text of a scenario.
 struct Writer<'a> {
     system: &'a System,
     /// The file name of the CSV table next to the scenario.

@@ -4,7 +4,6 @@ use ceiling_model::internal::RowKind;
 use ceiling_scenario::internal::EvidenceCheck;
 
 use super::deck::Deck;
-use super::strain::Fall;
 use super::structure::Structure;
 use crate::common::{Caveat, Sample, highest, mean_of, sorted};
 use crate::limits::contention::{self, Timed, leaves_and_gaps, without_token_effects};
@@ -31,7 +30,7 @@ pub(super) fn of(workload: &Workload, deck: &Deck, limits: &Limits, structure: &
             overload(deck),
             failures(list, structure),
             sign.or_else(|| lag(requests, list)).map(Caveat::overestimating),
-            fall(deck),
+            deck.fall.clone(),
             shortness(workload.real(), structure),
             heavy_tail(requests, deck, list),
             missing_tokens(structure),
@@ -65,16 +64,13 @@ fn failures(limits: &[Limit], structure: &Structure) -> Option<Caveat> {
         );
         return Some(Caveat::warning(what, "pass your limits to `ceiling import --set`").overestimating());
     }
-    (100 * failed_count >= request_count).then(|| match rejected_count {
-        0 => Caveat::warning(
-            format!("{failed}. The replay repeats their work, but forecasts no failures"),
-            "find out whether the failures depend on the load",
-        ),
-        _ => Caveat::warning(
-            format!("{failed}, and {rejected_count} calls were rate-limited"),
-            "keep the load below that of the recording",
-        ),
-    })
+    (100 * failed_count >= request_count).then_some(())?;
+    if rejected_count == 0 {
+        let what = format!("{failed}. The replay repeats their work, but forecasts no failures");
+        return Some(Caveat::warning(what, "find out whether the failures depend on the load"));
+    }
+    let what = format!("{failed}, and {rejected_count} calls were rate-limited");
+    Some(Caveat::warning(what, "keep the load below that of the recording"))
 }
 
 fn retries(requests: &Requests, limits: &Limits, structure: &Structure) -> Option<Caveat> {
@@ -135,23 +131,6 @@ fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
                 for a pool or a rate limiter. The scenario replays them as fixed delays, so it may overestimate the capacity";
     let remedy = "find the cause, and add a span around the work that it limits";
     (!has_cpu && is_lagging(requests, &calls)).then(|| Caveat::warning(what, remedy))
-}
-
-fn fall(deck: &Deck) -> Option<Caveat> {
-    let Fall { limit, ratio, exponent } = deck.fall.clone()?;
-    let utilization = deck.strains.iter().map(|strain| strain.utilization).fold(0.0, f64::max).min(1.0);
-    // Along the trend, utilization grows like the rate to the power of 1 − exponent.
-    let factor = libm::pow(utilization, -exponent / (1.0 - exponent));
-    let range = match exponent < 1.0 && factor < 100.0 {
-        true => format!("up to {:.0} % higher", (100.0 * (factor - 1.0)).ceil().max(1.0)),
-        false => "far higher".to_owned(),
-    };
-    let what = format!(
-        "the cost per request falls with load: at the highest recorded load, a request needs {:.0} % less of {limit}. The \
-         scenario replays only that recording, so its capacity is a lower bound, and is {range} if the trend continues",
-        100.0 * ratio
-    );
-    Some(Caveat::warning(what, "record a load that is closer to the ceiling"))
 }
 
 fn shortness(recordings: &[Recording], structure: &Structure) -> Option<Caveat> {

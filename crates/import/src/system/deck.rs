@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 use ceiling_core::random::mixed;
 use ceiling_model::internal::RowKind;
 
-use super::strain::{Fall, Strain, fall};
-use crate::common::{Sample, grouped, sorted};
+use super::strain::{Strain, fall};
+use crate::common::{Caveat, Sample, grouped, sorted};
 use crate::limits::Limit;
 use crate::read::record::Record;
 use crate::requests::load::Load;
@@ -45,8 +45,8 @@ pub(crate) struct Deck {
     pub(crate) cards: Vec<Card>,
     /// By recording.
     pub(crate) strains: Vec<Strain>,
-    /// The limit whose demand per request is lower at the highest load.
-    pub(crate) fall: Option<Fall>,
+    /// The warning that only the highest load is replayed, because its requests need less of a limit.
+    pub(crate) fall: Option<Caveat>,
     /// Whether requests of an overloaded recording had to be used.
     pub(crate) is_of_overload: bool,
 }
@@ -67,7 +67,7 @@ impl Deck {
         let usable_count: usize = usable.map(|(one, _)| one.workflows.len()).sum();
         let is_of_overload =
             usable_count < REQUEST_COUNT_MIN && strains.iter().any(|strain| strain.is_overloaded);
-        let fall = fall(workload, load, limits).filter(|_| is_usable(load.peak_index));
+        let fall = fall(workload, load, limits, &strains).filter(|_| is_usable(load.peak_index));
         let is_chosen = |index: &usize| {
             if fall.is_some() { *index == load.peak_index } else { is_of_overload || is_usable(*index) }
         };
@@ -79,8 +79,8 @@ impl Deck {
         if let Some(first) = warm_up(requests, recordings, &lengths_ns).filter(|_| load.is_closed()) {
             let rest = deck.without(|request| first.contains(&request));
             deck = if rest.cards.is_empty() { deck } else { rest };
-            record
-                .warn("each user's first request took much longer than the later ones, and is not replayed");
+            let what = "each user's first request took much longer than the later ones, and is not replayed";
+            record.warn(what);
         }
         let sample = deck.sampled(requests, SPAN_COUNT_MAX).with_all_names(&deck, requests);
         let (count, all) = (sample.cards.len(), deck.cards.len());
@@ -126,7 +126,6 @@ impl Deck {
         self.cards.chunk_by(|_, next| !next.starts_session)
     }
 
-    /// The deck without the requests that are `excluded`.
     pub(crate) fn without(&self, is_excluded: impl Fn(u32) -> bool) -> Deck {
         let kept = self.sessions().flat_map(|session| {
             let cards = session.iter().filter(|card| !is_excluded(card.request)).enumerate();

@@ -57,7 +57,6 @@ pub struct System {
     pub(crate) origin: Origin,
 }
 
-/// The requests that a scenario replays.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Replay {
     /// The requests, as CSV.

@@ -12,7 +12,7 @@ use crate::limits::finder::throughput::Service;
 use crate::limits::{Limit, Limits, Supply, thresholds};
 use crate::requests::load::{Arrivals, Load};
 use crate::requests::load_tests::Points;
-use crate::requests::{Label, Outcome, Recording, Requests, WorkKind, Workload};
+use crate::requests::{Label, Outcome, Recording, Requests, WorkKind, Workflow, Workload};
 
 /// This many starts at a concurrency are enough, however many spans there are.
 const START_COUNT_MAX: usize = 200;
@@ -64,9 +64,8 @@ pub(super) fn measure(
 
 /// The fraction of the requests that have failed, but not by a rejection.
 pub(super) fn failure_ratio(requests: &Requests, recording: &Recording) -> f64 {
-    let failed =
-        recording.workflows.iter().filter(|one| !one.is_abandoned && requests.has_failed(one.request));
-    failed.count() as f64 / recording.workflows.len() as f64
+    let has_failed = |one: &&Workflow| !one.is_abandoned && requests.has_failed(one.request);
+    recording.workflows.iter().filter(has_failed).count() as f64 / recording.workflows.len() as f64
 }
 
 /// Spans that wait inside for a limit are not in service, and work that has waited has reached it.

@@ -3,21 +3,10 @@
 use ceiling_study::analysis::Estimate;
 
 use super::deck::REQUEST_COUNT_MIN;
-use crate::common::{highest, quantile_of};
+use crate::common::{Caveat, highest, quantile_of};
 use crate::limits::{Limit, thresholds};
 use crate::requests::load::Load;
 use crate::requests::{Recording, Requests, Workflow, Workload};
-
-/// A demand per request that falls with load.
-#[derive(Clone, Debug)]
-pub(crate) struct Fall {
-    /// The name of the limit.
-    pub(crate) limit: String,
-    /// The fraction by which the demand is lower at the highest load.
-    pub(crate) ratio: f64,
-    /// The demand is proportional to the rate to the power of minus this.
-    pub(crate) exponent: f64,
-}
 
 /// How close to its limits a recording was.
 #[derive(Clone, Copy, Debug, Default)]
@@ -60,10 +49,10 @@ impl Strain {
 
 /// The mean demand of the complete requests of a recording on a limit.
 fn demand(requests: &Requests, recording: &Recording, limit: &Limit) -> Option<Estimate> {
-    let inner = recording.workflows.iter().map(|workflow| workflow.request);
-    let inner =
-        inner.filter(|request| requests.list[*request as usize].is_inner && !requests.is_abandoned(*request));
-    Estimate::of(&inner.map(|request| limit.demands[request as usize].into()).collect::<Vec<f64>>())
+    let is_complete =
+        |one: &&Workflow| requests.list[one.request as usize].is_inner && !requests.is_abandoned(one.request);
+    let complete = recording.workflows.iter().filter(is_complete);
+    Estimate::of(&Vec::from_iter(complete.map(|one| limit.demands[one.request as usize].into())))
 }
 
 /// Whether the median latency rises from each quarter of a recording to the next, and by much in all.
@@ -76,8 +65,8 @@ fn has_growing_latency(Recording { workflows, .. }: &Recording) -> bool {
         && medians[medians.len() - 1] >= thresholds::GROWTH_FACTOR.get() * medians[0]
 }
 
-/// The limit whose demand per request is significantly lower at the highest load than in the lighter recordings.
-pub(super) fn fall(workload: &Workload, load: &Load, limits: &[Limit]) -> Option<Fall> {
+/// Warns if the demand per request on some limit is significantly lower at the highest load than in the lighter recordings.
+pub(super) fn fall(workload: &Workload, load: &Load, limits: &[Limit], strains: &[Strain]) -> Option<Caveat> {
     let (requests, peak) = (&workload.requests, &workload.recordings[load.peak_index]);
     let is_lighter =
         |one: &&Recording| one.workflows.len() >= REQUEST_COUNT_MIN && 1.5 * one.rate_hz() <= peak.rate_hz();
@@ -86,12 +75,25 @@ pub(super) fn fall(workload: &Workload, load: &Load, limits: &[Limit]) -> Option
         let fall = |lighter: &Recording| {
             let low = demand(requests, lighter, limit)?;
             let is_significant = low.mean - high.mean > 1.5 * libm::hypot(low.half_width?, high.half_width?);
+            // The demand is proportional to the rate to the power of minus this.
             let exponent = libm::log(low.mean / high.mean) / libm::log(peak.rate_hz() / lighter.rate_hz());
             let ratio = 1.0 - high.mean / low.mean;
-            let fall = Fall { limit: limit.name(requests.labels.texts()), ratio, exponent };
-            (is_significant && ratio >= thresholds::FALL_RATIO_MIN.get()).then_some(fall)
+            (is_significant && ratio >= thresholds::FALL_RATIO_MIN.get()).then_some((ratio, exponent))
         };
-        highest(workload.real().iter().filter(is_lighter).filter_map(fall), |one| one.ratio)
+        highest(workload.real().iter().filter(is_lighter).filter_map(fall), |one| one.0)
     };
-    limits.iter().find_map(of_limit)
+    let (limit, (ratio, exponent)) = limits.iter().find_map(|limit| Some((limit, of_limit(limit)?)))?;
+    let utilization = strains.iter().map(|strain| strain.utilization).fold(0.0, f64::max).min(1.0);
+    // Along the trend, utilization grows like the rate to the power of 1 − exponent.
+    let factor = libm::pow(utilization, -exponent / (1.0 - exponent));
+    let range = match exponent < 1.0 && factor < 100.0 {
+        true => format!("up to {:.0} % higher", (100.0 * (factor - 1.0)).ceil().max(1.0)),
+        false => "far higher".to_owned(),
+    };
+    let (pct, limit) = (100.0 * ratio, limit.name(requests.labels.texts()));
+    let what = format!(
+        "the cost per request falls with load: at the highest recorded load, a request needs {pct:.0} % less of {limit}. The \
+         scenario replays only that recording, so its capacity is a lower bound, and is {range} if the trend continues"
+    );
+    Some(Caveat::warning(what, "record a load that is closer to the ceiling"))
 }

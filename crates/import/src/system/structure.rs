@@ -18,7 +18,6 @@ const ROW_COUNT_MAX: usize = 12;
 /// Prices are derived from recorded costs if they reproduce them within this fraction.
 const COST_ERROR_MAX: f64 = 0.01;
 
-/// What the recorded requests consist of.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Structure {
     /// The numbers of all requests, of those that have failed, and of those that are replayed.
@@ -32,7 +31,7 @@ pub(crate) struct Structure {
     /// The latency of a request without waits, in seconds.
     pub(crate) latency: Estimate,
     pub(crate) latencies: Sample,
-    /// The mean duration of a session, in seconds.
+    /// The mean duration of a session.
     pub(crate) session_s: f64,
     pub(crate) parts: Vec<Part>,
     /// For a job log: the recorded durations of the jobs of each name in a run, or of all jobs.
@@ -57,12 +56,9 @@ impl Structure {
         let (requests, lengths_ns) = (&workload.requests, workload.requests.lengths_ns());
         let latency_s = |request: u32| requests.latency_ns(request, &lengths_ns) as f64 / 1e9;
         let latencies: Sample = deck.cards.iter().map(|card| latency_s(card.request)).collect();
-        let thinks_s: f64 =
-            deck.cards.iter().filter_map(|card| card.think_ns).map(|think_ns| think_ns as f64 / 1e9).sum();
-        let is_real = |recording: Option<u16>| {
-            recording.is_some_and(|index| usize::from(index) < workload.real().len())
-        };
-        let used = || (0..).zip(&requests.list).filter(|(_, request)| is_real(request.recording));
+        let thinks_s: f64 = deck.cards.iter().filter_map(|card| Some(card.think_ns? as f64 / 1e9)).sum();
+        let is_real = |recording: u16| usize::from(recording) < workload.real().len();
+        let used = || (0..).zip(&requests.list).filter(|(_, one)| one.recording.is_some_and(is_real));
         let calls = requests.indexed().filter(|(_, node)| node.kind == RowKind::Model);
         let calls =
             calls.filter_map(|(index, call)| Some((requests.request_of(index).recording?, call.times())));
@@ -109,8 +105,7 @@ impl Structure {
         let kinds = self.parts.chunk_by(|one, next| one.kind == next.kind);
         let rows = kinds.flat_map(|parts| parts.iter().take(ROW_COUNT_MAX).map(Part::row));
         let total = |of: fn(&Part) -> f64| self.models().map(of).sum::<f64>();
-        let cost =
-            self.cost().map(|cost| format!(", and it costs {}", significant(cost, 3))).unwrap_or_default();
+        let cost = self.cost().map(|cost| format!(", and it costs {}", significant(cost, 3)));
         let calls = match self.models().next() {
             None => "no model calls".to_owned(),
             Some(_) => format!(
@@ -121,7 +116,8 @@ impl Structure {
             ),
         };
         let time = duration(ceiling_numbers::rounded(self.latency.mean, 3));
-        let text = format!("A request makes {calls}. Without waits it takes {time}{cost}.\n");
+        let text =
+            format!("A request makes {calls}. Without waits it takes {time}{}.\n", cost.unwrap_or_default());
         if self.parts.is_empty() { text } else { text + "\n" + &table(&heading, rows, &[true, true]) }
     }
 

@@ -29,7 +29,6 @@ struct Backlog<'a> {
     levels: Sample,
 }
 
-/// The workers behind a queue.
 #[derive(Clone, Copy, Debug)]
 struct Workers {
     /// The fraction of the time for which they were busy while jobs were overdue.

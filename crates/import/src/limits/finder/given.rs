@@ -31,11 +31,9 @@ impl Finder<'_> {
                 matches!(limit.supply, Supply::Slots(_)) && limit.conflict.is_none() && limit.count == 0;
             if is_unseen && reached > limit.supply.amount() {
                 let ratio = limit.supply.amount() / reached;
-                finder
-                    .requests
-                    .nodes
-                    .iter_mut()
-                    .for_each(|one| one.own_ns = (one.own_ns as f64 * ratio) as i64);
+                for node in &mut finder.requests.nodes {
+                    node.own_ns = (node.own_ns as f64 * ratio) as i64;
+                }
             }
         }
         Ok(finder.limits)

@@ -64,9 +64,7 @@ impl Groups {
         }
         let kind = |(label, own): (u16, &Vec<u32>)| Some((Label(label), requests.node(*own.first()?).kind));
         let mut ranked: Vec<(Label, RowKind)> = (0..).zip(&nodes).filter_map(kind).collect();
-        let total_ns =
-            |own: &[u32]| requests.select(own).map(|one| i128::from(one.recorded_ns())).sum::<i128>();
-        ranked.sort_by_cached_key(|(label, _)| Reverse(total_ns(&nodes[label.index()])));
+        ranked.sort_by_cached_key(|(label, _)| Reverse(requests.recorded_ns(&nodes[label.index()])));
         let is_queued = |label: &Label| requests.select(&nodes[label.index()]).any(|node| node.is_queued);
         let queued = ranked.iter().map(|(label, _)| *label).filter(is_queued).collect();
         let start =
@@ -98,12 +96,10 @@ impl Groups {
         sets.into_iter().map(|labels| self.group(labels)).filter(|group| !self.is_explained(group)).collect()
     }
 
-    /// The group of all model calls, if there are any.
     pub(super) fn all_models(&self) -> Option<Group> {
         Some(self.labels(RowKind::Model)).filter(|labels| !labels.is_empty()).map(|labels| self.group(labels))
     }
 
-    /// The group of all spans that workers take from a queue, if there are any.
     pub(super) fn all_queued(&self) -> Option<Group> {
         (!self.queued.is_empty()).then(|| self.group(self.queued.clone()))
     }

@@ -50,13 +50,11 @@ struct Finding<T> {
     detail: T,
 }
 
-/// The findings of a test in each recording.
 struct Findings<T> {
     group: Group,
     by_recording: Vec<Option<Finding<T>>>,
 }
 
-/// The state of the search for limits.
 pub(super) struct Finder<'a> {
     requests: &'a mut Requests,
     recordings: &'a [Recording],
@@ -163,9 +161,8 @@ impl<'a> Finder<'a> {
                 limit.remark(what, "check the value");
             }
             if self.is_lifted(&limit, &members, recording) {
-                let size = limit.supply.amount();
-                self.notes
-                    .push(format!("a later probe has exceeded a limit of {size}, so it no longer applies"));
+                let note = format!("a later probe has exceeded a limit of {}", limit.supply.amount());
+                self.notes.push(note + ", so it no longer applies");
             } else {
                 self.limits.push(limit);
             }

@@ -142,10 +142,8 @@ impl Calls {
 
     /// The consecutive calls with the most time, if there are too many.
     pub(super) fn peak_period(requests: &Requests, nodes: &[u32]) -> Calls {
-        let total_ns =
-            |chunk: &&[u32]| requests.select(chunk).map(|one| i128::from(one.recorded_ns())).sum::<i128>();
         let chunks = nodes.chunks(nodes.len().div_ceil(nodes.len().div_ceil(CALL_COUNT_MAX).max(1)).max(1));
-        let chunk = chunks.max_by_key(total_ns).unwrap_or_default();
+        let chunk = chunks.max_by_key(|chunk| requests.recorded_ns(chunk)).unwrap_or_default();
         let mut calls = Calls::collect(requests, chunk);
         if chunk.len() < nodes.len() {
             // The first calls have waited for calls of the previous chunk.

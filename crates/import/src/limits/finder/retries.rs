@@ -54,9 +54,8 @@ pub(super) fn remove(requests: &mut Requests, limits: &mut [Limit]) {
     for limit in limits {
         let Subject::Models { labels, .. } = &limit.subject else { continue };
         let own = labels.iter().filter_map(|label| Some((*label, observed.get(label)?)));
-        if let Some((label, own)) =
-            own.filter(|one| one.1.count() >= COUNT_MIN).max_by_key(|one| one.1.count())
-        {
+        let Some((label, own)) = own.max_by_key(|(_, own)| own.count()) else { continue };
+        if own.count() >= COUNT_MIN {
             let fallback = own.fallback();
             limit.retry = Some(own.backoff(fallback.is_some(), limit.evidence == Evidence::Rejections));
             limit.fallback = fallback.map(|(model, calls)| offer_first(requests, calls, label, *model));

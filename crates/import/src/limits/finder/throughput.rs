@@ -63,8 +63,8 @@ impl Service {
             served(durations).max(of_third)
         };
         let durations = light(most_served(&light(0.0)).min(high / 2.0));
-        let (usual_ns, busy) =
-            (durations.quantile(USUAL_RATIO), spans.partition_point(|span| f64::from(span.0) < high));
+        let usual_ns = durations.quantile(USUAL_RATIO);
+        let busy = spans.partition_point(|span| f64::from(span.0) < high);
         let quick_count = spans[busy..].iter().filter(|span| (span.2 - span.1) as f64 <= usual_ns).count();
         let direct_ratio =
             (quick_count as f64 / USUAL_RATIO / (spans.len() - busy) as f64).min(DIRECT_RATIO_MAX);
@@ -100,10 +100,8 @@ impl Finder<'_> {
         let usage = |limit: &Limit| {
             let Supply::Slots(slots) = limit.supply else { return (1.0, 0.0) };
             let nodes = &members(limit)[index];
-            let inside = self
-                .requests
-                .select(nodes)
-                .map(|node| node.end_ns.min(until_ns) - node.start_ns.max(from_ns));
+            let inside_ns = |node: &Node| node.end_ns.min(until_ns) - node.start_ns.max(from_ns);
+            let inside = self.requests.select(nodes).map(inside_ns);
             let lengths: Sample = inside.filter(|ns| *ns > 0).map(|ns| ns as f64).collect();
             let busy_count = lengths.mean_s() * lengths.count() as f64 / (until_ns - from_ns) as f64;
             (busy_count / f64::from(slots), lengths.mean_s())

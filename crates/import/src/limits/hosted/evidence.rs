@@ -85,7 +85,6 @@ impl Evidence {
         self.present_count = self.present_count.max(test.whole.pressure());
     }
 
-    /// The tokens of the largest call.
     pub(crate) fn tokens_max(&self) -> u32 {
         let arrivals = self.experiments.iter().flat_map(|experiment| &experiment.arrivals);
         arrivals.map(|call| call.prompt.tokens + call.output_tokens.max(1)).max().unwrap_or(0)
@@ -118,8 +117,8 @@ impl Evidence {
 
 impl KnownServer {
     pub(crate) fn config(self, timing: Timing) -> FleetConfig {
-        let (KnownServer { kv_tokens, running_max, .. }, replica_count) =
-            (self, self.replica_count.unwrap_or(1));
+        let KnownServer { kv_tokens, running_max, .. } = self;
+        let replica_count = self.replica_count.unwrap_or(1);
         FleetConfig { replica_count, kv_tokens, running_max, ..FleetConfig::unlimited(timing) }
     }
 }

@@ -4,9 +4,10 @@ use ceiling_serving::fit::{CurvePoint, Fit, fit_curve};
 
 use super::FittedServer;
 use super::evidence::{Evidence, spread, window};
-use crate::common::Sample;
+use crate::common::{Caveat, Sample};
+use crate::limits::load_tests::SERVER;
 use crate::read::record::{
-    FAILURE_RATIO_MIN, Generation, KnownServer, Lengths, LoadTest, Pacing, Record, Tool, is_near, levels,
+    FAILURE_RATIO_MIN, Generation, KnownServer, Lengths, LoadTest, Pacing, Record, is_near, levels,
 };
 
 /// The fewest different loads that determine a server. Loads differ by at least `LOAD_FACTOR_MIN`.
@@ -30,28 +31,21 @@ const MODEL: &str = "llm";
 /// A test with its tokens.
 type Test<'t> = (&'t LoadTest, &'t Generation);
 
-/// The result of a fit to load tests.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) enum TestFit {
-    /// The tests are not of a language model.
-    Inapplicable,
-    /// The tests of this tool, with these tokens, have too few loads.
-    TooFewLoads(Tool, Lengths),
-    /// The server, and the calls that its scenario replays.
-    Fitted(FittedServer, Vec<Lengths>),
-}
-
-/// Fits a server to all of `tests`.
-pub(crate) fn fit_server(tests: &[LoadTest], record: &mut Record) -> TestFit {
-    let all: Option<Vec<_>> = tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect();
-    let mut tests = all.unwrap_or_default();
+/// Fits a server to all of `tests`, if they are of a language model. Also returns the calls that its scenario replays.
+pub(crate) fn fit_server(
+    tests: &[LoadTest],
+    caveats: &mut Vec<Caveat>,
+    record: &mut Record,
+) -> Option<(FittedServer, Vec<Lengths>)> {
+    let mut tests: Vec<Test<'_>> =
+        tests.iter().map(|test| Some((test, test.generation.as_ref()?))).collect::<Option<_>>()?;
     // Rejections show a limit that the server's model does not have.
     if tests.iter().any(|(test, _)| test.whole.failure_ratio() >= FAILURE_RATIO_MIN) {
         record.warn("no model server is fitted, because a test has 1 % or more errors or rejections; leave that test out to fit one");
-        return TestFit::Inapplicable;
+        return None;
     }
     tests.sort_by(|one, other| level(*one).total_cmp(&level(*other)));
-    let Some(&(_, heaviest)) = tests.last() else { return TestFit::Inapplicable };
+    let &(_, heaviest) = tests.last()?;
     let mut loads: Vec<f64> = tests.iter().map(|test| level(*test)).collect();
     loads.dedup_by(|load, lower| *load < LOAD_FACTOR_MIN * *lower);
     // A closed loop has a lower load only while it starts.
@@ -68,7 +62,14 @@ pub(crate) fn fit_server(tests: &[LoadTest], record: &mut Record) -> TestFit {
                 calls.count()
             ));
         }
-        return TestFit::TooFewLoads(heaviest.tool, heaviest.lengths);
+        let what =
+            "the server neither batches calls nor has a KV cache; fitting those needs tests at three loads";
+        let command = heaviest.tool.command("1 8 32", heaviest.lengths.input, heaviest.lengths.output);
+        caveats.push(Caveat {
+            about: Some(SERVER.to_owned()),
+            ..Caveat::warning(what, format!("run: {command}"))
+        });
+        return None;
     }
     let known = record.known_server;
     let by_curve = curve(&tests, known)
@@ -80,12 +81,12 @@ pub(crate) fn fit_server(tests: &[LoadTest], record: &mut Record) -> TestFit {
         record.warn(format!(
             "no model server is fitted: a call of {tokens} tokens does not fit into `server.kv_tokens`"
         ));
-        return TestFit::Inapplicable;
+        return None;
     };
     if fit.error_ratio > ERROR_RATIO_MAX {
         let error_pct = 100.0 * fit.error_ratio;
         record.warn(format!("no model server is fitted: the best misses the times by {error_pct:.0} %; check that all tests are of one server, and pass its `--set server.replicas=N`, `server.kv_tokens` and `server.max_running`"));
-        return TestFit::Inapplicable;
+        return None;
     }
     let server = FittedServer {
         name: MODEL.to_owned(),
@@ -97,7 +98,7 @@ pub(crate) fn fit_server(tests: &[LoadTest], record: &mut Record) -> TestFit {
         call_count: tests.iter().map(|(test, _)| test.whole.answers.count as usize).sum(),
         tool: heaviest.tool,
     };
-    TestFit::Fitted(server, rows(heaviest))
+    Some((server, rows(heaviest)))
 }
 
 /// The calls that a scenario replays. Answers of one length would keep its users in step, so they are spread.

@@ -8,10 +8,9 @@ mod summary;
 use ceiling_serving::fit::Fit;
 
 pub(crate) use self::evidence::{Evidence, window};
-pub(crate) use self::load_tests::{CALL_COUNT_MIN, REPLAYED_COUNT_MAX, TestFit, fit_server};
+pub(crate) use self::load_tests::{CALL_COUNT_MIN, REPLAYED_COUNT_MAX, fit_server};
 use crate::read::record::{KnownServer, Lengths, Tool};
 
-/// A server that was fitted to measurements.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct FittedServer {
     /// The name of its model in the scenario.

@@ -32,10 +32,8 @@ pub enum Arrivals {
     },
 }
 
-/// The clients of a closed workload.
 struct Clients {
     count: u32,
-    /// Think times, in seconds.
     think: Sample,
 }
 
@@ -55,9 +53,8 @@ const INTERVAL_COUNT: usize = 20;
 impl Arrivals {
     /// Infers the arrival process of these recordings. A job queue (`is_queue`) is never tested for clients.
     pub(crate) fn infer(recordings: &[Recording], is_queue: bool) -> Arrivals {
-        let settled = recordings.iter().map(|recording| recording.settled().collect());
-        let recordings: Vec<Vec<&Workflow>> =
-            settled.filter(|workflows: &Vec<&Workflow>| workflows.len() > 1).collect();
+        let mut recordings: Vec<Vec<_>> = recordings.iter().map(|one| one.settled().collect()).collect();
+        recordings.retain(|workflows| workflows.len() > 1);
         if !is_queue
             && let Some(closed) = DETECTORS.iter().find_map(|(detect, how)| closed(&recordings, *detect, how))
         {
@@ -85,8 +82,7 @@ impl Arrivals {
 
 /// Returns a closed workload if `detect` finds clients in every recording.
 fn closed(recordings: &[Vec<&Workflow>], detect: Detector, how: &'static str) -> Option<Arrivals> {
-    let detected: Vec<Clients> =
-        recordings.iter().map(|workflows| detect(workflows)).collect::<Option<_>>()?;
+    let detected: Vec<Clients> = recordings.iter().map(|one| detect(one)).collect::<Option<_>>()?;
     let think = detected.iter().flat_map(|clients| clients.think.values()).copied().collect();
     let client_counts = distinct(detected.iter().map(|clients| clients.count));
     (!detected.is_empty()).then_some(Arrivals::Closed { client_counts, think, how })

@@ -26,7 +26,6 @@ pub(crate) struct Load {
 }
 
 impl Load {
-    /// A load that does not vary.
     pub(crate) fn steady(arrivals: Arrivals) -> Load {
         Load { arrivals, profile: None, schedule: None, peak_index: 0, has_sessions: false }
     }
@@ -88,8 +87,8 @@ impl Load {
 }
 
 fn open(recordings: &[Recording], profile: Option<&Profile>) -> Arrivals {
-    profile
-        .map_or_else(|| Arrivals::infer(recordings, true), |profile| Arrivals::in_phases(recordings, profile))
+    let steady = || Arrivals::infer(recordings, true);
+    profile.map_or_else(steady, |profile| Arrivals::in_phases(recordings, profile))
 }
 
 /// The coefficient of variation of the times between the starts of sessions, if any has several requests.

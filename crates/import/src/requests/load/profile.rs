@@ -58,7 +58,6 @@ impl Phase {
     }
 }
 
-/// A sequence of consecutive phases.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Profile {
     pub(crate) phases: Vec<Phase>,
@@ -163,7 +162,6 @@ impl Profile {
         highest(&self.phases, |phase| phase.rate_hz()).expect("a profile has at least one phase")
     }
 
-    /// Returns the total duration of the phases, in seconds.
     pub(crate) fn seconds(&self) -> f64 {
         self.phases.iter().map(Phase::seconds).sum()
     }

@@ -23,7 +23,6 @@ const BATCH_ARRIVAL_RATIO: f64 = 0.25;
 pub(crate) struct Schedule {
     pub(crate) job_count: usize,
     pub(crate) every_s: f64,
-    /// The number of observed bursts.
     pub(crate) burst_count: usize,
     /// The sizes of the smallest and the largest burst, if the schedule approximates batches that vary in size or
     /// timing.
