@@ -33,7 +33,7 @@ impl FittedQueries {
             },
             "parameters": parameters.collect::<Map<String, Value>>(),
             "thresholds": fit.thresholds.iter().map(threshold).collect::<Vec<Value>>(),
-            "warnings": self.all_warnings(),
+            "warnings": self.warnings(),
             "assumed": self.assumptions(),
         })
     }

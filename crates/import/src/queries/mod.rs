@@ -61,11 +61,8 @@ impl QueryImport {
         let judgements = judged.map(judgements_in).transpose()?.unwrap_or_default();
         let name = files.first().map(|file| file.display().to_string()).unwrap_or_default();
         let source = Source::new(read_queries(files, &self.columns)?, &name)?;
-        FittedQueries::new(
-            Arc::new(source),
-            &judgements,
-            &judged.unwrap_or(Path::new("")).display().to_string(),
-        )
+        let judged = judged.map(|file| file.display().to_string()).unwrap_or_default();
+        FittedQueries::new(Arc::new(source), &judgements, &judged)
     }
 }
 
@@ -111,11 +108,6 @@ impl Source {
         some.map(|(key, count, noun, why)| (key, count, format!("skipped {} {why}", counted(count, noun))))
             .collect()
     }
-
-    /// Whether the input has more queries than the sample.
-    fn is_sampled(&self) -> bool {
-        self.rows.row_count - self.rows.empty_count > self.sample.query_count() as u64
-    }
 }
 
 /// The result of an import of queries.
@@ -133,7 +125,7 @@ impl FittedQueries {
     /// # Errors
     /// If there are too few, or if unrelated ones match.
     pub fn from_sampler(sampler: Sampler, row_count: u64) -> Result<Self, ImportError> {
-        let source = Source::new(QueryRows::of(sampler, row_count), "the queries")?;
+        let source = Source::new(QueryRows { sampler, row_count, ..QueryRows::default() }, "the queries")?;
         FittedQueries::new(Arc::new(source), &Judgements::default(), "")
     }
 
@@ -158,18 +150,6 @@ impl FittedQueries {
         let fit = Fit::new(&source.sample, &judgements.decided)
             .map_err(|cause| error(name, &cause, cause.help()))?;
         Ok(FittedQueries { source, fit, undecided_count: judgements.undecided_count })
-    }
-
-    /// The warnings about the judgements and about the fit, as clauses.
-    fn all_warnings(&self) -> Vec<String> {
-        let undecided = (self.undecided_count > 0).then(|| {
-            format!(
-                "skipped {} with a judgement such as `maybe`. Unclear pairs may be wrong more often than others; write \
-                 `yes` or `no`",
-                counted(self.undecided_count, "pair")
-            )
-        });
-        undecided.into_iter().chain(self.warnings()).collect()
     }
 
     /// Whether judged pairs would say more about the wrong hits than is known.

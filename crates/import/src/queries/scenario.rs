@@ -48,7 +48,7 @@ impl FittedQueries {
     pub fn scenario(&self) -> String {
         let caveat =
             |clause: &String| format!("\n[[origin.caveat]]\ntext = {:?}\n", format!("Warning: {clause}."));
-        let caveats: String = self.all_warnings().iter().map(caveat).collect();
+        let caveats: String = self.warnings().iter().map(caveat).collect();
         let line = |(key, value, meaning): (&str, f64, &str)| {
             let assignment =
                 if value < 1e5 { format!("{key} = {value}") } else { format!("{key} = {value:e}") };
@@ -81,11 +81,8 @@ impl FittedQueries {
         ];
         if let Some(answers) = mix.answers {
             all.push(("reach", answers.reach, "the angle over which queries share an answer"));
-            all.push((
-                "stray",
-                answers.stray,
-                "the fraction of texts with another answer than their neighbors",
-            ));
+            let meaning = "the fraction of texts with another answer than their neighbors";
+            all.push(("stray", answers.stray, meaning));
             let median = ("answers", answers.median, "with more answers, less work is avoidable");
             all.extend(self.fit.has_answer_count.then_some(median));
         }

@@ -19,7 +19,7 @@ impl FittedQueries {
             self.headline(),
             self.input_line(),
             lines("Input", skipped),
-            lines("Warning", self.all_warnings()),
+            lines("Warning", self.warnings()),
             self.table(),
             self.legend(),
         )
@@ -27,12 +27,9 @@ impl FittedQueries {
 
     pub(super) fn headline(&self) -> String {
         let row = &self.fit.thresholds[DEFAULT_THRESHOLD_INDEX];
-        let wrong = match row.wrong {
-            Some(wrong) => format!("Wrong hits: {}.", interval(wrong.sample)),
-            None => "Wrong hits: unknown.".to_owned(),
-        };
+        let wrong = row.wrong.map_or("unknown".to_owned(), |wrong| interval(wrong.sample));
         format!(
-            "At a cosine of {}, {} of {} match an earlier one; {} are identical to one. {wrong}",
+            "At a cosine of {}, {} of {} match an earlier one; {} are identical to one. Wrong hits: {wrong}.",
             row.threshold,
             rough_percent(row.hit_ratio),
             counted(self.source.sample.query_count(), "query"),
@@ -53,14 +50,12 @@ impl FittedQueries {
             }
             _ => String::new(),
         };
-        let sampled = match self.source.is_sampled() {
+        let sampled = match rows.row_count - rows.empty_count > sample.query_count() as u64 {
             true => format!(" The sample is drawn at random from {}.", counted(rows.row_count, "row")),
             false => String::new(),
         };
-        format!(
-            "Input: embeddings of {}, with {labels}{pairs}.{sampled}",
-            counted(sample.dimension(), "value")
-        )
+        let values = counted(sample.dimension(), "value");
+        format!("Input: embeddings of {values}, with {labels}{pairs}.{sampled}")
     }
 
     fn table(&self) -> String {
@@ -77,16 +72,18 @@ impl FittedQueries {
                 Some(wrong) => [wrong.sample, wrong.forecast].map(interval),
                 None => ["unknown"; 2].map(str::to_owned),
             };
-            let [hits, fitted] = [row.hit_ratio, row.fitted_hit_ratio].map(rough_percent);
-            let judged = with_separators(&row.judged_count.to_string());
+            let ratios = [row.hit_ratio, row.fitted_hit_ratio, row.fitted_forecast_ratio];
+            let [hits, fitted, later_fitted] = ratios.map(rough_percent);
+            let (judged, later_hits) =
+                (with_separators(&row.judged_count.to_string()), interval(row.forecast_hits));
             [
                 format!("{:.2}", row.threshold),
                 hits,
                 fitted,
                 wrong,
                 judged,
-                interval(row.forecast_hits),
-                rough_percent(row.fitted_forecast_ratio),
+                later_hits,
+                later_fitted,
                 later_wrong,
             ]
         };
@@ -110,7 +107,7 @@ impl FittedQueries {
 }
 
 /// Such as `45 % (38 to 52)`.
-pub(super) fn interval(estimate: Estimate) -> String {
+fn interval(estimate: Estimate) -> String {
     let [low, high] = [estimate.low, estimate.high].map(|ratio| rough_percent(ratio).replace(" %", ""));
     format!("{} ({low} to {high})", rough_percent(estimate.ratio))
 }

@@ -8,7 +8,14 @@ use super::FittedQueries;
 impl FittedQueries {
     /// The reasons to distrust the results, as clauses.
     pub(super) fn warnings(&self) -> Vec<String> {
-        self.fit.doubts.iter().map(|doubt| self.warning(*doubt)).collect()
+        let undecided = (self.undecided_count > 0).then(|| {
+            format!(
+                "skipped {} with a judgement such as `maybe`. Unclear pairs may be wrong more often than others; write \
+                 `yes` or `no`",
+                counted(self.undecided_count, "pair")
+            )
+        });
+        undecided.into_iter().chain(self.fit.doubts.iter().map(|doubt| self.warning(*doubt))).collect()
     }
 
     fn warning(&self, doubt: Doubt) -> String {
@@ -80,30 +87,20 @@ impl FittedQueries {
     /// What the input does not show, as clauses.
     pub(super) fn assumptions(&self) -> Vec<&'static str> {
         let sample = &self.source.sample;
-        let has_labels = self.fit.evidence == Evidence::Labels;
-        let all = [
-            (
-                true,
-                "the queries are a random sample, with their repeats, of a population that does not change",
-            ),
-            (
-                has_labels,
-                "queries with a common label have the same answer; intents or topics overstate that",
-            ),
-            (
-                has_labels && sample.labeled_count() < sample.query_count(),
-                "the labeled queries are typical of all",
-            ),
-            (self.fit.evidence == Evidence::Pairs, "identical queries have the same answer"),
-            (
-                self.fit.evidence == Evidence::Pairs,
-                "the additional hits of the forecast are wrong as often as the judged ones",
-            ),
-            (
-                true,
-                "the scenario's threshold, agent counts, durations and lifetime of an outcome; set your own",
-            ),
-        ];
-        all.into_iter().filter_map(|(applies, clause)| applies.then_some(clause)).collect()
+        let mut all =
+            vec!["the queries are a random sample, with their repeats, of a population that does not change"];
+        if self.fit.evidence == Evidence::Labels {
+            all.push("queries with a common label have the same answer; intents or topics overstate that");
+            let is_partial = sample.labeled_count() < sample.query_count();
+            all.extend(is_partial.then_some("the labeled queries are typical of all"));
+        }
+        if self.fit.evidence == Evidence::Pairs {
+            all.push("identical queries have the same answer");
+            all.push("the additional hits of the forecast are wrong as often as the judged ones");
+        }
+        all.push(
+            "the scenario's threshold, agent counts, durations and lifetime of an outcome; set your own",
+        );
+        all
     }
 }

@@ -9,14 +9,14 @@ use jiff::tz::TimeZone;
 /// Days from the spreadsheet epoch (December 30, 1899) to the Unix epoch.
 const DAYS_TO_1970: f64 = 25_569.0;
 
-/// The settings for parsing timestamps.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Clock {
-    zone: TimeZone,
+    /// `None` stands for UTC.
+    zone: Option<TimeZone>,
     /// Whether `03/04/2026` means April 3.
     pub(crate) is_day_first: bool,
     /// Whether numbers are days since the end of 1899, as spreadsheets count them.
-    counts_days: bool,
+    pub(crate) counts_days: bool,
 }
 
 /// A parsed timestamp. A local time has two possible values during the hour that repeats when daylight saving time
@@ -30,7 +30,6 @@ pub(crate) struct Instant {
 }
 
 impl Instant {
-    /// Creates an unambiguous timestamp.
     pub(crate) fn exact(ns: i64) -> Self {
         Instant { ns, later_ns: ns }
     }
@@ -55,18 +54,12 @@ impl Instant {
 impl Clock {
     /// Creates a clock for a time zone such as `Europe/Berlin`, or for UTC if `name` is empty.
     pub(crate) fn in_zone(name: &str) -> Option<Clock> {
-        let zone = if name.is_empty() { TimeZone::UTC } else { TimeZone::get(name).ok()? };
-        Some(Clock { zone, is_day_first: false, counts_days: false })
+        let zone = if name.is_empty() { None } else { Some(TimeZone::get(name).ok()?) };
+        Some(Clock { zone, ..Clock::default() })
     }
 
-    /// Makes the clock read dates with slashes as day/month/year.
-    pub(crate) fn with_day_first(self) -> Clock {
-        Clock { is_day_first: true, ..self }
-    }
-
-    /// Makes the clock read numbers as spreadsheet day counts.
-    pub(crate) fn in_days(self) -> Clock {
-        Clock { counts_days: true, ..self }
+    pub(crate) fn with_day_first(&self) -> Clock {
+        Clock { is_day_first: true, ..self.clone() }
     }
 
     /// Parses a Unix timestamp or a date and time. Returns `None` if the text is neither.
@@ -90,28 +83,26 @@ impl Clock {
 
     /// Converts a wall-clock time in this clock's zone, given as if it were UTC.
     fn resolve_local(&self, as_utc: Timestamp) -> Option<Instant> {
-        let instant = self.zone.to_ambiguous_timestamp(TimeZone::UTC.to_datetime(as_utc));
-        let [ns, later_ns] = [instant.earlier(), instant.later()].map(|one| ns_of(one.ok()?));
+        let zone = self.zone.clone().unwrap_or(TimeZone::UTC);
+        let instant = zone.to_ambiguous_timestamp(TimeZone::UTC.to_datetime(as_utc));
+        let ns_of = |one: Timestamp| i64::try_from(one.as_nanosecond()).ok();
+        let (ns, later_ns) = (ns_of(instant.earlier().ok()?)?, ns_of(instant.later().ok()?)?);
         // In the hour that is skipped when daylight saving time starts, the two values may be in reverse order.
-        let (ns, later_ns) = (ns?, later_ns?);
         Some(Instant { ns: ns.min(later_ns), later_ns: ns.max(later_ns) })
     }
 }
 
 /// Parses a Unix timestamp. The number of digits determines the unit: seconds, milliseconds, microseconds or
 /// nanoseconds.
-pub(crate) fn parse_unix_ns(text: &str) -> Option<i64> {
+fn parse_unix_ns(text: &str) -> Option<i64> {
     let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
-    parse_in_unit(
-        text,
-        match whole.len() {
-            ..=11 => 1_000_000_000,
-            12..=14 => 1_000_000,
-            15..=17 => 1_000,
-            _ => 1,
-        },
-    )
-    .filter(|_| decimals.len() < 40)
+    let unit_ns = match whole.len() {
+        ..=11 => 1_000_000_000,
+        12..=14 => 1_000_000,
+        15..=17 => 1_000,
+        _ => 1,
+    };
+    parse_in_unit(text, unit_ns).filter(|_| decimals.len() < 40)
 }
 
 /// Parses a decimal number in units of `unit_ns`, and returns nanoseconds.
@@ -130,10 +121,6 @@ pub(crate) fn slash_date_prefix(text: &str) -> Option<(u32, u32)> {
     let (first, second) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
     let has_year = parts.next()?.bytes().take_while(u8::is_ascii_digit).count() == 4;
     has_year.then_some((first, second))
-}
-
-fn ns_of(timestamp: Timestamp) -> Option<i64> {
-    i64::try_from(timestamp.as_nanosecond()).ok()
 }
 
 #[cfg(test)]

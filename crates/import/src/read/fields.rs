@@ -11,10 +11,7 @@ use super::repair::json_of;
 /// Returns the value of the first of `names` that is present and not null. A name with dots is tried as a literal key
 /// first, then as a path.
 pub(crate) fn field<'v>(object: &'v Value, names: &[&str]) -> Option<&'v Value> {
-    names.iter().find_map(|name| {
-        let value = at(object, name)?;
-        (!value.is_null()).then_some(value)
-    })
+    names.iter().find_map(|name| at(object, name).filter(|value| !value.is_null()))
 }
 
 /// Looks up `name`. Each dot may be a path separator or part of a key, and `0` is the first element of a list.
@@ -53,6 +50,11 @@ pub(crate) fn list<'v>(object: &'v Value, names: &[&str]) -> Option<&'v [Value]>
     names.iter().find_map(|name| Some(at(object, name)?.as_array()?.as_slice()))
 }
 
+/// Like [`list`], but empty if there is none.
+pub(crate) fn items<'v>(object: &'v Value, names: &[&str]) -> &'v [Value] {
+    list(object, names).unwrap_or_default()
+}
+
 /// The elements of the first of `lists` in a document, or else the document itself.
 pub(crate) fn entries<'v>(document: &'v Value, lists: &[&str]) -> &'v [Value] {
     list(document, lists).unwrap_or(std::slice::from_ref(document))
@@ -68,6 +70,11 @@ pub(crate) fn is_true(object: &Value, names: &[&str]) -> bool {
 /// Returns a string or number field as text.
 pub(crate) fn text<'v>(object: &'v Value, names: &[&str]) -> Option<Cow<'v, str>> {
     plain_text(field(object, names)?)
+}
+
+/// Like [`text`], for one name, and empty if there is none.
+pub(crate) fn string<'v>(object: &'v Value, name: &str) -> Cow<'v, str> {
+    text(object, &[name]).unwrap_or_default()
 }
 
 /// The hash of an ID, or zero if it is missing or empty.
@@ -105,7 +112,6 @@ pub(crate) fn decoded(text: &str) -> Option<Value> {
 /// A decoded text takes up to 40 times its size.
 const DECODED_BYTES_MAX: usize = 8 << 20;
 
-/// Returns a string or a number as text.
 pub(crate) fn plain_text(value: &Value) -> Option<Cow<'_, str>> {
     match value {
         Value::String(text) => Some(Cow::Borrowed(text)),
@@ -115,10 +121,5 @@ pub(crate) fn plain_text(value: &Value) -> Option<Cow<'_, str>> {
 }
 
 pub(crate) fn number_of(value: &Value) -> Option<f64> {
-    match value {
-        Value::Number(number) => number.as_f64(),
-        Value::String(text) => text.parse().ok(),
-        _ => None,
-    }
-    .filter(|number: &f64| number.is_finite())
+    value.as_f64().or_else(|| value.as_str()?.parse().ok()).filter(|number| number.is_finite())
 }

@@ -3,26 +3,26 @@
 use serde_json::Value;
 
 use super::generated::Calls;
-use super::load_totals::{Times, Totals, labels};
+use super::load_totals::{Times, Totals, labels, usual_quantiles};
 use super::outcome::Outcome;
 use super::{Parser, ReadOptions, Reader};
-use crate::read::fields::{field, is_true, list, number, text};
+use crate::read::fields::{field, is_true, items, number, string, text};
 use crate::read::record::{GeneratedCall, Generation, LeftOut, Lengths, LoadTest, Pacing, Record, Tool};
 
-pub(super) const READER: &Reader = &Reader::new(
-    "aiperf",
-    "AIPerf",
-    &[
+pub(super) const READER: &Reader = &Reader {
+    layouts: &[
         &["input_config", "request_latency.avg|error_request_count.avg"],
         &["metadata.request_start_ns", "metrics"],
     ],
     // A test with a warm-up also writes a summary of that, which only its directory distinguishes.
-    |name| Box::new(AiPerf { is_warm_up: name.replace('\\', "/").contains("phases/warmup/"), calls: None }),
-);
+    ..Reader::new("aiperf", "AIPerf", |name| {
+        Box::new(AiPerf { is_warm_up: name.replace('\\', "/").contains("phases/warmup/"), calls: None })
+    })
+};
 
-const QUANTILES: [(f64, &str); 6] =
-    [(0.25, "p25"), (0.5, "p50"), (0.75, "p75"), (0.9, "p90"), (0.95, "p95"), (0.99, "p99")];
-
+const LABELS: &str = "models.items endpoint.model_names endpoint.urls endpoint.url";
+const PREFIXES: [&str; 2] =
+    ["input_config.datasets.0.prefix_prompts.length", "input_config.input.prompt.prefix_prompt.length"];
 const DELAYS: [&str; 4] = [
     "input_config.datasets.0.turn_delay.mean",
     "input_config.datasets.0.turn_delay.value",
@@ -38,9 +38,7 @@ struct AiPerf {
 impl Parser for AiPerf {
     fn read(&mut self, document: &Value, _options: &ReadOptions, record: &mut Record) {
         record.read_count += 1;
-        if self.is_warm_up
-            || text(document, &["metadata.benchmark_phase"]).is_some_and(|phase| phase == "warmup")
-        {
+        if self.is_warm_up || string(document, "metadata.benchmark_phase") == "warmup" {
             return record.skip(LeftOut::Aside);
         }
         let Some(start_ns) = number(document, &["metadata.request_start_ns"]) else {
@@ -48,9 +46,8 @@ impl Parser for AiPerf {
         };
         let calls = self.calls.get_or_insert_default();
         if field(document, &["error"]).is_some() || is_true(document, &["metadata.was_cancelled"]) {
-            let outcome =
-                Outcome::from_http(&text(document, &["error.code"]).unwrap_or_default(), Some(false));
-            return calls.add_request(outcome, Some(start_ns / 1e9), None, record);
+            let outcome = Outcome::from_http(&string(document, "error.code"), Some(false));
+            return calls.tally(outcome, Some(start_ns / 1e9), 0.0, record);
         }
         let metric = |name: &str| number(document, &[&format!("metrics.{name}.value")]);
         let latency_s = metric("request_latency").map(|ms| ms / 1e3);
@@ -78,39 +75,26 @@ fn lengths(metric: impl Fn(&str) -> Option<f64>, prefix_tokens: Option<f64>) -> 
 
 fn summary(document: &Value) -> LoadTest {
     let mean = |name: &str| number(document, &[&format!("{name}.avg")]);
-    let phases = list(document, &["input_config.phases"]).unwrap_or_default();
-    let load = phases
-        .iter()
-        .find(|phase| phase["kind"] == "profiling")
-        .or_else(|| field(document, &["input_config.loadgen"]));
+    let phase = items(document, &["input_config.phases"]).iter().find(|phase| phase["kind"] == "profiling");
+    let load = phase.or_else(|| field(document, &["input_config.loadgen"]));
     let setting = |names: &[&str]| number(load?, names).filter(|value| *value > 0.0);
     let (rate_hz, users) = (setting(&["rate", "request_rate"]), setting(&["concurrency"]));
-    let quantile = |(ratio, name): &(f64, &str)| {
-        Some((*ratio, number(document, &[&format!("request_latency.{name}")])? / 1e3))
-    };
-    let times = Times {
-        mean_s: mean("request_latency").unwrap_or(0.0) / 1e3,
-        quantiles_s: QUANTILES.iter().filter_map(quantile).collect(),
-    };
+    let seconds = |name: &str| Some(number(document, &[&format!("request_latency.{name}")])? / 1e3);
+    let times =
+        Times { mean_s: seconds("avg").unwrap_or(0.0), quantiles_s: usual_quantiles("p50", &seconds) };
     let [answer_count, failed_count] =
         ["request_count", "error_request_count"].map(|name| mean(name).unwrap_or(0.0));
     let count = answer_count + failed_count;
-    let request_hz =
-        mean("benchmark_duration").map(|length_s| count / length_s).or_else(|| mean("request_throughput"));
-    let totals = Totals {
-        count: count as u64,
-        failed_count: failed_count as u64,
-        request_hz: request_hz.unwrap_or(0.0),
-        times: times.clone(),
-    };
-    let mut whole = totals.with_answers(times).with_users(users.map(|users| users.min(count)));
-    let rejected = list(document, &["error_summary"]).unwrap_or_default().iter().filter_map(|error| {
+    let by_duration = mean("benchmark_duration").map(|length_s| count / length_s);
+    let request_hz = by_duration.or_else(|| mean("request_throughput")).unwrap_or(0.0);
+    let totals = Totals { count: count as u64, failed_count: failed_count as u64, request_hz, times };
+    let mut whole = totals.load().with_users(users.map(|users| users.min(count)));
+    let rejected = items(document, &["error_summary"]).iter().filter_map(|error| {
         let outcome = Outcome::from_http(&text(error, &["error_details.code"])?, Some(false));
         number(error, &["count"]).filter(|_| outcome == Outcome::Rejected)
     });
     (whole.rejected_count, whole.failure_s) = (rejected.sum::<f64>() as u64, 0.0);
-    let prefixes =
-        ["input_config.datasets.0.prefix_prompts.length", "input_config.input.prompt.prefix_prompt.length"];
+    let lengths = lengths(mean, number(document, &PREFIXES));
     let first_token_s = mean("time_to_first_token").map(|ms| ms / 1e3);
     let pacing = match (rate_hz, users) {
         (Some(_), _) => Pacing::Open("AIPerf has set a request rate"),
@@ -122,16 +106,9 @@ fn summary(document: &Value) -> LoadTest {
         offered_hz: rate_hz.unwrap_or(0.0),
         // Only some turns have a delay, so Little's law gives the mean.
         timed_think_s: (pacing == Pacing::Closed && number(document, &DELAYS) <= Some(0.0)).then_some(0.0),
-        labels: labels(
-            &document["input_config"],
-            "models.items endpoint.model_names endpoint.urls endpoint.url",
-        ),
+        labels: labels(&document["input_config"], LABELS),
         whole,
-        generation: Generation::from_means(
-            Tool::AiPerf,
-            lengths(mean, number(document, &prefixes)),
-            first_token_s,
-        ),
+        generation: Generation::from_means(Tool::AiPerf, lengths, first_token_s),
         ..LoadTest::default()
     }
 }

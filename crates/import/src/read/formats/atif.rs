@@ -3,14 +3,14 @@
 use serde_json::Value;
 
 use super::{ReadOptions, Reader};
-use crate::read::fields::{field, is_true, list, number, text};
+use crate::read::fields::{field, is_true, items, list, number, string, text};
 use crate::read::record::{LeftOut, Record, id_of};
-use crate::read::vocabulary::{Field, Transcript};
+use crate::read::vocabulary::{Call, Field, Transcript};
 
-pub(super) const READER: &Reader =
-    &Reader::new("atif", "agent trajectories (ATIF)", &[&["schema_version", "steps.0.source"]], |_| {
-        Box::new(read)
-    });
+pub(super) const READER: &Reader = &Reader {
+    layouts: &[&["schema_version", "steps.0.source"]],
+    ..Reader::new("atif", "agent trajectories (ATIF)", |_| Box::new(read))
+};
 
 fn read(trajectory: &Value, options: &ReadOptions, record: &mut Record) {
     let of_steps = || id_of(&trajectory["steps"].to_string()).to_string().into();
@@ -18,27 +18,19 @@ fn read(trajectory: &Value, options: &ReadOptions, record: &mut Record) {
     add(trajectory, &session, Transcript::new(&session), options, record);
 }
 
-fn add(
-    trajectory: &Value,
-    session: &str,
-    mut transcript: Transcript,
-    options: &ReadOptions,
-    record: &mut Record,
-) {
+fn add(trajectory: &Value, id: &str, mut transcript: Transcript, options: &ReadOptions, record: &mut Record) {
     let Some(steps) = list(trajectory, &["steps"]) else { return record.skip_entry(LeftOut::Unreadable) };
     let mut returns_ns: Vec<i64> = Vec::new();
-    for (index, subagent) in
-        list(trajectory, &["subagent_trajectories"]).unwrap_or_default().iter().enumerate()
-    {
-        let own = format!("{session} {index}");
-        add(subagent, &own, Transcript::new(&own).for_subagent(session, ""), options, record);
-        returns_ns
-            .extend(list(subagent, &["steps"]).and_then(|steps| options.time(steps.last()?, &["timestamp"])));
+    for (index, subagent) in items(trajectory, &["subagent_trajectories"]).iter().enumerate() {
+        let own = format!("{id} {index}");
+        add(subagent, &own, Transcript::new(&own).for_subagent(id, ""), options, record);
+        let last = items(subagent, &["steps"]).last();
+        returns_ns.extend(last.and_then(|step| options.time(step, &["timestamp"])));
     }
     returns_ns.sort_unstable();
     for (index, step) in (0..).zip(steps) {
         record.read_count += 1;
-        let source = text(step, &["source"]).unwrap_or_default();
+        let source = string(step, "source");
         let ns = match options.time(step, &["timestamp"]) {
             _ if is_true(step, &["is_copied_context"]) => Err(LeftOut::Twice),
             None if source == "system" => Err(LeftOut::Aside),
@@ -49,7 +41,7 @@ fn add(
             Ok(ns) if source == "agent" && number(step, &["llm_call_count"]) != Some(0.0) => {
                 let returned = returns_ns[..returns_ns.partition_point(|return_ns| *return_ns <= ns)].last();
                 returned.into_iter().for_each(|return_ns| transcript.input(*return_ns));
-                add_call(trajectory, step, (ns, index), &mut transcript, record);
+                describe(transcript.answer(ns, index, record), trajectory, step, record);
             }
             Ok(ns) if source == "user" || !transcript.has_turn() => {
                 transcript.prompt(ns, field(step, &["message"]).filter(|_| source == "user"), record);
@@ -60,30 +52,21 @@ fn add(
     transcript.end_turn(record);
 }
 
-fn add_call(
-    trajectory: &Value,
-    step: &Value,
-    (ns, index): (i64, u64),
-    transcript: &mut Transcript,
-    record: &mut Record,
-) {
-    if list(step, &["tool_calls"]).is_some_and(|calls| !calls.is_empty()) {
+/// Takes the fields of a step's model call.
+fn describe(call: Option<&mut Call>, trajectory: &Value, step: &Value, record: &mut Record) {
+    if !items(step, &["tool_calls"]).is_empty() {
         record.warn("ATIF records no durations, so the time of tools counts as that of model calls");
     }
     if number(step, &["llm_call_count"]) > Some(1.0) {
         record.warn("some steps combine several model calls, and count as one");
     }
-    let Some(call) = transcript.answer(ns, index, record) else { return };
+    let Some(call) = call else { return };
     call.set(Field::Model, text(step, &["model_name"]).or_else(|| text(trajectory, &["agent.model_name"])));
     let providers = [("claude-code", "anthropic"), ("codex", "openai"), ("gemini-cli", "gemini")];
-    call.set(
-        Field::Provider,
-        providers.iter().find(|(tool, _)| trajectory["agent"]["name"] == *tool).map(|one| one.1),
-    );
+    let provider = providers.iter().find(|(tool, _)| trajectory["agent"]["name"] == *tool);
+    call.set(Field::Provider, provider.map(|(_, name)| name));
     call.set(Field::Cost, text(step, &["metrics.cost_usd"]));
-    call.set(
-        Field::CacheWrite,
-        text(step, &["metrics.extra.cache_creation_input_tokens", "metrics.extra.cache_write_input_tokens"]),
-    );
+    let written = ["metrics.extra.cache_creation_input_tokens", "metrics.extra.cache_write_input_tokens"];
+    call.set(Field::CacheWrite, text(step, &written));
     call.add_usage(field(step, &["metrics"]));
 }

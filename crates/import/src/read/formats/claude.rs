@@ -6,34 +6,31 @@ use serde_json::Value;
 
 use super::json_jobs::is_job;
 use super::{Parser, ReadOptions, Reader};
-use crate::read::fields::{field, id, is_true, list, scaled, text};
+use crate::read::fields::{field, id, is_true, items, scaled, string, text};
 use crate::read::record::{LeftOut, Record, id_of};
-use crate::read::vocabulary::{Field, Transcript, Transcripts};
+use crate::read::vocabulary::{Field, Transcript};
 
 pub(super) const READER: &Reader = &Reader {
     // A subagent has a second file, which only describes it.
     fits: |document, _| {
         document.get("agentType").is_some() && document.get("timestamp").is_none() && !is_job(document, &[])
     },
-    ..Reader::new(
-        "claude",
-        "Claude Code transcripts",
+    layouts: &[
         &[
-            &[
-                "sessionId",
-                "type=user|type=assistant|type=system|type=queue-operation|type=attachment",
-                "timestamp",
-            ],
-            &["type=summary", "summary"],
-            &["type=file-history-snapshot", "snapshot|messageId"],
+            "sessionId",
+            "type=user|type=assistant|type=system|type=queue-operation|type=attachment",
+            "timestamp",
         ],
-        |_| Box::<Claude>::default(),
-    )
+        &["type=summary", "summary"],
+        &["type=file-history-snapshot", "snapshot|messageId"],
+    ],
+    ..Reader::new("claude", "Claude Code transcripts", |_| Box::<Claude>::default())
 };
 
 #[derive(Default)]
 struct Claude {
-    transcripts: Transcripts,
+    /// A file may be a concatenation of several sessions.
+    transcripts: BTreeMap<String, Transcript>,
     /// By the ID of a subagent's line: that of its first line. Early versions do not name their subagents.
     chains: BTreeMap<u64, u64>,
     latest_chain: u64,
@@ -42,54 +39,53 @@ struct Claude {
 impl Parser for Claude {
     fn read(&mut self, line: &Value, options: &ReadOptions, record: &mut Record) {
         record.read_count += 1;
-        let text_of = |name: &str| text(line, &[name]).unwrap_or_default();
-        let (kind, session, agent) = (text_of("type"), text_of("sessionId"), text_of("agentId"));
+        let [kind, session, agent] = ["type", "sessionId", "agentId"].map(|name| string(line, name));
         let Some(ns) = options.time(line, &["timestamp"]) else {
-            return record.skip(if kind == "user" || kind == "assistant" {
-                LeftOut::WithoutTime
-            } else {
-                LeftOut::Aside
-            });
+            let is_message = kind == "user" || kind == "assistant";
+            return record.skip(if is_message { LeftOut::WithoutTime } else { LeftOut::Aside });
         };
         let is_subagent = is_true(line, &["isSidechain"]);
-        if text_of("data.type") == "agent_progress" && line["data"]["message"]["message"].is_object() {
-            return self.on_progress(
-                line,
-                options.time(line, &["data.message.timestamp"]).unwrap_or(ns),
-                &session,
-                record,
-            );
+        if string(line, "data.type") == "agent_progress" && line["data"]["message"]["message"].is_object() {
+            let ns = options.time(line, &["data.message.timestamp"]).unwrap_or(ns);
+            return self.on_progress(line, ns, &session, record);
         }
         let chain = if is_subagent && agent.is_empty() { self.chain_of(line) } else { 0 };
         let transcript = match is_subagent {
-            true => self.transcripts.get_or_insert(&format!("{session} {agent} {chain}"), |new| {
-                new.with_unique_responses().for_subagent(&session, &agent).in_family_of_caller()
-            }),
-            false => self.transcripts.get_or_insert(&session, Transcript::with_unique_responses),
+            true => self.subagent(format!("{session} {agent} {chain}"), &session, &agent),
+            false => self.lead(&session),
         };
         match &*kind {
             "assistant" => on_response(line, ns, transcript, record),
             "user" => on_message(line, ns, transcript, record),
-            "system" if text_of("subtype") == "api_error" => {
-                if let Some(call) = transcript.answer(ns, ns as u64, record) {
-                    call.set(Field::Error, text(line, &["error.status"]).or(Some("error".into())));
-                }
+            "system" if string(line, "subtype") == "api_error" => {
+                transcript.fail(ns, &text(line, &["error.status"]).unwrap_or("error".into()), record);
                 transcript.input(ns.saturating_add(scaled(line, &["retryInMs"], 1_000_000).unwrap_or(0)));
             }
-            "system" if text_of("subtype") == "compact_boundary" => {
+            "system" if string(line, "subtype") == "compact_boundary" => {
                 on_compaction(line, ns, transcript, record);
             }
-            "attachment" if end_task(&text_of("attachment.prompt"), ns, transcript) => (),
+            "attachment" if end_task(&string(line, "attachment.prompt"), ns, transcript) => (),
             _ => record.skip(LeftOut::Aside),
         }
     }
 
     fn finish(&mut self, record: &mut Record) {
-        self.transcripts.finish(record);
+        std::mem::take(&mut self.transcripts).values_mut().for_each(|one| one.end_turn(record));
     }
 }
 
 impl Claude {
+    fn lead(&mut self, session: &str) -> &mut Transcript {
+        let new = || Transcript::new(session).with_unique_responses();
+        self.transcripts.entry(session.to_owned()).or_insert_with(new)
+    }
+
+    fn subagent(&mut self, key: String, session: &str, agent: &str) -> &mut Transcript {
+        self.transcripts.entry(key).or_insert_with_key(|key| {
+            Transcript::new(key).with_unique_responses().for_subagent(session, agent).in_family_of_caller()
+        })
+    }
+
     fn chain_of(&mut self, line: &Value) -> u64 {
         let is_prompt =
             line["type"] == "user" && parts(line).iter().all(|part| part.get("tool_use_id").is_none());
@@ -101,13 +97,10 @@ impl Claude {
 
     /// Reads a subagent's message that its caller's transcript repeats. The subagent starts with the call of its tool.
     fn on_progress(&mut self, line: &Value, ns: i64, session: &str, record: &mut Record) {
-        let [call, agent] =
-            ["parentToolUseID", "data.agentId"].map(|name| text(line, &[name]).unwrap_or_default());
-        let start_ns =
-            self.transcripts.get_or_insert(session, Transcript::with_unique_responses).start_of(&call);
-        let transcript = self.transcripts.get_or_insert(&format!("{session} {call} inline"), |new| {
-            new.with_unique_responses().for_subagent(session, &agent).in_family_of_caller().inline()
-        });
+        let [call, agent] = ["parentToolUseID", "data.agentId"].map(|name| string(line, name));
+        let start_ns = self.lead(session).start_of(&call);
+        let transcript = self.subagent(format!("{session} {call} inline"), session, &agent);
+        transcript.is_inline = true;
         let message = &line["data"]["message"];
         if message["type"] != "assistant" {
             return on_message(message, ns, transcript, record);
@@ -128,10 +121,12 @@ fn on_response(line: &Value, ns: i64, transcript: &mut Transcript, record: &mut 
     let response = text(line, &["message.id", "requestId"]).map_or(ns as u64, |id| id_of(&format!("={id}")));
     let Some(call) = transcript.answer(ns, response, record) else { return };
     // The ID of a response shows the cloud that has served it.
-    let cloud = [("msg_bdrk", "bedrock"), ("msg_vrtx", "vertex")]
-        .into_iter()
-        .find(|(prefix, _)| line["message"]["id"].as_str().is_some_and(|id| id.starts_with(prefix)));
-    call.set(Field::Provider, Some(cloud.map_or("anthropic", |(_, name)| name)));
+    let provider = match line["message"]["id"].as_str().and_then(|id| id.get(..8)) {
+        Some("msg_bdrk") => "bedrock",
+        Some("msg_vrtx") => "vertex",
+        _ => "anthropic",
+    };
+    call.set(Field::Provider, Some(provider));
     if is_error {
         call.set(Field::Error, text(line, &["apiErrorStatus", "error"]).or(Some("error".into())));
         return call.add_message(text(line, &["message.content.0.text"]));
@@ -142,11 +137,11 @@ fn on_response(line: &Value, ns: i64, transcript: &mut Transcript, record: &mut 
         call.set(Field::NewInput, text(usage, &["input_tokens"]));
     }
     for part in parts(line).iter().filter(|part| part["type"] == "tool_use") {
-        let tool = text(part, &["name"]).unwrap_or_default();
+        let tool = string(part, "name");
         let is_agent = tool == "Task" || tool == "Agent";
         let name =
             if is_agent { text(part, &["input.subagent_type"]).unwrap_or("subagent".into()) } else { tool };
-        transcript.call_tool(ns, &text(part, &["id"]).unwrap_or_default(), &name, is_agent);
+        transcript.call_tool(ns, &string(part, "id"), &name, is_agent);
     }
 }
 
@@ -195,13 +190,10 @@ const NOTIFICATION: &str = "<task-notification>";
 /// Returns `true` if `message` reports the end of a background task of the current turn.
 fn end_task(message: &str, ns: i64, transcript: &mut Transcript) -> bool {
     let tag = |name: &str| Some(message.split_once(&format!("<{name}>"))?.1.split_once('<')?.0.trim());
-    message.contains(NOTIFICATION)
-        && ["tool-use-id", "task-id"]
-            .into_iter()
-            .filter_map(tag)
-            .any(|id| transcript.tool_result(ns, id, None))
+    let mut ids = ["tool-use-id", "task-id"].into_iter().filter_map(tag);
+    message.contains(NOTIFICATION) && ids.any(|id| transcript.tool_result(ns, id, None))
 }
 
 fn parts(line: &Value) -> &[Value] {
-    list(line, &["message.content"]).unwrap_or_default()
+    items(line, &["message.content"])
 }

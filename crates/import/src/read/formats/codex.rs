@@ -3,16 +3,20 @@
 use serde_json::Value;
 
 use super::{Parser, ReadOptions, Reader};
-use crate::read::fields::{decoded, field, number, text};
+use crate::read::fields::{decoded, field, number, string, text};
 use crate::read::record::{LeftOut, Record};
-use crate::read::vocabulary::{Facts, Field, Transcript};
+use crate::read::vocabulary::{Call, Field, Transcript};
 
-pub(super) const READER: &Reader = &Reader::new(
-    "codex",
-    "Codex transcripts",
-    &[&["timestamp", "type=session_meta|type=event_msg|type=response_item|type=turn_context", "payload"]],
-    |name| Box::new(Codex { transcript: Transcript::new(name), ..Codex::default() }),
-);
+pub(super) const READER: &Reader = &Reader {
+    layouts: &[&[
+        "timestamp",
+        "type=session_meta|type=event_msg|type=response_item|type=turn_context",
+        "payload",
+    ]],
+    ..Reader::new("codex", "Codex transcripts", |name| {
+        Box::new(Codex { transcript: Transcript::new(name), ..Codex::default() })
+    })
+};
 
 /// The lines of a copied history get new timestamps, at most this far apart.
 const COPY_GAP_NS: i64 = 250_000_000;
@@ -39,7 +43,7 @@ impl Parser for Codex {
         record.read_count += 1;
         let Some(ns) = options.time(line, &["timestamp"]) else { return record.skip(LeftOut::WithoutTime) };
         let payload = &line["payload"];
-        let text_of = |name: &str| text(payload, &[name]).unwrap_or_default();
+        let text_of = |name: &str| string(payload, name);
         self.copied_ns =
             self.copied_ns.filter(|last_ns| ns.saturating_sub(*last_ns) <= COPY_GAP_NS).map(|_| ns);
         let is_copy = match self.own_from.zip(number(line, &["ordinal"])) {
@@ -73,12 +77,9 @@ impl Parser for Codex {
             }
             ("event_msg", "task_complete" | "turn_aborted") => {
                 (self.is_in_task, self.response) = (false, self.response + 1);
-                match field(payload, &["error"]) {
-                    Some(error) => self
-                        .answer(ns, record)
-                        .into_iter()
-                        .for_each(|call| call.set(Field::Error, Some(error.to_string()))),
-                    None => record.skip(LeftOut::Aside),
+                let Some(error) = field(payload, &["error"]) else { return record.skip(LeftOut::Aside) };
+                if let Some(call) = self.answer(ns, record) {
+                    call.set(Field::Error, Some(error.to_string()));
                 }
             }
             ("token_usage_record", _) => {
@@ -102,12 +103,11 @@ impl Parser for Codex {
 impl Codex {
     fn begin(&mut self, meta: &Value, ns: i64, record: &mut Record) {
         self.finish(record);
-        let id = text(meta, &["id"]).unwrap_or_default();
+        let id = string(meta, "id");
         let parent = text(meta, &["source.subagent.thread_spawn.parent_thread_id", "parent_thread_id"]);
+        let own = Transcript::new(&id);
         *self = Codex {
-            transcript: parent
-                .into_iter()
-                .fold(Transcript::new(&id), |own, parent| own.for_subagent(&parent, &id)),
+            transcript: if let Some(parent) = parent { own.for_subagent(&parent, &id) } else { own },
             provider: text(meta, &["model_provider"]).map(String::from),
             own_from: number(meta, &["subagent_history_start_ordinal"]),
             copied_ns: field(meta, &["forked_from_id"]).map(|_| ns),
@@ -124,7 +124,7 @@ impl Codex {
         }
     }
 
-    fn answer(&mut self, ns: i64, record: &mut Record) -> Option<&mut Facts<'static>> {
+    fn answer(&mut self, ns: i64, record: &mut Record) -> Option<&mut Call> {
         let call = self.transcript.answer(ns, self.response, record)?;
         call.set(Field::Model, Some(&self.model));
         call.set(Field::Provider, self.provider.as_deref().or(Some("openai")));
@@ -132,7 +132,7 @@ impl Codex {
     }
 
     fn on_item(&mut self, kind: &str, item: &Value, ns: i64, record: &mut Record) {
-        let text_of = |name: &str| text(item, &[name]).unwrap_or_default();
+        let text_of = |name: &str| string(item, name);
         match kind {
             "function_call" | "custom_tool_call" | "local_shell_call" | "tool_search_call" => {
                 self.answer(ns, record);
@@ -165,9 +165,8 @@ impl Codex {
             Value::Null => *info == self.counted && self.is_counted(),
             total => *total == self.counted["total_token_usage"],
         };
-        !self.has_usage_records
-            && !is_repeated
-            && number(info, &["last_token_usage.input_tokens"]) > Some(0.0)
+        let has_input = number(info, &["last_token_usage.input_tokens"]) > Some(0.0);
+        has_input && !self.has_usage_records && !is_repeated
     }
 
     /// Whether no call awaits its tokens.

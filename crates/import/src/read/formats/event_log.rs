@@ -22,18 +22,13 @@ impl EventLog {
     /// Processes an event. If the event ends a job, returns the job's start time and round ID.
     pub(super) fn ended(
         &mut self,
-        parent: &str,
-        worker: &str,
-        kind: &str,
+        [parent, worker, kind]: [&str; 3],
         now: Instant,
     ) -> Option<(Instant, u64)> {
-        let parent = id_of(parent);
-        let kind = kind.to_lowercase();
+        let (parent, kind) = (id_of(parent), kind.to_lowercase());
         let begins = kind.contains("start") || kind.contains("begin");
         if worker.is_empty() {
-            if begins {
-                self.rounds.insert(parent, (now, BTreeSet::new()));
-            }
+            self.rounds.extend(begins.then(|| (parent, (now, BTreeSet::new()))));
             return None;
         }
         let worker = id_of(worker);
@@ -57,7 +52,7 @@ mod tests {
         let mut log = EventLog::default();
         let at = |ns: i64| Instant { ns, later_ns: ns };
         let mut began = |worker: &str, kind: &str, ns: i64| {
-            log.ended("run", worker, kind, at(ns)).map(|(began, _)| began.ns)
+            log.ended(["run", worker, kind], at(ns)).map(|(began, _)| began.ns)
         };
         assert_eq!(began("", "round_start", 5), None);
         assert_eq!(
@@ -71,7 +66,7 @@ mod tests {
     fn a_start_event_with_a_worker_applies_only_to_that_worker() {
         let mut log = EventLog::default();
         let mut began = |worker: &str, kind: &str, ns: i64| {
-            log.ended("", worker, kind, Instant::exact(ns)).map(|(began, _)| began.ns)
+            log.ended(["", worker, kind], Instant::exact(ns)).map(|(began, _)| began.ns)
         };
         assert_eq!([began("a", "start", 0), began("b", "start", 5)], [None, None]);
         assert_eq!([began("a", "done", 10), began("b", "done", 12)], [Some(0), Some(5)]);
@@ -81,7 +76,7 @@ mod tests {
     fn without_start_events_a_job_starts_at_the_previous_event() {
         let mut log = EventLog::default();
         let at = |ns: i64| Instant { ns, later_ns: ns };
-        assert_eq!(log.ended("", "a", "done", at(5)), None);
-        assert_eq!(log.ended("", "a", "done", at(9)).map(|(began, _)| began.ns), Some(5));
+        assert_eq!(log.ended(["", "a", "done"], at(5)), None);
+        assert_eq!(log.ended(["", "a", "done"], at(9)).map(|(began, _)| began.ns), Some(5));
     }
 }

@@ -65,21 +65,7 @@ impl Format {
 
     /// Returns the name of the format on the command line.
     pub fn name(self) -> &'static str {
-        match self {
-            Format::Otel => "otel",
-            Format::Mlflow => "mlflow",
-            Format::Langfuse => "langfuse",
-            Format::Langsmith => "langsmith",
-            Format::Phoenix => "phoenix",
-            Format::Claude => "claude",
-            Format::Codex => "codex",
-            Format::Atif => "atif",
-            Format::Github => "github",
-            Format::Jobs => "jobs",
-            Format::K6 => "k6",
-            Format::Locust => "locust",
-            Format::Vllm => "vllm",
-        }
+        self.reader().name
     }
 
     /// Returns the display name of the format.
@@ -88,6 +74,6 @@ impl Format {
     }
 
     pub(crate) fn reader(self) -> &'static Reader {
-        Reader::named(self.name()).expect("each released format has a reader")
+        Reader::named(&format!("{self:?}")).expect("each variant has the name of a reader")
     }
 }

@@ -28,7 +28,7 @@ impl Calls {
             }
             Some(call) if is_ordered(&call) => {
                 self.list.push(call);
-                self.add_request(Outcome::Answered, Some(call.start_s), call.latency_s, record);
+                self.tally(Outcome::Answered, Some(call.start_s), call.latency_s.unwrap_or(0.0), record);
             }
             Some(_) => record.skip(LeftOut::Backwards),
             None => record.skip(LeftOut::WithoutTime),
@@ -36,18 +36,18 @@ impl Calls {
     }
 
     pub(super) fn count(&self) -> u64 {
-        (self.timeline.request_count() + self.untimed.len()) as u64
+        (self.timeline.requests.len() + self.untimed.len()) as u64
     }
 
     /// Adds a request without its tokens, as a failure is.
-    pub(super) fn add_request(
+    pub(super) fn tally(
         &mut self,
         outcome: Outcome,
         start_s: Option<f64>,
-        seconds: Option<f64>,
+        seconds: f64,
         record: &mut Record,
     ) {
-        let seconds = seconds.unwrap_or(0.0).max(0.0);
+        let seconds = seconds.max(0.0);
         match start_s {
             _ if self.list.len() == CALL_COUNT_MAX && outcome != Outcome::Answered => (),
             Some(start_s) => {

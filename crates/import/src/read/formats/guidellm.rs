@@ -1,25 +1,21 @@
 //! Reads the JSON report of GuideLLM from version 0.2, and its CSV report with three heading rows. Each benchmark is one test.
 
-use ceiling_tables::internal::{Lines, Table, TableDefect};
+use ceiling_tables::internal::TableDefect;
 use serde_json::{Map, Value, json};
 
-use super::load_totals::{Times, Totals, column, decimal, labels};
+use super::load_totals::{Times, Totals, labels, usual_quantiles};
 use super::outcome::Outcome;
-use super::reader::advance;
+use super::rows::{Rows, column};
 use super::{ReadOptions, Reader, Tables};
-use crate::read::fields::{field, list, number, text};
+use crate::read::fields::{field, items, number, text};
 use crate::read::record::{
     GeneratedCall, Generation, Lengths, LoadTest, Pacing, Record, Resolution, Tool, refuse_empty,
 };
 
 pub(super) const READER: &Reader = &Reader {
-    tables: Tables::Own { is_header, read: read_table },
-    ..Reader::new(
-        "guidellm",
-        "GuideLLM",
-        &[&["benchmarks.0.metrics.request_latency", "benchmarks.0.requests"]],
-        |_| Box::new(read),
-    )
+    tables: Tables::Own(is_header, read_table),
+    layouts: &[&["benchmarks.0.metrics.request_latency", "benchmarks.0.requests"]],
+    ..Reader::new("guidellm", "GuideLLM", |_| Box::new(read))
 };
 
 /// For the columns of the CSV report: their three headings, and the field of a benchmark that they stand for.
@@ -37,18 +33,9 @@ const COLUMNS: [([&str; 3], &str); 9] = [
 
 const LABELS: &str = "config.backend.model worker.backend_model config.backend.target worker.backend_target";
 
-const QUANTILES: [(f64, &str); 6] = [
-    (0.25, "percentiles.p25"),
-    (0.5, "median"),
-    (0.75, "percentiles.p75"),
-    (0.9, "percentiles.p90"),
-    (0.95, "percentiles.p95"),
-    (0.99, "percentiles.p99"),
-];
-
 fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     let prefix_tokens = number(document, &["config.spec.data.0.prefix_buckets.0.prefix_tokens"]);
-    let benchmarks = list(document, &["benchmarks"]).unwrap_or_default();
+    let benchmarks = items(document, &["benchmarks"]);
     if benchmarks.is_empty() {
         refuse_empty(record);
     }
@@ -59,18 +46,13 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
 }
 
 fn is_header(names: &[String]) -> bool {
-    ["runinfo", "requestcounts", "requestlatency"].iter().all(|name| column(names, &[name]).is_some())
+    ["runinfo", "requestcounts", "requestlatency"].iter().all(|name| column(names, name).is_some())
 }
 
-fn read_table(
-    mut table: Table,
-    lines: &mut Lines<'_>,
-    _options: &ReadOptions,
-    record: &mut Record,
-) -> Result<(), TableDefect> {
-    let mut headings = vec![table.names().to_vec()];
-    while headings.len() < 3 && advance(&mut table, lines, record)? {
-        headings.push((0..headings[0].len()).map(|index| table.field(index).to_owned()).collect());
+fn read_table(rows: &mut Rows<'_>, _options: &ReadOptions, record: &mut Record) -> Result<(), TableDefect> {
+    let mut headings = vec![rows.table.names().to_vec()];
+    while headings.len() < 3 && rows.advance(record)? {
+        headings.push((0..headings[0].len()).map(|index| rows.table.field(index).to_owned()).collect());
     }
     let position = |names: [&str; 3]| {
         (0..headings[0].len()).find(|index| {
@@ -79,20 +61,18 @@ fn read_table(
     };
     let (strategy, columns) =
         (position(["Benchmark", "Strategy", ""]), COLUMNS.map(|(names, field)| (position(names), field)));
-    while advance(&mut table, lines, record)? {
+    while rows.advance(record)? {
         record.read_count += 1;
         let value = |(index, field): &(Option<usize>, &str)| {
-            Some(((*field).to_owned(), json!(decimal(&table, table.field((*index)?))?)))
+            Some(((*field).to_owned(), json!(rows.decimal((*index)?)?)))
         };
         let mut benchmark: Map<String, Value> = columns.iter().filter_map(value).collect();
-        let strategy = strategy.map_or("", |index| table.field(index));
+        let strategy = strategy.map_or("", |index| rows.table.field(index));
         let (kind, load) = strategy.split_once('@').unwrap_or((strategy, ""));
-        let key = if kind == "concurrent" {
-            "streams"
-        } else if kind == "throughput" {
-            "cap"
-        } else {
-            "rate"
+        let key = match kind {
+            "concurrent" => "streams",
+            "throughput" => "cap",
+            _ => "rate",
         };
         benchmark.insert("config".to_owned(), json!({ "strategy": { "type": kind, key: load } }));
         test(&benchmark.into(), None).add_to(record);
@@ -114,32 +94,25 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
         Some("constant" | "poisson") => (Pacing::Open("GuideLLM has set a request rate"), None),
         _ => (Pacing::Unclear, None),
     };
+    let latency_s = |name: &str| match name {
+        "mean" | "median" => metric("request_latency", name),
+        _ => metric("request_latency", &format!("percentiles.{name}")),
+    };
     let times = Times {
-        mean_s: metric("request_latency", "mean").unwrap_or(0.0),
-        quantiles_s: QUANTILES
-            .iter()
-            .filter_map(|(ratio, name)| Some((*ratio, metric("request_latency", name)?)))
-            .collect(),
+        mean_s: latency_s("mean").unwrap_or(0.0),
+        quantiles_s: usual_quantiles("median", &latency_s),
     };
     let (answer_count, failed_count) = (total("successful"), total("errored"));
     // A time limit cuts off the requests in progress, and the reported rate omits them.
     let by_users = users.filter(|_| total("incomplete") > 0).map(|users| users / times.mean_s);
     let answer_hz = by_users.or_else(|| metric("requests_per_second", "mean")).unwrap_or(0.0);
     let count = answer_count.saturating_add(failed_count);
-    let totals = Totals {
-        count,
-        failed_count,
-        request_hz: answer_hz * count as f64 / answer_count.max(1) as f64,
-        times: times.clone(),
-    };
-    let mut whole = totals.with_answers(times).with_users(users);
-    let requests = |status: &str| list(benchmark, &[&format!("requests.{status}")]).unwrap_or_default();
-    let is_rejected = |one: &&Value| {
-        text(one, &["info.error", "error"])
-            .is_some_and(|error| Outcome::from_error(&error) == Outcome::Rejected)
-    };
-    (whole.rejected_count, whole.failure_s) =
-        (requests("errored").iter().filter(is_rejected).count() as u64, 0.0);
+    let request_hz = answer_hz * count as f64 / answer_count.max(1) as f64;
+    let mut whole = Totals { count, failed_count, request_hz, times }.load().with_users(users);
+    let requests = |status: &str| items(benchmark, &[&format!("requests.{status}")]);
+    let errors = requests("errored").iter().filter_map(|one| text(one, &["info.error", "error"]));
+    let rejected = errors.filter(|error| Outcome::from_error(error) == Outcome::Rejected);
+    (whole.rejected_count, whole.failure_s) = (rejected.count() as u64, 0.0);
     let cached: Vec<f64> =
         requests("successful").iter().filter_map(|one| number(one, &["cached_tokens"])).collect();
     let cached =
@@ -149,14 +122,9 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
     let first_token_s = metric("time_to_first_token_ms", "mean").map(|ms| ms / 1e3);
     let generation = Generation::from_means(Tool::GuideLlm, lengths, first_token_s).map(|means| {
         let answered = requests("successful").iter().filter_map(|one| answered_call(one, means.lengths));
-        let cut_off = requests("incomplete").iter().filter_map(|one| {
-            Some(GeneratedCall {
-                start_s: start_s(one)?,
-                lengths: means.lengths,
-                first_token_s: None,
-                latency_s: None,
-            })
-        });
+        let starts_s = requests("incomplete").iter().filter_map(start_s);
+        let cut_off =
+            starts_s.map(|start_s| GeneratedCall { start_s, lengths: means.lengths, ..Default::default() });
         // A report may have only a sample of its requests.
         let calls =
             answered.chain(cut_off).filter(|_| requests("successful").len() as u64 >= answer_count).collect();
@@ -174,14 +142,11 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
 }
 
 fn answered_call(request: &Value, means: Lengths) -> Option<GeneratedCall> {
-    let cached = number(request, &["cached_tokens"]).unwrap_or(means.cached);
+    let [input, cached, output] =
+        ["prompt_tokens", "cached_tokens", "output_tokens"].map(|name| number(request, &[name]));
     Some(GeneratedCall {
         start_s: start_s(request)?,
-        lengths: Lengths::new(
-            number(request, &["prompt_tokens"]),
-            Some(cached),
-            number(request, &["output_tokens"]),
-        )?,
+        lengths: Lengths::new(input, cached.or(Some(means.cached)), output)?,
         first_token_s: number(request, &["time_to_first_token_ms"]).map(|ms| ms / 1e3),
         latency_s: Some(number(request, &["request_latency"])?),
     })

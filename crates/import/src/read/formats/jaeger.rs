@@ -3,24 +3,18 @@
 use serde_json::Value;
 
 use super::{ReadOptions, Reader};
-use crate::read::fields::{entries, field, list, scaled, text};
+use crate::read::fields::{entries, field, items, list, scaled, string, text};
 use crate::read::record::{LeftOut, Record, id_of};
 use crate::read::vocabulary::{Attributes, Facts, Field, Origin, SourceSpan};
 
-const LISTS: &[&str] = &["data"];
-
 pub(super) const READER: &Reader = &Reader {
-    lists: LISTS,
-    ..Reader::new(
-        "jaeger",
-        "Jaeger traces",
-        &[&["spans.0.spanID", "spans.0.operationName", "spans.0.startTime", "spans.0.duration"]],
-        |_| Box::new(read),
-    )
+    lists: &["data"],
+    layouts: &[&["spans.0.spanID", "spans.0.operationName", "spans.0.startTime", "spans.0.duration"]],
+    ..Reader::new("jaeger", "Jaeger traces", |_| Box::new(read))
 };
 
 fn read(document: &Value, _: &ReadOptions, record: &mut Record) {
-    for trace in entries(document, LISTS) {
+    for trace in entries(document, READER.lists) {
         match list(trace, &["spans"]) {
             Some(spans) => spans.iter().for_each(|span| add(span, trace, record)),
             None => record.skip_entry(LeftOut::Unreadable),
@@ -31,38 +25,31 @@ fn read(document: &Value, _: &ReadOptions, record: &mut Record) {
 fn add(span: &Value, trace: &Value, record: &mut Record) {
     let process = field(span, &["process"]).or_else(|| trace["processes"].get(&*text(span, &["processID"])?));
     let (process, tags) = (process.unwrap_or(&Value::Null), Attributes::read(field(span, &["tags"])));
-    let [service, scope] =
-        [text(process, &["serviceName"]), tags.text(&["otel.scope.name", "otel.library.name"])];
+    let scope = tags.text(&["otel.scope.name", "otel.library.name"]).unwrap_or_default();
     let resource = Attributes::read(field(process, &["tags"]));
-    let origin =
-        Origin::from_resource(&resource, &service.unwrap_or_default(), &scope.unwrap_or_default(), record);
+    let origin = Origin::from_resource(&resource, &string(process, "serviceName"), &scope, record);
     let mut facts = Facts::from_attributes(tags.clone());
     facts.set(Field::Error, tags.text(&["error"]).filter(|error| error != "false"));
     facts.add_message(tags.text(&["otel.status_description"]));
-    for log in list(span, &["logs"]).unwrap_or_default() {
+    for log in items(span, &["logs"]) {
         facts.add_event(&Attributes::read(field(log, &["fields"])));
     }
     // A link to another trace is a reference too, but no parent.
-    let references = list(span, &["references"]).unwrap_or_default().iter();
+    let references = items(span, &["references"]).iter();
     let (inside, links): (Vec<&Value>, Vec<&Value>) =
         references.partition(|one| [0, hex_id(span, "traceID")].contains(&hex_id(one, "traceID")));
     let parent = inside.iter().min_by_key(|one| one["refType"] != "CHILD_OF");
+    let links = links.iter().filter(|_| parent.is_none());
     let start_ns = scaled(span, &["startTime"], 1_000);
     SourceSpan {
         trace: hex_id(span, "traceID").max(1),
         id: hex_id(span, "spanID"),
         parent: parent.map_or_else(|| hex_id(span, "parentSpanID"), |parent| hex_id(parent, "spanID")),
         start_ns,
-        end_ns: start_ns
-            .zip(scaled(span, &["duration"], 1_000))
-            .map(|(start_ns, ns)| start_ns.saturating_add(ns)),
-        name: text(span, &["operationName"]).unwrap_or_default(),
+        end_ns: scaled(span, &["duration"], 1_000).and_then(|ns| Some(start_ns?.saturating_add(ns))),
+        name: string(span, "operationName"),
         transport: tags.text(&["span.kind"]).unwrap_or_default(),
-        links: links
-            .iter()
-            .filter(|_| parent.is_none())
-            .map(|one| (hex_id(one, "traceID"), hex_id(one, "spanID")))
-            .collect(),
+        links: links.map(|one| (hex_id(one, "traceID"), hex_id(one, "spanID"))).collect(),
         origin,
         input: None,
         facts,

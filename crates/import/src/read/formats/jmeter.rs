@@ -4,23 +4,20 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_tables::internal::{LineError, Lines, Table, TableDefect};
+use ceiling_tables::internal::{LineError, Lines, TableDefect};
+use serde_json::Value;
 
 use super::load_timeline::{Request, Timeline};
-use super::load_totals::{column, whole};
 use super::outcome::Outcome;
-use super::reader::advance;
+use super::rows::{Rows, column};
 use super::{ReadOptions, Reader, Tables};
 use crate::read::clock::Clock;
 use crate::read::record::{DURATION_S_MAX, LeftOut, Pacing, Record, id_of, refuse_empty};
-use serde_json::Value;
 
 pub(super) const READER: &Reader = &Reader {
-    tables: Tables::Own { is_header, read: read_table },
+    tables: Tables::Own(is_header, read_table),
     xml: Some(("<testResults", read_xml)),
-    ..Reader::new("jmeter", "JMeter results", &[], |_| {
-        Box::new(|_: &Value, _: &ReadOptions, record: &mut Record| record.skip_entry(LeftOut::Unreadable))
-    })
+    ..Reader::new("jmeter", "JMeter results", |_| Box::new(reject_json))
 };
 
 /// The fields of a [`Sample`]: the column, its position in a file without a header, and the XML attribute.
@@ -42,7 +39,7 @@ const THREAD_COUNT_MAX: usize = 200_000;
 
 /// Returns `true` for JMeter's header, or for a first sample in its default layout.
 fn is_header(names: &[String]) -> bool {
-    let has = |name: &str| column(names, &[name]).is_some();
+    let has = |name: &str| column(names, name).is_some();
     let own = ["responsecode", "threadname", "allthreads", "grpthreads", "responsemessage"];
     has("timestamp")
         && has("elapsed")
@@ -69,32 +66,20 @@ fn truth(text: &str) -> Option<bool> {
     }
 }
 
-/// Reads results in CSV.
-fn read_table(
-    mut table: Table,
-    lines: &mut Lines<'_>,
-    options: &ReadOptions,
-    record: &mut Record,
-) -> Result<(), TableDefect> {
-    let (names, mut results) = (table.names().to_vec(), Results::default());
-    let has_header = !is_sample(&names);
-    let indices =
-        FIELDS.map(
-            |(name, position, _)| {
-                if has_header { column(&names, &[name]).unwrap_or(usize::MAX) } else { position }
-            },
-        );
+fn reject_json(_: &Value, _: &ReadOptions, record: &mut Record) {
+    record.skip_entry(LeftOut::Unreadable);
+}
+
+fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), TableDefect> {
+    let mut results = Results { clock: options.clock.clone(), ..Results::default() };
+    let (names, has_header) = (rows.table.names(), !is_sample(rows.table.names()));
+    let indices = FIELDS.map(|(name, position, _)| if has_header { rows.column(name) } else { position });
     if !has_header {
         let sample = indices.map(|index| names.get(index).map_or("", String::as_str));
-        results.add(sample, &|text| whole(&table, text), &options.clock, record);
+        results.add(sample, &|text| rows.whole_in(text), record);
     }
-    while advance(&mut table, lines, record)? {
-        results.add(
-            indices.map(|index| table.field(index)),
-            &|text| whole(&table, text),
-            &options.clock,
-            record,
-        );
+    while rows.advance(record)? {
+        results.add(indices.map(|index| rows.table.field(index)), &|text| rows.whole_in(text), record);
     }
     results.finish(record);
     Ok(())
@@ -102,7 +87,7 @@ fn read_table(
 
 /// Reads results in XML. JMeter writes each tag on one line, and escapes `<`, `>` and `"` elsewhere.
 fn read_xml(lines: &mut Lines<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), LineError> {
-    let (mut results, mut depth) = (Results::default(), 0_u32);
+    let (mut results, mut depth) = (Results { clock: options.clock.clone(), ..Results::default() }, 0_u32);
     while record.refusal.is_none() && lines.advance()? {
         for (tag, _) in lines.text().split('<').skip(1).filter_map(|rest| rest.split_once('>')) {
             match tag.split(' ').next() {
@@ -113,7 +98,7 @@ fn read_xml(lines: &mut Lines<'_>, options: &ReadOptions, record: &mut Record) -
                     // A nested sample is a redirect, an embedded resource or a part of a transaction.
                     if depth == 0 {
                         let sample = FIELDS.map(|(.., name)| attribute(name).unwrap_or_default());
-                        results.add(sample, &|text| text.parse().ok(), &options.clock, record);
+                        results.add(sample, &|text| text.parse().ok(), record);
                     }
                     depth = depth.saturating_add((!tag.ends_with('/')).into());
                 }
@@ -128,6 +113,7 @@ fn read_xml(lines: &mut Lines<'_>, options: &ReadOptions, record: &mut Record) -
 /// The samples of a file so far. JMeter appends to an existing file, so that it may hold several tests.
 #[derive(Default)]
 struct Results {
+    clock: Clock,
     requests: Run,
     /// The samples of transaction controllers. They repeat the requests, unless they are the only samples.
     transactions: Run,
@@ -144,6 +130,7 @@ struct Run {
     period_ns: Option<(i64, i64)>,
 }
 
+#[derive(Default)]
 struct Thread {
     from_ns: i64,
     until_ns: i64,
@@ -155,20 +142,16 @@ struct Thread {
 }
 
 impl Results {
-    fn add(
-        &mut self,
-        sample: Sample<'_>,
-        number: &dyn Fn(&str) -> Option<f64>,
-        clock: &Clock,
-        record: &mut Record,
-    ) {
+    fn add(&mut self, sample: Sample<'_>, number: &dyn Fn(&str) -> Option<f64>, record: &mut Record) {
         let [stamp, elapsed, label, status, message, thread, success, users, batch_size] = sample;
         record.read_count += 1;
         self.sample_count += 1;
         let Some(ms) = number(elapsed).filter(|ms| (0.0..DURATION_S_MAX).contains(&(ms / 1e3))) else {
             return record.skip(LeftOut::Unreadable);
         };
-        let Some(start_ns) = start_ns(stamp, number, clock) else { return record.skip(LeftOut::WithoutTime) };
+        let Some(start_ns) = start_ns(stamp, number, &self.clock) else {
+            return record.skip(LeftOut::WithoutTime);
+        };
         self.timed_count += 1;
         let is_transaction = message.starts_with("Number of samples in transaction");
         if !is_transaction && number(batch_size).is_some_and(|count| count > 1.0) {
@@ -185,9 +168,10 @@ impl Results {
         }
         let run = if is_transaction { &mut self.transactions } else { &mut self.requests };
         run.timeline.is_fine |= start_ns % 1_000_000_000 != 0;
-        if !run.add(request, start_ns, id_of(thread), label, record) {
+        if !run.follow(start_ns, request, id_of(thread), label) {
             return record.skip(LeftOut::Aside);
         }
+        run.timeline.add(request, record);
         if let Some(users) = number(users) {
             let second = run.timeline.second(end_ns, record);
             second.users = Some(users.max(second.users.unwrap_or(0.0)));
@@ -200,7 +184,7 @@ impl Results {
         if requests.period_ns.is_none() {
             return transactions.finish(record);
         }
-        (0..transactions.timeline.request_count()).for_each(|_| record.skip(LeftOut::Aside));
+        record.skip_all(LeftOut::Aside, transactions.timeline.requests.len());
         requests.finish(record);
     }
 
@@ -228,14 +212,13 @@ fn start_ns(stamp: &str, number: &dyn Fn(&str) -> Option<f64>, clock: &Clock) ->
         [_, _, b':', ..] => format!("2000-01-01 {stamp}"),
         _ => stamp.to_owned(),
     };
-    clock.read(&text).or_else(|| clock.clone().with_day_first().read(&text)).map(|at| at.ns)
+    clock.read(&text).or_else(|| clock.with_day_first().read(&text)).map(|at| at.ns)
 }
 
 impl Run {
     /// Whether a sample belongs to another test, because it is apart from this one by much more than a user's cycle.
     fn is_over_at(&self, at_ns: i64) -> bool {
-        let (Some((from_ns, until_ns)), count @ 10..) = (self.period_ns, self.timeline.request_count())
-        else {
+        let (Some((from_ns, until_ns)), count @ 10..) = (self.period_ns, self.timeline.requests.len()) else {
             return false;
         };
         let apart_s = at_ns.saturating_sub(until_ns).max(from_ns.saturating_sub(at_ns)) as f64 / 1e9;
@@ -245,18 +228,11 @@ impl Run {
             && self.threads.values().take(1_000).all(|one| one.is_over(apart_s))
     }
 
-    /// Adds a request. Returns `false` for a redirect or an embedded resource, which is a part of the previous request.
-    fn add(
-        &mut self,
-        request: Request,
-        start_ns: i64,
-        thread: u64,
-        label: &str,
-        record: &mut Record,
-    ) -> bool {
+    /// Notes a request of a thread. Returns `false` for a redirect or an embedded resource, which is a part of the
+    /// previous request.
+    fn follow(&mut self, start_ns: i64, request: Request, thread: u64, label: &str) -> bool {
         if thread != 0 && (self.threads.len() < THREAD_COUNT_MAX || self.threads.contains_key(&thread)) {
-            let new =
-                Thread { from_ns: start_ns, until_ns: start_ns, request_count: 0.0, busy_s: 0.0, label: 0 };
+            let new = Thread { from_ns: start_ns, until_ns: start_ns, ..Thread::default() };
             let thread = self.threads.entry(thread).or_insert(new);
             let mut parents = label
                 .rmatch_indices('-')
@@ -272,7 +248,6 @@ impl Run {
         }
         let (from_ns, until_ns) = self.period_ns.unwrap_or((start_ns, request.end_ns));
         self.period_ns = Some((from_ns.min(start_ns), until_ns.max(request.end_ns)));
-        self.timeline.add(request, record);
         true
     }
 
@@ -292,7 +267,8 @@ impl Run {
             peak = peak.max(second.users.unwrap_or(0.0));
         }
         let sum = |value: fn(&Thread) -> f64| self.threads.values().map(value).sum::<f64>();
-        let (pause_count, pauses_s) = (sum(|thread| thread.request_count - 1.0), sum(Thread::pauses_s));
+        let (pause_count, pauses_s) =
+            (sum(|one| one.request_count - 1.0), sum(|one| one.length_s() - one.busy_s));
         let pacing = match self.threads.len() as f64 {
             count if count >= 20.0 && count > 3.0 * peak => {
                 Pacing::Open("JMeter has started threads throughout a test")
@@ -316,17 +292,8 @@ impl Thread {
         self.until_ns.saturating_sub(self.from_ns) as f64 / 1e9
     }
 
-    /// The total time between the requests.
-    fn pauses_s(&self) -> f64 {
-        self.length_s() - self.busy_s
-    }
-
     /// Whether the thread would have sent several requests in `idle_s`. One request does not show its pace.
     fn is_over(&self, idle_s: f64) -> bool {
-        if self.request_count < 2.0 {
-            idle_s > 300.0
-        } else {
-            idle_s > 5.0 * self.length_s() / self.request_count
-        }
+        idle_s > if self.request_count < 2.0 { 300.0 } else { 5.0 * self.length_s() / self.request_count }
     }
 }

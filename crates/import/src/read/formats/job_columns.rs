@@ -3,30 +3,15 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use ceiling_tables::internal::Table;
-use ceiling_tables::internal::excerpt;
+use ceiling_tables::internal::{Table, excerpt};
 
-pub(crate) use super::job_names::JobColumn;
-use super::job_names::{DATE_NAMES, USUAL_NAMES};
+use super::job_names::{DATE_NAMES, JobColumn, NamedColumn};
 use super::job_numbers::DecimalMarks;
 use super::job_units::{
-    header_matches, is_iso_duration, is_stem_of, parse_duration_s, unit_warning, without_unit,
+    duration_ns, header_matches, is_iso_duration, is_stem_of, unit_warning, without_unit,
 };
 use crate::read::clock::{Clock, Instant, parse_in_unit};
 use crate::read::record::Record;
-
-/// A column mapping from the command line, such as `started=began_at`.
-pub(crate) type NamedColumn = (JobColumn, String);
-
-/// Returns the column with this command-line name.
-pub(crate) fn job_column(name: &str) -> Option<JobColumn> {
-    USUAL_NAMES.iter().find(|(_, usual)| usual[0] == name).map(|(column, _)| *column)
-}
-
-/// Returns the command-line names of all columns.
-pub(crate) fn job_column_names() -> Vec<&'static str> {
-    USUAL_NAMES.iter().map(|(_, usual)| usual[0]).collect()
-}
 
 /// The layout of a job log: the index of each column and, if its name has a unit suffix, that unit in nanoseconds.
 #[derive(Debug, Default)]
@@ -35,7 +20,7 @@ pub(super) struct Columns {
     /// For time columns whose date is in a separate column, the index of that column.
     dates: BTreeMap<JobColumn, usize>,
     /// The decimal marks of the duration columns, where known.
-    decimal_marks: DecimalMarks,
+    pub(super) decimal_marks: DecimalMarks,
 }
 
 impl Columns {
@@ -44,47 +29,31 @@ impl Columns {
     pub(super) fn find(names: &[String], named: &[NamedColumn]) -> Option<Columns> {
         let mut columns = Columns::default();
         let headers: Vec<(String, Option<i64>)> = names.iter().map(|name| without_unit(name)).collect();
-        let mut add = |column: JobColumn, index: usize| {
-            columns.indices.insert(column, (index, headers[index].1));
-        };
         let mut taken: Vec<usize> = Vec::new();
         for (column, name) in named {
             let index = names.iter().position(|header| header.trim().eq_ignore_ascii_case(name.trim()))?;
             taken.push(index);
-            add(*column, index);
+            columns.indices.insert(*column, (index, headers[index].1));
         }
-        for (column, usual) in &USUAL_NAMES {
-            if named.iter().any(|(other, _)| other == column) {
-                continue;
-            }
+        for column in JobColumn::all().into_iter().filter(|column| !is_named(named, *column)) {
             // In Slurm's accounting, `Group` is the user's Unix group.
-            let mut usual = usual.iter().filter(|usual| **usual != "group" || slurm_id(names).is_none());
+            let mut usual =
+                column.usual_names().filter(|usual| *usual != "group" || slurm_id(names).is_none());
             let index = usual.find_map(|usual| {
-                let is_match = |index: &usize| header_matches(&headers[*index], *column, usual);
-                (0..names.len()).find(|index| !taken.contains(index) && is_match(index))
+                (0..names.len())
+                    .find(|at| !taken.contains(at) && header_matches(&headers[*at], column, usual))
             });
-            if let Some(index) = index {
-                taken.push(index);
-                add(*column, index);
-            }
+            taken.extend(index);
+            columns.indices.extend(index.map(|index| (column, (index, headers[index].1))));
         }
         for (column, usual) in DATE_NAMES {
-            let index =
-                usual.iter().find_map(|usual| headers.iter().position(|(stem, _)| is_stem_of(stem, usual)));
-            let index =
-                index.filter(|index| columns.indices.get(&column).is_some_and(|(header, _)| header != index));
+            let position = |usual| headers.iter().position(|(stem, _)| is_stem_of(stem, usual));
+            let is_apart = |index: &usize| columns.indices.get(&column).is_some_and(|(own, _)| own != index);
+            let index = usual.split(' ').find_map(position).filter(is_apart);
             columns.dates.extend(index.map(|index| (column, index)));
         }
-        let has = |column: JobColumn| columns.indices.contains_key(&column);
-        let has_end = has(JobColumn::Ended) || has(JobColumn::Duration);
-        let is_log = has_end && (has(JobColumn::Started) || has(JobColumn::Queued) || has(JobColumn::Ended));
-        is_log.then_some(columns)
-    }
-
-    /// Sets the decimal marks of the duration columns.
-    pub(super) fn with_decimal_marks(mut self, marks: &DecimalMarks) -> Columns {
-        self.decimal_marks.clone_from(marks);
-        self
+        let has_start = columns.has(JobColumn::Started) || columns.has(JobColumn::Queued);
+        (columns.has(JobColumn::Ended) || has_start && columns.has(JobColumn::Duration)).then_some(columns)
     }
 
     pub(super) fn has(&self, column: JobColumn) -> bool {
@@ -117,11 +86,7 @@ impl Columns {
             Some(mark) => Cow::Owned(mark.plain_numbers(text)),
             None => table.decimals().number(text).ok()?,
         };
-        let ns = match number.parse::<f64>() {
-            Ok(number) => number * unit_ns.unwrap_or(1_000_000_000) as f64,
-            Err(_) => parse_duration_s(&number)? * 1e9,
-        };
-        (ns.is_finite() && ns >= 0.0).then_some(ns as i64)
+        duration_ns(&number, *unit_ns)
     }
 
     /// Returns the text of a timestamp. A bare time of day is combined with the date from its date column.
@@ -150,22 +115,18 @@ impl Columns {
     }
 
     /// Returns a note that lists the header chosen for each column.
-    pub(super) fn sentence(&self, names: &[String]) -> String {
-        let one = |(column, (index, _)): (&JobColumn, &(usize, Option<i64>))| {
-            let known =
-                USUAL_NAMES.iter().find(|(other, _)| other == column).map_or("", |(_, usual)| usual[0]);
-            format!("{known} = {}", excerpt(&names[*index]))
-        };
-        format!("columns: {}", self.indices.iter().map(one).collect::<Vec<String>>().join(", "))
+    pub(super) fn sentence(&self, table: &Table) -> String {
+        let parts =
+            self.indices.keys().map(|column| format!("{} = {}", column.name(), self.name(table, *column)));
+        format!("columns: {}", parts.collect::<Vec<String>>().join(", "))
     }
 
     /// Returns `true` if the timestamps of this row are spreadsheet day counts. For example, 46091.33 is in March 2026.
     pub(super) fn counts_days(&self, table: &Table) -> bool {
         let is_day = |column: JobColumn| {
-            let has_unit = self.indices.get(&column).is_some_and(|(_, unit_ns)| unit_ns.is_some());
             let number = table.decimals().number(self.text(table, column)).ok();
             let day = number.filter(|text| text.contains('.')).and_then(|text| text.parse::<f64>().ok());
-            !has_unit && day.is_some_and(|day| (30_000.0..80_000.0).contains(&day))
+            self.unit_ns(column).is_none() && day.is_some_and(|day| (30_000.0..80_000.0).contains(&day))
         };
         [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].into_iter().any(is_day)
     }
@@ -187,13 +148,6 @@ impl Columns {
         self.indices.iter().filter(is_guessed).map(|(column, _)| self.name(table, *column)).collect()
     }
 
-    /// Returns `true` if the only timestamp of a job has a name that does not say whether it is the start or the end.
-    fn guesses_end(&self, table: &Table) -> bool {
-        let is_plain =
-            ["time", "timestamp", "t"].contains(&&*without_unit(&self.name(table, JobColumn::Ended)).0);
-        is_plain && self.has(JobColumn::Duration) && !self.has(JobColumn::Started)
-    }
-
     /// Returns `true` if the column holds only a time of day, and shares its date column with another column.
     pub(super) fn is_undated(&self, table: &Table, column: JobColumn) -> bool {
         let date = self.dates.get(&column);
@@ -203,26 +157,34 @@ impl Columns {
 
     /// Returns `true` if the table is an event log, with only one timestamp per row.
     pub(super) fn are_events(&self) -> bool {
-        let lacks = |column: JobColumn| !self.indices.contains_key(&column);
-        lacks(JobColumn::Started) && lacks(JobColumn::Queued) && lacks(JobColumn::Duration)
+        ![JobColumn::Started, JobColumn::Queued, JobColumn::Duration]
+            .into_iter()
+            .any(|column| self.has(column))
     }
 }
 
 /// Reports what the header and the first row leave open.
 pub(super) fn report_guesses(columns: &Columns, table: &Table, named: &[NamedColumn], record: &mut Record) {
-    let is_named = |column: JobColumn| named.iter().any(|(other, _)| *other == column);
     let names = columns.without_units(table);
     if !names.is_empty() && !columns.counts_days(table) {
         record.warn(unit_warning(&names, record.is_anonymous));
     }
-    if columns.guesses_end(table) && !is_named(JobColumn::Ended) {
+    // These names do not say whether the only timestamp of a job is its start or its end.
+    let is_plain =
+        ["time", "timestamp", "t"].contains(&&*without_unit(&columns.name(table, JobColumn::Ended)).0);
+    let is_only = columns.has(JobColumn::Duration) && !columns.has(JobColumn::Started);
+    if is_plain && is_only && !is_named(named, JobColumn::Ended) {
         record.warn(
             "the timestamp of a job is read as its end; if it is the start, use `--column started=NAME`",
         );
     }
-    if columns.has(JobColumn::Parent) && !is_named(JobColumn::Parent) {
+    if columns.has(JobColumn::Parent) && !is_named(named, JobColumn::Parent) {
         record.guessed_parent = Some(columns.name(table, JobColumn::Parent));
     }
+}
+
+pub(super) fn is_named(named: &[NamedColumn], column: JobColumn) -> bool {
+    named.iter().any(|(other, _)| *other == column)
 }
 
 /// Returns the index of the column of job IDs, if the table is from Slurm's `sacct`.
@@ -232,9 +194,7 @@ pub(super) fn slurm_id(names: &[String]) -> Option<usize> {
 
 /// Returns `true` for a time without a date, such as `8:30`, `08:30:00` or `8:30 PM`.
 fn is_time_of_day(text: &str) -> bool {
-    let clock = text.trim_end_matches(|character: char| {
-        character.is_alphabetic() || character == ' ' || character == '\u{202f}'
-    });
+    let clock = text.trim_end_matches(|one: char| one.is_alphabetic() || one == ' ' || one == '\u{202f}');
     let parts: Vec<&str> = clock.split(':').collect();
     let is_number =
         |part: &&str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');

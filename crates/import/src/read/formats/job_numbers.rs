@@ -6,11 +6,12 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_tables::internal::{DecimalMark, Lines, Notation, SeenMarks, Table, TableDefect};
+use ceiling_tables::internal::{DecimalMark, Notation, SeenMarks, Table, TableDefect};
 
-use super::ReadOptions;
-use super::job_columns::{Columns, JobColumn};
+use super::job_columns::Columns;
+use super::job_names::JobColumn;
 use super::job_units::is_iso_duration;
+use super::{ReadOptions, Rows};
 use crate::read::clock::Clock;
 use crate::read::record::{ENTRIES_MAX, Record};
 
@@ -33,34 +34,22 @@ struct MarkEvidence {
 }
 
 /// Scans a job log, and returns the decimal mark of each duration column.
-pub(crate) fn decimal_marks(
-    mut table: Table,
-    lines: &mut Lines<'_>,
-    options: &ReadOptions,
-    record: &mut Record,
-) -> DecimalMarks {
-    let ReadOptions { columns: named, clock, .. } = options;
-    let Some(columns) = Columns::find(table.names(), named) else { return DecimalMarks::new() };
-    let mut by_column: BTreeMap<JobColumn, MarkEvidence> = BTreeMap::new();
-    let duration_columns =
-        [JobColumn::Wait, JobColumn::Duration].into_iter().filter(|column| columns.has(*column));
-    let duration_columns: Vec<JobColumn> = duration_columns.collect();
+pub(crate) fn decimal_marks(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -> DecimalMarks {
+    let Rows { table, lines } = rows;
+    let Some(columns) = Columns::find(table.names(), &options.columns) else { return DecimalMarks::new() };
+    let durations = [JobColumn::Wait, JobColumn::Duration].into_iter().filter(|column| columns.has(*column));
+    let mut by_column: Vec<_> = durations.map(|column| (column, MarkEvidence::default())).collect();
     // Unreadable rows are skipped here, and reported when the jobs are read.
-    while !duration_columns
-        .iter()
-        .all(|column| by_column.get(column).is_some_and(|evidence| evidence.seen.is_mixed()))
-        && lines.line() <= ENTRIES_MAX as u64
-    {
+    while !by_column.iter().all(|(_, one)| one.seen.is_mixed()) && lines.line() <= ENTRIES_MAX as u64 {
         match table.advance(lines) {
             Ok(true) => (),
             Err(TableDefect::WrongFieldCount { .. }) => continue,
             Ok(false) | Err(_) => break,
         }
-        for column in &duration_columns {
-            let evidence = by_column.entry(*column).or_default();
-            evidence.add(columns.text(&table, *column));
+        for (column, evidence) in &mut by_column {
+            evidence.add(columns.text(table, *column));
             if *column == JobColumn::Duration && evidence.ambiguous.is_some() {
-                evidence.compare(&columns, &table, clock);
+                evidence.compare(&columns, table, &options.clock);
             }
         }
     }
@@ -70,11 +59,11 @@ pub(crate) fn decimal_marks(
             marks.extend(evidence.seen.only().map(|mark| (column, mark)));
             continue;
         };
-        let known = evidence.seen.only().or_else(|| evidence.likely(*ambiguous, &table));
+        let known = evidence.seen.only().or_else(|| evidence.likely(*ambiguous, table));
         let mark = known.unwrap_or_else(|| evidence.guessed(*ambiguous, columns.unit_ns(column)));
         marks.insert(column, mark);
         if known.is_none() {
-            let name = if record.is_anonymous { "duration".to_owned() } else { columns.name(&table, column) };
+            let name = if record.is_anonymous { "duration".to_owned() } else { columns.name(table, column) };
             let taken = mark.plain_numbers(text);
             record.warn(format!(
                 "the separator in column `{name}` is ambiguous: `{text}` is read as {taken}; export \
@@ -136,19 +125,17 @@ impl MarkEvidence {
 /// Returns the first number in `text`, such as `109,798` in `109,798 ms`. Returns `None` for a time with colons,
 /// and for ISO 8601, which has no thousands separators.
 fn number_in(text: &str) -> Option<&str> {
-    let is_numeric = |character: char| character.is_ascii_digit() || character == '.' || character == ',';
-    let rest = &text[text
-        .find(|character: char| character.is_ascii_digit())
-        .filter(|_| !text.contains(':') && !is_iso_duration(text))?..];
-    Some(
-        rest[..rest.find(|character| !is_numeric(character)).unwrap_or(rest.len())]
-            .trim_end_matches(['.', ',']),
-    )
+    let start = text
+        .find(|one: char| one.is_ascii_digit())
+        .filter(|_| !text.contains(':') && !is_iso_duration(text))?;
+    let number = text[start..].split(|one: char| !one.is_ascii_digit() && one != '.' && one != ',').next()?;
+    Some(number.trim_end_matches(['.', ',']))
 }
 
 #[cfg(test)]
 mod tests {
     use DecimalMark::{Comma, Point};
+    use ceiling_tables::internal::Lines;
 
     use super::*;
 
@@ -160,7 +147,7 @@ mod tests {
         let all = |names: &[String]| is_header(names).then(|| (0..names.len()).collect());
         let table = Table::open(&mut lines, all).expect("it is a table");
         let mut record = Record::default();
-        let marks = decimal_marks(table, &mut lines, &ReadOptions::default(), &mut record);
+        let marks = decimal_marks(&mut Rows { table, lines }, &ReadOptions::default(), &mut record);
         (marks.get(&JobColumn::Duration).copied(), record.warnings.len())
     }
 

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Quantity;
 
-use super::job_names::{JobColumn, USUAL_NAMES};
+use super::job_names::JobColumn;
 
 /// Splits a header into a base name of lowercase letters and digits, and a unit in nanoseconds. `duration_ms`,
 /// `Duration (ms)`, `durationMs` and `DURATIONMS` are the same.
@@ -50,7 +50,8 @@ pub(super) fn is_stem_of(stem: &str, usual: &str) -> bool {
 }
 
 fn is_usual(stem: &str) -> bool {
-    let mut names = USUAL_NAMES.iter().filter(|(column, _)| !column.is_text()).flat_map(|(_, usual)| *usual);
+    let mut names =
+        JobColumn::all().into_iter().filter(|one| !one.is_text()).flat_map(JobColumn::usual_names);
     stem.len() > 1 && names.any(|usual| is_stem_of(stem, usual))
 }
 
@@ -61,26 +62,13 @@ pub(super) fn header_matches((stem, unit): &(String, Option<i64>), column: JobCo
     is_run || is_stem_of(stem, usual) && !(column.is_text() && unit.is_some())
 }
 
-/// Returns the rank of `name` among the common names of `column` (0 is the most common), or `None` if it is not one of
-/// them.
-pub(super) fn column_of(name: &str, column: JobColumn) -> Option<usize> {
-    let (_, usual) = USUAL_NAMES.iter().find(|(known, _)| *known == column)?;
-    let header = without_unit(name);
-    usual.iter().position(|usual| header_matches(&header, column, usual))
-}
-
-/// Parses a duration into nanoseconds. The unit comes from the text or from the column name, and defaults to seconds.
-pub(super) fn duration_ns(name: &str, text: &str) -> Option<i64> {
+/// Parses a duration into nanoseconds. A plain number is in `unit_ns`, or else in seconds.
+pub(super) fn duration_ns(text: &str, unit_ns: Option<i64>) -> Option<i64> {
     let ns = match text.parse::<f64>() {
-        Ok(number) => number * without_unit(name).1.unwrap_or(1_000_000_000) as f64,
+        Ok(number) => number * unit_ns.unwrap_or(1_000_000_000) as f64,
         Err(_) => parse_duration_s(text)? * 1e9,
     };
     (ns.is_finite() && ns >= 0.0).then_some(ns as i64)
-}
-
-/// Returns `true` if a duration is a plain number, and its key has no unit.
-pub(super) fn lacks_unit(name: &str, text: &str) -> bool {
-    text.parse::<f64>().is_ok() && without_unit(name).1.is_none()
 }
 
 /// The warning about columns or keys whose numbers are assumed to be seconds.

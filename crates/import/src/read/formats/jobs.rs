@@ -8,28 +8,22 @@
 //! Columns are found by their common names, or mapped with `--column`.
 
 use ceiling_core::random::mixed;
-use ceiling_tables::internal::Lines;
-use ceiling_tables::internal::Table;
-use ceiling_tables::internal::TableDefect;
-use ceiling_tables::internal::excerpt;
+use ceiling_tables::internal::{Table, TableDefect, excerpt};
 
 use super::event_log::EventLog;
-use super::job_columns::{Columns, JobColumn, NamedColumn, report_guesses, slurm_id};
-use super::job_names::{ATTEMPT, JOB_IDS, PIPELINE};
+use super::job_columns::{Columns, report_guesses, slurm_id};
+use super::job_names::{ATTEMPT, JOB_IDS, JobColumn, NamedColumn, PIPELINE};
 use super::job_numbers::DecimalMarks;
 use super::job_units::folded;
 use super::lifecycle::Lifecycle;
 use super::outcome::{OUTCOME_FIELDS, Outcome, SUCCEEDED};
-use super::reader::advance;
-use crate::read::clock::{Clock, Instant, slash_date_prefix};
+use super::{ReadOptions, Rows};
+use crate::read::clock::{Instant, slash_date_prefix};
 use crate::read::record::{Detail, JobLink, LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
 
 /// A job, independent of the input format.
-#[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Job<'t> {
-    pub(super) queued: Option<Instant>,
-    pub(super) started: Option<Instant>,
-    pub(super) ended: Option<Instant>,
+    pub(super) times: Times,
     pub(super) worker: &'t str,
     /// Whether a worker took the job, according to evidence other than the times and the worker name.
     pub(super) was_taken: Option<bool>,
@@ -37,8 +31,6 @@ pub(super) struct Job<'t> {
     pub(super) outcome: &'t str,
     /// What further columns, such as `status_code` or `error`, say about the outcome.
     pub(super) cause: Outcome,
-    /// The ID of the round of jobs that started together with this one, or zero if there is none.
-    pub(super) round: u64,
     /// The job's ID, or a hash of its whole row.
     pub(super) id: u64,
     /// Whether the log states an ID for the job.
@@ -52,14 +44,16 @@ impl Job<'_> {
     /// Returns whether a canceled job occupied a worker, or `None` if the log does not show it. Some logs, such as
     /// GitHub's, set the start time to the queue time for a job that never left the queue.
     fn has_run(&self) -> Option<bool> {
-        let Some((started, ended)) = self.started.zip(self.ended) else { return Some(false) };
+        let Times { queued, started: Some(started), ended: Some(ended), .. } = self.times else {
+            return Some(false);
+        };
         if ended.not_before(started.ns) <= started.ns {
             return Some(false);
         }
         if !NO_WORKER.iter().any(|none| none.eq_ignore_ascii_case(self.worker)) {
             return Some(true);
         }
-        self.was_taken.or(self.queued.is_none_or(|queued| queued.ns < started.ns).then_some(true))
+        self.was_taken.or(queued.is_none_or(|queued| queued.ns < started.ns).then_some(true))
     }
 }
 
@@ -96,16 +90,15 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     if has_run != Some(true) {
         return record.skip(LeftOut::Cancelled);
     }
-    let result = if SUCCEEDED.contains(&&*outcome) {
-        Outcome::Answered
-    } else {
-        Outcome::from_status(&outcome).max(job.cause)
-    };
+    let has_succeeded = SUCCEEDED.contains(&&*outcome);
+    let result =
+        if has_succeeded { Outcome::Answered } else { Outcome::from_status(&outcome).max(job.cause) };
+    let Times { queued, started, ended, round } = job.times;
     // A rejected job may have only one time.
-    let rejected = job.ended.or(job.started).or(job.queued).filter(|_| result == Outcome::Rejected);
-    let Some(started) = job.started.or(rejected) else { return record.skip(LeftOut::NeverBegan) };
-    let Some(ended) = job.ended.or(rejected) else { return record.skip(LeftOut::NeverEnded) };
-    let queued_ns = job.queued.map(|queued| queued.ns);
+    let rejected = ended.or(started).or(queued).filter(|_| result == Outcome::Rejected);
+    let Some(started) = started.or(rejected) else { return record.skip(LeftOut::NeverBegan) };
+    let Some(ended) = ended.or(rejected) else { return record.skip(LeftOut::NeverEnded) };
+    let queued_ns = queued.map(|queued| queued.ns);
     // A re-run of the failed jobs lists the others again, with the times of the attempt in which they ran.
     if job.is_of_rerun && queued_ns.is_some_and(|queued_ns| queued_ns >= ended.ns && queued_ns > started.ns) {
         record.warn("jobs that a re-run has carried over from an earlier attempt do not count as work");
@@ -122,7 +115,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         record.job_links.insert(id, job.link);
     }
     let span = Span {
-        trace: if job.round == 0 { id } else { job.round },
+        trace: if round == 0 { id } else { round },
         id,
         parent: 0,
         session: 0,
@@ -163,65 +156,64 @@ pub(crate) enum Dates {
 /// Reads the rows of a job log. If the result is not [`Dates::AsRead`], the caller must read the log again with the day
 /// first.
 pub(crate) fn read_jobs(
-    mut table: Table,
-    lines: &mut Lines<'_>,
-    named: &[NamedColumn],
-    clock: &Clock,
+    rows: &mut Rows<'_>,
+    options: &ReadOptions,
     marks: &DecimalMarks,
     record: &mut Record,
 ) -> Result<Dates, TableDefect> {
-    let mut dates = Dates::AsRead;
-    let columns =
-        Columns::find(table.names(), named).expect("the header was already recognized as a job log");
-    let columns = columns.with_decimal_marks(marks);
-    note(columns.sentence(table.names()), record);
+    let (table, named, mut clock) = (&rows.table, &options.columns, options.clock.clone());
+    let mut columns = Columns::find(table.names(), named).expect("the header is that of a job log");
+    columns.decimal_marks.clone_from(marks);
+    // The note contains column names.
+    if !record.is_anonymous && !record.notes.contains(&columns.sentence(table)) {
+        record.notes.push(columns.sentence(table));
+    }
     // Slurm lists the steps of a job as extra rows, with a dot in the ID.
     let slurm_id = slurm_id(table.names());
-    let (before, mut last_ns) = (record.spans.len(), None);
-    let mut rows: Option<(Rows, Clock)> = None;
+    let (before, mut last_ns, mut dates, mut meaning) = (record.spans.len(), None, Dates::AsRead, None);
     let index = |name: &str| table.names().iter().position(|header| folded(header) == folded(name));
     let link_indices = [JOB_IDS.into_iter().find_map(index), index(PIPELINE), index(ATTEMPT)];
-    let cause_indices: Vec<usize> = OUTCOME_FIELDS.into_iter().filter_map(index).collect();
-    while advance(&mut table, lines, record)? {
-        let (rows, clock) = rows.get_or_insert_with(|| {
-            report_guesses(&columns, &table, named, record);
-            let clock = if columns.counts_days(&table) { clock.clone().in_days() } else { clock.clone() };
-            (Rows::new(&table, &columns, named), clock)
+    let cause_indices: Vec<usize> = OUTCOME_FIELDS.split(' ').filter_map(index).collect();
+    while rows.advance(record)? {
+        let table = &rows.table;
+        let meaning = meaning.get_or_insert_with(|| {
+            report_guesses(&columns, table, named, record);
+            clock.counts_days = columns.counts_days(table);
+            Meaning::new(table, &columns, named)
         });
         let mut at = |column: JobColumn| {
-            dates = match slash_date_prefix(&columns.stamp(&table, column)).filter(|_| !clock.is_day_first) {
+            dates = match slash_date_prefix(&columns.stamp(table, column)).filter(|_| !clock.is_day_first) {
                 Some((13.., _)) => Dates::DayFirst,
                 Some((_, 13..)) => Dates::AsRead,
                 // An ambiguous first date makes the order unclear, until an unambiguous date settles it.
                 Some(_) if record.spans.len() == before => Dates::Unclear,
                 _ => dates,
             };
-            columns.instant(&table, column, clock)
+            columns.instant(table, column, &clock)
         };
         let parsed = [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].map(&mut at);
         if dates == Dates::DayFirst {
             return Ok(dates);
         }
         let is_step = slurm_id.is_some_and(|index| table.field(index).contains('.'));
-        let times = times(&columns, &table, parsed, &mut last_ns);
-        let Some(Times { queued, started, ended, round }) =
-            rows.job(&columns, &table, times).filter(|_| !is_step)
-        else {
+        let times = times(&columns, table, parsed, &mut last_ns);
+        let Some(own) = meaning.job(&columns, table, times).filter(|_| !is_step) else {
             record.skip_entry(if times.ended.is_some() { LeftOut::Aside } else { LeftOut::WithoutTime });
             continue;
         };
-        let text = |column: JobColumn| columns.text(&table, column);
+        let Times { queued, started, ended, .. } = own;
+        let text = |column: JobColumn| columns.text(table, column);
         if started.is_none() {
             note_unreadable(JobColumn::Started, text(JobColumn::Started), record);
         }
-        if started.is_some() && ended.is_none() && has_unreadable_end(&columns, &table, record) {
+        if started.is_some() && ended.is_none() && has_unreadable_end(&columns, table, record) {
             continue;
         }
         let [key, pipeline, attempt] =
             link_indices.map(|index| index.map_or("", |index| table.field(index).trim()));
         let [worker, kind, outcome, parent] =
             [JobColumn::Worker, JobColumn::Kind, JobColumn::Outcome, JobColumn::Parent].map(text);
-        let is_linked = columns.has(JobColumn::Parent) && !matches!(rows, Rows::Events(_));
+        let is_linked = columns.has(JobColumn::Parent) && !matches!(meaning, Meaning::Events(_));
         let link = if is_linked { link(key, parent, pipeline, attempt) } else { JobLink::default() };
         // When daylight saving time ends, an identical row one hour later is a different job, so the ID includes the
         // resolved time.
@@ -229,9 +221,9 @@ pub(crate) fn read_jobs(
         let id = (0..table.names().len()).fold(resolved_ns, |id, index| mixed(id, id_of(table.field(index))));
         let causes = cause_indices.iter().map(|index| Outcome::from_status(table.field(*index).trim()));
         let (cause, has_id) = (causes.max().unwrap_or_default(), !key.is_empty() && key != kind);
-        let (was_taken, is_of_rerun) = (rows.was_taken(&columns), is_rerun(attempt));
-        let job = Job { queued, started, ended, worker, was_taken, kind, outcome, cause, ..Job::default() };
-        add_job(&Job { round, id, has_id, link, is_of_rerun, ..job }, record);
+        let (was_taken, is_of_rerun) = (meaning.was_taken(&columns), is_rerun(attempt));
+        let job = Job { times: own, worker, was_taken, kind, outcome, cause, id, has_id, link, is_of_rerun };
+        add_job(&job, record);
     }
     Ok(dates)
 }
@@ -249,13 +241,22 @@ pub(super) struct Times {
     pub(super) round: u64,
 }
 
+impl Times {
+    /// Derives a missing start and end from the wait and the duration. Asks `elapsed_ns` only for those that it needs.
+    pub(super) fn completed(self, elapsed_ns: &mut dyn FnMut(JobColumn) -> Option<i64>) -> Times {
+        let Times { queued, started, ended, .. } = self;
+        let started = started
+            .or_else(|| Some(queued?.later(elapsed_ns(JobColumn::Wait)?)))
+            .or_else(|| Some(ended?.later(-elapsed_ns(JobColumn::Duration)?)))
+            .or_else(|| queued.filter(|_| elapsed_ns(JobColumn::Duration).is_some()));
+        let ended = ended.or_else(|| Some(started?.later(elapsed_ns(JobColumn::Duration)?)));
+        Times { started, ended, ..self }
+    }
+}
+
 /// Completes the timestamps of a row from its durations. A time in a repeated hour is resolved by the preceding rows.
-fn times(
-    columns: &Columns,
-    table: &Table,
-    [mut queued, mut started, mut ended]: [Option<Instant>; 3],
-    last_ns: &mut Option<i64>,
-) -> Times {
+fn times(columns: &Columns, table: &Table, parsed: [Option<Instant>; 3], last_ns: &mut Option<i64>) -> Times {
+    let [mut queued, mut started, mut ended] = parsed;
     let first = if queued.is_some() { &mut queued } else { &mut started };
     *first = first.map(|instant| instant.nearest(last_ns.unwrap_or(instant.ns)));
     *last_ns = first.map(|instant| instant.ns).or(*last_ns);
@@ -269,19 +270,13 @@ fn times(
     };
     started = dated(JobColumn::Started, started, queued);
     ended = dated(JobColumn::Ended, ended, started.or(queued));
-    let wait_ns = columns.elapsed_ns(table, JobColumn::Wait);
-    let elapsed_ns = columns.elapsed_ns(table, JobColumn::Duration);
-    started = started.or_else(|| Some(queued?.later(wait_ns?)));
-    started = started.or_else(|| Some(ended?.later(-elapsed_ns?)));
-    started = started.or(queued.filter(|_| elapsed_ns.is_some()));
-    ended = ended.or_else(|| Some(started?.later(elapsed_ns?)));
-    queued = queued.or_else(|| Some(started?.later(-wait_ns?)));
-    Times { queued, started, ended, round: 0 }
+    let mut elapsed_ns = |column: JobColumn| columns.elapsed_ns(table, column);
+    let times = Times { queued, started, ended, round: 0 }.completed(&mut elapsed_ns);
+    Times { queued: queued.or_else(|| Some(times.started?.later(-elapsed_ns(JobColumn::Wait)?))), ..times }
 }
 
 /// The meaning of a row in the log.
-enum Rows {
-    /// A job.
+enum Meaning {
     Jobs,
     /// An event of a worker.
     Events(EventLog),
@@ -289,21 +284,21 @@ enum Rows {
     Changes(Lifecycle),
 }
 
-impl Rows {
-    fn new(table: &Table, columns: &Columns, named: &[NamedColumn]) -> Rows {
+impl Meaning {
+    fn new(table: &Table, columns: &Columns, named: &[NamedColumn]) -> Meaning {
         match Lifecycle::recognize(table).filter(|_| named.is_empty()) {
-            _ if !columns.are_events() => Rows::Jobs,
-            Some(lifecycle) => Rows::Changes(lifecycle),
-            None => Rows::Events(EventLog::default()),
+            _ if !columns.are_events() => Meaning::Jobs,
+            Some(lifecycle) => Meaning::Changes(lifecycle),
+            None => Meaning::Events(EventLog::default()),
         }
     }
 
     /// For a started job without a worker name, returns whether a worker took it, if the type of log implies that.
     fn was_taken(&self, columns: &Columns) -> Option<bool> {
         match self {
-            Rows::Changes(_) => Some(true),
-            Rows::Events(_) => Some(false),
-            Rows::Jobs => columns.has(JobColumn::Worker).then_some(false),
+            Meaning::Changes(_) => Some(true),
+            Meaning::Events(_) => Some(false),
+            Meaning::Jobs => columns.has(JobColumn::Worker).then_some(false),
         }
     }
 
@@ -311,22 +306,14 @@ impl Rows {
     fn job(&mut self, columns: &Columns, table: &Table, times: Times) -> Option<Times> {
         let text = |column: JobColumn| columns.text(table, column);
         match self {
-            Rows::Jobs => Some(times),
-            Rows::Changes(lifecycle) => lifecycle.ended(table, times.ended?),
-            Rows::Events(events) => {
-                let (parent, worker, kind) =
-                    (text(JobColumn::Parent), text(JobColumn::Worker), text(JobColumn::Kind));
-                let (began, round) = events.ended(parent, worker, kind, times.ended?)?;
+            Meaning::Jobs => Some(times),
+            Meaning::Changes(lifecycle) => lifecycle.ended(table, times.ended?),
+            Meaning::Events(events) => {
+                let event = [JobColumn::Parent, JobColumn::Worker, JobColumn::Kind].map(text);
+                let (began, round) = events.ended(event, times.ended?)?;
                 Some(Times { started: Some(began), round, ..times })
             }
         }
-    }
-}
-
-/// Adds a note once. Anonymous imports omit it, because it contains column names.
-fn note(text: String, record: &mut Record) {
-    if !record.is_anonymous && !record.notes.contains(&text) {
-        record.notes.push(text);
     }
 }
 

@@ -1,4 +1,6 @@
 //! Reads jobs from JSON objects, as returned by the APIs of build servers and job queues.
+//!
+//! Any file with times may fit the two formats of job logs, so every other format takes precedence.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -7,14 +9,33 @@ use ceiling_core::random::mixed;
 use ceiling_tables::internal::excerpt;
 use serde_json::Value;
 
-use super::job_columns::{JobColumn, NamedColumn};
-use super::job_names::{ATTEMPT, JOB_IDS, PIPELINE, USUAL_NAMES};
-use super::job_units::{column_of, duration_ns, lacks_unit, unit_warning};
-use super::jobs::{Job, add_job, is_rerun, link};
+use super::job_columns::is_named;
+use super::job_names::{ATTEMPT, JOB_IDS, JobColumn, NamedColumn, PIPELINE};
+use super::job_units::{duration_ns, header_matches, unit_warning, without_unit};
+use super::jobs::{Job, Times, add_job, is_rerun, link};
 use super::outcome::Outcome;
-use super::{Parser, ReadOptions};
-use crate::read::fields::{entries, field, plain_text, text};
+use super::{Parser, ReadOptions, Reader, Tables};
+use crate::read::fields::{entries, field, plain_text, string, text};
 use crate::read::record::{Record, id_of};
+
+pub(super) const GITHUB: &Reader = &Reader {
+    is_generic: true,
+    layouts: &[
+        &["jobs.0.started_at", "jobs.0.completed_at"],
+        &["total_count", "jobs"],
+        &["run_id", "started_at"],
+    ],
+    ..Reader::new("github", "GitHub Actions jobs", |_| Box::<JobKeys>::default())
+};
+
+pub(super) const READER: &Reader = &Reader {
+    fits: |document, options| {
+        entries(document, &["jobs"]).first().is_some_and(|job| is_job(job, &options.columns))
+    },
+    is_generic: true,
+    tables: Tables::Jobs,
+    ..Reader::new("jobs", "job log", |_| Box::<JobKeys>::default())
+};
 
 impl Parser for JobKeys {
     fn read(&mut self, document: &Value, options: &ReadOptions, record: &mut Record) {
@@ -35,27 +56,22 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
     let at = |column: JobColumn| clock.read(&best_field(&fields, column)?.1);
     let mut duration_of = |column: JobColumn| {
         let (name, text) = best_field(&fields, column)?;
-        if lacks_unit(name, &text) && record.warnings.len() < WARNINGS_MAX {
+        let (_, unit_ns) = without_unit(name);
+        if unit_ns.is_none() && text.parse::<f64>().is_ok() && record.warnings.len() < WARNINGS_MAX {
             record.warn(unit_warning(&[excerpt(name)], record.is_anonymous));
         }
-        duration_ns(name, &text)
+        duration_ns(&text, unit_ns)
     };
     let text_of = |column: JobColumn| best_field(&fields, column).map(|(_, text)| text).unwrap_or_default();
     // In GitHub's format, `status` says whether a job has finished, and `conclusion` gives the outcome.
     let outcome = text(job, &["conclusion"]).unwrap_or_else(|| text_of(JobColumn::Outcome));
-    let is_in_progress = text(job, &["status"]).as_deref() == Some("in_progress");
-    let (queued, started) = (at(JobColumn::Queued), at(JobColumn::Started));
-    let started = started.or_else(|| Some(queued?.later(duration_of(JobColumn::Wait)?)));
-    let ended = at(JobColumn::Ended);
-    let started = started.or_else(|| Some(ended?.later(-duration_of(JobColumn::Duration)?)));
-    let started = started.or_else(|| queued.filter(|_| duration_of(JobColumn::Duration).is_some()));
-    let ended = ended.or_else(|| Some(started?.later(duration_of(JobColumn::Duration)?)));
+    let [queued, started, ended] = [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].map(at);
+    let mut times = Times { queued, started, ended, round: 0 }.completed(&mut duration_of);
+    times.ended.take_if(|_| string(job, "status") == "in_progress");
     let attempt = text(job, &[ATTEMPT, "runAttempt"]).unwrap_or_default();
     // GitHub's `run_id` is no guess.
-    if record.guessed_parent.is_none()
-        && job.get("conclusion").is_none()
-        && named.iter().all(|(column, _)| *column != JobColumn::Parent)
-    {
+    let is_guessed = job.get("conclusion").is_none() && !is_named(named, JobColumn::Parent);
+    if is_guessed && record.guessed_parent.is_none() {
         record.guessed_parent = best_field(&fields, JobColumn::Parent).map(|(key, _)| excerpt(key));
     }
     // GitHub lists steps once a runner has taken the job. GitLab describes the runner in an object.
@@ -63,31 +79,13 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
     let workers = fields.iter().filter(|field| field.column == JobColumn::Worker);
     let was_taken = workers.map(|worker| worker.value.is_object()).max().or(has_steps);
     // Another attempt of a job, or another day's job, may have the same ID.
-    let start_ns = started.or(queued).map_or(0, |at| at.ns.cast_unsigned());
+    let start_ns = times.started.or(queued).map_or(0, |at| at.ns.cast_unsigned());
     let id = text(job, &["id", "databaseId", "job_id", "jobId"]).map_or(0, |id| mixed(id_of(&id), start_ns));
-    add_job(
-        &Job {
-            queued,
-            started,
-            ended: ended.filter(|_| !is_in_progress),
-            worker: &text_of(JobColumn::Worker),
-            was_taken,
-            kind: &text_of(JobColumn::Kind),
-            outcome: &outcome,
-            cause: Outcome::from_fields(job, false),
-            round: 0,
-            link: link(
-                &text(job, &JOB_IDS).unwrap_or_default(),
-                &text_of(JobColumn::Parent),
-                &text(job, &[PIPELINE]).unwrap_or_default(),
-                &attempt,
-            ),
-            is_of_rerun: is_rerun(&attempt),
-            id,
-            has_id: id != 0,
-        },
-        record,
-    );
+    let [worker, kind, parent] = &[JobColumn::Worker, JobColumn::Kind, JobColumn::Parent].map(text_of);
+    let link = link(&text(job, &JOB_IDS).unwrap_or_default(), parent, &string(job, PIPELINE), &attempt);
+    let (outcome, cause) = (&*outcome, Outcome::from_fields(job, false));
+    let (has_id, is_of_rerun) = (id != 0, is_rerun(&attempt));
+    add_job(&Job { times, worker, was_taken, kind, outcome, cause, id, has_id, link, is_of_rerun }, record);
 }
 
 /// A key can be spelled in any number of ways, each of which would add a warning.
@@ -104,7 +102,7 @@ struct Field<'j> {
 
 /// A cache of the candidate columns and ranks for each key. The jobs of a file usually have the same keys.
 #[derive(Default)]
-pub(super) struct JobKeys(BTreeMap<String, Vec<(JobColumn, usize)>>);
+struct JobKeys(BTreeMap<String, Vec<(JobColumn, usize)>>);
 
 /// The size at which the cache is cleared. A file with more distinct keys uses data, such as IDs, as keys.
 const KEYS_MAX: usize = 10_000;
@@ -116,8 +114,7 @@ impl JobKeys {
         });
         let mut fields: Vec<Field> = given.collect();
         for (key, value) in job.as_object().into_iter().flatten() {
-            let usual =
-                self.columns(key).iter().filter(|(column, _)| named.iter().all(|(known, _)| known != column));
+            let usual = self.columns(key).iter().filter(|(column, _)| !is_named(named, *column));
             fields.extend(usual.map(|&(column, rank)| Field { column, rank, key, value }));
         }
         fields
@@ -128,7 +125,10 @@ impl JobKeys {
             self.0.clear();
         }
         self.0.entry(key.to_owned()).or_insert_with(|| {
-            USUAL_NAMES.iter().filter_map(|(column, _)| Some((*column, column_of(key, *column)?))).collect()
+            let header = without_unit(key);
+            let rank =
+                |one: JobColumn| one.usual_names().position(|usual| header_matches(&header, one, usual));
+            JobColumn::all().into_iter().filter_map(|column| Some((column, rank(column)?))).collect()
         })
     }
 }

@@ -1,63 +1,48 @@
 //! Reads the results of k6: its samples as CSV or JSON lines, and its three layouts of a summary.
 
-use ceiling_tables::internal::{Lines, Table, TableDefect};
+use ceiling_tables::internal::TableDefect;
 use serde_json::Value;
 
 use super::load_timeline::{Request, Timeline};
-use super::load_totals::{Times, Totals, column, decimal};
+use super::load_totals::{Times, Totals};
 use super::outcome::Outcome;
-use super::reader::advance;
+use super::rows::{Rows, column};
 use super::{Parser, ReadOptions, Reader, Tables};
-use crate::read::fields::{field, number, number_of, text};
+use crate::read::fields::{field, number, number_of, string, text};
 use crate::read::record::{LeftOut, LoadTest, Pacing, Record, refuse_empty};
 
 pub(super) const READER: &Reader = &Reader {
-    tables: Tables::Own { is_header, read: read_table },
-    ..Reader::new(
-        "k6",
-        "k6 results",
+    tables: Tables::Own(is_header, read_table),
+    layouts: &[
+        &["type=Point|type=Metric", "metric", "data"],
+        // AIPerf's requests have an `http_req_duration` too, but no statistics of it.
         &[
-            &["type=Point|type=Metric", "metric", "data"],
-            // AIPerf's requests have an `http_req_duration` too, but no statistics of it.
-            &[
-                "metrics.http_req_duration.avg|metrics.http_req_duration.med|metrics.http_req_duration.values|metrics.http_reqs|metrics.iterations",
-            ],
-            &["results.metrics", "metadata.k6Version"],
+            "metrics.http_req_duration.avg|metrics.http_req_duration.med|metrics.http_req_duration.values|metrics.http_reqs|metrics.iterations",
         ],
-        |_| Box::<K6>::default(),
-    )
+        &["results.metrics", "metadata.k6Version"],
+    ],
+    ..Reader::new("k6", "k6 results", |_| Box::<K6>::default())
 };
 
 /// The tags that describe how a request has ended, and the group that it belongs to.
 const TAGS: [&str; 4] = ["expected_response", "status", "error_code", "group"];
+/// The metric, the value and the [`TAGS`] of a sample.
+type Sample<'t> = (&'t str, Option<f64>, [&'t str; 4]);
 
-/// Returns `true` for the header of k6's CSV output.
 fn is_header(names: &[String]) -> bool {
-    ["metricname", "timestamp", "metricvalue"].iter().all(|name| column(names, &[name]).is_some())
+    ["metricname", "timestamp", "metricvalue"].iter().all(|name| column(names, name).is_some())
 }
 
-/// Reads k6's CSV output.
-fn read_table(
-    mut table: Table,
-    lines: &mut Lines<'_>,
-    options: &ReadOptions,
-    record: &mut Record,
-) -> Result<(), TableDefect> {
-    let index = |name: &str| column(table.names(), &[&name.replace('_', "")]).unwrap_or(usize::MAX);
-    let (indices, tag_indices) = (["metric_name", "timestamp", "metric_value"].map(index), TAGS.map(index));
-    let mut samples = K6::default();
-    while advance(&mut table, lines, record)? {
-        let [metric, at, value] = indices.map(|index| table.field(index));
-        let at_ns = || Some(options.clock.read(&table.decimals().number(at).unwrap_or(at.into()))?.ns);
-        samples.add(
-            metric,
-            at_ns,
-            decimal(&table, value),
-            tag_indices.map(|index| table.field(index)),
-            record,
-        );
+fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), TableDefect> {
+    let index = |name: &str| rows.column(&name.replace('_', ""));
+    let ([metric, at, value], tags) =
+        (["metric_name", "timestamp", "metric_value"].map(index), TAGS.map(index));
+    let mut samples = K6 { is_started: true, ..K6::default() };
+    while rows.advance(record)? {
+        let sample =
+            (rows.table.field(metric), rows.decimal(value), tags.map(|index| rows.table.field(index)));
+        samples.add(sample, &|| rows.time_ns(at, &options.clock), record);
     }
-    samples.is_started = true;
     samples.finish(record);
     Ok(())
 }
@@ -97,18 +82,12 @@ impl Parser for K6 {
             };
         }
         // A line of the type `Metric` only declares a metric.
-        let is_point = text(document, &["type"]).is_some_and(|kind| kind.eq_ignore_ascii_case("point"));
+        let is_point = string(document, "type").eq_ignore_ascii_case("point");
         let metric = text(document, &["metric"]).filter(|_| is_point).unwrap_or_default();
         let tags = field(document, &["data.tags"]).unwrap_or(&Value::Null);
-        let tags = TAGS.map(|tag| text(tags, &[tag]).unwrap_or_default());
-        let at_ns = || Some(options.clock.read(&text(document, &["data.time"])?)?.ns);
-        self.add(
-            &metric,
-            at_ns,
-            number(document, &["data.value"]),
-            tags.each_ref().map(AsRef::as_ref),
-            record,
-        );
+        let tags = TAGS.map(|tag| string(tags, tag));
+        let sample = (&*metric, number(document, &["data.value"]), tags.each_ref().map(AsRef::as_ref));
+        self.add(sample, &|| options.time(document, &["data.time"]), record);
     }
 
     /// Adds the test whose samples were read, if there are any.
@@ -132,23 +111,14 @@ impl Parser for K6 {
 }
 
 impl K6 {
-    fn add(
-        &mut self,
-        metric: &str,
-        at_ns: impl FnOnce() -> Option<i64>,
-        value: Option<f64>,
-        [expected, status, error, group]: [&str; 4],
-        record: &mut Record,
-    ) {
+    fn add(&mut self, sample: Sample<'_>, at_ns: &dyn Fn() -> Option<i64>, record: &mut Record) {
+        let (metric, value, [expected, status, error, group]) = sample;
         (record.read_count, self.is_started) = (record.read_count + 1, true);
         let metric = metric.to_ascii_lowercase();
         let is_timed = matches!(&*metric, "http_req_duration" | "grpc_req_duration" | "vus");
         let Some(value) = value.filter(|_| !matches!(group, "::setup" | "::teardown")) else {
-            return record.skip(if is_timed && value.is_none() {
-                LeftOut::Unreadable
-            } else {
-                LeftOut::Aside
-            });
+            let is_unreadable = is_timed && value.is_none();
+            return record.skip(if is_unreadable { LeftOut::Unreadable } else { LeftOut::Aside });
         };
         let users = &mut self.users;
         match &*metric {
@@ -264,11 +234,8 @@ impl<'v> Metrics<'v> {
         let mut quantiles_s: Vec<(f64, f64)> = values.as_object()?.iter().filter_map(quantile).collect();
         quantiles_s.sort_by(|one, other| one.0.total_cmp(&other.0));
         // `summaryTrendStats` may omit the mean.
-        let mean_ms = number(values, &["avg", "med", "p(50)"]);
-        Some(Times {
-            mean_s: mean_ms.map(|ms| ms / 1e3).or(quantiles_s.first().map(|one| one.1))?,
-            quantiles_s,
-        })
+        let mean_s = number(values, &["avg", "med", "p(50)"]).map(|ms| ms / 1e3);
+        Some(Times { mean_s: mean_s.or(quantiles_s.first().map(|one| one.1))?, quantiles_s })
     }
 }
 

@@ -9,33 +9,27 @@ use crate::read::fields::{
 use crate::read::record::Record;
 use crate::read::vocabulary::{Facts, Field, SourceSpan, is_read_attribute};
 
-const LISTS: &[&str] = &["observations", "trace.observations", "data", "traces"];
-
 pub(super) const READER: &Reader = &Reader {
-    lists: LISTS,
+    lists: &["observations", "trace.observations", "data", "traces"],
     tables: Tables::AsObjects,
-    ..Reader::new(
-        "langfuse",
-        "Langfuse observations",
+    layouts: &[
         &[
-            &[
-                "id",
-                "trace_id",
-                "type",
-                "start_time",
-                "parent_observation_id|usage_details|usage|level|project_id|type=SPAN|type=GENERATION|type=AGENT",
-            ],
-            &["id", "observations.0.type", "observations.0.start_time"],
-            // The table of traces is recognized only so that it is not taken for a job log.
-            &["id", "timestamp", "bookmarked|html_path", "session_id"],
+            "id",
+            "trace_id",
+            "type",
+            "start_time",
+            "parent_observation_id|usage_details|usage|level|project_id|type=SPAN|type=GENERATION|type=AGENT",
         ],
-        |_| Box::new(read),
-    )
+        &["id", "observations.0.type", "observations.0.start_time"],
+        // The table of traces is recognized only so that it is not taken for a job log.
+        &["id", "timestamp", "bookmarked|html_path", "session_id"],
+    ],
+    ..Reader::new("langfuse", "Langfuse observations", |_| Box::new(read))
 };
 
 fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
     let trace = field(document, &["trace"]).unwrap_or(document);
-    for entry in entries(document, LISTS) {
+    for entry in entries(document, READER.lists) {
         match list(entry, &["observations"]).filter(|all| all.first().is_some_and(Value::is_object)) {
             Some(all) => all.iter().for_each(|one| add(one, entry, options, record)),
             None if field(entry, &["timestamp"]).is_some() && field(entry, &["start_time"]).is_none() => {
@@ -55,15 +49,12 @@ fn with_all_buckets(usage: &Value) -> Value {
     let counts = usage.as_object().into_iter().flatten().filter(|(key, _)| *key != "total");
     let counts: Vec<(String, f64)> =
         counts.filter_map(|(key, count)| Some((key.clone(), number_of(count)?))).collect();
-    if number(&usage, &["total"])
-        .is_none_or(|total| total == counts.iter().map(|(_, count)| count).sum::<f64>())
-    {
+    let sum: f64 = counts.iter().map(|(_, count)| count).sum();
+    if number(&usage, &["total"]).is_none_or(|total| total == sum) {
         for (key, count) in counts.iter().filter(|(key, _)| !is_read_attribute(&format!("usage.{key}"))) {
-            let whole = key
-                .split_once('_')
-                .map(|(whole, _)| whole)
-                .filter(|whole| ["input", "output"].contains(whole));
-            if let Some((whole, own)) = whole.and_then(|whole| Some((whole, number(&usage, &[whole])?))) {
+            if let Some((whole @ ("input" | "output"), _)) = key.split_once('_')
+                && let Some(own) = number(&usage, &[whole])
+            {
                 usage[whole] = (own + count).into();
             }
         }
@@ -76,10 +67,9 @@ fn add(observation: &Value, trace: &Value, options: &ReadOptions, record: &mut R
     let mut facts = Facts::default();
     facts.add_all("", field(observation, &["metadata"]));
     // The counts of Langfuse replace those in the copy of a span's attributes.
-    let mut usages = ["usage_details", "provided_usage_details", "usage"]
-        .iter()
-        .filter_map(|name| field(observation, &[name]));
-    if let Some(usage) = usages.find(|usage| usage.as_object().is_none_or(|counts| !counts.is_empty())) {
+    let usages = ["usage_details", "provided_usage_details", "usage"].map(|name| field(observation, &[name]));
+    let is_filled = |usage: &&Value| usage.as_object().is_none_or(|counts| !counts.is_empty());
+    if let Some(usage) = usages.into_iter().flatten().find(is_filled) {
         facts.replace_usage(&with_all_buckets(usage));
     }
     facts.set(Field::Input, own(&["prompt_tokens", "input_usage"]));
@@ -99,10 +89,9 @@ fn add(observation: &Value, trace: &Value, options: &ReadOptions, record: &mut R
         .or_else(|| scaled(observation, &["latency_ms"], 1_000_000));
     let length_ns = if is_event { Some(0) } else { latency_ns.filter(|ns| *ns > 0) };
     let is_root = is_true(observation, &["is_root_observation"]);
+    let own_trace = id(observation, &["trace_id"]);
     SourceSpan {
-        trace: Some(id(observation, &["trace_id"]))
-            .filter(|trace| *trace != 0)
-            .unwrap_or_else(|| id(trace, &["id"])),
+        trace: if own_trace == 0 { id(trace, &["id"]) } else { own_trace },
         id: id(observation, &["id"]),
         parent: if is_root { 0 } else { parent_id(observation, &["parent_observation_id"]) },
         start_ns,

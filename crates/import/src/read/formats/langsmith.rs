@@ -7,31 +7,25 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::{Parser, ReadOptions, Reader, Tables};
-use crate::read::fields::{field, id, list, parent_id, text};
+use crate::read::fields::{field, id, items, list, parent_id, string, text};
 use crate::read::record::{Record, id_of};
 use crate::read::vocabulary::{Facts, Field, SourceSpan};
 
-const LISTS: &[&str] = &["runs", "post", "patch"];
-
 pub(super) const READER: &Reader = &Reader {
-    lists: LISTS,
+    lists: &["runs", "post", "patch"],
     tables: Tables::AsObjects,
-    ..Reader::new(
-        "langsmith",
-        "LangSmith runs",
-        &[
-            &["id", "run_type", "start_time", "trace_id|dotted_order|parent_run_id"],
-            &["id", "dotted_order", "end_time"],
-        ],
-        |_| Box::<Runs>::default(),
-    )
+    layouts: &[
+        &["id", "run_type", "start_time", "trace_id|dotted_order|parent_run_id"],
+        &["id", "dotted_order", "end_time"],
+    ],
+    ..Reader::new("langsmith", "LangSmith runs", |_| Box::<Runs>::default())
 };
 
 #[derive(Default)]
 struct Runs {
     /// The runs that lack their start or their end so far, by ID.
     open: BTreeMap<u64, Value>,
-    options: Option<ReadOptions>,
+    options: ReadOptions,
 }
 
 impl Parser for Runs {
@@ -39,8 +33,8 @@ impl Parser for Runs {
         let is_whole = |run: &Value| {
             ["run_type", "start_time", "end_time"].iter().all(|name| field(run, &[name]).is_some())
         };
-        self.options.get_or_insert_with(|| options.clone());
-        let lists: Vec<&[Value]> = LISTS.iter().filter_map(|name| list(document, &[name])).collect();
+        self.options.clock.clone_from(&options.clock);
+        let lists: Vec<&[Value]> = READER.lists.iter().filter_map(|name| list(document, &[name])).collect();
         for row in lists.iter().copied().flatten().chain(lists.is_empty().then_some(document)) {
             let id = id(row, &["id"]);
             let mut earlier = self.open.remove(&id);
@@ -60,8 +54,7 @@ impl Parser for Runs {
     }
 
     fn finish(&mut self, record: &mut Record) {
-        let Some(options) = &self.options else { return };
-        std::mem::take(&mut self.open).values().for_each(|run| add(run, 0, options, record));
+        std::mem::take(&mut self.open).values().for_each(|run| add(run, 0, &self.options, record));
     }
 }
 
@@ -89,15 +82,13 @@ fn add(run: &Value, outer_trace: u64, options: &ReadOptions, record: &mut Record
     }
     facts.add_parameters(field(run, &["extra.invocation_params"]));
     facts.set(Field::Kind, text(run, &["run_type"]));
-    facts.set(
-        Field::Model,
-        text(run, &["extra.invocation_params.model", "extra.invocation_params.model_name"]),
-    );
+    let model = text(run, &["extra.invocation_params.model", "extra.invocation_params.model_name"]);
+    facts.set(Field::Model, model);
     facts.set(Field::Cost, text(run, &["total_cost"]));
     facts.set(Field::Status, text(run, &["status"]));
     facts.set(Field::Error, text(run, &["error"]));
     // A dotted order starts with the time and the ID of the root.
-    let order = text(run, &["dotted_order"]).unwrap_or_default();
+    let order = string(run, "dotted_order");
     let root =
         order.split('.').next().and_then(|first| first.split_once('Z')).map_or(0, |(_, root)| id_of(root));
     let parent = parent_id(run, &["parent_run_id"]);
@@ -109,14 +100,11 @@ fn add(run: &Value, outer_trace: u64, options: &ReadOptions, record: &mut Record
         parent,
         start_ns: options.time(run, &["start_time"]),
         end_ns: options.time(run, &["end_time"]),
-        name: text(run, &["name"]).unwrap_or_default(),
+        name: string(run, "name"),
         input: field(run, &["inputs"]),
         facts,
         ..SourceSpan::default()
     }
     .add_entry(record);
-    list(run, &["child_runs"])
-        .unwrap_or_default()
-        .iter()
-        .for_each(|child| add(child, trace, options, record));
+    items(run, &["child_runs"]).iter().for_each(|child| add(child, trace, options, record));
 }

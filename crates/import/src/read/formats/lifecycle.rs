@@ -25,7 +25,6 @@ const STARTED: [&str; 9] =
     ["started", "start", "running", "run", "begin", "began", "in_progress", "active", "picked_up"];
 
 /// The state of a state-change log while it is read.
-#[derive(Debug)]
 pub(super) struct Lifecycle {
     /// The column indices of the job ID and of the state.
     indices: (usize, usize),
@@ -36,33 +35,29 @@ pub(super) struct Lifecycle {
 impl Lifecycle {
     /// Recognizes a state-change log by its columns and its first row, whose state must be queued or started.
     pub(super) fn recognize(table: &Table) -> Option<Lifecycle> {
-        let folded: Vec<String> =
-            table.names().iter().map(|name| name.trim().to_lowercase().replace([' ', '-'], "_")).collect();
-        let index =
-            |names: &[&str]| names.iter().find_map(|name| folded.iter().position(|header| header == name));
-        let indices = (index(&IDS)?, index(&STATES)?);
-        let state = state(table.field(indices.1));
-        let is_match = QUEUED.contains(&state.as_str()) || STARTED.contains(&state.as_str());
-        is_match.then(|| Lifecycle { indices, open: BTreeMap::new() })
+        let position = |name: &&str| table.names().iter().position(|header| folded(header) == *name);
+        let indices = (IDS.iter().find_map(position)?, STATES.iter().find_map(position)?);
+        let state = &*folded(table.field(indices.1));
+        (QUEUED.contains(&state) || STARTED.contains(&state))
+            .then(|| Lifecycle { indices, open: BTreeMap::new() })
     }
 
     /// Processes a row. If the row ends a job, returns the job's times.
     pub(super) fn ended(&mut self, table: &Table, now: Instant) -> Option<Times> {
-        let (id, state) = (id_of(table.field(self.indices.0)), state(table.field(self.indices.1)));
+        let (id, state) = (id_of(table.field(self.indices.0)), folded(table.field(self.indices.1)));
         let job = self.open.entry(id).or_default();
         if QUEUED.contains(&state.as_str()) {
             job.queued.get_or_insert(now);
-            return None;
-        }
-        if STARTED.contains(&state.as_str()) {
+        } else if STARTED.contains(&state.as_str()) {
             // A second start is a retry, and replaces the earlier start time.
             job.started = Some(now);
-            return None;
+        } else {
+            return self.open.remove(&id).map(|job| Times { ended: Some(now), ..job });
         }
-        self.open.remove(&id).map(|job| Times { ended: Some(now), ..job })
+        None
     }
 }
 
-fn state(text: &str) -> String {
+fn folded(text: &str) -> String {
     text.trim().to_lowercase().replace([' ', '-'], "_")
 }

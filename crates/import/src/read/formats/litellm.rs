@@ -5,36 +5,28 @@ use serde_json::Value;
 
 use super::outcome::Outcome;
 use super::{ReadOptions, Reader, Tables};
-use crate::read::fields::{decoded, entries, field, id, is_true, text};
+use crate::read::fields::{decoded, entries, field, id, is_true, string, text};
 use crate::read::record::{LeftOut, Record};
 use crate::read::vocabulary::{Facts, Field, SourceSpan};
 
-const LISTS: &[&str] = &["data"];
 /// The parts of the call types that generate nothing while the client waits.
 const NOT_LIVE: [&str; 8] = ["batch", "file", "fine_tuning", "retrieve", "get_", "list_", "delete", "cancel"];
 
 pub(super) const READER: &Reader = &Reader {
-    lists: LISTS,
+    lists: &["data"],
     tables: Tables::AsObjects,
-    ..Reader::new(
-        "litellm",
-        "LiteLLM spend logs",
-        &[&["request_id|id", "call_type|spend", "startTime", "endTime", "prompt_tokens|total_tokens"]],
-        |_| Box::new(read),
-    )
+    layouts: &[&["request_id|id", "call_type|spend", "startTime", "endTime", "prompt_tokens|total_tokens"]],
+    ..Reader::new("litellm", "LiteLLM spend logs", |_| Box::new(read))
 };
 
 fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
     record.warn("spend logs do not group calls, so each call counts as one request");
-    for row in entries(document, LISTS) {
+    for row in entries(document, READER.lists) {
+        let kind = string(row, "call_type");
         // The proxy's own cache has answered, or the proxy has tested a deployment.
-        if is_true(row, &["cache_hit"])
-            || text(row, &["api_key"]).as_deref() == Some("litellm-internal-health-check")
-        {
+        if is_true(row, &["cache_hit"]) || string(row, "api_key") == "litellm-internal-health-check" {
             record.skip_entry(LeftOut::Aside);
-        } else if text(row, &["call_type"])
-            .is_some_and(|kind| NOT_LIVE.iter().any(|word| kind.contains(word)))
-        {
+        } else if NOT_LIVE.iter().any(|word| kind.contains(word)) {
             record.warn("rows that bill a batch, or manage files or stored responses, are skipped: they are no live calls");
             record.skip_entry(LeftOut::Aside);
         } else {
@@ -51,7 +43,7 @@ fn add(row: &Value, options: &ReadOptions, record: &mut Record) {
     facts.set(Field::Output, text(row, &["completion_tokens"]));
     facts.add_usage(field(metadata, &["usage_object"]));
     facts.add_usage(field(metadata, &["additional_usage_values"]));
-    let call_type = text(row, &["call_type"]).unwrap_or_default();
+    let call_type = string(row, "call_type");
     let is_tool = call_type.contains("mcp") || call_type.ends_with("search");
     facts.set(Field::Kind, Some(if is_tool { "tool" } else { "chat" }));
     facts.set(Field::Tool, text(row, &["mcp_namespaced_tool_name"]));
@@ -74,10 +66,8 @@ fn add(row: &Value, options: &ReadOptions, record: &mut Record) {
     let start_ns = options.time(row, &["startTime"]);
     // Some servers give all responses the same ID.
     let id = mixed(id(row, &["request_id", "id"]), start_ns.unwrap_or(0) as u64).max(1);
-    let (end_ns, input) = (
-        options.time(row, &["endTime"]).or(start_ns.filter(|_| facts.names_rate_limit)),
-        field(row, &["messages"]),
-    );
+    let end_ns = options.time(row, &["endTime"]).or(start_ns.filter(|_| facts.names_rate_limit));
+    let input = field(row, &["messages"]);
     let name = if is_tool { call_type } else { "chat".into() };
     SourceSpan { trace: id, id, start_ns, end_ns, name, input, facts, ..SourceSpan::default() }
         .add_entry(record);

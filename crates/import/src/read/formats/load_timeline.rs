@@ -55,21 +55,12 @@ struct Period<'t> {
 pub(super) struct Timeline {
     pub(super) seconds: BTreeMap<i64, Second>,
     /// Empty if the tool reports only totals.
-    requests: Vec<Request>,
+    pub(super) requests: Vec<Request>,
     /// Whether the tool's timestamps have fractions of a second.
     pub(super) is_fine: bool,
 }
 
 impl Timeline {
-    /// An empty timeline for timestamps with fractions of a second.
-    pub(super) fn fine() -> Timeline {
-        Timeline { is_fine: true, ..Timeline::default() }
-    }
-
-    pub(super) fn request_count(&self) -> usize {
-        self.requests.len()
-    }
-
     pub(super) fn add(&mut self, request: Request, record: &mut Record) {
         let seconds = request.seconds;
         if !(0.0..=DURATION_S_MAX).contains(&seconds) {
@@ -100,7 +91,7 @@ impl Timeline {
 
     /// The seconds from the first start to the last end.
     pub(super) fn length_s(&self) -> f64 {
-        let (Some(first_s), Some(last_s)) = (self.seconds.keys().next(), self.seconds.keys().last()) else {
+        let Some((first_s, last_s)) = self.seconds.keys().next().zip(self.seconds.keys().last()) else {
             return 1.0;
         };
         let first_ns = self.requests.iter().map(Request::start_ns).min();
@@ -183,8 +174,7 @@ const SHORTEN: &str = "import the summary of the test, or a part of the file";
 /// Returns the [`QUANTILES`] of the durations.
 pub(super) fn quantiles(mut seconds: Vec<f64>) -> Vec<(f64, f64)> {
     seconds.sort_unstable_by(f64::total_cmp);
-    let at = |ratio: &f64| Some((*ratio, nearest_rank(&seconds, *ratio)?));
-    QUANTILES.iter().filter_map(at).collect()
+    QUANTILES.into_iter().filter_map(|ratio| Some((ratio, nearest_rank(&seconds, ratio)?))).collect()
 }
 
 /// The median number of successful requests in progress when a rejected one started. `requests` are sorted by their end.
@@ -270,11 +260,8 @@ impl<'t> Period<'t> {
             (Some(one), Some(other)) if follows_users => is_near(one, other, 0.1),
             _ => {
                 let (count, others) = (one.total().count(), other.total().count());
-                is_near(
-                    count / one.length_s(),
-                    others / other.length_s(),
-                    0.1 + 3.0 / count.min(others).sqrt(),
-                )
+                let noise_ratio = 3.0 / count.min(others).sqrt();
+                is_near(count / one.length_s(), others / other.length_s(), 0.1 + noise_ratio)
             }
         };
         let mut stages: Vec<(usize, usize)> = Vec::new();

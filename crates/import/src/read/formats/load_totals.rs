@@ -1,6 +1,5 @@
-//! Reads the columns of a load test's table, and separates the answers from the failures in its totals.
+//! Reads the totals of a load test, and separates the answers from the failures in them.
 
-use ceiling_tables::internal::Table;
 use serde_json::Value;
 
 use crate::read::fields::field;
@@ -8,36 +7,14 @@ use crate::read::record::{Load, MeasuredLoad, id_of, interpolated};
 
 /// The labels of a test: those of the fields in `names`, separated by whitespace, that `document` has.
 pub(super) fn labels(document: &Value, names: &'static str) -> Vec<(&'static str, u64)> {
-    names
-        .split_whitespace()
-        .filter_map(|name| Some((name, id_of(&field(document, &[name])?.to_string()))))
-        .collect()
+    let label = |name| Some((name, id_of(&field(document, &[name])?.to_string())));
+    names.split_whitespace().filter_map(label).collect()
 }
 
-/// Returns the index of the first of the `wanted` columns. These are given in lowercase letters and digits only.
-pub(super) fn column(names: &[String], wanted: &[&str]) -> Option<usize> {
-    let is_named = |name: &str, wanted: &str| {
-        name.chars()
-            .filter(char::is_ascii_alphanumeric)
-            .map(|one| one.to_ascii_lowercase())
-            .eq(wanted.chars())
-    };
-    wanted.iter().find_map(|wanted| names.iter().position(|name| is_named(name, wanted)))
-}
-
-/// Parses a number in the table's notation. No number of a load test is negative.
-pub(super) fn decimal(table: &Table, text: &str) -> Option<f64> {
-    let number = table.decimals().number(text).ok()?.parse::<f64>().ok();
-    number.filter(|number| number.is_finite() && *number >= 0.0)
-}
-
-/// Parses a number that a tool writes without decimals, so that an ambiguous mark separates thousands.
-pub(super) fn whole(table: &Table, text: &str) -> Option<f64> {
-    decimal(table, text).filter(|number| number.fract() == 0.0).or_else(|| {
-        let (_, last) = text.rsplit_once([',', '.'])?;
-        let digits = (last.len() == 3).then(|| text.replace([',', '.'], ""));
-        digits.map_or_else(|| decimal(table, text), |digits| Some(digits.parse::<u64>().ok()? as f64))
-    })
+/// The quantiles that benchmarks of model servers report. `seconds` looks one up by a name such as `p90`, or `median`.
+pub(super) fn usual_quantiles(median: &str, seconds: &dyn Fn(&str) -> Option<f64>) -> Vec<(f64, f64)> {
+    let named = [(0.25, "p25"), (0.5, median), (0.75, "p75"), (0.9, "p90"), (0.95, "p95"), (0.99, "p99")];
+    named.into_iter().filter_map(|(ratio, name)| Some((ratio, seconds(name)?))).collect()
 }
 
 /// The durations of some requests.
@@ -63,19 +40,20 @@ const GAP_FACTOR: f64 = 3.0;
 const MARGIN_RATIO: f64 = 0.005;
 
 impl Totals {
+    /// Returns the load if the failures took as long as the answers.
+    pub(super) fn load(&self) -> Load {
+        self.with_answers(self.times.clone())
+    }
+
     /// Returns the load whose successful requests took `answers`.
     pub(super) fn with_answers(&self, answers: Times) -> Load {
         let failed_count = self.failed_count.min(self.count);
         let ratio = self.failure_ratio();
         let failure_s =
             if ratio > 0.0 { (self.times.mean_s - (1.0 - ratio) * answers.mean_s) / ratio } else { 0.0 };
-        let answers = MeasuredLoad {
-            rate_hz: self.request_hz * (1.0 - ratio),
-            quantiles_s: answers.quantiles_s,
-            mean_s: answers.mean_s,
-            count: self.count - failed_count,
-            ..MeasuredLoad::default()
-        };
+        let (rate_hz, count) = (self.request_hz * (1.0 - ratio), self.count - failed_count);
+        let Times { mean_s, quantiles_s } = answers;
+        let answers = MeasuredLoad { rate_hz, quantiles_s, mean_s, count, ..MeasuredLoad::default() };
         let (request_hz, failure_s) = (self.request_hz, failure_s.max(0.0));
         Load { answers, request_hz, failed_count, failure_s, ..Load::default() }
     }
@@ -86,7 +64,7 @@ impl Totals {
     pub(super) fn separated(&self) -> (Load, Option<&'static str>) {
         let (ratio, Times { mean_s, quantiles_s }) = (self.failure_ratio(), &self.times);
         if ratio == 0.0 || ratio == 1.0 {
-            return (self.with_answers(self.times.clone()), None);
+            return (self.load(), None);
         }
         let split = |at: f64| {
             let margin = MARGIN_RATIO.min(at / 2.0).min((1.0 - at) / 2.0);

@@ -3,71 +3,63 @@
 //! Locust's users wait for their responses. Its times include the failed requests.
 
 use ceiling_numbers::nearest_rank;
-use ceiling_tables::internal::{Lines, Table, TableDefect};
+use ceiling_tables::internal::TableDefect;
 use serde_json::Value;
 
 use super::load_timeline::{Second, Timeline};
-use super::load_totals::{Times, Totals, column, decimal, whole};
+use super::load_totals::{Times, Totals};
 use super::outcome::Outcome;
-use super::reader::advance;
+use super::rows::{Rows, column};
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::read::fields::{number, number_of};
 use crate::read::record::{Failures, LeftOut, Load, LoadTest, Pacing, Record, Resolution, interpolated};
 
 pub(super) const READER: &Reader = &Reader {
-    tables: Tables::Own { is_header, read: read_table },
-    ..Reader::new("locust", "Locust statistics", &[&["num_requests", "response_times"]], |_| {
-        Box::<Locust>::default()
-    })
+    tables: Tables::Own(is_header, read_table),
+    layouts: &[&["num_requests", "response_times"]],
+    ..Reader::new("locust", "Locust statistics", |_| Box::<Locust>::default())
 };
 
 /// The names of a column in the statistics, in the history, and in the statistics of versions before 1.0.
-const COUNT: [&str; 3] = ["requestcount", "totalrequestcount", "requests"];
-const FAILED: [&str; 3] = ["failurecount", "totalfailurecount", "failures"];
-const MEAN: [&str; 2] = ["averageresponsetime", "totalaverageresponsetime"];
-const LEAST: [&str; 2] = ["minresponsetime", "totalminresponsetime"];
+const COUNT: &str = "requestcount totalrequestcount requests";
+const FAILED: &str = "failurecount totalfailurecount failures";
+const MEAN: &str = "averageresponsetime totalaverageresponsetime";
+const LEAST: &str = "minresponsetime totalminresponsetime";
 
 /// Returns `true` for the header of any table that `--csv` writes, including those of failures and exceptions.
 fn is_header(names: &[String]) -> bool {
-    let has = |wanted: &[&str]| column(names, wanted).is_some();
-    has(&COUNT) && has(&MEAN)
-        || has(&["traceback"]) && has(&["nodes"])
-        || has(&["occurrences"]) && has(&["error"])
+    let has = |wanted: &str| column(names, wanted).is_some();
+    has(COUNT) && has(MEAN) || has("traceback") && has("nodes") || has("occurrences") && has("error")
 }
 
 /// Reads a table. The rows named `Aggregated` have the totals.
-fn read_table(
-    mut table: Table,
-    lines: &mut Lines<'_>,
-    options: &ReadOptions,
-    record: &mut Record,
-) -> Result<(), TableDefect> {
-    let names = table.names().to_vec();
-    let index = |wanted: &[&str]| column(&names, wanted).unwrap_or(usize::MAX);
-    let [name, method, stamp, users] = ["name", "type", "timestamp", "usercount"].map(|name| index(&[name]));
-    let Some(columns) = Columns::find(&names) else { return read_failures(table, lines, record) };
+fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), TableDefect> {
+    let [name, method, stamp, users] =
+        ["name", "type", "timestamp", "usercount"].map(|name| rows.column(name));
+    let columns @ [count, _, mean, _] = [COUNT, FAILED, MEAN, "requestss"].map(|names| rows.column(names));
+    if count == usize::MAX || mean == usize::MAX {
+        return read_failures(rows, record);
+    }
+    let quantiles = quantile_columns(rows.table.names());
     let (mut history, mut total, mut parts) = (History::default(), None, Vec::new());
-    while advance(&mut table, lines, record)? {
+    while rows.advance(record)? {
         record.read_count += 1;
-        let Some(totals) = columns.totals(&table) else {
+        let Some(totals) = totals(rows, columns, &quantiles) else {
             record.skip(LeftOut::Unreadable);
             continue;
         };
         // The totals have no request type.
         let is_total = name == usize::MAX
-            || table.field(name).eq_ignore_ascii_case("aggregated")
-            || method != usize::MAX && matches!(table.field(method), "" | "None");
+            || rows.table.field(name).eq_ignore_ascii_case("aggregated")
+            || method != usize::MAX && matches!(rows.table.field(method), "" | "None");
         match (is_total, stamp == usize::MAX) {
             (true, true) => total = Some(totals),
             (false, true) => parts.push(totals),
             (false, false) => record.skip(LeftOut::Aside),
-            (true, false) => {
-                let stamp = table.field(stamp);
-                match options.clock.read(&table.decimals().number(stamp).unwrap_or(stamp.into())) {
-                    Some(at) => history.add(at.ns, whole(&table, table.field(users)), totals, record),
-                    None => record.skip(LeftOut::WithoutTime),
-                }
-            }
+            (true, false) => match rows.time_ns(stamp, &options.clock) {
+                Some(at_ns) => history.add(at_ns, rows.whole(users), totals, record),
+                None => record.skip(LeftOut::WithoutTime),
+            },
         }
     }
     if stamp == usize::MAX {
@@ -79,18 +71,17 @@ fn read_table(
 }
 
 /// Reads the table of failures, which shows how many were rejections, or skips that of exceptions.
-fn read_failures(mut table: Table, lines: &mut Lines<'_>, record: &mut Record) -> Result<(), TableDefect> {
-    let [error, count] =
-        ["error", "occurrences"].map(|name| column(table.names(), &[name]).unwrap_or(usize::MAX));
+fn read_failures(rows: &mut Rows<'_>, record: &mut Record) -> Result<(), TableDefect> {
+    let [error, count] = ["error", "occurrences"].map(|name| rows.column(name));
     let mut failures = Failures::default();
-    while advance(&mut table, lines, record)? {
+    while rows.advance(record)? {
         record.read_count += 1;
-        let Some(count) = whole(&table, table.field(count)) else {
+        let Some(count) = rows.whole(count) else {
             record.skip(LeftOut::Aside);
             continue;
         };
         failures.count += count;
-        if Outcome::from_error(table.field(error)) == Outcome::Rejected {
+        if Outcome::from_error(rows.table.field(error)) == Outcome::Rejected {
             failures.rejected_count += count;
         }
     }
@@ -98,46 +89,29 @@ fn read_failures(mut table: Table, lines: &mut Lines<'_>, record: &mut Record) -
     Ok(())
 }
 
-/// The indices of the columns with numbers.
-struct Columns {
-    count: usize,
-    failed: usize,
-    mean: usize,
-    rate: usize,
-    /// Pairs of a fraction and an index, in ascending order.
-    quantiles: Vec<(f64, usize)>,
+/// Pairs of a fraction and the index of its column, in ascending order.
+fn quantile_columns(names: &[String]) -> Vec<(f64, usize)> {
+    let quantile = |(index, name): (usize, &String)| {
+        Some((name.strip_suffix('%')?.trim().replace(',', ".").parse::<f64>().ok()? / 100.0, index))
+    };
+    let mut quantiles: Vec<(f64, usize)> = names.iter().enumerate().filter_map(quantile).collect();
+    quantiles.extend(column(names, LEAST).map(|index| (0.0, index)));
+    quantiles.sort_by(|one, other| one.0.total_cmp(&other.0));
+    quantiles
 }
 
-impl Columns {
-    fn find(names: &[String]) -> Option<Columns> {
-        let quantile = |(index, name): (usize, &String)| {
-            let percent: f64 = name.strip_suffix('%')?.trim().replace(',', ".").parse().ok()?;
-            Some((percent / 100.0, index))
-        };
-        let mut quantiles: Vec<(f64, usize)> = names.iter().enumerate().filter_map(quantile).collect();
-        quantiles.extend(column(names, &LEAST).map(|index| (0.0, index)));
-        quantiles.sort_by(|one, other| one.0.total_cmp(&other.0));
-        let optional = |wanted: &[&str]| column(names, wanted).unwrap_or(usize::MAX);
-        let (failed, rate) = (optional(&FAILED), optional(&["requestss"]));
-        Some(Columns { count: column(names, &COUNT)?, failed, mean: column(names, &MEAN)?, rate, quantiles })
-    }
-
-    fn totals(&self, table: &Table) -> Option<Totals> {
-        let quantile = |&(ratio, index): &(f64, usize)| {
-            let parse = if ratio == 0.0 { decimal } else { whole };
-            Some((ratio, parse(table, table.field(index))? / 1e3))
-        };
-        let failed = if self.failed == usize::MAX { 0.0 } else { whole(table, table.field(self.failed))? };
-        Some(Totals {
-            count: whole(table, table.field(self.count))? as u64,
-            failed_count: failed as u64,
-            request_hz: decimal(table, table.field(self.rate)).unwrap_or(0.0),
-            times: Times {
-                mean_s: decimal(table, table.field(self.mean))? / 1e3,
-                quantiles_s: self.quantiles.iter().filter_map(quantile).collect(),
-            },
-        })
-    }
+fn totals(rows: &Rows<'_>, columns: [usize; 4], quantiles: &[(f64, usize)]) -> Option<Totals> {
+    let [count, failed, mean, rate] = columns;
+    let quantile = |&(ratio, index): &(f64, usize)| {
+        Some((ratio, if ratio == 0.0 { rows.decimal(index) } else { rows.whole(index) }? / 1e3))
+    };
+    let quantiles_s = quantiles.iter().filter_map(quantile).collect();
+    Some(Totals {
+        count: rows.whole(count)? as u64,
+        failed_count: if failed == usize::MAX { 0 } else { rows.whole(failed)? as u64 },
+        request_hz: rows.decimal(rate).unwrap_or(0.0),
+        times: Times { mean_s: rows.decimal(mean)? / 1e3, quantiles_s },
+    })
 }
 
 /// Adds a test with a part for each name of a request. The parts show better than the total which requests have failed.
@@ -166,31 +140,20 @@ fn mixed(parts: &[Load], request_hz: f64) -> Load {
     let sum = |value: fn(&Load) -> f64| parts.iter().map(value).sum::<f64>();
     let (count, answer_count) =
         (sum(|part| part.request_count() as f64), sum(|part| part.answers.count as f64));
-    let values = |part: &Load| {
-        interpolated(
-            &part.answers.quantiles_s,
-            (MIXED_COUNT * part.answers.count as f64 / answer_count) as usize,
-        )
+    let values = |Load { answers, .. }: &Load| {
+        interpolated(&answers.quantiles_s, (MIXED_COUNT * answers.count as f64 / answer_count) as usize)
     };
     let mut values_s: Vec<f64> = parts.iter().flat_map(values).collect();
     values_s.sort_unstable_by(f64::total_cmp);
-    let quantile = |percent: u8| {
-        Some((f64::from(percent) / 100.0, nearest_rank(&values_s, f64::from(percent) / 100.0)?))
+    let quantiles_s = match parts {
+        [only] => only.answers.quantiles_s.clone(),
+        _ => percentiles(&|ratio| nearest_rank(&values_s, ratio)),
     };
-    let answers = Times {
-        mean_s: sum(|part| part.answers.count as f64 * part.answers.mean_s) / answer_count.max(1.0),
-        quantiles_s: if let [only] = parts {
-            only.answers.quantiles_s.clone()
-        } else {
-            (0..=100).filter_map(quantile).collect()
-        },
-    };
-    let times = Times {
-        mean_s: sum(|part| part.request_count() as f64 * part.mean_s()) / count.max(1.0),
-        ..Times::default()
-    };
+    let answer_s = sum(|part| part.answers.count as f64 * part.answers.mean_s) / answer_count.max(1.0);
+    let mean_s = sum(|part| part.request_count() as f64 * part.mean_s()) / count.max(1.0);
+    let times = Times { mean_s, ..Times::default() };
     Totals { count: count as u64, failed_count: (count - answer_count) as u64, request_hz, times }
-        .with_answers(answers)
+        .with_answers(Times { mean_s: answer_s, quantiles_s })
 }
 
 /// The rows of a history so far. Each has the totals since the start.
@@ -282,14 +245,15 @@ fn quantiles_of(histogram: &Value) -> Vec<(f64, f64)> {
     };
     let mut bins: Vec<(f64, f64)> = histogram.as_object().into_iter().flatten().filter_map(bin).collect();
     bins.sort_by(|one, other| one.0.total_cmp(&other.0));
-    let count: f64 = bins.iter().map(|(_, count)| count).sum();
-    let quantile = |percent: u8| {
-        let (ratio, mut below) = (f64::from(percent) / 100.0, 0.0);
-        let (seconds, _) = bins.iter().find(|(_, own)| {
-            below += own;
-            below >= ratio * count
-        })?;
-        Some((ratio, *seconds))
-    };
-    (0..=100).filter_map(quantile).collect()
+    let mut count = 0.0;
+    for (_, below) in &mut bins {
+        count += *below;
+        *below = count;
+    }
+    percentiles(&|ratio| Some(bins.iter().find(|(_, below)| *below >= ratio * count)?.0))
+}
+
+fn percentiles(seconds: &dyn Fn(f64) -> Option<f64>) -> Vec<(f64, f64)> {
+    let ratios = (0..=100).map(|percent| f64::from(percent) / 100.0);
+    ratios.filter_map(|ratio| Some((ratio, seconds(ratio)?))).collect()
 }

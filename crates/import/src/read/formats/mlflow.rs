@@ -8,21 +8,15 @@ use crate::read::fields::{entries, field, id, list};
 use crate::read::record::{LeftOut, Record};
 use crate::read::vocabulary::SourceSpan;
 
-const LISTS: &[&str] = &["traces"];
-
 pub(super) const READER: &Reader = &Reader {
-    lists: LISTS,
+    lists: &["traces"],
     tables: Tables::AsObjects,
-    ..Reader::new(
-        "mlflow",
-        "MLflow traces",
-        &[&["info", "data.spans"], &["trace_id|request_id", "spans", "trace_metadata|request_metadata"]],
-        |_| Box::new(read),
-    )
+    layouts: &[&["info", "data.spans"], &["trace_id|request_id", "spans", "trace_metadata|request_metadata"]],
+    ..Reader::new("mlflow", "MLflow traces", |_| Box::new(read))
 };
 
 fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
-    for row in entries(document, LISTS) {
+    for row in entries(document, READER.lists) {
         let trace = field(row, &["trace"]).filter(|trace| trace.is_object()).unwrap_or(row);
         let Some(spans) = list(trace, &["data.spans", "spans"]) else {
             record.skip_entry(LeftOut::Unreadable);

@@ -11,7 +11,6 @@ mod guidellm;
 mod jaeger;
 mod jmeter;
 mod job_columns;
-mod job_logs;
 mod job_names;
 mod job_numbers;
 mod job_units;
@@ -33,17 +32,19 @@ mod outcome;
 mod phoenix;
 mod reader;
 mod request_records;
+mod rows;
 mod vllm;
 mod weka;
 mod zipkin;
 
 pub use self::format::Format;
-pub(crate) use self::job_columns::{NamedColumn, job_column, job_column_names};
+pub(crate) use self::job_names::{NamedColumn, job_column, job_column_names};
 pub(crate) use self::job_numbers::{DecimalMarks, decimal_marks};
 pub(crate) use self::jobs::{Dates, is_job_log, read_jobs};
 pub(crate) use self::otel::{READER as OTLP, add_otlp_span, otlp_origin};
 pub(crate) use self::otlp_line::add_otlp_line;
-pub(crate) use self::reader::{Layout, Parser, ReadLines, ReadOptions, Reader, Tables, advance};
+pub(crate) use self::reader::{Layout, Parser, ReadLines, ReadOptions, Reader, Tables};
+pub(crate) use self::rows::Rows;
 
 /// All formats. Among the generic ones that fit a file, the first applies.
 pub(crate) const READERS: &[&Reader] = &[
@@ -67,6 +68,6 @@ pub(crate) const READERS: &[&Reader] = &[
     aiperf::READER,
     request_records::READER,
     jmeter::READER,
-    job_logs::GITHUB,
-    job_logs::READER,
+    json_jobs::GITHUB,
+    json_jobs::READER,
 ];

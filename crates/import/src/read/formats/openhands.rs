@@ -5,23 +5,19 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::{Parser, ReadOptions, Reader};
-use crate::read::fields::{entries, field, id, list, number, text};
+use crate::read::fields::{entries, field, id, list, number, string, text};
 use crate::read::record::{LeftOut, Record, id_of};
 use crate::read::vocabulary::{Field, Transcript};
 
-const LISTS: &[&str] = &["history", "trajectory", "events", "items"];
-
 pub(super) const READER: &Reader = &Reader {
-    lists: LISTS,
-    ..Reader::new(
-        "openhands",
-        "OpenHands events",
-        &[
-            &["id", "timestamp", "source=user|source=agent|source=environment", "action|observation|kind"],
-            &["id", "stats.usage_to_metrics"],
-        ],
-        |name| Box::new(OpenHands { file: name.to_owned(), ..OpenHands::default() }),
-    )
+    lists: &["history", "trajectory", "events", "items"],
+    layouts: &[
+        &["id", "timestamp", "source=user|source=agent|source=environment", "action|observation|kind"],
+        &["id", "stats.usage_to_metrics"],
+    ],
+    ..Reader::new("openhands", "OpenHands events", |name| {
+        Box::new(OpenHands { file: name.to_owned(), ..OpenHands::default() })
+    })
 };
 
 /// The counts that version 0 accumulates over a conversation.
@@ -57,10 +53,8 @@ fn conversation_of(file: &str) -> Option<&str> {
     let above = ["events", "event_cache"].iter().find_map(|last| directory.strip_suffix(last));
     let is_part = name == "base_state.json" || name.starts_with("event-") || name.starts_with("event_");
     let is_numbered = name.starts_with(|first: char| first.is_ascii_digit());
-    above
-        .filter(|_| is_part || is_numbered)
-        .or(is_part.then_some(directory))
-        .map(|path| path.trim_end_matches(['/', '\\']))
+    let path = above.filter(|_| is_part || is_numbered).or(is_part.then_some(directory))?;
+    Some(path.trim_end_matches(['/', '\\']))
 }
 
 impl Parser for OpenHands {
@@ -70,13 +64,13 @@ impl Parser for OpenHands {
             self.usages.extend(usages.map(|usage| (id(usage, &["response_id"]), usage.clone())));
             return record.read_count += 1;
         }
-        for value in entries(document, LISTS) {
+        for value in entries(document, READER.lists) {
             // Version 0 numbers the events of a conversation from zero.
             if value["id"] == 0 && conversation_of(&self.file).is_none() {
                 self.finish(record);
             }
             record.read_count += 1;
-            let own_id = text(value, &["id"]).unwrap_or_default().into_owned();
+            let own_id = string(value, "id").into_owned();
             let key = |ns| (ns, value["id"].as_u64().unwrap_or(record.read_count), own_id);
             match (options.time(value, &["timestamp"]).map(key), event_of(value)) {
                 (None, _) => record.skip(LeftOut::WithoutTime),
@@ -120,12 +114,7 @@ impl Parser for OpenHands {
                         .for_each(|tool| transcript.call_tool(ns, &own_id, tool, false));
                 }
                 Event::Result(action) => _ = transcript.tool_result(ns, &action, None),
-                Event::Failure(code) => {
-                    transcript
-                        .answer(ns, ns as u64, record)
-                        .into_iter()
-                        .for_each(|call| call.set(Field::Error, Some(&code)));
-                }
+                Event::Failure(code) => transcript.fail(ns, &code, record),
             }
         }
         transcript.end_turn(record);
@@ -136,6 +125,9 @@ fn event_of(value: &Value) -> Option<Event> {
     let text_of = |names: &[&str]| text(value, names).map(std::borrow::Cow::into_owned);
     let action = text_of(&["kind"]).or_else(|| text_of(&["action"])).unwrap_or_default();
     let is_message = action == "message" || action == "MessageEvent";
+    let is_response = !action.starts_with(char::is_uppercase)
+        || ["ActionEvent", "MessageEvent", "Condensation"].contains(&&*action);
+    let response_id = text(value, &["llm_response_id", "tool_call_metadata.model_response.id", "id"]);
     let response = field(value, &["tool_call_metadata.model_response"]);
     Some(match &*action {
         _ if is_message && value["source"] == "user" => {
@@ -146,17 +138,9 @@ fn event_of(value: &Value) -> Option<Event> {
         ),
         "ConversationErrorEvent" => Event::Failure(text_of(&["code"]).unwrap_or(action)),
         "system" | "recall" | "change_agent_state" | "null" => return None,
-        _ if value["source"] != "agent" && action != "Condensation" => return None,
-        kind if kind.starts_with(char::is_uppercase)
-            && !["ActionEvent", "MessageEvent", "Condensation"].contains(&kind) =>
-        {
-            return None;
-        }
+        _ if !is_response || value["source"] != "agent" && action != "Condensation" => return None,
         _ => Event::Response {
-            id: id_of(
-                &text_of(&["llm_response_id", "tool_call_metadata.model_response.id", "id"])
-                    .unwrap_or_default(),
-            ),
+            id: id_of(&response_id.unwrap_or_default()),
             tool: text_of(&["tool_name", "action"]).filter(|tool| !is_message && tool != "finish"),
             usage: response.map(|response| json!({ "model": response["model"], "usage": response["usage"] })),
             accumulated: field(value, &["llm_metrics.accumulated_token_usage"])

@@ -4,32 +4,27 @@ use serde_json::Value;
 
 use super::{ReadOptions, Reader, Tables};
 use crate::read::clock::parse_in_unit;
-use crate::read::fields::{entries, field, id, list, parent_id, text};
+use crate::read::fields::{entries, field, id, items, list, parent_id, string, text};
 use crate::read::record::{LeftOut, Record};
 use crate::read::vocabulary::{Attributes, Facts, Field, Origin, SourceSpan};
 
-const LISTS: &[&str] = &["spans", "data"];
 const RESOURCES: &[&str] = &["resource_spans", "batches", "result.resource_spans", "trace.resource_spans"];
 
 pub(crate) const READER: &Reader = &Reader {
-    lists: LISTS,
+    lists: &["spans", "data"],
     fits: |document, _| list(document, RESOURCES).is_some() || is_other_signal(document),
     is_generic: true,
     tables: Tables::AsObjects,
-    ..Reader::new(
-        "otel",
-        "OpenTelemetry spans",
+    layouts: &[
         &[
-            &[
-                "trace_id|context.trace_id",
-                "span_id|context.span_id",
-                "start_time|start_time_unix_nano|start_timestamp|start_time_ns",
-            ],
-            &["trace_id", "span_id", "parent_span_id|parent_id"],
-            &["trace_id", "spans.0.span_id"],
+            "trace_id|context.trace_id",
+            "span_id|context.span_id",
+            "start_time|start_time_unix_nano|start_timestamp|start_time_ns",
         ],
-        |_| Box::new(read),
-    )
+        &["trace_id", "span_id", "parent_span_id|parent_id"],
+        &["trace_id", "spans.0.span_id"],
+    ],
+    ..Reader::new("otel", "OpenTelemetry spans", |_| Box::new(read))
 };
 
 fn is_other_signal(document: &Value) -> bool {
@@ -41,7 +36,7 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
         if is_other_signal(document) {
             return record.skip_entry(LeftOut::Aside);
         }
-        for value in entries(document, LISTS) {
+        for value in entries(document, READER.lists) {
             let span = plain_span(value, options, record);
             let trace = if span.trace == 0 { id(document, &["trace_id"]) } else { span.trace };
             SourceSpan { trace, ..span }.add_entry(record);
@@ -49,9 +44,9 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
         return;
     };
     for resource in resources {
-        for scope in list(resource, &["scope_spans", "instrumentation_library_spans"]).unwrap_or_default() {
+        for scope in items(resource, &["scope_spans", "instrumentation_library_spans"]) {
             let origin = otlp_origin(&resource["resource"], &scope["scope"], record);
-            for span in list(scope, &["spans"]).unwrap_or_default() {
+            for span in items(scope, &["spans"]) {
                 add_otlp_span(span, origin, options, record);
             }
         }
@@ -59,14 +54,9 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
 }
 
 pub(crate) fn otlp_origin(resource: &Value, scope: &Value, record: &mut Record) -> Origin {
-    Origin::from_resource(
-        &Attributes::read(resource.get("attributes")),
-        "",
-        &text(scope, &["name"]).unwrap_or_default(),
-        record,
-    )
-    .sampled(resource.get("attributes"), record)
-    .sampled(scope.get("attributes"), record)
+    let [own, of_scope] = [resource, scope].map(|owner| owner.get("attributes"));
+    let origin = Origin::from_resource(&Attributes::read(own), "", &string(scope, "name"), record);
+    origin.sampled(own, record).sampled(of_scope, record)
 }
 
 pub(crate) fn add_otlp_span(span: &Value, origin: Origin, options: &ReadOptions, record: &mut Record) {
@@ -78,9 +68,7 @@ pub(crate) fn add_otlp_span(span: &Value, origin: Origin, options: &ReadOptions,
 pub(super) fn plain_span<'v>(value: &'v Value, options: &ReadOptions, record: &mut Record) -> SourceSpan<'v> {
     let resource = Attributes::read(field(value, &["resource_attributes", "resource.attributes"]))
         .with_columns(value, "resource.attributes.");
-    let [service, scope] =
-        [&["service_name"][..], &["instrumentation_scope.name", "scope.name", "scope_name"]]
-            .map(|names| text(value, names).unwrap_or_default());
+    let scope = text(value, &["instrumentation_scope.name", "scope.name", "scope_name"]).unwrap_or_default();
     let attributes =
         Attributes::read(field(value, &["attributes", "span_attributes"])).with_columns(value, "attributes.");
     let mut span = span_of(value, attributes, options);
@@ -89,15 +77,14 @@ pub(super) fn plain_span<'v>(value: &'v Value, options: &ReadOptions, record: &m
         .set(Field::Kind, text(value, &["span_kind", "span_type"]).filter(|kind| !is_transport_kind(kind)));
     span.facts.set(Field::Session, text(value, &["session_id"]));
     span.facts.set(Field::User, text(value, &["user_id"]));
-    let origin = Origin::from_resource(&resource, &service, &scope, record);
+    let origin = Origin::from_resource(&resource, &string(value, "service_name"), &scope, record);
     SourceSpan { origin, input: field(value, &["input", "inputs"]), ..span }
 }
 
 /// Whether a kind is one of OpenTelemetry's own, which say nothing about agents.
 fn is_transport_kind(kind: &str) -> bool {
-    ["client", "server", "internal", "consumer", "producer"]
-        .iter()
-        .any(|word| kind.to_lowercase().ends_with(word))
+    let kind = kind.to_lowercase();
+    ["client", "server", "internal", "consumer", "producer"].iter().any(|word| kind.ends_with(word))
 }
 
 fn span_of<'v>(value: &'v Value, attributes: Attributes<'v>, options: &ReadOptions) -> SourceSpan<'v> {
@@ -108,13 +95,13 @@ fn span_of<'v>(value: &'v Value, attributes: Attributes<'v>, options: &ReadOptio
     let mut facts = Facts::from_attributes(attributes);
     facts.set(Field::Status, text(value, &["status.code", "status.status_code", "status_code", "status"]));
     facts.add_message(text(value, &["status.message", "status.description", "status_message"]));
-    for event in list(value, &["events"]).unwrap_or_default() {
+    for event in items(value, &["events"]) {
         facts.add_event(&Attributes::read(event.get("attributes")));
     }
     facts.set(Field::TraceState, text(value, &["trace_state", "context.trace_state"]));
     let parent =
         parent_id(value, &["parent_span_id", "parent_id", "parent.span_id", "parent_span_context.span_id"]);
-    let links = (parent == 0).then(|| list(value, &["links"])).flatten().unwrap_or_default();
+    let links = if parent == 0 { items(value, &["links"]) } else { &[] };
     let (trace, id) = span_key(value);
     SourceSpan {
         trace,

@@ -98,7 +98,7 @@ impl Span<'_> {
             parse_in_unit(&ns, 1).or_else(|| Some(options.clock.read(&ns)?.ns))
         };
         let pairs = self.attributes.iter().map(|Attribute { key, value: Typed::Any(value) }| (*key, value));
-        let mut facts = Facts::from_attributes(pairs.collect());
+        let mut facts = Facts::from_attributes(Attributes(pairs.collect()));
         facts.set(Field::Status, text(&self.status, &["code", "status_code"]).or(plain_text(&self.status)));
         facts.add_message(text(&self.status, &["message", "description"]));
         self.events.iter().for_each(|event| facts.add_event(&Attributes::read(event.get("attributes"))));

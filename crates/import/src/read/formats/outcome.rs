@@ -6,21 +6,8 @@ use crate::read::fields::{field, plain_text};
 use crate::read::vocabulary::is_rate_limit;
 
 /// The fields and columns that may state an outcome. Those from `error` on are empty for a success.
-pub(super) const OUTCOME_FIELDS: [&str; 13] = [
-    "status",
-    "status_code",
-    "http_status",
-    "http_code",
-    "response_code",
-    "code",
-    "outcome",
-    "success",
-    "event",
-    "error",
-    "error_code",
-    "error_type",
-    "error_message",
-];
+pub(super) const OUTCOME_FIELDS: &str = "status status_code http_status http_code response_code code outcome success \
+    event error error_code error_type error_message";
 /// The values of an error's field that mean that there was none.
 const NO_ERROR: [&str; 10] = ["", "0", "false", "no", "none", "null", "n/a", "-", "{}", "[]"];
 /// The statuses after which an error is that of an earlier attempt.
@@ -69,16 +56,15 @@ impl Outcome {
         let is_failure = FAILED.split(' ').any(|word| word.eq_ignore_ascii_case(status));
         match status.parse::<f64>() {
             Ok(code) if (400.0..600.0).contains(&code) => Outcome::from_http(&code.to_string(), None),
-            Err(_) if is_failure || Outcome::from_error(status) == Outcome::Rejected => {
-                Outcome::from_error(status)
-            }
+            Err(_) if is_failure => Outcome::from_error(status),
+            Err(_) if Outcome::from_error(status) == Outcome::Rejected => Outcome::Rejected,
             _ => Outcome::Answered,
         }
     }
 
     /// The outcome that the [`OUTCOME_FIELDS`] of a request state. With `is_any_error`, an unknown error is a failure.
     pub(super) fn from_fields(object: &Value, is_any_error: bool) -> Outcome {
-        let outcome = |name: &&str| {
+        let outcome = |name: &str| {
             let value = field(object, &[name])?;
             let text = plain_text(value).unwrap_or_else(|| value.to_string().into()).trim().to_lowercase();
             Some(match name.starts_with("error") {
@@ -87,6 +73,6 @@ impl Outcome {
                 _ => Outcome::from_status(&text),
             })
         };
-        OUTCOME_FIELDS.iter().filter_map(outcome).max().unwrap_or_default()
+        OUTCOME_FIELDS.split(' ').filter_map(outcome).max().unwrap_or_default()
     }
 }

@@ -7,18 +7,15 @@ use super::{ReadOptions, Reader, Tables};
 use crate::read::fields::entries;
 use crate::read::record::Record;
 
-const LISTS: &[&str] = &["data", "spans"];
-
 pub(super) const READER: &Reader = &Reader {
-    lists: LISTS,
+    lists: &["data", "spans"],
     tables: Tables::AsObjects,
-    ..Reader::new("phoenix", "Phoenix spans", &[&["context.span_id", "span_kind", "start_time"]], |_| {
-        Box::new(read)
-    })
+    layouts: &[&["context.span_id", "span_kind", "start_time"]],
+    ..Reader::new("phoenix", "Phoenix spans", |_| Box::new(read))
 };
 
 fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
-    for span in entries(document, LISTS) {
+    for span in entries(document, READER.lists) {
         plain_span(span, options, record).add_entry(record);
     }
 }

@@ -1,30 +1,26 @@
 //! What a format consists of: the fields by which it is recognized, and the code that reads it.
 
 use ceiling_core::quantities::did_you_mean;
-use ceiling_tables::internal::{LineError, Lines, Table, TableDefect};
+use ceiling_tables::internal::{LineError, Lines, TableDefect};
 use serde_json::Value;
 
-use super::{DecimalMarks, NamedColumn, READERS};
+use super::{NamedColumn, READERS, Rows};
 use crate::read::clock::Clock;
 use crate::read::fields::text;
-use crate::read::record::{LeftOut, Record};
+use crate::read::record::Record;
 
-/// The options for reading a file.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct ReadOptions {
     /// The format to use, or `None` to detect it.
     pub(crate) reader: Option<&'static Reader>,
     /// The job-log columns that were mapped explicitly.
     pub(crate) columns: Vec<NamedColumn>,
     pub(crate) clock: Clock,
-    /// The decimal marks of the duration columns in the current file.
-    pub(crate) decimal_marks: DecimalMarks,
 }
 
 /// The fields that together identify a format. `a|b` requires either field, and `a=text` that value.
 pub(crate) type Layout = &'static [&'static str];
 
-/// An input format.
 #[derive(Debug)]
 pub(crate) struct Reader {
     /// The name on the command line.
@@ -38,13 +34,14 @@ pub(crate) struct Reader {
     pub(crate) fits: fn(&Value, &ReadOptions) -> bool,
     /// Whether other formats have these fields too, and take precedence.
     pub(crate) is_generic: bool,
-    /// Creates the parser for the file with this name.
-    pub(crate) parser: fn(&str) -> Box<dyn Parser>,
+    pub(crate) parser: NewParser,
     pub(crate) tables: Tables,
     /// The start of the root element, if the format may be XML, and the code that reads it.
     pub(crate) xml: Option<(&'static str, ReadLines)>,
 }
 
+/// Creates the parser for the file with this name.
+type NewParser = fn(&str) -> Box<dyn Parser>;
 pub(crate) type ReadLines = fn(&mut Lines<'_>, &ReadOptions, &mut Record) -> Result<(), LineError>;
 
 /// How a format is read from a table.
@@ -55,13 +52,11 @@ pub(crate) enum Tables {
     AsObjects,
     /// The columns have any common names of a job log, or are mapped by the user.
     Jobs,
-    Own {
-        is_header: fn(&[String]) -> bool,
-        read: ReadTable,
-    },
+    /// The functions that recognize the header, and that read the rows.
+    Own(fn(&[String]) -> bool, ReadTable),
 }
 
-type ReadTable = fn(Table, &mut Lines<'_>, &ReadOptions, &mut Record) -> Result<(), TableDefect>;
+type ReadTable = fn(&mut Rows<'_>, &ReadOptions, &mut Record) -> Result<(), TableDefect>;
 
 /// Reads the JSON documents of a file.
 pub(crate) trait Parser {
@@ -82,22 +77,18 @@ impl<Read: Fn(&Value, &ReadOptions, &mut Record)> Parser for Read {
 }
 
 impl Reader {
-    /// A format of JSON documents without lists.
-    pub(super) const fn new(
-        name: &'static str,
-        title: &'static str,
-        layouts: &'static [Layout],
-        parser: fn(&str) -> Box<dyn Parser>,
-    ) -> Reader {
+    /// A format of JSON documents that nothing identifies yet.
+    pub(super) const fn new(name: &'static str, title: &'static str, parser: NewParser) -> Reader {
+        let (layouts, lists, tables) = (&[], &[], Tables::Never);
         Reader {
             name,
             title,
             layouts,
-            lists: &[],
+            lists,
             fits: |_, _| false,
             is_generic: false,
             parser,
-            tables: Tables::Never,
+            tables,
             xml: None,
         }
     }
@@ -114,34 +105,9 @@ impl Reader {
     }
 }
 
-impl Default for ReadOptions {
-    fn default() -> Self {
-        let clock = Clock::in_zone("").expect("UTC is always available");
-        ReadOptions { reader: None, columns: Vec::new(), clock, decimal_marks: DecimalMarks::new() }
-    }
-}
-
 impl ReadOptions {
     /// The timestamp in the first of `names` that is present, in nanoseconds since 1970.
     pub(super) fn time(&self, object: &Value, names: &[&str]) -> Option<i64> {
         Some(self.clock.read(&text(object, names)?)?.ns)
     }
-}
-
-/// Advances to the next row, skipping rows with too few or too many fields.
-pub(crate) fn advance(
-    table: &mut Table,
-    lines: &mut Lines<'_>,
-    record: &mut Record,
-) -> Result<bool, TableDefect> {
-    while record.refusal.is_none() {
-        match table.advance(lines) {
-            Err(TableDefect::WrongFieldCount { .. }) => {
-                record.first_unreadable.get_or_insert_with(|| format!("line {}", lines.line()));
-                record.skip_entry(LeftOut::Unreadable);
-            }
-            advanced => return advanced,
-        }
-    }
-    Ok(false)
 }

@@ -22,17 +22,13 @@ const LATENCY: &str = "latency_s|latency(s)|latency_ms|latency(ms)|latency";
 
 pub(super) const READER: &Reader = &Reader {
     tables: Tables::AsObjects,
-    ..Reader::new(
-        "requests",
-        "request records",
-        &[
-            &[FIRST_TOKEN, INPUT, OUTPUT, START, LAST_TOKEN],
-            &[TTFT, INPUT, OUTPUT, START, LATENCY],
-            &[TTFT, INPUT, OUTPUT, START_MS, LATENCY],
-            &["engine_kwargs", "vllm_version"],
-        ],
-        |_| Box::<Records>::default(),
-    )
+    layouts: &[
+        &[FIRST_TOKEN, INPUT, OUTPUT, START, LAST_TOKEN],
+        &[TTFT, INPUT, OUTPUT, START, LATENCY],
+        &[TTFT, INPUT, OUTPUT, START_MS, LATENCY],
+        &["engine_kwargs", "vllm_version"],
+    ],
+    ..Reader::new("requests", "request records", |_| Box::<Records>::default())
 };
 
 #[derive(Default)]
@@ -62,10 +58,9 @@ impl Parser for Records {
         let (start_s, latency_s) = (start_ns.map(|ns| ns as f64 / 1e9), seconds(LAST_TOKEN, LATENCY));
         let model = id(document, &["model", "model_id", "model_name"]);
         if model != 0 && *self.model.get_or_insert(model) != model {
-            return record.refuse(
-"the records name different models, which may be on different servers",
-"import the records of each server separately; if one server has answered all, remove the model's field",
-);
+            let help = "import the records of each server separately; if one server has answered all, remove the model's field";
+            return record
+                .refuse("the records name different models, which may be on different servers", help);
         }
         let [input, output, cached] = [INPUT, OUTPUT, "cached_tokens|num_cached_tokens"]
             .map(|columns| number(document, &names(columns)));
@@ -75,7 +70,7 @@ impl Parser for Records {
         };
         match Outcome::from_fields(document, true) {
             Outcome::Answered => self.calls.add(call(), record),
-            outcome => self.calls.add_request(outcome, start_s, latency_s, record),
+            outcome => self.calls.tally(outcome, start_s, latency_s.unwrap_or(0.0), record),
         }
     }
 

@@ -3,18 +3,16 @@
 use serde_json::Value;
 
 use super::load_timeline::{Request, Timeline, quantiles};
-use super::load_totals::{Times, Totals, labels};
+use super::load_totals::{Times, Totals, labels, usual_quantiles};
 use super::outcome::Outcome;
 use super::{ReadOptions, Reader};
 use crate::read::fields::{field, number, number_of};
 use crate::read::record::{GeneratedCall, Generation, Lengths, LoadTest, Pacing, Record, Resolution, Tool};
 
-pub(super) const READER: &Reader = &Reader::new(
-    "vllm",
-    "vLLM benchmark",
-    &[&["request_throughput", "completed|num_prompts|mean_e2el_ms|mean_ttft_ms|ttfts"]],
-    |_| Box::new(read),
-);
+pub(super) const READER: &Reader = &Reader {
+    layouts: &[&["request_throughput", "completed|num_prompts|mean_e2el_ms|mean_ttft_ms|ttfts"]],
+    ..Reader::new("vllm", "vLLM benchmark", |_| Box::new(read))
+};
 
 /// The fields that identify the server. All but the first come from `--metadata`.
 const LABELS: &str = "model_id deployment server hardware hw gpu tp tensor_parallel_size base_url host";
@@ -44,8 +42,8 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     let by_throughput = value("request_throughput").filter(|hz| *hz > 0.0).map(|hz| answer_count / hz);
     let length_s = by_throughput.or(value("duration")).unwrap_or(1.0).max(1e-3);
     let (request_hz, failed_count) = (count / length_s, failed_count as u64);
-    let totals = Totals { count: count as u64, failed_count, request_hz, times: times.clone() };
-    let mut whole = totals.with_answers(times).with_users(value("max_concurrency").map(|cap| cap.min(count)));
+    let totals = Totals { count: count as u64, failed_count, request_hz, times };
+    let mut whole = totals.load().with_users(value("max_concurrency").map(|cap| cap.min(count)));
     // A failure has no time. Without its error, only a comparison of the tests shows that it was a rejection.
     let is_timeout = |error: &Value| error.as_str().is_some_and(|text| text.contains("Timeout"));
     whole.failure_s = if list(document, "errors").iter().any(is_timeout) { whole.failure_s } else { 0.0 };
@@ -56,7 +54,7 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
         LoadTest { resolution, whole, generation, labels: labels(document, LABELS), ..paced(document) };
     test.is_burst = test.pacing == Pacing::Closed && value("max_concurrency").is_none_or(|cap| cap >= count);
     if !list(document, "start_times").is_empty() {
-        let mut timeline = Timeline::fine();
+        let mut timeline = Timeline { is_fine: true, ..Timeline::default() };
         requests.iter().for_each(|request| timeline.add(*request, record));
         let timed = timeline.into_test(test.pacing);
         test.whole.level_at_rejection = timed.whole.level_at_rejection;
@@ -108,11 +106,8 @@ fn paced(document: &Value) -> LoadTest {
     let rate_hz = number(document, &["request_rate"]).filter(|hz| *hz > 0.0);
     if rate_hz.is_some() || is_ramp(document) {
         let offered_hz = rate_hz.filter(|_| !is_ramp(document)).unwrap_or(0.0);
-        return LoadTest {
-            pacing: Pacing::Open("vLLM's benchmark has set a request rate"),
-            offered_hz,
-            ..LoadTest::default()
-        };
+        let pacing = Pacing::Open("vLLM's benchmark has set a request rate");
+        return LoadTest { pacing, offered_hz, ..LoadTest::default() };
     }
     let is_unpaced =
         document.get("request_rate").is_some() || number(document, &["max_concurrency"]).is_some();
@@ -141,18 +136,10 @@ fn requests(document: &Value) -> Vec<Request> {
 
 /// The end-to-end latencies. If they are missing: the time to the first token, plus that for the remaining tokens.
 fn summarized_times(document: &Value, answer_count: f64) -> Option<Times> {
-    let value = |key: String| number(document, &[&key]);
     let tokens = number(document, &["total_output_tokens"]).map(|total| total / answer_count.max(1.0));
-    let seconds = |which: &str| {
-        let from_parts = || {
-            Some(
-                value(format!("{which}_ttft_ms"))?
-                    + value(format!("{which}_tpot_ms"))? * (tokens? - 1.0).max(0.0),
-            )
-        };
-        Some(value(format!("{which}_e2el_ms")).or_else(from_parts)? / 1e3)
+    let seconds = |statistic: &str| {
+        let ms = |metric: &str| number(document, &[&format!("{statistic}_{metric}_ms")]);
+        Some(ms("e2el").or_else(|| Some(ms("ttft")? + ms("tpot")? * (tokens? - 1.0).max(0.0)))? / 1e3)
     };
-    let named = [(0.25, "p25"), (0.5, "median"), (0.75, "p75"), (0.9, "p90"), (0.95, "p95"), (0.99, "p99")];
-    let quantiles_s = named.iter().filter_map(|(ratio, which)| Some((*ratio, seconds(which)?))).collect();
-    Some(Times { mean_s: seconds("mean")?, quantiles_s })
+    Some(Times { mean_s: seconds("mean")?, quantiles_s: usual_quantiles("median", &seconds) })
 }

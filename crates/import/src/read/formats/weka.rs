@@ -8,16 +8,14 @@ use serde_json::Value;
 
 use super::{Parser, ReadOptions, Reader};
 use crate::common::Sample;
-use crate::read::fields::{list, number, scaled, text};
+use crate::read::fields::{items, list, number, scaled, text};
 use crate::read::record::{LeftOut, Record, id_of};
 use crate::read::vocabulary::{Field, Transcript};
 
-pub(super) const READER: &Reader = &Reader::new(
-    "weka",
-    "Weka sessions",
-    &[&["block_size|id", "requests.0.t", "requests.0.in|requests.0.requests"]],
-    |_| Box::<Weka>::default(),
-);
+pub(super) const READER: &Reader = &Reader {
+    layouts: &[&["block_size|id", "requests.0.t", "requests.0.in|requests.0.requests"]],
+    ..Reader::new("weka", "Weka sessions", |_| Box::<Weka>::default())
+};
 
 const SECOND_NS: i64 = 1_000_000_000;
 /// Claude Code's limit on a command. After a longer pause, the agent has waited for its user.
@@ -27,8 +25,8 @@ const USER: &str = "user";
 
 #[derive(Default)]
 struct Weka {
-    /// The time at which the next session starts.
-    next_ns: i64,
+    /// The start of the current session, or of the next one.
+    start_ns: i64,
     subagent_count: u64,
     /// The number of calls without a duration.
     estimated_count: u64,
@@ -36,11 +34,7 @@ struct Weka {
     pauses: Sample,
     /// A hash of the ID and the last request of each session.
     sessions: BTreeSet<u64>,
-}
-
-/// What the calls of a session share.
-struct Session {
-    start_ns: i64,
+    /// For the current session: the tokens in a block of a prompt, and the hashes of the blocks so far.
     block_tokens: f64,
     blocks: BTreeSet<u64>,
 }
@@ -50,18 +44,16 @@ impl Parser for Weka {
         let Some(requests) = list(document, &["requests"]) else {
             return record.skip_entry(LeftOut::Unreadable);
         };
-        if !self.sessions.insert(id_of(&format!("{} {:?}", document["id"], requests.last())))
-            && document["id"].is_string()
-        {
+        let hash = id_of(&format!("{} {:?}", document["id"], requests.last()));
+        if !self.sessions.insert(hash) && document["id"].is_string() {
             return record.skip_entry(LeftOut::Twice);
         }
-        let block_tokens = number(document, &["block_size"]).unwrap_or(64.0);
-        let mut session = Session { start_ns: self.next_ns, block_tokens, blocks: BTreeSet::new() };
-        let mut lead = Transcript::new(USER);
-        record.session_starts_ns.push(self.next_ns);
-        let end_ns = self.add(requests, self.next_ns, None, &mut lead, &mut session, record);
-        let pause_s = if self.pauses.count() == 0 { 0.0 } else { self.pauses.mean_s() };
-        self.next_ns = end_ns.saturating_add((pause_s.ceil() as i64).saturating_mul(SECOND_NS));
+        self.block_tokens = number(document, &["block_size"]).unwrap_or(64.0);
+        self.blocks.clear();
+        record.session_starts_ns.push(self.start_ns);
+        let end_ns = self.add(requests, self.start_ns, None, record);
+        let pause_s = self.pauses.mean_s().ceil() as i64;
+        self.start_ns = end_ns.saturating_add(pause_s.saturating_mul(SECOND_NS));
     }
 
     fn continues(&self, _: &str) -> bool {
@@ -73,26 +65,18 @@ impl Parser for Weka {
         record.warn("Weka sessions have no common clock, so they are replayed in sequence, as one user");
         record.warn("a pause of more than 10 minutes counts as think time, even before a tool's result");
         record.warn("the start of a prompt counts as cached if its session has sent it before");
-        if self.estimated_count > 0 {
-            record.warn(format!(
-                "{} calls have no `api_time`, and get their agent's mean",
-                self.estimated_count
-            ));
+        if let count @ 1.. = self.estimated_count {
+            record.warn(format!("{count} calls have no `api_time`, and get their agent's mean"));
         }
     }
 }
 
 impl Weka {
     /// Adds the requests of one agent, whose times count from `zero_ns`. Returns the end of the last one.
-    fn add(
-        &mut self,
-        requests: &[Value],
-        zero_ns: i64,
-        subagent: Option<&str>,
-        transcript: &mut Transcript,
-        session: &mut Session,
-        record: &mut Record,
-    ) -> i64 {
+    fn add(&mut self, requests: &[Value], zero_ns: i64, caller: Option<&str>, record: &mut Record) -> i64 {
+        let id = if caller.is_some() { format!("subagent {}", self.subagent_count) } else { USER.to_owned() };
+        let own = Transcript::new(&id);
+        let transcript = &mut if let Some(caller) = caller { own.for_subagent(caller, &id) } else { own };
         let time = |request: &Value| Some(zero_ns.saturating_add(scaled(request, &["t"], SECOND_NS)?));
         let known: Sample = requests.iter().filter_map(|request| number(request, &["api_time"])).collect();
         let mean_ns = if known.count() == 0 { SECOND_NS } else { (known.mean_s() * 1e9) as i64 };
@@ -104,15 +88,18 @@ impl Weka {
                 continue;
             };
             if request["type"] == "subagent" {
-                let start_ns = subagent_start_ns(request, at_ns);
-                if !transcript.has_turn()
-                    || subagent.is_none() && start_ns.saturating_sub(end_ns) > TOOL_NS_MAX
+                // Either the times of a subagent count from its own start, and its marker is at its end, or they count
+                // from the session's start.
+                let is_relative = number(request, &["requests.0.t"]) < number(request, &["t"]);
+                let length_ns = scaled(request, &["duration_ms"], 1_000_000).unwrap_or(0);
+                let start_ns = if is_relative { at_ns.saturating_sub(length_ns) } else { at_ns };
+                if !transcript.has_turn() || caller.is_none() && start_ns.saturating_sub(end_ns) > TOOL_NS_MAX
                 {
                     self.prompt(end_ns, start_ns, transcript, record);
                 }
-                let caller = subagent.unwrap_or(USER);
-                end_ns =
-                    end_ns.max(self.add_subagent(request, start_ns, caller, transcript, session, record));
+                end_ns = end_ns.max(self.call_subagent(request, start_ns, length_ns, transcript));
+                let zero_ns = if is_relative { start_ns } else { self.start_ns };
+                self.add(items(request, &["requests"]), zero_ns, Some(&id), record);
                 continue;
             }
             // Starts are rounded to seconds, so a call may seem to overlap the previous one.
@@ -120,7 +107,7 @@ impl Weka {
             let continues = list(request, &["input_types"])
                 .map_or(has_called_tool, |kinds| kinds.iter().any(|kind| kind == "tool_result"));
             let is_new = !continues || start_ns.saturating_sub(end_ns) > TOOL_NS_MAX;
-            if !transcript.has_turn() || subagent.is_none() && is_new {
+            if !transcript.has_turn() || caller.is_none() && is_new {
                 self.prompt(end_ns, start_ns, transcript, record);
             } else {
                 transcript.call_tool(end_ns, "", "tool", false);
@@ -138,7 +125,7 @@ impl Weka {
                 call.set(Field::Provider, Some("anthropic"));
                 call.set(Field::Input, text(request, &["in"]));
                 call.set(Field::Output, text(request, &["out"]));
-                call.set(Field::CacheRead, Some(session.cached_tokens(request).to_string()));
+                call.set(Field::CacheRead, Some(self.cached_tokens(request).to_string()));
             }
         }
         transcript.end_turn(record);
@@ -153,45 +140,23 @@ impl Weka {
     }
 
     /// Returns the time at which the caller continues.
-    fn add_subagent(
+    fn call_subagent(
         &mut self,
         marker: &Value,
         start_ns: i64,
-        caller: &str,
-        transcript: &mut Transcript,
-        session: &mut Session,
-        record: &mut Record,
+        length_ns: i64,
+        caller: &mut Transcript,
     ) -> i64 {
-        let requests = list(marker, &["requests"]).unwrap_or_default();
-        let end_ns = start_ns.saturating_add(scaled(marker, &["duration_ms"], 1_000_000).unwrap_or(0));
-        let zero_ns = if is_relative(marker) { start_ns } else { session.start_ns };
         self.subagent_count += 1;
-        let id = format!("subagent {}", self.subagent_count);
-        let name = text(marker, &["subagent_type"]).unwrap_or("subagent".into());
-        transcript.call_tool(start_ns, &id, &name, true);
-        transcript.tool_result(end_ns, &id, Some(&id));
-        let mut own = Transcript::new(&id).for_subagent(caller, &id);
-        self.add(requests, zero_ns, Some(&id), &mut own, session, record);
+        let (id, end_ns) = (format!("subagent {}", self.subagent_count), start_ns.saturating_add(length_ns));
+        caller.call_tool(start_ns, &id, &text(marker, &["subagent_type"]).unwrap_or("subagent".into()), true);
+        caller.tool_result(end_ns, &id, Some(&id));
         end_ns
     }
-}
 
-/// Whether the times of a subagent count from its own start, and its marker is at its end. Otherwise they count from the
-/// session's start.
-fn is_relative(marker: &Value) -> bool {
-    number(marker, &["requests.0.t"]) < number(marker, &["t"])
-}
-
-fn subagent_start_ns(marker: &Value, at_ns: i64) -> i64 {
-    at_ns.saturating_sub(
-        scaled(marker, &["duration_ms"], 1_000_000).filter(|_| is_relative(marker)).unwrap_or(0),
-    )
-}
-
-impl Session {
     /// The tokens in the leading blocks of a prompt that the session has sent before.
     fn cached_tokens(&mut self, request: &Value) -> f64 {
-        let blocks = || list(request, &["hash_ids"]).unwrap_or_default().iter().filter_map(Value::as_u64);
+        let blocks = || items(request, &["hash_ids"]).iter().filter_map(Value::as_u64);
         let count = blocks().take_while(|block| self.blocks.contains(block)).count();
         self.blocks.extend(blocks().skip(count));
         (count as f64 * self.block_tokens).min(number(request, &["in"]).unwrap_or(0.0))

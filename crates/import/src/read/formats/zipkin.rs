@@ -6,7 +6,7 @@ use ceiling_core::random::mixed;
 use serde_json::Value;
 
 use super::{Parser, ReadOptions, Reader};
-use crate::read::fields::{field, id, is_true, parent_id, scaled, text};
+use crate::read::fields::{field, id, is_true, parent_id, scaled, string, text};
 use crate::read::record::{Record, id_of};
 use crate::read::vocabulary::{Attributes, Facts, Field, Origin, SourceSpan};
 
@@ -15,9 +15,8 @@ pub(super) const READER: &Reader = &Reader {
     fits: |span, _| {
         span.get("traceId").and(span.get("id")).is_some() && span["timestamp"].as_f64() > Some(1e14)
     },
-    ..Reader::new("zipkin", "Zipkin spans", &[&["traceId", "id", "timestamp", "localEndpoint"]], |_| {
-        Box::<Zipkin>::default()
-    })
+    layouts: &[&["traceId", "id", "timestamp", "localEndpoint"]],
+    ..Reader::new("zipkin", "Zipkin spans", |_| Box::<Zipkin>::default())
 };
 
 /// The two halves of a remote call may share an ID. The server's half gets its own, and becomes the client's child.
@@ -37,18 +36,15 @@ impl Parser for Zipkin {
     fn read(&mut self, span: &Value, _: &ReadOptions, record: &mut Record) {
         self.first.get_or_insert(record.spans.len());
         let tags = Attributes::read(field(span, &["tags"]));
-        let [service, scope] = [text(span, &["localEndpoint.serviceName"]), tags.text(&["otel.scope.name"])];
-        let origin =
-            Origin::from_resource(&tags, &service.unwrap_or_default(), &scope.unwrap_or_default(), record);
+        let scope = tags.text(&["otel.scope.name"]).unwrap_or_default();
+        let origin = Origin::from_resource(&tags, &string(span, "localEndpoint.serviceName"), &scope, record);
         let mut facts = Facts::from_attributes(tags.clone());
         // The tag marks a failure even if it is empty.
-        facts.set(
-            Field::Error,
-            tags.text(&["error"]).filter(|error| error != "false").map(|error| error + " error"),
-        );
+        let error = tags.text(&["error"]).filter(|error| error != "false");
+        facts.set(Field::Error, error.map(|error| error + " error"));
         facts.set(Field::Peer, text(span, &["remoteEndpoint.serviceName"]));
         // A trace ID of 128 bits is the same as its lower 64 bits.
-        let trace = text(span, &["traceId"]).unwrap_or_default();
+        let trace = string(span, "traceId");
         let trace = id_of(trace.get(trace.len().saturating_sub(16)..).unwrap_or(&trace)).max(1);
         let (own, is_shared) = (id(span, &["id"]), is_true(span, &["shared"]));
         self.shared.extend(is_shared.then_some((trace, own)));
@@ -58,11 +54,9 @@ impl Parser for Zipkin {
             id: if is_shared { server_id(own) } else { own },
             parent: parent_id(span, &["parentId"]),
             start_ns,
-            end_ns: start_ns
-                .zip(scaled(span, &["duration"], 1_000))
-                .map(|(start_ns, ns)| start_ns.saturating_add(ns)),
-            name: text(span, &["name"]).unwrap_or_default(),
-            transport: text(span, &["kind"]).unwrap_or_default(),
+            end_ns: scaled(span, &["duration"], 1_000).and_then(|ns| Some(start_ns?.saturating_add(ns))),
+            name: string(span, "name"),
+            transport: string(span, "kind"),
             origin,
             facts,
             ..SourceSpan::default()
@@ -78,12 +72,10 @@ impl Parser for Zipkin {
         let clients: BTreeMap<(u64, u64), u64> =
             clients.map(|(trace, id)| ((*trace, server_id(*id)), *id)).collect();
         for span in spans {
-            match clients.get(&(span.trace, span.id)) {
-                Some(client) => span.parent = *client,
-                None if self.shared.contains(&(span.trace, span.parent)) => {
-                    span.parent = server_id(span.parent);
-                }
-                None => (),
+            if let Some(client) = clients.get(&(span.trace, span.id)) {
+                span.parent = *client;
+            } else if self.shared.contains(&(span.trace, span.parent)) {
+                span.parent = server_id(span.parent);
             }
         }
     }

@@ -1,12 +1,13 @@
 //! Unpacks gzip, zstd, zip and xlsx. The first bytes of a file decide what it is, not its name.
 
 use std::io::{self, BufRead, BufReader, Cursor, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use ceiling_tables::internal::{Seekable, reopen, reopen_seekable, utf_16};
+use ceiling_tables::files_below;
+use ceiling_tables::internal::{Lines, Seekable, reopen, reopen_seekable, utf_16};
 use ceiling_tables::source::{Source, SourceError, decompressed};
-use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
-use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};
+use ruzstd::decoding::errors::{FrameDecoderError::ReadFrameHeaderError, ReadFrameHeaderError::SkipFrame};
+use ruzstd::decoding::{BlockDecodingStrategy::UptoBlocks, FrameDecoder};
 use zip::ZipArchive;
 
 use super::file_error::FileError;
@@ -35,6 +36,10 @@ pub(super) trait Content {
             _ => Ok(decompressed(source)?),
         }
     }
+
+    fn lines(&mut self) -> Result<Lines<'_>, FileError> {
+        Ok(Lines::new(self.open()?))
+    }
 }
 
 impl Content for &Path {
@@ -51,18 +56,28 @@ impl Content for Vec<u8> {
 
 impl Content for (&mut ZipArchive<Box<dyn Seekable>>, usize) {
     fn open_packed(&mut self) -> Result<Source<'_>, FileError> {
-        let member = self.0.by_index(self.1).map_err(|error| {
-            FileError::new(
-                format!("cannot be unpacked: {error}"),
-                "unpack the archive, and pass its directory",
-            )
-        })?;
+        let help = "unpack the archive, and pass its directory";
+        let member = self.0.by_index(self.1);
+        let member = member.map_err(|error| FileError::new(format!("cannot be unpacked: {error}"), help))?;
         Ok(Box::new(BufReader::new(Named(member, "the zip archive"))))
     }
 }
 
-/// Takes the name of a content, the content, and whether it is one of several in its file.
+/// Takes the name of a content, the content, and whether it is only a part of a directory or an archive.
 pub(super) type Visitor<'v> = dyn FnMut(&str, &mut dyn Content, bool) -> Result<(), ImportError> + 'v;
+
+/// Visits all contents of the files and directories at `paths`.
+pub(super) fn each_content_below(paths: &[PathBuf], visit: &mut Visitor<'_>) -> Result<(), ImportError> {
+    for path in paths {
+        let files = files_below(std::slice::from_ref(path));
+        for file in files.map_err(|(at, error)| FileError::from(SourceError::from(error)).at(at.display()))? {
+            each_content(&file, &mut |name, content, is_part| {
+                visit(name, content, is_part || file != *path)
+            })?;
+        }
+    }
+    Ok(())
+}
 
 /// Visits the file at `path`, or each of its members or sheets.
 pub(super) fn each_content(mut path: &Path, visit: &mut Visitor<'_>) -> Result<(), ImportError> {
@@ -96,10 +111,8 @@ pub(super) fn head(source: impl Read) -> Result<Vec<u8>, FileError> {
 /// Rejects binary data.
 pub(super) fn check_is_text(head: &[u8]) -> Result<(), FileError> {
     if head.get(257..262) == Some(b"ustar") && head[..257].contains(&0) {
-        return Err(FileError::unreadable(
-            "this is a tar archive",
-            "unpack it with `tar -xf FILE`, and pass its directory",
-        ));
+        let help = "unpack it with `tar -xf FILE`, and pass its directory";
+        return Err(FileError::unreadable("this is a tar archive", help));
     }
     if head.starts_with(b"\x93NUMPY") {
         return Err(FileError::foreign(
@@ -120,12 +133,8 @@ struct Named<Inner>(Inner, &'static str);
 
 impl<Inner: Read> Read for Named<Inner> {
     fn read(&mut self, target: &mut [u8]) -> io::Result<usize> {
-        self.0.read(target).map_err(|_| {
-            io::Error::other(format!(
-                "{} is truncated or damaged, or uses an unusual compression setting",
-                self.1
-            ))
-        })
+        let cause = "is truncated or damaged, or uses an unusual compression setting";
+        self.0.read(target).map_err(|_| io::Error::other(format!("{} {cause}", self.1)))
     }
 }
 
@@ -140,25 +149,18 @@ impl Read for Frames<'_> {
         let Frames { source, decoder } = self;
         while decoder.can_collect() == 0 {
             if !decoder.is_finished() {
-                decoder
-                    .decode_blocks(&mut *source, BlockDecodingStrategy::UptoBlocks(1))
-                    .map_err(io::Error::other)?;
+                decoder.decode_blocks(&mut *source, UptoBlocks(1)).map_err(io::Error::other)?;
                 continue;
             }
-            if decoder
-                .get_checksum_from_data()
-                .is_some_and(|sum| Some(sum) != decoder.get_calculated_checksum())
-            {
+            let checksum = decoder.get_checksum_from_data();
+            if checksum.is_some() && checksum != decoder.get_calculated_checksum() {
                 return Err(io::ErrorKind::InvalidData.into());
             }
             if source.fill_buf()?.is_empty() {
                 return Ok(0);
             }
             match decoder.reset(&mut *source) {
-                Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
-                    length,
-                    ..
-                })) => {
+                Err(ReadFrameHeaderError(SkipFrame { length, .. })) => {
                     io::copy(&mut source.take(length.into()), &mut io::sink())?;
                 }
                 reset => reset.map_err(io::Error::other)?,

@@ -2,6 +2,7 @@
 //!
 //! A message names only fields that a format expects. Any other key or column may be private text.
 
+use ceiling_numbers::counted_ungrouped;
 use ceiling_tables::internal::{Lines, Table, excerpt};
 use serde_json::Value;
 
@@ -28,17 +29,19 @@ pub(super) enum Syntax {
     Xml(ReadLines),
 }
 
+pub(super) type Detected = (Syntax, &'static Reader);
+
 /// Detects the format of a content. JSON and tables may follow other lines, such as a title or a program's messages.
 pub(super) fn content_format(
     content: &mut dyn Content,
     options: &ReadOptions,
-) -> Result<(Syntax, &'static Reader), FileError> {
+) -> Result<Detected, FileError> {
     let head = containers::head(content.open()?)?;
     if protobuf::is_otlp(&head) {
         return Ok((Syntax::Protobuf, OTLP));
     }
     containers::check_is_text(&head)?;
-    let first_byte = first_byte(Lines::new(content.open()?))?;
+    let first_byte = first_byte(content.lines()?)?;
     let text = String::from_utf8_lossy(&head).replace('\0', "");
     let of_xml = |reader: &&'static Reader| {
         Some((Syntax::Xml(reader.xml.filter(|(root, _)| text.contains(root))?.1), *reader))
@@ -47,21 +50,18 @@ pub(super) fn content_format(
         return Ok(found);
     }
     // The words of a prompt may look like a header, so a table must start before any JSON.
-    let json_line = first_json_line(Lines::new(content.open()?));
-    let of_table = if first_byte == b'{' {
-        None
-    } else {
-        Some(table_format(Lines::new(content.open()?), json_line, options))
-    };
-    let of_json = match of_table {
-        Some(Ok(reader)) => return Ok((Syntax::Table, reader)),
-        Some(Err(error)) if first_byte != b'[' => document_format(Lines::new(content.open()?), options)
-            .ok()
-            .filter(|_| error.is_skippable)
-            .ok_or(error),
-        _ => document_format(Lines::new(content.open()?), options),
-    };
-    Ok((Syntax::Json, of_json?))
+    let json_line = first_json_line(content.lines()?);
+    let mut table_error = None;
+    if first_byte != b'{' {
+        match table_format(content.lines()?, json_line, options) {
+            Ok(reader) => return Ok((Syntax::Table, reader)),
+            Err(error) => table_error = Some(error).filter(|_| first_byte != b'['),
+        }
+    }
+    match (document_format(content.lines()?, options), table_error) {
+        (of_json, Some(error)) if of_json.is_err() || !error.is_skippable => Err(error),
+        (of_json, _) => Ok((Syntax::Json, of_json?)),
+    }
 }
 
 /// The first byte of a text that is not whitespace.
@@ -92,9 +92,7 @@ fn document_format(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static R
     for _ in 0..ATTEMPT_COUNT_MAX {
         match documents.advance()? {
             Next::End => break,
-            Next::Broken(one) if matches!(one.flaw, Flaw::TooLarge | Flaw::EscapedLineBreak) => {
-                return Err(one.into());
-            }
+            Next::Broken(one) if one.is_fatal() => return Err(one.into()),
             Next::Broken(one) => broken = broken.or(Some(one)),
             Next::Document(document) => {
                 let fits = |reader: &Reader| {
@@ -102,13 +100,13 @@ fn document_format(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static R
                         || probes(reader, &document)
                             .any(|probe| reader.layouts.iter().any(|one| fits(one, probe)))
                 };
-                if let Some(reader) = only(fits, documents.line(), options)? {
+                if let Some(reader) = only(&fits, documents.line(), options)? {
                     return Ok(reader);
                 }
                 // The given format applies, unless the document plainly has another. Job logs fit too easily to say that.
                 if let Some(given) = options.reader {
                     let other =
-                        only(fits, documents.line(), &ReadOptions { reader: None, ..options.clone() });
+                        only(&fits, documents.line(), &ReadOptions { reader: None, ..options.clone() });
                     let is_plain = |other: &&Reader| {
                         [given, *other].iter().all(|one| !["jobs", "github"].contains(&one.name))
                     };
@@ -126,18 +124,14 @@ fn document_format(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static R
     Err(broken.or(unknown).unwrap_or_else(empty))
 }
 
-/// The format of the first row that is the header of any, and precedes `end_line`.
-fn table_format(
-    mut lines: Lines<'_>,
-    end_line: u64,
-    options: &ReadOptions,
-) -> Result<&'static Reader, FileError> {
+/// The format of the first row that is the header of any, and precedes the line `end`.
+fn table_format(mut lines: Lines<'_>, end: u64, options: &ReadOptions) -> Result<&'static Reader, FileError> {
     let mut headers = Table::headers(&mut lines);
     // Under another separator, a later row may look like a header too.
-    let mut candidates: Vec<_> = headers.iter().filter(|(line, _)| *line < end_line).collect();
+    let mut candidates: Vec<_> = headers.iter().filter(|(line, _)| *line < end).collect();
     candidates.sort_by_key(|(line, _)| *line);
     for (line, names) in candidates {
-        if let Some(reader) = only(|reader| is_header(reader, names, options), *line, options)? {
+        if let Some(reader) = only(&|reader| is_header(reader, names, options), *line, options)? {
             return Ok(reader);
         }
     }
@@ -154,7 +148,7 @@ pub(super) fn is_header(reader: &Reader, names: &[String], options: &ReadOptions
         Tables::Never => false,
         Tables::AsObjects => reader.layouts.iter().any(|layout| fits(layout, &object_of(names))),
         Tables::Jobs => is_job_log(names, &options.columns),
-        Tables::Own { is_header, .. } => is_header(names),
+        Tables::Own(is_header, _) => is_header(names),
     }
 }
 
@@ -164,7 +158,7 @@ fn object_of(names: &[String]) -> Value {
 
 /// The one format that fits. A generic format yields to a specific one, and to the generic ones before it.
 fn only(
-    fits: impl Fn(&Reader) -> bool,
+    fits: &dyn Fn(&Reader) -> bool,
     line: u64,
     options: &ReadOptions,
 ) -> Result<Option<&'static Reader>, FileError> {
@@ -176,14 +170,14 @@ fn only(
         _ if of_columns.is_some() => Ok(of_columns.copied()),
         [] => Ok(all.first().copied()),
         [one] => Ok(Some(one)),
-        [one, other, ..] => Err(FileError::new(
-            format!(
-                "line {line} has the fields of two formats: {}, and {}",
-                described(one),
-                described(other)
-            ),
-            format!("choose one with `--as {}` or `--as {}`", one.name, other.name),
-        )),
+        [one, other, ..] => {
+            let help = format!("choose one with `--as {}` or `--as {}`", one.name, other.name);
+            let [one, other] = [one, other].map(|reader| described(reader));
+            Err(FileError::new(
+                format!("line {line} has the fields of two formats: {one}, and {other}"),
+                help,
+            ))
+        }
     }
 }
 
@@ -237,17 +231,17 @@ fn unknown_document(document: &Value, line: u64) -> FileError {
         READERS.iter().copied().flat_map(|reader| probes(reader, document).map(move |one| (reader, one)));
     let expected = closest(candidates)
         .unwrap_or_else(|| "it has neither the IDs of a span nor the start and end of a job".to_owned());
-    let count = document.as_object().map_or(0, serde_json::Map::len);
-    let keys = if count == 1 { "1 key".to_owned() } else { format!("{count} keys") };
+    let keys = counted_ungrouped(document.as_object().map_or(0, serde_json::Map::len), "key");
+    let help = format!("the formats are {}; `--as FORMAT` skips the detection", Reader::names().join(", "));
     FileError::foreign(
         format!("line {line}: a JSON object with {keys} fits no known format; {expected}"),
-        as_help(),
+        help,
     )
 }
 
 fn unknown_table(names: &[String], line: u64, options: &ReadOptions) -> FileError {
     let exists = |wanted: &str| names.iter().any(|name| name.trim().eq_ignore_ascii_case(wanted.trim()));
-    let columns = if names.len() == 1 { "1 column".to_owned() } else { format!("{} columns", names.len()) };
+    let columns = counted_ungrouped(names.len(), "column");
     if let Some((_, missing)) = options.columns.iter().find(|(_, name)| !exists(name)) {
         let message = format!("there is no column `{}` among the {columns} of line {line}", excerpt(missing));
         return FileError::foreign(message, "spell the name as in the header of the file");
@@ -262,18 +256,8 @@ fn unknown_table(names: &[String], line: u64, options: &ReadOptions) -> FileErro
     }
     let expected =
         "fits no known format; a job log needs a start or queue time, and an end time or a duration";
-    FileError::foreign(
-        format!(
-            "line {line}: a row with {columns} {expected}{}",
-            of_spans.map_or_else(String::new, |text| format!("; {text}"))
-        ),
-        format!(
-            "for a job log, map the columns, such as `--column started=BEGAN --column ended=DONE`; you can map {}",
-            job_column_names().join(", ")
-        ),
-    )
-}
-
-fn as_help() -> String {
-    format!("the formats are {}; `--as FORMAT` skips the detection", Reader::names().join(", "))
+    let of_spans = of_spans.map_or_else(String::new, |text| format!("; {text}"));
+    let help = "for a job log, map the columns, such as `--column started=BEGAN --column ended=DONE`";
+    let help = format!("{help}; you can map {}", job_column_names().join(", "));
+    FileError::foreign(format!("line {line}: a row with {columns} {expected}{of_spans}"), help)
 }

@@ -15,7 +15,6 @@ pub(super) const VALUE_COUNT_MAX: usize = 10_000_000;
 /// Documents larger than this are parsed in portions.
 pub(super) const PORTION_BYTES_MAX: usize = 1 << 20;
 
-/// A streaming reader of JSON documents.
 pub(super) struct Documents<'bytes> {
     lines: Lines<'bytes>,
     /// The current line, and the number of its bytes that have been consumed.
@@ -28,23 +27,18 @@ pub(super) struct Documents<'bytes> {
     portions: std::vec::IntoIter<Portion>,
 }
 
-/// The result of reading the next document.
-#[derive(Debug)]
 pub(super) enum Next {
     Document(Value),
     Broken(Broken),
-    /// The end of the file.
     End,
 }
 
 /// Text that is no usable document.
-#[derive(Debug)]
 pub(super) struct Broken {
     pub(super) line: u64,
     pub(super) flaw: Flaw,
 }
 
-#[derive(Debug)]
 pub(super) enum Flaw {
     /// The parser's description of the error. It quotes nothing.
     Syntax(String),
@@ -53,6 +47,13 @@ pub(super) enum Flaw {
     /// A backslash and an `n` stand between two documents.
     EscapedLineBreak,
     TooLarge,
+}
+
+impl Broken {
+    /// Whether the rest of the file cannot be read.
+    pub(super) fn is_fatal(&self) -> bool {
+        matches!(self.flaw, Flaw::TooLarge | Flaw::EscapedLineBreak)
+    }
 }
 
 impl<'bytes> Documents<'bytes> {
@@ -66,7 +67,6 @@ impl<'bytes> Documents<'bytes> {
         self.first_line
     }
 
-    /// Reads the next document.
     pub(super) fn advance(&mut self) -> Result<Next, LineError> {
         if let Some(portion) = self.next_portion() {
             return Ok(portion);
@@ -105,11 +105,8 @@ impl<'bytes> Documents<'bytes> {
                     Step::NotJson => {
                         let is_escaped = from > 0 && self.line[from..].starts_with(b"\\n{");
                         self.at = self.line.len();
-                        return Ok(self.broken(if is_escaped {
-                            Flaw::EscapedLineBreak
-                        } else {
-                            Flaw::NotJson
-                        }));
+                        let flaw = if is_escaped { Flaw::EscapedLineBreak } else { Flaw::NotJson };
+                        return Ok(self.broken(flaw));
                     }
                 }
             }
@@ -171,18 +168,16 @@ impl<'bytes> Documents<'bytes> {
 
     /// The reason why a document has no end: a missing quote or bracket, or else a truncation.
     fn unfinished(&self, text: &[u8]) -> Next {
-        let error = serde_json::from_slice::<IgnoredAny>(text.trim_ascii_end()).err();
-        error
-            .filter(serde_json::Error::is_syntax)
-            .map_or_else(|| self.broken(Flaw::Truncated), |error| self.invalid(&error))
+        match serde_json::from_slice::<IgnoredAny>(text.trim_ascii_end()) {
+            Err(error) if error.is_syntax() => self.invalid(&error),
+            _ => self.broken(Flaw::Truncated),
+        }
     }
 
     fn invalid(&self, error: &serde_json::Error) -> Next {
         let cause = error.to_string().replace(&format!(" at line {}", error.line()), " at");
-        Next::Broken(Broken {
-            line: self.first_line + (error.line() as u64).max(1) - 1,
-            flaw: Flaw::Syntax(cause),
-        })
+        let line = self.first_line + (error.line() as u64).max(1) - 1;
+        Next::Broken(Broken { line, flaw: Flaw::Syntax(cause) })
     }
 
     fn broken(&self, flaw: Flaw) -> Next {

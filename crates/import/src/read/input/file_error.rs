@@ -42,6 +42,15 @@ impl FileError {
         FileError::new(format!("{container} is truncated or damaged"), DAMAGED_HELP)
     }
 
+    /// Starts the message with a `context`, such as "line 3".
+    pub(super) fn after(self, context: &str) -> FileError {
+        FileError { message: format!("{context}: {}", self.message), ..self }
+    }
+
+    pub(super) fn at_line(self, line: u64) -> FileError {
+        self.after(&format!("line {line}"))
+    }
+
     pub(super) fn at(self, file: impl Display) -> ImportError {
         ImportError::File { file: file.to_string(), message: self.message, help: self.help }
     }
@@ -99,7 +108,7 @@ impl From<Broken> for FileError {
         let (cause, help) = match flaw {
             Flaw::Syntax(cause) => (format!("invalid JSON: {cause}"), "correct that line"),
             Flaw::Truncated => (
-                "the JSON document that starts here has no end; it is truncated".to_owned(),
+                "the JSON document that starts here has no end; it is truncated".into(),
                 "export the file again",
             ),
             Flaw::NotJson => ("expected a JSON object".to_owned(), "write one JSON object per line"),
@@ -117,6 +126,6 @@ impl From<Broken> for FileError {
                 "export the data as JSON lines, as several files, or with fewer details",
             ),
         };
-        FileError::new(format!("line {line}: {cause}"), help)
+        FileError::new(cause, help).at_line(line)
     }
 }

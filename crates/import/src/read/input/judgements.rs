@@ -3,11 +3,10 @@
 use std::path::Path;
 
 use ceiling_queries::Judgement;
-use ceiling_tables::internal::{Lines, Table, TableDefect};
+use ceiling_tables::internal::{Table, TableDefect};
 
 use super::containers::{self, Content};
 use super::file_error::FileError;
-use super::queries::at_line;
 use super::query_fields::folded;
 use crate::error::ImportError;
 
@@ -15,26 +14,11 @@ use crate::error::ImportError;
 pub(crate) const PAIR_COLUMNS: [&str; 6] =
     ["same_answer", "query", "matched_query", "row", "matched_row", "pair"];
 
-const SAME: [&str; 15] =
-    ["yes", "y", "true", "t", "1", "same", "ok", "right", "correct", "ja", "wahr", "oui", "vrai", "sí", "si"];
-const DIFFERENT: [&str; 13] = [
-    "no",
-    "n",
-    "false",
-    "f",
-    "0",
-    "different",
-    "wrong",
-    "incorrect",
-    "nein",
-    "falsch",
-    "non",
-    "faux",
-    "falso",
-];
-const UNDECIDED: [&str; 6] = ["?", "-", "n/a", "unsure", "maybe", "skip"];
-/// An empty cell, also as R and pandas write it.
-const EMPTY: [&str; 3] = ["", "na", "nan"];
+const SAME: &str = "yes y true t 1 same ok right correct ja wahr oui vrai sí si";
+const DIFFERENT: &str = "no n false f 0 different wrong incorrect nein falsch non faux falso";
+const UNDECIDED: &str = "? - n/a unsure maybe skip";
+/// An empty cell, as R and pandas write it.
+const EMPTY: &str = "na nan";
 
 /// The contents of a file of pairs.
 #[derive(Debug, Default)]
@@ -62,26 +46,27 @@ fn read(content: &mut dyn Content, all: &mut Judgements) -> Result<bool, FileErr
     let position =
         |names: &[String], wanted: &str| names.iter().position(|name| folded(name) == folded(wanted));
     let columns = |names: &[String]| position(names, "pair").zip(position(names, "same_answer"));
-    let mut lines = Lines::new(content.open()?);
+    let mut lines = content.lines()?;
     let mut table = match Table::open(&mut lines, |names| columns(names).map(|_| Vec::new())) {
         Err(TableDefect::Empty | TableDefect::NoHeader { .. }) => return Ok(false),
         table => table?,
     };
     let Some((id, answer)) = columns(table.names()) else { return Ok(false) };
     let text = position(table.names(), "query");
-    while table.advance(&mut lines).map_err(|defect| at_line(defect.into(), lines.line()))? {
+    while table.advance(&mut lines).map_err(|defect| FileError::from(defect).at_line(lines.line()))? {
         let word = table.field(answer).to_lowercase();
         let word = word.trim_end_matches(".0").trim_end_matches(",0").trim_end_matches(['.', '!']);
-        if SAME.contains(&word) || DIFFERENT.contains(&word) {
+        let is_among = |words: &str| words.split(' ').any(|one| one == word);
+        if is_among(SAME) || is_among(DIFFERENT) {
             let text = text.map_or("", |index| table.field(index)).to_owned();
-            let (id, is_same) = (table.field(id).to_owned(), SAME.contains(&word));
+            let (id, is_same) = (table.field(id).to_owned(), is_among(SAME));
             all.decided.push(Judgement { line: lines.line(), id, text, is_same });
-        } else if UNDECIDED.contains(&word) {
+        } else if is_among(UNDECIDED) {
             all.undecided_count += 1;
-        } else if !EMPTY.contains(&word) {
+        } else if !word.is_empty() && !is_among(EMPTY) {
             let help =
                 "write `yes` if both queries have the same answer and `no` if not, or leave the cell empty";
-            return Err(at_line(FileError::new("`same_answer` is neither yes nor no", help), lines.line()));
+            return Err(FileError::new("`same_answer` is neither yes nor no", help).at_line(lines.line()));
         }
     }
     Ok(true)

@@ -10,7 +10,6 @@ mod detection;
 mod documents;
 mod file_error;
 mod judgements;
-
 mod portions;
 mod protobuf;
 mod queries;
@@ -21,12 +20,12 @@ mod workbook;
 
 use std::path::PathBuf;
 
-use ceiling_tables::files_below;
-use ceiling_tables::internal::{LineError, Lines, excerpt};
+use ceiling_numbers::counted_ungrouped;
+use ceiling_tables::internal::{LineError, excerpt};
 use ceiling_tables::source::SourceError;
 
 use self::containers::Content;
-use self::detection::Syntax;
+use self::detection::{Detected, Syntax};
 pub use self::documents::has_more_values;
 use self::documents::{Documents, Flaw, Next, PORTION_BYTES_MAX};
 use self::file_error::FileError;
@@ -41,23 +40,14 @@ use crate::error::ImportError;
 /// Reads `paths` into `record`. A file inside a directory or an archive is skipped if it has no known format.
 pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record) -> Result<(), ImportError> {
     let (mut reading, mut skipped) = (Reading { options, record, current: None }, Vec::new());
-    for path in paths {
-        let files = files_below(std::slice::from_ref(path));
-        let files =
-            files.map_err(|(path, error)| FileError::from(SourceError::from(error)).at(path.display()))?;
-        for file in &files {
-            containers::each_content(file, &mut |name, content, is_member| {
-                let detected = detection::content_format(content, options);
-                match detected.map_err(|error| query_syntax::explained(error, content, options)) {
-                    Err(error) if error.is_skippable && (is_member || file != path) => {
-                        skipped.push((name.to_owned(), error));
-                    }
-                    detected => reading.read(name, detected.map_err(|error| error.at(name))?, content)?,
-                }
-                Ok(())
-            })?;
+    containers::each_content_below(paths, &mut |name, content, is_part| {
+        let detected = detection::content_format(content, options);
+        match detected.map_err(|error| query_syntax::explained(error, content, options)) {
+            Err(error) if error.is_skippable && is_part => skipped.push((name.to_owned(), error)),
+            detected => reading.read(name, detected.map_err(|error| error.at(name))?, content)?,
         }
-    }
+        Ok(())
+    })?;
     reading.finish()?;
     // Files that may have data come first.
     skipped.sort_by_key(|(_, error)| error.is_foreign);
@@ -70,10 +60,8 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
     Err(match skipped.into_iter().next() {
         None => FileError::new("there is no file in it", "pass the files of a recording").at(name),
         Some((file, error)) if count == 1 || !error.is_foreign => error.at(file),
-        Some((file, mut error)) => {
-            error.message =
-                format!("none of {count} files has a known format; {}: {}", base_name(&file), error.message);
-            error.at(name)
+        Some((file, error)) => {
+            error.after(&format!("none of {count} files has a known format; {}", base_name(&file))).at(name)
         }
     })
 }
@@ -82,16 +70,14 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
 const NAMED_COUNT_MAX: usize = 3;
 
 fn report_skipped(skipped: &[(String, FileError)], record: &mut Record) {
-    let files = |count: usize| if count == 1 { "1 file".to_owned() } else { format!("{count} files") };
     let (unreadable, foreign) = skipped.split_at(skipped.partition_point(|(_, error)| !error.is_foreign));
     for (all, clause) in [(unreadable, "that cannot be read"), (foreign, "without a known format")] {
         if !all.is_empty() {
-            record.warn(format!("skipped {} {clause}", files(all.len())));
+            record.warn(format!("skipped {} {clause}", counted_ungrouped(all.len(), "file")));
         }
-        let named = all.iter().take(if record.is_anonymous { 0 } else { NAMED_COUNT_MAX });
-        record
-            .notes
-            .extend(named.map(|(file, error)| format!("skipped {}: {}", base_name(file), error.message)));
+        for (file, error) in all.iter().take(if record.is_anonymous { 0 } else { NAMED_COUNT_MAX }) {
+            record.notes.push(format!("skipped {}: {}", base_name(file), error.message));
+        }
     }
 }
 
@@ -103,33 +89,21 @@ struct Reading<'a> {
 }
 
 impl Reading<'_> {
-    fn read(
-        &mut self,
-        name: &str,
-        (syntax, reader): (Syntax, &'static Reader),
-        content: &mut dyn Content,
-    ) -> Result<(), ImportError> {
-        if !self
-            .current
-            .as_ref()
-            .is_some_and(|(_, own, parser)| own.name == reader.name && parser.continues(name))
-        {
+    fn read(&mut self, name: &str, format: Detected, content: &mut dyn Content) -> Result<(), ImportError> {
+        let ((syntax, reader), current) = (format, self.current.as_ref());
+        if !current.is_some_and(|(_, own, parser)| own.name == reader.name && parser.continues(name)) {
             self.finish()?;
         }
         let Reading { options, record, current } = self;
         if let Some(given) = options.reader.filter(|given| given.name != reader.name) {
-            record.warn(format!(
-                "a file is read as {}, because it lacks the fields of {}",
-                reader.title, given.title
-            ));
+            let (found, given) = (reader.title, given.title);
+            record.warn(format!("a file is read as {found}, because it lacks the fields of {given}"));
         }
         let (.., parser) = current.get_or_insert_with(|| (name.to_owned(), reader, (reader.parser)(name)));
         let read = match syntax {
             Syntax::Json => read_documents(name, reader, parser.as_mut(), content, options, record),
             Syntax::Table => rows::read(reader, content, options, record),
-            Syntax::Xml(read) => {
-                content.open().and_then(|source| Ok(read(&mut Lines::new(source), options, record)?))
-            }
+            Syntax::Xml(read) => content.lines().and_then(|mut lines| Ok(read(&mut lines, options, record)?)),
             Syntax::Protobuf => content.open().and_then(|source| protobuf::read(source, options, record)),
         };
         read.map_err(|error| error.at(name))
@@ -162,24 +136,17 @@ fn read_documents(
     options: &ReadOptions,
     record: &mut Record,
 ) -> Result<(), FileError> {
-    let mut documents = Documents::new(Lines::new(content.open()?));
+    let (mut documents, is_otlp) = (Documents::new(content.lines()?), reader.name == OTLP.name);
     while record.refusal.is_none() {
         let unreadable_count = record.count_of(LeftOut::Unreadable);
-        let add = |line: &[u8]| {
-            reader.name == OTLP.name
-                && line.len() <= PORTION_BYTES_MAX
-                && add_otlp_line(line, options, record)
-        };
-        match documents.take_line(add).and_then(|is_read| (!is_read).then(|| documents.advance()).transpose())
-        {
+        let add =
+            |line: &[u8]| is_otlp && line.len() <= PORTION_BYTES_MAX && add_otlp_line(line, options, record);
+        let is_read = documents.take_line(add);
+        match is_read.and_then(|is_read| (!is_read).then(|| documents.advance()).transpose()) {
             Ok(None) => (),
             Ok(Some(Next::End)) => break,
             Ok(Some(Next::Document(document))) => parser.read(&document, options, record),
-            Ok(Some(Next::Broken(broken)))
-                if matches!(broken.flaw, Flaw::TooLarge | Flaw::EscapedLineBreak) =>
-            {
-                return Err(broken.into());
-            }
+            Ok(Some(Next::Broken(broken))) if broken.is_fatal() => return Err(broken.into()),
             Ok(Some(Next::Broken(broken))) => {
                 if matches!(broken.flaw, Flaw::Truncated) {
                     record.warn("a JSON document is truncated, so the requests around it may be incomplete");

@@ -18,24 +18,14 @@ pub(super) fn portions(text: &[u8], bytes_max: usize) -> Vec<Portion> {
 }
 
 /// Returns the keys that lead to spans or jobs from an object under the key `outer`.
-fn keys_below(outer: &str) -> &'static [&'static str] {
+fn keys_below(outer: &str) -> &'static str {
     match outer {
-        "" => &[
-            "resourceSpans",
-            "resource_spans",
-            "batches",
-            "spans",
-            "data",
-            "runs",
-            "jobs",
-            "observations",
-            "traces",
-        ],
+        "" => "resourceSpans resource_spans batches spans data runs jobs observations traces",
         "resourceSpans" | "resource_spans" | "batches" => {
-            &["scopeSpans", "scope_spans", "instrumentationLibrarySpans"]
+            "scopeSpans scope_spans instrumentationLibrarySpans"
         }
-        "scopeSpans" | "scope_spans" | "instrumentationLibrarySpans" | "data" => &["spans"],
-        _ => &[],
+        "scopeSpans" | "scope_spans" | "instrumentationLibrarySpans" | "data" => "spans",
+        _ => "",
     }
 }
 
@@ -55,10 +45,8 @@ impl Divider<'_> {
             _ => (value.clone(), self.object(value, key)),
         };
         let (before, after) = (whole.start..inner.start, inner.end..whole.end);
-        portions
-            .into_iter()
-            .map(|portion| [vec![before.clone()], portion, vec![after.clone()]].concat())
-            .collect()
+        let enclosed = |portion| [vec![before.clone()], portion, vec![after.clone()]].concat();
+        portions.into_iter().map(enclosed).collect()
     }
 
     /// Returns the member at which a large object is split. The other members must be small, because every portion
@@ -70,8 +58,8 @@ impl Divider<'_> {
         let items: Vec<Range<usize>> = self.items(whole).take(2 * MEMBER_COUNT_MAX).collect();
         let index = (1..items.len()).step_by(2).max_by_key(|index| items[*index].len())?;
         let written: String = serde_json::from_slice(&self.text[items[index - 1].clone()]).ok()?;
-        let key = keys_below(outer).iter().find(|key| **key == written)?;
-        (whole.len() - items[index].len() <= self.bytes_max).then(|| (*key, items[index].clone()))
+        let key = keys_below(outer).split_whitespace().find(|key| *key == written)?;
+        (whole.len() - items[index].len() <= self.bytes_max).then(|| (key, items[index].clone()))
     }
 
     /// Groups adjacent list elements into portions of at most `bytes_max` bytes.

@@ -55,16 +55,13 @@ pub(super) fn read(
         if first != FIRST_FIELD {
             take(&mut source, 4)?;
         }
-        let added = next_message(&mut source)?.and_then(|bytes| add_resource(&bytes, options, record));
-        if added.is_none() && record.read_count == read_count {
-            return Err(FileError::damaged("the OTLP protobuf"));
+        match next_message(&mut source)?.and_then(|bytes| add_resource(&bytes, options, record)) {
+            None if record.read_count == read_count => return Err(FileError::damaged("the OTLP protobuf")),
+            None => record.warn("a protobuf file is truncated or damaged, and was read up to that point"),
+            Some(()) if record.refusal.is_none() => continue,
+            Some(()) => (),
         }
-        if added.is_none() {
-            record.warn("a protobuf file is truncated or damaged, and was read up to that point");
-        }
-        if added.is_none() || record.refusal.is_some() {
-            break;
-        }
+        break;
     }
     Ok(())
 }

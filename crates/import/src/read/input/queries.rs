@@ -1,15 +1,13 @@
 //! Reads tables and JSON with an embedding in each row, and samples the rows while it streams them.
 
 use std::io::Read;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use ceiling_queries::{EmbeddingError, Query, Sampler, parse_embedding, parse_number};
-use ceiling_tables::files_below;
-use ceiling_tables::internal::{Lines, Table, excerpt};
-use ceiling_tables::source::SourceError;
+use ceiling_tables::internal::{Table, excerpt};
 use serde_json::Value;
 
-use super::containers::{self, Content};
+use super::containers::{Content, each_content_below};
 use super::detection::content_format;
 use super::documents::{Broken, Documents, Flaw, Next};
 use super::file_error::FileError;
@@ -39,13 +37,13 @@ pub(crate) struct QueryRows {
     pub(crate) skipped_file_count: u64,
     /// The name of the column with the labels.
     pub(crate) label_column: Option<String>,
-    has_text_column: bool,
+    pub(crate) has_text_column: bool,
 }
 
 /// Whether some of the files have queries, and none has the format of a recording.
 pub(crate) fn are_only_queries(paths: &[PathBuf]) -> bool {
     let mut has_queries = false;
-    let all_visited = each_content(paths, &mut |name, content, _| {
+    let all_visited = each_content_below(paths, &mut |name, content, _| {
         let options = ReadOptions::default();
         let is_recording = if syntax(content, &QueryColumns::default()).is_some() {
             has_queries = true;
@@ -61,15 +59,14 @@ pub(crate) fn are_only_queries(paths: &[PathBuf]) -> bool {
 }
 
 /// Whether the file at `path` has a column of embeddings, whatever else it has.
-pub(crate) fn has_queries(path: &std::path::Path) -> bool {
-    let mut content = path;
-    syntax(&mut content, &QueryColumns::default()).is_some()
+pub(crate) fn has_queries(mut path: &Path) -> bool {
+    syntax(&mut path, &QueryColumns::default()).is_some()
 }
 
 /// Samples the queries of all files.
 pub(crate) fn read_queries(paths: &[PathBuf], columns: &QueryColumns) -> Result<QueryRows, ImportError> {
     let mut rows = QueryRows::default();
-    each_content(paths, &mut |name, content, is_member| {
+    each_content_below(paths, &mut |name, content, is_member| {
         let read = match syntax(content, columns) {
             Some(Syntax::Json) => rows.read_documents(content, columns),
             Some(Syntax::Table(header)) => rows.read_table(content, &header, columns),
@@ -90,27 +87,7 @@ pub(crate) fn read_queries(paths: &[PathBuf], columns: &QueryColumns) -> Result<
     }
 }
 
-/// Visits all contents of `paths`. The flag says whether one is only part of a directory or an archive.
-fn each_content(paths: &[PathBuf], visit: &mut containers::Visitor<'_>) -> Result<(), ImportError> {
-    for path in paths {
-        let files = files_below(std::slice::from_ref(path));
-        for file in
-            files.map_err(|(path, error)| FileError::from(SourceError::from(error)).at(path.display()))?
-        {
-            containers::each_content(&file, &mut |name, content, is_member| {
-                visit(name, content, is_member || file != *path)
-            })?;
-        }
-    }
-    Ok(())
-}
-
 impl QueryRows {
-    /// Rows that come from no file.
-    pub(crate) fn of(sampler: Sampler, row_count: u64) -> QueryRows {
-        QueryRows { sampler, row_count, ..QueryRows::default() }
-    }
-
     fn read_table(
         &mut self,
         content: &mut dyn Content,
@@ -118,17 +95,14 @@ impl QueryRows {
         columns: &QueryColumns,
     ) -> Result<(), FileError> {
         let fields = self.fields(header, columns)?.unwrap_or_default();
-        let mut lines = Lines::new(content.open()?);
+        let mut lines = content.lines()?;
         let mut table = Table::open(&mut lines, |names| (names == header).then(Vec::new))?;
         // Rows that are totals if no query follows them.
         let mut totals = Vec::new();
-        while table.advance(&mut lines).map_err(|defect| at_line(defect.into(), lines.line()))? {
+        while table.advance(&mut lines).map_err(|defect| FileError::from(defect).at_line(lines.line()))? {
             // Files that were concatenated repeat their header.
-            if header
-                .iter()
-                .enumerate()
-                .all(|(index, name)| table.field(index).trim_start_matches('\u{feff}') == name)
-            {
+            let is_name = |(index, name)| table.field(index).trim_start_matches('\u{feff}') == name;
+            if header.iter().map(String::as_str).enumerate().all(is_name) {
                 continue;
             }
             let cells = || (0..header.len()).map(|index| Value::from(table.field(index))).collect::<Vec<_>>();
@@ -137,9 +111,9 @@ impl QueryRows {
                 continue;
             }
             for (cells, line) in totals.drain(..) {
-                self.count(&fields, || cells, line)?;
+                self.count(&fields, &|| cells.clone(), line)?;
             }
-            self.count(&fields, cells, lines.line())?;
+            self.count(&fields, &cells, lines.line())?;
         }
         self.total_count += totals.len() as u64;
         Ok(())
@@ -147,22 +121,17 @@ impl QueryRows {
 
     fn read_bare(&mut self, content: &mut dyn Content) -> Result<(), FileError> {
         let fields = Fields { embedding: vec![0], ..Fields::default() };
-        let mut lines = Lines::new(content.open()?);
+        let mut lines = content.lines()?;
         while lines.advance()? {
             if !lines.bytes().starts_with(b"#") {
-                self.count(&fields, || vec![Value::from(lines.text())], lines.line())?;
+                self.count(&fields, &|| vec![Value::from(lines.text())], lines.line())?;
             }
         }
         Ok(())
     }
 
     /// Counts a row, and adds its cells if the sample wants it.
-    fn count(
-        &mut self,
-        fields: &Fields,
-        cells: impl FnOnce() -> Vec<Value>,
-        line: u64,
-    ) -> Result<(), FileError> {
+    fn count(&mut self, fields: &Fields, cells: &dyn Fn() -> Vec<Value>, line: u64) -> Result<(), FileError> {
         if self.sampler.wants(self.row_count) {
             self.add(fields, &cells().iter().collect::<Vec<&Value>>(), line)?;
         }
@@ -171,7 +140,7 @@ impl QueryRows {
     }
 
     fn read_documents(&mut self, content: &mut dyn Content, columns: &QueryColumns) -> Result<(), FileError> {
-        let mut documents = Documents::new(Lines::new(content.open()?));
+        let mut documents = Documents::new(content.lines()?);
         let (mut names, mut fields) = (Vec::new(), None);
         // A line of a batch may have several queries, so it must be parsed to be counted.
         let mut may_be_batch = true;
@@ -215,7 +184,7 @@ impl QueryRows {
     }
 
     fn add(&mut self, fields: &Fields, values: &[&Value], line: u64) -> Result<(), FileError> {
-        let invalid = |error: EmbeddingError| at_line(FileError::new(error.to_string(), error.help()), line);
+        let invalid = |error: EmbeddingError| FileError::new(error.to_string(), error.help()).at_line(line);
         let cells: Vec<&Value> = fields.embedding.iter().map(|index| values[*index]).collect();
         let embedding = match cells[..] {
             _ if cells.iter().all(|cell| is_missing(cell)) => {
@@ -245,11 +214,6 @@ fn is_total(table: &Table, fields: &Fields) -> bool {
         && !fields.embedding.iter().any(is_list)
 }
 
-pub(super) fn at_line(mut error: FileError, line: u64) -> FileError {
-    error.message = format!("line {line}: {}", error.message);
-    error
-}
-
 fn is_missing(value: &Value) -> bool {
     match value {
         Value::String(text) => ["", "[]", "null", "NULL", "None", "NA", "\\N"].contains(&text.as_str()),
@@ -264,10 +228,8 @@ fn numbers<'v>(values: impl Iterator<Item = &'v Value>) -> Result<Vec<f64>, Embe
         Value::Null => Some(f64::NAN),
         _ => value.as_f64(),
     };
-    values
-        .zip(1..)
-        .map(|(value, position)| number(value).ok_or(EmbeddingError::NotNumber(position)))
-        .collect()
+    let numbered = values.zip(1..);
+    numbered.map(|(value, position)| number(value).ok_or(EmbeddingError::NotNumber(position))).collect()
 }
 
 fn plain(value: &Value) -> String {

@@ -5,24 +5,10 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 /// The names of each column in lowercase and without separators, the best first.
-const EMBEDDING_NAMES: [&str; 7] = ["embedding", "embeddings", "vector", "vectors", "emb", "vec", "embed"];
-const TEXT_NAMES: [&str; 13] = [
-    "text",
-    "query",
-    "question",
-    "prompt",
-    "querytext",
-    "request",
-    "utterance",
-    "sentence",
-    "input",
-    "message",
-    "content",
-    "document",
-    "texts",
-];
-const LABEL_NAMES: [&str; 9] =
-    ["label", "labels", "answerlabel", "answerid", "intent", "answer", "answers", "category", "class"];
+const EMBEDDING_NAMES: &str = "embedding embeddings vector vectors emb vec embed";
+const TEXT_NAMES: &str =
+    "text query question prompt querytext request utterance sentence input message content document texts";
+const LABEL_NAMES: &str = "label labels answerlabel answerid intent answer answers category class";
 
 /// The fewest numbered columns that are taken for an embedding, unless their name says so.
 const NUMBERED_COUNT_MIN: usize = 8;
@@ -52,31 +38,25 @@ impl Fields {
     pub(super) fn find(names: &[String], columns: &QueryColumns) -> Option<Fields> {
         let folded_names: Vec<String> = names.iter().map(|name| folded(name)).collect();
         let position = |wanted: &str| folded_names.iter().position(|name| name == wanted && !name.is_empty());
-        let find = |given: &Option<String>, known: &[&str]| match given {
+        let find = |given: &Option<String>, known: &str| match given {
             Some(name) => position(&folded(name)),
-            None => known.iter().find_map(|name| position(name)),
+            None => known.split(' ').find_map(position),
         };
         // Such as `ada_embedding`. A name with other characters is a title, or a row split at the wrong separator.
         let is_qualified = |index: &usize| {
             names[*index].chars().all(|one| one.is_alphanumeric() || "_.-".contains(one))
-                && EMBEDDING_NAMES[..3].iter().any(|ending| folded_names[*index].ends_with(ending))
+                && EMBEDDING_NAMES.split(' ').take(3).any(|ending| folded_names[*index].ends_with(ending))
         };
         let qualified: Vec<usize> = (0..names.len()).filter(is_qualified).collect();
-        let (embedding, is_ambiguous) = match find(&columns.embedding, &EMBEDDING_NAMES) {
+        let given = columns.embedding.as_deref().map(folded);
+        // Without an ID, `values` could be anything.
+        let of_pinecone = position("id").and(position("values")).filter(|_| given.is_none());
+        let (embedding, is_ambiguous) = match find(&columns.embedding, EMBEDDING_NAMES) {
             Some(index) => (vec![index], folded_names[index + 1..].contains(&folded_names[index])),
-            None if columns.embedding.is_none() && !qualified.is_empty() => {
-                (vec![qualified[0]], qualified.len() > 1)
-            }
-            None => numbered(&folded_names, columns.embedding.as_deref().map(folded).as_deref()).or_else(
-                || {
-                    // As Pinecone names them. Without an ID, `values` could be anything.
-                    let index =
-                        position("id").and(position("values")).filter(|_| columns.embedding.is_none())?;
-                    Some((vec![index], false))
-                },
-            )?,
+            None if given.is_none() && !qualified.is_empty() => (vec![qualified[0]], qualified.len() > 1),
+            None => numbered(&folded_names, given.as_deref()).or(of_pinecone.map(|at| (vec![at], false)))?,
         };
-        let (text, label) = (find(&columns.text, &TEXT_NAMES), find(&columns.label, &LABEL_NAMES));
+        let (text, label) = (find(&columns.text, TEXT_NAMES), find(&columns.label, LABEL_NAMES));
         Some(Fields { embedding, is_ambiguous, text, label })
     }
 }
@@ -91,7 +71,9 @@ fn numbered(names: &[String], given_prefix: Option<&str>) -> Option<(Vec<usize>,
         }
     }
     let is_embedding = |(prefix, columns): &(&str, BTreeMap<usize, usize>)| {
-        let is_named = given_prefix.is_some() || *prefix == "e" || EMBEDDING_NAMES.contains(prefix);
+        let is_named = given_prefix.is_some()
+            || *prefix == "e"
+            || EMBEDDING_NAMES.split(' ').any(|name| name == *prefix);
         let first = columns.keys().next().copied().filter(|first| *first <= 1);
         given_prefix.is_none_or(|given| given == *prefix)
             && columns.len() >= if is_named { 2 } else { NUMBERED_COUNT_MIN }
@@ -104,7 +86,8 @@ fn numbered(names: &[String], given_prefix: Option<&str>) -> Option<(Vec<usize>,
 /// Whether `name` is that of a query's text, and unusual in a log.
 pub(super) fn is_query_text(name: &str) -> bool {
     let name = folded(name);
-    TEXT_NAMES.contains(&&*name) && !["request", "input", "message", "content"].contains(&&*name)
+    TEXT_NAMES.split(' ').any(|known| known == name)
+        && !["request", "input", "message", "content"].contains(&&*name)
 }
 
 /// `Answer ID`, `answer_id` and `answerId` are the same name.

@@ -1,7 +1,7 @@
 //! Detects how a file holds queries, and says why it has none.
 
 use ceiling_queries::parse_embedding;
-use ceiling_tables::internal::{Lines, Table, excerpt};
+use ceiling_tables::internal::{Table, excerpt};
 use serde_json::Value;
 
 use super::containers::{self, Content};
@@ -44,10 +44,10 @@ pub(super) fn explained(error: FileError, content: &mut dyn Content, options: &R
 /// Whether the first object, or a possible header, has a name such as `query`.
 fn has_texts(content: &mut dyn Content) -> Option<bool> {
     containers::check_is_text(&containers::head(content.open().ok()?).ok()?).ok()?;
-    if let Next::Document(object) = Documents::new(Lines::new(content.open().ok()?)).advance().ok()? {
+    if let Next::Document(object) = Documents::new(content.lines().ok()?).advance().ok()? {
         return Some(object.as_object()?.keys().any(|key| is_query_text(key)));
     }
-    let headers = Table::headers(&mut Lines::new(content.open().ok()?));
+    let headers = Table::headers(&mut content.lines().ok()?);
     Some(headers.iter().flat_map(|(_, names)| names).any(|name| is_query_text(name)))
 }
 
@@ -62,10 +62,10 @@ pub(super) enum Syntax {
 /// `None` if the content has no embeddings.
 pub(super) fn syntax(content: &mut dyn Content, columns: &QueryColumns) -> Option<Syntax> {
     containers::check_is_text(&containers::head(content.open().ok()?).ok()?).ok()?;
-    let first_byte = first_byte(Lines::new(content.open().ok()?)).ok()?;
+    let first_byte = first_byte(content.lines().ok()?).ok()?;
     // JSON may start with a comment or a Markdown fence, and so may a table.
     if b"{[#/`".contains(&first_byte) {
-        let mut documents = Documents::new(Lines::new(content.open().ok()?));
+        let mut documents = Documents::new(content.lines().ok()?);
         let has_embedding = |(names, _): &(Vec<String>, Vec<&Value>)| Fields::find(names, columns).is_some();
         for _ in 0..PROBE_COUNT {
             match documents.advance().ok()? {
@@ -82,7 +82,7 @@ pub(super) fn syntax(content: &mut dyn Content, columns: &QueryColumns) -> Optio
     {
         return Some(Syntax::Table(names));
     }
-    let mut lines = Lines::new(content.open().ok()?);
+    let mut lines = content.lines().ok()?;
     while first_byte != b'{' && columns.embedding.is_none() && lines.advance().ok()? {
         if !lines.bytes().starts_with(b"#") {
             return is_bare(&lines.text()).then_some(Syntax::Bare);
@@ -92,7 +92,7 @@ pub(super) fn syntax(content: &mut dyn Content, columns: &QueryColumns) -> Optio
 }
 
 fn header(content: &mut dyn Content, columns: &QueryColumns) -> Option<Vec<String>> {
-    let headers = Table::headers(&mut Lines::new(content.open().ok()?)).into_iter();
+    let headers = Table::headers(&mut content.lines().ok()?).into_iter();
     let headers =
         headers.filter(|(_, names)| Fields::find(names, columns).is_some() && !is_bare(&names.join(" ")));
     // A single field may be a title.

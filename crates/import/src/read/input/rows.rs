@@ -2,7 +2,7 @@
 
 use std::io::BufRead;
 
-use ceiling_tables::internal::{Lines, Table, TableDefect};
+use ceiling_tables::internal::{Table, TableDefect};
 use serde_json::{Map, Value};
 
 use super::containers::Content;
@@ -10,7 +10,9 @@ use super::detection::is_header;
 use super::file_error::FileError;
 use crate::read::clock::slash_date_prefix;
 use crate::read::fields::decoded;
-use crate::read::formats::{Dates, ReadOptions, Reader, Tables, advance, decimal_marks, read_jobs};
+use crate::read::formats::{
+    Dates, DecimalMarks, ReadOptions, Reader, Rows, Tables, decimal_marks, read_jobs,
+};
 use crate::read::record::{Record, Span};
 
 /// Reads a table. If its dates have slashes, it may be read again with the day first.
@@ -20,42 +22,31 @@ pub(super) fn read(
     options: &ReadOptions,
     record: &mut Record,
 ) -> Result<(), FileError> {
-    let mut options = options.clone();
+    let mut marks = DecimalMarks::new();
     if matches!(reader.tables, Tables::Jobs) {
         check_length(content)?;
-        let mut lines = Lines::new(content.open()?);
-        let table = open(reader, &mut lines, &options)?;
-        options.decimal_marks = decimal_marks(table, &mut lines, &options, record);
+        marks = decimal_marks(&mut open(reader, content, options)?, options, record);
     }
     let before = (record.spans.len(), record.read_count, record.left_out.clone());
     let mut read = |options: &ReadOptions| -> Result<(Dates, i64), FileError> {
         record.spans.truncate(before.0);
         (record.read_count, record.left_out) = (before.1, before.2.clone());
-        let mut lines = Lines::new(content.open()?);
-        let table = open(reader, &mut lines, options)?;
+        let rows = &mut open(reader, content, options)?;
         let dates = match reader.tables {
-            Tables::Jobs => read_jobs(
-                table,
-                &mut lines,
-                &options.columns,
-                &options.clock,
-                &options.decimal_marks,
-                record,
-            )?,
-            Tables::Own { read, .. } => read(table, &mut lines, options, record).map(|()| Dates::AsRead)?,
-            _ => read_objects(reader, table, &mut lines, options, record)?,
+            Tables::Jobs => read_jobs(rows, options, &marks, record)?,
+            Tables::Own(_, read) => read(rows, options, record).map(|()| Dates::AsRead)?,
+            _ => read_objects(reader, rows, options, record)?,
         };
         Ok((dates, length_ns(&record.spans[before.0..])))
     };
-    let (dates, month_first_ns) = read(&options)?;
+    let (dates, month_first_ns) = read(options)?;
     if dates == Dates::AsRead {
         return Ok(());
     }
-    let (_, day_first_ns) =
-        read(&ReadOptions { clock: options.clock.clone().with_day_first(), ..options.clone() })?;
+    let (_, day_first_ns) = read(&ReadOptions { clock: options.clock.with_day_first(), ..options.clone() })?;
     // Reading days as months spreads the dates out, so choose the order that gives the shorter time range.
     if dates == Dates::Unclear && month_first_ns < day_first_ns {
-        read(&options)?;
+        read(options)?;
     }
     if dates == Dates::Unclear && month_first_ns != day_first_ns {
         let order = if month_first_ns < day_first_ns { "month/day/year" } else { "day/month/year" };
@@ -77,15 +68,18 @@ fn check_length(content: &mut dyn Content) -> Result<(), FileError> {
         count += 1;
     }
     let help = "import a shorter period, such as the busiest day";
-    if count > LINE_COUNT_MAX {
-        Err(FileError::new("the job log has more than 16,000,000 lines", help))
-    } else {
-        Ok(())
-    }
+    let error = FileError::new("the job log has more than 16,000,000 lines", help);
+    if count > LINE_COUNT_MAX { Err(error) } else { Ok(()) }
 }
 
-fn open(reader: &Reader, lines: &mut Lines<'_>, options: &ReadOptions) -> Result<Table, TableDefect> {
-    Table::open(lines, |names| is_header(reader, names, options).then(|| (0..names.len()).collect()))
+fn open<'c>(
+    reader: &Reader,
+    content: &'c mut dyn Content,
+    options: &ReadOptions,
+) -> Result<Rows<'c>, FileError> {
+    let mut lines = content.lines()?;
+    let numbers = |names: &[String]| is_header(reader, names, options).then(|| (0..names.len()).collect());
+    Ok(Rows { table: Table::open(&mut lines, numbers)?, lines })
 }
 
 /// The time from the first start to the last end.
@@ -97,13 +91,13 @@ fn length_ns(spans: &[Span]) -> i64 {
 /// Converts each row to the JSON object that the format's parser reads.
 fn read_objects(
     reader: &Reader,
-    mut table: Table,
-    lines: &mut Lines<'_>,
+    rows: &mut Rows<'_>,
     options: &ReadOptions,
     record: &mut Record,
 ) -> Result<Dates, TableDefect> {
-    let (names, mut parser, mut dates) = (table.names().to_vec(), (reader.parser)(""), None);
-    while advance(&mut table, lines, record)? {
+    let (mut parser, mut dates) = ((reader.parser)(""), None);
+    while rows.advance(record)? {
+        let table = &rows.table;
         let mut value = |name: &str, text: &str| {
             match slash_date_prefix(text).filter(|_| name.to_lowercase().contains("time")) {
                 Some((13.., _)) => dates = Some(Dates::DayFirst),
@@ -127,7 +121,7 @@ fn read_objects(
             }
         };
         let fields =
-            names.iter().enumerate().map(|(index, name)| (name.trim(), value(name, table.field(index))));
+            table.names().iter().zip(0..).map(|(name, at)| (name.trim(), value(name, table.field(at))));
         parser.read(&nested(fields), options, record);
     }
     parser.finish(record);

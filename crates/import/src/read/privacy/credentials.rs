@@ -1,6 +1,7 @@
 //! Finds API keys, tokens and passwords in a text.
 
 use std::ops::Range;
+use std::sync::LazyLock;
 
 /// The starts of keys that no name shares.
 const PREFIXES: &str = "sk- sk_live_ sk_test_ rk_live_ rk_test_ pk_live_ whsec_ ghp_ gho_ ghu_ ghs_ ghr_ github_pat_ \
@@ -9,23 +10,11 @@ const PREFIXES: &str = "sk- sk_live_ sk_test_ rk_live_ rk_test_ pk_live_ whsec_ 
 const SHARED_PREFIXES: &str =
     "AKIA ASIA eyJ SG. hf_ sk_ r8_ fw_ ls__ npm_ pypi- xai- pplx- csk- key- api- pat- dapi";
 /// The endings of a label whose value is a credential.
-const LABELS: [&str; 15] = [
-    "password",
-    "passwd",
-    "pwd",
-    "passphrase",
-    "secret",
-    "apikey",
-    "api_key",
-    "api-key",
-    "secret_key",
-    "access_key",
-    "private_key",
-    "_token",
-    "-token",
-    "authorization",
-    "cookie",
-];
+static LABELS: LazyLock<Vec<&str>> = LazyLock::new(|| {
+    let labels = "password passwd pwd passphrase secret apikey api_key api-key secret_key access_key private_key \
+        _token -token authorization cookie";
+    labels.split(' ').collect()
+});
 /// The endings of a label whose value may also be a plain word, as in `token refresh`.
 const SHARED_LABELS: [&str; 8] =
     ["token", "key", "auth", "pass", "credential", "credentials", "sig", "signature"];

@@ -1,4 +1,5 @@
-//! What a test of a language model shows in addition to response times: tokens, and the time to the first one.
+//! What a test of a language model shows in addition to response times: tokens, the time to the first one, and the
+//! settings of its server.
 
 use crate::common::Sample;
 
@@ -25,8 +26,7 @@ pub(crate) struct Lengths {
     pub(crate) output: f64,
 }
 
-/// One call.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct GeneratedCall {
     pub(crate) start_s: f64,
     pub(crate) lengths: Lengths,
@@ -44,6 +44,25 @@ pub(crate) struct Generation {
     pub(crate) first_token_s: f64,
     /// The calls in order of their start. Empty unless the test has all of them with their times.
     pub(crate) calls: Vec<GeneratedCall>,
+}
+
+/// What is known of a server without a fit: from the command line, or from its settings.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub(crate) struct KnownServer {
+    pub(crate) replica_count: Option<u32>,
+    pub(crate) kv_tokens: Option<u32>,
+    pub(crate) running_max: Option<u32>,
+}
+
+impl KnownServer {
+    /// Adds the values of `other` that are not set.
+    pub(crate) fn or(self, other: KnownServer) -> KnownServer {
+        KnownServer {
+            replica_count: self.replica_count.or(other.replica_count),
+            kv_tokens: self.kv_tokens.or(other.kv_tokens),
+            running_max: self.running_max.or(other.running_max),
+        }
+    }
 }
 
 impl Lengths {
@@ -68,28 +87,13 @@ impl Generation {
 
     /// Like [`Generation::from_means`], for single calls.
     pub(crate) fn from_calls(tool: Tool, calls: Vec<GeneratedCall>) -> Option<Generation> {
-        let mean = |value: fn(&GeneratedCall) -> Option<f64>| {
-            Some(
-                calls
-                    .iter()
-                    .filter(|call| call.latency_s.is_some())
-                    .filter_map(value)
-                    .collect::<Sample>()
-                    .mean()?
-                    .mean,
-            )
-        };
-        let [input, cached, output] = [
-            mean(|call| Some(call.lengths.input)),
-            mean(|call| Some(call.lengths.cached)),
-            mean(|call| Some(call.lengths.output)),
-        ];
-        let means = Generation::from_means(
-            tool,
-            Lengths::new(input, cached, output),
-            mean(|call| call.first_token_s),
-        )?;
-        Some(means.with_calls(calls))
+        let answered = || calls.iter().filter(|call| call.latency_s.is_some());
+        let mean = |values: Sample| Some(values.mean()?.mean);
+        let tokens = |count: fn(Lengths) -> f64| mean(answered().map(|call| count(call.lengths)).collect());
+        let lengths =
+            Lengths::new(tokens(|one| one.input), tokens(|one| one.cached), tokens(|one| one.output));
+        let first_token_s = mean(answered().filter_map(|call| call.first_token_s).collect());
+        Some(Generation::from_means(tool, lengths, first_token_s)?.with_calls(calls))
     }
 
     pub(crate) fn with_calls(self, mut calls: Vec<GeneratedCall>) -> Generation {

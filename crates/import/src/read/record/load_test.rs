@@ -16,6 +16,7 @@ pub(crate) const FAILURE_RATIO_MIN: f64 = 0.01;
 pub(crate) const LOAD_MAX: f64 = 1e6;
 /// A generator has kept its rate if it has reached at least this fraction of it.
 pub(crate) const KEPT_RATIO: f64 = 0.8;
+
 /// One run of a load generator.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct LoadTest {
@@ -44,7 +45,6 @@ pub(crate) struct LoadTest {
     pub(crate) requests: Vec<TimedRequest>,
 }
 
-/// One request of a test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct TimedRequest {
     pub(crate) start_ns: i64,
@@ -236,14 +236,10 @@ impl LoadTest {
         }
         let (coarse, fine) = if self.resolution < other.resolution { (self, other) } else { (other, self) };
         let count = coarse.whole.request_count() as f64;
-        let last_hz = fine
-            .loads()
-            .last()
-            .filter(|_| fine.resolution == Resolution::Seconds)
-            .map_or(0.0, |last| last.request_hz);
+        let last = fine.loads().last().filter(|_| fine.resolution == Resolution::Seconds);
+        let unwritten_count = UNWRITTEN_S_MAX * last.map_or(0.0, |last| last.request_hz);
         let missing_count = count - fine.whole.request_count() as f64;
-        (-0.05 * count..=(0.05 * count).max(UNWRITTEN_S_MAX * last_hz).min(0.5 * count))
-            .contains(&missing_count)
+        (-0.05 * count..=(0.05 * count).max(unwritten_count).min(0.5 * count)).contains(&missing_count)
             && is_near(own.mean_s(), others.mean_s(), 0.05 + missing_count.max(0.0) / count)
             && is_near(own.request_hz, others.request_hz, 0.25)
     }

@@ -3,7 +3,6 @@
 //! A span takes about 100 bytes. Names are interned, and prompts, responses and paths are not stored.
 
 mod generation;
-mod known_server;
 mod load_test;
 mod overlap;
 mod repetition;
@@ -14,8 +13,9 @@ mod unlike_tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-pub(crate) use self::generation::{CALL_COUNT_MAX, GeneratedCall, Generation, Lengths, Tool, levels};
-pub(crate) use self::known_server::KnownServer;
+pub(crate) use self::generation::{
+    CALL_COUNT_MAX, GeneratedCall, Generation, KnownServer, Lengths, Tool, levels,
+};
 pub(crate) use self::load_test::{
     DURATION_S_MAX, DURATION_S_MIN, FAILURE_RATIO_MIN, Failures, KEPT_RATIO, LOAD_MAX, Load, LoadTest,
     Pacing, Resolution, TimedRequest, interpolated, is_near, refuse_empty,
@@ -327,7 +327,7 @@ impl Record {
         let count = self.spans.len();
         self.spans.sort_unstable_by_key(|span| (span.trace, span.id, span.start_ns, span.end_ns));
         self.spans.dedup_by_key(|span| (span.trace, span.id));
-        (self.spans.len()..count).for_each(|_| self.skip(LeftOut::Twice));
+        self.skip_all(LeftOut::Twice, count - self.spans.len());
     }
 
     /// Prepares [`Record::detail`].
@@ -370,7 +370,7 @@ const TIMES_NS: RangeInclusive<i64> = -YEAR_NS..=i64::MAX / 2;
 
 /// Hashes an ID of any format. Returns zero if the ID is empty or all zeros.
 pub(crate) fn id_of(text: &str) -> u64 {
-    if text.is_empty() || text.bytes().all(|byte| byte == b'0') {
+    if text.bytes().all(|byte| byte == b'0') {
         return 0;
     }
     // FNV-1a. Among a million 64-bit IDs, the probability of a collision is about 1 in 40 million.

@@ -32,7 +32,6 @@ pub(crate) fn remove_repeated_jobs(record: &mut Record) {
             before(spans[repeats[repeats.len() - 1]].start_ns + 1) - before(spans[repeats[0]].start_ns);
         repeats.iter().for_each(|at| is_repeat[*at] = 2 * repeats.len() > count);
     }
-    is_repeat.iter().filter(|is_repeat| **is_repeat).for_each(|_| record.skip(LeftOut::Twice));
     let mut is_repeat = is_repeat.into_iter();
-    record.spans.retain(|_| is_repeat.next() == Some(false));
+    record.skip_spans(LeftOut::Twice, &mut |_| is_repeat.next() == Some(true));
 }

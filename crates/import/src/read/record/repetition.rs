@@ -45,17 +45,10 @@ impl std::fmt::Debug for Inputs {
 
 impl Inputs {
     /// Takes the input of a span, unless one of a span that encloses or precedes it is known.
-    pub(crate) fn offer(
-        &mut self,
-        trace: u64,
-        (start_ns, end_ns): (i64, i64),
-        problem: impl FnOnce() -> Option<Problem>,
-    ) {
-        let position = (start_ns, end_ns.saturating_neg());
-        if self.0.get(&trace).is_some_and(|known| known.position <= position) {
-            return;
-        }
-        if let Some(problem) = problem() {
+    pub(crate) fn offer(&mut self, trace: u64, period_ns: (i64, i64), problem: &dyn Fn() -> Option<Problem>) {
+        let position = (period_ns.0, period_ns.1.saturating_neg());
+        let is_outermost = self.0.get(&trace).is_none_or(|known| position < known.position);
+        if is_outermost && let Some(problem) = problem() {
             self.0.insert(trace, Input { position, problem: Some(problem) });
         }
     }
@@ -85,11 +78,8 @@ impl Inputs {
         let similarity_min = Policy::default().similarity_min;
         for (index, (input, avoidable)) in inputs.iter().enumerate().skip(first) {
             let Some(Problem(hash, signature)) = input.problem else { continue };
-            let recent = || {
-                inputs[index.saturating_sub(RECENT_COUNT)..index]
-                    .iter()
-                    .filter_map(|(input, _)| input.problem)
-            };
+            let recent =
+                || inputs[index.saturating_sub(RECENT_COUNT)..index].iter().filter_map(|one| one.0.problem);
             let is_similar = |other| signature.similarity(other) >= similarity_min;
             if recent().any(|Problem(other, _)| other == hash) {
                 identical.push(*avoidable);
@@ -129,10 +119,8 @@ struct Work {
 impl Work {
     /// The calls and the tokens that a reuse avoids. It makes one call, with the first prompt.
     fn avoidable(&self) -> [f64; 2] {
-        [
-            self.call_count.saturating_sub(1).into(),
-            self.tokens - self.first.map_or(0.0, |(_, input)| input.into()),
-        ]
+        let first_tokens = self.first.map_or(0.0, |(_, input)| input.into());
+        [self.call_count.saturating_sub(1).into(), self.tokens - first_tokens]
     }
 }
 
@@ -143,10 +131,10 @@ fn works(spans: &[Span]) -> BTreeMap<u64, Work> {
         let work = works.entry(span.trace).or_insert(Work { start_ns: span.start_ns, ..Work::default() });
         work.start_ns = work.start_ns.min(span.start_ns);
         if span.kind == SpanKind::Model {
-            let (own, tokens) =
-                ((span.start_ns, span.tokens.0), f64::from(span.tokens.0) + f64::from(span.tokens.1));
-            let first = Some(work.first.map_or(own, |first| first.min(own)));
-            *work = Work { call_count: work.call_count + 1, tokens: work.tokens + tokens, first, ..*work };
+            let own = (span.start_ns, span.tokens.0);
+            work.first = Some(work.first.map_or(own, |first| first.min(own)));
+            work.call_count += 1;
+            work.tokens += f64::from(span.tokens.0) + f64::from(span.tokens.1);
         }
     }
     works
@@ -156,15 +144,11 @@ impl Problem {
     /// Returns `None` for a text without letters or digits.
     pub(crate) fn from_text(text: &str) -> Option<Problem> {
         let text = Some(text.trim()).filter(|text| text.contains(char::is_alphanumeric))?;
-        let signature = match text.len() > 2 * END_BYTES {
-            true => {
-                let (head, tail) =
-                    (text.floor_char_boundary(END_BYTES), text.floor_char_boundary(text.len() - END_BYTES));
-                Signature::of_context(&format!("{} {}", &text[..head], &text[tail..]))
-            }
-            false => Signature::of_context(text),
-        };
-        Some(Problem(id_of(text), signature))
+        let ends = (text.len() > 2 * END_BYTES).then(|| {
+            let [head, tail] = [END_BYTES, text.len() - END_BYTES].map(|at| text.floor_char_boundary(at));
+            format!("{} {}", &text[..head], &text[tail..])
+        });
+        Some(Problem(id_of(text), Signature::of_context(ends.as_deref().unwrap_or(text))))
     }
 
     /// Parses what [`Display`](std::fmt::Display) writes.

@@ -1,6 +1,6 @@
 //! Counts the entries of the input that are skipped, and describes them.
 
-use super::Record;
+use super::{Record, Span};
 
 /// The prefixes of the notes about unreadable timestamps and durations.
 pub(crate) const UNREADABLE: [&str; 2] = ["times such as", "durations such as"];
@@ -35,41 +35,46 @@ pub enum LeftOut {
 impl LeftOut {
     /// Returns the key of this reason in the `left_out` object of the JSON report.
     pub fn words(self) -> &'static str {
-        match self {
-            LeftOut::Unreadable => "could not be read",
-            LeftOut::WithoutTime => "have no time",
-            LeftOut::Twice => "are there twice",
-            LeftOut::Cancelled => "were cancelled",
-            LeftOut::NeverBegan => "never began",
-            LeftOut::NeverEnded => "were not done at the end of the record",
-            LeftOut::Backwards => "end before they begin",
-            LeftOut::TooLong => "last for more than a year",
-            LeftOut::Unfinished => "belong to work of which the beginning or the end is missing",
-            LeftOut::Aside => "tell nothing of work",
-        }
+        self.texts().0
     }
 
-    /// Returns the phrase that follows a count in messages, as in "3 unreadable".
-    fn label(self) -> &'static str {
+    /// The key in the JSON report, and the phrase that follows a count in messages, as in "3 unreadable".
+    fn texts(self) -> (&'static str, &'static str) {
         match self {
-            LeftOut::Unreadable => "unreadable",
-            LeftOut::WithoutTime => "without a valid time",
-            LeftOut::Twice => "duplicated",
-            LeftOut::Cancelled => "canceled",
-            LeftOut::NeverBegan => "never started",
-            LeftOut::NeverEnded => "unfinished at the end of the recording",
-            LeftOut::Backwards => "with the end before the start",
-            LeftOut::TooLong => "longer than a year",
-            LeftOut::Unfinished => "from incomplete workflows",
-            LeftOut::Aside => "not relevant to the workload",
+            LeftOut::Unreadable => ("could not be read", "unreadable"),
+            LeftOut::WithoutTime => ("have no time", "without a valid time"),
+            LeftOut::Twice => ("are there twice", "duplicated"),
+            LeftOut::Cancelled => ("were cancelled", "canceled"),
+            LeftOut::NeverBegan => ("never began", "never started"),
+            LeftOut::NeverEnded => {
+                ("were not done at the end of the record", "unfinished at the end of the recording")
+            }
+            LeftOut::Backwards => ("end before they begin", "with the end before the start"),
+            LeftOut::TooLong => ("last for more than a year", "longer than a year"),
+            LeftOut::Unfinished => {
+                ("belong to work of which the beginning or the end is missing", "from incomplete workflows")
+            }
+            LeftOut::Aside => ("tell nothing of work", "not relevant to the workload"),
         }
     }
 }
 
 impl Record {
-    /// Counts one entry as skipped.
     pub(crate) fn skip(&mut self, reason: LeftOut) {
-        *self.left_out.entry(reason).or_default() += 1;
+        self.skip_all(reason, 1);
+    }
+
+    pub(crate) fn skip_all(&mut self, reason: LeftOut, count: usize) {
+        if count > 0 {
+            *self.left_out.entry(reason).or_default() += count as u64;
+        }
+    }
+
+    /// Removes the spans for which `is_skipped` holds, and returns their number.
+    pub(crate) fn skip_spans(&mut self, reason: LeftOut, is_skipped: &mut dyn FnMut(&Span) -> bool) -> usize {
+        let count = self.spans.extract_if(.., |span| is_skipped(span)).count();
+        self.skip_all(reason, count);
+        count
     }
 
     /// Counts one entry as read and skipped.
@@ -90,15 +95,12 @@ impl Record {
     /// Returns `true` if too few entries are usable to represent the input. Unreadable lines, irrelevant entries,
     /// duplicates and canceled jobs do not count against it.
     pub(crate) fn has_too_few_usable(&self) -> bool {
-        let invalid_reasons = [
-            LeftOut::WithoutTime,
-            LeftOut::NeverBegan,
-            LeftOut::NeverEnded,
-            LeftOut::Backwards,
-            LeftOut::TooLong,
-            LeftOut::Unfinished,
-        ];
-        let lost: u64 = invalid_reasons.iter().filter_map(|reason| self.left_out.get(reason)).sum();
+        use LeftOut::{Aside, Cancelled, Twice, Unreadable};
+        let invalid = self
+            .left_out
+            .iter()
+            .filter(|(reason, _)| ![Unreadable, Aside, Twice, Cancelled].contains(reason));
+        let lost: u64 = invalid.map(|(_, count)| count).sum();
         lost >= LOST_MIN && self.used_count() * LOST_MIN < lost
     }
 
@@ -118,7 +120,7 @@ impl Record {
             Some(first) if *reason == LeftOut::Unreadable => {
                 (*count, format!("{count} unreadable (first: {first})"))
             }
-            _ => (*count, format!("{count} {}", reason.label())),
+            _ => (*count, format!("{count} {}", reason.texts().1)),
         };
         let outside = Some(self.outside_count).filter(|count| *count > 0);
         let outside = outside.map(|count| (count, format!("{count} outside any request")));
@@ -133,7 +135,7 @@ impl Record {
     pub fn counts(&self) -> String {
         let mut text = format!("{} read, {} used", self.read_count, self.used_count());
         for (reason, count) in &self.left_out {
-            text += &format!(", {count} {}", reason.label());
+            text += &format!(", {count} {}", reason.texts().1);
         }
         text
     }

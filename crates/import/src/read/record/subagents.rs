@@ -2,14 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Record;
-use super::skipped::LeftOut;
+use super::{DEPTH_MAX, LeftOut, Record};
 
 /// The difference of times that still counts as simultaneous.
 const SLACK_NS: i64 = 2_000_000_000;
-/// The most calls that are considered as the parent of a subagent, and the deepest nesting of subagents.
+/// The most calls that are considered as the parent of a subagent.
 const CANDIDATE_COUNT_MAX: usize = 256;
-const DEPTH_MAX: usize = 64;
 
 /// A span of a transcript that may start a subagent, or the turn of a subagent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,18 +40,17 @@ pub(crate) struct Subagents {
 impl Subagents {
     pub(crate) fn join(mut self, record: &mut Record) {
         self.remove_copies(record);
-        if self.turns.len() < self.calls.len() {
+        let count = self.calls.len();
+        if let missing_count @ 1.. = count.saturating_sub(self.turns.len()) {
             record.warn(format!(
-                "{} of {} subagents have no transcript, so their model calls are missing; import the whole directory",
-                self.calls.len() - self.turns.len(),
-                self.calls.len()
+                "{missing_count} of {count} subagents have no transcript, so their model calls are missing; import the \
+                 whole directory"
             ));
         }
         // Without the transcript of any lead, each subagent is a request.
         let own: BTreeSet<u64> = self.turns.iter().map(|turn| turn.trace).collect();
-        if own.is_empty()
-            || self.callers.iter().all(|caller| own.contains(&caller.trace)) && self.calls.is_empty()
-        {
+        let has_lead = self.callers.iter().any(|caller| !own.contains(&caller.trace));
+        if own.is_empty() || !has_lead && self.calls.is_empty() {
             return;
         }
         self.calls.sort_unstable();
@@ -64,29 +61,24 @@ impl Subagents {
             record.spans.iter().map(|span| (span.trace, span.session)).collect();
         let top = |trace: &u64| {
             let above = |trace: &u64| parents.get(trace).map(|(call, _)| call.trace);
-            let top = std::iter::successors(Some(*trace), above).take(DEPTH_MAX).last()?;
+            let top = std::iter::successors(Some(*trace), above).take(DEPTH_MAX as usize).last()?;
             Some((*trace, (top, *sessions.get(&top)?))).filter(|_| !parents.contains_key(&top))
         };
         let traces: BTreeMap<u64, (u64, u64)> = parents.keys().filter_map(top).collect();
-        let has_lead = self.callers.iter().any(|caller| !own.contains(&caller.trace));
         let is_orphan = |trace: u64| has_lead && own.contains(&traces.get(&trace).map_or(trace, |top| top.0));
         // A call that returns at once lasts as long as its subagent, which then works in the background.
         let mut ends_ns: BTreeMap<u64, i64> = BTreeMap::new();
         for (call, turn) in parents.values().filter(|(call, _)| call.id != call.trace) {
-            ends_ns
-                .entry(call.id)
-                .and_modify(|end_ns| *end_ns = turn.end_ns.max(*end_ns))
-                .or_insert(turn.end_ns);
+            let end_ns = ends_ns.entry(call.id).or_insert(turn.end_ns);
+            *end_ns = turn.end_ns.max(*end_ns);
         }
-        let count = record.spans.len();
-        record.spans.retain_mut(|span| {
+        for span in &mut record.spans {
             span.end_ns = span.end_ns.max(ends_ns.get(&span.id).copied().unwrap_or(i64::MIN));
             if let Some((call, _)) = parents.get(&span.id).filter(|_| traces.contains_key(&span.id)) {
                 span.parent = call.id;
             }
-            !is_orphan(span.trace)
-        });
-        (record.spans.len()..count).for_each(|_| record.skip(LeftOut::Unfinished));
+        }
+        record.skip_spans(LeftOut::Unfinished, &mut |span| is_orphan(span.trace));
         record.move_traces(&traces);
     }
 
@@ -102,9 +94,9 @@ impl Subagents {
         let mut copied: BTreeSet<u64> =
             copies.iter().map(|(_, trace, id)| if own.contains(trace) { *id } else { *trace }).collect();
         copied.extend(inline.map(|(_, trace, _)| trace));
-        let count = record.spans.len();
-        record.spans.retain(|span| !copied.contains(&span.id) && !copied.contains(&span.trace));
-        (record.spans.len()..count).for_each(|_| record.skip(LeftOut::Twice));
+        record.skip_spans(LeftOut::Twice, &mut |span| {
+            [span.id, span.trace].iter().any(|id| copied.contains(id))
+        });
         for links in [&mut self.turns, &mut self.calls] {
             links.retain(|link| !copied.contains(&link.trace));
         }
@@ -112,31 +104,22 @@ impl Subagents {
 
     /// The call that names the subagent, or else the one closest in time, or else the turn in progress.
     fn parent_of(&self, turn: &Link) -> Option<Link> {
-        let in_progress = |all: &[Link]| {
-            let count = all.partition_point(|one| {
-                (one.family, one.start_ns) <= (turn.family, turn.start_ns.saturating_add(SLACK_NS))
-            });
-            let of_family = all[..count]
-                .iter()
+        let latest = (turn.family, turn.start_ns.saturating_add(SLACK_NS));
+        let is_open =
+            |one: &Link| one.end_ns.saturating_add(SLACK_NS) >= turn.start_ns && one.trace != turn.trace;
+        let [calls, mut callers] = [&self.calls, &self.callers].map(|all| {
+            let earlier =
+                all[..all.partition_point(|one| (one.family, one.start_ns) <= latest)].iter().copied();
+            earlier
                 .rev()
                 .take(CANDIDATE_COUNT_MAX)
-                .take_while(|one| one.family == turn.family);
-            of_family
-                .filter(|one| one.end_ns.saturating_add(SLACK_NS) >= turn.start_ns && one.trace != turn.trace)
-                .copied()
-                .collect()
+                .take_while(|one| one.family == turn.family)
+                .filter(is_open)
+        });
+        let offset_ns = |call: &Link| {
+            call.start_ns.abs_diff(turn.start_ns).saturating_add(call.end_ns.abs_diff(turn.end_ns))
         };
-        let [calls, callers]: [Vec<Link>; 2] = [in_progress(&self.calls), in_progress(&self.callers)];
-        let rank = |call: &Link| {
-            (
-                call.agent == 0,
-                call.start_ns.abs_diff(turn.start_ns).saturating_add(call.end_ns.abs_diff(turn.end_ns)),
-            )
-        };
-        let call = calls
-            .into_iter()
-            .filter(|call| call.agent == 0 || [0, call.agent].contains(&turn.agent))
-            .min_by_key(rank);
-        call.or(callers.first().copied())
+        let calls = calls.filter(|call| call.agent == 0 || [0, call.agent].contains(&turn.agent));
+        calls.min_by_key(|call| (call.agent == 0, offset_ns(call))).or_else(|| callers.next())
     }
 }

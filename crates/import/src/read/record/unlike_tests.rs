@@ -8,9 +8,8 @@ const DIFFERENCE_RATIO_MAX: f64 = 0.15;
 /// Removes the bursts among tests with a rate, and the faster tests if tests at one load disagree.
 pub(crate) fn remove_unlike_tests(record: &mut Record) {
     let mut tests = std::mem::take(&mut record.load_tests);
-    if tests.iter().any(|test| test.is_burst)
-        && tests.iter().any(|test| matches!(test.pacing, Pacing::Open(_)))
-    {
+    let has_rate = tests.iter().any(|test| matches!(test.pacing, Pacing::Open(_)));
+    if has_rate && tests.iter().any(|test| test.is_burst) {
         tests.retain(|test| !test.is_burst);
         record.warn(
             "a test that sends all its requests in one burst is skipped, because other tests state a rate",
@@ -65,8 +64,6 @@ fn has_same_load(one: &LoadTest, other: &LoadTest) -> bool {
         }
         _ => false,
     };
-    is_same
-        && is_steady(one)
-        && is_steady(other)
-        && tokens.iter().all(|(own, other)| is_near(*own, *other, 0.1))
+    let has_same_tokens = tokens.iter().all(|(own, other)| is_near(*own, *other, 0.1));
+    is_same && has_same_tokens && is_steady(one) && is_steady(other)
 }

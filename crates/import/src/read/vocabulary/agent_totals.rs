@@ -101,13 +101,8 @@ fn complete_trace(
         if takers.is_empty() && below[at].1.is_empty() && is_agent && !has_calls() {
             takers = calls_between_tools(&own, total, &mut record.spans[range.clone()]);
         }
-        record.warn(if takers.is_empty() {
-            IGNORED
-        } else if below[at].1.is_empty() {
-            ADDED
-        } else {
-            SHARED
-        });
+        let taken = if below[at].1.is_empty() { ADDED } else { SHARED };
+        record.warn(if takers.is_empty() { IGNORED } else { taken });
         let count = takers.len() as u32;
         for (position, (mut call, mut detail)) in (0..).zip(takers) {
             let part = rest.map(|tokens| tokens / count + u32::from(position < tokens % count));
@@ -124,10 +119,8 @@ fn counts((span, detail): &Call) -> Counts {
 
 /// A call for each period in which `agent` runs no tool. Its other children, such as HTTP requests, move into the calls.
 fn calls_between_tools(agent: &Span, (call, detail): &Call, trace: &mut [Span]) -> Vec<Call> {
-    let (mut others, mut tools): (Vec<&mut Span>, Vec<&mut Span>) = trace
-        .iter_mut()
-        .filter(|span| span.parent == agent.id)
-        .partition(|span| span.kind == SpanKind::Other);
+    let children = trace.iter_mut().filter(|span| span.parent == agent.id);
+    let (mut others, mut tools): (Vec<_>, Vec<_>) = children.partition(|span| span.kind == SpanKind::Other);
     tools.sort_by_key(|tool| tool.start_ns);
     let (mut gaps, mut from_ns) = (Vec::new(), agent.start_ns);
     for (start_ns, end_ns) in
@@ -140,29 +133,14 @@ fn calls_between_tools(agent: &Span, (call, detail): &Call, trace: &mut [Span]) 
     let longest_ns = gaps.iter().map(|(start_ns, end_ns)| end_ns - start_ns).max().unwrap_or(0);
     gaps.retain(|(start_ns, end_ns)| end_ns - start_ns >= longest_ns / 20);
     let cost = detail.cost / gaps.len() as f32;
-    let call = |(position, (start_ns, end_ns)): (u64, &(i64, i64))| {
+    let call = |(position, (start_ns, end_ns))| {
         let id = mixed(agent.id, position).max(1);
-        let inside = others.iter_mut().filter(|span| *start_ns <= span.start_ns && span.end_ns <= *end_ns);
+        let inside = others.iter_mut().filter(|span| start_ns <= span.start_ns && span.end_ns <= end_ns);
         inside.for_each(|span| span.parent = id);
-        let has_failed = agent.has_failed && *end_ns == agent.end_ns;
-        let span = Span {
-            id,
-            parent: agent.id,
-            start_ns: *start_ns,
-            end_ns: *end_ns,
-            has_failed,
-            file: agent.file,
-            ..*call
-        };
-        (
-            span,
-            Detail {
-                cost,
-                is_client: false,
-                is_rate_limited: has_failed && detail.is_rate_limited,
-                ..*detail
-            },
-        )
+        let has_failed = agent.has_failed && end_ns == agent.end_ns;
+        let span = Span { id, parent: agent.id, start_ns, end_ns, has_failed, file: agent.file, ..*call };
+        let is_rate_limited = has_failed && detail.is_rate_limited;
+        (span, Detail { cost, is_client: false, is_rate_limited, ..*detail })
     };
-    (2..).zip(&gaps).map(call).collect()
+    (2..).zip(gaps).map(call).collect()
 }

@@ -9,7 +9,7 @@ use crate::read::repair::json_of;
 
 /// Names with their values. A value may be an object, or JSON inside a string.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Attributes<'v>(Vec<(&'v str, &'v Value)>);
+pub(crate) struct Attributes<'v>(pub(crate) Vec<(&'v str, &'v Value)>);
 
 impl<'v> Attributes<'v> {
     /// Reads an object, or a list of keys and values as OTLP and Jaeger write it.
@@ -57,12 +57,6 @@ impl<'v> Attributes<'v> {
             Cow::Borrowed(value) => plain_text(value),
             Cow::Owned(value) => Some(plain_text(&value)?.into_owned().into()),
         }
-    }
-}
-
-impl<'v> FromIterator<(&'v str, &'v Value)> for Attributes<'v> {
-    fn from_iter<I: IntoIterator<Item = (&'v str, &'v Value)>>(pairs: I) -> Self {
-        Attributes(pairs.into_iter().collect())
     }
 }
 

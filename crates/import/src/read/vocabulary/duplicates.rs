@@ -28,18 +28,12 @@ pub(super) fn join(record: &mut Record) {
         return;
     }
     record.sort_details();
-    let mut calls: Vec<Call<'_>> = record
-        .spans
-        .iter()
-        .filter(|span| span.kind == SpanKind::Model)
-        .map(|span| (span, record.detail(span)))
-        .collect();
+    let calls = record.spans.iter().filter(|span| span.kind == SpanKind::Model);
+    let mut calls: Vec<Call<'_>> = calls.map(|span| (span, record.detail(span))).collect();
     calls.sort_unstable_by_key(|(span, _)| (span.start_ns, Reverse(span.end_ns), span.trace, span.id));
     calls.dedup_by_key(|(span, _)| (span.trace, span.id));
-    let pairs: Vec<(Span, Span)> = pairs(&calls, &record.names)
-        .into_iter()
-        .map(|(first, second)| (*calls[first].0, *calls[second].0))
-        .collect();
+    let spans = |(first, second): (usize, usize)| (*calls[first].0, *calls[second].0);
+    let pairs: Vec<(Span, Span)> = pairs(&calls, &record.names).into_iter().map(spans).collect();
     if pairs.is_empty() {
         return;
     }

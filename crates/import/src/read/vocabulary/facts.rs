@@ -11,7 +11,7 @@ use crate::read::record::{SpanKind, id_of};
 /// The known fields of one span.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Facts<'v> {
-    attributes: Attributes<'v>,
+    pub(super) attributes: Attributes<'v>,
     /// The text of each known field, with the rank of its name.
     values: Vec<(Field, u16, String)>,
     has_failed: bool,
@@ -30,10 +30,6 @@ impl<'v> Facts<'v> {
         let mut facts = Facts::default();
         facts.set(Field::Kind, Some(kind));
         facts
-    }
-
-    pub(crate) fn attributes(&self) -> &Attributes<'v> {
-        &self.attributes
     }
 
     /// Takes an attribute, or the known attributes inside it.
@@ -74,9 +70,7 @@ impl<'v> Facts<'v> {
 
     /// Sets a field, unless an attribute or an earlier call has stated it.
     pub(crate) fn set(&mut self, field: Field, text: Option<impl AsRef<str>>) {
-        if let Some(text) = text {
-            self.offer(field, u16::MAX, Some(text.as_ref()));
-        }
+        self.offer(field, u16::MAX, text.as_ref().map(AsRef::as_ref));
     }
 
     /// Takes the message of an error. It is read only to recognize its cause.
@@ -136,19 +130,16 @@ impl<'v> Facts<'v> {
         let [cache_read, cache_write, output, reasoning, total] =
             [Field::CacheRead, Field::CacheWrite, Field::Output, Field::Reasoning, Field::Total]
                 .map(|field| count(field).unwrap_or(0));
-        if let Some(uncached) =
-            count(Field::Uncached).or_else(|| count(Field::Input).filter(|_| self.omits_cache()))
-        {
-            let input = uncached + cache_read + cache_write;
-            return Stated { input, cache_read, cache_write, output, reasoning, ..Stated::default() }
-                .tokens();
+        let parts = Stated { cache_read, cache_write, output, reasoning, ..Stated::default() };
+        let uncached = count(Field::Uncached).or_else(|| count(Field::Input).filter(|_| self.omits_cache()));
+        if let Some(uncached) = uncached {
+            return Stated { input: uncached + cache_read + cache_write, ..parts }.tokens();
         }
         let (input, is_split) =
             (count(Field::NewInput).or(count(Field::Input)), count(Field::NewInput).is_some());
         // The spans of Claude Code count as Anthropic's API does.
         let is_split = is_split || self.text(Field::Kind).is_some_and(|kind| kind.ends_with("llm_request"));
-        Stated { input: input.unwrap_or(0), cache_read, cache_write, output, reasoning, total, is_split }
-            .tokens()
+        Stated { input: input.unwrap_or(0), total, is_split, ..parts }.tokens()
     }
 
     /// Whether the counts are those of the Vercel AI SDK 5 for Anthropic or Bedrock, whose input and total omit the cache.

@@ -22,7 +22,7 @@ pub(crate) use self::names::Field;
 pub use self::names::{SIGNATURE_ATTRIBUTE, has_read_members, is_rate_limit, is_read_attribute};
 pub(crate) use self::source_span::{Origin, SourceSpan};
 pub use self::source_span::{input_signature, is_model_call};
-pub(crate) use self::transcript::{Transcript, Transcripts};
+pub(crate) use self::transcript::{Call, Transcript};
 use super::record::{Pending, Record};
 
 /// Joins the spans that belong together, and removes those that belong to no request. All files must have been read.

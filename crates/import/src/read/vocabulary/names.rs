@@ -194,10 +194,8 @@ static FIELDS: LazyLock<BTreeMap<String, (Field, u16)>> = LazyLock::new(|| {
     usage.retain(|(_, name)| name.contains('.') || name.ends_with("_tokens"));
     usage.sort_by_key(|(_, name)| !USAGE_PREFIXES.split_whitespace().any(|prefix| name.starts_with(prefix)));
     let others = prefixed(PREFIXES, NAMES.iter().copied().flat_map(words).collect());
-    (0..)
-        .zip(usage.into_iter().chain(others))
-        .map(|(rank, (field, name))| (name.to_lowercase(), (field, rank)))
-        .collect()
+    let ranked = usage.into_iter().chain(others).zip(0..);
+    ranked.map(|((field, name), rank)| (name.to_lowercase(), (field, rank))).collect()
 });
 
 /// What the vocabulary knows about a name.
@@ -214,11 +212,8 @@ pub(super) fn meaning(name: &str) -> Meaning {
         .then(|| name.to_lowercase().replace(' ', "_"));
     let name = folded.as_deref().unwrap_or(name);
     let from = (std::ops::Bound::Included(name), std::ops::Bound::Unbounded);
-    match FIELDS
-        .range::<str, _>(from)
-        .next()
-        .and_then(|(known, field)| Some((known.strip_prefix(name)?, field)))
-    {
+    let next = FIELDS.range::<str, _>(from).next();
+    match next.and_then(|(known, field)| Some((known.strip_prefix(name)?, field))) {
         Some(("", (field, rank))) => Meaning::Field(*field, *rank),
         Some((rest, _)) if rest.starts_with('.') => Meaning::Container,
         _ => Meaning::Unknown,
@@ -244,18 +239,9 @@ pub fn has_read_members(name: &str) -> bool {
 /// The kind that a word stands for. [`SpanKind::Other`] is the kind of every unknown word.
 pub(super) fn kind_of(word: &str) -> SpanKind {
     match word.to_lowercase().as_str() {
-        "chat"
-        | "generate_content"
-        | "text_completion"
-        | "completion"
-        | "embeddings"
-        | "embedding"
-        | "llm"
-        | "chat_model"
-        | "generation"
-        | "call_llm"
-        | "llm_request"
-        | "claude_code.llm_request" => SpanKind::Model,
+        "chat" | "generate_content" | "text_completion" | "embeddings" => SpanKind::Model,
+        "completion" | "embedding" | "llm" | "chat_model" | "generation" | "call_llm" => SpanKind::Model,
+        "llm_request" | "claude_code.llm_request" => SpanKind::Model,
         "invoke_agent" | "agent" | "agent run" => SpanKind::Agent,
         "execute_tool" | "tool" | "retriever" | "retrieval" | "reranker" | "ai.toolcall" | "running tool"
         | "claude_code.tool" => SpanKind::Tool,
@@ -268,8 +254,7 @@ pub(super) fn kind_of(word: &str) -> SpanKind {
 /// Returns `true` if an error's code, type or message names a rate limit.
 pub fn is_rate_limit(text: &str) -> bool {
     let text = text.to_lowercase();
+    let phrases = ["ratelimit", "rate limit", "rate_limit", "too many requests"];
     text.split(|character: char| !character.is_ascii_alphanumeric()).any(|word| word == "429")
-        || ["ratelimit", "rate limit", "rate_limit", "too many requests"]
-            .iter()
-            .any(|phrase| text.contains(phrase))
+        || phrases.iter().any(|phrase| text.contains(phrase))
 }

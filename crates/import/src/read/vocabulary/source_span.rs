@@ -9,7 +9,7 @@ use super::deployment::{self, FRAMEWORKS};
 use super::facts::Facts;
 use super::input_text;
 use super::names::{Field, HOST, PROBE_CLIENTS, SERVICE, kind_of};
-use crate::read::fields::text;
+use crate::read::fields::string;
 use crate::read::record::{Detail, LeftOut, Name, Problem, Record, Span, SpanKind, id_of};
 
 /// The span type that every reader fills. IDs are hashes, and zero means no ID.
@@ -43,21 +43,19 @@ pub(crate) struct Origin {
 impl Origin {
     /// `service` applies if `resource` names none, and `scope` is the name of the instrumentation.
     pub(crate) fn from_resource(
-        resource: &Attributes<'_>,
+        resource: &Attributes,
         service: &str,
         scope: &str,
         record: &mut Record,
-    ) -> Origin {
+    ) -> Self {
         let service = resource.text(&[SERVICE]).unwrap_or(service.into());
         // An unnamed service is reported as `unknown_service:PATH`. Keep only the file name.
         let service = match service.strip_prefix("unknown_service:") {
             Some(path) => path.rsplit(['/', '\\']).next().unwrap_or_default(),
             None => &service,
         };
-        let host = HOST
-            .iter()
-            .filter_map(|name| resource.text(&[name]))
-            .fold(String::new(), |all, part| all + "=" + &part);
+        let parts = HOST.iter().filter_map(|name| resource.text(&[name]));
+        let host = parts.fold(String::new(), |all, part| all + "=" + &part);
         record.frameworks.extend(FRAMEWORKS.into_iter().find(|name| scope.contains(name)));
         if let Some(count) = resource.text(&[PROBE_CLIENTS]).and_then(|count| count.parse().ok()) {
             let most = record.probe_clients.entry(record.file_count).or_default();
@@ -95,7 +93,7 @@ impl SourceSpan<'_> {
         };
         let (facts, kind) = (&self.facts, self.kind());
         if kind != SpanKind::Tool {
-            record.inputs.offer(self.trace, (start_ns, end_ns), || self.problem());
+            record.inputs.offer(self.trace, (start_ns, end_ns), &|| self.problem());
         }
         record.users.extend(Some((self.trace, facts.id(Field::User))).filter(|(_, user)| *user != 0));
         let (span, mut detail) = self.compact(kind, start_ns, end_ns, record);
@@ -130,15 +128,14 @@ impl SourceSpan<'_> {
         let operation =
             OPERATIONS.into_iter().find(|prefix| self.name.starts_with(prefix)).unwrap_or(&self.name);
         let mut name_of = |text: Option<&str>| text.map_or(Name::NONE, |text| record.names.of(text));
+        let wait_s = facts.number(Field::WaitSeconds);
         let span = Span {
             trace: self.trace,
             id: self.id,
             parent: self.parent,
             session: facts.id(Field::Session),
             instance: facts.id(Field::Instance),
-            queued_ns: facts
-                .number(Field::WaitSeconds)
-                .map(|wait_s| start_ns.saturating_sub((wait_s * 1e9) as i64)),
+            queued_ns: wait_s.map(|wait_s| start_ns.saturating_sub((wait_s * 1e9) as i64)),
             start_ns,
             end_ns,
             kind,
@@ -185,10 +182,8 @@ impl SourceSpan<'_> {
         let mut kinds = [declared, first_word].into_iter().flatten().map(kind_of);
         let is_call =
             || declared.is_none() && self.facts.text(Field::Model).is_some() && self.facts.has_tokens();
-        kinds
-            .find(|kind| *kind != SpanKind::Other)
-            .or_else(|| is_call().then_some(SpanKind::Model))
-            .unwrap_or(SpanKind::Other)
+        let known = kinds.find(|kind| *kind != SpanKind::Other);
+        known.unwrap_or_else(|| if is_call() { SpanKind::Model } else { SpanKind::Other })
     }
 
     fn agent(&self, kind: SpanKind) -> Option<&str> {
@@ -213,7 +208,7 @@ impl SourceSpan<'_> {
     fn problem(&self) -> Option<Problem> {
         match self.facts.text(Field::Signature) {
             Some(signature) => Problem::parse(signature),
-            None => Problem::from_text(&input_text::span_text(self.input, self.facts.attributes())?),
+            None => Problem::from_text(&input_text::span_text(self.input, &self.facts.attributes)?),
         }
     }
 }
@@ -229,9 +224,6 @@ pub fn is_model_call(span: &Value) -> bool {
 }
 
 fn otlp_source_span(span: &Value) -> SourceSpan<'_> {
-    let (name, facts) = (
-        text(span, &["name"]).unwrap_or_default(),
-        Facts::from_attributes(Attributes::read(span.get("attributes"))),
-    );
-    SourceSpan { name, facts, ..SourceSpan::default() }
+    let facts = Facts::from_attributes(Attributes::read(span.get("attributes")));
+    SourceSpan { name: string(span, "name"), facts, ..SourceSpan::default() }
 }

@@ -23,9 +23,8 @@ pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>,
     let is_work = |span: &&Span| !matches!(span.kind, SpanKind::Other | SpanKind::Job);
     let mut kept: BTreeSet<u64> = record.spans.iter().filter(is_work).map(|span| span.trace).collect();
     let has_work = !kept.is_empty();
-    if !has_work
-        && (health_checks.is_empty() || record.spans.iter().all(|span| health_checks.contains(&span.trace)))
-    {
+    let is_check = |span: &Span| health_checks.contains(&span.trace);
+    if !has_work && (health_checks.is_empty() || record.spans.iter().all(is_check)) {
         return;
     }
     let roots = || record.spans.iter().filter(|span| span.parent == 0);
@@ -63,19 +62,13 @@ pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>,
         ));
     }
     if has_work && record.spans.iter().any(is_job) {
-        record.warnings.push(
-            "the jobs are skipped, because the input also has spans; import them separately".to_owned(),
-        );
+        let warning = "the jobs are skipped, because the input also has spans; import them separately";
+        record.warnings.push(warning.to_owned());
     }
     // A trace without a root may be a request that the recording has cut.
     let is_stray =
         |root: &&Span| !kept.contains(&root.trace) && record.names.text(root.service) != PROBE_SERVICE;
     let strays: BTreeSet<u64> = roots().filter(is_stray).map(|root| root.trace).collect();
-    let count = record.spans.len();
-    record.spans.retain(|span| !strays.contains(&span.trace));
-    let count = (count - record.spans.len()) as u64;
-    if count > 0 {
-        *record.left_out.entry(LeftOut::Aside).or_default() += count;
-        record.outside_count += count;
-    }
+    record.outside_count +=
+        record.skip_spans(LeftOut::Aside, &mut |span| strays.contains(&span.trace)) as u64;
 }

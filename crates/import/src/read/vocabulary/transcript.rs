@@ -15,25 +15,8 @@ use crate::read::record::{LeftOut, Link, Problem, Record, id_of};
 /// The most tools of one response whose start is corrected.
 const TOOL_COUNT_MAX: usize = 100;
 
-/// The transcripts in one file, which may be a concatenation of several sessions.
-#[derive(Debug, Default)]
-pub(crate) struct Transcripts(BTreeMap<String, Transcript>);
-
-impl Transcripts {
-    /// The transcript with this `session`, which `new` creates if there is none yet.
-    pub(crate) fn get_or_insert(
-        &mut self,
-        session: &str,
-        new: impl FnOnce(Transcript) -> Transcript,
-    ) -> &mut Transcript {
-        self.0.entry(session.to_owned()).or_insert_with(|| new(Transcript::new(session)))
-    }
-
-    /// Ends all open turns.
-    pub(crate) fn finish(&mut self, record: &mut Record) {
-        std::mem::take(&mut self.0).values_mut().for_each(|transcript| transcript.end_turn(record));
-    }
-}
+/// What a transcript states about a model call.
+pub(crate) type Call = Facts<'static>;
 
 /// The state of one transcript while it is read.
 #[derive(Debug, Default)]
@@ -48,7 +31,8 @@ pub(crate) struct Transcript {
     input_ns: i64,
     has_answered: bool,
     has_unique_responses: bool,
-    is_inline: bool,
+    /// Whether this is a partial copy of a subagent's transcript, which applies only if the original is missing.
+    pub(crate) is_inline: bool,
 }
 
 #[derive(Debug, Default)]
@@ -79,11 +63,8 @@ impl Turn {
 
 impl Transcript {
     pub(crate) fn new(session: &str) -> Transcript {
-        Transcript {
-            session: session.to_owned(),
-            family: id_of(&format!("={session}")),
-            ..Transcript::default()
-        }
+        let family = id_of(&format!("={session}"));
+        Transcript { session: session.to_owned(), family, ..Transcript::default() }
     }
 
     /// Makes this the transcript of the subagent `agent`, which the session `caller` has started.
@@ -100,11 +81,6 @@ impl Transcript {
     /// as a duplicate.
     pub(crate) fn with_unique_responses(self) -> Transcript {
         Transcript { has_unique_responses: true, ..self }
-    }
-
-    /// Declares that this is a partial copy of a subagent's transcript, which applies only if the original is missing.
-    pub(crate) fn inline(self) -> Transcript {
-        Transcript { is_inline: true, ..self }
     }
 
     /// The start of the tool call `id` in the current turn.
@@ -138,12 +114,7 @@ impl Transcript {
     }
 
     /// One part of the model's `response`. Returns the facts of the call. Outside a turn, the line is counted as skipped.
-    pub(crate) fn answer(
-        &mut self,
-        ns: i64,
-        response: u64,
-        record: &mut Record,
-    ) -> Option<&mut Facts<'static>> {
+    pub(crate) fn answer(&mut self, ns: i64, response: u64, record: &mut Record) -> Option<&mut Call> {
         let Some(turn) = &mut self.turn else {
             record.skip(LeftOut::Unfinished);
             return None;
@@ -172,18 +143,21 @@ impl Transcript {
         Some(&mut span.facts)
     }
 
+    /// A model call that has failed with `error`.
+    pub(crate) fn fail(&mut self, ns: i64, error: &str, record: &mut Record) {
+        self.answer(ns, ns as u64, record).into_iter().for_each(|call| call.set(Field::Error, Some(error)));
+    }
+
     /// The facts of the latest model call of the turn.
-    pub(crate) fn latest_call(&mut self) -> Option<&mut Facts<'static>> {
+    pub(crate) fn latest_call(&mut self) -> Option<&mut Call> {
         let turn = self.turn.as_mut()?;
         Some(&mut turn.spans[turn.response?.1].facts)
     }
 
     /// The start of the tool call `id`. If the tool runs a subagent, `name` is that of the agent.
     pub(crate) fn call_tool(&mut self, ns: i64, id: &str, name: &str, is_agent: bool) {
-        let Some(turn) = self.turn.as_mut().filter(|turn| id.is_empty() || !turn.tools.contains_key(id))
-        else {
-            return;
-        };
+        let is_new = |turn: &&mut Turn| id.is_empty() || !turn.tools.contains_key(id);
+        let Some(turn) = self.turn.as_mut().filter(is_new) else { return };
         let mut facts = Facts::with_kind(if is_agent { "agent" } else { "tool" });
         facts.set(if is_agent { Field::Agent } else { Field::Tool }, Some(name));
         let index = turn.push(ns, None, facts);
@@ -208,11 +182,8 @@ impl Transcript {
 
     /// Ends the current turn, and adds its spans to the record.
     pub(crate) fn end_turn(&mut self, record: &mut Record) {
-        let Some(Turn { first_response, start_ns, end_ns, problem, spans, agents, responses, .. }) =
-            self.turn.take()
-        else {
-            return;
-        };
+        let Some(turn) = self.turn.take() else { return };
+        let Turn { first_response, start_ns, end_ns, problem, spans, agents, responses, .. } = turn;
         if spans.is_empty() || end_ns <= start_ns {
             // The prompt was a local command, or it was interrupted.
             return record.skip(LeftOut::Aside);
@@ -232,7 +203,7 @@ impl Transcript {
         match (self.caller, std::mem::replace(&mut self.has_answered, true)) {
             (Some((family, agent)), _) => record.subagents.turns.push(Link { family, agent, ..link }),
             (None, true) => record.inputs.add_follow_up(trace, start_ns),
-            (None, false) => record.inputs.offer(trace, (start_ns, end_ns), || problem),
+            (None, false) => record.inputs.offer(trace, (start_ns, end_ns), &|| problem),
         }
         record.subagents.inline_traces.extend(self.is_inline.then_some(trace));
         if self.caller.is_none_or(|(family, _)| family != self.family) {
@@ -248,14 +219,8 @@ impl Transcript {
                 }
                 response => record.subagents.lead_responses.extend(response),
             }
-            let call = agents.get(&index).filter(|_| end_ns > 0).map(|agent| Link {
-                start_ns,
-                end_ns,
-                agent: *agent,
-                id,
-                ..link
-            });
-            record.subagents.calls.extend(call);
+            let agent = agents.get(&index).copied().filter(|_| end_ns > 0);
+            record.subagents.calls.extend(agent.map(|agent| Link { start_ns, end_ns, agent, id, ..link }));
         }
     }
 }

@@ -1,0 +1,70 @@
+//! Reads the rows of a table, and finds the columns and the numbers of a load test in them.
+
+use ceiling_tables::internal::{Lines, Table, TableDefect};
+
+use crate::read::clock::Clock;
+use crate::read::record::{LeftOut, Record};
+
+pub(crate) struct Rows<'bytes> {
+    pub(crate) table: Table,
+    pub(crate) lines: Lines<'bytes>,
+}
+
+impl Rows<'_> {
+    /// Advances to the next row, skipping rows with too few or too many fields.
+    pub(crate) fn advance(&mut self, record: &mut Record) -> Result<bool, TableDefect> {
+        while record.refusal.is_none() {
+            match self.table.advance(&mut self.lines) {
+                Err(TableDefect::WrongFieldCount { .. }) => {
+                    record.first_unreadable.get_or_insert_with(|| format!("line {}", self.lines.line()));
+                    record.skip_entry(LeftOut::Unreadable);
+                }
+                advanced => return advanced,
+            }
+        }
+        Ok(false)
+    }
+
+    /// Like [`column`]. A missing column gets the index `usize::MAX`, whose fields are empty.
+    pub(super) fn column(&self, wanted: &str) -> usize {
+        column(self.table.names(), wanted).unwrap_or(usize::MAX)
+    }
+
+    /// Parses a field in the table's notation. No number of a load test is negative.
+    pub(super) fn decimal(&self, index: usize) -> Option<f64> {
+        self.decimal_in(self.table.field(index))
+    }
+
+    /// Parses a field that a tool writes without decimals, so that an ambiguous mark separates thousands.
+    pub(super) fn whole(&self, index: usize) -> Option<f64> {
+        self.whole_in(self.table.field(index))
+    }
+
+    pub(super) fn time_ns(&self, index: usize, clock: &Clock) -> Option<i64> {
+        let text = self.table.field(index);
+        Some(clock.read(&self.table.decimals().number(text).unwrap_or(text.into()))?.ns)
+    }
+
+    fn decimal_in(&self, text: &str) -> Option<f64> {
+        let number = self.table.decimals().number(text).ok()?.parse::<f64>().ok();
+        number.filter(|number| number.is_finite() && *number >= 0.0)
+    }
+
+    pub(super) fn whole_in(&self, text: &str) -> Option<f64> {
+        let decimal = self.decimal_in(text);
+        match decimal.filter(|number| number.fract() == 0.0) {
+            None if text.rsplit_once([',', '.'])?.1.len() == 3 => {
+                Some(text.replace([',', '.'], "").parse::<u64>().ok()? as f64)
+            }
+            _ => decimal,
+        }
+    }
+}
+
+/// The index of the first of the `wanted` columns. These have only lowercase letters and digits, and spaces between them.
+pub(super) fn column(names: &[String], wanted: &str) -> Option<usize> {
+    let is_named = |name: &str, wanted: &str| {
+        name.bytes().filter(u8::is_ascii_alphanumeric).map(|one| one.to_ascii_lowercase()).eq(wanted.bytes())
+    };
+    wanted.split(' ').find_map(|wanted| names.iter().position(|name| is_named(name, wanted)))
+}
