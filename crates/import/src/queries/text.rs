@@ -61,12 +61,9 @@ impl FittedQueries {
     fn table(&self) -> String {
         let count = self.source.sample.query_count();
         let [now, later] = [count, FORECAST_FACTOR * count].map(|count| with_separators(&count.to_string()));
-        let header = [
-            ["", &format!("sample: {now}"), "", "", "", &format!("forecast: {later}"), "", ""]
-                .map(str::to_owned),
-            ["threshold", "hits", "fitted", "wrong hits", "judged", "hits", "fitted", "wrong hits"]
-                .map(str::to_owned),
-        ];
+        let (now, later) = (format!("sample: {now}"), format!("forecast: {later}"));
+        let names = ["threshold", "hits", "fitted", "wrong hits", "judged", "hits", "fitted", "wrong hits"];
+        let header = [["", &now, "", "", "", &later, "", ""], names].map(|row| row.map(str::to_owned));
         let row = |row: &ThresholdFit| {
             let [wrong, later_wrong] = match row.wrong {
                 Some(wrong) => [wrong.sample, wrong.forecast].map(interval),
@@ -74,18 +71,9 @@ impl FittedQueries {
             };
             let ratios = [row.hit_ratio, row.fitted_hit_ratio, row.fitted_forecast_ratio];
             let [hits, fitted, later_fitted] = ratios.map(rough_percent);
-            let (judged, later_hits) =
-                (with_separators(&row.judged_count.to_string()), interval(row.forecast_hits));
-            [
-                format!("{:.2}", row.threshold),
-                hits,
-                fitted,
-                wrong,
-                judged,
-                later_hits,
-                later_fitted,
-                later_wrong,
-            ]
+            let threshold = format!("{:.2}", row.threshold);
+            let judged = with_separators(&row.judged_count.to_string());
+            [threshold, hits, fitted, wrong, judged, interval(row.forecast_hits), later_fitted, later_wrong]
         };
         let rows: Vec<Vec<String>> =
             header.into_iter().chain(self.fit.thresholds.iter().map(row)).map(Vec::from).collect();

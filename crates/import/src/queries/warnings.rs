@@ -98,9 +98,9 @@ impl FittedQueries {
             all.push("identical queries have the same answer");
             all.push("the additional hits of the forecast are wrong as often as the judged ones");
         }
-        all.push(
-            "the scenario's threshold, agent counts, durations and lifetime of an outcome; set your own",
-        );
+        let settings =
+            "the scenario's threshold, agent counts, durations and lifetime of an outcome; set your own";
+        all.push(settings);
         all
     }
 }

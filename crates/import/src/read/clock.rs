@@ -23,7 +23,6 @@ pub(crate) struct Clock {
 /// ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Instant {
-    /// The earlier value, in nanoseconds since 1970.
     pub(crate) ns: i64,
     /// The later value. It equals `ns` if the timestamp is unambiguous.
     pub(crate) later_ns: i64,
@@ -34,7 +33,6 @@ impl Instant {
         Instant { ns, later_ns: ns }
     }
 
-    /// Shifts both values by `by_ns`, which may be negative.
     pub(crate) fn later(self, by_ns: i64) -> Self {
         Instant { ns: self.ns.saturating_add(by_ns), later_ns: self.later_ns.saturating_add(by_ns) }
     }

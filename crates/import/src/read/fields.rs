@@ -67,7 +67,6 @@ pub(crate) fn is_true(object: &Value, names: &[&str]) -> bool {
     names.iter().filter_map(|name| at(object, name)).any(is_true)
 }
 
-/// Returns a string or number field as text.
 pub(crate) fn text<'v>(object: &'v Value, names: &[&str]) -> Option<Cow<'v, str>> {
     plain_text(field(object, names)?)
 }

@@ -47,7 +47,7 @@ impl Parser for AiPerf {
         let calls = self.calls.get_or_insert_default();
         if field(document, &["error"]).is_some() || is_true(document, &["metadata.was_cancelled"]) {
             let outcome = Outcome::from_http(&string(document, "error.code"), Some(false));
-            return calls.tally(outcome, Some(start_ns / 1e9), 0.0, record);
+            return calls.tally(outcome, [Some(start_ns / 1e9), None], record);
         }
         let metric = |name: &str| number(document, &[&format!("metrics.{name}.value")]);
         let latency_s = metric("request_latency").map(|ms| ms / 1e3);

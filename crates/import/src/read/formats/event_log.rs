@@ -9,8 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::read::clock::Instant;
 use crate::read::record::id_of;
 
-/// The state of an event log while it is read.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub(super) struct EventLog {
     /// For each parent: the start of its latest round, and the workers that have reported since.
     rounds: BTreeMap<u64, (Instant, BTreeSet<u64>)>,
@@ -19,12 +18,9 @@ pub(super) struct EventLog {
 }
 
 impl EventLog {
-    /// Processes an event. If the event ends a job, returns the job's start time and round ID.
-    pub(super) fn ended(
-        &mut self,
-        [parent, worker, kind]: [&str; 3],
-        now: Instant,
-    ) -> Option<(Instant, u64)> {
+    /// Processes the parent, the worker and the kind of an event. If it ends a job, returns its start and its round.
+    pub(super) fn ended(&mut self, event: [&str; 3], now: Instant) -> Option<(Instant, u64)> {
+        let [parent, worker, kind] = event;
         let (parent, kind) = (id_of(parent), kind.to_lowercase());
         let begins = kind.contains("start") || kind.contains("begin");
         if worker.is_empty() {

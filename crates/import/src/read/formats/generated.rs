@@ -11,7 +11,6 @@ use crate::read::record::{
 pub(super) struct Calls {
     list: Vec<GeneratedCall>,
     timeline: Timeline,
-    /// The failures without a time.
     untimed: Vec<Outcome>,
 }
 
@@ -28,7 +27,7 @@ impl Calls {
             }
             Some(call) if is_ordered(&call) => {
                 self.list.push(call);
-                self.tally(Outcome::Answered, Some(call.start_s), call.latency_s.unwrap_or(0.0), record);
+                self.tally(Outcome::Answered, [Some(call.start_s), call.latency_s], record);
             }
             Some(_) => record.skip(LeftOut::Backwards),
             None => record.skip(LeftOut::WithoutTime),
@@ -39,15 +38,9 @@ impl Calls {
         (self.timeline.requests.len() + self.untimed.len()) as u64
     }
 
-    /// Adds a request without its tokens, as a failure is.
-    pub(super) fn tally(
-        &mut self,
-        outcome: Outcome,
-        start_s: Option<f64>,
-        seconds: f64,
-        record: &mut Record,
-    ) {
-        let seconds = seconds.max(0.0);
+    /// Adds a request by its start and its duration, without its tokens, as a failure is.
+    pub(super) fn tally(&mut self, outcome: Outcome, times_s: [Option<f64>; 2], record: &mut Record) {
+        let (start_s, seconds) = (times_s[0], times_s[1].unwrap_or(0.0).max(0.0));
         match start_s {
             _ if self.list.len() == CALL_COUNT_MAX && outcome != Outcome::Answered => (),
             Some(start_s) => {
@@ -63,9 +56,9 @@ impl Calls {
     pub(super) fn into_test(mut self, tool: Tool, record: &mut Record) -> LoadTest {
         let is_timed = std::mem::replace(&mut self.timeline.is_fine, true) && self.untimed.is_empty();
         let end_ns = self.timeline.seconds.keys().last().map_or(0, |at_s| at_s.saturating_mul(1_000_000_000));
-        self.untimed.iter().for_each(|outcome| {
-            self.timeline.add(Request { end_ns, seconds: 0.0, outcome: *outcome }, record);
-        });
+        for outcome in self.untimed {
+            self.timeline.add(Request { end_ns, seconds: 0.0, outcome }, record);
+        }
         let mut test = self.timeline.into_test(Pacing::Unclear);
         if !is_timed {
             (test.requests, test.whole.level_at_rejection) = (Vec::new(), None);

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use ceiling_tables::internal::{Table, excerpt};
 
+use super::job_names::JobColumn::{Duration, Ended, Parent, Queued, Started, Wait};
 use super::job_names::{DATE_NAMES, JobColumn, NamedColumn};
 use super::job_numbers::DecimalMarks;
 use super::job_units::{
@@ -19,7 +20,6 @@ pub(super) struct Columns {
     indices: BTreeMap<JobColumn, (usize, Option<i64>)>,
     /// For time columns whose date is in a separate column, the index of that column.
     dates: BTreeMap<JobColumn, usize>,
-    /// The decimal marks of the duration columns, where known.
     pub(super) decimal_marks: DecimalMarks,
 }
 
@@ -35,7 +35,7 @@ impl Columns {
             taken.push(index);
             columns.indices.insert(*column, (index, headers[index].1));
         }
-        for column in JobColumn::all().into_iter().filter(|column| !is_named(named, *column)) {
+        for column in JobColumn::ALL.into_iter().filter(|column| !is_named(named, *column)) {
             // In Slurm's accounting, `Group` is the user's Unix group.
             let mut usual =
                 column.usual_names().filter(|usual| *usual != "group" || slurm_id(names).is_none());
@@ -52,15 +52,14 @@ impl Columns {
             let index = usual.split(' ').find_map(position).filter(is_apart);
             columns.dates.extend(index.map(|index| (column, index)));
         }
-        let has_start = columns.has(JobColumn::Started) || columns.has(JobColumn::Queued);
-        (columns.has(JobColumn::Ended) || has_start && columns.has(JobColumn::Duration)).then_some(columns)
+        let has_start = columns.has(Started) || columns.has(Queued);
+        (columns.has(Ended) || has_start && columns.has(Duration)).then_some(columns)
     }
 
     pub(super) fn has(&self, column: JobColumn) -> bool {
         self.indices.contains_key(&column)
     }
 
-    /// Returns the unit in the column's header, in nanoseconds.
     pub(super) fn unit_ns(&self, column: JobColumn) -> Option<i64> {
         self.indices.get(&column)?.1
     }
@@ -77,7 +76,6 @@ impl Columns {
         if is_none { "" } else { text }
     }
 
-    /// Parses the column of the current row as a duration in nanoseconds.
     pub(super) fn elapsed_ns(&self, table: &Table, column: JobColumn) -> Option<i64> {
         let (_, unit_ns) = self.indices.get(&column)?;
         let text = self.text(table, column);
@@ -128,7 +126,7 @@ impl Columns {
             let day = number.filter(|text| text.contains('.')).and_then(|text| text.parse::<f64>().ok());
             self.unit_ns(column).is_none() && day.is_some_and(|day| (30_000.0..80_000.0).contains(&day))
         };
-        [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].into_iter().any(is_day)
+        [Queued, Started, Ended].into_iter().any(is_day)
     }
 
     /// Returns the headers of the columns whose numbers are assumed to be seconds. The length of a Unix timestamp
@@ -139,8 +137,8 @@ impl Columns {
             let number =
                 table.decimals().number(text).map_or_else(|_| text.replace(',', "."), Cow::into_owned);
             let is_read = match column {
-                JobColumn::Duration => !(self.has(JobColumn::Started) && self.has(JobColumn::Ended)),
-                JobColumn::Wait => !(self.has(JobColumn::Queued) && self.has(JobColumn::Started)),
+                Duration => !(self.has(Started) && self.has(Ended)),
+                Wait => !(self.has(Queued) && self.has(Started)),
                 _ => !column.is_text() && number.split('.').next().is_some_and(|whole| whole.len() < 9),
             };
             is_read && unit_ns.is_none() && number.parse::<f64>().is_ok()
@@ -157,9 +155,7 @@ impl Columns {
 
     /// Returns `true` if the table is an event log, with only one timestamp per row.
     pub(super) fn are_events(&self) -> bool {
-        ![JobColumn::Started, JobColumn::Queued, JobColumn::Duration]
-            .into_iter()
-            .any(|column| self.has(column))
+        ![Started, Queued, Duration].into_iter().any(|column| self.has(column))
     }
 }
 
@@ -170,16 +166,15 @@ pub(super) fn report_guesses(columns: &Columns, table: &Table, named: &[NamedCol
         record.warn(unit_warning(&names, record.is_anonymous));
     }
     // These names do not say whether the only timestamp of a job is its start or its end.
-    let is_plain =
-        ["time", "timestamp", "t"].contains(&&*without_unit(&columns.name(table, JobColumn::Ended)).0);
-    let is_only = columns.has(JobColumn::Duration) && !columns.has(JobColumn::Started);
-    if is_plain && is_only && !is_named(named, JobColumn::Ended) {
+    let is_plain = ["time", "timestamp", "t"].contains(&&*without_unit(&columns.name(table, Ended)).0);
+    let is_only = columns.has(Duration) && !columns.has(Started);
+    if is_plain && is_only && !is_named(named, Ended) {
         record.warn(
             "the timestamp of a job is read as its end; if it is the start, use `--column started=NAME`",
         );
     }
-    if columns.has(JobColumn::Parent) && !is_named(named, JobColumn::Parent) {
-        record.guessed_parent = Some(columns.name(table, JobColumn::Parent));
+    if columns.has(Parent) && !is_named(named, Parent) {
+        record.guessed_parent = Some(columns.name(table, Parent));
     }
 }
 

@@ -15,7 +15,6 @@ use super::{ReadOptions, Rows};
 use crate::read::clock::Clock;
 use crate::read::record::{ENTRIES_MAX, Record};
 
-/// The decimal mark of each column for which it is known.
 pub(crate) type DecimalMarks = BTreeMap<JobColumn, DecimalMark>;
 
 /// The evidence for the decimal mark of one column.
@@ -29,7 +28,6 @@ struct MarkEvidence {
     /// The numbers of rows whose start and end times imply a decimal mark, and a thousands separator.
     as_decimal: u64,
     as_thousands: u64,
-    /// Whether any value has a unit of milliseconds or smaller.
     has_small_unit: bool,
 }
 
@@ -75,7 +73,6 @@ pub(crate) fn decimal_marks(rows: &mut Rows<'_>, options: &ReadOptions, record: 
 }
 
 impl MarkEvidence {
-    /// Adds the number in `text`, if there is one, to the evidence.
     fn add(&mut self, text: &str) {
         let Some(number) = number_in(text) else { return };
         let unit = text.rsplit(|character: char| !character.is_alphabetic()).next().unwrap_or_default();
@@ -125,9 +122,8 @@ impl MarkEvidence {
 /// Returns the first number in `text`, such as `109,798` in `109,798 ms`. Returns `None` for a time with colons,
 /// and for ISO 8601, which has no thousands separators.
 fn number_in(text: &str) -> Option<&str> {
-    let start = text
-        .find(|one: char| one.is_ascii_digit())
-        .filter(|_| !text.contains(':') && !is_iso_duration(text))?;
+    let is_plain = !text.contains(':') && !is_iso_duration(text);
+    let start = text.find(|one: char| one.is_ascii_digit()).filter(|_| is_plain)?;
     let number = text[start..].split(|one: char| !one.is_ascii_digit() && one != '.' && one != ',').next()?;
     Some(number.trim_end_matches(['.', ',']))
 }

@@ -50,8 +50,7 @@ pub(super) fn is_stem_of(stem: &str, usual: &str) -> bool {
 }
 
 fn is_usual(stem: &str) -> bool {
-    let mut names =
-        JobColumn::all().into_iter().filter(|one| !one.is_text()).flat_map(JobColumn::usual_names);
+    let mut names = JobColumn::ALL.into_iter().filter(|one| !one.is_text()).flat_map(JobColumn::usual_names);
     stem.len() > 1 && names.any(|usual| is_stem_of(stem, usual))
 }
 

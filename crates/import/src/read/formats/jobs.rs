@@ -12,6 +12,7 @@ use ceiling_tables::internal::{Table, TableDefect, excerpt};
 
 use super::event_log::EventLog;
 use super::job_columns::{Columns, report_guesses, slurm_id};
+use super::job_names::JobColumn::{Duration, Ended, Kind, Parent, Queued, Started, Wait, Worker};
 use super::job_names::{ATTEMPT, JOB_IDS, JobColumn, NamedColumn, PIPELINE};
 use super::job_numbers::DecimalMarks;
 use super::job_units::folded;
@@ -33,7 +34,6 @@ pub(super) struct Job<'t> {
     pub(super) cause: Outcome,
     /// The job's ID, or a hash of its whole row.
     pub(super) id: u64,
-    /// Whether the log states an ID for the job.
     pub(super) has_id: bool,
     pub(super) link: JobLink,
     /// Whether the job is listed under a later attempt of its run.
@@ -137,7 +137,6 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     record.add_detailed(span, Detail { is_rate_limited: result == Outcome::Rejected, ..Detail::default() });
 }
 
-/// Returns `true` if a table with these column names is a job log.
 pub(crate) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {
     Columns::find(names, named).is_some()
 }
@@ -191,7 +190,7 @@ pub(crate) fn read_jobs(
             };
             columns.instant(table, column, &clock)
         };
-        let parsed = [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].map(&mut at);
+        let parsed = [Queued, Started, Ended].map(&mut at);
         if dates == Dates::DayFirst {
             return Ok(dates);
         }
@@ -204,16 +203,15 @@ pub(crate) fn read_jobs(
         let Times { queued, started, ended, .. } = own;
         let text = |column: JobColumn| columns.text(table, column);
         if started.is_none() {
-            note_unreadable(JobColumn::Started, text(JobColumn::Started), record);
+            note_unreadable(Started, text(Started), record);
         }
         if started.is_some() && ended.is_none() && has_unreadable_end(&columns, table, record) {
             continue;
         }
         let [key, pipeline, attempt] =
             link_indices.map(|index| index.map_or("", |index| table.field(index).trim()));
-        let [worker, kind, outcome, parent] =
-            [JobColumn::Worker, JobColumn::Kind, JobColumn::Outcome, JobColumn::Parent].map(text);
-        let is_linked = columns.has(JobColumn::Parent) && !matches!(meaning, Meaning::Events(_));
+        let [worker, kind, outcome, parent] = [Worker, Kind, JobColumn::Outcome, Parent].map(text);
+        let is_linked = columns.has(Parent) && !matches!(meaning, Meaning::Events(_));
         let link = if is_linked { link(key, parent, pipeline, attempt) } else { JobLink::default() };
         // When daylight saving time ends, an identical row one hour later is a different job, so the ID includes the
         // resolved time.
@@ -246,10 +244,10 @@ impl Times {
     pub(super) fn completed(self, elapsed_ns: &mut dyn FnMut(JobColumn) -> Option<i64>) -> Times {
         let Times { queued, started, ended, .. } = self;
         let started = started
-            .or_else(|| Some(queued?.later(elapsed_ns(JobColumn::Wait)?)))
-            .or_else(|| Some(ended?.later(-elapsed_ns(JobColumn::Duration)?)))
-            .or_else(|| queued.filter(|_| elapsed_ns(JobColumn::Duration).is_some()));
-        let ended = ended.or_else(|| Some(started?.later(elapsed_ns(JobColumn::Duration)?)));
+            .or_else(|| Some(queued?.later(elapsed_ns(Wait)?)))
+            .or_else(|| Some(ended?.later(-elapsed_ns(Duration)?)))
+            .or_else(|| queued.filter(|_| elapsed_ns(Duration).is_some()));
+        let ended = ended.or_else(|| Some(started?.later(elapsed_ns(Duration)?)));
         Times { started, ended, ..self }
     }
 }
@@ -268,14 +266,13 @@ fn times(columns: &Columns, table: &Table, parsed: [Option<Instant>; 3], last_ns
         let is_next_day = is_out_of_order && columns.is_undated(table, column);
         later.map(|later| if is_next_day { later.later(DAY_NS) } else { later })
     };
-    started = dated(JobColumn::Started, started, queued);
-    ended = dated(JobColumn::Ended, ended, started.or(queued));
+    started = dated(Started, started, queued);
+    ended = dated(Ended, ended, started.or(queued));
     let mut elapsed_ns = |column: JobColumn| columns.elapsed_ns(table, column);
     let times = Times { queued, started, ended, round: 0 }.completed(&mut elapsed_ns);
-    Times { queued: queued.or_else(|| Some(times.started?.later(-elapsed_ns(JobColumn::Wait)?))), ..times }
+    Times { queued: queued.or_else(|| Some(times.started?.later(-elapsed_ns(Wait)?))), ..times }
 }
 
-/// The meaning of a row in the log.
 enum Meaning {
     Jobs,
     /// An event of a worker.
@@ -298,7 +295,7 @@ impl Meaning {
         match self {
             Meaning::Changes(_) => Some(true),
             Meaning::Events(_) => Some(false),
-            Meaning::Jobs => columns.has(JobColumn::Worker).then_some(false),
+            Meaning::Jobs => columns.has(Worker).then_some(false),
         }
     }
 
@@ -309,7 +306,7 @@ impl Meaning {
             Meaning::Jobs => Some(times),
             Meaning::Changes(lifecycle) => lifecycle.ended(table, times.ended?),
             Meaning::Events(events) => {
-                let event = [JobColumn::Parent, JobColumn::Worker, JobColumn::Kind].map(text);
+                let event = [Parent, Worker, Kind].map(text);
                 let (began, round) = events.ended(event, times.ended?)?;
                 Some(Times { started: Some(began), round, ..times })
             }
@@ -320,7 +317,7 @@ impl Meaning {
 /// Counts the row as skipped and returns `true` if its end time or duration is present but cannot be parsed. This
 /// distinguishes it from a job that is still running.
 fn has_unreadable_end(columns: &Columns, table: &Table, record: &mut Record) -> bool {
-    let ends = [JobColumn::Ended, JobColumn::Duration];
+    let ends = [Ended, Duration];
     let Some(column) = ends.into_iter().find(|column| has_time(columns.text(table, *column))) else {
         return false;
     };
@@ -337,7 +334,7 @@ fn has_time(text: &str) -> bool {
 /// Adds at most one note about unreadable timestamps, and one about unreadable durations.
 fn note_unreadable(column: JobColumn, text: &str, record: &mut Record) {
     let (prefix, expected) = match column {
-        JobColumn::Duration => (UNREADABLE[1], "expected a number of seconds or a number with a unit"),
+        Duration => (UNREADABLE[1], "expected a number of seconds or a number with a unit"),
         _ => (UNREADABLE[0], "expected a date and a time"),
     };
     if !text.is_empty() && !record.notes.iter().any(|note| note.starts_with(prefix)) {

@@ -10,6 +10,7 @@ use ceiling_tables::internal::excerpt;
 use serde_json::Value;
 
 use super::job_columns::is_named;
+use super::job_names::JobColumn::{Duration, Ended, Kind, Parent, Queued, Started, Worker};
 use super::job_names::{ATTEMPT, JOB_IDS, JobColumn, NamedColumn, PIPELINE};
 use super::job_units::{duration_ns, header_matches, unit_warning, without_unit};
 use super::jobs::{Job, Times, add_job, is_rerun, link};
@@ -43,11 +44,10 @@ impl Parser for JobKeys {
     }
 }
 
-/// Returns `true` if the document has the timestamps of a job.
 pub(super) fn is_job(document: &Value, named: &[NamedColumn]) -> bool {
     let fields = JobKeys::default().fields(document, named);
     let has = |column: JobColumn| best_field(&fields, column).is_some();
-    (has(JobColumn::Started) || has(JobColumn::Queued)) && (has(JobColumn::Ended) || has(JobColumn::Duration))
+    (has(Started) || has(Queued)) && (has(Ended) || has(Duration))
 }
 
 fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Record) {
@@ -65,23 +65,23 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
     let text_of = |column: JobColumn| best_field(&fields, column).map(|(_, text)| text).unwrap_or_default();
     // In GitHub's format, `status` says whether a job has finished, and `conclusion` gives the outcome.
     let outcome = text(job, &["conclusion"]).unwrap_or_else(|| text_of(JobColumn::Outcome));
-    let [queued, started, ended] = [JobColumn::Queued, JobColumn::Started, JobColumn::Ended].map(at);
+    let [queued, started, ended] = [Queued, Started, Ended].map(at);
     let mut times = Times { queued, started, ended, round: 0 }.completed(&mut duration_of);
     times.ended.take_if(|_| string(job, "status") == "in_progress");
     let attempt = text(job, &[ATTEMPT, "runAttempt"]).unwrap_or_default();
     // GitHub's `run_id` is no guess.
-    let is_guessed = job.get("conclusion").is_none() && !is_named(named, JobColumn::Parent);
+    let is_guessed = job.get("conclusion").is_none() && !is_named(named, Parent);
     if is_guessed && record.guessed_parent.is_none() {
-        record.guessed_parent = best_field(&fields, JobColumn::Parent).map(|(key, _)| excerpt(key));
+        record.guessed_parent = best_field(&fields, Parent).map(|(key, _)| excerpt(key));
     }
     // GitHub lists steps once a runner has taken the job. GitLab describes the runner in an object.
     let has_steps = field(job, &["steps"]).and_then(Value::as_array).map(|steps| !steps.is_empty());
-    let workers = fields.iter().filter(|field| field.column == JobColumn::Worker);
+    let workers = fields.iter().filter(|field| field.column == Worker);
     let was_taken = workers.map(|worker| worker.value.is_object()).max().or(has_steps);
     // Another attempt of a job, or another day's job, may have the same ID.
     let start_ns = times.started.or(queued).map_or(0, |at| at.ns.cast_unsigned());
     let id = text(job, &["id", "databaseId", "job_id", "jobId"]).map_or(0, |id| mixed(id_of(&id), start_ns));
-    let [worker, kind, parent] = &[JobColumn::Worker, JobColumn::Kind, JobColumn::Parent].map(text_of);
+    let [worker, kind, parent] = &[Worker, Kind, Parent].map(text_of);
     let link = link(&text(job, &JOB_IDS).unwrap_or_default(), parent, &string(job, PIPELINE), &attempt);
     let (outcome, cause) = (&*outcome, Outcome::from_fields(job, false));
     let (has_id, is_of_rerun) = (id != 0, is_rerun(&attempt));
@@ -128,7 +128,7 @@ impl JobKeys {
             let header = without_unit(key);
             let rank =
                 |one: JobColumn| one.usual_names().position(|usual| header_matches(&header, one, usual));
-            JobColumn::all().into_iter().filter_map(|column| Some((column, rank(column)?))).collect()
+            JobColumn::ALL.into_iter().filter_map(|column| Some((column, rank(column)?))).collect()
         })
     }
 }

@@ -90,7 +90,6 @@ impl Parser for K6 {
         self.add(sample, &|| options.time(document, &["data.time"]), record);
     }
 
-    /// Adds the test whose samples were read, if there are any.
     fn finish(&mut self, record: &mut Record) {
         let K6 { mut timeline, pending, users, is_started, has_untimed } = std::mem::take(self);
         match pending {

@@ -24,7 +24,6 @@ const QUEUED: [&str; 8] =
 const STARTED: [&str; 9] =
     ["started", "start", "running", "run", "begin", "began", "in_progress", "active", "picked_up"];
 
-/// The state of a state-change log while it is read.
 pub(super) struct Lifecycle {
     /// The column indices of the job ID and of the state.
     indices: (usize, usize),

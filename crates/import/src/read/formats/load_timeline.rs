@@ -11,7 +11,6 @@ use crate::read::record::{
 
 /// The quantiles of the response time that are retained.
 const QUANTILES: [f64; 11] = [0.0, 0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 1.0];
-/// The most requests of one test.
 const REQUEST_COUNT_MAX: usize = 20_000_000;
 /// The most seconds of one test in which something has happened.
 const SECOND_COUNT_MAX: usize = 1_000_000;
@@ -171,7 +170,6 @@ impl Timeline {
 
 const SHORTEN: &str = "import the summary of the test, or a part of the file";
 
-/// Returns the [`QUANTILES`] of the durations.
 pub(super) fn quantiles(mut seconds: Vec<f64>) -> Vec<(f64, f64)> {
     seconds.sort_unstable_by(f64::total_cmp);
     QUANTILES.into_iter().filter_map(|ratio| Some((ratio, nearest_rank(&seconds, ratio)?))).collect()

@@ -6,7 +6,7 @@ use ceiling_numbers::nearest_rank;
 use ceiling_tables::internal::TableDefect;
 use serde_json::Value;
 
-use super::load_timeline::{Second, Timeline};
+use super::load_timeline::Timeline;
 use super::load_totals::{Times, Totals};
 use super::outcome::Outcome;
 use super::rows::{Rows, column};
@@ -135,7 +135,6 @@ fn add_totals(total: Option<Totals>, mut parts: Vec<Totals>, resolution: Resolut
 /// The number of values by which the response times of several names are mixed.
 const MIXED_COUNT: f64 = 2_000.0;
 
-/// The load that consists of `parts`.
 fn mixed(parts: &[Load], request_hz: f64) -> Load {
     let sum = |value: fn(&Load) -> f64| parts.iter().map(value).sum::<f64>();
     let (count, answer_count) =
@@ -186,13 +185,11 @@ impl History {
     fn into_test(mut self) -> LoadTest {
         let (whole, guess) = self.last.separated();
         // Divide the time of each second between its answers and its failures.
-        for Second { answer_count, failed_count, answers_s, failures_s, .. } in
-            self.timeline.seconds.values_mut()
-        {
-            let of_failures = *failed_count * whole.failure_s;
-            let weight = of_failures + *answer_count * whole.answers.mean_s;
-            *failures_s = if weight > 0.0 { *answers_s * of_failures / weight } else { 0.0 };
-            *answers_s -= *failures_s;
+        for one in self.timeline.seconds.values_mut() {
+            let of_failures = one.failed_count * whole.failure_s;
+            let weight = of_failures + one.answer_count * whole.answers.mean_s;
+            one.failures_s = if weight > 0.0 { one.answers_s * of_failures / weight } else { 0.0 };
+            one.answers_s -= one.failures_s;
         }
         let mut test = self.timeline.into_test(Pacing::Closed);
         test.whole.answers.quantiles_s = whole.answers.quantiles_s;

@@ -12,7 +12,6 @@ pub(super) const OUTCOME_FIELDS: &str = "status status_code http_status http_cod
 const NO_ERROR: [&str; 10] = ["", "0", "false", "no", "none", "null", "n/a", "-", "{}", "[]"];
 /// The statuses after which an error is that of an earlier attempt.
 pub(super) const SUCCEEDED: [&str; 5] = ["success", "succeeded", "ok", "done", "200"];
-/// The statuses of failures.
 const FAILED: &str =
     "failure failed up_for_retry error timed_out timeout node_fail out_of_memory false fehler fehlgeschlagen";
 /// The words for a lack of capacity, in addition to those for a rate limit.
@@ -40,7 +39,6 @@ impl Outcome {
         }
     }
 
-    /// The outcome of a request that has failed with this message.
     pub(super) fn from_error(message: &str) -> Outcome {
         let message = message.to_lowercase().replace('-', " ");
         let mut words = message.split(|one: char| !one.is_ascii_alphanumeric());

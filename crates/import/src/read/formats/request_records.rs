@@ -70,7 +70,7 @@ impl Parser for Records {
         };
         match Outcome::from_fields(document, true) {
             Outcome::Answered => self.calls.add(call(), record),
-            outcome => self.calls.tally(outcome, start_s, latency_s.unwrap_or(0.0), record),
+            outcome => self.calls.tally(outcome, [start_s, latency_s], record),
         }
     }
 

@@ -97,7 +97,9 @@ impl Weka {
                 {
                     self.prompt(end_ns, start_ns, transcript, record);
                 }
-                end_ns = end_ns.max(self.call_subagent(request, start_ns, length_ns, transcript));
+                let returned_ns = start_ns.saturating_add(length_ns);
+                self.call_subagent(request, (start_ns, returned_ns), transcript);
+                end_ns = end_ns.max(returned_ns);
                 let zero_ns = if is_relative { start_ns } else { self.start_ns };
                 self.add(items(request, &["requests"]), zero_ns, Some(&id), record);
                 continue;
@@ -139,19 +141,11 @@ impl Weka {
         transcript.prompt(ns, None, record);
     }
 
-    /// Returns the time at which the caller continues.
-    fn call_subagent(
-        &mut self,
-        marker: &Value,
-        start_ns: i64,
-        length_ns: i64,
-        caller: &mut Transcript,
-    ) -> i64 {
+    fn call_subagent(&mut self, marker: &Value, (start_ns, end_ns): (i64, i64), caller: &mut Transcript) {
         self.subagent_count += 1;
-        let (id, end_ns) = (format!("subagent {}", self.subagent_count), start_ns.saturating_add(length_ns));
+        let id = format!("subagent {}", self.subagent_count);
         caller.call_tool(start_ns, &id, &text(marker, &["subagent_type"]).unwrap_or("subagent".into()), true);
         caller.tool_result(end_ns, &id, Some(&id));
-        end_ns
     }
 
     /// The tokens in the leading blocks of a prompt that the session has sent before.

@@ -10,7 +10,7 @@ use ruzstd::decoding::errors::{FrameDecoderError::ReadFrameHeaderError, ReadFram
 use ruzstd::decoding::{BlockDecodingStrategy::UptoBlocks, FrameDecoder};
 use zip::ZipArchive;
 
-use super::file_error::FileError;
+use super::file_error::{FileError, FileResult};
 use super::workbook;
 use crate::error::ImportError;
 
@@ -20,10 +20,10 @@ const HEAD_BYTES: u64 = 512;
 /// The bytes of a file, of a member of an archive, or of a sheet.
 pub(super) trait Content {
     /// Starts to read from the beginning.
-    fn open_packed(&mut self) -> Result<Source<'_>, FileError>;
+    fn open_packed(&mut self) -> FileResult<Source<'_>>;
 
     /// Starts to read from the beginning, and decompresses.
-    fn open(&mut self) -> Result<Source<'_>, FileError> {
+    fn open(&mut self) -> FileResult<Source<'_>> {
         let mut source = self.open_packed()?;
         match source.fill_buf().map_err(SourceError::from)? {
             [0x28, 0xb5, 0x2f, 0xfd, ..] | [0x50..=0x5f, 0x2a, 0x4d, 0x18, ..] => Ok(Box::new(
@@ -37,25 +37,25 @@ pub(super) trait Content {
         }
     }
 
-    fn lines(&mut self) -> Result<Lines<'_>, FileError> {
+    fn lines(&mut self) -> FileResult<Lines<'_>> {
         Ok(Lines::new(self.open()?))
     }
 }
 
 impl Content for &Path {
-    fn open_packed(&mut self) -> Result<Source<'_>, FileError> {
+    fn open_packed(&mut self) -> FileResult<Source<'_>> {
         Ok(reopen(self)?)
     }
 }
 
 impl Content for Vec<u8> {
-    fn open_packed(&mut self) -> Result<Source<'_>, FileError> {
+    fn open_packed(&mut self) -> FileResult<Source<'_>> {
         Ok(Box::new(Cursor::new(&*self)))
     }
 }
 
 impl Content for (&mut ZipArchive<Box<dyn Seekable>>, usize) {
-    fn open_packed(&mut self) -> Result<Source<'_>, FileError> {
+    fn open_packed(&mut self) -> FileResult<Source<'_>> {
         let help = "unpack the archive, and pass its directory";
         let member = self.0.by_index(self.1);
         let member = member.map_err(|error| FileError::new(format!("cannot be unpacked: {error}"), help))?;
@@ -101,15 +101,13 @@ pub(super) fn each_content(mut path: &Path, visit: &mut Visitor<'_>) -> Result<(
     })
 }
 
-/// The first bytes of a source.
-pub(super) fn head(source: impl Read) -> Result<Vec<u8>, FileError> {
+pub(super) fn head(source: impl Read) -> FileResult<Vec<u8>> {
     let mut head = Vec::new();
     source.take(HEAD_BYTES).read_to_end(&mut head).map_err(SourceError::from)?;
     Ok(head)
 }
 
-/// Rejects binary data.
-pub(super) fn check_is_text(head: &[u8]) -> Result<(), FileError> {
+pub(super) fn check_is_text(head: &[u8]) -> FileResult {
     if head.get(257..262) == Some(b"ustar") && head[..257].contains(&0) {
         let help = "unpack it with `tar -xf FILE`, and pass its directory";
         return Err(FileError::unreadable("this is a tar archive", help));

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::containers::{self, Content};
 use super::documents::{Broken, Documents, Flaw, Next};
-use super::file_error::FileError;
+use super::file_error::{FileError, FileResult};
 use super::protobuf;
 use super::rows::nested;
 use crate::read::fields::{at, entries};
@@ -32,10 +32,7 @@ pub(super) enum Syntax {
 pub(super) type Detected = (Syntax, &'static Reader);
 
 /// Detects the format of a content. JSON and tables may follow other lines, such as a title or a program's messages.
-pub(super) fn content_format(
-    content: &mut dyn Content,
-    options: &ReadOptions,
-) -> Result<Detected, FileError> {
+pub(super) fn content_format(content: &mut dyn Content, options: &ReadOptions) -> FileResult<Detected> {
     let head = containers::head(content.open()?)?;
     if protobuf::is_otlp(&head) {
         return Ok((Syntax::Protobuf, OTLP));
@@ -65,7 +62,7 @@ pub(super) fn content_format(
 }
 
 /// The first byte of a text that is not whitespace.
-pub(super) fn first_byte(mut lines: Lines<'_>) -> Result<u8, FileError> {
+pub(super) fn first_byte(mut lines: Lines<'_>) -> FileResult<u8> {
     while lines.advance_in_parts()? {
         if let Some(byte) = lines.bytes().trim_ascii_start().first() {
             return Ok(*byte);
@@ -86,7 +83,7 @@ fn first_json_line(mut lines: Lines<'_>) -> u64 {
 }
 
 /// The format of the first JSON document that fits any.
-fn document_format(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static Reader, FileError> {
+fn document_format(lines: Lines<'_>, options: &ReadOptions) -> FileResult<&'static Reader> {
     let mut documents = Documents::new(lines);
     let (mut unknown, mut broken): (Option<FileError>, Option<Broken>) = (None, None);
     for _ in 0..ATTEMPT_COUNT_MAX {
@@ -125,7 +122,7 @@ fn document_format(lines: Lines<'_>, options: &ReadOptions) -> Result<&'static R
 }
 
 /// The format of the first row that is the header of any, and precedes the line `end`.
-fn table_format(mut lines: Lines<'_>, end: u64, options: &ReadOptions) -> Result<&'static Reader, FileError> {
+fn table_format(mut lines: Lines<'_>, end: u64, options: &ReadOptions) -> FileResult<&'static Reader> {
     let mut headers = Table::headers(&mut lines);
     // Under another separator, a later row may look like a header too.
     let mut candidates: Vec<_> = headers.iter().filter(|(line, _)| *line < end).collect();
@@ -161,7 +158,7 @@ fn only(
     fits: &dyn Fn(&Reader) -> bool,
     line: u64,
     options: &ReadOptions,
-) -> Result<Option<&'static Reader>, FileError> {
+) -> FileResult<Option<&'static Reader>> {
     let is_allowed = |reader: &&Reader| options.reader.is_none_or(|given| given.name == reader.name);
     let all: Vec<&Reader> =
         READERS.iter().copied().filter(is_allowed).filter(|reader| fits(reader)).collect();
@@ -173,10 +170,8 @@ fn only(
         [one, other, ..] => {
             let help = format!("choose one with `--as {}` or `--as {}`", one.name, other.name);
             let [one, other] = [one, other].map(|reader| described(reader));
-            Err(FileError::new(
-                format!("line {line} has the fields of two formats: {one}, and {other}"),
-                help,
-            ))
+            let message = format!("line {line} has the fields of two formats: {one}, and {other}");
+            Err(FileError::new(message, help))
         }
     }
 }
@@ -233,10 +228,8 @@ fn unknown_document(document: &Value, line: u64) -> FileError {
         .unwrap_or_else(|| "it has neither the IDs of a span nor the start and end of a job".to_owned());
     let keys = counted_ungrouped(document.as_object().map_or(0, serde_json::Map::len), "key");
     let help = format!("the formats are {}; `--as FORMAT` skips the detection", Reader::names().join(", "));
-    FileError::foreign(
-        format!("line {line}: a JSON object with {keys} fits no known format; {expected}"),
-        help,
-    )
+    let message = format!("line {line}: a JSON object with {keys} fits no known format; {expected}");
+    FileError::foreign(message, help)
 }
 
 fn unknown_table(names: &[String], line: u64, options: &ReadOptions) -> FileError {

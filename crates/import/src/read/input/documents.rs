@@ -198,13 +198,10 @@ pub(super) struct Scanner {
     comma_count: usize,
 }
 
-/// The effect of one byte on the scan.
 pub(super) enum Step {
     /// The byte is inside a document or between two documents.
     Within,
-    /// The byte ends a document.
     Ends,
-    /// The byte starts text that is not JSON.
     NotJson,
 }
 

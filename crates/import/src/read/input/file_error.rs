@@ -9,6 +9,8 @@ use ceiling_tables::source::SourceError;
 use super::documents::{Broken, DOCUMENT_BYTES_MAX, Flaw, VALUE_COUNT_MAX};
 use crate::error::ImportError;
 
+pub(super) type FileResult<T = ()> = Result<T, FileError>;
+
 /// An error without the name of its file.
 #[derive(Debug)]
 pub(super) struct FileError {
@@ -116,15 +118,14 @@ impl From<Broken> for FileError {
                 "JSON documents are separated by the two characters `\\n` instead of a line break".to_owned(),
                 "make the exporter write a real line break, or repair the file: sed 's/}\\\\n{/}\\n{/g'",
             ),
-            Flaw::TooLarge => (
-                format!(
-                    "the JSON document is too large: the limit is {} MiB, and about {} million values outside its list of spans \
-                     or jobs",
-                    DOCUMENT_BYTES_MAX >> 20,
-                    VALUE_COUNT_MAX / 1_000_000
-                ),
-                "export the data as JSON lines, as several files, or with fewer details",
-            ),
+            Flaw::TooLarge => {
+                let (mib, millions) = (DOCUMENT_BYTES_MAX >> 20, VALUE_COUNT_MAX / 1_000_000);
+                let limit = format!(
+                    "{mib} MiB, and about {millions} million values outside its list of spans or jobs"
+                );
+                let help = "export the data as JSON lines, as several files, or with fewer details";
+                (format!("the JSON document is too large: the limit is {limit}"), help)
+            }
         };
         FileError::new(cause, help).at_line(line)
     }

@@ -6,11 +6,10 @@ use ceiling_queries::Judgement;
 use ceiling_tables::internal::{Table, TableDefect};
 
 use super::containers::{self, Content};
-use super::file_error::FileError;
+use super::file_error::{FileError, FileResult};
 use super::query_fields::folded;
 use crate::error::ImportError;
 
-/// The header of the file of pairs.
 pub(crate) const PAIR_COLUMNS: [&str; 6] =
     ["same_answer", "query", "matched_query", "row", "matched_row", "pair"];
 
@@ -20,7 +19,6 @@ const UNDECIDED: &str = "? - n/a unsure maybe skip";
 /// An empty cell, as R and pandas write it.
 const EMPTY: &str = "na nan";
 
-/// The contents of a file of pairs.
 #[derive(Debug, Default)]
 pub(crate) struct Judgements {
     pub(crate) decided: Vec<Judgement>,
@@ -42,7 +40,7 @@ pub(crate) fn read_judgements(path: &Path) -> Result<Judgements, ImportError> {
 }
 
 /// Adds the judgements to `all`. Returns `false` if the content is no table of pairs.
-fn read(content: &mut dyn Content, all: &mut Judgements) -> Result<bool, FileError> {
+fn read(content: &mut dyn Content, all: &mut Judgements) -> FileResult<bool> {
     let position =
         |names: &[String], wanted: &str| names.iter().position(|name| folded(name) == folded(wanted));
     let columns = |names: &[String]| position(names, "pair").zip(position(names, "same_answer"));

@@ -28,7 +28,7 @@ use self::containers::Content;
 use self::detection::{Detected, Syntax};
 pub use self::documents::has_more_values;
 use self::documents::{Documents, Flaw, Next, PORTION_BYTES_MAX};
-use self::file_error::FileError;
+use self::file_error::{FileError, FileResult};
 pub(crate) use self::judgements::{Judgements, PAIR_COLUMNS, read_judgements};
 pub use self::protobuf::{BoundedError, decode_bounded};
 pub(crate) use self::queries::{QueryRows, are_only_queries, has_queries, read_queries};
@@ -66,7 +66,6 @@ pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record
     })
 }
 
-/// The most skipped files that are named.
 const NAMED_COUNT_MAX: usize = 3;
 
 fn report_skipped(skipped: &[(String, FileError)], record: &mut Record) {
@@ -99,9 +98,9 @@ impl Reading<'_> {
             let (found, given) = (reader.title, given.title);
             record.warn(format!("a file is read as {found}, because it lacks the fields of {given}"));
         }
-        let (.., parser) = current.get_or_insert_with(|| (name.to_owned(), reader, (reader.parser)(name)));
+        current.get_or_insert_with(|| (name.to_owned(), reader, (reader.parser)(name)));
         let read = match syntax {
-            Syntax::Json => read_documents(name, reader, parser.as_mut(), content, options, record),
+            Syntax::Json => self.read_documents(name, content),
             Syntax::Table => rows::read(reader, content, options, record),
             Syntax::Xml(read) => content.lines().and_then(|mut lines| Ok(read(&mut lines, options, record)?)),
             Syntax::Protobuf => content.open().and_then(|source| protobuf::read(source, options, record)),
@@ -126,46 +125,44 @@ impl Reading<'_> {
         })?;
         Ok(())
     }
-}
 
-fn read_documents(
-    name: &str,
-    reader: &Reader,
-    parser: &mut dyn Parser,
-    content: &mut dyn Content,
-    options: &ReadOptions,
-    record: &mut Record,
-) -> Result<(), FileError> {
-    let (mut documents, is_otlp) = (Documents::new(content.lines()?), reader.name == OTLP.name);
-    while record.refusal.is_none() {
-        let unreadable_count = record.count_of(LeftOut::Unreadable);
-        let add =
-            |line: &[u8]| is_otlp && line.len() <= PORTION_BYTES_MAX && add_otlp_line(line, options, record);
-        let is_read = documents.take_line(add);
-        match is_read.and_then(|is_read| (!is_read).then(|| documents.advance()).transpose()) {
-            Ok(None) => (),
-            Ok(Some(Next::End)) => break,
-            Ok(Some(Next::Document(document))) => parser.read(&document, options, record),
-            Ok(Some(Next::Broken(broken))) if broken.is_fatal() => return Err(broken.into()),
-            Ok(Some(Next::Broken(broken))) => {
-                if matches!(broken.flaw, Flaw::Truncated) {
-                    record.warn("a JSON document is truncated, so the requests around it may be incomplete");
+    fn read_documents(&mut self, name: &str, content: &mut dyn Content) -> FileResult {
+        let Reading { options, record, current: Some((_, reader, parser)) } = self else { return Ok(()) };
+        let (mut documents, is_otlp) = (Documents::new(content.lines()?), reader.name == OTLP.name);
+        while record.refusal.is_none() {
+            let unreadable_count = record.count_of(LeftOut::Unreadable);
+            let add = |line: &[u8]| {
+                is_otlp && line.len() <= PORTION_BYTES_MAX && add_otlp_line(line, options, record)
+            };
+            let is_read = documents.take_line(add);
+            match is_read.and_then(|is_read| (!is_read).then(|| documents.advance()).transpose()) {
+                Ok(None) => (),
+                Ok(Some(Next::End)) => break,
+                Ok(Some(Next::Document(document))) => parser.read(&document, options, record),
+                Ok(Some(Next::Broken(broken))) if broken.is_fatal() => return Err(broken.into()),
+                Ok(Some(Next::Broken(broken))) => {
+                    if matches!(broken.flaw, Flaw::Truncated) {
+                        record.warn(
+                            "a JSON document is truncated, so the requests around it may be incomplete",
+                        );
+                    }
+                    record.skip_entry(LeftOut::Unreadable);
                 }
-                record.skip_entry(LeftOut::Unreadable);
+                // A program that is killed while it writes leaves such a file.
+                Err(LineError::Source(SourceError::GzipCut)) => {
+                    record.warn("a compressed file is truncated, and was read up to its end");
+                    break;
+                }
+                Err(error) => return Err(error.into()),
             }
-            // A program that is killed while it writes leaves such a file.
-            Err(LineError::Source(SourceError::GzipCut)) => {
-                record.warn("a compressed file is truncated, and was read up to its end");
-                break;
+            if unreadable_count == 0 && record.count_of(LeftOut::Unreadable) > 0 {
+                let file =
+                    if record.is_anonymous { String::new() } else { format!(" of {}", base_name(name)) };
+                record.first_unreadable = Some(format!("line {}{file}", documents.line()));
             }
-            Err(error) => return Err(error.into()),
         }
-        if unreadable_count == 0 && record.count_of(LeftOut::Unreadable) > 0 {
-            let file = if record.is_anonymous { String::new() } else { format!(" of {}", base_name(name)) };
-            record.first_unreadable = Some(format!("line {}{file}", documents.line()));
-        }
+        Ok(())
     }
-    Ok(())
 }
 
 fn base_name(path: &str) -> String {

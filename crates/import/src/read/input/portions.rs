@@ -90,7 +90,6 @@ impl Divider<'_> {
     }
 }
 
-/// Concatenates the ranges of a portion.
 pub(super) fn joined<'t>(text: &'t [u8], portion: &Portion) -> Cow<'t, [u8]> {
     match &portion[..] {
         [only] => Cow::Borrowed(&text[only.clone()]),

@@ -11,7 +11,7 @@ use prost::Message;
 use prost::bytes::Buf;
 use serde_json::{Value, json};
 
-use super::file_error::FileError;
+use super::file_error::{FileError, FileResult};
 use crate::read::formats::{ReadOptions, add_otlp_span, otlp_origin};
 use crate::read::record::{LeftOut, Record};
 
@@ -45,11 +45,7 @@ pub(super) fn is_otlp(head: &[u8]) -> bool {
     is_binary && lengths.is_some_and(|(outer, inner)| inner < outer)
 }
 
-pub(super) fn read(
-    mut source: Source<'_>,
-    options: &ReadOptions,
-    record: &mut Record,
-) -> Result<(), FileError> {
+pub(super) fn read(mut source: Source<'_>, options: &ReadOptions, record: &mut Record) -> FileResult {
     let read_count = record.read_count;
     while let Some(first) = source.fill_buf().map_err(SourceError::from)?.first().copied() {
         if first != FIRST_FIELD {
@@ -67,7 +63,7 @@ pub(super) fn read(
 }
 
 /// The bytes of the next `ResourceSpans`, or `None` if something else follows.
-fn next_message(source: &mut Source<'_>) -> Result<Option<Vec<u8>>, FileError> {
+fn next_message(source: &mut Source<'_>) -> FileResult<Option<Vec<u8>>> {
     let mut header = take(source, 2)?;
     while header.len() < 6 && header.last().is_some_and(|byte| *byte >= 0x80) {
         header.push(take(source, 1)?.pop().unwrap_or(0xff));

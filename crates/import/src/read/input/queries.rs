@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::containers::{Content, each_content_below};
 use super::detection::content_format;
 use super::documents::{Broken, Documents, Flaw, Next};
-use super::file_error::FileError;
+use super::file_error::{FileError, FileResult};
 use super::query_fields::{Fields, QueryColumns, folded, rows_of};
 use super::query_syntax::{Syntax, no_column, no_embedding, syntax};
 use crate::error::ImportError;
@@ -22,7 +22,6 @@ const PROBE_BYTES: u64 = 1 << 20;
 const TOTAL_NAMES: [&str; 9] =
     ["total", "totals", "grandtotal", "sum", "average", "mean", "summe", "gesamt", "somme"];
 
-/// The sampled rows of all files.
 #[derive(Debug, Default)]
 pub(crate) struct QueryRows {
     pub(crate) sampler: Sampler,
@@ -35,7 +34,6 @@ pub(crate) struct QueryRows {
     pub(crate) total_count: u64,
     /// The files in directories and archives that have no embeddings.
     pub(crate) skipped_file_count: u64,
-    /// The name of the column with the labels.
     pub(crate) label_column: Option<String>,
     pub(crate) has_text_column: bool,
 }
@@ -63,7 +61,6 @@ pub(crate) fn has_queries(mut path: &Path) -> bool {
     syntax(&mut path, &QueryColumns::default()).is_some()
 }
 
-/// Samples the queries of all files.
 pub(crate) fn read_queries(paths: &[PathBuf], columns: &QueryColumns) -> Result<QueryRows, ImportError> {
     let mut rows = QueryRows::default();
     each_content_below(paths, &mut |name, content, is_member| {
@@ -93,7 +90,7 @@ impl QueryRows {
         content: &mut dyn Content,
         header: &[String],
         columns: &QueryColumns,
-    ) -> Result<(), FileError> {
+    ) -> FileResult {
         let fields = self.fields(header, columns)?.unwrap_or_default();
         let mut lines = content.lines()?;
         let mut table = Table::open(&mut lines, |names| (names == header).then(Vec::new))?;
@@ -119,7 +116,7 @@ impl QueryRows {
         Ok(())
     }
 
-    fn read_bare(&mut self, content: &mut dyn Content) -> Result<(), FileError> {
+    fn read_bare(&mut self, content: &mut dyn Content) -> FileResult {
         let fields = Fields { embedding: vec![0], ..Fields::default() };
         let mut lines = content.lines()?;
         while lines.advance()? {
@@ -131,7 +128,7 @@ impl QueryRows {
     }
 
     /// Counts a row, and adds its cells if the sample wants it.
-    fn count(&mut self, fields: &Fields, cells: &dyn Fn() -> Vec<Value>, line: u64) -> Result<(), FileError> {
+    fn count(&mut self, fields: &Fields, cells: &dyn Fn() -> Vec<Value>, line: u64) -> FileResult {
         if self.sampler.wants(self.row_count) {
             self.add(fields, &cells().iter().collect::<Vec<&Value>>(), line)?;
         }
@@ -139,7 +136,7 @@ impl QueryRows {
         Ok(())
     }
 
-    fn read_documents(&mut self, content: &mut dyn Content, columns: &QueryColumns) -> Result<(), FileError> {
+    fn read_documents(&mut self, content: &mut dyn Content, columns: &QueryColumns) -> FileResult {
         let mut documents = Documents::new(content.lines()?);
         let (mut names, mut fields) = (Vec::new(), None);
         // A line of a batch may have several queries, so it must be parsed to be counted.
@@ -172,7 +169,7 @@ impl QueryRows {
     }
 
     /// Finds the fields among `names`, and notes which there are.
-    fn fields(&mut self, names: &[String], columns: &QueryColumns) -> Result<Option<Fields>, FileError> {
+    fn fields(&mut self, names: &[String], columns: &QueryColumns) -> FileResult<Option<Fields>> {
         let Some(fields) = Fields::find(names, columns) else { return Ok(None) };
         if fields.is_ambiguous {
             let help = "choose one with `--column embedding=NAME`";
@@ -183,7 +180,7 @@ impl QueryRows {
         Ok(Some(fields))
     }
 
-    fn add(&mut self, fields: &Fields, values: &[&Value], line: u64) -> Result<(), FileError> {
+    fn add(&mut self, fields: &Fields, values: &[&Value], line: u64) -> FileResult {
         let invalid = |error: EmbeddingError| FileError::new(error.to_string(), error.help()).at_line(line);
         let cells: Vec<&Value> = fields.embedding.iter().map(|index| values[*index]).collect();
         let embedding = match cells[..] {

@@ -11,7 +11,6 @@ use super::file_error::FileError;
 use super::query_fields::{Fields, QueryColumns, is_query_text, rows_of};
 use crate::read::formats::ReadOptions;
 
-/// The number of documents in which an embedding is looked for.
 const PROBE_COUNT: usize = 20;
 /// The fewest numbers in a row that are taken for an embedding without a header. Logs of numbers have fewer.
 const BARE_COUNT_MIN: usize = 32;

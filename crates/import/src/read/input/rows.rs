@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 
 use super::containers::Content;
 use super::detection::is_header;
-use super::file_error::FileError;
+use super::file_error::{FileError, FileResult};
 use crate::read::clock::slash_date_prefix;
 use crate::read::fields::decoded;
 use crate::read::formats::{
@@ -21,14 +21,14 @@ pub(super) fn read(
     content: &mut dyn Content,
     options: &ReadOptions,
     record: &mut Record,
-) -> Result<(), FileError> {
+) -> FileResult {
     let mut marks = DecimalMarks::new();
     if matches!(reader.tables, Tables::Jobs) {
         check_length(content)?;
         marks = decimal_marks(&mut open(reader, content, options)?, options, record);
     }
     let before = (record.spans.len(), record.read_count, record.left_out.clone());
-    let mut read = |options: &ReadOptions| -> Result<(Dates, i64), FileError> {
+    let mut read = |options: &ReadOptions| -> FileResult<(Dates, i64)> {
         record.spans.truncate(before.0);
         (record.read_count, record.left_out) = (before.1, before.2.clone());
         let rows = &mut open(reader, content, options)?;
@@ -61,7 +61,7 @@ pub(super) fn read(
 const LINE_COUNT_MAX: u64 = 16_000_000;
 
 /// Rejects a log that is far too long, which is much faster than to parse it up to the limit on jobs.
-fn check_length(content: &mut dyn Content) -> Result<(), FileError> {
+fn check_length(content: &mut dyn Content) -> FileResult {
     let (mut source, mut count) = (content.open()?, 0);
     // The reader of the rows reports any error.
     while count <= LINE_COUNT_MAX && source.skip_until(b'\n').is_ok_and(|size| size > 0) {
@@ -72,11 +72,7 @@ fn check_length(content: &mut dyn Content) -> Result<(), FileError> {
     if count > LINE_COUNT_MAX { Err(error) } else { Ok(()) }
 }
 
-fn open<'c>(
-    reader: &Reader,
-    content: &'c mut dyn Content,
-    options: &ReadOptions,
-) -> Result<Rows<'c>, FileError> {
+fn open<'c>(reader: &Reader, content: &'c mut dyn Content, options: &ReadOptions) -> FileResult<Rows<'c>> {
     let mut lines = content.lines()?;
     let numbers = |names: &[String]| is_header(reader, names, options).then(|| (0..names.len()).collect());
     Ok(Rows { table: Table::open(&mut lines, numbers)?, lines })
@@ -151,5 +147,4 @@ pub(super) fn nested<'n>(fields: impl Iterator<Item = (&'n str, Value)>) -> Valu
     row.into()
 }
 
-/// The deepest nesting of columns.
 const DEPTH_MAX: usize = 8;

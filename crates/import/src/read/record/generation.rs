@@ -3,12 +3,10 @@
 
 use crate::common::Sample;
 
-/// The most calls of a test that are stored.
 pub(crate) const CALL_COUNT_MAX: usize = 100_000;
 /// The most tokens of a prompt or an answer. More come from a damaged file.
 const TOKENS_MAX: f64 = 1e8;
 
-/// The tool that has made a test.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Tool {
     #[default]
@@ -40,7 +38,6 @@ pub(crate) struct GeneratedCall {
 pub(crate) struct Generation {
     pub(crate) tool: Tool,
     pub(crate) lengths: Lengths,
-    /// The mean time to first token.
     pub(crate) first_token_s: f64,
     /// The calls in order of their start. Empty unless the test has all of them with their times.
     pub(crate) calls: Vec<GeneratedCall>,
@@ -76,12 +73,8 @@ impl Lengths {
 
 impl Generation {
     /// Returns `None` unless the test has tokens and a time to first token.
-    pub(crate) fn from_means(
-        tool: Tool,
-        lengths: Option<Lengths>,
-        first_token_s: Option<f64>,
-    ) -> Option<Generation> {
-        let first_token_s = first_token_s.filter(|seconds| *seconds > 0.0)?;
+    pub(crate) fn from_means(tool: Tool, lengths: Option<Lengths>, first_s: Option<f64>) -> Option<Self> {
+        let first_token_s = first_s.filter(|seconds| *seconds > 0.0)?;
         Some(Generation { tool, lengths: lengths?, first_token_s, calls: Vec::new() })
     }
 

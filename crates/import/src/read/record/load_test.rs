@@ -31,7 +31,6 @@ pub(crate) struct LoadTest {
     pub(crate) whole: Load,
     /// The periods of steady load, if there are several.
     pub(crate) stages: Vec<Load>,
-    /// The guesses that were needed to read the test.
     pub(crate) guesses: Vec<&'static str>,
     /// The tokens, if the test is of a language model.
     pub(crate) generation: Option<Generation>,
@@ -79,14 +78,11 @@ pub(crate) enum Pacing {
 /// The requests of a test, or of one of its stages.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Load {
-    /// The successful requests.
     pub(crate) answers: MeasuredLoad,
-    /// The rate of all requests.
     pub(crate) request_hz: f64,
     pub(crate) failed_count: u64,
     /// The failures whose status says that the server has rejected them.
     pub(crate) rejected_count: u64,
-    /// The mean duration of a failure.
     pub(crate) failure_s: f64,
     /// The median number of successful requests in progress at a rejection, if the timestamps are fine enough.
     pub(crate) level_at_rejection: Option<f64>,
@@ -249,7 +245,6 @@ const TEST_COUNT_MAX: usize = 1_000;
 /// Locust flushes its history at this interval, so the last rows may be missing.
 const UNWRITTEN_S_MAX: f64 = 10.0;
 
-/// Refuses the results of a test without requests.
 pub(crate) fn refuse_empty(record: &mut Record) {
     record.refuse("the test made no request", "look for errors in the output of the test, and run it again");
 }
@@ -268,7 +263,6 @@ impl Load {
         self.failed_count as f64 / self.request_count().max(1) as f64
     }
 
-    /// The mean duration of all requests.
     pub(crate) fn mean_s(&self) -> f64 {
         self.answers.mean_s + self.failure_ratio() * (self.failure_s - self.answers.mean_s)
     }
@@ -283,7 +277,6 @@ impl Load {
         self.request_count() as f64 * (f64::from(self.user_count()) / self.request_hz - self.mean_s())
     }
 
-    /// Sets the number of users, if it is known.
     pub(crate) fn with_users(mut self, users: Option<f64>) -> Load {
         let users = users.filter(|users| *users > 0.0);
         self.answers.is_concurrency_told = users.is_some();

@@ -107,7 +107,6 @@ impl Span {
 pub(crate) struct Detail {
     pub(crate) trace: u64,
     pub(crate) id: u64,
-    /// The model of a model call.
     pub(crate) model: Name,
     /// The part of the span's input tokens that was written to a cache.
     pub(crate) cache_write_tokens: u32,
@@ -205,7 +204,6 @@ pub struct Record {
     pub(crate) load_failures: Vec<Failures>,
     /// The highest fraction of failed requests in any load test.
     pub(crate) load_test_failure_ratio: f64,
-    /// The hashes of the requests' inputs.
     pub(crate) inputs: Inputs,
     /// The link to a run or parent for each job ID.
     pub(crate) job_links: BTreeMap<u64, JobLink>,
@@ -240,7 +238,6 @@ pub struct Record {
     pub is_anonymous: bool,
 }
 
-/// The trace and the ID of a span.
 pub(crate) type SpanKey = (u64, u64);
 
 /// What spans state that applies only when all files have been read.
@@ -286,7 +283,6 @@ impl Record {
         self.refusal.get_or_insert((message.into(), help.into()));
     }
 
-    /// Takes the fraction of the requests of a load test that have failed.
     pub(crate) fn note_failures(&mut self, ratio: f64) {
         self.load_test_failure_ratio = self.load_test_failure_ratio.max(ratio.clamp(0.0, 1.0));
     }
@@ -383,7 +379,6 @@ pub(crate) fn id_of(text: &str) -> u64 {
 /// A job's link to its run or parent. Zero means that the log has no value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct JobLink {
-    /// The ID of the job in the log.
     pub(crate) key: u64,
     /// The ID of the job's run, or the `key` of its parent job.
     pub(crate) parent: u64,

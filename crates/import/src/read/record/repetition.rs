@@ -124,7 +124,6 @@ impl Work {
     }
 }
 
-/// The work of each trace.
 fn works(spans: &[Span]) -> BTreeMap<u64, Work> {
     let mut works: BTreeMap<u64, Work> = BTreeMap::new();
     for span in spans {

@@ -77,7 +77,6 @@ impl Record {
         count
     }
 
-    /// Counts one entry as read and skipped.
     pub(crate) fn skip_entry(&mut self, reason: LeftOut) {
         self.read_count += 1;
         self.skip(reason);
@@ -95,12 +94,8 @@ impl Record {
     /// Returns `true` if too few entries are usable to represent the input. Unreadable lines, irrelevant entries,
     /// duplicates and canceled jobs do not count against it.
     pub(crate) fn has_too_few_usable(&self) -> bool {
-        use LeftOut::{Aside, Cancelled, Twice, Unreadable};
-        let invalid = self
-            .left_out
-            .iter()
-            .filter(|(reason, _)| ![Unreadable, Aside, Twice, Cancelled].contains(reason));
-        let lost: u64 = invalid.map(|(_, count)| count).sum();
+        let excused = [LeftOut::Unreadable, LeftOut::Aside, LeftOut::Twice, LeftOut::Cancelled];
+        let lost: u64 = self.left_out.iter().filter(|one| !excused.contains(one.0)).map(|one| one.1).sum();
         lost >= LOST_MIN && self.used_count() * LOST_MIN < lost
     }
 

@@ -22,13 +22,11 @@ pub(crate) struct Link {
     pub(crate) id: u64,
 }
 
-/// The links of all transcripts.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Subagents {
     /// The calls of agents, and the turns in which a subagent may have started without a recorded call.
     pub(crate) calls: Vec<Link>,
     pub(crate) callers: Vec<Link>,
-    /// The turns of subagents.
     pub(crate) turns: Vec<Link>,
     /// The responses of leads, and those of subagents with their traces and spans, if responses have unique IDs.
     pub(crate) lead_responses: BTreeSet<u64>,
@@ -110,11 +108,8 @@ impl Subagents {
         let [calls, mut callers] = [&self.calls, &self.callers].map(|all| {
             let earlier =
                 all[..all.partition_point(|one| (one.family, one.start_ns) <= latest)].iter().copied();
-            earlier
-                .rev()
-                .take(CANDIDATE_COUNT_MAX)
-                .take_while(|one| one.family == turn.family)
-                .filter(is_open)
+            let recent = earlier.rev().take(CANDIDATE_COUNT_MAX);
+            recent.take_while(|one| one.family == turn.family).filter(is_open)
         });
         let offset_ns = |call: &Link| {
             call.start_ns.abs_diff(turn.start_ns).saturating_add(call.end_ns.abs_diff(turn.end_ns))

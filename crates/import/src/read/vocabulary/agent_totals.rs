@@ -85,10 +85,8 @@ fn complete_trace(
             continue;
         }
         let rest: Counts = std::array::from_fn(|kind| stated[kind].saturating_sub(below[at].0[kind]));
-        let blank = below[at]
-            .1
-            .iter()
-            .filter(|at| spans[**at].kind == SpanKind::Model && std::mem::take(&mut is_blank[**at]));
+        let inner = below[at].1.iter().filter(|at| spans[**at].kind == SpanKind::Model);
+        let blank = inner.filter(|at| std::mem::take(&mut is_blank[**at]));
         let mut takers: Vec<Call> = blank.map(|at| (spans[*at], record.detail(&spans[*at]))).collect();
         // The calls may have been recorded next to the agent, or in traces of their own.
         let lone = lone_ns.get(lone_ns.partition_point(|(start_ns, _)| *start_ns < own.start_ns));

@@ -57,7 +57,6 @@ impl<'v> Facts<'v> {
         self.add_all(USAGE, usage);
     }
 
-    /// Takes the parameters of a model call.
     pub(crate) fn add_parameters(&mut self, parameters: Option<&Value>) {
         self.add_all("llm.invocation_parameters.", parameters);
     }

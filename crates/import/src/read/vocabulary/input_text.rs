@@ -31,7 +31,6 @@ const IGNORED_KEYS: &str = "role type timestamp metadata config tags lc request_
 /// The starts of structured text. If it is not valid JSON, it is truncated or a Python literal.
 const STRUCTURED: [&str; 6] = ["{\"", "{'", "[{", "[[", "[\"", "['"];
 
-/// The text of a span's input, if it has one.
 pub(super) fn span_text(own: Option<&Value>, attributes: &Attributes<'_>) -> Option<String> {
     match attributes.get(&ATTRIBUTES) {
         Some(input) => value_text(&input),

@@ -5,8 +5,8 @@ use std::sync::LazyLock;
 
 use crate::read::record::SpanKind;
 
-/// A property of a span that attributes may state.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// A property of a span that attributes may state. The token counts come last, from `Input` on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd)]
 pub(crate) enum Field {
     /// A word for the type of activity, such as `chat` or `GENERATION`.
     Kind,
@@ -61,7 +61,7 @@ pub(crate) enum Field {
 
 impl Field {
     pub(super) fn counts_tokens(self) -> bool {
-        USAGE_NAMES.iter().any(|(field, _)| *field == self)
+        self >= Field::Input
     }
 }
 
@@ -73,50 +73,37 @@ pub(super) const HOST: [&str; 4] = ["service.instance.id", "k8s.pod.name", "host
 pub(super) const PROBE_CLIENTS: &str = "ceiling.probe.clients";
 pub(super) const EXCEPTION_TYPE: &str = "exception.type";
 
-/// The names of each field, separated by whitespace. An earlier name has priority.
+/// The names of each field, separated by whitespace, in one or more rows. An earlier name has priority.
 const NAMES: &[(Field, &str)] = &[
-    (
-        Field::Kind,
-        "langsmith.span.kind gen_ai.operation.name openinference.span.kind mlflow.spanType traceloop.span.kind llm.request.type \
-         langfuse.observation.type ai.operationId span.type",
-    ),
+    (Field::Kind, "langsmith.span.kind gen_ai.operation.name openinference.span.kind mlflow.spanType"),
+    (Field::Kind, "traceloop.span.kind llm.request.type langfuse.observation.type ai.operationId span.type"),
     (Field::Agent, "gen_ai.agent.name agent.name graph.node.id agent_name"),
     (Field::Instance, "gen_ai.agent.id"),
     (Field::Node, "langgraph_node"),
     (Field::Entity, "traceloop.entity.name"),
-    (
-        Field::Model,
-        "gen_ai.request.model gen_ai.response.model llm.model_name ls_model_name mlflow.llm.model ai.model.id \
-         langfuse.observation.model.name embedding.model_name",
-    ),
+    (Field::Model, "gen_ai.request.model gen_ai.response.model llm.model_name ls_model_name"),
+    (Field::Model, "mlflow.llm.model ai.model.id langfuse.observation.model.name embedding.model_name"),
     (Field::Tool, "gen_ai.tool.name tool.name ai.toolCall.name tool_name"),
     (Field::Peer, "peer.service db.system.name db.system messaging.system rpc.service"),
-    (
-        Field::Session,
-        "gen_ai.conversation.id session.id exgentic.session.id langfuse.session.id mlflow.trace.session session_id \
-         sessionId thread_id conversation_id",
-    ),
+    (Field::Session, "gen_ai.conversation.id session.id exgentic.session.id langfuse.session.id"),
+    (Field::Session, "mlflow.trace.session session_id sessionId thread_id conversation_id"),
     (Field::User, "user.id enduser.id langfuse.user.id mlflow.trace.user user_id userId ls_user_id"),
-    (
-        Field::Cost,
-        "operation.cost llm.cost.total gen_ai.usage.cost langfuse.observation.cost_details.total mlflow.llm.cost.total_cost",
-    ),
+    (Field::Cost, "operation.cost llm.cost.total gen_ai.usage.cost langfuse.observation.cost_details.total"),
+    (Field::Cost, "mlflow.llm.cost.total_cost"),
     (Field::Step, "ceiling.step"),
     (Field::WaitSeconds, "ceiling.wait_s"),
     (Field::Signature, SIGNATURE_ATTRIBUTE),
-    (
-        Field::Provider,
-        "llm.provider gen_ai.provider.name ls_provider ai.model.provider gen_ai.system llm.system mlflow.llm.provider",
-    ),
+    (Field::Provider, "llm.provider gen_ai.provider.name ls_provider ai.model.provider gen_ai.system"),
+    (Field::Provider, "llm.system mlflow.llm.provider"),
     (Field::Address, "server.address gen_ai.openai.api_base"),
-    (
-        Field::MaxTokens,
-        "gen_ai.request.max_tokens gen_ai.request.max_completion_tokens gen_ai.request.max_output_tokens ls_max_tokens \
-         ai.settings.maxOutputTokens ai.settings.maxTokens llm.invocation_parameters.max_completion_tokens \
-         llm.invocation_parameters.max_tokens llm.invocation_parameters.max_output_tokens llm.invocation_parameters.maxTokens \
-         llm.invocation_parameters.maxOutputTokens langfuse.observation.model.parameters.max_tokens max_tokens \
-         langfuse.observation.model.parameters.max_completion_tokens max_completion_tokens max_output_tokens",
-    ),
+    (Field::MaxTokens, "gen_ai.request.max_tokens gen_ai.request.max_completion_tokens"),
+    (Field::MaxTokens, "gen_ai.request.max_output_tokens ls_max_tokens ai.settings.maxOutputTokens"),
+    (Field::MaxTokens, "ai.settings.maxTokens llm.invocation_parameters.max_completion_tokens"),
+    (Field::MaxTokens, "llm.invocation_parameters.max_tokens llm.invocation_parameters.max_output_tokens"),
+    (Field::MaxTokens, "llm.invocation_parameters.maxTokens llm.invocation_parameters.maxOutputTokens"),
+    (Field::MaxTokens, "langfuse.observation.model.parameters.max_tokens max_tokens"),
+    (Field::MaxTokens, "langfuse.observation.model.parameters.max_completion_tokens max_completion_tokens"),
+    (Field::MaxTokens, "max_output_tokens"),
     (Field::Messaging, "messaging.operation.type messaging.operation"),
     (Field::Route, "http.route url.path http.target"),
     (Field::UserAgent, "user_agent.original http.user_agent"),
@@ -128,50 +115,41 @@ const NAMES: &[(Field, &str)] = &[
     (Field::SampledOneIn, "SampleRate"),
     (Field::Uncached, "ai.response.providerMetadata.anthropic.usage.input_tokens"),
     (Field::CacheRead, "ai.response.providerMetadata.anthropic.usage.cache_read_input_tokens"),
-    (
-        Field::CacheWrite,
-        "ai.response.providerMetadata.anthropic.usage.cache_creation_input_tokens \
-         ai.response.providerMetadata.anthropic.cacheCreationInputTokens \
-         ai.response.providerMetadata.bedrock.usage.cacheWriteInputTokens",
-    ),
+    (Field::CacheWrite, "ai.response.providerMetadata.anthropic.usage.cache_creation_input_tokens"),
+    (Field::CacheWrite, "ai.response.providerMetadata.anthropic.cacheCreationInputTokens"),
+    (Field::CacheWrite, "ai.response.providerMetadata.bedrock.usage.cacheWriteInputTokens"),
     (Field::Error, "error.type"),
-    (
-        Field::Status,
-        "http.response.status_code http.status_code status_code success otel.status_code langfuse.observation.level",
-    ),
+    (Field::Status, "http.response.status_code http.status_code status_code success otel.status_code"),
+    (Field::Status, "langfuse.observation.level"),
 ];
 /// The prefixes under which tools store the attributes of other tools, and the user's own.
 const PREFIXES: &str = "metadata. attributes. metadata.attributes. traceloop.association.properties. \
     langsmith.metadata. langfuse.observation.metadata. ai.telemetry.metadata.";
 
 /// The keys of a usage object.
-const USAGE_NAMES: [(Field, &str); 8] = [
+const USAGE_NAMES: &[(Field, &str)] = &[
     (Field::Uncached, "inputTokenDetails.noCacheTokens"),
     (Field::NewInput, "input"),
     (Field::Input, "input_tokens prompt_tokens prompt inputTokens promptTokens"),
-    (
-        Field::CacheRead,
-        "cache_read.input_tokens cache_read_input_tokens cache_read_tokens prompt_details.cache_read cached_tokens \
-         cached_input_tokens input_cached_tokens input_cache_read input_tokens.cached \
-         prompt_tokens_details.cached_tokens input_tokens_details.cached_tokens input_token_details.cache_read prompt_token_details.cache_read \
-         inputTokenDetails.cacheReadTokens details.cache_read_tokens details.cache_read_input_tokens cachedInputTokens",
-    ),
-    (
-        Field::CacheWrite,
-        "cache_creation.input_tokens cache_write.input_tokens cache_creation_input_tokens cache_write_input_tokens \
-         cache_creation_tokens cache_write_tokens prompt_details.cache_write input_cache_creation \
-         prompt_tokens_details.cache_write_tokens prompt_tokens_details.cache_creation_tokens \
-         input_token_details.cache_creation prompt_token_details.cache_creation input_token_details.ephemeral_5m_input_tokens \
-         inputTokenDetails.cacheWriteTokens details.cache_write_tokens \
-         details.cache_creation_input_tokens",
-    ),
+    (Field::CacheRead, "cache_read.input_tokens cache_read_input_tokens cache_read_tokens"),
+    (Field::CacheRead, "prompt_details.cache_read cached_tokens cached_input_tokens input_cached_tokens"),
+    (Field::CacheRead, "input_cache_read input_tokens.cached prompt_tokens_details.cached_tokens"),
+    (Field::CacheRead, "input_tokens_details.cached_tokens input_token_details.cache_read"),
+    (Field::CacheRead, "prompt_token_details.cache_read inputTokenDetails.cacheReadTokens"),
+    (Field::CacheRead, "details.cache_read_tokens details.cache_read_input_tokens cachedInputTokens"),
+    (Field::CacheWrite, "cache_creation.input_tokens cache_write.input_tokens cache_creation_input_tokens"),
+    (Field::CacheWrite, "cache_write_input_tokens cache_creation_tokens cache_write_tokens"),
+    (Field::CacheWrite, "prompt_details.cache_write input_cache_creation"),
+    (Field::CacheWrite, "prompt_tokens_details.cache_write_tokens"),
+    (Field::CacheWrite, "prompt_tokens_details.cache_creation_tokens input_token_details.cache_creation"),
+    (Field::CacheWrite, "prompt_token_details.cache_creation input_token_details.ephemeral_5m_input_tokens"),
+    (Field::CacheWrite, "inputTokenDetails.cacheWriteTokens details.cache_write_tokens"),
+    (Field::CacheWrite, "details.cache_creation_input_tokens"),
     (Field::Output, "output_tokens completion_tokens completion output outputTokens completionTokens"),
-    (
-        Field::Reasoning,
-        "reasoning.output_tokens reasoning_tokens reasoningTokens output_reasoning_tokens output_reasoning \
-         reasoning_output_tokens completion_details.reasoning completion_tokens_details.reasoning_tokens \
-         output_tokens_details.reasoning_tokens output_token_details.reasoning",
-    ),
+    (Field::Reasoning, "reasoning.output_tokens reasoning_tokens reasoningTokens output_reasoning_tokens"),
+    (Field::Reasoning, "output_reasoning reasoning_output_tokens completion_details.reasoning"),
+    (Field::Reasoning, "completion_tokens_details.reasoning_tokens output_tokens_details.reasoning_tokens"),
+    (Field::Reasoning, "output_token_details.reasoning"),
     (Field::Total, "total_tokens total totalTokens"),
 ];
 /// The attributes that are usage objects. [`USAGE`] is for those outside the attributes.
@@ -189,7 +167,7 @@ static FIELDS: LazyLock<BTreeMap<String, (Field, u16)>> = LazyLock::new(|| {
             .flat_map(|prefix| names.iter().map(move |(field, name)| (*field, format!("{prefix}{name}"))))
             .collect()
     };
-    let mut usage = prefixed(USAGE_PREFIXES, USAGE_NAMES.into_iter().flat_map(words).collect());
+    let mut usage = prefixed(USAGE_PREFIXES, USAGE_NAMES.iter().copied().flat_map(words).collect());
     // Without a prefix, `input` and `prompt` are texts.
     usage.retain(|(_, name)| name.contains('.') || name.ends_with("_tokens"));
     usage.sort_by_key(|(_, name)| !USAGE_PREFIXES.split_whitespace().any(|prefix| name.starts_with(prefix)));
@@ -198,7 +176,6 @@ static FIELDS: LazyLock<BTreeMap<String, (Field, u16)>> = LazyLock::new(|| {
     ranked.map(|((field, name), rank)| (name.to_lowercase(), (field, rank))).collect()
 });
 
-/// What the vocabulary knows about a name.
 pub(super) enum Meaning {
     Field(Field, u16),
     /// The names of some fields start with this one and a dot.

@@ -16,7 +16,6 @@ pub(super) struct Stated {
     pub(super) is_split: bool,
 }
 
-/// The tokens of one call.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Tokens {
     /// The input tokens that were not read from a cache.

@@ -18,7 +18,6 @@ const TOOL_COUNT_MAX: usize = 100;
 /// What a transcript states about a model call.
 pub(crate) type Call = Facts<'static>;
 
-/// The state of one transcript while it is read.
 #[derive(Debug, Default)]
 pub(crate) struct Transcript {
     session: String,
@@ -143,7 +142,6 @@ impl Transcript {
         Some(&mut span.facts)
     }
 
-    /// A model call that has failed with `error`.
     pub(crate) fn fail(&mut self, ns: i64, error: &str, record: &mut Record) {
         self.answer(ns, ns as u64, record).into_iter().for_each(|call| call.set(Field::Error, Some(error)));
     }
