@@ -187,6 +187,7 @@ impl Workload {
     pub(crate) fn set_sampled(&mut self, ratio: f64) {
         let is_unstated = |one: &&mut Recording| one.weight == 1.0 && !one.is_probe();
         self.recordings.iter_mut().filter(is_unstated).for_each(|one| one.weight = 1.0 / ratio);
+        self.requests.assign(&self.recordings);
         self.gap = None;
     }
 }

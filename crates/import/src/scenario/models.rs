@@ -1,7 +1,7 @@
 //! Writes the models of an imported scenario, with their providers' rules, prices and limits, or with a fitted server.
 
 use super::{Writer, exactly};
-use crate::common::{duration, quoted};
+use crate::common::{distinct, duration, quoted};
 use crate::limits::hosted::FittedServer;
 use crate::limits::{Backoff, Fallback, Limit, Subject, Supply};
 use crate::requests::load::Arrivals;
@@ -17,8 +17,9 @@ impl Writer<'_> {
         let shared: Vec<&Limit> = limits.iter().filter(|limit| limit.is_of_provider()).collect();
         let fallbacks = || limits.iter().filter_map(|limit| limit.fallback);
         let mut labels: Vec<_> = system.structure.models().map(|model| model.label).collect();
-        labels.extend(fallbacks().map(|one| one.model).filter(|one| system.structure.model(*one).is_none()));
-        labels.dedup();
+        labels.extend(distinct(
+            fallbacks().map(|one| one.model).filter(|one| system.structure.model(*one).is_none()),
+        ));
         // The quotas of the provider also apply to models with limits of their own.
         let mut is_provider_used = system.kind == WorkKind::Jobs
             || shared.iter().any(|limit| matches!(limit.supply, Supply::PerMinute(..)));

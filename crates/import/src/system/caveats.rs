@@ -229,7 +229,7 @@ fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
         let what = format!("{name} are one pool, although requests wait for particular instances");
         all.push(Caveat::warning(what, "expect a higher latency near the ceiling"));
     }
-    if limit.fallback.is_none() && limit.retry.is_some_and(|backoff| backoff.is_assumed) {
+    if limit.retry.is_some_and(|backoff| backoff.is_assumed) {
         let what = "the client library makes 3 attempts inside each span, like those of OpenAI and Anthropic";
         all.push(Caveat::warning(what, "set `retry` to the settings of your client"));
     }
