@@ -1,0 +1,234 @@
+"""A second set of six traits that were written without knowledge of the import or of their forecasts.
+
+`random_systems.py --traits FILE` loads them.
+"""
+
+from __future__ import annotations
+
+import math
+from typing import TYPE_CHECKING
+
+from more_traits import SpanTrait
+from random_world import Agent, Call, Parallel, Trait
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from random import Random
+
+    from random_world import Span, Step, System
+
+OUTPUT_TOKENS = "gen_ai.usage.output_tokens"
+
+
+def is_call(span: Span) -> bool:
+    """Return whether a span is a model call."""
+    return bool(span["attrs"].get("gen_ai.operation.name") == "chat")
+
+
+def without_usage(span: Span, attrs: Span) -> Span:
+    """Return a copy of a span that has `attrs` instead of its token counts."""
+    kept = {key: value for key, value in span["attrs"].items() if not key.startswith("gen_ai.usage.")}
+    return span | {"attrs": kept | attrs}
+
+
+def random_id(rng: Random, digits: int) -> str:
+    """Return the ID of a new trace (32 digits) or span (16 digits)."""
+    return f"{rng.getrandbits(4 * digits):0{digits}x}"
+
+
+class StalledCalls(SpanTrait):
+    """Some streams stall until a read timeout, and are sent again. They hold a slot, and their prompt is charged.
+
+    Evidence: the span fails with a timeout and has no usage, and the next call has the same prompt.
+    """
+
+    name = "stalled calls"
+
+    def fits(self, system: System) -> bool:
+        # A slower model would also stretch the timeout.
+        return super().fits(system) and all(period.slowdown == 1 for period in system.periods)
+
+    def draw(self, system: System, rng: Random) -> None:
+        stalled_ratio, timeout_s = rng.uniform(0.02, 0.08), rng.choice((10, 20, 30))
+        draw_work = system.draw_work
+
+        def attempts(step: Step, rng: Random) -> Iterator[Step]:
+            if isinstance(step, Call) and rng.random() < stalled_ratio:
+                yield step._replace(output=0, seconds=rng.random() * step.seconds + timeout_s)
+            if isinstance(step, Agent | Parallel):
+                step = step._replace(steps=tuple(s for inner in step.steps for s in attempts(inner, rng)))
+            yield step
+
+        def work(rng: Random, is_heavy: bool) -> Agent:
+            agent = draw_work(rng, is_heavy)
+            return agent._replace(steps=tuple(s for step in agent.steps for s in attempts(step, rng)))
+
+        system.draw_work = work
+
+    def export(self, spans: list[Span], _rng: Random) -> list[Span]:
+        error = "APITimeoutError"
+        return [
+            without_usage(span, {"error.type": error}) | {"error": error}
+            if span["attrs"].get(OUTPUT_TOKENS) == 0
+            else span
+            for span in spans
+        ]
+
+
+class StreamWithoutUsage(SpanTrait):
+    """The last call of a request is streamed to the user without `include_usage`. Its tokens are still charged.
+
+    Evidence: the span succeeds, is marked as a stream, and has no usage.
+    """
+
+    name = "stream without usage"
+
+    def export(self, spans: list[Span], _rng: Random) -> list[Span]:
+        answers = sorted((span for span in spans if OUTPUT_TOKENS in span["attrs"]), key=lambda s: s["end"])
+        last = {span["trace"]: span["id"] for span in answers}
+        return [
+            without_usage(span, {"gen_ai.request.stream": "true"})
+            if span["id"] == last.get(span["trace"])
+            else span
+            for span in spans
+        ]
+
+
+class PolledRuns(SpanTrait):
+    """The server answers 202 at once, and the client polls until the run ends. The latency is that of the run.
+
+    Evidence: the agent outlives the root span, and the polls are short traces without children.
+    """
+
+    name = "polled runs"
+
+    def fits(self, system: System) -> bool:
+        return super().fits(system) and system.kept_share == 1
+
+    def draw(self, system: System, rng: Random) -> None:
+        system.has_http_root, self.interval_s = True, rng.choice((2, 5, 10))
+
+    def export(self, spans: list[Span], rng: Random) -> list[Span]:
+        def polls(run: Span) -> Iterator[Span]:
+            attrs = {key: value for key, value in run["attrs"].items() if key != "error.type"}
+            attrs |= {"http.request.method": "GET", "http.route": "/v1/runs/{id}"}
+            for index in range(math.ceil((run["end"] - run["start"]) / self.interval_s)):
+                start = run["start"] + (index + 1) * self.interval_s
+                yield run | {
+                    "trace": random_id(rng, 32),
+                    "id": random_id(rng, 16),
+                    "name": "GET /v1/runs/{id}",
+                    "start": start,
+                    "end": start + rng.uniform(0.002, 0.01),
+                    "attrs": attrs | {"http.response.status_code": 200},
+                    "error": None,
+                }
+
+        def accepted(run: Span) -> Span:
+            attrs = {key: value for key, value in run["attrs"].items() if key != "error.type"}
+            attrs["http.response.status_code"] = 202
+            return run | {"end": run["start"] + 0.008, "attrs": attrs, "error": None}
+
+        runs = {span["id"]: span for span in spans if span["name"] == "POST /v1/runs"}
+        exported = [accepted(span) if span["id"] in runs else span for span in spans]
+        return exported + [poll for run in runs.values() for poll in polls(run)]
+
+
+class RollingDeploy(Trait):
+    """Deployments replace every instance, so the file names two or three times as many as ever ran at once.
+
+    Evidence: the last request of an old instance starts before the first of its successor.
+    """
+
+    name, chance = "rolling deploy", 0.6
+
+    def fits(self, system: System) -> bool:
+        if system.job_columns:
+            return "worker" in system.job_columns
+        return len(system.replicas) > 1 or "workers" in system.slack
+
+    def draw(self, _system: System, rng: Random) -> None:
+        self.start_ratios = [rng.uniform(0.15, 0.8) for _ in range(rng.randint(1, 2))]
+        self.rollout_s = rng.uniform(30, 120)
+
+    def export(self, spans: list[Span], rng: Random) -> list[Span]:
+        first, last = min(span["start"] for span in spans), max(span["start"] for span in spans)
+        delays_s = {
+            service: rng.random() * self.rollout_s for service in sorted({s["service"] for s in spans})
+        }
+        # An instance finishes the requests that it has begun.
+        began = {(s["trace"], s["service"]): s["start"] for s in sorted(spans, key=lambda s: -s["start"])}
+
+        def renamed(span: Span) -> Span:
+            service = span["service"]
+            elapsed_s = began[span["trace"], service] - first - delays_s[service]
+            release = sum(elapsed_s > ratio * (last - first) for ratio in self.start_ratios)
+            return span | {"service": (service[0], f"{service[1]}-r{release}")}
+
+        return [renamed(span) for span in spans]
+
+
+class LostContext(SpanTrait):
+    """Some model calls run in a thread pool that drops the trace context, so each becomes a trace of its own.
+
+    Evidence: such a trace has only the call, which fills a gap in a request of the same instance.
+    """
+
+    name = "lost context"
+
+    def fits(self, system: System) -> bool:
+        return super().fits(system) and system.kept_share == 1
+
+    def draw(self, _system: System, rng: Random) -> None:
+        self.lost_ratio = rng.uniform(0.15, 0.5)
+
+    def export(self, spans: list[Span], rng: Random) -> list[Span]:
+        calls = dict.fromkeys(span["id"] for span in spans if is_call(span))
+        traces = {call: random_id(rng, 32) for call in calls if rng.random() < self.lost_ratio}
+
+        def moved(span: Span) -> Span:
+            if span["id"] in traces:
+                return span | {"trace": traces[span["id"]], "parent": ""}
+            return span | {"trace": traces.get(span["parent"], span["trace"])}
+
+        return [moved(span) for span in spans]
+
+
+class DoubleInstrumentation(SpanTrait):
+    """The framework and the SDK both record each model call, as parent and child or as siblings.
+
+    Evidence: the two spans have the same model and usage, and start and end within a millisecond.
+    """
+
+    name = "double instrumentation"
+    OVERHEAD_S = 0.0008
+
+    def draw(self, _system: System, rng: Random) -> None:
+        self.is_nested = rng.random() < 0.5
+
+    def export(self, spans: list[Span], rng: Random) -> list[Span]:
+        calls = {span["id"]: span for span in spans if is_call(span)}
+        outer_ids = {call: random_id(rng, 16) for call in calls}
+
+        def inside(span: Span, call: Span) -> Span:
+            start = max(span["start"], call["start"] + self.OVERHEAD_S)
+            return span | {"start": start, "end": min(span["end"], call["end"] - self.OVERHEAD_S)}
+
+        def recorded(span: Span) -> list[Span]:
+            if span["id"] not in calls:
+                return [inside(span, calls[span["parent"]]) if span["parent"] in calls else span]
+            outer = span | {"id": outer_ids[span["id"]], "name": "ChatModel.chat"}
+            parent = outer["id"] if self.is_nested or not span["parent"] else span["parent"]
+            return [inside(span, span) | {"parent": parent}, outer]
+
+        return [copy for span in spans for copy in recorded(span)]
+
+
+TRAITS: list[type[Trait]] = [
+    StalledCalls,
+    StreamWithoutUsage,
+    PolledRuns,
+    RollingDeploy,
+    LostContext,
+    DoubleInstrumentation,
+]
