@@ -1,6 +1,6 @@
 //! The warnings and assumptions that an imported scenario carries, so that later answers can repeat them.
 
-use ceiling_model::internal::RowKind;
+use ceiling_model::internal::{Counted, RowKind};
 use ceiling_scenario::internal::EvidenceCheck;
 
 use super::deck::Deck;
@@ -8,8 +8,8 @@ use super::structure::Structure;
 use crate::common::{Caveat, Sample, highest, mean_of, sorted};
 use crate::limits::contention::{self, Timed, leaves_and_gaps, without_token_effects};
 use crate::limits::finder::is_lagging;
-use crate::limits::{Evidence, Limit, Limits, Placement, Subject, delayed_ratio, thresholds};
-use crate::requests::{Label, Node, Recording, Requests, WorkKind, Workload};
+use crate::limits::{Evidence, Limit, Limits, Placement, Subject, Supply, delayed_ratio, thresholds};
+use crate::requests::{Label, Node, Outcome, Recording, Requests, WorkKind, Workload};
 
 /// A recording is too short if it has fewer requests.
 pub const REQUEST_COUNT_MIN: usize = 100;
@@ -21,6 +21,8 @@ const COUNT_PER_SQUARED_SKEWNESS: f64 = 25.0;
 const SKEWNESS_MIN: f64 = 4.0;
 /// Spans that take less than this fraction of a request are not checked for contention.
 const CONTENTION_RATIO_MIN: f64 = 0.01;
+/// Fewer calls without token counts change the use of a quota by less than its sampling error.
+const UNCOUNTED_RATIO_MIN: f64 = 0.02;
 
 pub(super) fn of(workload: &Workload, deck: &Deck, limits: &Limits, structure: &Structure) -> Vec<Caveat> {
     let (requests, list, mut warnings) = (&workload.requests, &limits.list[..], Vec::new());
@@ -33,7 +35,7 @@ pub(super) fn of(workload: &Workload, deck: &Deck, limits: &Limits, structure: &
             deck.fall.clone(),
             shortness(workload.real(), structure),
             heavy_tail(requests, deck, list),
-            missing_tokens(structure),
+            uncounted_quota(requests, list).or_else(|| missing_tokens(structure)),
         ];
     }
     let of_limits = list.iter().flat_map(|limit| assumptions(limit, deck, requests.labels.texts()));
@@ -174,6 +176,31 @@ fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<Cave
         100.0 * ratio
     );
     Some(Caveat::warning(what, "record ten times as many requests"))
+}
+
+/// Fails a check if a quota on tokens applies to calls that state none, as streams often do.
+fn uncounted_quota(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
+    let is_of_tokens =
+        |limit: &&Limit| matches!(limit.supply, Supply::PerMinute(counts, _) if counts != Counted::Requests);
+    let uncounted_ratio = |limit: &Limit| {
+        let is_real =
+            |node: &&Node| node.outcome == Outcome::Done && !requests.list[node.request as usize].is_probe;
+        let is_call =
+            |node: &&Node| node.kind == RowKind::Model && limit.subject.labels().contains(&node.label);
+        let calls = requests.nodes.iter().filter(is_call).filter(is_real);
+        calls.map(|call| f64::from(call.tokens.values() == [0; 4])).collect::<Sample>().mean_s()
+    };
+    let ratio = limits
+        .iter()
+        .filter(is_of_tokens)
+        .map(uncounted_ratio)
+        .find(|ratio| *ratio >= UNCOUNTED_RATIO_MIN)?;
+    let what = format!(
+        "{:.0} % of the model calls have no token counts, so the capacity of the token quota is too high",
+        100.0 * ratio
+    );
+    let remedy = "record the usage of every call; a stream may need `include_usage`";
+    Some(Caveat::warning(what, remedy).overestimating().failing(EvidenceCheck::Complete))
 }
 
 fn missing_tokens(structure: &Structure) -> Option<Caveat> {

@@ -1,18 +1,18 @@
 //! Writes the requests of a deck as the table that a scenario replays.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_model::internal::{OPTIONAL_COLUMNS, RECORDED_COLUMNS};
 
 use super::deck::{Card, Deck};
-use crate::common::distinct;
+use crate::common::sorted;
 use crate::limits::Limit;
 use crate::requests::{Label, Node, Requests};
 
 const IN_MEMORY: &str = "writing to memory cannot fail";
 
-/// For the name of each span whose limit applies per replica: their number, and the hosts that have run it.
-type Replicas = BTreeMap<Label, (u32, Vec<u32>)>;
+/// For the name of each span whose limit applies per replica: their number, and the replica of each host that has run it.
+type Replicas = BTreeMap<Label, (u32, BTreeMap<u32, u32>)>;
 /// The fields of a row, from `span` to `output_tokens`.
 type Fields = [String; 14];
 
@@ -77,9 +77,20 @@ fn fields(requests: &Requests, index: u32, is_delayed: bool) -> Fields {
 fn replicas(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Replicas {
     let mut all = Replicas::new();
     for limit in limits.iter().filter(|limit| limit.replica_count > 1) {
-        let labels = limit.subject.labels();
-        let hosts =
-            distinct(deck.nodes(requests).filter(|one| labels.contains(&one.label)).map(|one| one.host));
+        let (labels, mut periods) = (limit.subject.labels(), BTreeMap::<u32, (i64, i64)>::new());
+        for node in deck.nodes(requests).filter(|one| labels.contains(&one.label)) {
+            let (from_ns, until_ns) = periods.entry(node.host).or_insert((i64::MAX, i64::MIN));
+            (*from_ns, *until_ns) = (node.start_ns.min(*from_ns), node.end_ns.max(*until_ns));
+        }
+        // After a deployment, a new host succeeds the one that has ended first.
+        let mut ends: BTreeSet<(i64, u32)> =
+            (0..limit.replica_count).map(|index| (i64::MIN, index)).collect();
+        let mut hosts = BTreeMap::new();
+        for ((_, until_ns), host) in sorted(periods.into_iter().map(|(host, period)| (period, host))) {
+            let (_, index) = ends.pop_first().expect("there are replicas");
+            ends.insert((until_ns, index));
+            hosts.insert(host, index);
+        }
         all.extend(labels.iter().map(|label| (*label, (limit.replica_count, hosts.clone()))));
     }
     all
@@ -88,8 +99,7 @@ fn replicas(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Replicas {
 /// The replica of a node, counted from 1. If the deck has too few hosts, its requests take turns.
 fn replica(replicas: &Replicas, node: &Node) -> Option<u32> {
     let (count, hosts) = replicas.get(&node.label)?;
-    let rank = hosts.partition_point(|host| *host < node.host) as u32;
-    Some(if hosts.len() < *count as usize { node.request } else { rank } % count + 1)
+    Some(if hosts.len() < *count as usize { node.request } else { hosts[&node.host] } % count + 1)
 }
 
 /// Formats nanoseconds as seconds, rounded to microseconds.

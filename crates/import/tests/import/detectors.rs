@@ -205,6 +205,28 @@ fn a_throughput_that_stops_growing_shows_slots() {
 }
 
 #[test]
+fn a_new_instance_takes_the_replica_of_the_one_that_it_replaces() {
+    let (mut rng, mut text) = (Rng(0), String::new());
+    for replica in 0..3 {
+        let mut pool = Pool::of(2);
+        for (number, at_s) in rng.arrivals(0.8, LENGTH_S).into_iter().enumerate() {
+            let Served { start_s, end_s, .. } = pool.serve(at_s, rng.lognormal(2.0, 0.5));
+            // Only the first replica is replaced, three times.
+            let release = if replica == 0 { (4.0 * at_s / LENGTH_S) as u32 } else { 0 };
+            let spans = span(3 * number + replica, "r", "", "app", "invoke_agent bot", at_s..end_s, false)
+                + &span(3 * number + replica, "c", "r", "app", "chat m", start_s..end_s, false);
+            let instance = format!(r#""service.instance.id":"{replica}-{release}","service.name""#);
+            text += &spans.replace(r#""service.name""#, &instance);
+        }
+    }
+    let table = crate::helpers::imported(text).scenario.table;
+    let count =
+        |replica| table.lines().filter(|row| row.contains(",model,") && row.ends_with(replica)).count();
+    let counts = [",1", ",2", ",3"].map(count);
+    assert!(counts.iter().all(|count| (200..280).contains(count)), "{counts:?}");
+}
+
+#[test]
 fn a_probe_whose_calls_complete_no_faster_shows_slots() {
     two_forms!();
     let record: Recorder = |seed, is_limited| {

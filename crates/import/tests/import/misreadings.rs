@@ -1,5 +1,7 @@
 //! Tests that no fact of a file is dropped, doubled or taken for another.
 
+use std::num::NonZeroU32;
+
 use ceiling_import::{Import, Imported, LeftOut, told};
 use serde_json::{Value, json};
 
@@ -84,6 +86,55 @@ fn the_tokens_of_an_agent_go_to_its_calls() {
         let imported = imported(json_lines(&[children, vec![agent.clone()]].concat()));
         assert_says(&imported, "4000 input");
         assert_part(&imported, "m", "per_request", call_count, 0.0);
+    }
+}
+
+/// Twenty requests with a tool from 3 s to 4 s, and the model calls that `calls` gives for each.
+fn requests_with(calls: impl Fn(u32) -> [Value; 2]) -> String {
+    let request = |trace| {
+        let agent = span(trace, 1, 0, "invoke_agent a", (0.0, 7.0), &json!({}));
+        [agent, span(trace, 2, 1, "execute_tool t", (3.0, 4.0), &json!({}))].into_iter().chain(calls(trace))
+    };
+    json_lines(&(1..=20).flat_map(request).collect::<Vec<Value>>())
+}
+
+#[test]
+fn a_call_with_two_names_counts_once() {
+    let imported = imported(requests_with(|trace| {
+        [(3, "Model.chat", 0.0), (4, "chat m", 0.001)]
+            .map(|(id, name, delay_s)| span(trace, id, 1, name, (delay_s, 3.0 - delay_s), &usage(9)))
+    }));
+    assert_part(&imported, "m", "per_request", 1.0, 0.0);
+}
+
+#[test]
+fn a_call_without_a_parent_joins_a_request_only_if_it_fills_a_gap() {
+    for (period, request_count) in [((4.01, 6.99), 20), ((4.6, 6.2), 40)] {
+        let imported = imported(requests_with(|trace| {
+            let mut lone = span(trace, 4, 0, "chat m", period, &usage(9));
+            lone["trace_id"] = json!(format!("lone{trace}"));
+            [span(trace, 3, 1, "chat m", (0.0, 3.0), &usage(9)), lone]
+        }));
+        assert_eq!(structure(&imported)["requests"], request_count);
+    }
+}
+
+#[test]
+fn calls_without_usage_leave_a_token_quota_unchecked() {
+    let text = requests_with(|trace| {
+        let stream = span(trace, 4, 1, "chat m", (4.0, 7.0), &json!({ "gen_ai.request.model": "m" }));
+        [span(trace, 3, 1, "chat m", (0.0, 3.0), &usage(9)), stream]
+    });
+    let files = Files::of(&[("record", text.as_bytes())]);
+    for (key, fails) in [("tokens", true), ("requests", false)] {
+        let import = Import::default().with_limit(&format!("provider.{key}_per_minute"), NonZeroU32::MAX);
+        let imported = files.imported(import.expect("the key is a limit"));
+        assert_eq!(
+            imported.scenario.text.contains("fails = \"complete\""),
+            fails,
+            "{}",
+            imported.scenario.text
+        );
     }
 }
 

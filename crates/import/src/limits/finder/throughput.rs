@@ -6,6 +6,7 @@
 use super::cpu::is_lagging;
 use super::{Finder, Finding, step, waits};
 use crate::common::{Occupancy, Sample, highest, sorted};
+use crate::limits::token_fit::{Terms, TokenFit, terms};
 use crate::limits::{Evidence, Limit, Subject, Supply, thresholds};
 use crate::requests::{Node, Outcome, Requests};
 
@@ -15,6 +16,8 @@ const HIGH_RATIO: f64 = 0.75;
 const COUNT_MIN: usize = 12;
 /// The fewest completions whose rate is too steady for its maximum to be chance.
 const STEADY_COUNT_MIN: usize = 100;
+/// How often the number of slots is refined.
+const ROUND_COUNT: usize = 3;
 
 /// A span has not waited if it is as short as this fraction of those at a low concurrency.
 const USUAL_RATIO: f64 = 0.75;
@@ -27,10 +30,9 @@ pub(crate) struct Service {
     pub(crate) open: f64,
     /// Those that do not wait.
     pub(crate) served: f64,
-    /// The most that were served during any third of the completions. Retries may lower the throughput at the highest load.
-    most_served: f64,
-    /// The slots that are idle.
-    idle: f64,
+    /// The idle slots, and the most spans that were served during any third of the completions. Retries may lower the
+    /// throughput at the highest load.
+    slots: f64,
     count: usize,
     /// The start and the end of the highest load.
     period_ns: (i64, i64),
@@ -39,38 +41,48 @@ pub(crate) struct Service {
 impl Service {
     /// Measures the spans with these starts and ends. Returns `None` if too few ran at a low concurrency.
     pub(crate) fn measure(times: &[(i64, i64)]) -> Option<Service> {
+        Service::with_tokens(times, &vec![[1.0, 0.0, 0.0]; times.len()])
+    }
+
+    /// `terms` has the tokens of each span. The few spans at a low concurrency may have more or fewer than the others.
+    fn with_tokens(times: &[(i64, i64)], terms: &[Terms]) -> Option<Service> {
         let occupancy = Occupancy::new(times.iter().copied());
         let spans =
-            sorted(times.iter().map(|&(from_ns, until_ns)| (occupancy.at(from_ns), from_ns, until_ns)));
+            times.iter().zip(terms).map(|(time, terms)| (occupancy.at(time.0), time.0, time.1, *terms));
+        let mut spans: Vec<(u32, i64, i64, Terms)> = spans.collect();
+        spans.sort_by_key(|span| (span.0, span.1, span.2));
         let high = HIGH_RATIO * f64::from(spans.get(spans.len() * 19 / 20)?.0);
         let starts_ns = || spans.iter().filter(|span| f64::from(span.0) >= high).map(|span| span.1);
         let (from_ns, until_ns) = (starts_ns().min()?, starts_ns().max()?);
         let count = spans.iter().filter(|span| (from_ns..until_ns).contains(&span.2)).count();
         let open_ns: i64 = spans.iter().map(|span| (span.2.min(until_ns) - span.1.max(from_ns)).max(0)).sum();
         let length_ns = (until_ns - from_ns) as f64;
-        // The durations are those of the spans that started at no more than `level` at once.
-        let light = |level: f64| -> Sample {
-            let light = &spans[..spans.partition_point(|span| f64::from(span.0) <= level).max(COUNT_MIN)];
-            light.iter().map(|span| (span.2 - span.1) as f64).collect()
-        };
         (count >= COUNT_MIN && f64::from(spans[COUNT_MIN - 1].0) < high).then_some(())?;
-        let served = |durations: &Sample| durations.mean_s() * count as f64 / length_ns;
         let ends_ns = sorted(times.iter().map(|(_, until_ns)| *until_ns));
         let third = (ends_ns.len() / 3).max(STEADY_COUNT_MIN);
         let least_ns = ends_ns.windows(third + 1).map(|ends_ns| ends_ns[third] - ends_ns[0]).min();
-        let most_served = |durations: &Sample| {
-            let of_third = least_ns.map_or(0.0, |ns| durations.mean_s() * third as f64 / ns.max(1) as f64);
-            served(durations).max(of_third)
+        let per_ns = count as f64 / length_ns;
+        let most_per_ns = least_ns.map_or(0.0, |ns| third as f64 / ns.max(1) as f64).max(per_ns);
+        let busy = &spans[spans.partition_point(|span| f64::from(span.0) < high)..];
+        // The durations are those of the spans that started at no more than `level` at once.
+        let from_level = |level: f64| {
+            let light = &spans[..spans.partition_point(|span| f64::from(span.0) <= level).max(COUNT_MIN)];
+            let light = light.iter().map(|span| (span.3, (span.2 - span.1) as f64 / 1e9));
+            let token_fit = TokenFit::fit(light.clone());
+            let mean_ns = 1e9 * terms.iter().map(|one| token_fit.seconds(*one)).collect::<Sample>().mean_s();
+            let usual_ns = 1e9 * light.map(|(_, seconds)| seconds).collect::<Sample>().quantile(USUAL_RATIO);
+            let quick_count = busy.iter().filter(|span| (span.2 - span.1) as f64 <= usual_ns).count();
+            let direct_ratio = (quick_count as f64 / USUAL_RATIO / busy.len() as f64).min(DIRECT_RATIO_MAX);
+            Service {
+                open: open_ns as f64 / length_ns,
+                served: mean_ns * per_ns,
+                slots: mean_ns * most_per_ns + direct_ratio / (1.0 - direct_ratio),
+                count,
+                period_ns: (from_ns, until_ns),
+            }
         };
-        let durations = light(most_served(&light(0.0)).min(high / 2.0));
-        let usual_ns = durations.quantile(USUAL_RATIO);
-        let busy = spans.partition_point(|span| f64::from(span.0) < high);
-        let quick_count = spans[busy..].iter().filter(|span| (span.2 - span.1) as f64 <= usual_ns).count();
-        let direct_ratio =
-            (quick_count as f64 / USUAL_RATIO / (spans.len() - busy) as f64).min(DIRECT_RATIO_MAX);
-        let (open, idle) = (open_ns as f64 / length_ns, direct_ratio / (1.0 - direct_ratio));
-        let (served, most_served) = (served(&durations), most_served(&durations));
-        Some(Service { open, served, most_served, idle, count, period_ns: (from_ns, until_ns) })
+        // A proxy is slower with all its slots in use than with a few, so each estimate gives the level for the next.
+        Some((0..ROUND_COUNT).fold(from_level(0.0), |last, _| from_level(last.slots.min(high / 2.0))))
     }
 }
 
@@ -125,9 +137,27 @@ impl Finder<'_> {
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     let done = requests.select(nodes).filter(|node| node.outcome == Outcome::Done);
-    let times: Vec<(i64, i64)> = done.map(Node::times).collect();
-    let Service { open, served, most_served, idle, count, .. } = Service::measure(&times)?;
-    let slots = ((most_served + idle).round() as u32).max(1);
+    let (times, terms): (Vec<_>, Vec<_>) = done.map(|node| (Node::times(node), terms(node))).unzip();
+    let Service { open, served, slots, count, .. } = Service::with_tokens(&times, &terms)?;
+    let slots = (slots.round() as u32).max(1);
     let is_queued = open >= thresholds::QUEUEING_FACTOR.get() * served.max(1.0);
     is_queued.then_some(Finding { supply: Supply::Slots(slots), score: open - served, count, detail: slots })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn short_answers_at_a_low_load_do_not_lower_the_slots() {
+        // A token takes 10 ms. After 20 single calls, 32 calls of 100 tokens share 8 slots.
+        let single =
+            (0..20).map(|index| (2_000 * index, 2_000 * index + 500 * (1 + index % 2), 50 * (1 + index % 2)));
+        let busy = (1..=400).map(|index| (50_000 + (125 * index - 4_000).max(0), 50_000 + 125 * index, 100));
+        let call = |(from_ms, until_ms, tokens): (i64, i64, i64)| {
+            ((1_000_000 * from_ms, 1_000_000 * until_ms), [1.0, 0.0, tokens as f64])
+        };
+        let (times, terms): (Vec<_>, Vec<_>) = single.chain(busy).map(call).unzip();
+        assert_eq!(Service::with_tokens(&times, &terms).map(|service| service.slots.round() as u32), Some(8));
+    }
 }

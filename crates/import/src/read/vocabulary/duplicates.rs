@@ -24,7 +24,8 @@ pub(super) fn join(record: &mut Record) {
         record.details.iter().map(|detail| detail.scope).filter(|scope| *scope != 0).collect();
     let has_one_scope =
         scopes.iter().all(|scope| *scope == scopes[0]) && [0, calls().count()].contains(&scopes.len());
-    if has_one_scope && calls().all(|call| call.parent != 0) {
+    let name = calls().next().map(|call| call.name);
+    if has_one_scope && calls().all(|call| call.parent != 0 && Some(call.name) == name) {
         return;
     }
     record.sort_details();
@@ -103,7 +104,8 @@ fn pairs(calls: &[Call<'_>], names: &Names) -> Vec<(usize, usize)> {
 fn distance((first, own): &Call<'_>, (second, other): &Call<'_>, names: &Names) -> Option<i64> {
     let has_other_scope = own.scope != other.scope;
     let is_lone = second.parent == 0 && first.parent != 0 && (has_other_scope || first.name != second.name);
-    let is_beside = first.trace == second.trace && second.parent != 0 && has_other_scope;
+    let is_renamed = first.name != second.name && own.model == other.model && own.model != Name::NONE;
+    let is_beside = first.trace == second.trace && second.parent != 0 && (has_other_scope || is_renamed);
     if !(is_lone || is_beside) || own.host != other.host {
         return None;
     }
@@ -120,7 +122,7 @@ fn distance((first, own): &Call<'_>, (second, other): &Call<'_>, names: &Names) 
     let lengths_ns = [first.end_ns - first.start_ns, second.end_ns - second.start_ns];
     let is_near = offsets_ns.map(|offset_ns| offset_ns <= SLACK_NS + lengths_ns[0] / 10);
     // The first report may also cover earlier attempts.
-    let is_last_attempt = is_beside && !tokens.contains(&(0, 0));
+    let is_last_attempt = is_beside && has_other_scope && !tokens.contains(&(0, 0));
     let total_ns = offsets_ns[0].saturating_add(offsets_ns[1]);
     let one_encloses = total_ns <= (lengths_ns[0] - lengths_ns[1]).abs() + 2_000_000;
     (are_alike && one_encloses && is_near[1] && (is_near[0] || is_last_attempt)).then_some(total_ns)

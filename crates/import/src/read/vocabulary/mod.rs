@@ -10,6 +10,7 @@ mod duplicates;
 mod facts;
 mod input_text;
 mod links;
+mod lone_calls;
 mod names;
 mod source_span;
 mod strays;
@@ -32,5 +33,6 @@ pub(crate) fn complete(record: &mut Record) {
     links::join(&links, record);
     std::mem::take(&mut record.subagents).join(record);
     duplicates::join(record);
+    lone_calls::join(record);
     strays::remove(&health_checks, &routes, record);
 }
