@@ -1,5 +1,7 @@
 //! Import errors and their help texts.
 
+use std::fmt::Display;
+
 use thiserror::Error;
 
 /// The reason why an import failed.
@@ -43,8 +45,8 @@ pub enum ImportError {
 }
 
 impl ImportError {
-    pub(crate) fn file(file: impl Into<String>, message: impl Into<String>, help: &str) -> ImportError {
-        ImportError::File { file: file.into(), message: message.into(), help: help.to_owned() }
+    pub(crate) fn file(file: impl Display, message: impl Display, help: &str) -> ImportError {
+        ImportError::File { file: file.to_string(), message: message.to_string(), help: help.to_owned() }
     }
 
     /// Returns advice on how to fix the error.

@@ -12,7 +12,7 @@ use crate::system::System;
 /// Arrival rates that override the scenario's in a backtest.
 pub(crate) struct HoldoutLoad {
     profile: Profile,
-    /// Whether that is the holdout's own. Otherwise it is the daily or weekly profile of the training data, or the mean rate of its jobs.
+    /// Whether `profile` is the holdout's own. Otherwise it is the periodic profile or the mean rate of the training data.
     pub(crate) is_given: bool,
     /// The profile before a given one, whose jobs may still be queued when the holdout starts.
     before: Option<Profile>,

@@ -6,11 +6,6 @@ pub(crate) struct Occupancy {
     steps: Vec<(i64, u32)>,
 }
 
-/// The most intervals that are open at once.
-pub(crate) fn peak(intervals: impl Iterator<Item = (i64, i64)>) -> u32 {
-    Occupancy::new(intervals).peak()
-}
-
 impl Occupancy {
     /// An interval is open from its start until just before its end.
     pub(crate) fn new(intervals: impl Iterator<Item = (i64, i64)>) -> Occupancy {
@@ -28,6 +23,7 @@ impl Occupancy {
         Occupancy { steps }
     }
 
+    /// The most intervals that are open at once.
     pub(crate) fn peak(&self) -> u32 {
         self.steps.iter().map(|(_, level)| *level).max().unwrap_or(0)
     }

@@ -4,7 +4,7 @@ use ceiling_core::random::normal_quantile;
 use ceiling_numbers::nearest_rank;
 use ceiling_study::analysis::Estimate;
 
-use super::sorted;
+use super::{ascending, sorted};
 
 /// Observed durations, in seconds.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -64,9 +64,7 @@ impl Sample {
 
     /// Returns the `ratio` quantile, or zero if the sample is empty.
     pub fn quantile(&self, ratio: f64) -> f64 {
-        let mut seconds = self.seconds.clone();
-        seconds.sort_unstable_by(f64::total_cmp);
-        nearest_rank(&seconds, ratio).unwrap_or(0.0)
+        nearest_rank(&ascending(self.seconds.clone()), ratio).unwrap_or(0.0)
     }
 
     /// Returns `true` if the coefficient of variation is below 0.001.

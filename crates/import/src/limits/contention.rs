@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use ceiling_study::analysis::Estimate;
 
 use super::token_fit::{TokenFit, terms};
-use crate::common::{Sample, mean_of, normal_scores, peak};
+use crate::common::{Occupancy, Sample, mean_of, normal_scores};
 use crate::limits::thresholds;
 use crate::requests::{Label, Node, Outcome, Requests};
 
@@ -98,7 +98,7 @@ fn between_recordings(recorded: &[Vec<Timed>]) -> Option<f64> {
 }
 
 fn max_in_progress(times: &[Timed]) -> u32 {
-    peak(times.iter().map(|(arrived_ns, work_ns)| (*arrived_ns, arrived_ns + work_ns))).max(1)
+    Occupancy::new(times.iter().map(|(at_ns, work_ns)| (*at_ns, at_ns + work_ns))).peak().max(1)
 }
 
 fn seconds<'t>(times: impl Iterator<Item = &'t Timed>) -> Sample {

@@ -22,7 +22,7 @@ pub(crate) struct Limit {
     pub(crate) count: usize,
     /// The fraction by which each further call in service lengthens all calls.
     pub(crate) slowdown: f64,
-    /// How callers repeat a call that it has rejected. Without that they wait.
+    /// How callers repeat a call that it has rejected. If it is `None`, they wait.
     pub(crate) retry: Option<Backoff>,
     pub(crate) fallback: Option<Fallback>,
     /// The number of replicas between which the slots are divided.

@@ -61,7 +61,9 @@ pub(super) fn find(
 fn without_server(workload: &mut Workload, points: &Points<'_>) -> Limits {
     let ((found, service_s), test) = (saturation::find(points), points.heavy.test);
     if !found.list.iter().any(Limit::is_measured) && !test.requests.is_empty() && test.generation.is_none() {
-        workload.set_calls(SERVER, test.requests.iter().map(|call| (*call, Lengths::default())));
+        let calls =
+            test.requests.iter().map(|one| (one.start_ns()..one.end_ns, one.outcome, Lengths::default()));
+        workload.set_calls(SERVER, calls);
         let list = Finder::find_queue(workload);
         if !list.is_empty() {
             return Limits { list, caveats: Vec::new(), ..found };

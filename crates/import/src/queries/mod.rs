@@ -72,13 +72,9 @@ pub fn has_only_unjudged_pairs(path: &Path) -> bool {
 }
 
 fn judgements_in(path: &Path) -> Result<Judgements, ImportError> {
-    let none =
-        || error(&path.display().to_string(), &"no pair is judged", "write `yes` or `no` in `same_answer`");
+    let help = "write `yes` or `no` in `same_answer`";
+    let none = || ImportError::file(path.display(), "no pair is judged", help);
     Some(read_judgements(path)?).filter(|all| !all.decided.is_empty()).ok_or_else(none)
-}
-
-fn error(file: &str, message: &dyn ToString, help: &str) -> ImportError {
-    ImportError::File { file: file.to_owned(), message: message.to_string(), help: help.to_owned() }
 }
 
 /// A sample, and the input that it is from.
@@ -92,7 +88,7 @@ struct Source {
 impl Source {
     fn new(mut rows: QueryRows, name: &str) -> Result<Source, ImportError> {
         let sample = std::mem::take(&mut rows.sampler).finish();
-        Ok(Source { sample: sample.map_err(|cause| error(name, &cause, cause.help()))?, rows })
+        Ok(Source { sample: sample.map_err(|cause| ImportError::file(name, &cause, cause.help()))?, rows })
     }
 
     /// The entries that were skipped, by their name in the JSON report, with a clause.
@@ -148,7 +144,7 @@ impl FittedQueries {
 
     fn new(source: Arc<Source>, judgements: &Judgements, name: &str) -> Result<Self, ImportError> {
         let fit = Fit::new(&source.sample, &judgements.decided)
-            .map_err(|cause| error(name, &cause, cause.help()))?;
+            .map_err(|cause| ImportError::file(name, &cause, cause.help()))?;
         Ok(FittedQueries { source, fit, undecided_count: judgements.undecided_count })
     }
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::workflow::{extent, parent_of, traces};
+use super::workflow::{parent_of, traces};
 use crate::common::elected;
-use crate::read::record::{Name, Record, Span, SpanKind};
+use crate::read::record::{Name, Record, Span, SpanKind, extent};
 
 /// A span that ends later than another by more than this, and by a tenth of its duration, outlasts it.
 const LATE_NS: i64 = 50_000_000;

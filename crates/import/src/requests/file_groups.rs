@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::workflow::{extent, traces};
+use super::workflow::traces;
 use crate::common::sorted;
-use crate::read::record::{Span, SpanKind};
+use crate::read::record::{Span, SpanKind, extent};
 
 /// Returns the index of the recording for each file. Files that share a workflow belong to the same recording.
 pub(crate) fn recordings_of_files(spans: &[Span], is_probe: impl Fn(u16) -> bool) -> Vec<usize> {

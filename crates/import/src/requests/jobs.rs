@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use super::labels::Noun;
 use super::nodes::order_children;
-use super::request::{Node, Outcome, Requests};
-use super::workflow::{extent, traces};
+use super::request::{Node, Requests};
+use super::workflow::traces;
 use crate::common::elected;
-use crate::read::record::{Detail, Name, Names, Record, Span};
+use crate::read::record::{Detail, Name, Names, Outcome, Record, Span, extent};
 
 /// A job depends on another if it starts after that one's end in this fraction of at least `RUN_COUNT_MIN` runs. The rest may
 /// have clock errors.

@@ -1,5 +1,7 @@
 //! Turns load tests into requests of one call each, and orders their loads.
 
+use std::ops::Range;
+
 use ceiling_core::internal::ByToken;
 use ceiling_core::random::mixed;
 use ceiling_model::internal::RowKind;
@@ -11,7 +13,7 @@ use super::{Outcome, Recording, Requests, WorkKind, Workload};
 use crate::common::{Sample, distinct, highest, sorted};
 use crate::read::record::{
     DURATION_S_MAX, DURATION_S_MIN, KEPT_RATIO, LOAD_MAX, Lengths, Load, LoadTest, Names, Pacing, Record,
-    TimedRequest, interpolated,
+    interpolated,
 };
 
 /// A stage is a warm-up if a later one with as many users answers this many times as fast.
@@ -48,17 +50,21 @@ impl Workload {
     }
 
     /// Replaces the requests with the single `calls` of a test, to the model with this `name`.
-    pub(crate) fn set_calls(&mut self, name: &str, calls: impl Iterator<Item = (TimedRequest, Lengths)>) {
+    pub(crate) fn set_calls(
+        &mut self,
+        name: &str,
+        calls: impl Iterator<Item = (Range<i64>, Outcome, Lengths)>,
+    ) {
         let (mut names, mut workflows) = (Names::default(), Vec::new());
         let mut requests =
             Requests { labels: Labels::new(&[], false), tick_ns: 1_000_000, ..Requests::default() };
         let label = requests.labels.intern(Noun::Model, names.of(name), &names);
-        for (call, lengths) in calls {
+        for (time_ns, outcome, lengths) in calls {
             let [input, cache_read, output] =
                 [lengths.input, lengths.cached, lengths.output].map(|count| count.round() as u32);
             let root = requests.begin(std::iter::empty());
-            let node = requests.push(root, label, call.start_ns..call.end_ns);
-            (node.kind, node.outcome) = (RowKind::Model, Outcome::new(call.is_failed, call.is_rejected));
+            let node = requests.push(root, label, time_ns);
+            (node.kind, node.outcome) = (RowKind::Model, outcome);
             node.tokens =
                 ByToken { input: input.saturating_sub(cache_read), cache_write: 0, cache_read, output };
             requests.end();
@@ -73,8 +79,8 @@ impl Workload {
     pub(crate) fn set_durations(&mut self, name: &str, calls: &[(f64, Lengths)]) {
         let order = sorted((0..calls.len()).map(|index| (mixed(1, index as u64), index)));
         let timed = (0..).zip(order).map(|(start_ns, (_, index))| {
-            let end_ns = start_ns + (calls[index].0 * 1e9) as i64;
-            (TimedRequest { start_ns, end_ns, is_failed: false, is_rejected: false }, calls[index].1)
+            let (seconds, lengths) = calls[index];
+            (start_ns..start_ns + (seconds * 1e9) as i64, Outcome::Done, lengths)
         });
         self.set_calls(name, timed);
     }
@@ -83,7 +89,7 @@ impl Workload {
 /// Reports the failures of a test, and the guesses of its reader.
 fn report(test: &LoadTest, record: &mut Record) {
     let Load { failed_count, rejected_count, .. } = test.whole;
-    record.note_failures(test.whole.failure_ratio());
+    record.load_test_failure_ratio = record.load_test_failure_ratio.max(test.whole.failure_ratio());
     if failed_count > 0 {
         let ratio_pct = 100.0 * test.whole.failure_ratio();
         let decimals = if ratio_pct < 1.0 { 2 } else { 0 };

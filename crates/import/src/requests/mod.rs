@@ -27,6 +27,7 @@ mod workload;
 pub(crate) use self::labels::Label;
 pub(crate) use self::model_use::ModelUse;
 pub(crate) use self::recording::{HOLDOUT_WORKFLOWS_MIN, Recording};
-pub(crate) use self::request::{Node, Outcome, RECEIPT_NS_MAX, Requests};
+pub(crate) use self::request::{Node, RECEIPT_NS_MAX, Requests};
 pub(crate) use self::workflow::{TRACE_NS_MAX, Workflow};
 pub(crate) use self::workload::{WorkKind, Workload};
+pub(crate) use crate::read::record::Outcome;

@@ -7,9 +7,9 @@ use ceiling_core::internal::ByToken;
 use ceiling_model::internal::RowKind;
 
 use super::labels::{Label, Noun};
-use super::request::{Node, Outcome, Requests};
+use super::request::{Node, Requests};
 use super::tree::Branch;
-use crate::read::record::{Name, Names, SpanKind};
+use crate::read::record::{Name, Names, Outcome, SpanKind};
 
 /// Consecutive spans may overlap by this, and by a twentieth of the first one.
 const OVERLAP_NS: i64 = 20_000_000;

@@ -12,7 +12,7 @@ use super::model_use::ModelUse;
 use super::recording::Recording;
 use super::workflow::Workflow;
 use crate::common::{Occupancy, quantile_of};
-use crate::read::record::Span;
+use crate::read::record::{Outcome, Span};
 
 /// A span that starts at most this long before another belongs to its start.
 pub(crate) const RECEIPT_NS_MAX: i64 = 1_000_000;
@@ -68,15 +68,6 @@ enum StoredKind {
     Span,
 }
 
-/// How a span has ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Outcome {
-    Done,
-    Failed,
-    /// A limit has rejected it, as with HTTP status 429.
-    Rejected,
-}
-
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Request {
     pub(crate) nodes: Range<u32>,
@@ -106,16 +97,6 @@ pub(crate) struct Requests {
     pub(crate) tick_ns: i64,
     /// See [`crate::Record::session_starts_ns`].
     pub(crate) session_starts_ns: Vec<i64>,
-}
-
-impl Outcome {
-    pub(super) fn new(has_failed: bool, is_rejected: bool) -> Outcome {
-        match (has_failed, is_rejected) {
-            (_, true) => Outcome::Rejected,
-            (true, false) => Outcome::Failed,
-            (false, false) => Outcome::Done,
-        }
-    }
 }
 
 impl Node {
@@ -218,7 +199,7 @@ impl Requests {
         }
     }
 
-    /// Tells each request its recording. Long requests are missing near the end of a recording. They have delayed the
+    /// Sets the recording of each request. Long requests are missing near the end of a recording. They have delayed the
     /// requests before them, and missing requests have filled the queues near its start.
     pub(super) fn assign(&mut self, recordings: &[Recording]) {
         self.recording_count = recordings.len();

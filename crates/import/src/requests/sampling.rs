@@ -3,6 +3,7 @@
 use ceiling_core::random::{mixed, uniform};
 
 use super::workflow::traces;
+use crate::common::ascending;
 use crate::read::record::{LeftOut, Record, Span};
 
 /// Traces are thinned to the weight below which this fraction of all requests lies.
@@ -19,8 +20,7 @@ pub(super) fn equalize(spans: &mut Vec<Span>, record: &mut Record) -> f64 {
     };
     let is_real = |trace: &&[Span]| !record.probe_clients.contains_key(&trace[0].file);
     let weights: Vec<(u64, f64)> = traces(spans).filter(is_real).map(weight).collect();
-    let mut sorted: Vec<f64> = weights.iter().map(|(_, weight)| *weight).collect();
-    sorted.sort_by(f64::total_cmp);
+    let sorted = ascending(weights.iter().map(|(_, weight)| *weight).collect());
     let total: f64 = sorted.iter().sum();
     let mut left = WEIGHT_QUANTILE * total;
     let reaches = |weight: &&f64| {
@@ -31,7 +31,7 @@ pub(super) fn equalize(spans: &mut Vec<Span>, record: &mut Record) -> f64 {
     let is_dropped = |(trace, weight): &&(u64, f64)| uniform(mixed(2, *trace)) * common > *weight;
     let dropped: Vec<u64> = weights.iter().filter(is_dropped).map(|(trace, _)| *trace).collect();
     let count = spans.extract_if(.., |span| dropped.binary_search(&span.trace).is_ok()).count();
-    (0..count).for_each(|_| record.skip(LeftOut::Aside));
+    record.skip_all(LeftOut::Aside, count);
     let note = format!("skipped {} traces that the sampler has favored over others", dropped.len());
     record.notes.extend((count > 0).then_some(note));
     (total / (weights.len() - dropped.len()).max(1) as f64).max(1.0)

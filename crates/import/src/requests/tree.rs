@@ -24,7 +24,7 @@ pub(crate) struct TreeBuilder<'a> {
     minor: BTreeSet<Name>,
     awaited: Awaited,
     /// The number of spans that were a second report of a model call.
-    pub(super) duplicate_count: Cell<u64>,
+    pub(super) duplicate_count: Cell<usize>,
 }
 
 pub(crate) struct Branch {
@@ -120,7 +120,7 @@ impl<'a> TreeBuilder<'a> {
         remove_waiting_spans(&mut children);
         let mut children = without_wrappers(children);
         if span.kind == SpanKind::Model && resolve_call(&mut span, &mut detail, &mut children) {
-            self.duplicate_count.set(self.duplicate_count.get() + 1);
+            self.duplicate_count.update(|count| count + 1);
         }
         let is_awaited =
             |child: &&Branch| child.is_extended || self.awaited.includes(&child.span, horizon_ns);

@@ -1,4 +1,4 @@
-//! Leaves out the recordings of another system, whose requests must not be pooled with the others.
+//! Skips the recordings of another system, whose requests must not be pooled with the others.
 
 use std::collections::{BTreeMap, BTreeSet};
 

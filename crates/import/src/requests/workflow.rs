@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::enclosing::attach_orphans;
 use super::file_groups::recordings_of_files;
 use super::recording::Recording;
-use crate::read::record::{LeftOut, Record, Span};
+use crate::read::record::{LeftOut, Record, Span, extent};
 
 /// The times of one request.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -65,9 +65,9 @@ pub(crate) fn by_recording(
         let has_root = trace.iter().any(|span| parent_of(trace, span).is_none());
         let (start_ns, end_ns) = extent(trace);
         if !has_root || !allows_incomplete && !is_complete(trace) {
-            trace.iter().for_each(|_| record.skip(LeftOut::Unfinished));
+            record.skip_all(LeftOut::Unfinished, trace.len());
         } else if end_ns - start_ns > TRACE_NS_MAX {
-            trace.iter().for_each(|_| record.skip(LeftOut::WithoutTime));
+            record.skip_all(LeftOut::WithoutTime, trace.len());
         } else {
             workflows[recording_of[usize::from(trace[0].file)]].push(build(trace));
         }
@@ -90,18 +90,13 @@ pub(crate) fn recordings_of(mut workflows: Vec<Vec<Workflow>>, record: &mut Reco
 
 /// Counts the spans of `workflows` as skipped. Returns the number of workflows, if there are any.
 pub(super) fn skip(workflows: &[Workflow], reason: LeftOut, record: &mut Record) -> Option<usize> {
-    workflows.iter().flat_map(|one| 0..one.span_count).for_each(|_| record.skip(reason));
+    record.skip_all(reason, workflows.iter().map(|one| one.span_count as usize).sum());
     Some(workflows.len()).filter(|count| *count > 0)
 }
 
 /// The traces of `spans`, which are sorted by trace.
 pub(super) fn traces(spans: &[Span]) -> impl Iterator<Item = &[Span]> {
     spans.chunk_by(|one, other| one.trace == other.trace)
-}
-
-/// The first start and the last end of a trace.
-pub(super) fn extent(trace: &[Span]) -> (i64, i64) {
-    trace.iter().fold((i64::MAX, i64::MIN), |all, span| (all.0.min(span.start_ns), all.1.max(span.end_ns)))
 }
 
 fn are_mostly_incomplete(spans: &[Span]) -> bool {

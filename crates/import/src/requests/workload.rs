@@ -120,7 +120,7 @@ impl Workload {
             requests.last_workflow(trace.len(), clients.get(&trace[0].file).copied())
         });
         record.names = names;
-        (0..builder.duplicate_count.get()).for_each(|_| record.skip(LeftOut::Twice));
+        record.skip_all(LeftOut::Twice, builder.duplicate_count.get());
         drop(spans);
         let all = workflow::recordings_of(workflows, record);
         let are_batches = self.kind == WorkKind::Jobs && Schedule::of_jobs(&all).is_some();

@@ -9,7 +9,7 @@ use ceiling_study::analysis::Estimate;
 use serde_json::{Value, json};
 
 use super::deck::Deck;
-use crate::common::{Sample, duration, grouped, peak, table};
+use crate::common::{Occupancy, Sample, duration, grouped, table};
 use crate::read::record::{Load as TestLoad, LoadTest};
 use crate::requests::{Label, Node, Requests, WorkKind, Workload};
 
@@ -62,7 +62,8 @@ impl Structure {
         let calls = requests.indexed().filter(|(_, node)| node.kind == RowKind::Model);
         let calls =
             calls.filter_map(|(index, call)| Some((requests.request_of(index).recording?, call.times())));
-        let peak_count = || grouped(calls).into_values().map(|times| peak(times.into_iter())).max();
+        let peak_count =
+            || grouped(calls).into_values().map(|all| Occupancy::new(all.into_iter()).peak()).max();
         let nodes = used().flat_map(|(_, request)| request.nodes.clone());
         let session_count = deck.sessions().count();
         let tests = &workload.tests;

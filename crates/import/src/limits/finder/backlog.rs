@@ -75,7 +75,7 @@ impl Finder<'_> {
         self.limits.push(Limit { remarks: vec![Caveat { underestimates: true, ..remark }], ..limit });
     }
 
-    /// Questions the workers that no detector has found, if jobs have waited under load while some of them were idle.
+    /// Adds a caveat to a number of workers that no detector has found, if jobs have waited under load while some of them were idle.
     pub(super) fn check_workers(&mut self) -> Option<()> {
         let group = self.groups.all_queued().filter(|group| !self.groups.is_explained(group))?;
         let limit = self.limits.iter_mut().find(|limit| matches!(limit.subject, Subject::Workers { .. }))?;

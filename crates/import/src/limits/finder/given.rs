@@ -102,7 +102,7 @@ impl Finder<'_> {
                 let help = format!(
                     "name the spans that hold a unit of the pool; those with the most time are {main}"
                 );
-                ImportError::File { file: format!("--pool {names}"), message, help }
+                ImportError::file(format!("--pool {names}"), message, &help)
             })
         };
         let measured = self.limits.iter().find(|limit| limit.name(texts).eq_ignore_ascii_case(names.trim()));

@@ -1,7 +1,7 @@
 //! Finds the limits that show in the requests, and removes the time that the requests waited for them.
 //!
 //! A limit needs evidence that work has waited for it, or was rejected by it. No single detector finds all limits. They are
-//! tried in this order, and the spans that one has explained are left out of the later ones:
+//! tried in this order, and the spans that one has explained are skipped by the later ones:
 //!
 //! | module | evidence |
 //! | --- | --- |

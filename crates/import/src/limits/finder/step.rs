@@ -60,7 +60,7 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     };
     let jump_at = |slots: &u32| {
         let width = (slots / 8).max(1);
-        // A trend can be told from a jump only if there are lower levels.
+        // A trend can be distinguished from a jump only if there are lower levels.
         let near = slots.checked_sub(width).filter(|near| *near > 0)?;
         let count = (total[0] - below(*slots)[0]) as usize;
         let (above, below) = (mean(*slots..slots + width)?, mean(near..*slots)?);

@@ -4,10 +4,11 @@ use serde_json::Value;
 
 use super::generated::Calls;
 use super::load_totals::{Times, Totals, labels, usual_quantiles};
-use super::outcome::Outcome;
 use super::{Parser, ReadOptions, Reader};
 use crate::read::fields::{field, is_true, items, number, string, text};
-use crate::read::record::{GeneratedCall, Generation, LeftOut, Lengths, LoadTest, Pacing, Record, Tool};
+use crate::read::record::{
+    GeneratedCall, Generation, LeftOut, Lengths, LoadTest, Outcome, Pacing, Record, Tool,
+};
 
 pub(super) const READER: &Reader = &Reader {
     layouts: &[

@@ -1,9 +1,8 @@
 //! Collects the single calls of a test of a language model.
 
-use super::load_timeline::{Request, Timeline};
-use super::outcome::Outcome;
+use super::load_timeline::Timeline;
 use crate::read::record::{
-    CALL_COUNT_MAX, GeneratedCall, Generation, LeftOut, LoadTest, Pacing, Record, Tool,
+    CALL_COUNT_MAX, GeneratedCall, Generation, LeftOut, LoadTest, Outcome, Pacing, Record, Request, Tool,
 };
 
 /// The calls of one file. Only the first [`CALL_COUNT_MAX`] are used.
@@ -27,7 +26,7 @@ impl Calls {
             }
             Some(call) if is_ordered(&call) => {
                 self.list.push(call);
-                self.tally(Outcome::Answered, [Some(call.start_s), call.latency_s], record);
+                self.tally(Outcome::Done, [Some(call.start_s), call.latency_s], record);
             }
             Some(_) => record.skip(LeftOut::Backwards),
             None => record.skip(LeftOut::WithoutTime),
@@ -42,7 +41,7 @@ impl Calls {
     pub(super) fn tally(&mut self, outcome: Outcome, times_s: [Option<f64>; 2], record: &mut Record) {
         let (start_s, seconds) = (times_s[0], times_s[1].unwrap_or(0.0).max(0.0));
         match start_s {
-            _ if self.list.len() == CALL_COUNT_MAX && outcome != Outcome::Answered => (),
+            _ if self.list.len() == CALL_COUNT_MAX && outcome != Outcome::Done => (),
             Some(start_s) => {
                 self.timeline.is_fine |= start_s.fract() != 0.0;
                 self.timeline

@@ -4,12 +4,11 @@ use ceiling_tables::internal::TableDefect;
 use serde_json::{Map, Value, json};
 
 use super::load_totals::{Times, Totals, labels, usual_quantiles};
-use super::outcome::Outcome;
 use super::rows::{Rows, column};
 use super::{ReadOptions, Reader, Tables};
 use crate::read::fields::{field, items, number, text};
 use crate::read::record::{
-    GeneratedCall, Generation, Lengths, LoadTest, Pacing, Record, Resolution, Tool, refuse_empty,
+    GeneratedCall, Generation, Lengths, LoadTest, Outcome, Pacing, Record, Resolution, Tool, refuse_empty,
 };
 
 pub(super) const READER: &Reader = &Reader {

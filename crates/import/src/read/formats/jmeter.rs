@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 use ceiling_tables::internal::{LineError, Lines, TableDefect};
 use serde_json::Value;
 
-use super::load_timeline::{Request, Timeline};
-use super::outcome::Outcome;
+use super::load_timeline::Timeline;
 use super::rows::{Rows, column};
 use super::{ReadOptions, Reader, Tables};
+use crate::common::sorted;
 use crate::read::clock::Clock;
-use crate::read::record::{DURATION_S_MAX, LeftOut, Pacing, Record, id_of, refuse_empty};
+use crate::read::record::{DURATION_S_MAX, LeftOut, Outcome, Pacing, Record, Request, id_of, refuse_empty};
 
 pub(super) const READER: &Reader = &Reader {
     tables: Tables::Own(is_header, read_table),
@@ -86,6 +86,7 @@ fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -
 }
 
 /// Reads results in XML. JMeter writes each tag on one line, and escapes `<`, `>` and `"` elsewhere.
+/// The escapes stay, because labels and thread names are only compared with each other.
 fn read_xml(lines: &mut Lines<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), LineError> {
     let (mut results, mut depth) = (Results { clock: options.clock.clone(), ..Results::default() }, 0_u32);
     while record.refusal.is_none() && lines.advance()? {
@@ -252,12 +253,8 @@ impl Run {
     }
 
     fn finish(mut self, record: &mut Record) {
-        let sorted = |at_ns: fn(&Thread) -> i64| {
-            let mut seconds: Vec<i64> = self.threads.values().map(|one| at_ns(one) / 1_000_000_000).collect();
-            seconds.sort_unstable();
-            seconds
-        };
-        let (starts_s, ends_s) = (sorted(|thread| thread.from_ns), sorted(|thread| thread.until_ns));
+        let starts_s = sorted(self.threads.values().map(|one| one.from_ns / 1_000_000_000));
+        let ends_s = sorted(self.threads.values().map(|one| one.until_ns / 1_000_000_000));
         let mut peak: f64 = 0.0;
         for (at_s, second) in &mut self.timeline.seconds {
             let named =

@@ -17,10 +17,12 @@ use super::job_names::{ATTEMPT, JOB_IDS, JobColumn, NamedColumn, PIPELINE};
 use super::job_numbers::DecimalMarks;
 use super::job_units::folded;
 use super::lifecycle::Lifecycle;
-use super::outcome::{OUTCOME_FIELDS, Outcome, SUCCEEDED};
 use super::{ReadOptions, Rows};
 use crate::read::clock::{Instant, slash_date_prefix};
-use crate::read::record::{Detail, JobLink, LeftOut, Name, Record, Span, SpanKind, UNREADABLE, id_of};
+use crate::read::record::{
+    Detail, JobLink, LeftOut, Name, OUTCOME_FIELDS, Outcome, Record, SUCCEEDED, Span, SpanKind, UNREADABLE,
+    id_of,
+};
 
 /// A job, independent of the input format.
 pub(super) struct Job<'t> {
@@ -91,8 +93,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         return record.skip(LeftOut::Cancelled);
     }
     let has_succeeded = SUCCEEDED.contains(&&*outcome);
-    let result =
-        if has_succeeded { Outcome::Answered } else { Outcome::from_status(&outcome).max(job.cause) };
+    let result = if has_succeeded { Outcome::Done } else { Outcome::from_status(&outcome).max(job.cause) };
     let Times { queued, started, ended, round } = job.times;
     // A rejected job may have only one time.
     let rejected = ended.or(started).or(queued).filter(|_| result == Outcome::Rejected);
@@ -125,7 +126,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         start_ns,
         end_ns,
         kind: SpanKind::Job,
-        has_failed: result != Outcome::Answered,
+        has_failed: result != Outcome::Done,
         agent: worker,
         service: Name::NONE,
         name: kind,
@@ -134,7 +135,7 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
         tokens: (0, 0),
         file: 0,
     };
-    record.add_detailed(span, Detail { is_rate_limited: result == Outcome::Rejected, ..Detail::default() });
+    record.add(span, Detail { is_rate_limited: result == Outcome::Rejected, ..Detail::default() });
 }
 
 pub(crate) fn is_job_log(names: &[String], named: &[NamedColumn]) -> bool {

@@ -14,10 +14,9 @@ use super::job_names::JobColumn::{Duration, Ended, Kind, Parent, Queued, Started
 use super::job_names::{ATTEMPT, JOB_IDS, JobColumn, NamedColumn, PIPELINE};
 use super::job_units::{duration_ns, header_matches, unit_warning, without_unit};
 use super::jobs::{Job, Times, add_job, is_rerun, link};
-use super::outcome::Outcome;
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::read::fields::{entries, field, plain_text, string, text};
-use crate::read::record::{Record, id_of};
+use crate::read::record::{Outcome, Record, id_of};
 
 pub(super) const GITHUB: &Reader = &Reader {
     is_generic: true,

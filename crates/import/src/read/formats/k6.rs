@@ -3,13 +3,12 @@
 use ceiling_tables::internal::TableDefect;
 use serde_json::Value;
 
-use super::load_timeline::{Request, Timeline};
+use super::load_timeline::Timeline;
 use super::load_totals::{Times, Totals};
-use super::outcome::Outcome;
 use super::rows::{Rows, column};
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::read::fields::{field, number, number_of, string, text};
-use crate::read::record::{LeftOut, LoadTest, Pacing, Record, refuse_empty};
+use crate::read::record::{LeftOut, LoadTest, Outcome, Pacing, Record, Request, refuse_empty};
 
 pub(super) const READER: &Reader = &Reader {
     tables: Tables::Own(is_header, read_table),
@@ -129,7 +128,7 @@ impl K6 {
                 users.iterations_s += value / 1e3;
             }
             "http_req_failed" => {
-                let answered = self.pending.as_mut().filter(|request| request.outcome == Outcome::Answered);
+                let answered = self.pending.as_mut().filter(|request| request.outcome == Outcome::Done);
                 answered.into_iter().filter(|_| value > 0.0).for_each(|one| one.outcome = Outcome::Failed);
             }
             _ if is_timed => (),
@@ -151,7 +150,7 @@ impl K6 {
                 return;
             }
             ("http_req_duration", _) => Outcome::from_http(status, is_expected),
-            (_, "" | "0") => Outcome::Answered,
+            (_, "" | "0") => Outcome::Done,
             // gRPC's RESOURCE_EXHAUSTED.
             (_, "8") => Outcome::Rejected,
             _ => Outcome::Failed,

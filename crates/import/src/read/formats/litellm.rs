@@ -3,10 +3,9 @@
 use ceiling_core::random::mixed;
 use serde_json::Value;
 
-use super::outcome::Outcome;
 use super::{ReadOptions, Reader, Tables};
 use crate::read::fields::{decoded, entries, field, id, is_true, string, text};
-use crate::read::record::{LeftOut, Record};
+use crate::read::record::{LeftOut, Outcome, Record};
 use crate::read::vocabulary::{Facts, Field, SourceSpan};
 
 /// The parts of the call types that generate nothing while the client waits.
@@ -61,7 +60,7 @@ fn add(row: &Value, options: &ReadOptions, record: &mut Record) {
         causes.fold(Outcome::from_fields(section, false), Outcome::max)
     };
     let outcome = outcome(row).max(outcome(metadata));
-    facts.set(Field::Error, (outcome != Outcome::Answered).then_some("error"));
+    facts.set(Field::Error, (outcome != Outcome::Done).then_some("error"));
     facts.names_rate_limit = outcome == Outcome::Rejected;
     let start_ns = options.time(row, &["startTime"]);
     // Some servers give all responses the same ID.

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use ceiling_numbers::{nearest_rank, upper_median};
 
-use super::outcome::Outcome;
+use crate::common::{Occupancy, ascending};
 use crate::read::record::{
-    DURATION_S_MAX, LeftOut, Load, LoadTest, MeasuredLoad, Pacing, Record, Resolution, TimedRequest, is_near,
+    DURATION_S_MAX, LeftOut, Load, LoadTest, MeasuredLoad, Outcome, Pacing, Record, Request, Resolution,
+    is_near,
 };
 
 /// The quantiles of the response time that are retained.
@@ -17,19 +18,6 @@ const SECOND_COUNT_MAX: usize = 1_000_000;
 /// The most single requests that a test retains.
 const TIMED_COUNT_MAX: usize = 50_000;
 const SECOND_NS: i64 = 1_000_000_000;
-
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Request {
-    pub(super) end_ns: i64,
-    pub(super) seconds: f64,
-    pub(super) outcome: Outcome,
-}
-
-impl Request {
-    pub(super) fn start_ns(&self) -> i64 {
-        self.end_ns.saturating_sub((self.seconds * 1e9).round() as i64)
-    }
-}
 
 /// The users in one second, and the requests that have ended in it.
 #[derive(Clone, Copy, Debug, Default)]
@@ -70,7 +58,7 @@ impl Timeline {
         }
         self.requests.push(request);
         let second = self.second(request.end_ns, record);
-        if request.outcome == Outcome::Answered {
+        if request.outcome == Outcome::Done {
             second.answer_count += 1.0;
             second.answers_s += seconds;
         } else {
@@ -132,23 +120,17 @@ impl Timeline {
         }
     }
 
-    fn into_timed(mut self) -> Vec<TimedRequest> {
+    fn into_timed(mut self) -> Vec<Request> {
         self.requests.sort_by_key(Request::start_ns);
         let middle = self.requests.iter().skip(self.requests.len().saturating_sub(TIMED_COUNT_MAX) / 2);
-        let timed = |request: &Request| TimedRequest {
-            start_ns: request.start_ns(),
-            end_ns: request.end_ns,
-            is_failed: request.outcome != Outcome::Answered,
-            is_rejected: request.outcome == Outcome::Rejected,
-        };
-        middle.take(TIMED_COUNT_MAX).map(timed).collect()
+        middle.take(TIMED_COUNT_MAX).copied().collect()
     }
 
     fn load(&self, period: Period<'_>, length_s: f64) -> Load {
         let total = period.total();
         let index = |at_s: i64| self.requests.partition_point(|one| one.end_ns.div_euclid(SECOND_NS) < at_s);
         let requests = &self.requests[index(period.seconds[0].0)..index(period.until_s)];
-        let answered = requests.iter().filter(|request| request.outcome == Outcome::Answered);
+        let answered = requests.iter().filter(|request| request.outcome == Outcome::Done);
         let answers = MeasuredLoad {
             rate_hz: total.answer_count / length_s,
             quantiles_s: quantiles(answered.map(|request| request.seconds).collect()),
@@ -170,8 +152,8 @@ impl Timeline {
 
 const SHORTEN: &str = "import the summary of the test, or a part of the file";
 
-pub(super) fn quantiles(mut seconds: Vec<f64>) -> Vec<(f64, f64)> {
-    seconds.sort_unstable_by(f64::total_cmp);
+pub(super) fn quantiles(seconds: Vec<f64>) -> Vec<(f64, f64)> {
+    let seconds = ascending(seconds);
     QUANTILES.into_iter().filter_map(|ratio| Some((ratio, nearest_rank(&seconds, ratio)?))).collect()
 }
 
@@ -179,19 +161,9 @@ pub(super) fn quantiles(mut seconds: Vec<f64>) -> Vec<(f64, f64)> {
 fn level_at_rejection(requests: &[Request]) -> Option<f64> {
     let with = |outcome: Outcome| requests.iter().filter(move |request| request.outcome == outcome);
     with(Outcome::Rejected).next()?;
-    let ends: Vec<i64> = with(Outcome::Answered).map(|request| request.end_ns).collect();
-    let mut starts: Vec<i64> = with(Outcome::Answered).map(Request::start_ns).collect();
-    starts.sort_unstable();
-    let level = |at_ns: i64| {
-        starts.partition_point(|ns| *ns <= at_ns).saturating_sub(ends.partition_point(|ns| *ns <= at_ns))
-            as f64
-    };
-    median(with(Outcome::Rejected).map(|request| level(request.start_ns())).collect())
-}
-
-fn median(mut values: Vec<f64>) -> Option<f64> {
-    values.sort_unstable_by(f64::total_cmp);
-    upper_median(&values)
+    let occupancy = Occupancy::new(with(Outcome::Done).map(|request| (request.start_ns(), request.end_ns)));
+    let levels = with(Outcome::Rejected).map(|request| occupancy.at(request.start_ns()).into());
+    upper_median(&ascending(levels.collect()))
 }
 
 impl Second {
@@ -229,7 +201,7 @@ impl<'t> Period<'t> {
     }
 
     fn median_users(self) -> Option<f64> {
-        median(self.users().filter(|users| *users > 0.0).collect())
+        upper_median(&ascending(self.users().filter(|users| *users > 0.0).collect()))
     }
 
     fn mean_users(self) -> Option<f64> {

@@ -8,11 +8,13 @@ use serde_json::Value;
 
 use super::load_timeline::Timeline;
 use super::load_totals::{Times, Totals};
-use super::outcome::Outcome;
 use super::rows::{Rows, column};
 use super::{Parser, ReadOptions, Reader, Tables};
+use crate::common::ascending;
 use crate::read::fields::{number, number_of};
-use crate::read::record::{Failures, LeftOut, Load, LoadTest, Pacing, Record, Resolution, interpolated};
+use crate::read::record::{
+    Failures, LeftOut, Load, LoadTest, Outcome, Pacing, Record, Resolution, interpolated,
+};
 
 pub(super) const READER: &Reader = &Reader {
     tables: Tables::Own(is_header, read_table),
@@ -142,8 +144,7 @@ fn mixed(parts: &[Load], request_hz: f64) -> Load {
     let values = |Load { answers, .. }: &Load| {
         interpolated(&answers.quantiles_s, (MIXED_COUNT * answers.count as f64 / answer_count) as usize)
     };
-    let mut values_s: Vec<f64> = parts.iter().flat_map(values).collect();
-    values_s.sort_unstable_by(f64::total_cmp);
+    let values_s = ascending(parts.iter().flat_map(values).collect());
     let quantiles_s = match parts {
         [only] => only.answers.quantiles_s.clone(),
         _ => percentiles(&|ratio| nearest_rank(&values_s, ratio)),
@@ -226,9 +227,9 @@ impl Parser for Locust {
     fn finish(&mut self, record: &mut Record) {
         let Locust { mut parts, period_s } = std::mem::take(self);
         let length_s = period_s.map(|(first_s, last_s)| last_s - first_s).filter(|length_s| *length_s > 0.0);
-        parts
-            .iter_mut()
-            .for_each(|part| part.request_hz = length_s.map_or(0.0, |length_s| part.count as f64 / length_s));
+        for part in &mut parts {
+            part.request_hz = length_s.map_or(0.0, |length_s| part.count as f64 / length_s);
+        }
         if !parts.is_empty() {
             add_totals(None, parts, Resolution::Histogram, record);
         }

@@ -28,7 +28,6 @@ mod mlflow;
 mod openhands;
 mod otel;
 mod otlp_line;
-mod outcome;
 mod phoenix;
 mod reader;
 mod request_records;

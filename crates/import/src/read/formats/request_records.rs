@@ -4,10 +4,11 @@ use serde_json::Value;
 
 use super::generated::Calls;
 use super::job_units::parse_duration_s;
-use super::outcome::Outcome;
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::read::fields::{id, number, text};
-use crate::read::record::{CALL_COUNT_MAX, GeneratedCall, KnownServer, Lengths, Pacing, Record, Tool};
+use crate::read::record::{
+    CALL_COUNT_MAX, GeneratedCall, KnownServer, Lengths, Outcome, Pacing, Record, Tool,
+};
 
 const INPUT: &str = "input_toks|input_tokens|prompt_tokens|input_length";
 const OUTPUT: &str = "output_toks|output_tokens|completion_tokens|output_length";
@@ -69,7 +70,7 @@ impl Parser for Records {
             Some(GeneratedCall { start_s: start_s?, lengths, first_token_s, latency_s: Some(latency_s?) })
         };
         match Outcome::from_fields(document, true) {
-            Outcome::Answered => self.calls.add(call(), record),
+            Outcome::Done => self.calls.add(call(), record),
             outcome => self.calls.tally(outcome, [start_s, latency_s], record),
         }
     }

@@ -2,12 +2,13 @@
 
 use serde_json::Value;
 
-use super::load_timeline::{Request, Timeline, quantiles};
+use super::load_timeline::{Timeline, quantiles};
 use super::load_totals::{Times, Totals, labels, usual_quantiles};
-use super::outcome::Outcome;
 use super::{ReadOptions, Reader};
-use crate::read::fields::{field, number, number_of};
-use crate::read::record::{GeneratedCall, Generation, Lengths, LoadTest, Pacing, Record, Resolution, Tool};
+use crate::read::fields::{field, items, number, number_of};
+use crate::read::record::{
+    GeneratedCall, Generation, Lengths, LoadTest, Outcome, Pacing, Record, Request, Resolution, Tool,
+};
 
 pub(super) const READER: &Reader = &Reader {
     layouts: &[&["request_throughput", "completed|num_prompts|mean_e2el_ms|mean_ttft_ms|ttfts"]],
@@ -21,7 +22,7 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     record.read_count += 1;
     let value = |key: &str| number(document, &[key]).filter(|value| *value >= 0.0);
     let requests = requests(document);
-    let answered = || requests.iter().filter(|request| request.outcome == Outcome::Answered);
+    let answered = || requests.iter().filter(|request| request.outcome == Outcome::Done);
     let answer_count = value("completed").unwrap_or(answered().count() as f64);
     let failed_count = value("failed").or_else(|| Some(value("num_prompts")? - answer_count));
     let failed_count = failed_count.unwrap_or((requests.len() - answered().count()) as f64).max(0.0);
@@ -46,14 +47,14 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     let mut whole = totals.load().with_users(value("max_concurrency").map(|cap| cap.min(count)));
     // A failure has no time. Without its error, only a comparison of the tests shows that it was a rejection.
     let is_timeout = |error: &Value| error.as_str().is_some_and(|text| text.contains("Timeout"));
-    whole.failure_s = if list(document, "errors").iter().any(is_timeout) { whole.failure_s } else { 0.0 };
+    whole.failure_s = if items(document, &["errors"]).iter().any(is_timeout) { whole.failure_s } else { 0.0 };
     whole.rejected_count = requests.iter().filter(|one| one.outcome == Outcome::Rejected).count() as u64;
     let resolution = if requests.is_empty() { Resolution::Summary } else { Resolution::Requests };
     let generation = generation(document, &requests, answer_count);
     let mut test =
         LoadTest { resolution, whole, generation, labels: labels(document, LABELS), ..paced(document) };
     test.is_burst = test.pacing == Pacing::Closed && value("max_concurrency").is_none_or(|cap| cap >= count);
-    if !list(document, "start_times").is_empty() {
+    if !items(document, &["start_times"]).is_empty() {
         let mut timeline = Timeline { is_fine: true, ..Timeline::default() };
         requests.iter().for_each(|request| timeline.add(*request, record));
         let timed = timeline.into_test(test.pacing);
@@ -73,11 +74,11 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
 /// The tokens of the test. Its results do not say whether prompts were cached.
 fn generation(document: &Value, requests: &[Request], answer_count: f64) -> Option<Generation> {
     let [starts, first_tokens, inputs, outputs] =
-        ["start_times", "ttfts", "input_lens", "output_lens"].map(|key| list(document, key));
+        ["start_times", "ttfts", "input_lens", "output_lens"].map(|key| items(document, &[key]));
     let call = |(index, request): (usize, &Request)| {
         let value = |values: &[Value]| values.get(index).and_then(number_of);
         Some(GeneratedCall {
-            start_s: value(starts).filter(|_| request.outcome == Outcome::Answered)?,
+            start_s: value(starts).filter(|_| request.outcome == Outcome::Done)?,
             lengths: Lengths::new(value(inputs), None, value(outputs))?,
             first_token_s: value(first_tokens),
             latency_s: Some(request.seconds),
@@ -94,10 +95,6 @@ fn generation(document: &Value, requests: &[Request], answer_count: f64) -> Opti
 
 fn is_ramp(document: &Value) -> bool {
     field(document, &["ramp_up_strategy"]).is_some()
-}
-
-fn list<'v>(document: &'v Value, key: &str) -> &'v [Value] {
-    document.get(key).and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }
 
 /// Returns an empty test with the pacing of the document. With the rate `inf`, a request starts as soon as
@@ -118,14 +115,15 @@ fn paced(document: &Value) -> LoadTest {
 /// The requests of `--save-detailed`. Older versions have only the times to the first token and between the tokens.
 fn requests(document: &Value) -> Vec<Request> {
     let [latencies, first_tokens, gaps, starts, errors, lengths] =
-        ["latencies", "ttfts", "itls", "start_times", "errors", "output_lens"].map(|key| list(document, key));
+        ["latencies", "ttfts", "itls", "start_times", "errors", "output_lens"]
+            .map(|key| items(document, &[key]));
     let request = |index: usize| {
         let value = |values: &[Value]| values.get(index).and_then(number_of);
         let gaps = gaps.get(index).and_then(Value::as_array).into_iter().flatten().filter_map(number_of);
         let seconds =
             value(latencies).unwrap_or_else(|| value(first_tokens).unwrap_or(0.0) + gaps.sum::<f64>());
         let outcome = match errors.get(index).and_then(Value::as_str).unwrap_or_default() {
-            "" if seconds > 0.0 && (value(lengths) != Some(0.0) || !errors.is_empty()) => Outcome::Answered,
+            "" if seconds > 0.0 && (value(lengths) != Some(0.0) || !errors.is_empty()) => Outcome::Done,
             error => Outcome::from_error(error),
         };
         let end_ns = ((value(starts).unwrap_or(0.0) + seconds) * 1e9) as i64;

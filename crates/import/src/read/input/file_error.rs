@@ -16,8 +16,9 @@ pub(super) type FileResult<T = ()> = Result<T, FileError>;
 pub(super) struct FileError {
     pub(super) message: String,
     pub(super) help: String,
-    /// Whether the file may be skipped in a directory, and whether it seems to be no recording at all.
+    /// Whether the file may be skipped in a directory.
     pub(super) is_skippable: bool,
+    /// Whether it seems to be no recording at all.
     pub(super) is_foreign: bool,
 }
 

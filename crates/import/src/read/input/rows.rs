@@ -13,7 +13,7 @@ use crate::read::fields::decoded;
 use crate::read::formats::{
     Dates, DecimalMarks, ReadOptions, Reader, Rows, Tables, decimal_marks, read_jobs,
 };
-use crate::read::record::{Record, Span};
+use crate::read::record::{Record, extent};
 
 /// Reads a table. If its dates have slashes, it may be read again with the day first.
 pub(super) fn read(
@@ -37,7 +37,8 @@ pub(super) fn read(
             Tables::Own(_, read) => read(rows, options, record).map(|()| Dates::AsRead)?,
             _ => read_objects(reader, rows, options, record)?,
         };
-        Ok((dates, length_ns(&record.spans[before.0..])))
+        let (start_ns, end_ns) = extent(&record.spans[before.0..]);
+        Ok((dates, end_ns.saturating_sub(start_ns).max(0)))
     };
     let (dates, month_first_ns) = read(options)?;
     if dates == Dates::AsRead {
@@ -76,12 +77,6 @@ fn open<'c>(reader: &Reader, content: &'c mut dyn Content, options: &ReadOptions
     let mut lines = content.lines()?;
     let numbers = |names: &[String]| is_header(reader, names, options).then(|| (0..names.len()).collect());
     Ok(Rows { table: Table::open(&mut lines, numbers)?, lines })
-}
-
-/// The time from the first start to the last end.
-fn length_ns(spans: &[Span]) -> i64 {
-    let first_ns = spans.iter().map(|span| span.start_ns).min().unwrap_or(0);
-    spans.iter().map(|span| span.end_ns).max().unwrap_or(0) - first_ns
 }
 
 /// Converts each row to the JSON object that the format's parser reads.

@@ -1,7 +1,7 @@
 //! What a test of a language model shows in addition to response times: tokens, the time to the first one, and the
 //! settings of its server.
 
-use crate::common::Sample;
+use crate::common::{Sample, ascending};
 
 pub(crate) const CALL_COUNT_MAX: usize = 100_000;
 /// The most tokens of a prompt or an answer. More come from a damaged file.
@@ -99,9 +99,8 @@ impl Generation {
 /// For each call that was answered: the number of calls in progress after the fraction `ratio` of it, including itself.
 /// `calls` are in order of their start.
 pub(crate) fn levels(calls: &[GeneratedCall], ratio: f64) -> Sample {
-    let mut ends_s: Vec<f64> =
-        calls.iter().map(|call| call.start_s + call.latency_s.unwrap_or(f64::INFINITY)).collect();
-    ends_s.sort_by(f64::total_cmp);
+    let end_s = |call: &GeneratedCall| call.start_s + call.latency_s.unwrap_or(f64::INFINITY);
+    let ends_s = ascending(calls.iter().map(end_s).collect());
     let level = |at_s: f64| {
         let started_count = calls.partition_point(|call| call.start_s <= at_s);
         started_count.saturating_sub(ends_s.partition_point(|end_s| *end_s < at_s)) as f64

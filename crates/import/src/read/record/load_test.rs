@@ -4,7 +4,8 @@
 //! time, and a heavy one its limit.
 
 use super::generation::Generation;
-use super::{MeasuredLoad, Record};
+use super::{MeasuredLoad, Outcome, Record};
+use crate::common::lowest;
 
 /// The upper bound on response times and think times, in seconds.
 pub(crate) const DURATION_S_MAX: f64 = 1e7;
@@ -41,16 +42,20 @@ pub(crate) struct LoadTest {
     /// The fields that identify the tested system, each with a hash of its value.
     pub(crate) labels: Vec<(&'static str, u64)>,
     /// Up to 50,000 consecutive requests from the middle of the test, by their start. Empty if its timestamps are coarse.
-    pub(crate) requests: Vec<TimedRequest>,
+    pub(crate) requests: Vec<Request>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct TimedRequest {
-    pub(crate) start_ns: i64,
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Request {
     pub(crate) end_ns: i64,
-    /// Whether the request got no answer. This includes rejections.
-    pub(crate) is_failed: bool,
-    pub(crate) is_rejected: bool,
+    pub(crate) seconds: f64,
+    pub(crate) outcome: Outcome,
+}
+
+impl Request {
+    pub(crate) fn start_ns(&self) -> i64 {
+        self.end_ns.saturating_sub((self.seconds * 1e9).round() as i64)
+    }
 }
 
 /// How much a file shows of a test, in ascending order.
@@ -99,8 +104,9 @@ impl LoadTest {
     /// Takes the fraction of rejections from the list with as many failures as the test.
     pub(crate) fn explain_failures(&mut self, lists: &[Failures]) {
         let distance = |list: &&Failures| (list.count - self.whole.failed_count as f64).abs();
-        let nearest = lists.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)));
-        let Some(list) = nearest.filter(|list| distance(list) < 0.1 * list.count) else { return };
+        let Some(list) = lowest(lists, distance).filter(|list| distance(list) < 0.1 * list.count) else {
+            return;
+        };
         for load in std::iter::once(&mut self.whole).chain(&mut self.stages) {
             let count = (load.failed_count as f64 * list.rejected_count / list.count).round() as u64;
             load.rejected_count = load.rejected_count.max(count);

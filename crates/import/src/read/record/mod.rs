@@ -4,6 +4,7 @@
 
 mod generation;
 mod load_test;
+mod outcome;
 mod overlap;
 mod repetition;
 mod skipped;
@@ -18,8 +19,9 @@ pub(crate) use self::generation::{
 };
 pub(crate) use self::load_test::{
     DURATION_S_MAX, DURATION_S_MIN, FAILURE_RATIO_MIN, Failures, KEPT_RATIO, LOAD_MAX, Load, LoadTest,
-    Pacing, Resolution, TimedRequest, interpolated, is_near, refuse_empty,
+    Pacing, Request, Resolution, interpolated, is_near, refuse_empty,
 };
+pub(crate) use self::outcome::{OUTCOME_FIELDS, Outcome, SUCCEEDED};
 pub(crate) use self::overlap::remove_repeated_jobs;
 use self::repetition::Inputs;
 pub(crate) use self::repetition::Problem;
@@ -100,6 +102,11 @@ impl Span {
     pub fn seconds(&self) -> f64 {
         (self.end_ns - self.start_ns) as f64 / 1e9
     }
+}
+
+/// The first start and the last end of `spans`.
+pub(crate) fn extent(spans: &[Span]) -> (i64, i64) {
+    spans.iter().fold((i64::MAX, i64::MIN), |all, span| (all.0.min(span.start_ns), all.1.max(span.end_ns)))
 }
 
 /// The further fields of a span. [`Span`] is released, and cannot gain any.
@@ -283,12 +290,11 @@ impl Record {
         self.refusal.get_or_insert((message.into(), help.into()));
     }
 
-    pub(crate) fn note_failures(&mut self, ratio: f64) {
-        self.load_test_failure_ratio = self.load_test_failure_ratio.max(ratio.clamp(0.0, 1.0));
-    }
-
     /// Adds a span, or counts it as skipped if its times are invalid.
-    pub(crate) fn add(&mut self, span: Span) {
+    pub(crate) fn add(&mut self, span: Span, detail: Detail) {
+        if detail != Detail::default() {
+            self.details.push(Detail { trace: span.trace, id: span.id, ..detail });
+        }
         if self.spans.len() >= ENTRIES_MAX {
             return self.refuse(
                 "the input has more than 4,000,000 jobs or spans",
@@ -308,14 +314,6 @@ impl Record {
         let is_wait = |queued_ns: &i64| (0..=YEAR_NS).contains(&span.start_ns.saturating_sub(*queued_ns));
         let queued_ns = span.queued_ns.filter(is_wait);
         self.spans.push(Span { queued_ns, file: self.file_count, ..span });
-    }
-
-    /// Like [`Record::add`], with the span's further fields.
-    pub(crate) fn add_detailed(&mut self, span: Span, detail: Detail) {
-        if detail != Detail::default() {
-            self.details.push(Detail { trace: span.trace, id: span.id, ..detail });
-        }
-        self.add(span);
     }
 
     /// Sorts the spans by trace and ID, and removes duplicates.

@@ -1,6 +1,7 @@
 //! Keeps load tests apart that are not of one system, or not of one kind.
 
 use super::{FAILURE_RATIO_MIN, LoadTest, Pacing, Record, is_near};
+use crate::common::highest;
 
 /// Two tests of one system at one load differ by at most this fraction, plus their sampling error.
 const DIFFERENCE_RATIO_MAX: f64 = 0.15;
@@ -16,10 +17,8 @@ pub(crate) fn remove_unlike_tests(record: &mut Record) {
         );
     }
     let faster = |test: &LoadTest| {
-        let slower =
-            tests.iter().filter(|other| has_same_load(test, other)).map(|other| &other.whole.answers);
-        let (own, slowest) =
-            (&test.whole.answers, slower.max_by(|one, other| one.mean_s.total_cmp(&other.mean_s))?);
+        let alike = tests.iter().filter(|other| has_same_load(test, other)).map(|other| &other.whole.answers);
+        let (own, slowest) = (&test.whole.answers, highest(alike, |answers| answers.mean_s)?);
         let error_ratio = 1.5 / (own.count.min(slowest.count) as f64).sqrt();
         let disagrees = !is_near(own.mean_s, slowest.mean_s, DIFFERENCE_RATIO_MAX + error_ratio);
         (own.mean_s < slowest.mean_s).then_some((disagrees, slowest.mean_s / own.mean_s))

@@ -118,7 +118,7 @@ impl SourceSpan<'_> {
             let name = if detail.model == Name::NONE { record.names.of("model") } else { detail.model };
             record.pending.totals.push((Span { name, queued_ns: None, ..call }, detail));
         }
-        record.add_detailed(span, detail);
+        record.add(span, detail);
     }
 
     fn compact(&self, kind: SpanKind, start_ns: i64, end_ns: i64, record: &mut Record) -> (Span, Detail) {

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ceiling_numbers::upper_median;
 
+use crate::common::ascending;
 use crate::read::record::{LeftOut, Name, PROBE_SERVICE, Record, Span, SpanKind};
 
 /// A trace without work is no request if the median request with work takes this many times as long.
@@ -36,9 +37,8 @@ pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>,
     roots().for_each(|root| *counts.entry(root.name).or_default() += 1);
     let working = roots().filter(|root| kept.contains(&root.trace));
     let working_routes: BTreeSet<&u64> = working.clone().filter_map(|root| routes.get(&root.trace)).collect();
-    let mut durations_s: Vec<f64> = working.map(Span::seconds).collect();
-    durations_s.sort_unstable_by(f64::total_cmp);
-    let least_s = upper_median(&durations_s).unwrap_or(0.0) / DURATION_FACTOR;
+    let least_s =
+        upper_median(&ascending(working.map(Span::seconds).collect())).unwrap_or(0.0) / DURATION_FACTOR;
     let failed: BTreeSet<u64> =
         record.spans.iter().filter(|span| span.has_failed).map(|span| span.trace).collect();
     let is_trivial = |root: &&Span| {

@@ -1,45 +1,54 @@
 //! Decides from a status or an error whether a request or a job was answered, has failed or was rejected.
 
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::read::fields::{field, plain_text};
 use crate::read::vocabulary::is_rate_limit;
 
 /// The fields and columns that may state an outcome. Those from `error` on are empty for a success.
-pub(super) const OUTCOME_FIELDS: &str = "status status_code http_status http_code response_code code outcome success \
+pub(crate) const OUTCOME_FIELDS: &str = "status status_code http_status http_code response_code code outcome success \
     event error error_code error_type error_message";
 /// The values of an error's field that mean that there was none.
 const NO_ERROR: [&str; 10] = ["", "0", "false", "no", "none", "null", "n/a", "-", "{}", "[]"];
 /// The statuses after which an error is that of an earlier attempt.
-pub(super) const SUCCEEDED: [&str; 5] = ["success", "succeeded", "ok", "done", "200"];
+pub(crate) const SUCCEEDED: [&str; 5] = ["success", "succeeded", "ok", "done", "200"];
 const FAILED: &str =
     "failure failed up_for_retry error timed_out timeout node_fail out_of_memory false fehler fehlgeschlagen";
 /// The words for a lack of capacity, in addition to those for a rate limit.
 const REJECTED: [&str; 8] =
     ["503", "529", "rejected", "throttled", "throttlingexception", "overloaded", "unavailable", "exhausted"];
 
-/// How a request has ended, from the least to the most specific.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Outcome {
+/// How a request, a job or a span has ended, from the least to the most specific.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum Outcome {
     #[default]
-    Answered,
+    Done,
     Failed,
-    /// The server has declined the request for lack of capacity.
+    /// A limit has rejected it, as with HTTP status 429.
     Rejected,
 }
 
 impl Outcome {
-    /// The outcome of a request with this HTTP status. An overloaded or broken server gives no answer, even if the
-    /// test expects that status.
-    pub(super) fn from_http(status: &str, is_expected: Option<bool>) -> Outcome {
-        match (status.parse::<u16>(), is_expected) {
-            (Ok(429 | 503 | 529), _) => Outcome::Rejected,
-            (Ok(500..600), _) | (_, Some(false)) | (Ok(0 | 400..500), None) => Outcome::Failed,
-            _ => Outcome::Answered,
+    pub(crate) fn new(has_failed: bool, is_rejected: bool) -> Outcome {
+        match (has_failed, is_rejected) {
+            (_, true) => Outcome::Rejected,
+            (true, false) => Outcome::Failed,
+            (false, false) => Outcome::Done,
         }
     }
 
-    pub(super) fn from_error(message: &str) -> Outcome {
+    /// The outcome of a request with this HTTP status. An overloaded or broken server gives no answer, even if the
+    /// test expects that status.
+    pub(crate) fn from_http(status: &str, is_expected: Option<bool>) -> Outcome {
+        match (status.parse::<u16>(), is_expected) {
+            (Ok(429 | 503 | 529), _) => Outcome::Rejected,
+            (Ok(500..600), _) | (_, Some(false)) | (Ok(0 | 400..500), None) => Outcome::Failed,
+            _ => Outcome::Done,
+        }
+    }
+
+    pub(crate) fn from_error(message: &str) -> Outcome {
         let message = message.to_lowercase().replace('-', " ");
         let mut words = message.split(|one: char| !one.is_ascii_alphanumeric());
         let is_rejected = words.any(|word| REJECTED.contains(&word)) || is_rate_limit(&message);
@@ -47,26 +56,26 @@ impl Outcome {
     }
 
     /// The outcome for a status that is a word or an HTTP code. An unknown one is a success.
-    pub(super) fn from_status(status: &str) -> Outcome {
+    pub(crate) fn from_status(status: &str) -> Outcome {
         if status.is_empty() || SUCCEEDED.contains(&status) {
-            return Outcome::Answered;
+            return Outcome::Done;
         }
         let is_failure = FAILED.split(' ').any(|word| word.eq_ignore_ascii_case(status));
         match status.parse::<f64>() {
             Ok(code) if (400.0..600.0).contains(&code) => Outcome::from_http(&code.to_string(), None),
             Err(_) if is_failure => Outcome::from_error(status),
             Err(_) if Outcome::from_error(status) == Outcome::Rejected => Outcome::Rejected,
-            _ => Outcome::Answered,
+            _ => Outcome::Done,
         }
     }
 
     /// The outcome that the [`OUTCOME_FIELDS`] of a request state. With `is_any_error`, an unknown error is a failure.
-    pub(super) fn from_fields(object: &Value, is_any_error: bool) -> Outcome {
+    pub(crate) fn from_fields(object: &Value, is_any_error: bool) -> Outcome {
         let outcome = |name: &str| {
             let value = field(object, &[name])?;
             let text = plain_text(value).unwrap_or_else(|| value.to_string().into()).trim().to_lowercase();
             Some(match name.starts_with("error") {
-                true if NO_ERROR.contains(&&*text) => Outcome::Answered,
+                true if NO_ERROR.contains(&&*text) => Outcome::Done,
                 true if is_any_error => Outcome::from_error(&text),
                 _ => Outcome::from_status(&text),
             })
