@@ -87,3 +87,16 @@ fn an_unclear_order_of_day_and_month_is_reported() {
         rows("started,duration_s", |index| format!("{:02}/03/2026 10:{index:02}:00,20", 1 + index / 10));
     assert!(told(&imported(text)).contains("read as day/month/year"));
 }
+
+#[test]
+fn a_wait_gives_the_queue_time_in_a_table_and_in_json() {
+    let at_s = |index: u64| 1_780_000_000 + 60 * index;
+    let table = rows("started,wait_s,duration_s", |index| format!("{},5,20", at_s(index)));
+    let objects =
+        rows("", |index| json!({"started": at_s(index), "wait_s": 5, "duration_s": 20}).to_string());
+    for text in [table, objects] {
+        let files = Files::of(&[("jobs", text.as_bytes())]);
+        let job = Import::default().record(&files.paths).unwrap().spans[0];
+        assert_eq!(job.queued_ns, Some(job.start_ns - 5_000_000_000), "{text}");
+    }
+}

@@ -145,6 +145,18 @@ fn records_from_a_spreadsheet_fit_despite_a_missing_cell_and_a_missing_row() {
 }
 
 #[test]
+fn records_with_the_day_first_count_once() {
+    for minutes in [["25/03/2026 10:00", "25/03/2026 10:01"], ["12/03/2026 23:59", "13/03/2026 00:00"]] {
+        let row = |index: usize| format!("{}:{:02},100,50,0.1,0.8\n", minutes[index / 60], index % 60);
+        let header = "timestamp,input_tokens,output_tokens,ttft_s,latency_s\n".to_owned();
+        let text = header + &(0..100).map(row).collect::<String>();
+        let files = Files::of(&[("requests.csv", text.as_bytes())]);
+        let loads = Import::default().record(&files.paths).unwrap().loads;
+        assert_eq!(Vec::from_iter(loads.iter().map(|load| load.count)), [100], "{minutes:?}");
+    }
+}
+
+#[test]
 fn answers_of_one_length_are_spread_in_the_scenario() {
     let table = of_tools(&["guidellm_concurrent.json"]).scenario.table;
     let outputs: std::collections::BTreeSet<&str> =
@@ -210,6 +222,14 @@ fn a_slowdown_in_spans_forecasts_the_latency_at_twice_the_load() {
     record(latency.forecast);
     assert!(mean_latency_s(&heavy) > 1.5 * mean_latency_s(&light));
     assert!(latency.is_covered() && latency.error().abs() < 0.2, "{}", told(&imported));
+}
+
+#[test]
+fn no_server_is_fitted_to_sampled_calls() {
+    // `a_slowdown_in_spans_forecasts_the_latency_at_twice_the_load` fits one to the same calls.
+    let files = Files::of(&[("light.json", spans(&chunked_server(1.5, 3_000, 1_000)).as_bytes())]);
+    let imported = files.imported(Import::default().with_sampled(0.5).unwrap());
+    assert!(!imported.scenario.text.contains("[model.server]"), "{}", told(&imported));
 }
 
 #[test]

@@ -241,7 +241,7 @@ pub(super) struct Times {
 }
 
 impl Times {
-    /// Derives a missing start and end from the wait and the duration. Asks `elapsed_ns` only for those that it needs.
+    /// Derives the missing times from the wait and the duration. Asks `elapsed_ns` only for those that it needs.
     pub(super) fn completed(self, elapsed_ns: &mut dyn FnMut(JobColumn) -> Option<i64>) -> Times {
         let Times { queued, started, ended, .. } = self;
         let started = started
@@ -249,7 +249,8 @@ impl Times {
             .or_else(|| Some(ended?.later(-elapsed_ns(Duration)?)))
             .or_else(|| queued.filter(|_| elapsed_ns(Duration).is_some()));
         let ended = ended.or_else(|| Some(started?.later(elapsed_ns(Duration)?)));
-        Times { started, ended, ..self }
+        let queued = queued.or_else(|| Some(started?.later(-elapsed_ns(Wait)?)));
+        Times { queued, started, ended, ..self }
     }
 }
 
@@ -269,9 +270,7 @@ fn times(columns: &Columns, table: &Table, parsed: [Option<Instant>; 3], last_ns
     };
     started = dated(Started, started, queued);
     ended = dated(Ended, ended, started.or(queued));
-    let mut elapsed_ns = |column: JobColumn| columns.elapsed_ns(table, column);
-    let times = Times { queued, started, ended, round: 0 }.completed(&mut elapsed_ns);
-    Times { queued: queued.or_else(|| Some(times.started?.later(-elapsed_ns(Wait)?))), ..times }
+    Times { queued, started, ended, round: 0 }.completed(&mut |column| columns.elapsed_ns(table, column))
 }
 
 enum Meaning {

@@ -27,17 +27,16 @@ pub(super) fn read(
         check_length(content)?;
         marks = decimal_marks(&mut open(reader, content, options)?, options, record);
     }
-    let before = (record.spans.len(), record.read_count, record.left_out.clone());
+    let (first, rewind) = (record.spans.len(), checkpoint(record));
     let mut read = |options: &ReadOptions| -> FileResult<(Dates, i64)> {
-        record.spans.truncate(before.0);
-        (record.read_count, record.left_out) = (before.1, before.2.clone());
+        rewind(record);
         let rows = &mut open(reader, content, options)?;
         let dates = match reader.tables {
             Tables::Jobs => read_jobs(rows, options, &marks, record)?,
             Tables::Own(_, read) => read(rows, options, record).map(|()| Dates::AsRead)?,
             _ => read_objects(reader, rows, options, record)?,
         };
-        let (start_ns, end_ns) = extent(&record.spans[before.0..]);
+        let (start_ns, end_ns) = extent(&record.spans[first..]);
         Ok((dates, end_ns.saturating_sub(start_ns).max(0)))
     };
     let (dates, month_first_ns) = read(options)?;
@@ -56,6 +55,23 @@ pub(super) fn read(
         ));
     }
     Ok(())
+}
+
+/// Returns a function that removes what a reading of a table has added to the record since this call. A copy of the whole
+/// record for each file would take quadratic time.
+fn checkpoint(record: &Record) -> impl Fn(&mut Record) + use<> {
+    let Record { spans, details, load_tests, notes, warnings, .. } = record;
+    let lengths = [spans.len(), details.len(), load_tests.len(), notes.len(), warnings.len()];
+    let state = (record.read_count, record.left_out.clone(), record.refusal.clone());
+    move |record| {
+        let [span_count, detail_count, test_count, note_count, warning_count] = lengths;
+        record.spans.truncate(span_count);
+        record.details.truncate(detail_count);
+        record.load_tests.truncate(test_count);
+        record.notes.truncate(note_count);
+        record.warnings.truncate(warning_count);
+        (record.read_count, record.left_out, record.refusal) = state.clone();
+    }
 }
 
 /// The most lines of a job log. A log of events has several for each job.
