@@ -21,6 +21,7 @@ pub(crate) use self::load_test::{
     DURATION_S_MAX, DURATION_S_MIN, FAILURE_RATIO_MIN, Failures, KEPT_RATIO, LOAD_MAX, Load, LoadTest,
     Pacing, Request, Resolution, interpolated, is_near, refuse_empty,
 };
+pub use self::outcome::is_rate_limit;
 pub(crate) use self::outcome::{OUTCOME_FIELDS, Outcome, SUCCEEDED};
 pub(crate) use self::overlap::remove_repeated_jobs;
 use self::repetition::Inputs;

@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::read::fields::{field, plain_text};
-use crate::read::vocabulary::is_rate_limit;
 
 /// The fields and columns that may state an outcome. Those from `error` on are empty for a success.
 pub(crate) const OUTCOME_FIELDS: &str = "status status_code http_status http_code response_code code outcome success \
@@ -82,4 +81,12 @@ impl Outcome {
         };
         OUTCOME_FIELDS.split(' ').filter_map(outcome).max().unwrap_or_default()
     }
+}
+
+/// Returns `true` if an error's code, type or message names a rate limit.
+pub fn is_rate_limit(text: &str) -> bool {
+    let text = text.to_lowercase();
+    let phrases = ["ratelimit", "rate limit", "rate_limit", "too many requests"];
+    text.split(|character: char| !character.is_ascii_alphanumeric()).any(|word| word == "429")
+        || phrases.iter().any(|phrase| text.contains(phrase))
 }

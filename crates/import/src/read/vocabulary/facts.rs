@@ -3,10 +3,10 @@
 use serde_json::Value;
 
 use super::attributes::{Attributes, unquoted};
-use super::names::{self, EXCEPTION_TYPE, Field, Meaning, USAGE, is_rate_limit, kind_of};
+use super::names::{self, EXCEPTION_TYPE, Field, Meaning, USAGE, kind_of};
 use super::tokens::{Stated, Tokens};
 use crate::read::fields::{decoded, plain_text};
-use crate::read::record::{SpanKind, id_of};
+use crate::read::record::{SpanKind, id_of, is_rate_limit};
 
 /// The known fields of one span.
 #[derive(Clone, Debug, Default)]

@@ -227,11 +227,3 @@ pub(super) fn kind_of(word: &str) -> SpanKind {
         _ => SpanKind::Other,
     }
 }
-
-/// Returns `true` if an error's code, type or message names a rate limit.
-pub fn is_rate_limit(text: &str) -> bool {
-    let text = text.to_lowercase();
-    let phrases = ["ratelimit", "rate limit", "rate_limit", "too many requests"];
-    text.split(|character: char| !character.is_ascii_alphanumeric()).any(|word| word == "429")
-        || phrases.iter().any(|phrase| text.contains(phrase))
-}
