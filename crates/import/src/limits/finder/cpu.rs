@@ -74,7 +74,14 @@ fn pieces(requests: &Requests) -> BTreeMap<(Label, u16), Vec<Piece>> {
         for (span, until_ns, length_ns, is_tail) in before.into_iter().chain(tail) {
             if span.process != Label::NONE {
                 let (lane, owner) = (span.host, owner(requests, node.request));
-                let hold = Hold { lane, from_ns: until_ns - length_ns, until_ns, owner, node: index };
+                let hold = Hold {
+                    lane,
+                    from_ns: until_ns - length_ns,
+                    until_ns,
+                    owner,
+                    request: node.request,
+                    node: index,
+                };
                 all.entry((span.process, recording)).or_default().push(Piece { hold, is_tail });
             }
         }

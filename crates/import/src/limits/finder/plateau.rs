@@ -3,6 +3,8 @@
 //! The number of open spans then never exceeds the limit. A span that has waited starts just after another one has
 //! ended, which is called a *handover*.
 
+use std::collections::BTreeSet;
+
 use super::groups::Group;
 use super::{Finder, Finding, divergence, waits};
 use crate::common::{Occupancy, Sample, highest, sorted};
@@ -23,6 +25,7 @@ pub(super) struct Hold {
     pub(super) until_ns: i64,
     /// The session, or else the request. Its own next span is no handover.
     pub(super) owner: u64,
+    pub(super) request: u32,
     /// The node in or before which the wait lies.
     pub(super) node: u32,
 }
@@ -212,7 +215,8 @@ pub(super) fn holds(requests: &Requests, nodes: &[u32], shape: Shape) -> Vec<Hol
             Shape::RestOfParent if is_leaf => (node.end_ns, requests.node(node.parent).end_ns, *index),
             _ => return None,
         };
-        Some(Hold { lane, from_ns, until_ns, owner: owner(requests, node.request), node: waiting })
+        let request = node.request;
+        Some(Hold { lane, from_ns, until_ns, owner: owner(requests, request), request, node: waiting })
     };
     let mut holds: Vec<Hold> = nodes.iter().filter_map(hold).collect();
     holds.sort_by_key(|hold| (hold.lane, hold.from_ns));
@@ -229,7 +233,17 @@ pub(super) fn lanes(holds: &[Hold]) -> impl Iterator<Item = &[Hold]> {
 
 /// The most lanes that exist at once for some time. An instance that restarts has a new lane, which overlaps its old one briefly.
 pub(super) fn lane_count(holds: &[Hold]) -> u32 {
-    let present = Occupancy::new(lanes(holds).map(|lane| (lane[0].from_ns, lane[lane.len() - 1].until_ns)));
+    if holds.first().map(|hold| hold.lane) == holds.last().map(|hold| hold.lane) {
+        return 1;
+    }
+    let period = |lane: &[Hold]| {
+        // A busy instance that gets no more requests is draining, and its successor may already run.
+        let mut seen = BTreeSet::new();
+        let firsts: Vec<&Hold> = lane.iter().filter(|hold| seen.insert(hold.request)).collect();
+        let last = firsts.last().copied().filter(|_| firsts.len() >= thresholds::SPAN_COUNT_MIN.count());
+        (lane[0].from_ns, last.unwrap_or(&lane[lane.len() - 1]).until_ns)
+    };
+    let present = Occupancy::new(lanes(holds).map(period));
     let least_s = thresholds::REPLICA_TIME_RATIO_MIN.get() * present.seconds_from(1);
     let counts: Vec<u32> = (1..=present.peak()).collect();
     counts.partition_point(|count| present.seconds_from(*count) >= least_s).max(1) as u32
@@ -350,5 +364,24 @@ impl Ends {
         let near =
             self.0[first..].iter().take_while(|(end_ns, _)| *end_ns <= hold.from_ns + window.before_ns);
         near.take(Ends::COUNT_MAX).any(|(_, owner)| *owner != hold.owner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_instance_that_drains_beside_its_successor_is_no_further_replica() {
+        let hold = |lane, request: u32, at: u32| {
+            let from_ns = 10 * i64::from(at);
+            Hold { lane, from_ns, until_ns: from_ns + 5, owner: request.into(), request, node: 0 }
+        };
+        // The first instance works on its 500 requests until time 900, and the second gets all from time 500.
+        let draining = (0..900).map(|at| hold(0, at % 500, at));
+        let holds: Vec<Hold> = draining.chain((500..1000).map(|at| hold(1, at, at))).collect();
+        assert_eq!(lane_count(&holds), 1);
+        let busy: Vec<Hold> = (0..).zip(&holds).map(|(request, one)| Hold { request, ..*one }).collect();
+        assert_eq!(lane_count(&busy), 2);
     }
 }
