@@ -137,7 +137,7 @@ pub(super) fn execute_unassessed(
     execution: &Execution<'_>,
 ) -> Result<Vec<(Start, Vec<RunResult>)>, ExperimentError> {
     execution.observer.on_started(&plan.pieces(replicates.clone()));
-    let cache_keys = execution.keeping.map(|keeping| CacheKeys::of_resolved(plan.scenario, keeping.files));
+    let cache_keys = execution.keeping.map(|keeping| CacheKeys::of_resolved(plan, keeping.files));
     let plans = [(plan.clone(), cache_keys)];
     let work = Work::of(&plans, Timelines::LargestOnly);
     let wanted = vec![replicates; work.len()];

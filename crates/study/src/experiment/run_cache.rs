@@ -5,10 +5,11 @@
 
 use blake3::Hasher;
 use ceiling_core::kernel::TieOrder;
-use ceiling_scenario::{CeilingQuestion, Loaded, Model, Topology};
+use ceiling_scenario::{CeilingQuestion, Loaded, Topology};
 use ceiling_sim::RunRequest;
 use serde::{Deserialize, Serialize};
 
+use super::Plan;
 use super::start::Start;
 
 /// The build-time hash of the source files that affect results.
@@ -108,8 +109,12 @@ impl CacheKeys {
 
     /// Creates the keys for a scenario that a search has modified. It has no source file, so the resolved scenario is
     /// hashed.
-    pub(super) fn of_resolved(scenario: &Model, files: &[FileHash]) -> Self {
-        let topology_hash = |topology: &Topology| {
+    pub(super) fn of_resolved(Plan { scenario, cells }: &Plan<'_>, files: &[FileHash]) -> Self {
+        let topology_hash = |(index, topology): (usize, &Topology)| {
+            // Hashing a large catalog takes milliseconds, so only the topologies that run get a hash.
+            if cells.iter().all(|cell| cell.topology != index) {
+                return [0; 32];
+            }
             let normalized = scenario.changed(|model| {
                 model.name.clear();
                 model.question.clear();
@@ -128,7 +133,7 @@ impl CacheKeys {
             }
             *hasher.finalize().as_bytes()
         };
-        CacheKeys { topologies: scenario.topologies.iter().map(topology_hash).collect() }
+        CacheKeys { topologies: scenario.topologies.iter().enumerate().map(topology_hash).collect() }
     }
 
     /// Returns the key of a run of the topology with index `topology`, whose measurement begins at `start`.
