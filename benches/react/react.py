@@ -92,9 +92,7 @@ def run_ceiling(command: str) -> Result:
     """Run the whole command, which also computes all metrics and writes its charts."""
     with tempfile.TemporaryDirectory() as directory:
         started_s = children_cpu_s()
-        # The SimPy model makes one run, so the command gets no events to search for the ceiling.
-        options = ["--jobs", "1", "--out", directory, "--set", "ceiling.events_max=1"]
-        arguments = [command, "run", str(SCENARIO), *options]
+        arguments = [command, "run", str(SCENARIO), "--jobs", "1", "--out", directory]
         subprocess.run(arguments, check=True, capture_output=True)  # noqa: S603 (the user names the binary)
         cpu_s = children_cpu_s() - started_s
         (row,) = csv.DictReader((Path(directory) / "runs.csv").read_text().splitlines())

@@ -3,6 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 
 use super::{Searched, Study};
+use crate::experiment::ceiling::check::differs_from_search;
 use crate::experiment::{CellResult, Execution, ExperimentError, FoundCeiling, find_ceiling};
 use crate::internal::{Caveat, SizeJudgement, Support, SupportedSizes, is_of_speedup};
 
@@ -45,6 +46,14 @@ impl Study {
         for cells in results[0].chunk_by(|one, other| one.cell.topology == other.cell.topology) {
             let (sizes, mut loaded) = (SupportedSizes::of(&base.scenario, cells), base.clone());
             let Some((start, agent_count_max, event_count_max)) = range(&sizes, cells) else { continue };
+            // Such a ceiling counts only if a run of the scenario's full length confirms it, and the events must cover both.
+            if differs_from_search(&base.scenario.without_distant_limits(start))
+                && cells
+                    .iter()
+                    .any(|cell| cell.cell.agent_count == start && 2 * run_events(cell) > event_count_max)
+            {
+                continue;
+            }
             let question = &mut loaded.scenario.ceiling;
             question.agent_count_max = question.agent_count_max.min(agent_count_max);
             question.event_count_max = question.event_count_max.min(event_count_max);
@@ -62,8 +71,7 @@ impl Study {
 /// The agent count at which a search starts, the largest that it may try, and its events. Returns `None` if a search
 /// cannot add to the runs, or would cost too much.
 fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, u64)> {
-    let events_of = |cell: &CellResult| cell.runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
-    let event_count: u64 = cells.iter().map(events_of).sum();
+    let event_count: u64 = cells.iter().map(cell_events).sum();
     let budget = event_count.max((SMALL_FACTOR * event_count).clamp(EVENT_COUNT_MIN, SMALL_EVENT_COUNT));
     let (reported, largest) = (sizes.reported()?, cells.last()?);
     // More runs of the same kind would not remove a doubt, end posts, or make failing work succeed.
@@ -82,7 +90,7 @@ fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, 
     if !is_within && sizes.grows && peak.is_some_and(|peak| peak < IDLE_UTILIZATION) {
         return None;
     }
-    let affordable = count * budget / (RUN_COUNT_MIN * events_of(largest) / largest.runs.len() as u64).max(1);
+    let affordable = count * budget / (RUN_COUNT_MIN * run_events(largest)).max(1);
     // The ceiling may lie just beyond a largest count that is within the margin of error.
     let is_close = sizes.all.last().is_some_and(|size| size.judgement.support() == Support::Unknown);
     let max = if is_within {
@@ -92,4 +100,13 @@ fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, 
     };
     (is_within || max > count)
         .then(|| (reported.agent_count(), u32::try_from(max).unwrap_or(u32::MAX), budget))
+}
+
+fn cell_events(cell: &CellResult) -> u64 {
+    cell.runs.iter().map(|run| run.summary.counts.events).sum()
+}
+
+/// The mean events of a run in a cell.
+fn run_events(cell: &CellResult) -> u64 {
+    cell_events(cell) / cell.runs.len().max(1) as u64
 }

@@ -227,7 +227,7 @@ fn is_clearly_broken(check: &LimitCheck) -> bool {
 }
 
 /// Returns `true` if a scenario has a requirement or a failure mode that the runs of a search may miss.
-fn differs_from_search(scenario: &Model) -> bool {
+pub(crate) fn differs_from_search(scenario: &Model) -> bool {
     let workload = &scenario.workload;
     !scenario.is_undisturbed()
         || workload.blueprint.deadline.is_some()

@@ -8,7 +8,7 @@
 //! Queueing theory only provides the first guess. The result is based entirely on simulation.
 
 mod bracket;
-mod check;
+pub(crate) mod check;
 pub(crate) mod collapse;
 mod crossed;
 mod crossover;
