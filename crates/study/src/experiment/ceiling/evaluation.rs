@@ -2,10 +2,12 @@
 
 use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::RunSummary;
+use ceiling_core::metrics::{MetricKey, RunSummary};
+use ceiling_scenario::Model;
 
+use super::arrivals::WindowArrivals;
 use super::check::Check;
-use super::length::{Length, Volume};
+use super::length::{LONG_EVENT_COUNT, Length, Volume};
 use super::peak::Peak;
 use crate::experiment::RunResult;
 use crate::experiment::deadlock::DeadlockedRuns;
@@ -20,6 +22,8 @@ pub struct Evaluation {
     /// The runs, indexed by replicate.
     pub runs: Vec<RunResult>,
     pub(super) length: Length,
+    /// The [surplus](WindowArrivals::surplus) of the first runs.
+    surpluses: Vec<f64>,
     /// The verification of the search's result. Only the first evaluation of a search has it.
     pub(super) check: Option<Box<Check>>,
     /// The peak of the throughput. Only the first evaluation of a search has it.
@@ -29,14 +33,42 @@ pub struct Evaluation {
 impl Evaluation {
     /// An evaluation without runs.
     pub(super) fn new(value: f64, agent_count: u32, length: Length) -> Self {
-        Evaluation { value, agent_count, runs: Vec::new(), length, check: None, peak: None }
+        Evaluation {
+            value,
+            agent_count,
+            runs: Vec::new(),
+            length,
+            surpluses: Vec::new(),
+            check: None,
+            peak: None,
+        }
     }
 
     /// Returns the end of the measurement window in seconds. The search may have chosen a different one from the
     /// scenario's.
-    pub fn closes_s(&self, scenario: &ceiling_scenario::Model) -> f64 {
+    pub fn closes_s(&self, scenario: &Model) -> f64 {
         let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
         chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
+    }
+
+    /// Whether the runs are so long that a control variate costs less than further replicates.
+    pub(super) fn is_long(&self) -> bool {
+        self.first().counts.events as f64 >= LONG_EVENT_COUNT
+    }
+
+    /// Returns the [surplus](WindowArrivals::surplus) of the first `count` runs.
+    pub(super) fn surpluses(&mut self, scenario: &Model, count: usize) -> Option<Vec<f64>> {
+        let first = self.first();
+        let arrivals = WindowArrivals {
+            scenario,
+            agent_count: self.agent_count,
+            window_s: first.warm_up_s..self.closes_s(scenario),
+            latency_s: first.figures.value(MetricKey::TaskLatencyMean)?,
+        };
+        for replicate in self.surpluses.len()..count {
+            self.surpluses.push(arrivals.surplus(replicate as u32)?);
+        }
+        Some(self.surpluses[..count].to_vec())
     }
 
     pub(super) fn deadlocked(&self) -> Option<DeadlockedRuns> {

@@ -106,6 +106,15 @@ impl<'a> Evaluations<'a> {
         self.excesses[index].1.iter().take(replicate_count as usize).copied().collect()
     }
 
+    /// See [`Evaluation::surpluses`]. The runs must have been executed.
+    pub(super) fn surpluses(&mut self, value: f64, replicate_count: u32) -> Option<Vec<f64>> {
+        let agent_count = self.known_size(value)?;
+        let one = self.done.iter_mut().find(|one| one.value == value && one.agent_count == agent_count)?;
+        // Loading a scenario is slow, so short runs return first.
+        let (scenario, _) = one.is_long().then(|| self.variable.at(value))??;
+        one.surpluses(&scenario, replicate_count as usize)
+    }
+
     /// Returns the first `replicate_count` runs at a value, executing any that are missing.
     pub(super) fn runs(&mut self, value: f64, replicate_count: u32) -> Result<&[RunResult], Halt> {
         self.runs_of(value, None, replicate_count)
@@ -222,7 +231,7 @@ impl<'a> Evaluations<'a> {
             // A short run may miss a deadlock.
             self.chooses_lengths &= !misleads && new.deadlocked().is_none();
             if is_too_long || misleads {
-                new = Evaluation { length: Length::whole(new.volume()), runs: Vec::new(), ..new };
+                new = Evaluation::new(value, agent_count, Length::whole(new.volume()));
                 new.runs = self.further_runs(scenario, &new, replicate_count)?;
             }
             self.done.truncate(index);

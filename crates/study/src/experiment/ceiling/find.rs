@@ -17,7 +17,7 @@ use super::length::BIAS_MAX;
 use super::objective::Criteria;
 use super::peak::PeakSearch;
 use super::remedy::{Remedy, RemedySearch};
-use super::search::Search;
+use super::search::{LARGE_REPLICATES, Search};
 use super::variable::{Range, Size, Variable};
 use crate::analysis::{Estimate, closed_form_ceiling};
 use crate::experiment::judgement::Violation;
@@ -296,10 +296,18 @@ pub(super) fn search(
     })
 }
 
+/// The fewest replicates can agree by chance, so their interval has at least this fraction of the requested width.
+const FEWEST_WIDTH_RATIO: f64 = 0.75;
+
 /// Widens the interval of a utilization-based ceiling to at least the initialization bias, which all replicates may
 /// have in common.
 fn with_bias(estimate: Estimate, question: &CeilingQuestion) -> Estimate {
     let ratio = if question.is_of_busy_shares() { BIAS_MAX.min(question.precision) } else { 0.0 };
+    let ratio = if estimate.count == LARGE_REPLICATES as usize {
+        ratio.max(FEWEST_WIDTH_RATIO * question.precision)
+    } else {
+        ratio
+    };
     Estimate { half_width: estimate.half_width.map(|half| half.max(ratio * estimate.mean)), ..estimate }
 }
 
@@ -361,7 +369,7 @@ mod tests {
         );
     }
 
-    /// With runs of two million events, the search takes the slope from smaller swarms, and looks ahead with two threads.
+    /// With runs of a million events, the search takes the slope from smaller swarms, and looks ahead with two threads.
     /// The runs of the quick form are small.
     #[test]
     fn the_ceiling_of_a_large_hub_matches_theory_with_any_number_of_threads() {
@@ -386,6 +394,27 @@ mod tests {
         // Only a search with large runs takes its slope from a smaller swarm.
         let has_smaller = one.evaluations.iter().any(|runs| (runs.value / truth - 0.25).abs() < 0.01);
         assert_eq!(has_smaller, ceiling_testing::sized(false, true));
+    }
+
+    /// The arrivals of a long run explain most of its deviation. The runs of the quick form are short, and get no control.
+    #[test]
+    fn the_crossings_of_long_runs_agree_with_theory() {
+        ceiling_testing::two_forms!();
+        let core_count = ceiling_testing::sized(10, 500);
+        let scenario = hubs(&[
+            &format!("topology.near.coordination.hub={{ cores = {core_count}, result = '195 ms' }}"),
+            "workload.task.solve=6 s",
+            "workload.arrivals.closed.think={ exponential = { mean = '60 s' } }",
+            "ceiling.agents_max=1000000",
+        ]);
+        let found = find_ceiling(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED);
+        let crossings = found.unwrap_or_else(|error| panic!("{error}")).per_replicate;
+        ceiling_testing::record(&crossings);
+        // The utilization law, as long as results hardly wait for a core.
+        let truth = 0.8 * f64::from(core_count) * (60.0 + 6.0 + 0.195) / 0.195;
+        let is_near = |crossing: &f64| (crossing / truth - 1.0).abs() < ceiling_testing::sized(0.04, 0.002);
+        assert!(crossings.iter().all(is_near), "{crossings:?}");
+        assert_eq!(crossings.len() == 3, ceiling_testing::sized(false, true));
     }
 
     /// At light load, the hub's utilization is N S ÷ (Z + S), which reaches 1 at N = 32.2.

@@ -16,6 +16,7 @@ use ceiling_model::swarm::{FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 use ceiling_scenario::{Horizon, Model, Topology};
 
+use super::arrivals::{SETTLING_LATENCY_COUNT, starts_out_of_step};
 use crate::analysis::{StartUp, work_bias};
 use crate::experiment::long_quotas::LongQuotas;
 use crate::experiment::session_start::SessionStart;
@@ -67,10 +68,14 @@ const PAUSE_COUNT_MAX: f64 = 20.0;
 const REPAIR_COUNT: f64 = 5.0;
 
 /// A run with more events than this counts as long. It skips the drain, uses one pilot run, and is worth probing first.
+/// With enough workflows, it is [large](RunSize::Large).
 pub(super) const LONG_EVENT_COUNT: f64 = 1_000_000.0;
 
-/// A run with more events than this, and enough workflows, is [large](RunSize::Large).
-const LARGE_EVENT_COUNT: f64 = 2_000_000.0;
+/// If a full-length run has more events than this, its warm-up gets no margin for effects that are known to be absent.
+const TIGHT_EVENT_COUNT: f64 = 2_000_000.0;
+
+/// Up to this fraction of reused answers, the warm-up need not fill the memories of the agents.
+const NEGLIGIBLE_REUSE_RATIO: f64 = 0.003;
 
 /// At or above this utilization, latencies reflect overload rather than start-up.
 const SATURATED_RATIO: f64 = 0.93;
@@ -140,7 +145,7 @@ impl Volume {
 
     pub(super) fn size(self) -> RunSize {
         match self.workflow_count >= WORKFLOW_COUNT_MIN {
-            true if self.event_count >= LARGE_EVENT_COUNT => RunSize::Large,
+            true if self.event_count >= LONG_EVENT_COUNT => RunSize::Large,
             true => RunSize::Medium,
             false => RunSize::Small,
         }
@@ -324,19 +329,26 @@ impl LengthChoice<'_> {
     /// allowance and agent memory.
     fn warm_up_s_min(&self, latency_s: f64) -> f64 {
         let scenario = self.scenario;
-        let think_s = match &scenario.workload.arrivals {
-            ArrivalPlan::Closed { think, .. } => {
-                think.mean() * libm::pow(think.cv(), 4.0).clamp(1.0, PAUSE_COUNT_MAX)
+        let is_tight = self.volume.event_count >= TIGHT_EVENT_COUNT && !self.references.is_empty();
+        let cycles_s = match &scenario.workload.arrivals {
+            ArrivalPlan::Closed { think, .. } if is_tight && starts_out_of_step(think, latency_s) => {
+                (SETTLING_LATENCY_COUNT + 1.0) * latency_s
             }
-            _ => 0.0,
+            ArrivalPlan::Closed { think, .. } => {
+                let think_s = think.mean() * libm::pow(think.cv(), 4.0).clamp(1.0, PAUSE_COUNT_MAX);
+                CYCLE_COUNT_MIN * (latency_s + think_s)
+            }
+            _ => CYCLE_COUNT_MIN * latency_s,
         };
         let repairs_s = scenario.faults.iter().map(|fault| match &fault.schedule {
             FaultSchedule::Repeated { lasts, .. } => REPAIR_COUNT * lasts.mean(),
             FaultSchedule::Once { .. } => 0.0,
         });
         let provider_s = scenario.quotas_in_reach(self.agent_count).next().map(|_| PROVIDER_WARM_UP_S);
-        let memory_s = scenario.knowledge.as_ref().and(scenario.horizon.warm_up).map(SimDuration::as_s);
-        repairs_s.chain(provider_s).chain(memory_s).fold(CYCLE_COUNT_MIN * (latency_s + think_s), f64::max)
+        let reuses = |run: &&RunSummary| run.figures.value(MetricKey::Reuse) > Some(NEGLIGIBLE_REUSE_RATIO);
+        let memory = scenario.knowledge.as_ref().filter(|_| !is_tight || self.references.iter().any(reuses));
+        let memory_s = memory.and(scenario.horizon.warm_up).map(SimDuration::as_s);
+        repairs_s.chain(provider_s).chain(memory_s).fold(cycles_s, f64::max)
     }
 }
 

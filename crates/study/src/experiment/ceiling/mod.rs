@@ -7,6 +7,7 @@
 //!
 //! Queueing theory only provides the first guess. The result is based entirely on simulation.
 
+mod arrivals;
 mod bracket;
 pub(crate) mod check;
 pub(crate) mod collapse;

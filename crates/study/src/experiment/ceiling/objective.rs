@@ -144,7 +144,9 @@ pub(super) struct Criteria<'a> {
 impl Objective for Criteria<'_> {
     fn evaluate(&mut self, value: f64, replicate_count: u32) -> Result<Measurement, Halt> {
         let runs = self.evaluations.runs(value, replicate_count)?.to_vec();
-        self.measurement(value, &runs)
+        let is_controlled = self.is_linear() && !runs.iter().any(|run| is_saturated(&run.summary));
+        let surpluses = is_controlled.then(|| self.evaluations.surpluses(value, replicate_count)).flatten();
+        self.measurement(value, &runs, &surpluses.unwrap_or_default())
     }
 
     fn look_ahead(&mut self, wanted: &[(f64, u32)], spare: Option<f64>) {
@@ -156,12 +158,12 @@ impl Objective for Criteria<'_> {
             return Ok(None);
         }
         let run = self.evaluations.probe(value)?.cloned();
-        run.map(|run| self.measurement(value, &[run])).transpose()
+        run.map(|run| self.measurement(value, &[run], &[])).transpose()
     }
 
     fn probed(&mut self, value: f64) -> Option<Measurement> {
         let run = self.evaluations.probed(value)?.clone();
-        self.measurement(value, &[run]).ok()
+        self.measurement(value, &[run], &[]).ok()
     }
 
     fn run_size(&self, value: f64) -> RunSize {
@@ -223,8 +225,13 @@ impl Objective for Criteria<'_> {
 }
 
 impl Criteria<'_> {
-    /// Scores the runs at a value.
-    fn measurement(&mut self, value: f64, runs: &[RunResult]) -> Result<Measurement, Halt> {
+    /// Scores the runs at a value. The limited values are divided by the `surpluses` of their runs, if there are any.
+    fn measurement(
+        &mut self,
+        value: f64,
+        runs: &[RunResult],
+        surpluses: &[f64],
+    ) -> Result<Measurement, Halt> {
         self.last = value;
         let is_over_budget = runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
         let has_efficiency = self.limits.iter().any(|limit| limit.limited == Limited::Efficiency);
@@ -240,6 +247,7 @@ impl Criteria<'_> {
         let scores = self.limits.iter().map(|limit| {
             let mut values =
                 limited_values(limit, runs, &smallest_runs, growth).filter(|_| !is_over_budget)?;
+            values.iter_mut().zip(surpluses).for_each(|(observed, surplus)| *observed /= surplus);
             if let Some(excesses) = excesses.as_ref().filter(|_| applies_to_coordinators(limit)) {
                 let busy_ratio = mean(&values);
                 values

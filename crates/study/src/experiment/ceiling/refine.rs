@@ -34,7 +34,7 @@ pub(super) struct Crossing {
     /// The value near the crossing at which all replicates were measured, if only a few were measured at the three
     /// design values.
     pub(super) anchor: Option<f64>,
-    /// Whether the design is a quarter, half and all of the estimate. Only the first replicate is measured at all three.
+    /// Whether the design is an eighth, a quarter and all of the estimate. Only the first replicate is measured at all three.
     pub(super) is_proportional: bool,
     /// Whether the latencies at any of these values were lower bounds.
     pub(super) is_censored: bool,
@@ -106,14 +106,18 @@ pub(super) fn locate_by_anchor(
     bracket: Ends,
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
-    let first = locate(objective, range, bracket, full_count(replicate_count))?.filter(|one| one.is_within);
-    first.map_or(Ok(None), |first| {
-        anchored(objective, range, first, bracket.breaks > bracket.holds, replicate_count)
-    })
+    let first = locate(objective, range, bracket, full_count(replicate_count))?;
+    let Some(first) = first.filter(|one| one.is_within) else { return Ok(None) };
+    let found = mean(&first.per_replicate);
+    let nearest = nearest(first.design, found);
+    let is_near = (nearest - found).abs() <= NEAR_RATIO_MAX * found;
+    let first = Crossing { anchor: Some(if is_near { nearest } else { range.nearest(found) }), ..first };
+    Ok(measure(objective, &first, bracket.breaks > bracket.holds, replicate_count)?
+        .filter(|one| one.is_within))
 }
 
-/// Like [`locate_by_anchor`], but takes the slope from runs at a quarter and at half of the estimate, which together cost
-/// less than one at the estimate. Returns `None` unless the three lie on a line, and the resource is not saturated.
+/// Like [`locate_by_anchor`], but takes the slope from runs at an eighth and a quarter of the estimate, which cost far less
+/// than one at the estimate. Returns `None` unless the three lie on a line, and the resource is not saturated.
 pub(super) fn locate_by_proportion(
     objective: &mut dyn Objective,
     range: Range,
@@ -121,49 +125,44 @@ pub(super) fn locate_by_proportion(
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
     let around = estimate(objective, range, bracket)?;
-    let design = [0.25, 0.5, 1.0].map(|factor| range.nearest(factor * around));
+    // An end of the bracket may have a run already.
+    let is_near = |end: &f64| (end - around).abs() <= NEAR_RATIO_MAX * around;
+    let around = [bracket.holds, bracket.breaks].into_iter().find(is_near).unwrap_or(around);
+    let mut design = [0.125, 0.25, 1.0].map(|factor| range.nearest(factor * around));
     if design[0] <= range.min {
         return Ok(None);
     }
     objective.look_ahead(&[2, 1, 0].map(|index| (design[index], 1)), Some(design[2]));
-    let whole = objective.evaluate(design[2], 1)?;
-    if whole.is_over_budget || whole.is_saturated {
-        return Ok(None);
+    // If the estimate is off, the largest value moves once.
+    for _ in 0..2 {
+        let whole = objective.evaluate(design[2], 1)?;
+        if whole.is_over_budget || whole.is_saturated {
+            break;
+        }
+        let quarter = objective.evaluate(design[1], 1)?;
+        let measurements = [objective.evaluate(design[0], 1)?, quarter, whole];
+        let is_straight = |crossing: &Crossing| {
+            let scores = measurements
+                .each_ref()
+                .map(|one| one.scores[crossing.limit].as_deref().map_or(f64::NAN, mean));
+            let slope = |from: usize| (scores[from + 1] - scores[from]) / (design[from + 1] - design[from]);
+            crossing.is_within && (slope(0) / slope(1) - 1.0).abs() <= BEND_RATIO_MAX
+        };
+        let Some(first) = first_crossing(&measurements, design, None, true).filter(is_straight) else {
+            break;
+        };
+        let found = mean(&first.per_replicate);
+        if (design[2] - found).abs() <= PROPORTIONAL_NEAR_RATIO_MAX * found {
+            let first = Crossing { anchor: Some(design[2]), is_proportional: true, ..first };
+            return Ok(measure(objective, &first, true, replicate_count)?.filter(|one| one.is_within));
+        }
+        design[2] = range.nearest(found.max(2.0 * design[1]));
     }
-    let half = objective.evaluate(design[1], 1)?;
-    let measurements = [objective.evaluate(design[0], 1)?, half, whole];
-    let is_usable = |crossing: &Crossing| {
-        let scores =
-            measurements.each_ref().map(|one| one.scores[crossing.limit].as_deref().map_or(f64::NAN, mean));
-        let slope = |from: usize| (scores[from + 1] - scores[from]) / (design[from + 1] - design[from]);
-        (slope(0) / slope(1) - 1.0).abs() <= BEND_RATIO_MAX
-            && (mean(&crossing.per_replicate) / design[2] - 1.0).abs() <= ANCHOR_RATIO_MAX
-    };
-    let Some(first) = first_crossing(&measurements, design, None, true).filter(is_usable) else {
-        return Ok(None);
-    };
-    anchored(objective, range, Crossing { is_proportional: true, ..first }, true, replicate_count)
+    Ok(None)
 }
 
 /// The relative difference of the two slopes up to which three values count as lying on a line.
 const BEND_RATIO_MAX: f64 = 0.1;
-
-/// Measures all replicates at one value near a first crossing.
-fn anchored(
-    objective: &mut dyn Objective,
-    range: Range,
-    first: Crossing,
-    is_rising: bool,
-    replicate_count: u32,
-) -> Result<Option<Crossing>, Halt> {
-    let found = mean(&first.per_replicate);
-    let nearest = nearest(first.design, found);
-    let near_ratio = if first.is_proportional { PROPORTIONAL_NEAR_RATIO_MAX } else { NEAR_RATIO_MAX };
-    let is_near = (nearest - found).abs() <= near_ratio * found;
-    let anchor = Some(if is_near { nearest } else { range.nearest(found) });
-    let crossing = measure(objective, &Crossing { anchor, ..first }, is_rising, replicate_count)?;
-    Ok(crossing.filter(|one| one.is_within))
-}
 
 /// Within this relative distance between a crossing and its anchor, an error in the slope is negligible.
 const ANCHOR_RATIO_MAX: f64 = 0.03;
@@ -171,7 +170,7 @@ const ANCHOR_RATIO_MAX: f64 = 0.03;
 /// A design value is reused as the anchor if it is within this relative distance of the first crossing.
 const NEAR_RATIO_MAX: f64 = 0.018;
 
-/// The largest value of a proportional design is reused as the anchor within this relative distance of the first
+/// The largest value of a proportional design is the anchor within this relative distance of the first
 /// crossing, and stays it within twice the distance. Its runs are expensive, and its interval covers an error in the slope.
 const PROPORTIONAL_NEAR_RATIO_MAX: f64 = 0.025;
 

@@ -19,15 +19,15 @@ use crate::analysis::{Estimate, relative_change};
 /// The number of replicates added at a time. It is fixed, so that results do not depend on the thread count.
 const BLOCK_REPLICATES: u32 = 10;
 
-/// The extra agent counts measured for the scalability law, as multiples of the crossing.
-const AROUND: [f64; 5] = [0.125, 0.25, 0.5, 2.0, 4.0];
+/// The number of large runs added at a time.
+pub(super) const LARGE_REPLICATES: u32 = 3;
 
-/// The number of replicates at each extra agent count. If runs are large, only the first count gets this many, the last
-/// is skipped, and the others get one.
-const AROUND_REPLICATES: u32 = 2;
+/// The extra agent counts measured for the scalability law, as multiples of the crossing, and their replicates.
+const AROUND: &[(f64, u32)] = &[(0.125, 2), (0.25, 2), (0.5, 2), (2.0, 2), (4.0, 2)];
+const AROUND_LARGE: &[(f64, u32)] = &[(0.125, 2), (0.25, 1), (2.0, 1)];
 
-/// An extra agent count is skipped if the slope was measured within this relative distance of it.
-const SAME_VALUE_RATIO: f64 = 0.05;
+/// A value at which the slope was measured replaces an extra agent count within this relative distance of it.
+const SAME_VALUE_RATIO: f64 = 0.2;
 
 /// The relative width to which the boundary of deadlocks is bracketed, unless the values are whole.
 const DEADLOCK_WIDTH_RATIO: f64 = 0.1;
@@ -92,15 +92,14 @@ impl<'g> Search<'g> {
     pub(super) fn measure_around(&mut self) {
         let Some(estimate) = self.crossed.as_ref().and_then(Crossed::estimate) else { return };
         let is_large = self.objective.run_size(self.range.nearest(estimate.mean)) == RunSize::Large;
-        let replicates_at = |factor: f64| {
+        let replicates_at = |(factor, replicate_count): &(f64, u32)| {
             let value = self.range.nearest(factor * estimate.mean);
-            let replicate_count = if is_large && factor > AROUND[0] { 1 } else { AROUND_REPLICATES };
-            let is_known =
-                self.slope_values.iter().any(|known| (known / value - 1.0).abs() <= SAME_VALUE_RATIO);
-            (value < self.range.max && !(is_large && factor > 2.0) && !is_known)
-                .then_some((value, replicate_count))
+            let known =
+                self.slope_values.iter().find(|known| (*known / value - 1.0).abs() <= SAME_VALUE_RATIO);
+            (value < self.range.max).then_some((*known.unwrap_or(&value), *replicate_count))
         };
-        let wanted: Vec<(f64, u32)> = AROUND.into_iter().filter_map(replicates_at).collect();
+        let wanted: Vec<(f64, u32)> =
+            if is_large { AROUND_LARGE } else { AROUND }.iter().filter_map(replicates_at).collect();
         self.objective.look_ahead(&wanted, None);
         for (value, replicate_count) in wanted {
             if self.objective.evaluate(value, replicate_count).is_err() {
@@ -262,9 +261,12 @@ impl<'g> Search<'g> {
 
     /// Returns the number of replicates to add at a time. Large runs, paired comparisons and coarse replays need fewer.
     fn block_replicates(&self, size: RunSize) -> u32 {
-        let is_paired = size > RunSize::Small && !self.references.is_empty();
-        let is_brief = size == RunSize::Large || is_paired || self.objective.is_coarse_replay();
-        if is_brief { BRIEF_REPLICATES } else { BLOCK_REPLICATES }
+        match size {
+            _ if self.objective.is_coarse_replay() => BRIEF_REPLICATES,
+            RunSize::Large => LARGE_REPLICATES,
+            RunSize::Medium if !self.references.is_empty() => BRIEF_REPLICATES,
+            _ => BLOCK_REPLICATES,
+        }
     }
 
     /// Adds replicates until the crossing of a limit is precise enough.
