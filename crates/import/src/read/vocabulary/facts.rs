@@ -69,7 +69,9 @@ impl<'v> Facts<'v> {
 
     /// Sets a field, unless an attribute or an earlier call has stated it.
     pub(crate) fn set(&mut self, field: Field, text: Option<impl AsRef<str>>) {
-        self.offer(field, u16::MAX, text.as_ref().map(AsRef::as_ref));
+        if let Some(text) = text {
+            self.offer(field, u16::MAX, Some(text.as_ref()));
+        }
     }
 
     /// Takes the message of an error. It is read only to recognize its cause.
