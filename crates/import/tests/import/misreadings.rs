@@ -99,21 +99,27 @@ fn requests_with(calls: impl Fn(u32) -> [Value; 2]) -> String {
 }
 
 #[test]
-fn a_call_with_two_names_counts_once() {
-    let imported = imported(requests_with(|trace| {
-        [(3, "Model.chat", 0.0), (4, "chat m", 0.001)]
-            .map(|(id, name, delay_s)| span(trace, id, 1, name, (delay_s, 3.0 - delay_s), &usage(9)))
-    }));
-    assert_part(&imported, "m", "per_request", 1.0, 0.0);
+fn spans_with_two_names_are_one_call_only_if_their_usage_shows_it() {
+    for (step, call_count) in [(1, 1.0), (0, 2.0)] {
+        let imported = imported(requests_with(|trace| {
+            let usage = usage(9 + step * trace);
+            [(3, "Model.chat", 0.0), (4, "chat m", 0.001)]
+                .map(|(id, name, delay_s)| span(trace, id, 1, name, (delay_s, 3.0 - delay_s), &usage))
+        }));
+        assert_part(&imported, "m", "per_request", call_count, 0.0);
+    }
 }
 
 #[test]
 fn a_call_without_a_parent_joins_a_request_only_if_it_fills_a_gap() {
-    for (period, request_count) in [((4.01, 6.99), 20), ((4.6, 6.2), 40)] {
+    // The last call ends as the request's own begins, which has waited for its slot.
+    for (own, period, request_count) in
+        [((0.0, 3.0), (4.01, 6.99), 20), ((0.0, 3.0), (4.6, 6.2), 40), ((2.0, 3.0), (1.0, 1.99), 40)]
+    {
         let imported = imported(requests_with(|trace| {
             let mut lone = span(trace, 4, 0, "chat m", period, &usage(9));
             lone["trace_id"] = json!(format!("lone{trace}"));
-            [span(trace, 3, 1, "chat m", (0.0, 3.0), &usage(9)), lone]
+            [span(trace, 3, 1, "chat m", own, &usage(9)), lone]
         }));
         assert_eq!(structure(&imported)["requests"], request_count);
     }

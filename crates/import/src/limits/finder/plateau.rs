@@ -237,11 +237,14 @@ pub(super) fn lane_count(holds: &[Hold]) -> u32 {
         return 1;
     }
     let period = |lane: &[Hold]| {
-        // A busy instance that gets no more requests is draining, and its successor may already run.
+        // A busy instance that has got no requests for the lesser part of its life is draining, and its successor may already run.
         let mut seen = BTreeSet::new();
         let firsts: Vec<&Hold> = lane.iter().filter(|hold| seen.insert(hold.request)).collect();
-        let last = firsts.last().copied().filter(|_| firsts.len() >= thresholds::SPAN_COUNT_MIN.count());
-        (lane[0].from_ns, last.unwrap_or(&lane[lane.len() - 1]).until_ns)
+        let (from_ns, until_ns) = (lane[0].from_ns, lane[lane.len() - 1].until_ns);
+        let last_ns = firsts[firsts.len() - 1].until_ns;
+        let drains =
+            firsts.len() >= thresholds::SPAN_COUNT_MIN.count() && until_ns - last_ns < last_ns - from_ns;
+        (from_ns, if drains { last_ns } else { until_ns })
     };
     let present = Occupancy::new(lanes(holds).map(period));
     let least_s = thresholds::REPLICA_TIME_RATIO_MIN.get() * present.seconds_from(1);

@@ -12,6 +12,8 @@ use crate::read::record::{DEPTH_MAX, Detail, Name, Names, Record, Span, SpanKind
 const NEIGHBOR_COUNT: usize = 64;
 /// The two reports of a call start and end within this time of each other, and a tenth of the duration.
 const SLACK_NS: i64 = 100_000_000;
+/// With fewer distinct token counts, as from a mock, equal counts do not show that two spans report one call.
+const USAGE_COUNT_MIN: usize = 10;
 
 /// The instrumentation that has reported a call: its scope, and the name that it gives to the span.
 type Reporter = (u32, Name);
@@ -66,6 +68,8 @@ fn pairs(calls: &[Call<'_>], names: &Names) -> Vec<(usize, usize)> {
     let reporter = |index: usize| -> Reporter { (calls[index].1.scope, calls[index].0.name) };
     let mut counts: BTreeMap<Reporter, (usize, usize)> = BTreeMap::new();
     (0..calls.len()).for_each(|index| counts.entry(reporter(index)).or_default().0 += 1);
+    let usages: BTreeSet<_> = calls.iter().map(|(span, _)| span.tokens).collect();
+    let has_varied_usage = usages.len() >= USAGE_COUNT_MIN;
     // A third report follows the second, so each has at most one before it and one after it.
     let (mut before, mut is_first) = (vec![None::<usize>; calls.len()], vec![false; calls.len()]);
     for one in (0..calls.len()).filter(|_| counts.len() > 1) {
@@ -84,7 +88,7 @@ fn pairs(calls: &[Call<'_>], names: &Names) -> Vec<(usize, usize)> {
                 && before[first].is_none_or(is_third)
         };
         let scored = |(first, second): (usize, usize)| {
-            Some((distance(&calls[first], &calls[second], names)?, first, second))
+            Some((distance(&calls[first], &calls[second], names, has_varied_usage)?, first, second))
         };
         if let Some((_, first, second)) = ordered.filter(is_free).filter_map(scored).min() {
             (is_first[first], before[second]) = (true, Some(first));
@@ -101,10 +105,16 @@ fn pairs(calls: &[Call<'_>], names: &Names) -> Vec<(usize, usize)> {
 }
 
 /// The difference of the times of two reports, if `second` may repeat `first`.
-fn distance((first, own): &Call<'_>, (second, other): &Call<'_>, names: &Names) -> Option<i64> {
+fn distance(
+    (first, own): &Call<'_>,
+    (second, other): &Call<'_>,
+    names: &Names,
+    has_varied_usage: bool,
+) -> Option<i64> {
     let has_other_scope = own.scope != other.scope;
     let is_lone = second.parent == 0 && first.parent != 0 && (has_other_scope || first.name != second.name);
-    let is_renamed = first.name != second.name && own.model == other.model && own.model != Name::NONE;
+    let is_identified = has_varied_usage && first.tokens != (0, 0) && own.model != Name::NONE;
+    let is_renamed = is_identified && first.name != second.name && own.model == other.model;
     let is_beside = first.trace == second.trace && second.parent != 0 && (has_other_scope || is_renamed);
     if !(is_lone || is_beside) || own.host != other.host {
         return None;

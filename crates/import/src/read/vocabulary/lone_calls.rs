@@ -36,7 +36,12 @@ pub(super) fn join(record: &mut Record) {
             &children[children.partition_point(|one| (one.trace, one.parent) < (span.trace, span.id))..];
         let own = &after[..after.partition_point(|one| (one.trace, one.parent) == (span.trace, span.id))];
         if span.kind == SpanKind::Model {
-            calls.extend(is_lone(span).then(|| (place(span), span.end_ns, span.start_ns, index)));
+            // A call takes its whole trace along, so that trace may have no other root.
+            let roots = &children[children.partition_point(|one| one.trace < span.trace)..];
+            let has_other_root = roots.get(1).is_some_and(|one| (one.trace, one.parent) == (span.trace, 0));
+            calls.extend(
+                (is_lone(span) && !has_other_root).then(|| (place(span), span.end_ns, span.start_ns, index)),
+            );
         } else if span.kind == SpanKind::Agent || !own.is_empty() {
             let own_calls = own.iter().filter(|one| one.kind == SpanKind::Model);
             call_starts.extend(own_calls.flat_map(|one| [(index, one.start_ns), (index, -one.end_ns)]));
@@ -50,9 +55,9 @@ pub(super) fn join(record: &mut Record) {
         }
     }
     let shifted = calls.iter().map(|call| (call.0, call.1 - SHIFT_NS, call.2 - SHIFT_NS, call.3)).collect();
-    let chance_count = parents(shifted, gaps.clone(), call_starts.clone()).len();
-    let (count, parents) = (calls.len(), parents(calls, gaps, call_starts));
-    if 2 * parents.len() <= count || parents.len() <= 2 * chance_count {
+    let chance_count = parents(shifted, gaps.clone(), call_starts.clone()).0.len();
+    let (count, (parents, clear_count)) = (calls.len(), parents(calls, gaps, call_starts));
+    if 2 * clear_count <= count || parents.len() <= 2 * chance_count {
         return;
     }
     record.warn(format!(
@@ -69,12 +74,14 @@ pub(super) fn join(record: &mut Record) {
 }
 
 /// Pairs the calls with the spans of their gaps: by their ends, and then, with time reversed, by their starts.
-/// `call_starts` has each span with the starts of its own calls, in both directions of time.
+/// `call_starts` has each span with the starts of its own calls, in both directions of time. Also counts the pairs
+/// that a wait for the slot of another request does not explain.
 fn parents(
     mut calls: Vec<Period>,
     mut gaps: BTreeSet<Period>,
     mut call_starts: BTreeSet<(usize, i64)>,
-) -> Vec<(usize, usize)> {
+) -> (Vec<(usize, usize)>, usize) {
+    let mut clear_count = 0;
     let (mut pairs, reversed) = (Vec::new(), |one: &Period| (one.0, -one.2, -one.1, one.3));
     for _ in 0..2 {
         calls.sort_unstable_by_key(|call| Reverse(*call));
@@ -84,6 +91,7 @@ fn parents(
             // A gap before another call may be that call's wait for the slot of this one.
             let key = |gap: &&Period| (call_starts.contains(&(gap.3, gap.1)), gap.1);
             let Some(&gap) = enclosing.min_by_key(key) else { return true };
+            clear_count += usize::from(!key(&&gap).0 || start_ns - gap.2 <= SLACK_NS);
             gaps.remove(&gap);
             gaps.insert((place, start_ns, gap.2, gap.3));
             call_starts.insert((gap.3, start_ns));
@@ -92,5 +100,5 @@ fn parents(
         });
         (calls, gaps) = (calls.iter().map(reversed).collect(), gaps.iter().map(reversed).collect());
     }
-    pairs
+    (pairs, clear_count)
 }
