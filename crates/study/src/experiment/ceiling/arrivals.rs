@@ -2,7 +2,7 @@
 //!
 //! Utilization differs between replicates mostly because more workflows arrive in some windows than in others. The same
 //! random gaps or think times, with one constant latency and without queues, give nearly the same surplus, and the mean of
-//! that simple system is known. Dividing by the surplus removes this noise, and leaves the mean over all replicates as it is.
+//! that simple system is known. Dividing by the surplus removes this noise.
 
 use std::ops::Range;
 
@@ -68,7 +68,7 @@ impl WindowArrivals<'_> {
             _ => return None,
         };
         Some(work_s / (rate_hz * latency_s * (window_s.end - window_s.start)))
-            .filter(|ratio| ratio.is_finite())
+            .filter(|ratio| ratio.is_normal())
     }
 }
 

@@ -12,6 +12,10 @@ use super::peak::Peak;
 use crate::experiment::RunResult;
 use crate::experiment::deadlock::DeadlockedRuns;
 
+/// With this many workflows, a surplus is within about 1 % of one. That bounds the noise that it adds to a load which does
+/// not come from arrivals, such as that of heartbeats.
+const CONTROLLED_WORKFLOW_COUNT_MIN: u64 = 20_000;
+
 /// The runs of one topology at one value of the searched variable.
 #[derive(Clone, Debug)]
 pub struct Evaluation {
@@ -51,9 +55,10 @@ impl Evaluation {
         chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
     }
 
-    /// Whether the runs are so long that a control variate costs less than further replicates.
+    /// Whether the runs are so long that a control variate costs less than further replicates, and can do little harm.
     pub(super) fn is_long(&self) -> bool {
-        self.first().counts.events as f64 >= LONG_EVENT_COUNT
+        let counts = self.first().counts;
+        counts.events as f64 >= LONG_EVENT_COUNT && counts.completed >= CONTROLLED_WORKFLOW_COUNT_MIN
     }
 
     /// Returns the [surplus](WindowArrivals::surplus) of the first `count` runs.

@@ -298,13 +298,15 @@ pub(super) fn search(
 
 /// The fewest replicates can agree by chance, so their interval has at least this fraction of the requested width.
 const FEWEST_WIDTH_RATIO: f64 = 0.75;
+/// Large runs meet a coarser precision without luck, so the fraction is at most that of this one.
+const FEWEST_PRECISION_MAX: f64 = 0.02;
 
 /// Widens the interval of a utilization-based ceiling to at least the initialization bias, which all replicates may
 /// have in common.
 fn with_bias(estimate: Estimate, question: &CeilingQuestion) -> Estimate {
     let ratio = if question.is_of_busy_shares() { BIAS_MAX.min(question.precision) } else { 0.0 };
     let ratio = if estimate.count == LARGE_REPLICATES as usize {
-        ratio.max(FEWEST_WIDTH_RATIO * question.precision)
+        ratio.max(FEWEST_WIDTH_RATIO * question.precision.min(FEWEST_PRECISION_MAX))
     } else {
         ratio
     };
