@@ -8,26 +8,43 @@
 //! whose value differs in one bit. After step s, counted from 0, it has seen all signatures within s bits. That takes
 //! at most 69 buckets, which hold about 1 % of all signatures if those are random.
 
+mod bucket;
+
+use std::hint::black_box;
+
 use multiversion::multiversion;
 
+pub(super) use self::bucket::Entry;
+use self::bucket::{Chunk, Filter, Query};
 use super::signature::Signature;
 
 /// Groups of outcomes, indexed by the value of each band of their signature.
 #[derive(Clone, Debug)]
 pub(super) struct Bands {
     /// One bucket for each band and value.
-    buckets: Vec<Vec<Entry>>,
+    buckets: Vec<Vec<Chunk>>,
+    /// By bucket. Most buckets have no match, and a query reads only their filters.
+    filters: Vec<Filter>,
     /// By group: its position in its bucket of each band.
     positions: Vec<[u32; BAND_COUNT]>,
 }
 
-/// A group in a bucket.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Entry {
-    pub(super) signature: Signature,
-    pub(super) group: u32,
-    /// A positive upper bound on the merit of the group's outcomes. It lets a query skip most groups.
-    merit_max: f32,
+/// What a query does with the entries that it finds.
+pub(super) trait Finder {
+    /// Announces entries that will probably be visited next, so that their cache misses can overlap.
+    fn expect(&self, entries: &[(f64, Entry)]);
+
+    /// Visits an entry, and returns the lowest score that is still of interest.
+    fn visit(&mut self, entry: Entry) -> f64;
+}
+
+/// How a distance turns a merit into a score.
+pub(super) struct Scoring {
+    /// By distance: the factor of the merit, or a negative number if the distance is too large.
+    pub(super) factors: [f64; Signature::BITS as usize + 1],
+    pub(super) distance_max: u32,
+    /// The factor falls by this much for each bit, until it is zero.
+    pub(super) slope: f32,
 }
 
 const BAND_COUNT: usize = 5;
@@ -40,133 +57,189 @@ impl Bands {
     pub(super) const DISTANCE_MAX: u32 = 2 * BAND_COUNT as u32 - 1;
 
     pub(super) fn new() -> Self {
-        Bands { buckets: vec![Vec::new(); BAND_COUNT << BAND_BITS], positions: Vec::new() }
+        let count = BAND_COUNT << BAND_BITS;
+        Bands {
+            buckets: vec![Vec::new(); count],
+            filters: vec![Filter::default(); count],
+            positions: Vec::new(),
+        }
     }
 
     /// Adds a group that is not yet in the index, with the highest merit of its outcomes.
     pub(super) fn insert(&mut self, group: usize, signature: Signature, merit: f64) {
         self.positions.resize(self.positions.len().max(group + 1), [0; BAND_COUNT]);
-        for band in 0..BAND_COUNT {
-            let bucket = &mut self.buckets[bucket(band, signature)];
-            self.positions[group][band] = bucket.len() as u32;
-            bucket.push(Entry { signature, group: group as u32, merit_max: rounded_up(merit) });
+        let entry = Entry { signature, group: group as u32, merit_max: rounded_up(merit) };
+        for (band, index) in self.fetch_own(signature).into_iter().enumerate() {
+            self.positions[group][band] =
+                bucket::push(&mut self.filters[index], &mut self.buckets[index], entry);
         }
     }
 
     /// Updates the highest merit of a group in the index.
     pub(super) fn set_merit(&mut self, group: usize, signature: Signature, merit: f64) {
         for (band, position) in self.positions[group].into_iter().enumerate() {
-            self.buckets[bucket(band, signature)][position as usize].merit_max = rounded_up(merit);
+            bucket::set_merit(&mut self.buckets[bucket(band, signature)], position, rounded_up(merit));
         }
     }
 
     /// Removes a group, which must be in the index.
     pub(super) fn remove(&mut self, group: usize, signature: Signature) {
-        for (band, position) in self.positions[group].into_iter().enumerate() {
-            let bucket = &mut self.buckets[bucket(band, signature)];
-            bucket.swap_remove(position as usize);
-            if let Some(moved) = bucket.get(position as usize) {
-                self.positions[moved.group as usize][band] = position;
-            }
+        let positions = self.positions[group];
+        for (band, index) in self.fetch_own(signature).into_iter().enumerate() {
+            let moved =
+                bucket::swap_remove(&mut self.filters[index], &mut self.buckets[index], positions[band]);
+            self.positions[moved as usize][band] = positions[band];
         }
     }
 
-    /// Calls `found` once for each entry that may reach the score `floor`, and that is not at distance 0. `found`
-    /// returns the new floor. `factors` must be negative beyond [`Bands::DISTANCE_MAX`], and no entry may exceed
-    /// `merit_max`.
+    /// Visits each entry once that may reach the score `floor`, and that is not at distance 0. The largest distance must
+    /// not exceed [`Bands::DISTANCE_MAX`], and no entry may exceed `merit_max`.
     pub(super) fn search(
         &self,
         signature: Signature,
-        factors: &Factors,
+        scoring: &Scoring,
         merit_max: f64,
         mut floor: f64,
-        mut found: impl FnMut(&Entry) -> f64,
+        finder: &mut dyn Finder,
     ) {
-        for step in 0..2 * BAND_COUNT {
-            // The earlier steps have seen all signatures at a distance below `step`.
-            let factor = factors[step.max(1)];
+        let own = self.fetch_own(signature);
+        let mut neighbors = 0;
+        for number in 0..2 * BAND_COUNT {
+            // The earlier steps have seen all signatures at a distance below `number`.
+            let factor = scoring.factors[number.max(1)];
             if factor < 0.0 || merit_max * factor < floor {
                 return;
             }
-            let (band, own) = (step % BAND_COUNT, bucket(step % BAND_COUNT, signature));
-            let mut buckets: [&[Entry]; BAND_BITS] = [&[]; BAND_BITS];
-            let count = if step < BAND_COUNT { 1 } else { bit_count(band) };
-            for (bit, bucket) in buckets[..count].iter_mut().enumerate() {
-                *bucket = &self.buckets[own ^ usize::from(step >= BAND_COUNT) << bit];
+            if number == BAND_COUNT {
+                neighbors = self.fetch_neighbors(signature, scoring.distance_max);
             }
-            floor = Step { number: step, signature, factors, buckets: &buckets[..count] }
-                .search(floor, &mut found);
+            let band = number % BAND_COUNT;
+            let (mut buckets, mut count): ([&[Chunk]; BAND_BITS], _) = ([&[]; BAND_BITS], 0);
+            if number < BAND_COUNT {
+                (buckets[0], count) = (&self.buckets[own[band]], 1);
+            }
+            for bit in set_bits(value(band, neighbors) as u64) {
+                (buckets[count], count) = (&self.buckets[own[band] ^ 1 << bit], count + 1);
+            }
+            if count > 0 {
+                floor = Step { number, signature, scoring, buckets: &buckets[..count] }.search(floor, finder);
+            }
         }
+    }
+
+    /// The bucket of a signature in each band. It reads them all at once, which lets their cache misses overlap.
+    fn fetch_own(&self, signature: Signature) -> [usize; BAND_COUNT] {
+        let own = std::array::from_fn(|band| bucket(band, signature));
+        black_box(own.map(|index| self.filters[index].len()));
+        self.fetch(own.into_iter());
+        own
+    }
+
+    /// The bits of a signature whose flip leads to a bucket that may have a match. It reads those buckets.
+    fn fetch_neighbors(&self, signature: Signature, distance_max: u32) -> u64 {
+        let bits = neighbor_bits(&self.filters, signature, distance_max);
+        self.fetch(set_bits(bits).map(|bit| neighbor(signature, bit)));
+        bits
+    }
+
+    fn fetch(&self, buckets: impl Iterator<Item = usize> + Clone) {
+        black_box(buckets.clone().map(|index| self.buckets[index].len()).sum::<usize>());
+        black_box(buckets.map(|index| bucket::fetch(&self.buckets[index])).fold(0, |all, one| all ^ one));
     }
 }
 
-/// By distance: the factor that turns a merit into a score, or a negative number if the distance is too large.
-pub(super) type Factors = [f64; Signature::BITS as usize + 1];
+#[multiversion(targets("x86_64+avx2+popcnt"))]
+fn neighbor_bits(filters: &[Filter], signature: Signature, distance_max: u32) -> u64 {
+    let filters = &filters[..BAND_COUNT << BAND_BITS];
+    let mut neighbors = [&filters[0]; BAND_COUNT * BAND_BITS];
+    let mut lens = 0;
+    for (band, neighbors) in neighbors.as_chunks_mut::<BAND_BITS>().0.iter_mut().enumerate() {
+        for (bit, filter) in neighbors.iter_mut().enumerate() {
+            *filter = &filters[bucket(band, signature) ^ 1 << bit];
+            lens ^= filter.len();
+        }
+    }
+    // Reading all filters first lets their cache misses overlap.
+    black_box(lens);
+    let mut bits = 0;
+    for (bit, filter) in (0..Signature::BITS).zip(neighbors) {
+        let flipped = Signature::from_bits(signature.bits() ^ 1 << bit);
+        bits |= u64::from(filter.may_match(flipped, distance_max.saturating_sub(1))) << bit;
+    }
+    bits
+}
 
 /// One step of a query.
 struct Step<'a> {
     number: usize,
     signature: Signature,
-    factors: &'a Factors,
-    buckets: &'a [&'a [Entry]],
+    scoring: &'a Scoring,
+    buckets: &'a [&'a [Chunk]],
 }
 
 /// The number of entries that a step visits in the order of their scores.
 const BEST_COUNT: usize = 8;
 
-impl<'a> Step<'a> {
+impl Step<'_> {
     /// Visits the best entries first. They usually raise the floor above all others, whose groups are then never read.
-    fn search(&self, mut floor: f64, found: &mut impl FnMut(&Entry) -> f64) -> f64 {
-        // Reading from all buckets first lets their cache misses overlap.
-        for bucket in self.buckets.iter().filter(|bucket| !bucket.is_empty()) {
-            let last = bucket.len() - 1;
-            std::hint::black_box([0, 4, 8, 12].map(|index: usize| bucket[index.min(last)].group));
-        }
-        let mut best: [(f64, Option<&Entry>); BEST_COUNT] = [(floor, None); BEST_COUNT];
-        self.scan(floor, |score, entry| {
-            if let Some(rank) = best.iter().position(|(other, known)| known.is_none() || *other < score) {
+    fn search(&self, mut floor: f64, finder: &mut dyn Finder) -> f64 {
+        let (mut best, mut count) = ([(floor, Entry::NONE); BEST_COUNT], 0);
+        scan(self, floor, &mut |score, entry| {
+            let rank = best[..count].iter().filter(|(other, _)| *other >= score).count();
+            if rank < BEST_COUNT {
                 best.copy_within(rank..BEST_COUNT - 1, rank + 1);
-                best[rank] = (score, Some(entry));
+                (best[rank], count) = ((score, entry), BEST_COUNT.min(count + 1));
             }
             best[BEST_COUNT - 1].0
         });
-        for (score, entry) in best {
-            match entry {
-                Some(entry) if score >= floor => floor = found(entry),
-                _ => return floor,
-            }
+        if count > 1 {
+            finder.expect(&best[..count]);
         }
-        self.scan(floor, |_, entry| {
-            if best.iter().all(|(_, known)| known.is_some_and(|known| known.group != entry.group)) {
-                floor = found(entry);
+        for &(score, entry) in &best[..count] {
+            if score < floor {
+                return floor;
             }
-            floor
-        });
+            floor = finder.visit(entry);
+        }
+        if count == BEST_COUNT {
+            scan(self, floor, &mut |_, entry| {
+                if best.iter().all(|(_, known)| known.group != entry.group) {
+                    floor = finder.visit(entry);
+                }
+                floor
+            });
+        }
         floor
     }
+}
 
-    /// Calls `found` with each entry of this step that may reach `floor`, and with its highest possible score.
-    fn scan(&self, mut floor: f64, mut found: impl FnMut(f64, &'a Entry) -> f64) {
-        for mut rest in self.buckets.iter().copied() {
-            while let Some((index, score)) = next_above(self, rest, floor) {
-                floor = found(score, &rest[index]);
-                rest = &rest[index + 1..];
+/// Calls `found` with each entry that may reach `floor` and that no earlier step finds, and with its highest possible
+/// score. `found` returns the new floor.
+#[multiversion(targets("x86_64+avx2+popcnt"))]
+fn scan(step: &Step<'_>, mut floor: f64, found: &mut dyn FnMut(f64, Entry) -> f64) {
+    let Scoring { ref factors, distance_max, slope } = *step.scoring;
+    let distance_min = step.number.max(1) as u32;
+    let mut query = Query::new(step.signature, distance_min..=distance_max, slope, floor);
+    for chunks in step.buckets {
+        for chunk in *chunks {
+            for slot in set_bits(chunk.candidates(&query).into()) {
+                let entry = chunk.entry(slot);
+                let difference = entry.signature.bits() ^ step.signature.bits();
+                let score = f64::from(entry.merit_max) * factors[difference.count_ones() as usize];
+                if score >= floor && first_step(difference) == step.number {
+                    floor = found(score, entry);
+                    query.raise(floor);
+                }
             }
         }
     }
 }
 
-/// The index and the highest possible score of the first entry that may reach `floor`, and that no earlier step finds.
-#[multiversion(targets("x86_64+avx2+popcnt"))]
-fn next_above(step: &Step<'_>, entries: &[Entry], floor: f64) -> Option<(usize, f64)> {
-    for (index, entry) in entries.iter().enumerate() {
-        let difference = entry.signature.bits() ^ step.signature.bits();
-        let score = f64::from(entry.merit_max) * step.factors[difference.count_ones() as usize];
-        if score >= floor && difference != 0 && first_step(difference) == step.number {
-            return Some((index, score));
-        }
-    }
-    None
+/// The positions of the bits that are set.
+#[inline(always)]
+fn set_bits(bits: u64) -> impl Iterator<Item = usize> + Clone {
+    let rests = std::iter::successors(Some(bits), |rest| Some(rest & rest.wrapping_sub(1)));
+    rests.take_while(|rest| *rest != 0).map(|rest| rest.trailing_zeros() as usize)
 }
 
 /// The first step that finds a signature whose differing bits are `difference`.
@@ -181,8 +254,10 @@ fn rounded_up(merit: f64) -> f32 {
     (merit as f32).next_up().max(f32::MIN_POSITIVE)
 }
 
-fn bit_count(band: usize) -> usize {
-    BAND_BITS.min(Signature::BITS as usize - band * BAND_BITS)
+/// The bucket of a signature with one flipped bit, in the band of that bit.
+#[inline(always)]
+fn neighbor(signature: Signature, bit: usize) -> usize {
+    bucket(bit / BAND_BITS, signature) ^ 1 << (bit % BAND_BITS)
 }
 
 #[inline(always)]
@@ -190,6 +265,7 @@ fn value(band: usize, bits: u64) -> usize {
     (bits >> (band * BAND_BITS)) as usize % (1 << BAND_BITS)
 }
 
+#[inline(always)]
 fn bucket(band: usize, signature: Signature) -> usize {
     band << BAND_BITS | value(band, signature.bits())
 }

@@ -7,10 +7,11 @@
 //! with the query. As the ranking improves, the search radius shrinks and fewer bands are searched.
 
 use std::cmp::Ordering;
+use std::hint::black_box;
 
 use multiversion::multiversion;
 
-use super::bands::{Bands, Entry};
+use super::bands::{Bands, Entry, Finder, Scoring};
 use super::lru_cache::LruCache;
 use super::packet::OutcomePacket;
 use super::policy::{Outcome, Policy};
@@ -44,6 +45,8 @@ pub struct OutcomeIndex<P = OutcomePacket> {
 struct Member {
     merit: f64,
     number: u64,
+    /// The slot of the packet in `packets`.
+    slot: u32,
 }
 
 /// Number of signatures that are compared in one branch-free batch.
@@ -97,66 +100,28 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
         for distance in 0..=distance_max {
             factors[distance as usize] = policy.similarity_factor(Signature::similarity_at(distance));
         }
-        // The lowest score that can still enter the ranking.
-        let floor =
-            |ranking: &Ranking<P>| ranking.iter().nth(policy.top_k - 1).map_or(0.0, |(score, _)| score);
-        let rank = |group: usize, near: Signature, ranking: &mut Ranking<P>| {
-            self.rank_group(
-                &self.groups[group],
-                factors[near.distance(signature) as usize],
-                now_ns,
-                policy,
-                ranking,
-            );
-            floor(ranking)
+        let scoring = Scoring {
+            factors,
+            distance_max,
+            slope: policy.similarity_weight as f32 / Signature::BITS as f32,
         };
+        let mut search =
+            Search { index: self, signature, factors: &scoring.factors, now_ns, policy, ranking };
         if let Some(group) = self.group_by_signature.get(signature.bits()) {
-            rank(group as usize, signature, ranking);
+            search.rank_group(group as usize, signature);
         }
         if let Some(bands) = self.bands.as_ref().filter(|_| distance_max <= Bands::DISTANCE_MAX) {
-            let floor = floor(ranking);
-            let found = |entry: &Entry| rank(entry.group as usize, entry.signature, ranking);
-            return bands.search(signature, &factors, self.merit_max, floor, found);
+            return bands.search(signature, &scoring, self.merit_max, search.floor(), &mut search);
         }
         let narrowed = |distance_max: u32, floor: f64| {
             (0..=distance_max)
                 .rfind(|distance| self.merit_max * factors[*distance as usize] >= floor)
                 .unwrap_or(0)
         };
-        distance_max = narrowed(distance_max, floor(ranking));
+        distance_max = narrowed(distance_max, search.floor());
         for_each_near(&mut distance_max, signature, &self.signatures, |group, near, distance_max| {
-            narrowed(distance_max, rank(group, near, ranking))
+            narrowed(distance_max, search.rank_group(group, near))
         });
-    }
-
-    fn rank_group(
-        &self,
-        group: &[Member],
-        factor: f64,
-        now_ns: u64,
-        policy: &Policy,
-        ranking: &mut Ranking<P>,
-    ) {
-        let mut rest = group;
-        while let Some(member) = rest.first() {
-            let score = member.merit * factor;
-            if !ranking.admits(score, 0, policy.top_k) {
-                // This score cannot enter even with the best tie-break, and later members score no higher.
-                break;
-            }
-            if !ranking.admits(score, member.number, policy.top_k) {
-                // Skip the other members with this merit, which have larger numbers and also lose the tie. A member
-                // with a lower merit may still have the same score (by rounding or a factor of zero) and a smaller
-                // number.
-                rest = &rest[rest.partition_point(|other| other.merit >= member.merit)..];
-                continue;
-            }
-            let packet = self.packets.get(member.number).expect("every group member is stored");
-            if policy.is_alive(packet, now_ns) {
-                ranking.offer(score, packet, policy.top_k);
-            }
-            rest = &rest[1..];
-        }
     }
 
     /// Merges reuse counts from another source into the outcome with this number. Returns the increase, which is empty
@@ -168,9 +133,9 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
             let index = self.group_by_signature.get(known.signature().bits());
             let index = index.expect("every packet has a group") as usize;
             let group = &mut self.groups[index];
-            group.remove(Member::of(known).position_in(group));
+            let Member { slot, .. } = group.remove(Member::of(known).position_in(group));
             *known = known.clone().recording(merged);
-            let member = Member::of(known);
+            let member = Member { slot, ..Member::of(known) };
             self.join_group(index, member);
         }
         merged.since(before)
@@ -220,12 +185,12 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
 
     /// Adds a packet that is not yet stored.
     fn put(&mut self, packet: P) {
-        let member = Member::of(&packet);
-        match self.group_by_signature.get(packet.signature().bits()) {
+        let (signature, member) = (packet.signature(), Member::of(&packet));
+        let member = Member { slot: self.packets.add(member.number, packet), ..member };
+        match self.group_by_signature.get(signature.bits()) {
             Some(index) => self.join_group(index as usize, member),
-            None => self.open_group(packet.signature(), member),
+            None => self.open_group(signature, member),
         }
-        self.packets.put(member.number, packet);
     }
 
     fn join_group(&mut self, index: usize, member: Member) {
@@ -241,7 +206,8 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
     fn open_group(&mut self, signature: Signature, member: Member) {
         let index = self.spare_groups.pop().unwrap_or_else(|| {
             self.signatures.push(signature);
-            self.groups.push(Vec::new());
+            // Most groups never get a second member.
+            self.groups.push(Vec::with_capacity(1));
             u32::try_from(self.groups.len() - 1).expect("fewer than 2³² groups")
         });
         self.group_by_signature.set(signature.bits(), index);
@@ -284,9 +250,70 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
     }
 }
 
+/// One query in progress.
+struct Search<'a, P> {
+    index: &'a OutcomeIndex<P>,
+    signature: Signature,
+    /// By distance: the factor that turns a merit into a score.
+    factors: &'a [f64],
+    now_ns: u64,
+    policy: &'a Policy,
+    ranking: &'a mut Ranking<P>,
+}
+
+impl<P: Outcome + Clone> Search<'_, P> {
+    /// The lowest score that can still enter the ranking.
+    fn floor(&self) -> f64 {
+        self.ranking.iter().nth(self.policy.top_k - 1).map_or(0.0, |(score, _)| score)
+    }
+
+    /// Offers the members of the group of the signature `near`, and returns the new floor.
+    fn rank_group(&mut self, group: usize, near: Signature) -> f64 {
+        let (factor, top_k) = (self.factors[near.distance(self.signature) as usize], self.policy.top_k);
+        let mut rest = &self.index.groups[group][..];
+        while let Some(member) = rest.first() {
+            let score = member.merit * factor;
+            if !self.ranking.admits(score, 0, top_k) {
+                // This score cannot enter even with the best tie-break, and later members score no higher.
+                break;
+            }
+            if !self.ranking.admits(score, member.number, top_k) {
+                // Skip the other members with this merit, which have larger numbers and also lose the tie. A member
+                // with a lower merit may still have the same score (by rounding or a factor of zero) and a smaller
+                // number.
+                rest = &rest[rest.partition_point(|other| other.merit >= member.merit)..];
+                continue;
+            }
+            let packet = self.index.packets.at(member.slot);
+            if self.policy.is_alive(packet, self.now_ns) {
+                self.ranking.offer(score, packet, top_k);
+            }
+            rest = &rest[1..];
+        }
+        self.floor()
+    }
+}
+
+impl<P: Outcome + Clone> Finder for Search<'_, P> {
+    fn expect(&self, entries: &[(f64, Entry)]) {
+        let OutcomeIndex { groups, packets, .. } = self.index;
+        let entries = &entries[..entries.len().min(self.policy.top_k)];
+        let firsts = || entries.iter().map(|(_, entry)| &groups[entry.group as usize][0]);
+        black_box(firsts().fold(0, |all, member| all ^ member.slot));
+        black_box(firsts().fold(0, |all, member| {
+            all ^ packets.at(member.slot).number() ^ u64::from(packets.contains(member.number))
+        }));
+    }
+
+    fn visit(&mut self, entry: Entry) -> f64 {
+        self.rank_group(entry.group as usize, entry.signature)
+    }
+}
+
 impl Member {
+    /// The member for `packet`, without its slot.
     fn of(packet: &impl Outcome) -> Self {
-        Member { merit: packet.merit(), number: packet.number() }
+        Member { merit: packet.merit(), number: packet.number(), slot: 0 }
     }
 
     /// The member's position or insertion point in `group`, which is sorted by descending merit and then by number.

@@ -1,8 +1,7 @@
 //! A map that orders its values by last use.
 //!
-//! Entries are stored contiguously in a vector and form a linked list in order of use. A removed entry is replaced by
-//! the last entry of the vector. So every operation takes constant time, and the cache stops allocating once it has
-//! reached its peak size.
+//! Entries are stored in a vector and form a linked list in order of use. The slot of a removed entry is reused. So
+//! every operation takes constant time, and the cache stops allocating once it has reached its peak size.
 
 use super::slots::Slots;
 
@@ -11,6 +10,8 @@ use super::slots::Slots;
 #[derive(Clone, Debug)]
 pub struct LruCache<T> {
     entries: Vec<Entry<T>>,
+    /// The indices of the entries without a value.
+    free: Vec<u32>,
     /// The index of each key in `entries`.
     indices: Slots,
     /// The index of the least recently used entry.
@@ -26,7 +27,7 @@ struct Entry<T> {
     older: u32,
     /// The index of the next newer entry.
     newer: u32,
-    value: T,
+    value: Option<T>,
 }
 
 /// Marks either end of the linked list.
@@ -34,7 +35,13 @@ const NO_INDEX: u32 = u32::MAX;
 
 impl<T> Default for LruCache<T> {
     fn default() -> Self {
-        LruCache { entries: Vec::new(), indices: Slots::default(), oldest: NO_INDEX, newest: NO_INDEX }
+        LruCache {
+            entries: Vec::new(),
+            free: Vec::new(),
+            indices: Slots::default(),
+            oldest: NO_INDEX,
+            newest: NO_INDEX,
+        }
     }
 }
 
@@ -46,22 +53,41 @@ impl<T> LruCache<T> {
 
     /// Returns the value of `key` without marking it as used. See [`LruCache::touch`].
     pub fn get(&self, key: u64) -> Option<&T> {
-        self.indices.get(key).map(|index| &self.entries[index as usize].value)
+        self.indices.get(key).map(|index| self.at(index))
+    }
+
+    pub(crate) fn contains(&self, key: u64) -> bool {
+        self.indices.get(key).is_some()
     }
 
     /// Returns the value of `key` mutably, without marking it as used.
     pub fn get_mut(&mut self, key: u64) -> Option<&mut T> {
-        self.indices.get(key).map(|index| &mut self.entries[index as usize].value)
+        self.indices.get(key).and_then(|index| self.entries[index as usize].value.as_mut())
     }
 
     /// Inserts a value as the most recently used. Returns the previous value of `key`.
     pub fn put(&mut self, key: u64, value: T) -> Option<T> {
         let replaced = self.remove(key);
-        let index = u32::try_from(self.entries.len()).expect("fewer than 2³² values");
-        self.entries.push(Entry { key, older: NO_INDEX, newer: NO_INDEX, value });
+        self.add(key, value);
+        replaced
+    }
+
+    /// Inserts the value of a missing key. Returns its index, which stays the same until the value is removed.
+    pub(crate) fn add(&mut self, key: u64, value: T) -> u32 {
+        let index = self.free.pop().unwrap_or_else(|| {
+            self.entries.push(Entry { key, older: NO_INDEX, newer: NO_INDEX, value: None });
+            u32::try_from(self.entries.len() - 1).expect("fewer than 2³² values")
+        });
+        let entry = &mut self.entries[index as usize];
+        (entry.key, entry.value) = (key, Some(value));
         self.indices.set(key, index);
         self.link_newest(index);
-        replaced
+        index
+    }
+
+    /// The value at an index from [`LruCache::add`].
+    pub(crate) fn at(&self, index: u32) -> &T {
+        self.entries[index as usize].value.as_ref().expect("the value has not been removed")
     }
 
     /// Marks `key` as the most recently used, if it is present.
@@ -86,35 +112,28 @@ impl<T> LruCache<T> {
     /// All values, the least recently used first.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = &T> {
         let mut index = self.oldest;
-        (0..self.entries.len()).map(move |_| {
-            let entry = &self.entries[index as usize];
-            index = entry.newer;
-            &entry.value
+        (0..self.len()).map(move |_| {
+            let newer = self.entries[index as usize].newer;
+            self.at(std::mem::replace(&mut index, newer))
         })
     }
 
     /// The number of entries.
     pub fn len(&self) -> usize {
-        self.entries.len()
+        self.entries.len() - self.free.len()
     }
 
     /// Returns `true` if the cache is empty.
     pub fn is_empty(&self) -> bool {
-        self.entries.is_empty()
+        self.len() == 0
     }
 
-    /// Removes the entry at `index`, and moves the last entry there.
     fn take(&mut self, index: u32) -> T {
         self.unlink(index);
-        let Entry { key, value, .. } = self.entries.swap_remove(index as usize);
-        self.indices.remove(key);
-        if let Some(moved) = self.entries.get(index as usize) {
-            let (key, older, newer) = (moved.key, moved.older, moved.newer);
-            self.indices.set(key, index);
-            self.join(older, index);
-            self.join(index, newer);
-        }
-        value
+        self.free.push(index);
+        let entry = &mut self.entries[index as usize];
+        self.indices.remove(entry.key);
+        entry.value.take().expect("a linked entry has a value")
     }
 
     fn unlink(&mut self, index: u32) {

@@ -15,6 +15,8 @@ pub struct Ranking<P> {
 #[derive(Clone, Debug)]
 struct Ranked<P> {
     score: f64,
+    /// The number of the outcome, which may take time to compute.
+    number: u64,
     outcome: P,
 }
 
@@ -44,19 +46,25 @@ impl<P: Outcome + Clone> Ranking<P> {
     /// it was inserted. If the ranking already holds a copy, the one with the higher score stays.
     pub fn offer(&mut self, score: f64, outcome: &P, k: usize) -> bool {
         let number = outcome.number();
-        if let Some(index) = self.entries.iter().position(|entry| entry.outcome.number() == number) {
-            if self.entries[index].score >= score {
+        if let Some(copy) = self.entries.iter().position(|entry| entry.number == number) {
+            if self.entries[copy].score >= score {
                 return false;
             }
-            self.entries.remove(index);
+            self.entries.remove(copy);
         }
-        let is_before = |entry: &Ranked<P>| entry.comes_before(score, number);
-        let index = self.entries.partition_point(is_before);
-        if index >= k {
+        if !self.admits(score, number, k) {
             return false;
         }
         self.entries.truncate(k - 1);
-        self.entries.insert(index, Ranked { score, outcome: outcome.clone() });
+        self.entries.push(Ranked { score, number, outcome: outcome.clone() });
+        // A ranking is so short that swaps take less time than a search and a call that moves memory.
+        let mut entries = &mut self.entries[..];
+        while let [.., before, last] = entries
+            && !before.comes_before(score, number)
+        {
+            std::mem::swap(before, last);
+            entries = entries.split_last_mut().map_or(&mut [], |(_, rest)| rest);
+        }
         true
     }
 
@@ -115,9 +123,10 @@ impl<P: Outcome + Clone> Ranking<P> {
     }
 }
 
-impl<P: Outcome> Ranked<P> {
+impl<P> Ranked<P> {
     /// Whether this entry ranks above an outcome with this score and number.
+    #[inline]
     fn comes_before(&self, score: f64, number: u64) -> bool {
-        self.score > score || (self.score == score && self.outcome.number() < number)
+        (self.score > score) | ((self.score == score) & (self.number < number))
     }
 }

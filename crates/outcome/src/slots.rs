@@ -26,6 +26,7 @@ const SLOT_COUNT_MIN: usize = 16;
 const HASH_SEED: u64 = 0x736c_6f74_7321_2121;
 
 impl Slots {
+    #[inline]
     pub(super) fn get(&self, key: u64) -> Option<u32> {
         let value = self.slots.get(self.slot_of(key)?)?.value;
         (value != EMPTY).then_some(value)
@@ -67,6 +68,7 @@ impl Slots {
     }
 
     /// The slot that holds `key`, or the empty slot where it belongs. `None` if no slots are allocated.
+    #[inline]
     fn slot_of(&self, key: u64) -> Option<usize> {
         let mask = self.slots.len().checked_sub(1)?;
         let mut index = self.home(key);
@@ -77,6 +79,7 @@ impl Slots {
     }
 
     /// The slot at which the search for `key` begins.
+    #[inline]
     fn home(&self, key: u64) -> usize {
         keyed_hash(HASH_SEED, key) as usize & (self.slots.len() - 1)
     }

@@ -139,6 +139,31 @@ fn a_large_index_gives_the_same_results_as_a_router() {
     }
 }
 
+/// Most buckets of scattered signatures are so small that a query reads only their filters.
+#[test]
+fn the_band_index_finds_scattered_signatures_at_each_distance() {
+    let draw = |counter| crate::hash::keyed_hash(2, counter);
+    let stored = Policy { capacity: 1_500, ..Policy::default() };
+    let (mut router, mut index) = (OutcomeRouter::new(), OutcomeIndex::new());
+    for number in 0..2_000 {
+        let confidence = [1e-40, 0.0, 0.3, 1.0][number as usize % 4];
+        let outcome = TestOutcome::new(number, Signature::from_bits(draw(number)), confidence);
+        assert_eq!(index.absorb(outcome, &stored), router.absorb(outcome, &stored));
+    }
+    for (number, similarity_weight) in (400..1_000).zip([0.0, 2.0, 8.0, 40.0, 2.0].into_iter().cycle()) {
+        let policy = Policy { similarity_weight, top_k: 1, ..stored };
+        // The flipped bits are spread over the bands, so that only the last steps of a query find the largest distances.
+        let distance = number % 11;
+        let flips = (0..distance).fold(0, |flips, bit| flips | 1 << ((number + 13 * bit) % 64));
+        let signature = Signature::from_bits(draw(number) ^ flips);
+        let mut rankings = [Ranking::new(), Ranking::new()];
+        router.rank(signature, 0, &policy, &mut rankings[0]);
+        index.rank(signature, 0, &policy, &mut rankings[1]);
+        assert_eq!(entries(&rankings[1]), entries(&rankings[0]));
+        assert_eq!(rankings[1].len(), usize::from(number >= 500 && distance <= 9), "outcome {number}");
+    }
+}
+
 #[test]
 fn a_full_router_evicts_the_oldest_outcome() {
     let policy = Policy { capacity: 2, ..Policy::default() };
