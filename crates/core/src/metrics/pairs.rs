@@ -64,6 +64,10 @@ impl PairCounter {
     pub fn insert_all(&mut self, pairs: &mut [(u32, u32)]) {
         match &mut self.pairs {
             Pairs::Exact(set) => {
+                // Without these hints, each write to `pairs` would wait for a cache miss.
+                pairs
+                    .iter()
+                    .for_each(|(one, other)| prefetch_read(&self.last_partner[*one.min(other) as usize]));
                 let mut count = 0;
                 for index in 0..pairs.len() {
                     let (one, other) = pairs[index];

@@ -92,11 +92,13 @@ impl Learning for Broadcast {
         }
     }
 
+    #[inline(never)]
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
         fabric.memories().inspect(|memories| memories.prefetch_end(agent_at(message).index()));
         fabric.inbox_handling(message.bytes)
     }
 
+    #[inline(never)]
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let packet = *self.payloads.get(message.tag.0);
         fabric.learn(agent_at(&message), &packet);

@@ -301,6 +301,7 @@ impl Learning for Gossip {
         }
     }
 
+    #[inline(never)]
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
         let agent = agent_at(message);
         prefetch_whole(self.outboxes[agent.index()].news.as_slice());
@@ -311,6 +312,7 @@ impl Learning for Gossip {
         fabric.inbox_handling(message.bytes)
     }
 
+    #[inline(never)]
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let agent = agent_at(&message);
         for index in 0..self.batches.get(message.tag.0).packets.len() {

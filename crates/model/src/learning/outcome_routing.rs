@@ -62,7 +62,6 @@ use ceiling_outcome::Signature;
 
 use self::directory::Directory;
 use self::evictions::Published;
-use self::holders::Holders;
 use self::node_ids::NodeIds;
 use self::overlay::Overlay;
 pub use self::parameters::{Bands, Dht, Mode, OutcomeRoutingParameters, Route};
@@ -82,6 +81,8 @@ use crate::swarm::{
 pub struct OutcomeRouting {
     parameters: OutcomeRoutingParameters,
     look_up: Sampler,
+    /// Whether searching a bucket takes no CPU time.
+    is_search_free: bool,
     request_bytes: u32,
     matcher: Matcher,
     directory: Directory,
@@ -141,6 +142,7 @@ bands = "8x8"
     fn prepare(&self, samplers: &mut Samplers<'_>) -> OutcomeRouting {
         OutcomeRouting {
             look_up: samplers.make("look_up", &self.look_up),
+            is_search_free: false,
             request_bytes: Message::length(self.request_bytes),
             parameters: self.clone(),
             matcher: Matcher::default(),
@@ -203,43 +205,48 @@ impl OutcomeRouting {
 
     #[inline(always)]
     fn is_at_owner(&self, message: &Message, bucket: usize) -> bool {
-        self.directory.buckets[bucket].holders.owner == agent_at(message)
+        self.directory.owner(bucket) == agent_at(message)
     }
 
     /// The next hop from `at` to the owner of `bucket`, which must be another agent.
     #[inline(always)]
     fn hop(&mut self, at: AgentId, bucket: usize) -> AgentId {
-        let bucket = &self.directory.buckets[bucket];
+        let owner = self.directory.owner(bucket);
         match self.parameters.route {
-            Route::Dht => self.directory.overlay.hop_to_bucket(at, bucket),
-            Route::Index | Route::Topic => bucket.holders.owner,
+            Route::Dht => self.directory.overlay.hop_to_bucket(at, &self.directory.buckets[bucket], owner),
+            Route::Index | Route::Topic => owner,
         }
     }
 
-    /// The first hop from `from` to the owner of a signature's bucket; `None` if `from` is the owner.
-    fn first_hop(&mut self, from: AgentId, signature: Signature, band: u32) -> Option<AgentId> {
-        let bucket = self.directory.bucket(signature, band);
-        let owner = self.directory.buckets[bucket].holders.owner;
+    /// The first hop from `from` to the owner of a bucket of `address`; `None` if `from` is the owner.
+    #[inline(always)]
+    fn first_hop(&mut self, from: AgentId, bucket: usize, address: Signature) -> Option<AgentId> {
+        let owner = self.directory.owner(bucket);
         if owner == from {
             return None;
         }
         if !self.directory.can_be_stale() {
             return Some(self.hop(from, bucket));
         }
-        let known = self.directory.owner_known_to(from, signature, band);
+        let known = self.directory.owner_known_to(from, address, self.directory.buckets[bucket].band);
         // A stale index may name the sender itself, which knows that it is no longer the owner.
         Some(if known == from { owner } else { known })
     }
 
-    /// The number of a signature's buckets that take a message to reach, because `is_local` rejects their holders.
-    fn remote_band_count(&mut self, signature: Signature, is_local: impl Fn(&Holders) -> bool) -> usize {
-        let band_count = self.directory.band_count;
-        let is_remote = |band: &u32| {
-            let bucket = self.directory.bucket(signature, *band);
-            self.directory.prefetch_queues(bucket);
-            !is_local(&self.directory.buckets[bucket].holders)
-        };
-        (0..band_count).filter(is_remote).count()
+    /// The number of a signature's buckets that take a message to reach, because `is_local` rejects them.
+    #[inline(always)]
+    fn remote_band_count(
+        &mut self,
+        signature: Signature,
+        is_local: impl Fn(&Directory, usize) -> bool,
+    ) -> usize {
+        let mut count = 0;
+        for band in 0..self.directory.band_count {
+            let bucket = self.directory.bucket(signature, band);
+            self.directory.prefetch_queue(bucket);
+            count += usize::from(!is_local(&self.directory, bucket));
+        }
+        count
     }
 
     /// CPU time for an agent to send `count` messages of size `bytes`.
@@ -270,6 +277,7 @@ impl Learning for OutcomeRouting {
         self.matcher = fabric.matcher().with_capacity(self.parameters.bucket_packets as usize);
         self.directory =
             Directory::new(overlay, self.parameters.band_count(), holders.get() as usize, &self.matcher);
+        self.is_search_free = self.look_up.is_zero() && fabric.scan_demand(1).is_zero();
         if self.pulls() {
             fabric.look_up_at_start();
         }
@@ -311,38 +319,28 @@ impl Learning for OutcomeRouting {
         let sends = !matches!(message.kind, ANSWER | PUSH | FINGER);
         fabric.inbox_handling(message.bytes).is_zero()
             && (!sends || Self::sending(message.bytes, 1, fabric).is_zero())
-            && (message.kind != PULL || (self.look_up.is_zero() && fabric.scan_demand(1).is_zero()))
+            && (message.kind != PULL || self.is_search_free)
     }
 
+    #[inline(always)]
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
         let handling = fabric.inbox_handling(message.bytes);
-        let sending = match message.kind {
-            PUBLISH => self.publish_demand(message, fabric),
-            PULL => self.pull_demand(message, fabric),
-            SUBSCRIBE => {
-                let bucket = self.bucket_of(message);
-                Self::sending(message.bytes, usize::from(!self.is_at_owner(message, bucket)), fabric)
-            }
-            JOIN => self.join_demand(message, fabric),
-            INDEX_UPDATE if message.tag.get().is_some() => {
-                let count = self.children(agent_at(message), fabric.agent_count()).count();
-                Self::sending(message.bytes, count, fabric)
-            }
-            _ => SimDuration::ZERO,
-        };
-        handling + sending
+        match message.kind {
+            PUBLISH => handling + self.publish_demand(message, fabric),
+            PULL => handling + self.pull_demand(message, fabric),
+            ANSWER | PUSH => handling,
+            _ => handling + self.upkeep_demand(message, fabric),
+        }
     }
 
+    #[inline(always)]
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         match message.kind {
             PUBLISH => self.on_publish_handled(message, fabric),
-            SUBSCRIBE => self.on_subscribe_handled(message, fabric),
             PUSH => self.on_push_handled(message, fabric),
             PULL => self.on_pull_handled(message, fabric),
             ANSWER => self.on_answer_handled(message, fabric),
-            JOIN => self.on_join_handled(message, fabric),
-            INDEX_UPDATE => self.on_index_update_handled(message, fabric),
-            _ => (),
+            _ => self.on_upkeep_handled(message, fabric),
         }
     }
 

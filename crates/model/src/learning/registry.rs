@@ -184,10 +184,12 @@ macro_rules! learning_planes {
                 match self { $(LearningPlane::$variant(plane) => plane.is_free(message, fabric),)* }
             }
 
+            #[inline(always)]
             fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
                 match self { $(LearningPlane::$variant(plane) => plane.demand(message, fabric),)* }
             }
 
+            #[inline(always)]
             fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
                 match self { $(LearningPlane::$variant(plane) => plane.on_handled(message, fabric),)* }
             }

@@ -6,7 +6,7 @@
 use ceiling_core::internal::Pool;
 use ceiling_outcome::Ranking;
 
-use crate::swarm::Packet;
+use crate::swarm::{Fabric, Packet, Ports, TaskId};
 
 /// The payloads of all messages in flight.
 #[derive(Clone, Debug)]
@@ -25,6 +25,8 @@ struct Payload<T> {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Answers {
     table: Pool<Ranking<Packet>>,
+    /// The empty ranking that the next search fills.
+    blank: Ranking<Packet>,
 }
 
 impl<T> Default for SharedPayloads<T> {
@@ -75,21 +77,34 @@ impl<T: Copy> SharedPayloads<T> {
 }
 
 impl Answers {
-    /// Allocates an empty answer for the caller to fill.
-    pub(super) fn insert(&mut self, top_k: usize) -> (u32, &mut Ranking<Packet>) {
+    /// Stores the answer that `search` fills, and returns its index. Returns `None` if the search finds nothing.
+    #[inline(always)]
+    pub(super) fn insert(&mut self, top_k: usize, search: impl FnOnce(&mut Ranking<Packet>)) -> Option<u32> {
+        search(&mut self.blank);
+        if self.blank.is_empty() {
+            return None;
+        }
         let index = self.table.reuse_or(|| Ranking::with_room(top_k));
-        (index, &mut self.table[index as usize])
+        std::mem::swap(&mut self.table[index as usize], &mut self.blank);
+        Some(index)
     }
 
-    pub(super) fn get(&self, answer: u32) -> &Ranking<Packet> {
-        &self.table[answer as usize]
+    /// Offers the outcomes of an answer for `task`, and removes the answer.
+    #[inline(always)]
+    pub(super) fn offer<P: Ports>(&mut self, answer: Option<u32>, task: TaskId, fabric: &mut Fabric<P>) {
+        if let Some(answer) = answer {
+            fabric.offer_all(task, &self.table[answer as usize]);
+            self.remove(answer);
+        }
     }
 
     /// The total size of an answer's packets, in bytes.
+    #[inline]
     pub(super) fn bytes(&self, answer: u32) -> u32 {
-        self.get(answer).iter().map(|(_, packet)| packet.bytes()).sum()
+        self.table[answer as usize].iter().map(|(_, packet)| packet.bytes()).sum()
     }
 
+    #[inline]
     pub(super) fn remove(&mut self, answer: u32) {
         self.table[answer as usize].clear();
         self.table.release(answer);

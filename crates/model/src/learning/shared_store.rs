@@ -160,8 +160,7 @@ impl SharedStore {
         let (problem, now_ns) = (fabric.task(task).work.problem, fabric.now().as_ns());
         let key = key_of(problem, fabric.task(task).view());
         let is_lru = self.parameters.eviction == Eviction::Lru;
-        let (answer, ranking) = self.answers.insert(policy.top_k);
-        match &mut self.contents {
+        self.answers.insert(policy.top_k, |ranking| match &mut self.contents {
             Contents::Cache(cache) => {
                 let known = cache.get(key);
                 if let Some(score) = known.and_then(|packet| self.matcher.score(packet, problem, now_ns)) {
@@ -177,12 +176,7 @@ impl SharedStore {
                     ranking.iter().for_each(|(_, packet)| index.touch(packet));
                 }
             }
-        }
-        if ranking.is_empty() {
-            self.answers.remove(answer);
-            return None;
-        }
-        Some(answer)
+        })
     }
 
     fn answer_bytes(&self, answer: Tag) -> u32 {
@@ -213,12 +207,7 @@ impl SharedStore {
     }
 
     fn on_answer_handled<P: Ports>(&mut self, answer: Message, fabric: &mut Fabric<P>) {
-        if let Some(found) = answer.tag.get() {
-            for (_, packet) in self.answers.get(found).iter() {
-                fabric.offer(answer.task, packet);
-            }
-            self.answers.remove(found);
-        }
+        self.answers.offer(answer.tag.get(), answer.task, fabric);
         fabric.queue_decision(answer.task);
     }
 }
@@ -314,6 +303,7 @@ impl Learning for SharedStore {
         }
     }
 
+    #[inline(never)]
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
         let handle = fabric.costs().handling(self.handle, message.bytes);
         match message.kind {
@@ -323,6 +313,7 @@ impl Learning for SharedStore {
         }
     }
 
+    #[inline(never)]
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         match message.kind {
             INSERT => self.on_insert_handled(message, fabric),

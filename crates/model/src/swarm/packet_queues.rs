@@ -7,17 +7,18 @@ mod fingerprint;
 mod ring;
 mod table;
 
-use ceiling_core::kernel::{prefetch_read, prefetch_whole};
-use ceiling_outcome::{Absorbed, Outcome, OutcomeRouter, Policy, Record};
+use ceiling_core::kernel::{SimTime, prefetch_read, prefetch_whole};
+use ceiling_outcome::{Absorbed, Outcome, OutcomeRouter, Policy, Ranking, Record};
+use multiversion::multiversion;
 
-use self::fingerprint::{Near, folded, rounded};
+use self::fingerprint::{Near, NearBits, NearPositions, folded, rounded};
 use self::ring::{BLOCK_LEN, Ring};
 use self::table::{PacketId, PacketTable};
 use super::matcher::Matcher;
 use super::{Packet, Problem};
 
-/// The number of packets that a search prefetches before it reads them.
-const BATCH_LEN: usize = 32;
+/// The largest number of packets that a search prefetches before it reads them.
+const BATCH_LEN: usize = 2 * BLOCK_LEN;
 
 /// Queues with the same capacity, numbered from zero.
 #[derive(Clone, Debug, Default)]
@@ -30,8 +31,7 @@ pub(crate) struct PacketQueues {
     capacity: u32,
     /// The maximum number of bits in which a packet's signature may differ from that of a problem to which it applies.
     distance_max: u32,
-    /// For generated queries, the largest distance between their positions instead.
-    radius: Option<f64>,
+    matcher: Matcher,
 }
 
 /// A multiplicative hash of a packet's number. Its upper bits are the best.
@@ -60,7 +60,7 @@ impl PacketQueues {
         let mut queues = PacketQueues {
             capacity: u32::try_from(policy.capacity).unwrap_or(u32::MAX),
             distance_max: policy.distance_max().unwrap_or(0),
-            radius: matcher.radius(),
+            matcher: *matcher,
             ..PacketQueues::default()
         };
         queues.add_queues(count);
@@ -93,26 +93,24 @@ impl PacketQueues {
         }
     }
 
+    /// Adds the best packets of a queue for `problem` to `ranking`.
+    pub(crate) fn rank(&self, queue: usize, problem: Problem, now: SimTime, ranking: &mut Ranking<Packet>) {
+        self.for_each_near(
+            queue,
+            problem,
+            #[inline(always)]
+            |packet| self.matcher.consider(ranking, packet, problem, now.as_ns()),
+        );
+    }
+
     /// Visits all packets of a queue that are similar enough to apply to a problem, and perhaps others, in any order.
-    #[inline]
-    pub(crate) fn for_each_near(&self, queue: usize, problem: Problem, mut visit: impl FnMut(&Packet)) {
+    #[inline(always)]
+    pub(crate) fn for_each_near(&self, queue: usize, problem: Problem, visit: impl FnMut(&Packet)) {
         let Some(ring) = self.rings.get(queue) else { return self.routers[queue].packets().for_each(visit) };
-        let near = match self.radius {
-            None => Near::Bits { folded: folded(problem.signature), distance_max: self.distance_max },
-            Some(radius) => Near::around(problem.position(), radius),
-        };
-        // The packets are visited in batches, so that their cache misses overlap.
-        let (mut batch, mut count) = ([PacketId::default(); BATCH_LEN], 0);
-        let mut visit_all = |ids: &[PacketId]| ids.iter().for_each(|id| visit(self.table.get(*id)));
-        ring.for_each_near(near, |id| {
-            prefetch_whole(self.table.get(id));
-            batch[count % BATCH_LEN] = id;
-            count += 1;
-            if count % BATCH_LEN == 0 {
-                visit_all(&batch);
-            }
-        });
-        visit_all(&batch[..count % BATCH_LEN]);
+        match self.matcher.radius() {
+            None => search(ring, &self.table, NearBits::new(problem.signature, self.distance_max), visit),
+            Some(radius) => search(ring, &self.table, NearPositions::new(problem.position(), radius), visit),
+        }
     }
 
     /// The number of packets in a queue.
@@ -131,7 +129,7 @@ impl PacketQueues {
             None => {
                 let id = self.add_to_table(packet);
                 let problem = packet.problem();
-                let fingerprint = if self.radius.is_some() {
+                let fingerprint = if self.matcher.radius().is_some() {
                     rounded(problem.position())
                 } else {
                     folded(problem.signature)
@@ -212,8 +210,30 @@ impl PacketQueues {
 
     #[cold]
     fn collect_and_add(&mut self, packet: &Packet) -> PacketId {
-        self.table.collect(self.rings.iter().flat_map(Ring::ids), self.rings.len());
+        self.table.collect(self.rings.iter().flat_map(Ring::id_blocks), self.rings.len());
         self.table.add(packet).expect("the queues hold fewer than 2^28 different packets")
+    }
+}
+
+/// Visits the packets of a ring that may match. They are read in batches, so that their cache misses overlap.
+#[multiversion(targets("x86_64+avx2+popcnt"))]
+fn search<N: Near, F: FnMut(&Packet)>(ring: &Ring, table: &PacketTable, near: N, mut visit: F) {
+    let (mut batch, mut count) = ([PacketId::default(); BATCH_LEN], 0);
+    let (blocks, last_slots) = ring.used_blocks();
+    for (index, block) in blocks.iter().enumerate() {
+        let is_last = index + 1 == blocks.len();
+        let mut slots = near.slots(&block.fingerprints) & if is_last { last_slots } else { u32::MAX };
+        while slots != 0 {
+            let id = block.ids[slots.trailing_zeros() as usize];
+            prefetch_whole(table.get(id));
+            batch[count % BATCH_LEN] = id;
+            (count, slots) = (count + 1, slots & (slots - 1));
+        }
+        if is_last || count + BLOCK_LEN > BATCH_LEN {
+            for id in &batch[..std::mem::take(&mut count)] {
+                visit(table.get(*id));
+            }
+        }
     }
 }
 

@@ -21,8 +21,17 @@ use crate::swarm::packet_queues::PacketQueues;
 pub(super) struct Directory {
     pub(super) overlay: Overlay,
     /// The number of agents that hold each bucket.
-    holder_count: usize,
+    pub(super) holder_count: usize,
     pub(super) buckets: Vec<Bucket>,
+    /// The holders of all buckets, in the order of their queues. Most messages read nothing else of a bucket, and this
+    /// list fits into the CPU cache.
+    holders: Vec<AgentId>,
+    /// By bucket: the number of packets and pulls since the last check for a split.
+    pub(super) loads: Vec<u32>,
+    /// By bucket: the subscriptions, which only its owner has.
+    pub(super) subscriptions: Vec<Subscriptions>,
+    /// Whether any bucket has been split.
+    pub(super) has_splits: bool,
     /// The outcomes at each holder of each bucket: see [`Directory::queue`].
     pub(super) packets: PacketQueues,
     /// The index of each bucket, by its key.
@@ -32,6 +41,8 @@ pub(super) struct Directory {
     roots: Vec<u32>,
     pub(super) band_count: u32,
     band_bits: u32,
+    /// The lowest `band_bits` bits.
+    value_mask: u64,
     /// Each agent's index version: the last batch that it handled. Empty if the index never changes or is not used.
     versions: Vec<u32>,
     /// The number of batches of changes sent.
@@ -64,6 +75,7 @@ impl Directory {
             roots: vec![0; if band_bits <= ROOT_BITS_MAX { (band_count as usize) << band_bits } else { 0 }],
             band_count,
             band_bits,
+            value_mask: u64::MAX >> (Signature::BITS - band_bits),
             ..Directory::default()
         }
     }
@@ -72,7 +84,7 @@ impl Directory {
     #[inline(always)]
     pub(super) fn bucket(&mut self, signature: Signature, band: u32) -> usize {
         let mut bucket = self.root(signature, band);
-        while self.buckets[bucket].split_in_batch.is_some() {
+        while self.has_splits && self.buckets[bucket].split_in_batch.is_some() {
             bucket = self.bucket_at(signature, band, self.buckets[bucket].depth + 1);
         }
         bucket
@@ -86,16 +98,41 @@ impl Directory {
             .map(|bucket| bucket as usize)
     }
 
-    /// The queue in `packets` in which `holder` stores the outcomes of a bucket; `None` if it does not hold the bucket.
-    #[inline]
-    pub(super) fn queue(&self, bucket: usize, holder: AgentId) -> Option<usize> {
-        Some(bucket * self.holder_count + self.buckets[bucket].holders.position(holder)?)
+    #[inline(always)]
+    pub(super) fn owner(&self, bucket: usize) -> AgentId {
+        self.holders[bucket * self.holder_count]
     }
 
-    /// Hints that a message is about to be sent to a holder of a bucket.
+    pub(super) fn holders(&self, bucket: usize) -> Holders<'_> {
+        Holders(&self.holders[bucket * self.holder_count..][..self.holder_count])
+    }
+
+    /// The queue in `packets` in which `holder` stores the outcomes of a bucket; `None` if it does not hold the bucket.
     #[inline(always)]
-    pub(super) fn prefetch_queues(&self, bucket: usize) {
-        (0..self.holder_count).for_each(|holder| self.packets.prefetch(bucket * self.holder_count + holder));
+    pub(super) fn queue(&self, bucket: usize, holder: AgentId) -> Option<usize> {
+        let first = bucket * self.holder_count;
+        match self.holders[first] == holder {
+            true => Some(first),
+            false if self.holder_count == 1 => None,
+            false => self.replica_queue(bucket, holder),
+        }
+    }
+
+    #[inline(never)]
+    fn replica_queue(&self, bucket: usize, holder: AgentId) -> Option<usize> {
+        Some(bucket * self.holder_count + self.holders(bucket).0.iter().position(|other| *other == holder)?)
+    }
+
+    /// The next hop of the DHT from `at` toward any holder of a bucket. `draw` chooses among those that `at` knows.
+    pub(super) fn hop_to_any(&mut self, at: AgentId, bucket: usize, draw: u64) -> AgentId {
+        let holders = Holders(&self.holders[bucket * self.holder_count..][..self.holder_count]);
+        self.overlay.hop_to_any(at, self.buckets[bucket].key, holders, draw)
+    }
+
+    /// Hints that a message is about to be sent to the owner of a bucket.
+    #[inline(always)]
+    pub(super) fn prefetch_queue(&self, bucket: usize) {
+        self.packets.prefetch(bucket * self.holder_count);
     }
 
     /// Whether an agent's index can be out of date.
@@ -108,7 +145,8 @@ impl Directory {
     pub(super) fn owner_known_to(&mut self, sender: AgentId, signature: Signature, band: u32) -> AgentId {
         let version = self.version(sender);
         let bucket = self.bucket_known_in(version, signature, band);
-        if bucket.owner_changed_in_batch <= version { bucket.holders.owner } else { bucket.owner_before }
+        let Bucket { owner_changed_in_batch, owner_before, .. } = self.buckets[bucket];
+        if owner_changed_in_batch <= version { self.owner(bucket) } else { owner_before }
     }
 
     /// A holder of a signature's bucket in `band`, according to the index of `sender`. `draw` chooses among the
@@ -122,19 +160,19 @@ impl Directory {
     ) -> AgentId {
         let version = self.version(sender);
         let bucket = self.bucket_known_in(version, signature, band);
-        if bucket.holders_changed_in_batch <= version {
-            return bucket.holders.drawn(draw);
+        if self.buckets[bucket].holders_changed_in_batch <= version {
+            return self.holders(bucket).drawn(draw);
         }
         self.owner_known_to(sender, signature, band)
     }
 
     /// A signature's bucket in `band`, according to the given version of the index.
-    fn bucket_known_in(&mut self, version: u32, signature: Signature, band: u32) -> &Bucket {
+    fn bucket_known_in(&mut self, version: u32, signature: Signature, band: u32) -> usize {
         let mut bucket = self.root(signature, band);
         while self.buckets[bucket].split_in_batch.is_some_and(|batch| batch <= version) {
             bucket = self.bucket_at(signature, band, self.buckets[bucket].depth + 1);
         }
-        &self.buckets[bucket]
+        bucket
     }
 
     /// The last batch that `agent` has handled.
@@ -154,31 +192,32 @@ impl Directory {
     }
 
     /// Moves every bucket to its new holders after the overlay changes. New holders get the contents from the first
-    /// remaining holder. If no holder remains, the contents are lost. Returns the number of bytes that former holders
-    /// drop.
+    /// remaining holder. If no holder remains, the contents are lost. A new owner starts without subscriptions.
+    /// Returns the number of bytes that former holders drop.
     pub(super) fn move_buckets(&mut self, hand_overs: &mut Vec<HandOver>) -> u32 {
         let Directory { overlay, packets, agents, holder_count, batch, change_count, .. } = self;
         let mut lost_bytes = 0;
-        for (index, bucket) in self.buckets.iter_mut().enumerate() {
+        let all = self.buckets.iter_mut().zip(self.holders.chunks_mut(*holder_count));
+        for (index, (bucket, before)) in all.enumerate() {
             overlay.holders(bucket.key, *holder_count, agents);
-            if bucket.holders.are(agents) {
+            if before == agents {
                 continue;
             }
             let next_batch = *batch + 1;
-            if agents[0] != bucket.holders.owner {
-                bucket.owner_before = bucket.holders.owner;
+            if agents[0] != before[0] {
+                bucket.owner_before = before[0];
                 bucket.owner_changed_in_batch = next_batch;
+                self.subscriptions[index] = Subscriptions::new(agents[0]);
             }
             bucket.holders_changed_in_batch = next_batch;
-            let source = agents.iter().find(|agent| bucket.holders.has(**agent));
-            let newcomers = agents.iter().filter(|agent| !bucket.holders.has(**agent));
+            let source = agents.iter().find(|agent| before.contains(agent));
+            let newcomers = agents.iter().filter(|agent| !before.contains(agent));
             // Without a new holder, the changed order counts as one change.
             *change_count += newcomers.clone().count().max(1) as u32;
             if let Some(from) = source {
                 hand_overs.extend(newcomers.map(|to| HandOver { bucket: index, from: *from, to: *to }));
             }
-            lost_bytes += move_packets(packets, index * *holder_count, &bucket.holders, agents);
-            bucket.move_to(agents);
+            lost_bytes += move_packets(packets, index * *holder_count, before, agents);
         }
         lost_bytes
     }
@@ -189,31 +228,34 @@ impl Directory {
         let mut lost_bytes = 0;
         for (index, bucket) in self.buckets.iter_mut().enumerate() {
             let can_split = self.band_bits + bucket.depth < Signature::BITS;
-            if bucket.load > load_max && can_split && bucket.split_in_batch.is_none() {
+            if self.loads[index] > load_max && can_split && bucket.split_in_batch.is_none() {
                 bucket.split_in_batch = Some(self.batch + 1);
                 self.change_count += 2;
-                bucket.subscriptions = Subscriptions::new(bucket.holders.owner);
+                self.has_splits = true;
+                self.subscriptions[index] = Subscriptions::new(self.holders[index * self.holder_count]);
                 let queues = index * self.holder_count..(index + 1) * self.holder_count;
                 lost_bytes += queues.map(|queue| self.packets.clear(queue)).sum::<u32>();
             }
-            bucket.load = 0;
         }
+        self.loads.fill(0);
         lost_bytes
     }
 
     /// The bucket of a signature in a band before any split.
     #[inline(always)]
     fn root(&mut self, signature: Signature, band: u32) -> usize {
-        if self.roots.is_empty() {
-            return self.bucket_at(signature, band, 0);
+        let value = signature.bits() >> (band * self.band_bits) & self.value_mask;
+        let index = ((band as usize) << (self.band_bits % u32::BITS)) | value as usize;
+        match self.roots.get(index) {
+            Some(root) if *root > 0 => *root as usize - 1,
+            _ => self.find_root(signature, band, index),
         }
-        let value = signature.bits() >> (band * self.band_bits) & ((1 << self.band_bits) - 1);
-        let index = (band as usize) << self.band_bits | value as usize;
-        if let Some(bucket) = self.roots[index].checked_sub(1) {
-            return bucket as usize;
-        }
+    }
+
+    #[inline(never)]
+    fn find_root(&mut self, signature: Signature, band: u32, index: usize) -> usize {
         let bucket = self.bucket_at(signature, band, 0);
-        self.roots[index] = bucket as u32 + 1;
+        self.roots.get_mut(index).into_iter().for_each(|root| *root = bucket as u32 + 1);
         bucket
     }
 
@@ -224,8 +266,10 @@ impl Directory {
         let Directory { overlay, buckets, packets, table, holder_count, agents, .. } = self;
         let index = table.get_or_insert_with(key, || {
             overlay.holders(key, *holder_count, agents);
-            let holders = Holders { owner: agents[0], others: agents[1..].to_vec() };
-            buckets.push(Bucket::new(key, band, depth, holders, overlay.predecessor_id(agents[0])));
+            buckets.push(Bucket::new(key, band, depth, agents[0], overlay.predecessor_id(agents[0])));
+            self.holders.extend_from_slice(agents);
+            self.loads.push(0);
+            self.subscriptions.push(Subscriptions::new(agents[0]));
             packets.add_queues(*holder_count);
             buckets.len() as u32 - 1
         });
@@ -240,10 +284,10 @@ impl Directory {
     }
 }
 
-/// Rearranges the queues of a bucket, which begin at `first`, from the order of `before` into that of `after`. Former
-/// holders drop their outcomes, and new holders start empty. Returns the number of bytes dropped.
-fn move_packets(packets: &mut PacketQueues, first: usize, before: &Holders, after: &[AgentId]) -> u32 {
-    let mut holders = [&[before.owner], &before.others[..]].concat();
+/// Rearranges the queues of a bucket, which begin at `first`, from the order of `holders` into that of `after`, and
+/// updates `holders`. Former holders drop their outcomes, and new holders start empty. Returns the number of bytes
+/// dropped.
+fn move_packets(packets: &mut PacketQueues, first: usize, holders: &mut [AgentId], after: &[AgentId]) -> u32 {
     for (position, agent) in after.iter().enumerate() {
         if let Some(from) = holders.iter().position(|holder| holder == agent) {
             holders.swap(position, from);
@@ -251,5 +295,7 @@ fn move_packets(packets: &mut PacketQueues, first: usize, before: &Holders, afte
         }
     }
     let replaced = (0..after.len()).filter(|position| holders[*position] != after[*position]);
-    replaced.map(|position| packets.clear(first + position)).sum()
+    let dropped_bytes = replaced.map(|position| packets.clear(first + position)).sum();
+    holders.copy_from_slice(after);
+    dropped_bytes
 }

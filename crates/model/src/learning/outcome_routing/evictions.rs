@@ -30,7 +30,8 @@ impl OutcomeRouting {
     /// Reports `task` if its pulls have found nothing, but would have with larger buckets.
     pub(super) fn check_evictions<P: Ports>(&self, task: TaskId, fabric: &mut Fabric<P>) {
         let (problem, now_ns) = (fabric.task(task).work.problem, fabric.now().as_ns());
-        let Some(group) = self.group(problem, fabric).filter(|_| !fabric.has_match(task)) else { return };
+        let is_unmatched = |_: &u64| fabric.is_measuring() && !fabric.has_match(task);
+        let Some(group) = self.group(problem, fabric).filter(is_unmatched) else { return };
         let neighbor_count = u64::from(self.matcher.radius().is_some());
         let is_lost = (group.saturating_sub(neighbor_count)..=group + neighbor_count).any(|group| {
             let latest =
@@ -52,8 +53,7 @@ impl OutcomeRouting {
         (0..directory.band_count).any(|band| {
             let [bucket, other] = addresses.map(|address| directory.existing_bucket(address, band));
             let shared = bucket.filter(|_| bucket == other);
-            let queue =
-                shared.and_then(|bucket| directory.queue(bucket, directory.buckets[bucket].holders.owner));
+            let queue = shared.and_then(|bucket| directory.queue(bucket, directory.owner(bucket)));
             queue.is_some_and(|queue| {
                 packets.len(queue) == self.matcher.policy.capacity
                     && packets

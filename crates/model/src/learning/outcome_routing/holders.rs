@@ -4,41 +4,21 @@ use ceiling_core::random::below;
 
 use crate::swarm::AgentId;
 
-/// The agents that store one bucket.
-#[derive(Clone, Debug)]
-pub(super) struct Holders {
-    /// The rendezvous agent, which owns the bucket's key.
-    pub(super) owner: AgentId,
-    /// The replicas, in overlay order after the owner.
-    pub(super) others: Vec<AgentId>,
-}
+/// The agents that store one bucket: its owner, which is the rendezvous agent, and then the replicas in overlay order.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Holders<'a>(pub(super) &'a [AgentId]);
 
-impl Holders {
-    #[inline]
-    pub(super) fn has(&self, agent: AgentId) -> bool {
-        agent == self.owner || self.others.contains(&agent)
+impl Holders<'_> {
+    pub(super) fn owner(self) -> AgentId {
+        self.0[0]
     }
 
-    /// 0 for the owner, and 1 or more for a replica.
-    #[inline(always)]
-    pub(super) fn position(&self, agent: AgentId) -> Option<usize> {
-        if agent == self.owner {
-            Some(0)
-        } else {
-            Some(1 + self.others.iter().position(|other| *other == agent)?)
-        }
-    }
-
-    /// Whether the holders are exactly `agents`, in the same order.
-    pub(super) fn are(&self, agents: &[AgentId]) -> bool {
-        agents[0] == self.owner && agents[1..] == self.others
+    pub(super) fn has(self, agent: AgentId) -> bool {
+        self.0.contains(&agent)
     }
 
     /// A uniformly random holder, chosen by `draw`.
-    pub(super) fn drawn(&self, draw: u64) -> AgentId {
-        match below(draw, 1 + self.others.len() as u64) as usize {
-            0 => self.owner,
-            index => self.others[index - 1],
-        }
+    pub(super) fn drawn(self, draw: u64) -> AgentId {
+        self.0[below(draw, self.0.len() as u64) as usize]
     }
 }

@@ -51,11 +51,11 @@ impl Overlay {
         chord::predecessor(&self.ids, self.ids.rank(agent))
     }
 
-    /// The next hop from `at` toward the owner of `bucket`. `at` must not be the owner.
+    /// The next hop from `at` toward the `owner` of `bucket`. `at` must not be the owner.
     #[inline(always)]
-    pub(super) fn hop_to_bucket(&mut self, at: AgentId, bucket: &Bucket) -> AgentId {
+    pub(super) fn hop_to_bucket(&mut self, at: AgentId, bucket: &Bucket, owner: AgentId) -> AgentId {
         let stored = self.fingers.get(at.index()).and_then(|fingers| fingers.next_hop(bucket.predecessor_id));
-        stored.unwrap_or_else(|| self.next_hop(at, bucket.key, bucket.holders.owner))
+        stored.unwrap_or_else(|| self.next_hop(at, bucket.key, owner))
     }
 
     /// The agent that owns `key`.
@@ -106,10 +106,10 @@ impl Overlay {
     /// The next hop from `at`, which is not a holder, toward any of the `holders` of `key`. With Chord, the owner's
     /// predecessor knows all holders, because they are its successors. With Kademlia, an agent knows the holders that
     /// are among its contacts. `draw` chooses among the known holders.
-    pub(super) fn hop_to_any(&mut self, at: AgentId, key: u64, holders: &Holders, draw: u64) -> AgentId {
-        let next = self.next_hop(at, key, holders.owner);
+    pub(super) fn hop_to_any(&mut self, at: AgentId, key: u64, holders: Holders<'_>, draw: u64) -> AgentId {
+        let next = self.next_hop(at, key, holders.owner());
         match self.dht {
-            Dht::Chord if next == holders.owner => holders.drawn(draw),
+            Dht::Chord if next == holders.owner() => holders.drawn(draw),
             Dht::Chord => next,
             Dht::Kademlia => {
                 let Overlay { ids, ranks, .. } = self;

@@ -37,7 +37,7 @@ impl OutcomeRouting {
         let Payload { address, agent, packet, .. } = payload;
         let bytes = packet.as_ref().map_or(self.request_bytes, Packet::bytes);
         let kind = if packet.is_some() { PUBLISH } else { SUBSCRIBE };
-        let count = self.remote_band_count(address, |holders| holders.owner == agent);
+        let count = self.remote_band_count(address, |directory, bucket| directory.owner(bucket) == agent);
         let payload = self.payloads.insert(payload);
         let job = Message { tag: tag(payload, 0), ..self.message(agent, agent, bytes, kind) };
         let demand = Self::sending(bytes, count, fabric);
@@ -59,7 +59,8 @@ impl OutcomeRouting {
         let address = self.payloads.get(payload).address;
         for band in 0..self.directory.band_count {
             let message = Message { tag: tag(payload, band), ..job };
-            match self.first_hop(agent, address, band) {
+            let bucket = self.directory.bucket(address, band);
+            match self.first_hop(agent, bucket, address) {
                 Some(next) => {
                     self.payloads.add_references(payload, 1);
                     self.reply_expendable(Message { to: next.inbox(), ..message }, fabric);
@@ -71,6 +72,7 @@ impl OutcomeRouting {
     }
 
     /// Handles a publish or subscription by the bucket's own owner, which only needs to send replicas and pushes.
+    #[inline(never)]
     fn deliver_locally<P: Ports>(&mut self, agent: AgentId, message: Message, fabric: &mut Fabric<P>) {
         let ((payload, _), bucket) = (payload_and_band(message.tag), self.bucket_of(&message));
         self.payloads.add_references(payload, 1);
@@ -92,6 +94,7 @@ impl OutcomeRouting {
 
     /// CPU time for the messages that a publish causes: replicas and pushes at the owner, or one forward at any other
     /// hop. A replica causes none.
+    #[inline(never)]
     pub(super) fn publish_demand<P: Ports>(
         &mut self,
         message: &Message,
@@ -105,18 +108,16 @@ impl OutcomeRouting {
             self.directory.overlay.prefetch(agent_at(message));
             return Self::sending(message.bytes, 1, fabric);
         }
-        let packet = self.payloads.get(payload_and_band(message.tag).0).packet;
-        let packet = packet.expect("a publish message has a packet");
-        if let Some(queue) = self.directory.queue(bucket, agent_at(message)) {
-            self.directory.packets.prefetch_end(queue);
-        }
-        let push_count = self.push_count(bucket, &packet, fabric);
-        Self::sending(message.bytes, push_count + self.copy_count(bucket), fabric)
+        self.directory.packets.prefetch_end(bucket * self.directory.holder_count);
+        let push_count = if self.pushes() { self.push_count(bucket, message, fabric) } else { 0 };
+        Self::sending(message.bytes, push_count + self.copy_count(), fabric)
     }
 
-    /// The number of push messages that a bucket's owner sends for `packet`.
-    fn push_count<P: Ports>(&mut self, bucket: usize, packet: &Packet, fabric: &Fabric<P>) -> usize {
-        let subscriptions = &mut self.directory.buckets[bucket].subscriptions;
+    /// The number of push messages that a bucket's owner sends for a publish.
+    fn push_count<P: Ports>(&mut self, bucket: usize, message: &Message, fabric: &Fabric<P>) -> usize {
+        let packet = self.payloads.get(payload_and_band(message.tag).0).packet;
+        let packet = &packet.expect("a publish message has a packet");
+        let subscriptions = &mut self.directory.subscriptions[bucket];
         subscriptions.expire(fabric.now());
         // Counting is enough unless the owner, which needs no message, could be among the receivers.
         if !subscriptions.has_owner() {
@@ -126,6 +127,7 @@ impl OutcomeRouting {
         self.receivers.agents.len()
     }
 
+    #[inline(never)]
     pub(super) fn on_publish_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         if is_among_holders(message.tag) {
             return self.on_copy_handled(message, fabric);
@@ -139,20 +141,28 @@ impl OutcomeRouting {
         let (payload, _) = payload_and_band(message.tag);
         if let Some(packet) = self.store_at(bucket, agent_at(&message), message, fabric) {
             self.send_copies_with_job(bucket, message, fabric);
-            if self.choose_receivers(bucket, &packet, fabric) {
-                fabric.learn(agent_at(&message), &packet);
-            }
-            self.payloads.add_references(payload, self.receivers.agents.len() as u32);
-            self.receivers.agents.iter().for_each(|receiver| fabric.prefetch_memory(*receiver));
-            for receiver in &self.receivers.agents {
-                let push = self.message(agent_at(&message), *receiver, message.bytes, PUSH);
-                self.reply_expendable(Message { tag: message.tag, ..push }, fabric);
-            }
-            if let Some(memories) = fabric.memories() {
-                self.receivers.agents.iter().for_each(|receiver| memories.prefetch_end(receiver.index()));
+            if self.pushes() {
+                self.push(bucket, &packet, message, fabric);
             }
         }
         self.payloads.release(payload);
+    }
+
+    /// Pushes the packet of a publish that the owner has just handled. That job included the CPU time for sending.
+    #[inline(never)]
+    fn push<P: Ports>(&mut self, bucket: usize, packet: &Packet, message: Message, fabric: &mut Fabric<P>) {
+        if self.choose_receivers(bucket, packet, fabric) {
+            fabric.learn(agent_at(&message), packet);
+        }
+        self.payloads.add_references(payload_and_band(message.tag).0, self.receivers.agents.len() as u32);
+        self.receivers.agents.iter().for_each(|receiver| fabric.prefetch_memory(*receiver));
+        for receiver in &self.receivers.agents {
+            let push = self.message(agent_at(&message), *receiver, message.bytes, PUSH);
+            self.reply_expendable(Message { tag: message.tag, ..push }, fabric);
+        }
+        if let Some(memories) = fabric.memories() {
+            self.receivers.agents.iter().for_each(|receiver| memories.prefetch_end(receiver.index()));
+        }
     }
 
     pub(super) fn on_subscribe_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
@@ -168,6 +178,7 @@ impl OutcomeRouting {
         self.subscribe_at(bucket, message, fabric);
     }
 
+    #[inline(never)]
     pub(super) fn on_push_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let (payload, _) = payload_and_band(message.tag);
         let packet = self.payloads.get(payload).packet.as_ref().expect("a push message has a packet");
@@ -176,6 +187,7 @@ impl OutcomeRouting {
     }
 
     /// Stores an outcome at a holder of a bucket. Returns the packet, or `None` if it is a duplicate.
+    #[inline(always)]
     pub(super) fn store_at<P: Ports>(
         &mut self,
         bucket: usize,
@@ -184,7 +196,7 @@ impl OutcomeRouting {
         fabric: &mut Fabric<P>,
     ) -> Option<Packet> {
         let packet = self.payloads.get(payload_and_band(message.tag).0).packet?;
-        self.directory.buckets[bucket].load += u32::from(!is_among_holders(message.tag));
+        self.directory.loads[bucket] += u32::from(!is_among_holders(message.tag));
         let queue = self.directory.queue(bucket, holder)?;
         match self.directory.packets.store(queue, &packet) {
             Stored::Copy => return None,
@@ -215,7 +227,7 @@ impl OutcomeRouting {
         if self.pushes() {
             let expires_at = fabric.now() + self.parameters.lease;
             let count_max = self.parameters.bucket_subscribers as usize;
-            self.directory.buckets[bucket].subscriptions.add(agent, signature, expires_at, count_max);
+            self.directory.subscriptions[bucket].add(agent, signature, expires_at, count_max);
         }
     }
 
@@ -227,11 +239,12 @@ impl OutcomeRouting {
             return false;
         }
         let fanout = self.parameters.fanout as usize;
-        let bucket = &mut self.directory.buckets[bucket];
-        bucket.subscriptions.expire(fabric.now());
-        self.receivers.choose(&bucket.subscriptions, packet, bucket.key, fanout);
+        let (key, owner) = (self.directory.buckets[bucket].key, self.directory.owner(bucket));
+        let subscriptions = &mut self.directory.subscriptions[bucket];
+        subscriptions.expire(fabric.now());
+        self.receivers.choose(subscriptions, packet, key, fanout);
         let chosen_count = self.receivers.agents.len();
-        self.receivers.agents.retain(|receiver| *receiver != bucket.holders.owner);
+        self.receivers.agents.retain(|receiver| *receiver != owner);
         self.receivers.agents.len() < chosen_count
     }
 }

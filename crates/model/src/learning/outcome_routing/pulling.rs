@@ -1,4 +1,6 @@
 //! Pulls: before running a step, an agent queries one holder of each band's bucket.
+//!
+//! The tag of a pull is its bucket, and the tag of an answer is its index among the answers in flight.
 
 use ceiling_core::internal::Stream;
 use ceiling_core::kernel::SimDuration;
@@ -6,7 +8,7 @@ use ceiling_core::quantities::Share;
 
 use super::{ANSWER, OutcomeRouting, PULL, agent_at};
 use crate::learning::search_cost;
-use crate::swarm::{AgentId, Fabric, Message, Party, Ports, Readiness, Tag, TaskId};
+use crate::swarm::{AgentId, Fabric, Message, Party, Ports, Problem, Readiness, Tag, TaskId};
 
 impl OutcomeRouting {
     /// Queues the job in which `agent` sends the pulls of all bands for `task`.
@@ -17,7 +19,8 @@ impl OutcomeRouting {
         fabric: &mut Fabric<P>,
     ) -> Readiness {
         let address = self.address(fabric.task(task).work.problem, fabric);
-        let count = self.remote_band_count(address, |holders| holders.has(agent));
+        let count =
+            self.remote_band_count(address, |directory, bucket| directory.queue(bucket, agent).is_some());
         let mut demand = Self::sending(self.request_bytes, count, fabric);
         let depends_on_size = self.parameters.growth.is_some() || !fabric.scan_demand(1).is_zero();
         if depends_on_size && count < self.directory.band_count as usize {
@@ -51,14 +54,15 @@ impl OutcomeRouting {
         let key = fabric.task(task).work.key;
         let mut is_waiting = false;
         for band in 0..self.directory.band_count {
-            let Some(next) = self.first_pull_hop(agent, address, band, key) else {
-                self.look_up_locally(agent, task, band, fabric);
+            let bucket = self.directory.bucket(address, band);
+            let Some(next) = self.first_pull_hop(agent, bucket, address, key) else {
+                self.look_up_locally(agent, task, bucket, fabric);
                 continue;
             };
             let branch = fabric.fork(task);
             let (from, to) = (Party::Station(agent.inbox()), next.inbox());
             let pull = Message::new(from, to, branch, self.request_bytes, PULL);
-            fabric.reply(Message { tag: Tag(band), ..pull });
+            fabric.reply(Message { tag: Tag(bucket as u32), ..pull });
             is_waiting = true;
         }
         if !is_waiting {
@@ -67,18 +71,27 @@ impl OutcomeRouting {
         is_waiting
     }
 
-    fn look_up_locally<P: Ports>(&mut self, agent: AgentId, task: TaskId, band: u32, fabric: &mut Fabric<P>) {
+    #[inline(never)]
+    fn look_up_locally<P: Ports>(
+        &mut self,
+        agent: AgentId,
+        task: TaskId,
+        bucket: usize,
+        fabric: &mut Fabric<P>,
+    ) {
         let problem = fabric.task(task).work.problem;
-        let bucket = self.directory.bucket(self.address(problem, fabric), band);
+        let queue = self.directory.queue(bucket, agent).expect("only a holder searches a bucket");
         fabric.note_routed(0);
-        let answer = self.answer(bucket, agent, task, fabric);
+        self.directory.loads[bucket] += 1;
+        let answer = self.rank(queue, problem, fabric);
         if let Some(subscription) = self.subscribe_asker(bucket, agent, agent, problem, fabric) {
             fabric.send(subscription, SimDuration::ZERO);
         }
-        self.take_answer(answer, task, fabric);
+        self.answers.offer(answer, task, fabric);
     }
 
     /// CPU time to search the bucket and send the answer, or to forward the pull.
+    #[inline(never)]
     pub(super) fn pull_demand<P: Ports>(&mut self, message: &Message, fabric: &mut Fabric<P>) -> SimDuration {
         let bucket = self.pulled_bucket(message, fabric);
         let Some(queue) = self.directory.queue(bucket, agent_at(message)) else {
@@ -86,22 +99,24 @@ impl OutcomeRouting {
             return Self::sending(message.bytes, 1, fabric);
         };
         self.directory.packets.prefetch_signatures(queue);
-        if self.pushes() {
-            self.directory.buckets[bucket].subscriptions.prefetch_for_adding();
+        let mut demand = Self::sending(0, 1, fabric);
+        if !fabric.costs().cpu_per_kib.is_zero() {
+            demand = Self::sending(self.answer_bytes(queue, fabric.asker(message.task), fabric), 1, fabric);
         }
-        let search = self.search_demand(queue, fabric.asker(message.task), message.tag.0, fabric);
-        let bytes = match fabric.costs().cpu_per_kib.is_zero() {
-            true => 0,
-            // The size is based on the bucket's contents when the search starts. Changes before the answer is sent
-            // (from churn or splits) do not affect the cost.
-            false => self.answer_bytes(bucket, agent_at(message), fabric.asker(message.task), fabric),
-        };
-        let forwarded_count = usize::from(self.forwards_subscription(bucket, agent_at(message)));
-        search + Self::sending(bytes, 1, fabric) + Self::sending(self.request_bytes, forwarded_count, fabric)
+        if !self.is_search_free {
+            let band = self.directory.buckets[bucket].band;
+            demand += self.search_demand(queue, fabric.asker(message.task), band, fabric);
+        }
+        if self.pushes() {
+            self.directory.subscriptions[bucket].prefetch_for_adding();
+            demand +=
+                Self::sending(self.request_bytes, usize::from(!self.is_at_owner(message, bucket)), fabric);
+        }
+        demand
     }
 
     /// CPU time to search the packets in `queue` for `task`.
-    #[inline]
+    #[inline(never)]
     fn search_demand<P: Ports>(
         &self,
         queue: usize,
@@ -118,19 +133,18 @@ impl OutcomeRouting {
     /// The bucket that a pull is for.
     #[inline(always)]
     fn pulled_bucket<P: Ports>(&mut self, pull: &Message, fabric: &Fabric<P>) -> usize {
+        if !self.directory.has_splits {
+            return pull.tag.0 as usize;
+        }
         let address = self.address(fabric.task(fabric.asker(pull.task)).work.problem, fabric);
-        self.directory.bucket(address, pull.tag.0)
+        self.directory.bucket(address, self.directory.buckets[pull.tag.0 as usize].band)
     }
 
-    fn answer_bytes<P: Ports>(
-        &mut self,
-        bucket: usize,
-        holder: AgentId,
-        task: TaskId,
-        fabric: &Fabric<P>,
-    ) -> u32 {
-        let answer = self.rank(bucket, holder, task, fabric);
-        let found = answer.map_or(0, |answer| {
+    /// The size of the answer for `task`, by the bucket's contents when the search starts. Changes before the answer is
+    /// sent (from churn or splits) do not affect its cost.
+    #[inline(never)]
+    fn answer_bytes<P: Ports>(&mut self, queue: usize, task: TaskId, fabric: &Fabric<P>) -> u32 {
+        let found = self.rank(queue, fabric.task(task).work.problem, fabric).map_or(0, |answer| {
             let bytes = self.answers.bytes(answer);
             self.answers.remove(answer);
             bytes
@@ -138,18 +152,22 @@ impl OutcomeRouting {
         self.request_bytes.saturating_add(found)
     }
 
+    #[inline(never)]
     pub(super) fn on_pull_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
-        let (bucket, task) = (self.pulled_bucket(&message, fabric), fabric.asker(message.task));
-        if !self.directory.buckets[bucket].holders.has(agent_at(&message)) {
-            let next = self.pull_hop(agent_at(&message), bucket, message.tag.0, fabric.task(task).work.key);
+        let (bucket, holder) = (self.pulled_bucket(&message, fabric), agent_at(&message));
+        let task = |fabric: &Fabric<P>| fabric.asker(message.task);
+        let Some(queue) = self.directory.queue(bucket, holder) else {
+            let next = self.pull_hop(holder, bucket, || fabric.task(task(fabric)).work.key);
             return self.forward(message, next, fabric);
-        }
+        };
         fabric.note_routed(message.hop_count + 1);
-        let agent = fabric.task(task).agent().expect("a task that pulls has an agent");
-        let holder = agent_at(&message);
-        let answer = self.answer(bucket, holder, task, fabric);
-        let problem = fabric.task(task).work.problem;
-        if let Some(subscription) = self.subscribe_asker(bucket, holder, agent, problem, fabric) {
+        let state = fabric.task(task(fabric));
+        let (agent, problem) = (state.agent().expect("a task that pulls has an agent"), state.work.problem);
+        self.directory.loads[bucket] += 1;
+        let answer = self.rank(queue, problem, fabric);
+        if self.pushes()
+            && let Some(subscription) = self.subscribe_asker(bucket, holder, agent, problem, fabric)
+        {
             fabric.reply(subscription);
         }
         let found = answer.map_or(0, |answer| self.answers.bytes(answer));
@@ -164,6 +182,7 @@ impl OutcomeRouting {
         });
     }
 
+    #[inline(never)]
     pub(super) fn on_answer_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let task = fabric.asker(message.task);
         debug_assert_eq!(
@@ -171,51 +190,18 @@ impl OutcomeRouting {
             Some(agent_at(&message)),
             "an answer is sent to the agent that pulled"
         );
-        self.take_answer(message.tag.get(), task, fabric);
+        self.answers.offer(message.tag.get(), task, fabric);
         if fabric.join(message.task) {
             self.check_evictions(task, fabric);
             fabric.queue_decision(task);
         }
     }
 
-    /// Answers a pull at `holder`, and adds it to the bucket's load.
-    fn answer<P: Ports>(
-        &mut self,
-        bucket: usize,
-        holder: AgentId,
-        task: TaskId,
-        fabric: &Fabric<P>,
-    ) -> Option<u32> {
-        self.directory.buckets[bucket].load += 1;
-        self.rank(bucket, holder, task, fabric)
-    }
-
-    /// Ranks the outcomes at `holder` for `task`. Returns the index of the answer, or `None` if nothing matches.
-    fn rank<P: Ports>(
-        &mut self,
-        bucket: usize,
-        holder: AgentId,
-        task: TaskId,
-        fabric: &Fabric<P>,
-    ) -> Option<u32> {
-        let problem = fabric.task(task).work.problem;
-        let (index, ranking) = self.answers.insert(self.matcher.policy.top_k);
-        let queue = self.directory.queue(bucket, holder).expect("only a holder searches a bucket");
-        self.directory.packets.for_each_near(queue, problem, |packet| {
-            self.matcher.consider(ranking, packet, problem, fabric.now().as_ns());
-        });
-        if ranking.is_empty() {
-            self.answers.remove(index);
-            return None;
-        }
-        Some(index)
-    }
-
-    fn take_answer<P: Ports>(&mut self, answer: Option<u32>, task: TaskId, fabric: &mut Fabric<P>) {
-        let Some(answer) = answer else { return };
-        for (_, packet) in self.answers.get(answer).iter() {
-            fabric.offer(task, packet);
-        }
-        self.answers.remove(answer);
+    /// Ranks the outcomes in `queue` for `problem`. Returns the index of the answer, or `None` if nothing matches.
+    #[inline(always)]
+    fn rank<P: Ports>(&mut self, queue: usize, problem: Problem, fabric: &Fabric<P>) -> Option<u32> {
+        self.answers.insert(self.matcher.policy.top_k, |ranking| {
+            self.directory.packets.rank(queue, problem, fabric.now(), ranking);
+        })
     }
 }

@@ -19,10 +19,11 @@ use crate::swarm::{AgentId, Fabric, Message, Ports, Problem};
 
 impl OutcomeRouting {
     /// The number of copies of each packet that a bucket's owner sends.
-    pub(super) fn copy_count(&self, bucket: usize) -> usize {
+    #[inline]
+    pub(super) fn copy_count(&self) -> usize {
         match self.parameters.bucket_packets {
             0 => 0,
-            _ => self.directory.buckets[bucket].holders.others.len(),
+            _ => self.directory.holder_count - 1,
         }
     }
 
@@ -34,7 +35,7 @@ impl OutcomeRouting {
         fabric: &mut Fabric<P>,
     ) {
         let owner = agent_at(&message);
-        for index in 0..self.copy_count(bucket) {
+        for index in 0..self.copy_count() {
             let copy = self.copy_to(bucket, index, owner, message);
             fabric.reply(copy);
         }
@@ -48,68 +49,74 @@ impl OutcomeRouting {
         message: Message,
         fabric: &mut Fabric<P>,
     ) {
-        for index in 0..self.copy_count(bucket) {
+        for index in 0..self.copy_count() {
             let copy = self.copy_to(bucket, index, owner, message);
             fabric.send(copy, SimDuration::ZERO);
         }
     }
 
     fn copy_to(&mut self, bucket: usize, index: usize, owner: AgentId, message: Message) -> Message {
-        let other = self.directory.buckets[bucket].holders.others[index];
+        let other = self.directory.holders(bucket).0[1 + index];
         self.payloads.add_references(payload_and_band(message.tag).0, 1);
         let copy = self.message(owner, other, message.bytes, PUBLISH);
         Message { tag: among_holders(message.tag), is_expendable: self.is_at_most_once(), ..copy }
     }
 
     /// Stores a copy, if its receiver still holds the bucket.
+    #[inline(never)]
     pub(super) fn on_copy_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         let ((payload, _), bucket) = (payload_and_band(message.tag), self.bucket_of(&message));
         self.store_at(bucket, agent_at(&message), message, fabric);
         self.payloads.release(payload);
     }
 
-    /// The first hop of a pull for a signature's bucket, or `None` if `from` holds the bucket. `key` is the task's
-    /// random key.
+    /// The first hop of a pull for a bucket of `address`, or `None` if `from` holds the bucket. `key` is the
+    /// task's random key.
+    #[inline(always)]
     pub(super) fn first_pull_hop(
         &mut self,
         from: AgentId,
-        signature: Signature,
-        band: u32,
+        bucket: usize,
+        address: Signature,
         key: u64,
     ) -> Option<AgentId> {
-        let bucket = self.directory.bucket(signature, band);
-        let holders = &self.directory.buckets[bucket].holders;
-        if holders.others.is_empty() {
-            return self.first_hop(from, signature, band);
+        match self.directory.holder_count {
+            1 => self.first_hop(from, bucket, address),
+            _ => self.first_hop_to_any(from, bucket, address, key),
         }
-        if holders.has(from) {
+    }
+
+    #[inline(never)]
+    fn first_hop_to_any(
+        &mut self,
+        from: AgentId,
+        bucket: usize,
+        address: Signature,
+        key: u64,
+    ) -> Option<AgentId> {
+        if self.directory.holders(bucket).has(from) {
             return None;
         }
         match self.parameters.route {
-            Route::Dht => Some(self.pull_hop(from, bucket, band, key)),
+            Route::Dht => Some(self.pull_hop(from, bucket, || key)),
             Route::Index | Route::Topic => {
+                let band = self.directory.buckets[bucket].band;
                 let draw = Stream::BUCKET_REPLICA.draw_at(key, band);
-                let known = self.directory.holder_known_to(from, signature, band, draw);
+                let known = self.directory.holder_known_to(from, address, band, draw);
                 // A stale index may name the sender itself, which knows that it is no longer a holder.
-                Some(if known == from { self.directory.buckets[bucket].holders.owner } else { known })
+                Some(if known == from { self.directory.owner(bucket) } else { known })
             }
         }
     }
 
-    /// The next hop of a pull from `at`, which does not hold the bucket. `key` is the task's random key.
+    /// The next hop of a pull from `at`, which does not hold the bucket. `key` gives the task's random key.
     #[inline(always)]
-    pub(super) fn pull_hop(&mut self, at: AgentId, bucket: usize, band: u32, key: u64) -> AgentId {
-        if self.directory.buckets[bucket].holders.others.is_empty() || self.parameters.route != Route::Dht {
+    pub(super) fn pull_hop(&mut self, at: AgentId, bucket: usize, key: impl FnOnce() -> u64) -> AgentId {
+        if self.directory.holder_count == 1 || self.parameters.route != Route::Dht {
             return self.hop(at, bucket);
         }
-        let bucket = &self.directory.buckets[bucket];
-        let draw = Stream::BUCKET_REPLICA.draw_at(key, band);
-        self.directory.overlay.hop_to_any(at, bucket.key, &bucket.holders, draw)
-    }
-
-    /// Whether `holder` must forward a pulling agent's subscription to the owner.
-    pub(super) fn forwards_subscription(&self, bucket: usize, holder: AgentId) -> bool {
-        self.pushes() && self.directory.buckets[bucket].holders.owner != holder
+        let draw = Stream::BUCKET_REPLICA.draw_at(key(), self.directory.buckets[bucket].band);
+        self.directory.hop_to_any(at, bucket, draw)
     }
 
     /// Subscribes an agent that pulls from `holder`. Returns the message to send to the owner, if one is needed.
@@ -121,12 +128,12 @@ impl OutcomeRouting {
         problem: Problem,
         fabric: &Fabric<P>,
     ) -> Option<Message> {
-        if !self.forwards_subscription(bucket, holder) {
+        let owner = self.directory.owner(bucket);
+        if !self.pushes() || owner == holder {
             self.add_subscription(bucket, asker, problem.signature, fabric);
             return None;
         }
-        let bucket = &self.directory.buckets[bucket];
-        let (band, owner) = (bucket.band, bucket.holders.owner);
+        let band = self.directory.buckets[bucket].band;
         let (signature, address) = (problem.signature, self.address(problem, fabric));
         let payload = self.payloads.insert(Payload { signature, address, agent: asker, packet: None });
         let message = self.message(holder, owner, self.request_bytes, SUBSCRIBE);

@@ -9,7 +9,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::Rate;
 use ceiling_core::random::{Address, Purpose, below, uniform};
 
-use super::{FINGER, INDEX_UPDATE, JOIN, OutcomeRouting, Route, agent_at};
+use super::{FINGER, INDEX_UPDATE, JOIN, OutcomeRouting, Route, SUBSCRIBE, agent_at};
 use crate::swarm::{AgentId, Fabric, Message, Owner, Party, Ports, Tag, Timer};
 
 /// The state of the churn process.
@@ -28,6 +28,37 @@ const INDEX: u8 = 2;
 const RENEWALS_PER_LEASE: f64 = 2.0;
 
 impl OutcomeRouting {
+    /// CPU time for the messages that a subscription, a join or an index update causes.
+    #[inline(never)]
+    pub(super) fn upkeep_demand<P: Ports>(
+        &mut self,
+        message: &Message,
+        fabric: &mut Fabric<P>,
+    ) -> SimDuration {
+        match message.kind {
+            SUBSCRIBE => {
+                let bucket = self.bucket_of(message);
+                Self::sending(message.bytes, usize::from(!self.is_at_owner(message, bucket)), fabric)
+            }
+            JOIN => self.join_demand(message, fabric),
+            INDEX_UPDATE if message.tag.get().is_some() => {
+                let count = self.children(agent_at(message), fabric.agent_count()).count();
+                Self::sending(message.bytes, count, fabric)
+            }
+            _ => SimDuration::ZERO,
+        }
+    }
+
+    #[inline(never)]
+    pub(super) fn on_upkeep_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
+        match message.kind {
+            SUBSCRIBE => self.on_subscribe_handled(message, fabric),
+            JOIN => self.on_join_handled(message, fabric),
+            INDEX_UPDATE => self.on_index_update_handled(message, fabric),
+            _ => (),
+        }
+    }
+
     /// Starts the timers for churn and index updates.
     pub(super) fn start_upkeep<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         if self.parameters.churn.is_some() {

@@ -1,7 +1,7 @@
 //! The fabric's methods for outcomes and the agents' memories.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_outcome::Signature;
+use ceiling_outcome::{Ranking, Signature};
 
 use super::Fabric;
 use crate::swarm::matcher::Matcher;
@@ -68,6 +68,19 @@ impl<P: Ports> Fabric<P> {
         let progress = self.engine.counters.counts().completed / u64::from(self.agent_count());
         let center = self.engine.workload.interest(agent, index, progress)?;
         Some(self.executor.knowledge.get().map_or(center, |knowledge| knowledge.field_in_view(agent, center)))
+    }
+
+    /// Offers the packets that a search has ranked for the problem of `task`.
+    #[inline]
+    pub(crate) fn offer_all(&mut self, task: TaskId, found: &Ranking<Packet>) {
+        if let Some(knowledge) = self.executor.knowledge.get_mut() {
+            knowledge.offer_all(self.engine.tasks.get_mut(task), found, self.engine.calendar.now());
+        }
+    }
+
+    /// Whether the current instant is in the measurement window.
+    pub(crate) fn is_measuring(&self) -> bool {
+        self.engine.is_measuring()
     }
 
     /// Decides which outcomes apply to a problem.

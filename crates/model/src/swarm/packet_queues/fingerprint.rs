@@ -1,33 +1,56 @@
 //! The 32 bits of a problem by which a search skips the packets that cannot match.
 
 use ceiling_outcome::Signature;
-use multiversion::multiversion;
+use wide::i8x16;
 
 use super::ring::BLOCK_LEN;
 
 /// The fingerprints that may match a problem.
-#[derive(Clone, Copy)]
-pub(super) enum Near {
-    /// The [folded] signatures within `distance_max` bits.
-    Bits { folded: u32, distance_max: u32 },
-    /// The [rounded] positions from `first` to `first + width`.
-    Positions { first: u32, width: u32 },
+pub(super) trait Near: Copy {
+    /// A bit mask of the slots that may match.
+    fn slots(self, fingerprints: &[u32; BLOCK_LEN]) -> u32;
 }
 
-impl Near {
-    #[inline]
-    pub(super) fn around(position: f64, radius: f64) -> Near {
-        let first = rounded((position - radius).max(0.0));
-        Near::Positions { first, width: rounded(position + radius) - first }
-    }
+/// The [folded] signatures within `distance_max` bits.
+#[derive(Clone, Copy)]
+pub(super) struct NearBits {
+    folded: u32,
+    distance_max: i8,
+}
 
-    /// A bit mask of the slots that may match.
+/// The [rounded] positions from `first` to `first + width`.
+#[derive(Clone, Copy)]
+pub(super) struct NearPositions {
+    first: u32,
+    width: u32,
+}
+
+impl NearBits {
     #[inline(always)]
-    pub(super) fn slots(self, fingerprints: &[u32; BLOCK_LEN]) -> u32 {
-        match self {
-            Near::Bits { folded, distance_max } => slots_within(fingerprints, folded, distance_max),
-            Near::Positions { first, width } => slots_between(fingerprints, first, width),
-        }
+    pub(super) fn new(signature: Signature, distance_max: u32) -> Self {
+        NearBits { folded: folded(signature), distance_max: distance_max as i8 }
+    }
+}
+
+impl NearPositions {
+    #[inline(always)]
+    pub(super) fn new(position: f64, radius: f64) -> Self {
+        let first = rounded((position - radius).max(0.0));
+        NearPositions { first, width: rounded(position + radius) - first }
+    }
+}
+
+impl Near for NearBits {
+    #[inline(always)]
+    fn slots(self, fingerprints: &[u32; BLOCK_LEN]) -> u32 {
+        slots_within(fingerprints, self.distance_max, |other| (other ^ self.folded).count_ones())
+    }
+}
+
+impl Near for NearPositions {
+    #[inline(always)]
+    fn slots(self, fingerprints: &[u32; BLOCK_LEN]) -> u32 {
+        slots_within(fingerprints, 0, |other| u32::from(other.wrapping_sub(self.first) > self.width))
     }
 }
 
@@ -43,20 +66,14 @@ pub(super) fn rounded(position: f64) -> u32 {
     (position as f32).to_bits()
 }
 
-#[multiversion(targets("x86_64+avx2+popcnt"))]
-fn slots_within(fingerprints: &[u32; BLOCK_LEN], folded: u32, distance_max: u32) -> u32 {
-    let mut near = 0;
-    for (slot, other) in fingerprints.iter().enumerate() {
-        near |= u32::from((other ^ folded).count_ones() <= distance_max) << slot;
+/// A bit mask of the slots whose `distance`, which is below 128, is at most `distance_max`.
+#[inline(always)]
+fn slots_within(fingerprints: &[u32; BLOCK_LEN], distance_max: i8, distance: impl Fn(u32) -> u32) -> u32 {
+    let mut distances = [0; BLOCK_LEN];
+    for (slot, fingerprint) in distances.iter_mut().zip(fingerprints) {
+        *slot = distance(*fingerprint) as i8;
     }
-    near
-}
-
-#[multiversion(targets("x86_64+avx2+popcnt"))]
-fn slots_between(fingerprints: &[u32; BLOCK_LEN], first: u32, width: u32) -> u32 {
-    let mut near = 0;
-    for (slot, other) in fingerprints.iter().enumerate() {
-        near |= u32::from(other.wrapping_sub(first) <= width) << slot;
-    }
-    near
+    let (halves, _) = distances.as_chunks();
+    let beyond = |half: usize| i8x16::new(halves[half]).simd_gt(i8x16::splat(distance_max)).to_bitmask();
+    !(beyond(0) | beyond(1) << 16)
 }

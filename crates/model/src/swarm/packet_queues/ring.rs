@@ -3,7 +3,6 @@
 use ceiling_core::kernel::{SimTime, prefetch_read, prefetch_whole};
 use wide::i16x8;
 
-use super::fingerprint::Near;
 use super::hash_of;
 use super::table::PacketId;
 use crate::swarm::Packet;
@@ -25,12 +24,12 @@ pub(super) const BLOCK_LEN: usize = 32;
 
 #[derive(Clone, Copy, Debug, Default)]
 #[repr(C, align(64))]
-struct Block {
+pub(super) struct Block {
     /// A hash of each packet's number.
     hashes: [i16; BLOCK_LEN],
     /// The fingerprint of each packet's problem.
-    fingerprints: [u32; BLOCK_LEN],
-    ids: [PacketId; BLOCK_LEN],
+    pub(super) fingerprints: [u32; BLOCK_LEN],
+    pub(super) ids: [PacketId; BLOCK_LEN],
 }
 
 impl Ring {
@@ -104,17 +103,16 @@ impl Ring {
         None
     }
 
-    /// Visits the packets that may match.
+    /// The blocks that have packets, and a bit mask of the used slots in the last of them.
     #[inline(always)]
-    pub(super) fn for_each_near(&self, wanted: Near, mut visit: impl FnMut(PacketId)) {
-        for (start, block) in (0..self.len).step_by(BLOCK_LEN).zip(&self.blocks) {
-            let unused_count = (BLOCK_LEN as u32).saturating_sub(self.len - start);
-            let mut near = wanted.slots(&block.fingerprints) & u32::MAX >> unused_count;
-            while near != 0 {
-                visit(block.ids[near.trailing_zeros() as usize]);
-                near &= near - 1;
-            }
-        }
+    pub(super) fn used_blocks(&self) -> (&[Block], u32) {
+        (&self.blocks[..self.len().div_ceil(BLOCK_LEN)], u32::MAX >> (self.len().wrapping_neg() % BLOCK_LEN))
+    }
+
+    /// All packets, in no particular order.
+    pub(super) fn id_blocks(&self) -> impl Iterator<Item = &[PacketId]> {
+        let starts = (0..self.len()).step_by(BLOCK_LEN);
+        starts.zip(&self.blocks).map(|(start, block)| &block.ids[..BLOCK_LEN.min(self.len() - start)])
     }
 
     /// Hints that a packet will be added soon.

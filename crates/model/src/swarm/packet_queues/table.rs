@@ -26,8 +26,9 @@ pub(super) struct PacketTable {
     packets: Vec<Packet>,
     /// The first distinct lengths of packets. An eviction needs only the length, and so rarely reads the packet.
     lengths: Vec<u32>,
-    /// By hash of a packet's number: the packet that was last added with that hash.
-    recent: Box<[PacketId; RECENT_COUNT]>,
+    /// By hash of a packet's number: the packet that was last added with that hash, with the upper 32 bits of the
+    /// hash, which avoid reading a different packet.
+    recent: Box<[(u32, PacketId); RECENT_COUNT]>,
     /// The slots that the last collection found unused.
     free: Vec<u32>,
     /// The number of slots at which a collection is due, once none is free.
@@ -49,7 +50,7 @@ impl Default for PacketTable {
         PacketTable {
             packets: Vec::new(),
             lengths: Vec::new(),
-            recent: Box::new([NONE; RECENT_COUNT]),
+            recent: Box::new([(0, NONE); RECENT_COUNT]),
             free: Vec::new(),
             len_max: LEN_MIN,
             marks: Vec::new(),
@@ -71,11 +72,13 @@ impl PacketTable {
     /// Returns the id of `packet`, and adds it unless it was added recently. Returns `None` if a collection is due.
     #[inline(always)]
     pub(super) fn add(&mut self, packet: &Packet) -> Option<PacketId> {
-        let hash = (hash_of(packet) >> (u64::BITS - RECENT_BITS)) as usize;
-        if self.packets.get(self.recent[hash].slot()) != Some(packet) {
-            self.recent[hash] = self.add_new(packet)?;
+        let hash = (hash_of(packet) >> u32::BITS) as u32;
+        let index = (hash >> (u32::BITS - RECENT_BITS)) as usize;
+        let (known_hash, known) = self.recent[index];
+        if known_hash != hash || self.packets.get(known.slot()) != Some(packet) {
+            self.recent[index] = (hash, self.add_new(packet)?);
         }
-        Some(self.recent[hash])
+        Some(self.recent[index].1)
     }
 
     fn add_new(&mut self, packet: &Packet) -> Option<PacketId> {
@@ -101,13 +104,21 @@ impl PacketTable {
 
     /// Frees all packets except those in `references`, which come from `queue_count` queues.
     #[cold]
-    pub(super) fn collect(&mut self, references: impl Iterator<Item = PacketId>, queue_count: usize) {
+    pub(super) fn collect<'a>(
+        &mut self,
+        references: impl Iterator<Item = &'a [PacketId]>,
+        queue_count: usize,
+    ) {
         self.marks.clear();
         self.marks.resize(self.packets.len(), false);
-        let reference_count = references.map(|id| self.marks[id.slot()] = true).count();
+        let (marks, mut reference_count) = (&mut self.marks[..], 0);
+        for ids in references {
+            ids.iter().for_each(|id| marks[id.slot()] = true);
+            reference_count += ids.len();
+        }
         let unused = (0..self.marks.len() as u32).rev().filter(|slot| !self.marks[*slot as usize]);
         self.free.extend(unused);
-        self.recent.fill(NONE);
+        self.recent.fill((0, NONE));
         let used_count = self.packets.len() - self.free.len();
         let room = (reference_count / REFERENCES_PER_NEW_PACKET).max(used_count / 4).max(queue_count / 4);
         self.len_max = (used_count + room.max(LEN_MIN)).min(NONE.slot());

@@ -154,12 +154,6 @@ impl Knowledge {
         &mut self.offers[task.offers as usize]
     }
 
-    /// The packets that have been offered for `task`.
-    fn offered(&self, task: &Task) -> impl Iterator<Item = Packet> {
-        let offers = self.offers.get(task.offers as usize);
-        offers.into_iter().flat_map(|ranking| ranking.iter().map(|(_, packet)| *packet))
-    }
-
     /// Whether the agent's memory has a quorum of outcomes for the identical problem, under the agent's current view.
     /// Outcomes that feedback has shown to be useless do not count.
     pub(in crate::swarm) fn is_known(&self, agent: AgentId, problem: Problem, now: SimTime) -> bool {
@@ -180,7 +174,8 @@ impl Knowledge {
 
     /// Whether the agent of `task` has been offered an outcome for it, or remembers one.
     pub(in crate::swarm) fn has_match(&self, task: &Task, now: SimTime) -> bool {
-        let (problem, mut has_match) = (task.work.problem, self.offered(task).next().is_some());
+        let problem = task.work.problem;
+        let mut has_match = self.offers.get(task.offers as usize).is_some_and(|offers| !offers.is_empty());
         if let Some(agent) = task.agent().filter(|_| !has_match) {
             self.memories.queues().for_each_near(agent.index(), problem, |packet| {
                 has_match |= self.matcher.score(packet, problem, now.as_ns()).is_some();
@@ -257,9 +252,7 @@ impl Knowledge {
         // Offered outcomes may have expired while the task was queued.
         let is_believed = |packet: &Packet| !(deceives && packet.originator() == agent);
         ranking.retain(|packet| config.policy.is_alive(packet, now.as_ns()) && is_believed(packet));
-        self.memories.queues().for_each_near(agent.index(), problem, |packet| {
-            self.matcher.consider(ranking, packet, problem, now.as_ns());
-        });
+        self.memories.queues().rank(agent.index(), problem, now, ranking);
         self.candidate_answers.clear();
         // Without a vote, the answers are not compared.
         let answer = |packet: &Packet| match config.aggregation {

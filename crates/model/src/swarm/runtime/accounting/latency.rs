@@ -167,6 +167,7 @@ impl<P: Ports> LatencyAccounts<P> {
     }
 
     /// Closes a branch. Returns whether it was the last of its task, which is then charged with its components.
+    #[inline(always)]
     pub(in crate::swarm) fn join(&mut self, tasks: &mut Tasks, branch: TaskId) -> bool {
         let branch = self.branches.remove(branch);
         let task = tasks.get_mut(branch.parent());
@@ -188,6 +189,7 @@ impl<P: Ports> LatencyAccounts<P> {
         }
     }
 
+    #[inline(never)]
     fn charge_parent(&mut self, tasks: &mut Tasks, branch: &Branch) {
         let mut until = tasks.get(branch.parent()).accounted_until();
         for (part, ns) in branch.parts() {

@@ -1,6 +1,7 @@
 //! How outcomes enter an agent's memory, and which outcomes an agent publishes after a step.
 
-use ceiling_outcome::Signature;
+use ceiling_core::kernel::SimTime;
+use ceiling_outcome::{Ranking, Signature};
 
 use super::archive::{Archive, Emitted};
 use super::{Decision, Knowledge};
@@ -29,6 +30,16 @@ impl Knowledge {
         let task = engine.tasks.get_mut(task);
         if let Some(score) = self.matcher.score(packet, task.work.problem, now_ns) {
             self.offers_mut(task).offer(score, packet, policy.top_k);
+        }
+    }
+
+    /// Offers the packets that a search has ranked for the problem of `task`, unless they have expired since.
+    pub(in crate::swarm) fn offer_all(&mut self, task: &mut Task, found: &Ranking<Packet>, now: SimTime) {
+        let policy = self.config.policy;
+        let mut alive = found.iter().filter(|(_, packet)| policy.is_alive(*packet, now.as_ns())).peekable();
+        if alive.peek().is_some() {
+            let offers = self.offers_mut(task);
+            alive.for_each(|(score, packet)| _ = offers.offer(score, packet, policy.top_k));
         }
     }
 
@@ -95,17 +106,17 @@ impl Knowledge {
     pub(in crate::swarm) fn keep_offered<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) {
         let state = engine.tasks.get(task);
         let Some(agent) = state.agent().filter(|_| state.work.problem.is_some()) else { return };
-        if state.offers != Task::NO_SLOT {
-            self.memories().prefetch_hashes(agent.index());
-        }
-        for index in 0.. {
-            let Some(packet) = self.offered(engine.tasks.get(task)).nth(index) else { break };
+        let slot = state.offers as usize;
+        let Some(offers) = self.offers.get_mut(slot).map(std::mem::take) else { return };
+        self.memories().prefetch_hashes(agent.index());
+        for (_, packet) in offers.iter() {
             // An agent that does not store the packet can still use it for this task.
-            if !self.learn(engine, agent, &packet) {
-                self.count_unread(agent, &packet);
-                report_usable(engine, agent, &packet);
+            if !self.learn(engine, agent, packet) {
+                self.count_unread(agent, packet);
+                report_usable(engine, agent, packet);
             }
         }
+        self.offers[slot] = offers;
     }
 
     /// Records the result of a step, and stores it in the agent's memory. Returns the packets that the agent publishes.
