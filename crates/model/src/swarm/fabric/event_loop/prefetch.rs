@@ -12,6 +12,9 @@ use crate::swarm::state::stations::Stations;
 use crate::swarm::task::Tasks;
 use crate::swarm::{Event, Fabric, Ports, StationId};
 
+/// A smaller swarm fits into the CPU cache, so its hints would cost more time than they save.
+const HINTED_AGENT_COUNT_MIN: u32 = 2_000;
+
 /// Takes the next event from the queue.
 #[inline(always)]
 pub(super) fn next_event<P: Ports>(fabric: &mut Fabric<P>) -> Option<(SimTime, Event)> {
@@ -50,7 +53,21 @@ pub(super) fn next_event<P: Ports>(fabric: &mut Fabric<P>) -> Option<(SimTime, E
             }
         }
     };
-    calendar.pop_hinted_twice(hint, last_hint)
+    let is_large = agents.count() >= HINTED_AGENT_COUNT_MIN;
+    calendar.pop_hinted_twice(
+        #[inline(always)]
+        |event| {
+            if is_large {
+                hint(event);
+            }
+        },
+        #[inline(always)]
+        |event| {
+            if is_large {
+                last_hint(event);
+            }
+        },
+    )
 }
 
 /// Gives the first hint for one event of a message, and the second hint for another.
