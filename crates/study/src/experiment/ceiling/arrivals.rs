@@ -23,6 +23,15 @@ pub(super) fn starts_out_of_step(think: &Sampler, latency_s: f64) -> bool {
     is_exponential(think) && think.mean() >= latency_s
 }
 
+/// Whether workflows arrive without waves from the start of a run.
+pub(super) fn are_memoryless(arrivals: &ArrivalPlan, latency_s: f64) -> bool {
+    match arrivals {
+        ArrivalPlan::Closed { think, .. } => starts_out_of_step(think, latency_s),
+        ArrivalPlan::Open { gap, .. } => is_exponential(gap),
+        ArrivalPlan::Bursts { .. } | ArrivalPlan::Trace(_) => false,
+    }
+}
+
 fn is_exponential(times: &Sampler) -> bool {
     times.cv() == 1.0 && (times.quantile(0.5) / times.mean() - std::f64::consts::LN_2).abs() < 1e-9
 }

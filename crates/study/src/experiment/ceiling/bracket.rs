@@ -3,7 +3,7 @@
 
 use super::evaluations::Halt;
 use super::length::RunSize;
-use super::objective::{Broken, Measurement, Objective};
+use super::objective::{Broken, FAR_LOAD, Measurement, Objective};
 use super::observed::mean;
 use super::variable::Range;
 
@@ -22,9 +22,6 @@ const STEP_MAX: f64 = 16.0;
 /// The largest factor for a step to the end of the range, which is taken if the load there is expected to be far below
 /// the limit.
 const LAST_STEP_MAX: f64 = 4.0 * STEP_MAX;
-
-/// Up to this fraction of the limit, a probe is enough to show that the limit holds.
-const FAR_LOAD: f64 = 0.5;
 
 /// A mean score this many standard errors from zero is unlikely to change sign with more replicates. This is the
 /// one-sided 99.9 % quantile of Student's t for `BRIEF_REPLICATES`.
@@ -91,9 +88,9 @@ pub(super) fn bracket_by_load(
     is_need: bool,
 ) -> Result<Bracket, Halt> {
     let (mut holds, mut breaks) = (None, None);
-    let mut value = range.nearest(start);
+    let (mut value, mut far_load) = (range.nearest(start), None);
     loop {
-        let measurement = match probe_or_measure(objective, range, value) {
+        let measurement = match probe_or_measure(objective, range, value, far_load) {
             Ok(measurement) => measurement,
             Err(halt @ (Halt::BudgetSpent | Halt::OutOfRange)) => {
                 let is_budget_spent = matches!(halt, Halt::BudgetSpent);
@@ -128,7 +125,7 @@ pub(super) fn bracket_by_load(
         };
         let affordable = if next > value { range.nearest(objective.within_run_budget(next)) } else { next };
         // Stop if the event budget of a run does not allow a usefully larger value.
-        let least_step = if is_far(&measurement) { 2.0 } else { STEP_MARGIN };
+        let least_step = if measurement.is_far() { 2.0 } else { STEP_MARGIN };
         let is_budget_spent = affordable < next && affordable <= least_step * value;
         if next == value || is_budget_spent {
             return Ok(match is_broken {
@@ -136,16 +133,23 @@ pub(super) fn bracket_by_load(
                 false => Bracket::Holds { up_to: value, is_budget_spent },
             });
         }
+        far_load =
+            measurement.load.filter(|load| !is_need && !is_broken && load * affordable / value <= FAR_LOAD);
         value = affordable;
     }
 }
 
 /// Probes a value if that is sufficient, and measures it otherwise. At the ends of the range a probe must be
 /// conclusive, because no later step can correct it.
-fn probe_or_measure(objective: &mut dyn Objective, range: Range, value: f64) -> Result<Measurement, Halt> {
+fn probe_or_measure(
+    objective: &mut dyn Objective,
+    range: Range,
+    value: f64,
+    far_load: Option<f64>,
+) -> Result<Measurement, Halt> {
     let is_end = value <= range.min || value >= range.max;
-    match objective.probe(value)? {
-        Some(measurement) if !is_end || is_far(&measurement) => Ok(measurement),
+    match objective.probe(value, far_load)? {
+        Some(measurement) if !is_end || measurement.is_far() => Ok(measurement),
         Some(measurement)
             if value >= range.max
                 && objective.is_conclusive(&measurement)
@@ -155,11 +159,6 @@ fn probe_or_measure(objective: &mut dyn Objective, range: Range, value: f64) -> 
         }
         _ => measure_roughly(objective, range, value),
     }
-}
-
-/// Returns `true` if the bottleneck is far below its limit and no run is unstable.
-pub(super) fn is_far(measurement: &Measurement) -> bool {
-    measurement.load.is_some_and(|load| load <= FAR_LOAD) && !measurement.is_unstable.contains(&true)
 }
 
 /// Returns the factor for the next step, which slightly overshoots the crossing. `load` is the bottleneck's load

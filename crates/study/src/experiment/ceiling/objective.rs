@@ -11,6 +11,7 @@ use super::observed::{
     applies_to_coordinators, closed_overload, has_non_agent_bottleneck, limited_values, mean, overloads,
     score, utilization_threshold, values_of,
 };
+use super::probe::LOAD_RATIO_MIN;
 use crate::analysis::Excess;
 
 /// A value this far from its threshold needs no more replicates. For thresholds above 1, the distance is relative.
@@ -19,6 +20,9 @@ const CONCLUSIVE_DISTANCE: f64 = 0.2;
 /// A time needs no more replicates if the logarithm of its ratio to the threshold reaches this size, which is about a
 /// factor of two.
 const CONCLUSIVE_LOG_RATIO: f64 = 0.7;
+
+/// Up to this fraction of the limit, a probe is enough to show that the limit holds.
+pub(super) const FAR_LOAD: f64 = 0.5;
 
 /// A utilization this far below its threshold is below it by more than noise.
 const CLEAR_DISTANCE: f64 = 0.05;
@@ -52,6 +56,13 @@ pub(super) struct Measurement {
     pub(super) has_non_agent_bottleneck: bool,
 }
 
+impl Measurement {
+    /// Returns `true` if the bottleneck is far below its limit and no run is unstable.
+    pub(super) fn is_far(&self) -> bool {
+        self.load.is_some_and(|load| load <= FAR_LOAD) && !self.is_unstable.contains(&true)
+    }
+}
+
 /// The function that a search evaluates at each value.
 pub(super) trait Objective {
     /// Returns the scores of the first `replicate_count` replicates at a value, running any that are missing.
@@ -61,8 +72,9 @@ pub(super) trait Objective {
     /// likely. It changes only the speed.
     fn look_ahead(&mut self, _wanted: &[(f64, u32)], _spare: Option<f64>) {}
 
-    /// Measures a value with a very short run, if that is enough to step toward the crossing.
-    fn probe(&mut self, _: f64) -> Result<Option<Measurement>, Halt> {
+    /// Measures a value with a very short run, if that is enough to step toward the crossing. `far_load` is the load at a
+    /// smaller value, if it puts the limits far beyond this one. An even shorter run then tries to confirm that.
+    fn probe(&mut self, _value: f64, _far_load: Option<f64>) -> Result<Option<Measurement>, Halt> {
         Ok(None)
     }
 
@@ -153,11 +165,24 @@ impl Objective for Criteria<'_> {
         self.evaluations.look_ahead(wanted, spare);
     }
 
-    fn probe(&mut self, value: f64) -> Result<Option<Measurement>, Halt> {
+    fn probe(&mut self, value: f64, far_load: Option<f64>) -> Result<Option<Measurement>, Halt> {
         if !self.is_linear() {
             return Ok(None);
         }
-        let run = self.evaluations.probe(value)?.cloned();
+        if let Some(before) = far_load
+            && let Some(run) = self.evaluations.probe(value, true)?.cloned()
+        {
+            let brief = self.measurement(value, &[run], &[])?;
+            // A lower load than at a smaller value means that the window has missed work.
+            if brief.is_far()
+                && brief.load > Some(LOAD_RATIO_MIN * before)
+                && !self.broken_by(&brief).is_any()
+            {
+                return Ok(Some(brief));
+            }
+            self.evaluations.probes.retain(|probe| probe.value != value);
+        }
+        let run = self.evaluations.probe(value, false)?.cloned();
         run.map(|run| self.measurement(value, &[run], &[])).transpose()
     }
 
@@ -187,17 +212,7 @@ impl Objective for Criteria<'_> {
     }
 
     fn broken(&mut self, measurement: &Measurement) -> Broken {
-        let is_broken = |(index, scores): (usize, &Option<Vec<f64>>)| {
-            let mean = mean(scores.as_ref()?);
-            // The extra score after the limits is for the offered load, which must stay strictly below capacity.
-            let is_strict = self.limits.get(index).is_none_or(|limit| limit.relation.is_strict());
-            (mean > 0.0 || (mean == 0.0 && is_strict)).then_some(index)
-        };
-        let unstable_count = measurement.is_unstable.iter().filter(|is_unstable| **is_unstable).count();
-        let broken = Broken {
-            limits: measurement.scores.iter().enumerate().filter_map(is_broken).collect(),
-            is_unstable: measurement.is_over_budget || 2 * unstable_count > measurement.is_unstable.len(),
-        };
+        let broken = self.broken_by(measurement);
         *(if broken.is_any() { &mut self.known.1 } else { &mut self.known.0 }) = Some(self.last);
         self.evaluations.execution.observer.on_bracketed(self.known.0, self.known.1);
         broken
@@ -225,6 +240,20 @@ impl Objective for Criteria<'_> {
 }
 
 impl Criteria<'_> {
+    fn broken_by(&self, measurement: &Measurement) -> Broken {
+        let is_broken = |(index, scores): (usize, &Option<Vec<f64>>)| {
+            let mean = mean(scores.as_ref()?);
+            // The extra score after the limits is for the offered load, which must stay strictly below capacity.
+            let is_strict = self.limits.get(index).is_none_or(|limit| limit.relation.is_strict());
+            (mean > 0.0 || (mean == 0.0 && is_strict)).then_some(index)
+        };
+        let unstable_count = measurement.is_unstable.iter().filter(|is_unstable| **is_unstable).count();
+        Broken {
+            limits: measurement.scores.iter().enumerate().filter_map(is_broken).collect(),
+            is_unstable: measurement.is_over_budget || 2 * unstable_count > measurement.is_unstable.len(),
+        }
+    }
+
     /// Scores the runs at a value. The limited values are divided by the `surpluses` of their runs, if there are any.
     fn measurement(
         &mut self,

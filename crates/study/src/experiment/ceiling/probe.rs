@@ -4,6 +4,7 @@ use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::Model;
 
 use super::super::RunResult;
+use super::arrivals::are_memoryless;
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
 use super::length::{LONG_EVENT_COUNT, Length, has_constant_work, is_mostly_uncensored, is_throttled};
@@ -11,22 +12,31 @@ use super::length::{LONG_EVENT_COUNT, Length, has_constant_work, is_mostly_uncen
 /// The warm-up and the window of a probe, in mean latencies.
 const LATENCY_COUNTS: (f64, f64) = (2.0, 1.0);
 
+/// The window of a brief probe covers at least these many mean latencies and workflows. It is too noisy to locate a limit,
+/// but can show that the limit is far away.
+const BRIEF_LATENCY_COUNT: f64 = 0.25;
+const BRIEF_WORKFLOW_COUNT: f64 = 1_000.0;
+
 /// A probe is valid if it shows at least this fraction of the load of a longer run at the same value.
-const LOAD_RATIO_MIN: f64 = 0.6;
+pub(super) const LOAD_RATIO_MIN: f64 = 0.6;
 
 /// An open system is still filling up during a probe, so backlog growth up to this ratio does not indicate overload.
 const GROWTH_RATIO_MAX: f64 = 0.3;
 
 impl Evaluations<'_> {
-    /// Probes a value. Returns `None` if a probe would be unreliable, or not much shorter than a normal run.
-    pub(super) fn probe(&mut self, value: f64) -> Result<Option<&RunResult>, Halt> {
+    /// Probes a value. Returns `None` if a probe would be unreliable, or not much shorter than a normal run. The same
+    /// applies to a brief probe, compared with a normal one.
+    pub(super) fn probe(&mut self, value: f64, is_brief: bool) -> Result<Option<&RunResult>, Halt> {
         if self.probed(value).is_none() {
             let (scenario, agent_count) = self.variable.at(value).ok_or(Halt::OutOfRange)?;
-            let Some(length) = self.probe_length(&scenario, value, agent_count) else { return Ok(None) };
+            let Some((length, brief)) = self.probe_lengths(&scenario, value, agent_count) else {
+                return Ok(None);
+            };
+            let Some(chosen) = (if is_brief { brief } else { Some(length) }) else { return Ok(None) };
             if !self.are_probes_valid(length)? {
                 return Ok(None);
             }
-            let mut probe = Evaluation::new(value, agent_count, length);
+            let mut probe = Evaluation::new(value, agent_count, chosen);
             probe.runs = self.further_runs(&scenario, &probe, 1)?;
             let summary = &mut probe.runs[0].summary;
             if is_throttled(summary) {
@@ -46,8 +56,14 @@ impl Evaluations<'_> {
         self.probes.iter().find(|one| one.value == value)?.runs.first()
     }
 
-    /// Returns the length of a probe, or `None` if it would be unrepresentative or not much shorter than a normal run.
-    fn probe_length(&self, scenario: &Model, value: f64, agent_count: u32) -> Option<Length> {
+    /// Returns the lengths of a probe and of a brief one, or `None` if a probe would be unrepresentative or not much
+    /// shorter than a normal run.
+    fn probe_lengths(
+        &self,
+        scenario: &Model,
+        value: f64,
+        agent_count: u32,
+    ) -> Option<(Length, Option<Length>)> {
         // A probe ends before sessions or cascades have grown, or a long quota is used up.
         if scenario.behavior.sessions.is_some()
             || scenario.behavior.inbox().is_some()
@@ -61,10 +77,18 @@ impl Evaluations<'_> {
         let latency_s =
             uncensored.filter_map(|run| run.figures.value(MetricKey::TaskLatencyMean)).reduce(f64::min)?;
         let (before, within) = LATENCY_COUNTS;
-        let probe = Length::of_window(before * latency_s, within * latency_s, 0.0, whole.as_s());
+        let volume = self.volume(value, agent_count)?;
+        let brief_s = (BRIEF_WORKFLOW_COUNT / volume.workflow_count * whole.as_s())
+            .max(BRIEF_LATENCY_COUNT * latency_s);
+        let of_window = |window_s| Length::of_window(before * latency_s, window_s, 0.0, whole.as_s());
+        let probe = of_window(within * latency_s);
+        // Clients that start together arrive in waves, and a brief window could fall between two.
+        let allows_brief =
+            brief_s <= within * latency_s / 2.0 && are_memoryless(&scenario.workload.arrivals, latency_s);
         let duration_ratio = self.length(scenario, value, agent_count).duration_ratio;
-        let is_long = duration_ratio * self.volume(value, agent_count)?.event_count >= LONG_EVENT_COUNT;
-        (is_long && latency_s > 0.0 && probe.duration_ratio <= duration_ratio / 2.0).then_some(probe)
+        let is_long = duration_ratio * volume.event_count >= LONG_EVENT_COUNT;
+        (is_long && latency_s > 0.0 && probe.duration_ratio <= duration_ratio / 2.0)
+            .then(|| (probe, allows_brief.then(|| of_window(brief_s))))
     }
 
     /// Checks whether a probe reproduces the loads of the largest run so far. It does not if load builds up slowly, for
@@ -97,6 +121,7 @@ fn limiting_loads(run: &RunResult) -> Vec<ResourceLoad> {
 mod tests {
     use super::super::fixtures::{SINGLE_THREADED, hubs};
     use super::super::variable::Size;
+    use super::super::{Ending, FoundCeiling, find_ceiling};
     use super::*;
 
     /// After a run with 100 agents, returns the event counts of probes at two agent counts, and the largest agent count
@@ -109,7 +134,7 @@ mod tests {
         assert!(evaluations.runs(100.0, 1).is_ok(), "a small run fits into the budget");
         let largest = evaluations.within_run_budget(100_000.0);
         let probe = |value| {
-            let run = evaluations.probe(value).unwrap_or_else(|halt| panic!("{halt:?}"));
+            let run = evaluations.probe(value, false).unwrap_or_else(|halt| panic!("{halt:?}"));
             run.map(|run| run.summary.counts.events)
         };
         ([1_000.0, 30_000.0].map(probe), largest)
@@ -120,6 +145,38 @@ mod tests {
         let ([small, large], _) = probe_results(&["topology.near.coordination.hub.cores=1000"]);
         assert_eq!(small, None, "a full run is cheap enough");
         assert!(large.is_some_and(|events| (50_000..1_000_000).contains(&events)), "{large:?}");
+    }
+
+    /// Searches up to 70,000 agents on a large hub, and returns the window at that count in latencies.
+    fn window_at_the_limit(think: &str, per_agent: &str) -> (FoundCeiling, f64) {
+        let hub = format!(
+            "topology.near.coordination.hub={{ cores = 8000, result = '195 ms', per_agent = '{per_agent}' }}"
+        );
+        let think = format!("workload.arrivals.closed.think={think}");
+        let scenario =
+            hubs(&[&hub, &think, "ceiling.agents_max=70000", "ceiling.events_max=2000000", "duration=900 s"]);
+        let found = find_ceiling(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED);
+        let found = found.unwrap_or_else(|error| panic!("{error}"));
+        let last = found.evaluations.last().filter(|one| one.value == 70_000.0).expect("the limit is tried");
+        let latency_count = (last.closes_s(&scenario) - last.first().warm_up_s) / 6.273;
+        (found, latency_count)
+    }
+
+    const RANDOM_THINK: &str = "{ exponential = { mean = '8 s' } }";
+
+    #[test]
+    fn a_brief_probe_confirms_a_distant_limit() {
+        let (found, latency_count) = window_at_the_limit(RANDOM_THINK, "0 s");
+        assert_eq!(found.ending, Ending::HoldsThroughout);
+        assert!(latency_count < 0.3, "{latency_count}");
+    }
+
+    #[test]
+    fn a_probe_is_not_brief_if_clients_arrive_in_waves_or_the_load_grows_faster_than_expected() {
+        for (think, per_agent) in [("1.8 s", "0 s"), (RANDOM_THINK, "10 us")] {
+            let (_, latency_count) = window_at_the_limit(think, per_agent);
+            assert!(latency_count > 0.9, "{think}, {per_agent}: {latency_count}");
+        }
     }
 
     #[test]

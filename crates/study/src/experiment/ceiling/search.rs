@@ -2,8 +2,8 @@
 
 use super::super::ExperimentError;
 use super::bracket::{
-    BRIEF_REPLICATES, Bracket, Ends, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_far,
-    is_narrow, narrow,
+    BRIEF_REPLICATES, Bracket, Ends, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_narrow,
+    narrow,
 };
 use super::crossed::Crossed;
 use super::evaluations::Halt;
@@ -133,7 +133,7 @@ impl<'g> Search<'g> {
             Bracket::Holds { up_to, is_budget_spent } => {
                 self.holds_at = Some(up_to);
                 // A single replicate may have decided the result, but an interval needs more.
-                if !is_budget_spent && !self.objective.probed(up_to).as_ref().is_some_and(is_far) {
+                if !is_budget_spent && !self.objective.probed(up_to).is_some_and(|probe| probe.is_far()) {
                     let is_large = self.objective.run_size(up_to) == RunSize::Large;
                     self.objective.evaluate(up_to, if is_large { 2 } else { BRIEF_REPLICATES })?;
                 }
