@@ -1,15 +1,17 @@
-//! The commands and options of the command line. Doc comments on clap items become `--help`.
+//! The commands of the command line. Doc comments on clap items become `--help`.
 
-use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
-use ceiling_study::analysis::Precision;
-use clap::{Args, Parser, Subcommand, ValueEnum};
+use clap::{Parser, Subcommand};
 use clap_complete::Shell;
 
-use super::cell::CellOptions;
-use super::merge::MergeOptions;
-use super::values::{agent_count, job_count, one_or_more, positive_fraction, whole};
+use super::batch::cell::CellOptions;
+use super::batch::merge::MergeOptions;
+use super::run::RunOptions;
+use super::scenario::check::CheckOptions;
+use super::scenario::list::ListTopic;
+use super::scenario::show::ShowOptions;
+use super::self_check::verify::VerifyOptions;
 
 /// Find out how many agents an architecture supports, and what breaks first.
 ///
@@ -50,14 +52,14 @@ pub(super) enum CliCommand {
     ///
     /// Receives OpenTelemetry spans over OTLP/HTTP, and writes them without prompts and answers. Sets the
     /// OTEL_EXPORTER_OTLP_* variables for COMMAND, and exits with its exit code if it fails.
-    #[command(after_help = super::record::EXAMPLE)]
-    Record(super::record::RecordOptions),
+    #[command(after_help = super::traces::record::EXAMPLE)]
+    Record(super::traces::record::RecordOptions),
     /// Load an application for half a minute, to find its limit.
     ///
     /// Keeps requests in flight in rising steps, up to the number that the target needs, and records the spans. Stops
     /// once it has found a limit or reached the target. Run the application against a mock model.
-    #[command(after_help = super::probe::EXAMPLE)]
-    Probe(super::probe::ProbeOptions),
+    #[command(after_help = super::traces::probe::EXAMPLE)]
+    Probe(super::traces::probe::ProbeOptions),
     /// Say whether a system holds at a target load, and at what cost.
     ///
     /// Reads recordings or a scenario. Prints the verdict, the headroom of each limit, latency and cost today and at the
@@ -68,7 +70,7 @@ pub(super) enum CliCommand {
         after_help = "Example:\n  ceiling plan traces.jsonl --scale 10 --require \"p95 latency < 30 s\" --set provider.requests_per_minute=500\n\
             Prints the plan, and writes its page to results/traces_plan/plan.html."
     )]
-    Plan(super::plan::PlanOptions),
+    Plan(super::traces::plan::PlanOptions),
     /// Simulate a scenario, and say how many agents it supports.
     ///
     /// Prints the ceiling and the bottleneck of each topology, and ranks the topologies. Writes a page, charts and CSV files.
@@ -108,13 +110,13 @@ pub(super) enum CliCommand {
             Queries:\n  ceiling import queries.jsonl --out queries.toml\n\
             Prints how often queries with an `embedding` match earlier ones, and how many of those\n\
             hits are wrong. See docs/how-to/fit-your-queries.md.")]
-    Import(super::import::ImportOptions),
+    Import(super::traces::import::ImportOptions),
     /// Write results as an HTML page with an interactive simulator.
     #[command(after_help = "Example:\n  ceiling report results/hub_ceiling --open\n\
             Writes and opens report.html, a single file that works offline.\n\n\
             Next:\n  ceiling report results --site public\n\
             Writes all results to public/index.html, for a web server.")]
-    Report(super::report::ReportOptions),
+    Report(super::page::report::ReportOptions),
     /// Validate scenarios without running them.
     #[command(after_help = "Example:\n  ceiling check scenarios/*.toml\n\
             Prints one line for each valid scenario, and every error with its location and a hint.")]
@@ -135,20 +137,20 @@ pub(super) enum CliCommand {
     },
     /// Print the timeline of one task: its steps and its waits.
     #[command(
-        mut_arg("agents", super::trace::single_agent_count),
+        mut_arg("agents", super::explain::trace::single_agent_count),
         after_help = "Example:\n  ceiling trace scenarios/hub_ceiling.toml --topology hub --agents 250 --perfetto hub.json\n\
             Prints the timeline of the slowest task, and writes the activity of all stations during\n\
             that task to hub.json. Open the file in ui.perfetto.dev.\n\n\
             Next:\n  ceiling find scenarios/hub_ceiling.toml\n\
             Finds how many agents each topology supports."
     )]
-    Trace(super::trace::TraceOptions),
+    Trace(super::explain::trace::TraceOptions),
     /// Rerun a scenario on every save, and show the results in a browser.
     #[command(after_help = "Example:\n  ceiling watch scenario.toml --open\n\
             Serves the results on 127.0.0.1 until you press Ctrl-C.\n\n\
             Next:\n  ceiling run scenario.toml && ceiling report results/scenario\n\
             Writes the results as an HTML file that you can share.")]
-    Watch(super::watch::WatchOptions),
+    Watch(super::page::watch::WatchOptions),
     /// Compare two results or topologies, and fail on a regression.
     ///
     /// Fails if a ceiling falls or a metric gets worse by more than the threshold, or if a supported load no longer is. It
@@ -165,16 +167,16 @@ pub(super) enum CliCommand {
             Without --check, reruns everything and rewrites the results and claims.md.")]
     Reproduce(super::reproduce::ReproduceOptions),
     /// Print the exit codes and their meanings.
-    #[command(name = "exit-codes", after_help = super::exit::CODES, after_long_help = super::exit::CODES)]
+    #[command(name = "exit-codes", after_help = super::terminal::exit::CODES, after_long_help = super::terminal::exit::CODES)]
     ExitCodes,
     /// Run one cell of a scenario, as a job in a batch system.
     ///
     /// A cell is one topology at one agent count and one combination of swept values. Combine finished cells with
     /// `ceiling merge`.
-    #[command(after_help = super::cell::EXAMPLE)]
+    #[command(after_help = super::batch::cell::EXAMPLE)]
     Cell(CellOptions),
     /// Combine the output of `ceiling cell` into result files.
-    #[command(after_help = super::merge::EXAMPLE)]
+    #[command(after_help = super::batch::merge::EXAMPLE)]
     Merge(MergeOptions),
     /// Check that a scenario gives identical results when run twice.
     ///
@@ -189,14 +191,14 @@ pub(super) enum CliCommand {
     #[command(after_help = "Example:\n  ceiling fuzz --seed 7 --count 1000 > found.toml\n\
             Runs 1,000 random scenarios. If one violates a property, prints a minimized version\n\
             that you can pass to `ceiling run`, and exits with code 1.")]
-    Fuzz(super::fuzz::FuzzOptions),
+    Fuzz(super::self_check::fuzz::FuzzOptions),
     /// Test the confidence intervals of `find` against exact ceilings.
     ///
     /// Repeats the search with many seeds, and counts how often the interval contains the closed-form ceiling.
     #[command(after_help = "Example:\n  ceiling coverage scenarios/oracles/ceiling.toml --seeds 200\n\
             Prints how many of 200 searches have a 95 % interval that contains the exact ceiling,\n\
             and writes one row per search to results/ceiling_coverage/.")]
-    Coverage(super::coverage::CoverageOptions),
+    Coverage(super::self_check::coverage::CoverageOptions),
     /// Print a shell completion script.
     #[command(
         after_help = "Example:\n  ceiling completions bash > ~/.local/share/bash-completion/completions/ceiling"
@@ -213,170 +215,4 @@ pub(super) enum CliCommand {
             With `#:schema ./ceiling.schema.json` as the first line of a scenario, an editor that\n\
             supports TOML schemas completes and validates its keys.")]
     Schema,
-}
-
-/// A topic of `ceiling list`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum ListTopic {
-    /// Coordination and learning strategies, and their parameters.
-    Planes,
-    /// Probability distributions and their parameters.
-    Distributions,
-    /// Arrival processes.
-    Arrivals,
-    /// Trace formats, with the first line of each.
-    Traces,
-    /// Workflow steps and gates.
-    Workflows,
-    /// Agent roles.
-    Roles,
-    /// The model provider that all agents call.
-    Provider,
-    /// Named models, with their quotas, caches, prices and routes.
-    Models,
-    /// Presets for providers and client libraries, with their sources.
-    Presets,
-    /// What an agent does inside a step: model calls, tools, loops and subagents.
-    Bodies,
-    /// Sessions and admission control.
-    Sessions,
-    /// Metrics and their units.
-    Metrics,
-}
-
-/// Command-line overrides of scenario values.
-#[derive(Args, Clone, Debug, Default)]
-pub(super) struct Changes {
-    /// Numbers of agents to simulate, such as 10,100,1000. Overrides the scenario.
-    #[arg(long, value_name = "N,…", value_delimiter = ',', value_parser = agent_count, allow_negative_numbers = true)]
-    pub(super) agents: Vec<u64>,
-    /// Random seed. Overrides the scenario.
-    #[arg(long, value_name = "SEED", value_parser = whole, allow_negative_numbers = true)]
-    pub(super) seed: Option<u64>,
-    /// Number of independent runs per topology and agent count. Overrides the scenario.
-    #[arg(long, value_name = "N", value_parser = one_or_more, allow_negative_numbers = true)]
-    pub(super) replicates: Option<u64>,
-    /// Replay the arrivals in the trace FILE, which may be gzipped.
-    #[arg(long, value_name = "FILE")]
-    pub(super) trace: Option<PathBuf>,
-    /// Override any scenario key, such as topology.coordination.hub.cores=16. Can be repeated.
-    #[arg(long, value_name = "KEY=VALUE")]
-    pub(super) set: Vec<String>,
-}
-
-/// Options of `run`.
-#[derive(Args, Debug)]
-pub(super) struct RunOptions {
-    /// Scenario files.
-    #[arg(required = true, value_name = "SCENARIO")]
-    pub(super) scenarios: Vec<PathBuf>,
-    /// Write the result files to DIR. With several scenarios, each gets a subdirectory.
-    /// [default: results/<scenario name>]
-    #[arg(long, value_name = "DIR")]
-    pub(super) out: Option<PathBuf>,
-    /// Run only the named topologies. [default: all]
-    #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
-    pub(super) topology: Vec<String>,
-    #[command(flatten)]
-    pub(super) changes: Changes,
-    /// Exit with code 99 unless a requirement holds: "hub ceiling >= 200", "hub p95 latency < 30 s at 100 agents", or
-    /// "hub latency <= 1.1 * bus". Without a topology it applies to all, and without "at" to every agent count. Can be repeated.
-    #[arg(long, value_name = "REQUIREMENT")]
-    pub(super) require: Vec<String>,
-    /// Write the verdicts on requirements and expectations to FILE as JUnit XML. If GITHUB_STEP_SUMMARY is set, they are
-    /// also appended to that file.
-    #[arg(long, value_name = "FILE")]
-    pub(super) junit: Option<PathBuf>,
-    /// Open the page of the results in a browser.
-    #[arg(long)]
-    pub(super) open: bool,
-    /// Number of threads. Does not affect the results. [default: one per core]
-    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
-    pub(super) jobs: Option<NonZeroUsize>,
-    /// Format of the results on stdout.
-    #[arg(long, value_enum, default_value_t = Format::Table)]
-    pub(super) format: Format,
-    /// Print every agent count and metric, and the verdict on each expectation and claim, instead of a summary.
-    #[arg(long)]
-    pub(super) verbose: bool,
-    /// Run on the Dask cluster whose scheduler is at ADDRESS, such as tcp://10.0.0.5:8786. Requires the Python
-    /// package; see docs/how-to/use-python.md.
-    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["precision", "list_cells", "dry_run"])]
-    pub(super) dask: Option<String>,
-    /// List the cells (combinations of topology, agent count and swept values) in order, without running them.
-    #[arg(long)]
-    pub(super) list_cells: bool,
-    /// Also write decisions.csv, with one row each time an agent solves a problem or reuses an outcome. The file
-    /// can be very large.
-    #[arg(long)]
-    pub(super) decisions: bool,
-    /// Add replicates until the 95 % confidence intervals of throughput, mean latencies and station utilization are
-    /// within FRACTION of their means, such as 2%.
-    #[arg(long, value_name = "FRACTION", value_parser = positive_fraction)]
-    pub(super) precision: Option<f64>,
-    /// With --precision, stop at N replicates per cell even if the intervals are still too wide.
-    #[arg(long, value_name = "N", value_parser = one_or_more, default_value_t = 100, requires = "precision", allow_negative_numbers = true)]
-    pub(super) replicates_max: u64,
-    /// Estimate the time and memory needed from short trial runs, without writing any files.
-    #[arg(long)]
-    pub(super) dry_run: bool,
-    /// Ignore cached runs, and simulate everything again.
-    #[arg(long)]
-    pub(super) fresh: bool,
-    /// Do not print progress or notes.
-    #[arg(long, short)]
-    pub(super) quiet: bool,
-}
-
-impl RunOptions {
-    /// The target width of confidence intervals, if `--precision` is given.
-    pub(super) fn precision(&self) -> Option<Precision> {
-        let replicate_count_max = u32::try_from(self.replicates_max).unwrap_or(u32::MAX);
-        self.precision.map(|half_width_ratio_max| Precision { half_width_ratio_max, replicate_count_max })
-    }
-}
-
-/// The format of the results on stdout.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Format {
-    /// A human-readable table. Its layout may change between versions.
-    Table,
-    /// CSV with stable columns. For `run` and `merge`, the contents of summary.csv.
-    Csv,
-    /// JSON with stable fields.
-    Json,
-}
-
-/// Options of `check`.
-#[derive(Args, Debug)]
-pub(super) struct CheckOptions {
-    /// Scenario files.
-    #[arg(required = true, value_name = "SCENARIO")]
-    pub(super) scenarios: Vec<PathBuf>,
-    #[command(flatten)]
-    pub(super) changes: Changes,
-}
-
-/// Options of `show`.
-#[derive(Args, Debug)]
-pub(super) struct ShowOptions {
-    /// Scenario file.
-    pub(super) scenario: PathBuf,
-    #[command(flatten)]
-    pub(super) changes: Changes,
-}
-
-/// Options of `verify`.
-#[derive(Args, Debug)]
-pub(super) struct VerifyOptions {
-    /// Scenario file.
-    pub(super) scenario: PathBuf,
-    /// Run only the named topologies. [default: all]
-    #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
-    pub(super) topology: Vec<String>,
-    #[command(flatten)]
-    pub(super) changes: Changes,
-    /// Do not print progress.
-    #[arg(long, short)]
-    pub(super) quiet: bool,
 }

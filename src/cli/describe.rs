@@ -6,9 +6,9 @@ use clap::{Command, CommandFactory};
 use clap_complete::Shell;
 use clap_mangen::Man;
 
-use super::arguments::Arguments;
-use super::exit::{CODES, Failure, Outcome};
-use super::output::print;
+use crate::cli::arguments::Arguments;
+use crate::cli::terminal::exit::{CODES, Failure, Outcome};
+use crate::cli::terminal::output::print;
 
 /// `ceiling completions`.
 pub(super) fn completions(shell: Shell) -> Outcome {

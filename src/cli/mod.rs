@@ -1,61 +1,28 @@
-//! The `ceiling` command line, with one file per command. The library crates do the computation.
+//! The `ceiling` command line. The library crates do the computation.
+//!
+//! Each command has a directory, or a file in the directory of its group. `terminal`, `machine`, `options`, `files` and
+//! `http` have what the commands share.
 //!
 //! Data goes to stdout, messages to stderr. A broken pipe is success.
 
 mod arguments;
-mod cell;
-mod cells;
-mod check;
-mod clock;
-mod cluster;
+mod batch;
 mod compare;
-mod coverage;
 mod describe;
-mod dry_run;
-mod examples;
-mod exit;
-mod expectations;
 mod explain;
-mod failures;
+mod files;
 mod find;
-mod footprint;
-mod fuzz;
-mod github;
 mod help;
 mod http;
-mod import;
-mod init;
-mod input;
-mod interrupt;
-mod list;
-mod memory;
-mod merge;
-mod missing_glyphs;
-mod notes;
-mod output;
-mod overwrite;
-mod plan;
-mod probe;
-mod progress;
-mod record;
-mod recordings;
-mod replacement_warning;
-mod report;
+mod machine;
+mod options;
+mod page;
 mod reproduce;
-mod require;
-mod results;
 mod run;
-mod run_cache;
-mod schema;
-mod shell_quote;
-mod show;
-mod spellings;
-mod thousands;
-mod time_left;
-mod trace;
-mod values;
-mod verify;
-mod watch;
+mod scenario;
+mod self_check;
+mod terminal;
+mod traces;
 
 use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -63,8 +30,8 @@ use std::process::ExitCode;
 
 use arguments::{Arguments, CliCommand};
 use clap::FromArgMatches;
-pub use clock::{memory_bytes_max, wall_ns};
-pub use cluster::{Cluster, ClusterWork};
+pub use machine::clock::{memory_bytes_max, wall_ns};
+pub use run::cluster::{Cluster, ClusterWork};
 
 /// Executes the command line and returns its exit code.
 pub fn main() -> ExitCode {
@@ -74,45 +41,47 @@ pub fn main() -> ExitCode {
 /// Executes the command line `args`, which starts with the program's name, and returns its exit code. `run --dask`
 /// sends its runs to `cluster`.
 pub fn execute(args: impl IntoIterator<Item = OsString>, cluster: Option<&dyn Cluster>) -> u8 {
-    interrupt::handle_signals_as_pid_1();
+    machine::interrupt::handle_signals_as_pid_1();
     let matches = help::matches(args.into_iter().collect());
     let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
-    if let Err(failure) = thousands::check_agents(&matches) {
+    if let Err(failure) = options::thousands::check_agents(&matches) {
         return failure.report();
     }
     match catch_unwind(AssertUnwindSafe(|| dispatch(arguments.command, cluster))) {
         Ok(Ok(())) => 0,
         Ok(Err(failure)) => failure.report(),
-        Err(_) => exit::report_panic(),
+        Err(_) => terminal::exit::report_panic(),
     }
 }
 
-fn dispatch(command: CliCommand, cluster: Option<&dyn Cluster>) -> exit::Outcome {
+fn dispatch(command: CliCommand, cluster: Option<&dyn Cluster>) -> terminal::exit::Outcome {
     match command {
         CliCommand::Run(options) => run::run(&options, cluster),
         CliCommand::Explain(options) => explain::explain(&options),
-        CliCommand::Trace(options) => trace::trace_task(&options),
-        CliCommand::Report(options) => report::report(&options),
+        CliCommand::Trace(options) => explain::trace::trace_task(&options),
+        CliCommand::Report(options) => page::report::report(&options),
         CliCommand::Reproduce(options) => reproduce::reproduce(&options),
-        CliCommand::Watch(options) => watch::watch(&options),
-        CliCommand::Check(options) => check::check(&options),
-        CliCommand::List { topic } => list::list(topic),
-        CliCommand::Show(options) => show::show(&options),
-        CliCommand::Init { file, example, force } => init::init(file.as_deref(), example.as_deref(), force),
-        CliCommand::Import(options) => import::import(&options),
-        CliCommand::Record(options) => record::record(&options),
-        CliCommand::Probe(options) => probe::probe(&options),
-        CliCommand::Verify(options) => verify::verify(&options),
-        CliCommand::Fuzz(options) => fuzz::fuzz(&options),
+        CliCommand::Watch(options) => page::watch::watch(&options),
+        CliCommand::Check(options) => scenario::check::check(&options),
+        CliCommand::List { topic } => scenario::list::list(topic),
+        CliCommand::Show(options) => scenario::show::show(&options),
+        CliCommand::Init { file, example, force } => {
+            scenario::init::init(file.as_deref(), example.as_deref(), force)
+        }
+        CliCommand::Import(options) => traces::import::import(&options),
+        CliCommand::Record(options) => traces::record::record(&options),
+        CliCommand::Probe(options) => traces::probe::probe(&options),
+        CliCommand::Verify(options) => self_check::verify::verify(&options),
+        CliCommand::Fuzz(options) => self_check::fuzz::fuzz(&options),
         CliCommand::Find(options) => find::find(&options),
-        CliCommand::Plan(options) => plan::plan(&options),
-        CliCommand::Coverage(options) => coverage::coverage(&options),
+        CliCommand::Plan(options) => traces::plan::plan(&options),
+        CliCommand::Coverage(options) => self_check::coverage::coverage(&options),
         CliCommand::Compare(options) => compare::compare(&options),
-        CliCommand::Cell(options) => cell::cell(&options),
-        CliCommand::Merge(options) => merge::merge(&options),
+        CliCommand::Cell(options) => batch::cell::cell(&options),
+        CliCommand::Merge(options) => batch::merge::merge(&options),
         CliCommand::Completions { shell } => describe::completions(shell),
         CliCommand::Man => describe::man(),
-        CliCommand::Schema => schema::schema(),
+        CliCommand::Schema => scenario::schema::schema(),
         CliCommand::ExitCodes => describe::exit_codes(),
     }
 }

@@ -7,10 +7,10 @@ use ceiling_scenario::TopologyLines;
 use ceiling_scenario::document::Sources;
 
 use super::CompareOptions;
-use crate::cli::exit::{Failure, Outcome};
-use crate::cli::github;
-use crate::cli::output::{eprint_annotation, print_annotation, write_to};
-use crate::cli::overwrite::FileType;
+use crate::cli::files::overwrite::FileType;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::github;
+use crate::cli::terminal::output::{eprint_annotation, print_annotation, write_to};
 
 /// Finds the line of each topology in the `--scenario` files, for annotations.
 ///

@@ -8,8 +8,8 @@ use ceiling_report::internal::{SavedCeilings, saved_ceilings};
 use ceiling_report::report::{ResultsError, recorded_studies};
 use ceiling_study::analysis::RecordedStudy;
 
-use crate::cli::exit::Failure;
-use crate::cli::shell_quote;
+use crate::cli::terminal::exit::Failure;
+use crate::cli::terminal::shell_quote;
 
 /// The results in a directory, each with its name.
 pub(super) struct Side {

@@ -7,12 +7,12 @@ use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::session::knob_range;
 use ceiling_wording::columns::aligned;
 
-use super::super::arguments::Format;
-use super::super::exit::{Failure, Outcome};
-use super::super::interrupt::Interrupt;
-use super::super::output::{eprint, print};
 use super::files::write_files;
 use super::{FindOptions, search, suffix};
+use crate::cli::machine::interrupt::Interrupt;
+use crate::cli::options::Format;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::output::{eprint, print};
 
 /// A `--knob` argument, split into `KEY=FROM..TO` and the price per unit.
 struct Knob {

@@ -7,13 +7,13 @@ use ceiling_report::report::{
 };
 
 use super::FindOptions;
-use crate::cli::arguments::Format;
-use crate::cli::exit::{Failure, Outcome};
-use crate::cli::failures::unwritable;
-use crate::cli::input::Input;
-use crate::cli::interrupt::Interrupt;
-use crate::cli::missing_glyphs::note_missing_glyphs;
-use crate::cli::output::{eprint, print};
+use crate::cli::files::input::Input;
+use crate::cli::files::missing_glyphs::note_missing_glyphs;
+use crate::cli::machine::interrupt::Interrupt;
+use crate::cli::options::Format;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::failures::unwritable;
+use crate::cli::terminal::output::{eprint, print};
 
 /// Writes the result files, and prints the results in the chosen format.
 pub(super) fn write_results(

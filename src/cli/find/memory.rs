@@ -3,10 +3,10 @@
 use ceiling_scenario::{Loaded, VariedKey};
 use ceiling_study::session::Searched;
 
-use super::super::exit::Failure;
-use super::super::input::Input;
-use super::super::memory::Capacity;
 use super::{FindOptions, topologies};
+use crate::cli::files::input::Input;
+use crate::cli::machine::memory::Capacity;
+use crate::cli::terminal::exit::Failure;
 
 /// Caps a search over agent counts at the largest count that fits in memory, and rejects any other search whose runs do
 /// not fit. Returns the number of threads.

@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 
 use ceiling_tables::internal::reason;
 
-use crate::cli::exit::Failure;
+use crate::cli::terminal::exit::Failure;
 
 /// Listens on `port`, or on any free port if it is 0.
 pub(in crate::cli) fn listen(port: u16) -> Result<(TcpListener, SocketAddr), Failure> {

@@ -8,12 +8,12 @@ use ceiling_study::experiment::{Execution, SweepPlan};
 use super::regenerate::{files, is_compared};
 use super::saved::{Kind, SavedResults};
 use super::table::{Row, Table};
-use crate::cli::cells::{execute, plan};
-use crate::cli::coverage::searches;
-use crate::cli::exit::Failure;
-use crate::cli::failures::failed;
-use crate::cli::input::Input;
-use crate::cli::progress::Progress;
+use crate::cli::files::input::Input;
+use crate::cli::run::cells::{execute, plan};
+use crate::cli::self_check::coverage::searches;
+use crate::cli::terminal::exit::Failure;
+use crate::cli::terminal::failures::failed;
+use crate::cli::terminal::progress::Progress;
 
 /// Results with at most this many events are rerun in full.
 const SMALL_EVENTS: u64 = 20_000_000;

@@ -6,13 +6,13 @@ use ceiling_report::report::{CeilingStudy, OutputFile, SweepStudy, ceiling_table
 use ceiling_study::experiment::Execution;
 
 use super::saved::{Kind, SavedResults};
-use crate::cli::cells::{execute, plan, search};
-use crate::cli::clock::memory_bytes_max;
-use crate::cli::coverage::{coverage_files, searches};
-use crate::cli::exit::Failure;
-use crate::cli::failures::failed;
-use crate::cli::input::Input;
-use crate::cli::progress::Progress;
+use crate::cli::files::input::Input;
+use crate::cli::machine::clock::memory_bytes_max;
+use crate::cli::run::cells::{execute, plan, search};
+use crate::cli::self_check::coverage::{coverage_files, searches};
+use crate::cli::terminal::exit::Failure;
+use crate::cli::terminal::failures::failed;
+use crate::cli::terminal::progress::Progress;
 
 /// The file that holds a copy of the printed table.
 const TABLE: &str = "table.txt";

@@ -9,9 +9,9 @@ use ceiling_report::report::OutputFile;
 use serde_json::Value;
 
 use super::{VERDICTS, unreadable};
-use crate::cli::exit::Failure;
-use crate::cli::input::Input;
-use crate::cli::output::eprint;
+use crate::cli::files::input::Input;
+use crate::cli::terminal::exit::Failure;
+use crate::cli::terminal::output::eprint;
 
 /// A result directory that can be regenerated.
 pub(super) struct SavedResults {

@@ -5,7 +5,7 @@ use std::path::Path;
 use csv::{Reader, StringRecord};
 
 use super::unreadable;
-use crate::cli::exit::Failure;
+use crate::cli::terminal::exit::Failure;
 
 /// A table of results.
 pub(super) struct Table {

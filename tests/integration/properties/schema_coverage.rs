@@ -59,7 +59,7 @@ impl Labels<'_> {
         }
         for (key, inner) in entries(value) {
             if let Some(property) = node["properties"].get(key) {
-                // Both spellings of a key are one field. `cli/spellings.rs` tests that they are equivalent.
+                // Both spellings of a key are one field. `cli/scenario/spellings.rs` tests that they are equivalent.
                 let spellings = Spelling::named(key).flat_map(|spelling| [spelling.standard, spelling.old]);
                 for key in spellings.chain([key.as_str()]) {
                     let path = format!("{path}.{key}");

@@ -1,0 +1,86 @@
+//! Opens the run cache, a directory next to a scenario's result directory.
+
+use std::path::{Path, PathBuf};
+
+use ceiling_report::outputs;
+use ceiling_study::cache::{OpenedStore, Opening, Program, RunStore, StoreError};
+
+use crate::cli::terminal::exit::Failure;
+use crate::cli::terminal::output::eprint;
+
+/// Appended to the name of the result directory.
+const SUFFIX: &str = ".cells";
+
+/// The cache directory for the result directory `results`.
+pub(in crate::cli) fn folder_for(results: &Path) -> PathBuf {
+    match results.file_name() {
+        Some(name) => {
+            let mut name = name.to_owned();
+            name.push(SUFFIX);
+            results.with_file_name(name)
+        }
+        None => results.join(SUFFIX),
+    }
+}
+
+/// Opens the run cache at `path`, and reports corrupt and removed files. Returns `None` if the directory is not
+/// writable.
+pub(in crate::cli) fn open(path: &Path, is_fresh: bool, is_quiet: bool) -> Result<Option<RunStore>, Failure> {
+    let opening = if is_fresh { Opening::Fresh } else { Opening::Resume };
+    let opened = match RunStore::open(path, this_program()?, opening) {
+        // The results can still be written, so continue without a cache.
+        Err(error) if error.is_forbidden() => {
+            if !is_quiet {
+                eprint(format_args!("note: {error}; an interrupted command will have to start over"));
+            }
+            return Ok(None);
+        }
+        opened => opened.map_err(|error| failure(&error))?,
+    };
+    Ok(Some(report_opened(opened, path, is_quiet)))
+}
+
+/// Reports the files that were removed or damaged when a run cache was opened, and returns the cache.
+pub(in crate::cli) fn report_opened(opened: OpenedStore, path: &Path, is_quiet: bool) -> RunStore {
+    let OpenedStore { store, removed_count, damaged } = opened;
+    if removed_count > 0 && !is_quiet {
+        eprint(format_args!(
+            "note: {}: removed runs that were cached by another version of ceiling",
+            path.display()
+        ));
+    }
+    for file in damaged {
+        eprint(format_args!("warning: {} is corrupt; the affected runs will be recomputed", file.display()));
+    }
+    store
+}
+
+/// Warns if a write to the run cache has failed, after which no more runs are cached.
+pub(in crate::cli) fn report_failure(store: &RunStore) {
+    if let Some(error) = store.take_failure() {
+        eprint(format_args!("warning: {error}; runs that were not cached will be recomputed next time"));
+    }
+}
+
+pub(in crate::cli) fn failure(error: &StoreError) -> Failure {
+    Failure::input_output(error).help(error.help())
+}
+
+/// Identifies this program version and this machine's arithmetic. Cached runs are reused only if both match.
+pub(in crate::cli) fn this_program() -> Result<Program, Failure> {
+    outputs::this_program().map_err(Failure::internal)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_cache_is_next_to_the_result_directory() {
+        let folder_for = |results: &str| folder_for(Path::new(results));
+        assert_eq!(folder_for("results/hub_ceiling"), Path::new("results/hub_ceiling.cells"));
+        assert_eq!(folder_for("out/"), Path::new("out.cells"));
+        assert_eq!(folder_for("v1.2"), Path::new("v1.2.cells"));
+        assert_eq!(folder_for("."), Path::new("./.cells"));
+    }
+}

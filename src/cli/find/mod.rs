@@ -1,0 +1,334 @@
+//! `ceiling find`: finds how many agents each topology supports, and its bottleneck.
+
+mod cheapest;
+mod files;
+mod memory;
+
+use std::io::IsTerminal;
+use std::num::NonZeroUsize;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use ceiling_core::kernel::TieOrder;
+use ceiling_core::metrics::MetricKey;
+use ceiling_model::internal::PROVIDER;
+use ceiling_report::report::{CeilingStudy, OutputFolder};
+use ceiling_scenario::{Loaded, Model};
+use ceiling_study::experiment::{Execution, Keeping, Plan};
+use ceiling_study::internal::{is_of_cost, is_of_speedup, may_deadlock, search_each};
+use ceiling_study::session::{Searched, crossovers, metric_named};
+use clap::Args;
+
+use self::files::write_results;
+use crate::cli::files::input::{Input, load};
+use crate::cli::files::notes::{note_ignored_options, note_trace_issues};
+use crate::cli::files::replacement_warning::warn_of_replacement;
+use crate::cli::files::run_cache;
+use crate::cli::machine::clock::{default_job_count, wall_ns};
+use crate::cli::machine::interrupt::Interrupt;
+use crate::cli::options::values::{job_count, whole};
+use crate::cli::options::{Changes, Format};
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::failures::{failed, unknown_topology, unwritable};
+use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::progress::Progress;
+
+/// Options of `find`.
+#[derive(Args, Clone, Debug)]
+pub(super) struct FindOptions {
+    /// Scenario file.
+    pub(super) scenario: PathBuf,
+    #[command(flatten)]
+    pub(super) question: QuestionOptions,
+    /// Search for the largest value of the scenario key KEY that meets the requirements, at a fixed agent count.
+    ///
+    /// For example, `--over workload.arrivals.rate --agents 50` finds the highest arrival rate that 50 agents support.
+    /// This key works with any arrival process that has a rate.
+    #[arg(long, value_name = "KEY", conflicts_with = "knob")]
+    over: Option<String>,
+    /// Find the value of KEY in FROM..TO that is needed to meet the requirements, such as
+    /// topology.coordination.hub.cores=1..256.
+    ///
+    /// The agent count stays fixed unless KEY is `agents`. To compare options, repeat the flag and add a price per
+    /// unit, as in `--knob agents=10..200@5`. The cheapest option is reported first.
+    #[arg(long, value_name = "KEY=FROM..TO[@PRICE]")]
+    knob: Vec<String>,
+    /// Also find the agent count at which each pair of topologies swaps rank in METRIC, such as "p99 task latency". Can
+    /// be repeated.
+    #[arg(long, value_name = "METRIC")]
+    crossover: Vec<String>,
+    #[command(flatten)]
+    pub(super) changes: Changes,
+    /// Number of threads. Does not affect the results. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
+    pub(super) jobs: Option<NonZeroUsize>,
+    /// Write the result files to DIR. [default: results/<scenario name>_ceilings, or _over with --over, or _knob with
+    /// --knob]
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+    /// Format of the results on stdout.
+    #[arg(long, value_enum, default_value_t = Format::Table)]
+    pub(super) format: Format,
+    /// Also print details of each search, the predictions of queueing theory, and the Universal Scalability Law fitted
+    /// to each topology's throughput.
+    #[arg(long)]
+    verbose: bool,
+    /// Ignore cached runs, and simulate everything again.
+    #[arg(long)]
+    pub(super) fresh: bool,
+    /// Do not print progress or notes.
+    #[arg(long, short)]
+    pub(super) quiet: bool,
+}
+
+/// Options that define the search. They override the scenario's `[ceiling]` table.
+#[derive(Args, Clone, Debug)]
+pub(super) struct QuestionOptions {
+    /// Search only the named topologies. [default: all]
+    #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
+    pub(super) topology: Vec<String>,
+    /// A requirement that must hold at the ceiling, such as "p99 coordination latency < 30 s". Can be repeated. Replaces all
+    /// of the scenario's requirements.
+    #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
+    limit: Vec<String>,
+    /// Stop when the 95 % confidence interval is within FRACTION of the ceiling, such as 2%.
+    #[arg(long, value_name = "FRACTION")]
+    precision: Option<String>,
+    /// Do not try more than N agents.
+    #[arg(long, value_name = "N", value_parser = whole)]
+    agents_max: Option<u64>,
+    /// Stop searching a topology after N simulation events.
+    #[arg(long, value_name = "N", value_parser = whole)]
+    events_max: Option<u64>,
+}
+
+impl QuestionOptions {
+    /// `changes`, preceded by the overrides of these options.
+    pub(super) fn added_to(&self, changes: &Changes) -> Changes {
+        let limits = (!self.limit.is_empty()).then(|| format!("ceiling.limits={:?}", self.limit));
+        let precision = self.precision.as_ref().map(|fraction| format!("ceiling.precision={fraction:?}"));
+        let agents_max = self.agents_max.map(|count| format!("ceiling.agents_max={count}"));
+        let events_max = self.events_max.map(|count| format!("ceiling.events_max={count}"));
+        let own = [limits, precision, agents_max, events_max].into_iter().flatten();
+        Changes { set: own.chain(changes.set.iter().cloned()).collect(), ..changes.clone() }
+    }
+}
+
+/// Searches for the ceiling of each topology, at every combination of the scenario's sweep.
+pub(super) fn find(options: &FindOptions) -> Outcome {
+    let interrupt = Interrupt::listen()?;
+    if options.knob.len() > 1 || options.knob.iter().any(|knob| knob.contains('@')) {
+        return cheapest::find(options, &interrupt);
+    }
+    search(options, &interrupt, |study, input, folder, label| {
+        write_results(study, input, folder, label, options, &interrupt)
+    })
+}
+
+/// Searches each combination of the sweep, and passes its result to `on_result`.
+fn search(
+    options: &FindOptions,
+    interrupt: &Interrupt,
+    mut on_result: impl FnMut(&CeilingStudy<'_>, &Input, &OutputFolder, &str) -> Outcome,
+) -> Outcome {
+    let changes = options.question.added_to(&options.changes);
+    let input = load(&options.scenario, &changes)?;
+    let loaded = input.loaded.base();
+    topologies(&loaded.scenario, &options.question.topology)?;
+    let metrics = options.crossover.iter().map(|label| metric_named(label)).collect::<Result<Vec<_>, _>>()?;
+    let knob = options.knob.first().map(String::as_str);
+    let searched = input.search_variable(options.over.as_deref(), knob, !metrics.is_empty())?;
+    check_format_for_sweep(&input, options)?;
+    check_no_speedup(&loaded.scenario)?;
+    check_backlog_has_deadline(&loaded.scenario)?;
+    check_prices(&loaded.scenario)?;
+    if !options.quiet && loaded.scenario.of_steady_work().is_some() {
+        eprint(
+            "note: the search considers only ongoing arrivals; the initial backlog is ignored unless \
+                 it has a `deadline`",
+        );
+    }
+    let folder = OutputFolder::new(match &options.out {
+        None => Path::new("results").join(format!("{}_{}", loaded.scenario.name, suffix(options))),
+        Some(out) => out.clone(),
+    });
+    if !options.quiet {
+        note_trace_issues(&input);
+        note_ignored_options(&options.changes, searched == Searched::Agents);
+    }
+    crate::cli::files::overwrite::check_folder(&input, folder.path())?;
+    interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
+    let store =
+        run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
+    interrupt.add_store(store.as_ref());
+    let outcome = (0..input.loaded.combination_count()).try_for_each(|combination| {
+        let mut loaded = input.loaded.combination(combination);
+        let job_count = memory::fit(&input, &mut loaded, &searched, options)?;
+        let folder = combination_folder(&input, combination, &folder);
+        warn_of_replacement(&folder, &input, &loaded, &options.question.topology);
+        let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
+        interrupt.set_work(&progress, folder.path());
+        let keeping = store.as_deref().map(|store| Keeping { keeper: store, files: &input.files });
+        let execution = Execution { keeping, job_count, ..execution(options.jobs, &progress) };
+        let search = Search { input: &input, loaded: &loaded, searched: &searched, execution };
+        let study = search.study(options, &metrics, &progress)?;
+        progress.finish();
+        let label = input.loaded.words(combination);
+        on_result(&study, &input, &folder, &label)
+    });
+    if let Some(store) = &store {
+        run_cache::report_failure(store);
+        store.clear_away();
+    }
+    outcome
+}
+
+/// The suffix of the default output directory, which keeps different kinds of search from overwriting each other.
+fn suffix(options: &FindOptions) -> &'static str {
+    match (&options.over, options.knob.first()) {
+        (Some(_), _) => "over",
+        (None, Some(_)) => "knob",
+        (None, None) => "ceilings",
+    }
+}
+
+/// The output directory of a combination: a numbered subdirectory if the scenario has a sweep.
+fn combination_folder(input: &Input, combination: usize, folder: &OutputFolder) -> OutputFolder {
+    match input.loaded.combination_count() {
+        1 => OutputFolder::new(folder.path().to_owned()),
+        _ => OutputFolder::new(folder.path().join((combination + 1).to_string())),
+    }
+}
+
+/// Rejects CSV and JSON on stdout for a sweep, which has one table per combination. Programs expect a single table.
+fn check_format_for_sweep(input: &Input, options: &FindOptions) -> Outcome {
+    let count = input.loaded.combination_count();
+    if count == 1 || options.format == Format::Table {
+        return Ok(());
+    }
+    let message =
+        format!("cannot print CSV or JSON for a sweep: each of its {count} combinations has its own table");
+    Err(Failure::usage(message).help("omit `--format`, and read ceilings.csv in each result directory"))
+}
+
+/// Rejects a search for the agents that a backlog needs if there is no time limit, since one agent is then enough
+/// unless the work can deadlock.
+fn check_backlog_has_deadline(scenario: &Model) -> Outcome {
+    let is_timed = scenario.ceiling.limits.iter().any(|limit| !limit.limited.is_busy_share());
+    if scenario.workload.backlog.is_none()
+        || is_timed
+        || scenario.of_steady_work().is_some()
+        || (may_deadlock(scenario) && scenario.lasts_until_done())
+    {
+        return Ok(());
+    }
+    let message = "the backlog has no time limit, so one agent is always enough";
+    Err(Failure::usage(message).help(
+        "set a time limit with `--set workload.backlog.deadline=1h` or `--require \"backlog done <= 1 h\"`, \
+             or use `ceiling run` to see beyond how many agents more do not help",
+    ))
+}
+
+/// Rejects a limit on the speed-up or the relative cost.
+fn check_no_speedup(scenario: &Model) -> Outcome {
+    let Some(limit) = scenario.ceiling.limits.iter().find(|limit| is_of_speedup(limit)) else {
+        return Ok(());
+    };
+    let message = format!("`find` cannot search for \"{}\", which compares with one agent", limit.text);
+    Err(Failure::usage(message)
+        .help("use `ceiling run` with `--agents`, or limit `backlog done` or `total cost`"))
+}
+
+/// Rejects a limit on cost if a model has no prices.
+fn check_prices(scenario: &Model) -> Outcome {
+    let Some(limit) = scenario.ceiling.limits.iter().find(|limit| is_of_cost(limit)) else { return Ok(()) };
+    let unpriced = match &scenario.behavior.models {
+        Some(models) => {
+            models.list.iter().find(|model| model.prices.is_none()).map(|model| model.name.as_str())
+        }
+        None => scenario.workload.prices.is_none().then_some(PROVIDER),
+    };
+    let (subject, setting) = match unpriced {
+        None => return Ok(()),
+        Some(PROVIDER) => (
+            "the scenario".to_owned(),
+            "workload.prices = { input_per_million = 3, output_per_million = 15 }".to_owned(),
+        ),
+        Some(name) => (
+            format!("model `{name}`"),
+            format!("model.{name}.prices_per_million = {{ input = 3, output = 15 }}"),
+        ),
+    };
+    Err(Failure::usage(format!("the requirement \"{limit}\" needs prices, but {subject} has none"))
+        .help(format!("set your prices, such as `--set '{setting}'`")))
+}
+
+/// The inputs of a search that all topologies share.
+struct Search<'a> {
+    input: &'a Input,
+    loaded: &'a Loaded,
+    searched: &'a Searched,
+    execution: Execution<'a>,
+}
+
+impl<'a> Search<'a> {
+    /// Searches the topologies that the options name, or all.
+    fn study(
+        &self,
+        options: &FindOptions,
+        metrics: &[MetricKey],
+        progress: &Progress,
+    ) -> Result<CeilingStudy<'a>, Failure> {
+        let scenario = &self.loaded.scenario;
+        let topologies = topologies(scenario, &options.question.topology)?;
+        let (prints_lines, done_count) =
+            (!options.quiet && !std::io::stderr().is_terminal(), AtomicUsize::new(0));
+        let ceilings = search_each(&self.execution, topologies.len(), |index| {
+            let name = &scenario.topologies[topologies[index]].name;
+            progress.begin_search(name);
+            if prints_lines {
+                eprint(format_args!("{name}: searching, topology {} of {}", index + 1, topologies.len()));
+            }
+            let row =
+                self.input.search_topology(self.loaded, topologies[index], self.searched, &self.execution)?;
+            let done_count = done_count.fetch_add(1, Ordering::Relaxed) + 1;
+            if prints_lines && topologies.len() > 1 {
+                eprint(format_args!("{name}: done, {done_count} of {} finished", topologies.len()));
+            }
+            Ok(row)
+        });
+        let mut study = CeilingStudy {
+            loaded: self.loaded,
+            searched: self.searched.clone(),
+            ceilings: ceilings.map_err(|error| failed(&error, ""))?,
+            crossovers: Vec::new(),
+        };
+        for metric in metrics {
+            let rows = crossovers(scenario, &topologies, *metric, &self.execution);
+            study.crossovers.extend(rows.map_err(|error| failed(&error, ""))?);
+        }
+        Ok(study)
+    }
+}
+
+/// The indices of the topologies in `names`, or of all.
+pub(super) fn topologies(scenario: &Model, names: &[String]) -> Result<Vec<usize>, Failure> {
+    let plan = Plan::new(scenario, names).map_err(|error| unknown_topology(&error))?;
+    let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
+    indices.dedup();
+    Ok(indices)
+}
+
+/// The execution settings of a search, without a run cache.
+pub(super) fn execution(jobs: Option<NonZeroUsize>, progress: &Progress) -> Execution<'_> {
+    Execution {
+        job_count: jobs.map_or_else(default_job_count, NonZeroUsize::get),
+        is_reversed: false,
+        tie_order: TieOrder::Schedule,
+        logs_decisions: false,
+        clock: wall_ns,
+        observer: progress,
+        keeping: None,
+    }
+}

@@ -1,0 +1,101 @@
+//! `ceiling report`: writes results as one HTML page with an embedded simulator.
+
+use std::path::{Path, PathBuf};
+
+use ceiling_report::internal::{FolderScan, scan_result_folders};
+use ceiling_report::outputs::STARTER;
+use ceiling_report::page::{Page, Shown};
+use ceiling_report::report::ResultsError;
+use clap::Args;
+
+use crate::cli::files::overwrite::FileType;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::output::{eprint, write_to};
+use crate::cli::terminal::shell_quote;
+
+/// Options of `report`.
+#[derive(Args, Debug)]
+pub(in crate::cli) struct ReportOptions {
+    /// Result directories of `run` and `find`, or directories that contain them. Without any, the page has only the
+    /// simulator.
+    #[arg(value_name = "DIR")]
+    results: Vec<PathBuf>,
+    /// Write the page to FILE. [default: report.html, or simulator.html if there are no results]
+    #[arg(long, value_name = "FILE", conflicts_with = "site")]
+    out: Option<PathBuf>,
+    /// Write the page to DIR/index.html, for a static web server.
+    #[arg(long, value_name = "DIR")]
+    site: Option<PathBuf>,
+    /// Open the page in a browser.
+    #[arg(long)]
+    open: bool,
+}
+
+/// Writes the page.
+pub(in crate::cli) fn report(options: &ReportOptions) -> Outcome {
+    let mut results = Vec::new();
+    // Skip run caches, which `results/*` also matches.
+    let is_cache = |folder: &PathBuf| folder.extension().is_some_and(|extension| extension == "cells");
+    let is_only = options.results.len() == 1;
+    for folder in options.results.iter().filter(|folder| is_only || !is_cache(folder)) {
+        let scan = scan_result_folders(folder).map_err(|error| unreadable(&error))?;
+        report_missing_files(folder, &scan)?;
+        results.extend(scan.folders.into_iter().map(Shown::of_folder));
+    }
+    let has_results = !results.is_empty();
+    let page = if results.is_empty() { Page::playground(STARTER) } else { Page::of(results) };
+    let (path, flag) = match (&options.site, &options.out) {
+        (Some(site), _) => {
+            std::fs::create_dir_all(site)
+                .map_err(|error| Failure::input_output(format!("--site {}: {error}", site.display())))?;
+            (site.join("index.html"), "--site")
+        }
+        (None, Some(out)) => (out.clone(), "--out"),
+        (None, None) => (PathBuf::from(if has_results { "report.html" } else { "simulator.html" }), "--out"),
+    };
+    write_to(&path, &page.to_html(), FileType::Html, flag)?;
+    eprint(format_args!("wrote {}", path.display()));
+    if options.open { show(&path) } else { Ok(()) }
+}
+
+/// Reports files that the page needs but `folder` lacks. Fails if `folder` has nothing to show.
+fn report_missing_files(folder: &Path, scan: &FolderScan) -> Outcome {
+    let hint = |folder: &Path| {
+        format!("run `ceiling reproduce {}`, or repeat the command that wrote it", shell_quote::path(folder))
+    };
+    if let Some(first) = scan.missing_summaries.first() {
+        let (message, incomplete) = match scan.missing_summaries.len() {
+            1 => (format!("{} is missing", first.display()), first.parent().unwrap_or(folder)),
+            count => (format!("{count} directories lack a table, such as {}", first.display()), folder),
+        };
+        if scan.folders.is_empty() {
+            return Err(Failure::input_output(message).help(hint(incomplete)));
+        }
+        eprint(format_args!("note: {message}, so the page omits those results: {}", hint(incomplete)));
+    }
+    for path in &scan.missing_figures {
+        let hint = hint(path.parent().unwrap_or(folder));
+        eprint(format_args!("note: {} is missing, so the page omits that chart: {hint}", path.display()));
+    }
+    Ok(())
+}
+
+/// Opens a page in a browser.
+pub(in crate::cli) fn show(path: &Path) -> Outcome {
+    open::that_detached(path).map_err(|error| {
+        Failure::input_output(format!("cannot start a browser: {error}"))
+            .help(format!("open {} manually", path.display()))
+    })
+}
+
+fn unreadable(error: &ResultsError) -> Failure {
+    let help =
+        "pass a directory that `ceiling run` or `ceiling find` wrote; reports cannot show other results";
+    match error {
+        ResultsError::Missing { path } if !path.exists() => {
+            Failure::input_output(format!("no such directory: {}", path.display())).help(help)
+        }
+        ResultsError::Missing { .. } => Failure::input_output(error).help(help),
+        _ => Failure::input_output(error),
+    }
+}

@@ -1,0 +1,105 @@
+//! Runs a scenario on other machines and fills the run cache, from which `ceiling run` then builds its results.
+
+use std::path::Path;
+
+use ceiling_study::experiment::{
+    Execution, Keeping, Key, Observer, Portion, SweepPlan, decoded_run, missing_portions,
+};
+use ceiling_study::session::execution;
+
+use crate::cli::files::input::Input;
+use crate::cli::machine::interrupt::Interrupt;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::progress::Progress;
+use crate::released::{Released, experiment};
+use crate::session::Study;
+
+/// Computes portions of a study on other machines. The Python package implements it for Dask.
+pub trait Cluster: Sync {
+    /// Returns the number of runs that the cluster at `address` can execute concurrently.
+    ///
+    /// # Errors
+    /// Fails if the cluster is unreachable.
+    fn thread_count(&self, address: &str) -> Result<usize, String>;
+
+    /// Computes the portions. As each one finishes, calls `done` with its index and its run cache entries.
+    ///
+    /// # Errors
+    /// Fails if a portion cannot be computed.
+    fn compute(
+        &self,
+        address: &str,
+        work: &ClusterWork<'_>,
+        done: &mut (dyn FnMut(usize, Vec<(Key, Vec<u8>)>) + Send),
+    ) -> Result<(), String>;
+}
+
+/// The work to send to a cluster.
+#[derive(Clone, Copy)]
+pub struct ClusterWork<'a> {
+    /// The scenario.
+    pub study: &'a Study,
+    /// The names of the topologies to run; empty for all.
+    pub topologies: &'a [String],
+    /// Whether decisions are recorded.
+    pub logs_decisions: bool,
+    /// The portions that are not cached yet.
+    pub portions: &'a [experiment::Portion],
+    /// The relative cost of each portion.
+    pub costs: &'a [u64],
+}
+
+/// The cluster of a `--dask` run, and the context for reporting its progress.
+pub(in crate::cli) struct Remote<'a> {
+    pub(in crate::cli) cluster: Option<&'a dyn Cluster>,
+    pub(in crate::cli) address: &'a str,
+    pub(in crate::cli) interrupt: &'a Interrupt,
+    pub(in crate::cli) folder: &'a Path,
+    pub(in crate::cli) is_quiet: bool,
+}
+
+/// Computes on the cluster all runs of `plan` that are not yet in `keeping`.
+pub(in crate::cli) fn compute(
+    input: &Input,
+    plan: &SweepPlan,
+    topologies: &[String],
+    logs_decisions: bool,
+    keeping: Keeping<'_>,
+    remote: &Remote<'_>,
+) -> Outcome {
+    let Remote { cluster, address, interrupt, folder, is_quiet } = *remote;
+    let cluster = cluster.ok_or_else(|| {
+        Failure::usage("`--dask` requires the `ceiling` command from the Python package").help(
+            "install it with `pip install '.[dask]'`, or use `ceiling cell`; see \
+                 docs/how-to/run-on-a-cluster.md",
+        )
+    })?;
+    let failed = |message: String| {
+        Failure::input_output(format!("{address}: {message}"))
+            .help("finished runs are cached; repeat the command to resume, with or without `--dask`")
+    };
+    let lookup = Execution { logs_decisions, keeping: Some(keeping), ..execution() };
+    let portions = missing_portions(&input.loaded, plan, &lookup);
+    if portions.is_empty() {
+        return Ok(());
+    }
+    let progress =
+        std::sync::Arc::new(Progress::new(is_quiet, cluster.thread_count(address).map_err(failed)?.max(1)));
+    interrupt.set_work(&progress, folder);
+    let piece = |portion: &Portion| plan.cell(portion.cell).cell.piece(false);
+    let pieces = portions.iter().flat_map(|one| std::iter::repeat_n(piece(one), one.replicates.len()));
+    progress.on_started(&pieces.collect::<Vec<_>>());
+    let costs: Vec<u64> = portions.iter().map(|one| one.cost(&input.loaded, plan)).collect();
+    let (study, sent) = (&Study::new(input.clone()), Vec::from_current(&portions));
+    let work = ClusterWork { study, topologies, logs_decisions, portions: &sent, costs: &costs };
+    let outcome = cluster.compute(address, &work, &mut |index, entries| {
+        for (key, bytes) in entries {
+            keeping.keeper.keep(&key, &bytes);
+            if let Some(run) = decoded_run(&bytes) {
+                progress.on_piece_done(piece(&portions[index]), run.wall_ns, run.summary.counts.events);
+            }
+        }
+    });
+    progress.finish();
+    outcome.map_err(failed)
+}

@@ -1,0 +1,139 @@
+//! Writes the files of a finished scenario, prints its table, and evaluates its expectations.
+
+use std::path::{Path, PathBuf};
+
+use ceiling_report::internal::{overview, scan_result_folders};
+use ceiling_report::outputs;
+use ceiling_report::page::{Page, Shown};
+use ceiling_report::report::{OutputFolder, SweepStudy, run_answers, summary};
+use ceiling_study::analysis::Precision;
+use ceiling_study::experiment::{CellResult, Searched};
+
+use super::expectations::Expectations;
+use crate::cli::files::input::Input;
+use crate::cli::files::missing_glyphs::note_missing_glyphs;
+use crate::cli::files::notes::note_empty_cells;
+use crate::cli::files::overwrite::FileType;
+use crate::cli::machine::clock::memory_bytes_max;
+use crate::cli::machine::interrupt::Interrupt;
+use crate::cli::options::Format;
+use crate::cli::page::report::show;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::failures::unwritable;
+use crate::cli::terminal::output::{eprint, print, write_to};
+
+/// The source, destination and print options of a scenario's results.
+pub(in crate::cli) struct Target<'a> {
+    /// The scenario file.
+    pub(in crate::cli) path: &'a Path,
+    pub(in crate::cli) folder: &'a OutputFolder,
+    pub(in crate::cli) interrupt: &'a Interrupt,
+    pub(in crate::cli) format: Format,
+    pub(in crate::cli) is_quiet: bool,
+    /// Whether to print the full table even if there is a short summary.
+    pub(in crate::cli) is_verbose: bool,
+    /// Whether to show the page in a browser.
+    pub(in crate::cli) opens_page: bool,
+}
+
+/// The results of a scenario.
+pub(in crate::cli) struct Finished<'a> {
+    /// The results of each combination.
+    pub(in crate::cli) results: &'a [Vec<CellResult>],
+    /// The ceilings and crossovers that were searched for its expectations and claims.
+    pub(in crate::cli) searched: &'a Searched,
+    /// The target width of confidence intervals, if `--precision` was given.
+    pub(in crate::cli) precision: Option<&'a Precision>,
+}
+
+/// Writes the files of a scenario, prints its table, and adds the verdicts on its expectations to `expectations`.
+pub(in crate::cli) fn write_results(
+    input: &Input,
+    finished: &Finished<'_>,
+    target: &Target<'_>,
+    expectations: &mut Expectations,
+) -> Outcome {
+    let Target { path, folder, interrupt, format, is_quiet, is_verbose, opens_page } = target;
+    let Finished { results, searched, precision } = *finished;
+    let study = SweepStudy { loaded: &input.loaded, results, searched: Some(searched) };
+    let files = outputs::run_files(input, &study, precision, memory_bytes_max());
+    let (files, note) = files.map_err(Failure::internal)?;
+    let write = || folder.write(&files).map(|_| write_page(folder.path()));
+    let page = interrupt.while_writing(write).map_err(|error| unwritable(&error))?;
+    print(&match *format {
+        Format::Table if *is_verbose => answer(&study) + &study.table(),
+        Format::Table => overview(&study),
+        Format::Csv => String::from_utf8_lossy(&study.dataset(&summary).to_csv()).into_owned(),
+        Format::Json => study.summary_json(),
+    })?;
+    if !*is_quiet {
+        if !matches!(format, Format::Table) {
+            study.sharing_notes().iter().for_each(|note| eprint(format_args!("note: {note}")));
+        }
+        note_empty_cells(input, results);
+        if let Some(precision) = precision {
+            note_imprecise_cells(input, results, precision);
+        }
+        if let Some(note) = note {
+            eprint(format_args!("{note}"));
+        }
+        note_missing_glyphs(&input.loaded);
+        let see = page.as_ref().map(|page| format!("; the page is {}", page.display())).unwrap_or_default();
+        eprint(format_args!(
+            "wrote {} files to {}{see}",
+            files.len() + usize::from(page.is_ok()),
+            folder.path().display()
+        ));
+    }
+    match page {
+        Ok(page) if *opens_page => show(&page)?,
+        Err(failure) if *opens_page => return Err(failure),
+        Err(_) if !*is_quiet => {
+            eprint("note: the page was not written; `ceiling report` says why, and takes another path");
+        }
+        _ => (),
+    }
+    expectations.note(path, &study);
+    Ok(())
+}
+
+/// Writes the page of the results in `folder`, beside them. It is not among the files of the manifest, because it embeds
+/// the simulator, and so differs between versions that give the same results.
+fn write_page(folder: &Path) -> Result<PathBuf, Failure> {
+    let (scan, path) =
+        (scan_result_folders(folder).map_err(Failure::input_output)?, folder.join("report.html"));
+    let page = Page::of(scan.folders.into_iter().map(Shown::of_folder));
+    write_to(&path, &page.to_html(), FileType::Html, "--out").map(|()| path)
+}
+
+/// The answer to the scenario's question, which is printed above the full table.
+fn answer(study: &SweepStudy<'_>) -> String {
+    let answers = run_answers(study);
+    if answers.is_empty() { answers } else { answers + "\n" }
+}
+
+/// Lists the first cells that did not reach the precision, and the number of the others.
+fn note_imprecise_cells(input: &Input, results: &[Vec<CellResult>], precision: &Precision) {
+    const SHOWN_COUNT: usize = 5;
+    let cells =
+        results.iter().enumerate().flat_map(|(index, cells)| cells.iter().map(move |cell| (index, cell)));
+    let imprecise: Vec<_> = cells.filter(|(_, cell)| !cell.meets(precision)).collect();
+    let percent = precision.half_width_ratio_max * 100.0;
+    for (index, cell) in imprecise.iter().take(SHOWN_COUNT) {
+        let topology = &input.loaded.base().scenario.topologies[cell.cell.topology].name;
+        let label = input.loaded.words(*index);
+        let label = if label.is_empty() { label } else { format!("{label}: ") };
+        let (agents, count) = (cell.cell.agent_count, cell.runs.len());
+        eprint(format_args!(
+            "note: {label}topology `{topology}` with {agents} agents did not reach ± {percent} % in \
+                 {count} replicates"
+        ));
+    }
+    match imprecise.len().saturating_sub(SHOWN_COUNT) {
+        0 => (),
+        count => eprint(format_args!("note: {count} more cells did not reach it either")),
+    }
+    if !imprecise.is_empty() {
+        eprint("  = help: allow more replicates with `--replicates-max N`; finished runs are cached");
+    }
+}

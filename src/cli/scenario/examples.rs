@@ -1,0 +1,133 @@
+//! The example scenarios that are bundled with the program.
+
+use std::fmt::Write;
+
+use ceiling_core::quantities::closest;
+
+use crate::cli::terminal::exit::Failure;
+
+/// A scenario from `scenarios/` or `scenarios/templates/`.
+#[derive(Clone, Copy)]
+pub(in crate::cli) struct Example {
+    pub(in crate::cli) name: &'static str,
+    pub(in crate::cli) text: &'static str,
+    /// The name and contents of the data file that the scenario reads, if any.
+    pub(in crate::cli) table: Option<(&'static str, &'static str)>,
+}
+
+macro_rules! examples {
+    ($folder:literal: $($name:literal)*) => {
+        [$(Example {
+            name: $name,
+            text: include_str!(concat!("../../../", $folder, "/", $name, ".toml")),
+            table: None,
+        }),*]
+    };
+}
+
+/// Templates of common systems, with placeholder numbers. Each runs in about two seconds.
+const TEMPLATES: [Example; 13] = examples![
+    "scenarios/templates":
+    "react_agent" "supervisor" "subagents" "coding_agent" "self_hosted"
+    "orchestrator" "task_queue" "debate" "group_chat" "coding_swarm"
+    "merge_queue" "model_supervisor" "log_pipeline"
+];
+
+/// Examples that read no other file, in the order of scenarios/README.md.
+const SELF_CONTAINED: [Example; 50] = examples![
+    "scenarios":
+    "coordination_ceiling" "when_routing_wins" "article_hub"
+    "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
+    "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees" "shards_and_locks"
+    "one_job"
+    "workflows_across_hubs" "polling_rate" "polling_storm" "fan_out_and_join" "human_gate" "provider_limit" "where_they_cross"
+    "hub_crash" "sequencer_failover" "network_partition" "agent_churn" "retry_storm" "rate_limit" "shared_lock"
+    "race_on_a_booking" "address_changes_mid_stream" "new_output_form"
+    "hub_against_outcome_routing" "routing_at_scale" "hybrid" "how_much_repetition" "exact_or_similar" "hot_bucket"
+    "shared_store_is_a_hub" "outcome_packet" "smarter_with_size" "loops_under_a_quota"
+    "real_queries" "kinds_of_queries" "kv_collapse" "kv_collapse_joins"
+    "poisoned_outcomes" "election_of_outcomes" "election_of_similarity" "election_of_networks"
+];
+
+/// Examples that sample from a CSV file of the same name.
+const WITH_TABLE: [Example; 2] = [
+    Example {
+        name: "identical_problem",
+        text: include_str!("../../../scenarios/identical_problem.toml"),
+        table: Some((
+            "data/identical_problem.csv",
+            include_str!("../../../scenarios/data/identical_problem.csv"),
+        )),
+    },
+    Example {
+        name: "desk",
+        text: include_str!("../../../scenarios/desk.toml"),
+        table: Some(("data/desk.csv", include_str!("../../../scenarios/data/desk.csv"))),
+    },
+];
+
+const LAST: [Example; 1] = examples!["scenarios": "mooncake_replay"];
+
+pub(in crate::cli) fn all() -> impl Iterator<Item = Example> {
+    TEMPLATES.into_iter().chain(SELF_CONTAINED).chain(WITH_TABLE).chain(LAST)
+}
+
+/// The example with this name.
+pub(in crate::cli) fn named(name: &str) -> Result<Example, Failure> {
+    // Accept the file name as well as the example's name.
+    let wanted = name.trim_end_matches(".toml");
+    all().find(|example| example.name == wanted).ok_or_else(|| {
+        let help = match closest(wanted, all().map(|example| example.name)) {
+            Some(suggestion) => format!("did you mean `{suggestion}`?"),
+            None => "run `ceiling init --example` to list the examples".to_owned(),
+        };
+        Failure::usage(format!("unknown example `{name}`")).help(help)
+    })
+}
+
+/// Whether there is an example with exactly this name.
+pub(in crate::cli) fn is_named(name: &str) -> bool {
+    all().any(|example| example.name == name)
+}
+
+/// A line for each example: its name and its question.
+pub(in crate::cli) fn listed() -> String {
+    let mut text = String::from("Templates of common systems (replace the numbers with your own):\n");
+    for (index, example) in all().enumerate() {
+        if index == TEMPLATES.len() {
+            text += "\nWorked examples:\n";
+        }
+        let _ = writeln!(text, "{:<28} {}", example.name, question(example.text));
+    }
+    text + "\nRun `ceiling init --example NAME` to write NAME.toml.\n"
+}
+
+fn question(text: &str) -> &str {
+    let line = text.lines().find_map(|line| line.strip_prefix("question = "));
+    line.unwrap_or_default().trim_matches('"')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_shipped_scenario_is_an_example_with_a_question() {
+        let folders = ["scenarios", "scenarios/templates"].map(std::fs::read_dir);
+        let entries = folders.into_iter().flat_map(|folder| folder.expect("the repository has it"));
+        let names = entries.flatten().map(|entry| entry.file_name().to_string_lossy().into_owned());
+        let mut names: Vec<String> =
+            names.filter_map(|name| Some(name.strip_suffix(".toml")?.to_owned())).collect();
+        names.sort();
+        let mut examples: Vec<&str> = all().map(|example| example.name).collect();
+        examples.sort_unstable();
+        assert_eq!(examples, names);
+        assert!(all().all(|example| question(example.text).ends_with('?')));
+    }
+
+    #[test]
+    fn the_react_template_has_at_most_20_lines() {
+        let template = all().find(|example| example.name == "react_agent").expect("the template exists");
+        assert!(template.text.lines().count() <= 20);
+    }
+}

@@ -1,0 +1,307 @@
+//! `ceiling list`: scenario keys and metrics, with units and defaults.
+
+use std::fmt::Write;
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_core::random::distribution::Family;
+use ceiling_model::coordination::CoordinationChoice;
+use ceiling_model::learning::LearningChoice;
+use ceiling_model::workload::trace::TraceFormat;
+use ceiling_scenario::internal::{
+    AccountingFile, ActionFile, AdmissionFile, BodyFile, BreakerFile, CacheFile, CompactFile, HubPreset,
+    HubPresets, ModelFile, Preset, Presets, QuotaFile, RetryPolicyFile, RouteFile, ServerFile, SessionFile,
+    TokenPricesFile,
+};
+use ceiling_scenario::{
+    ClosedFile, GammaFile, GateFile, PoissonFile, ProviderFile, RoleFile, StepFile, TraceFile, WorkflowFile,
+};
+use clap::ValueEnum;
+use schemars::{Schema, schema_for};
+use serde_json::Value;
+
+use super::spellings::standardized;
+use crate::cli::terminal::exit::Outcome;
+use crate::cli::terminal::output::print;
+
+/// A topic of `ceiling list`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(in crate::cli) enum ListTopic {
+    /// Coordination and learning strategies, and their parameters.
+    Planes,
+    /// Probability distributions and their parameters.
+    Distributions,
+    /// Arrival processes.
+    Arrivals,
+    /// Trace formats, with the first line of each.
+    Traces,
+    /// Workflow steps and gates.
+    Workflows,
+    /// Agent roles.
+    Roles,
+    /// The model provider that all agents call.
+    Provider,
+    /// Named models, with their quotas, caches, prices and routes.
+    Models,
+    /// Presets for providers and client libraries, with their sources.
+    Presets,
+    /// What an agent does inside a step: model calls, tools, loops and subagents.
+    Bodies,
+    /// Sessions and admission control.
+    Sessions,
+    /// Metrics and their units.
+    Metrics,
+}
+
+/// Prints one topic, or all.
+pub(in crate::cli) fn list(topic: Option<ListTopic>) -> Outcome {
+    let is_wanted = |listed| topic.is_none_or(|topic| topic == listed);
+    let mut sections = Vec::new();
+    if is_wanted(ListTopic::Planes) {
+        sections.push(planes());
+    }
+    if is_wanted(ListTopic::Distributions) {
+        sections.push(distributions());
+    }
+    if is_wanted(ListTopic::Arrivals) {
+        sections.push(arrivals());
+    }
+    if is_wanted(ListTopic::Traces) {
+        sections.push(traces());
+    }
+    if is_wanted(ListTopic::Workflows) {
+        sections.push(workflows());
+    }
+    if is_wanted(ListTopic::Roles) {
+        sections.push(format!("Roles: [[role]]\n\n{}", table_text(&schema_for!(RoleFile))));
+    }
+    if is_wanted(ListTopic::Provider) {
+        sections.push(format!("Provider: [provider]\n\n{}", table_text(&schema_for!(ProviderFile))));
+    }
+    if is_wanted(ListTopic::Models) {
+        sections.push(models());
+    }
+    if is_wanted(ListTopic::Presets) {
+        sections.push(presets());
+    }
+    if is_wanted(ListTopic::Bodies) {
+        sections.push(bodies());
+    }
+    if is_wanted(ListTopic::Sessions) {
+        sections.push(sessions());
+    }
+    if is_wanted(ListTopic::Metrics) {
+        sections.push(metrics());
+    }
+    print(&sections.join("\n"))
+}
+
+fn planes() -> String {
+    let mut text = String::from("Coordination strategies: [topology.coordination.NAME]\n");
+    for plane in CoordinationChoice::PLANES {
+        text.push_str(&plane_text(plane.name, plane.summary, &(plane.schema)(), plane.kinds));
+        let assignments: Vec<&str> = plane.assignments.iter().map(|assignment| assignment.name()).collect();
+        let _ = writeln!(text, "    workflow step assignment: {}", assignments.join(", "));
+    }
+    text.push_str("\nLearning strategies: [topology.learning.NAME]\n");
+    for plane in LearningChoice::PLANES {
+        text.push_str(&plane_text(plane.name, plane.summary, &(plane.schema)(), plane.kinds));
+    }
+    text
+}
+
+fn plane_text(name: &str, summary: &str, schema: &Schema, kinds: &[&str]) -> String {
+    let mut text = format!("\n  {name}: {summary}\n");
+    if !kinds.is_empty() {
+        let _ = writeln!(text, "    messages: {}", kinds.join(", "));
+    }
+    text + &parameters_text(schema)
+}
+
+/// The description of a table and of its keys.
+fn table_text(schema: &Schema) -> String {
+    let description = schema.get("description").and_then(Value::as_str).unwrap_or_default();
+    format!("  {}\n{}", description.replace('\n', "\n  "), parameters_text(schema))
+}
+
+/// The default and the description of each key.
+fn parameters_text(schema: &Schema) -> String {
+    let mut text = String::new();
+    let Some(Value::Object(parameters)) = schema.get("properties") else { return text };
+    let is_required = |key: &str| {
+        let required = schema.get("required").and_then(Value::as_array);
+        required.is_some_and(|required| required.iter().any(|name| name == key))
+    };
+    for (key, parameter) in parameters {
+        let default = match parameter.get("default") {
+            None | Some(Value::Null) if is_required(key) => "(required)".to_owned(),
+            None | Some(Value::Null) => "(unset)".to_owned(),
+            Some(Value::String(default)) => format!("\"{default}\""),
+            Some(default) => standardized(key, default).to_string(),
+        };
+        let description = parameter.get("description").and_then(Value::as_str).unwrap_or_default();
+        let _ = writeln!(text, "    {key} = {default}");
+        let _ = writeln!(text, "        {}", description.replace('\n', "\n        "));
+        text += &values_text(schema, parameter);
+    }
+    text
+}
+
+/// The named values that a key can have, each with its description. Only the key's own type is examined, because types
+/// can be recursive.
+fn values_text(schema: &Schema, parameter: &Value) -> String {
+    let reference = parameter.get("$ref").or_else(|| parameter.pointer("/anyOf/0/$ref"));
+    let definition =
+        reference.and_then(|target| schema.as_value().pointer(target.as_str()?.strip_prefix('#')?));
+    let line = |one: &Value| {
+        let description = one.get("description")?.as_str()?.replace('\n', "\n              ");
+        Some(format!("          {}: {description}\n", one.get("const")?))
+    };
+    let alternatives = definition.and_then(|definition| definition.get("oneOf")?.as_array());
+    // A partial list would hide the alternatives that are tables.
+    alternatives.into_iter().flatten().map(line).collect::<Option<String>>().unwrap_or_default()
+}
+
+fn arrivals() -> String {
+    let mut text = String::from("Arrivals: [workload.arrivals.NAME]\n");
+    for (name, schema) in [
+        ("closed", schema_for!(ClosedFile)),
+        ("poisson", schema_for!(PoissonFile)),
+        ("gamma", schema_for!(GammaFile)),
+        ("trace", schema_for!(TraceFile)),
+    ] {
+        let _ = write!(text, "\n  {name}:\n{}", table_text(&schema));
+    }
+    text
+}
+
+fn workflows() -> String {
+    let inner = [
+        ("[[workload.workflow.step]]", schema_for!(StepFile)),
+        ("[[workload.workflow.gate]]", schema_for!(GateFile)),
+    ];
+    section("Workflows: [workload.workflow]", &schema_for!(WorkflowFile), &inner)
+}
+
+fn models() -> String {
+    let inner = [
+        ("[model.server]", schema_for!(ServerFile)),
+        ("[model.prices_per_million]", schema_for!(TokenPricesFile)),
+        ("[model.cache]", schema_for!(CacheFile)),
+        ("[model.accounting]", schema_for!(AccountingFile)),
+        ("[model.retry] and [route.retry]", schema_for!(RetryPolicyFile)),
+        ("[model.breaker] and [route.breaker]", schema_for!(BreakerFile)),
+        ("[[quota]]", schema_for!(QuotaFile)),
+        ("[[route]]", schema_for!(RouteFile)),
+    ];
+    section("Models: [[model]]", &schema_for!(ModelFile), &inner)
+}
+
+fn bodies() -> String {
+    let inner = [("[body.compact]", schema_for!(CompactFile)), ("do = [{ … }, …]", schema_for!(ActionFile))];
+    section("Bodies: [[body]]", &schema_for!(BodyFile), &inner)
+}
+
+fn sessions() -> String {
+    section("Sessions: [session]", &schema_for!(SessionFile), &[])
+        + "\n"
+        + &section("Admission control: [admission]", &schema_for!(AdmissionFile), &[])
+}
+
+/// The description of a table, followed by the tables that belong to it, each with its heading.
+fn section(title: &str, main: &Schema, inner: &[(&str, Schema)]) -> String {
+    let mut text = format!("{title}\n\n{}", table_text(main));
+    for (heading, schema) in inner {
+        let _ = write!(text, "\n  {heading}:\n{}", table_text(schema));
+    }
+    text
+}
+
+fn presets() -> String {
+    let Presets { provider, client } = Presets::all();
+    let mut text = String::from(
+        "Provider presets: preset = \"NAME\" in a [[model]]\n\n  \
+         A preset fills in the keys that the model does not set. It has no quota amounts and no prices.\n  \
+         Its `cache` values apply only if the model has a cache: `cache = {}` turns it on.\n",
+    );
+    text.extend(provider.iter().map(preset_text));
+    text += "\nClient presets: client = \"NAME\" in a [[model]] or [[route]]\n";
+    text.extend(client.iter().map(preset_text));
+    let HubPresets { date, method, hub } = HubPresets::all();
+    let _ = writeln!(
+        text,
+        "\nMeasured hubs: preset = \"NAME\" in [workload.result]\n\n  {}",
+        method.replace(". ", ".\n  ")
+    );
+    text.extend(hub.iter().map(|preset| hub_text(preset, date)));
+    text
+}
+
+/// The CPU time of a measured hub by the length of the history, and where it comes from.
+fn hub_text(
+    HubPreset { name, source, note, history, cpu_ms, database_ms, .. }: &HubPreset,
+    date: &str,
+) -> String {
+    let mut text = format!("\n  {name}:\n");
+    for (index, (count, cpu_ms)) in history.iter().zip(cpu_ms).enumerate() {
+        let database =
+            database_ms.get(index).map(|ms| format!(", database_cpu = \"{ms} ms\"")).unwrap_or_default();
+        let _ = writeln!(text, "    history = {count}: cpu = \"{cpu_ms} ms\"{database}");
+    }
+    text + &provenance(note, source, date)
+}
+
+fn provenance(note: &str, source: &str, date: &str) -> String {
+    format!("    note: {}\n    source: {source}\n    date: {date}\n", note.replace(". ", ".\n          "))
+}
+
+/// A preset's values, as dotted keys that can be copied into a scenario, and where they come from.
+fn preset_text(Preset { name, source, date, note, values }: &Preset) -> String {
+    let mut text = format!("\n  {name}:\n");
+    for (key, value) in values {
+        match value.as_table() {
+            Some(table) => {
+                text.extend(table.iter().map(|(inner, value)| format!("    {key}.{inner} = {value}\n")));
+            }
+            None => _ = writeln!(text, "    {key} = {value}"),
+        }
+    }
+    text + &provenance(note, source, date)
+}
+
+fn distributions() -> String {
+    let mut text = String::from(
+        "Distributions: `key = { NAME = { … } }`, or a plain value such as `\"1 s\"` for a constant\n\n",
+    );
+    for family in Family::ALL {
+        let forms: Vec<String> = family.forms().iter().map(|form| form.required.join(", ")).collect();
+        let optional: Vec<&str> = family.forms().iter().flat_map(|form| form.optional).copied().collect();
+        let _ = write!(text, "  {:<18}{}", family.name(), forms.join("  or  "));
+        if !optional.is_empty() {
+            let _ = write!(text, "  (optional: {})", optional.join(", "));
+        }
+        text.push('\n');
+    }
+    text
+}
+
+fn traces() -> String {
+    let mut text = String::from("Traces: [workload.arrivals.trace] format = \"NAME\"\n\n");
+    let schema = schema_for!(TraceFormat);
+    for format in TraceFormat::ALL {
+        let listed = schema.get("oneOf").and_then(Value::as_array).into_iter().flatten();
+        let named = listed.filter(|one| one.get("const").is_some_and(|name| name == format.name()));
+        let description = named.filter_map(|one| one.get("description")?.as_str()).collect::<String>();
+        let _ = writeln!(text, "  {}: {}", format.name(), description.replace('\n', "\n      "));
+        let _ = writeln!(text, "      first line: {}", format.first_line());
+    }
+    text
+}
+
+fn metrics() -> String {
+    let mut text = String::from("Metrics: columns of runs.csv, rows of summary.csv\n\n");
+    for metric in MetricKey::ALL {
+        let _ = writeln!(text, "  {} [{}]", metric.name(), metric.unit());
+        let _ = writeln!(text, "      {}", metric.description());
+    }
+    text
+}

@@ -1,0 +1,17 @@
+//! `ceiling schema`: the JSON Schema of scenario files.
+
+use ceiling_scenario::ScenarioFile;
+use schemars::generate::SchemaSettings;
+
+use super::spellings::add_old_spellings;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::output::print;
+
+/// Prints the schema as draft-07, which all TOML language servers understand.
+pub(in crate::cli) fn schema() -> Outcome {
+    let schema = SchemaSettings::draft07().into_generator().into_root_schema_for::<ScenarioFile>();
+    let mut schema = schema.to_value();
+    add_old_spellings(&mut schema);
+    let text = serde_json::to_string_pretty(&schema);
+    print(&(text.map_err(|error| Failure::internal(format!("cannot serialize the schema: {error}")))? + "\n"))
+}

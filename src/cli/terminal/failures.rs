@@ -1,0 +1,56 @@
+//! Maps library errors to exit codes and hints.
+
+use ceiling_core::quantities::did_you_mean;
+use ceiling_report::report::OutputError;
+use ceiling_sim::RunError;
+use ceiling_study::experiment::{ExperimentError, PlanError};
+use ceiling_study::session::{RequestError, StudyError};
+
+use super::exit::Failure;
+
+impl From<StudyError> for Failure {
+    fn from(error: StudyError) -> Failure {
+        match error {
+            StudyError::Mistakes(errors) => Failure::invalid(errors.render(true)).rendered(),
+            StudyError::Plan(error) => unknown_topology(&error),
+            StudyError::Search(error) => failed(&error, ""),
+            error => Failure::input_output(error),
+        }
+    }
+}
+
+impl From<RequestError> for Failure {
+    fn from(error: RequestError) -> Failure {
+        match error {
+            RequestError::Usage { message, help } => Failure::usage(message).help(help),
+            RequestError::Study(error) => error.into(),
+        }
+    }
+}
+
+pub(in crate::cli) fn unknown_topology(error: &PlanError) -> Failure {
+    let PlanError::UnknownTopology { name, known } = error;
+    let known: Vec<&str> = known.iter().map(String::as_str).collect();
+    Failure::usage(error).help(did_you_mean(name, &known))
+}
+
+/// Gives a run's error the exit code for invalid input or for a bug.
+pub(in crate::cli) fn failed_run(error: &RunError, message: String) -> Failure {
+    match error {
+        RunError::Workload(_) => Failure::invalid(message),
+        RunError::Books(_) => Failure::internal(message),
+    }
+}
+
+/// Converts an experiment's error. `prefix` says where it happened, and precedes the message.
+pub(in crate::cli) fn failed(error: &ExperimentError, prefix: &str) -> Failure {
+    let message = format!("{prefix}{error}");
+    match error {
+        ExperimentError::Run { error, .. } => failed_run(error, message),
+        ExperimentError::Threads(_) => Failure::input_output(message).help("use fewer threads with `--jobs`"),
+    }
+}
+
+pub(in crate::cli) fn unwritable(error: &OutputError) -> Failure {
+    Failure::input_output(error).help(error.help())
+}

@@ -1,0 +1,212 @@
+//! `ceiling import`: builds a scenario from a recording of a real system, and backtests it on held-out data.
+
+mod queries;
+
+use std::io::ErrorKind;
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+
+use ceiling_core::quantities::{HELP_SEPARATOR, Share};
+use ceiling_import::queries::QueryImport;
+use ceiling_import::summary::companion_path;
+use ceiling_import::{HOLDOUT_MAX, ImportError, Imported, System, told, told_to_programs};
+use ceiling_report::report::OutputFile;
+use ceiling_tables::internal::reason;
+use clap::Args;
+
+use super::recordings::{ReadingOptions, StatedOptions, all_files, failure, limit};
+use crate::cli::files::overwrite::{FileType, is_same_file};
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::shell_quote;
+
+/// Options of `import`.
+#[derive(Args, Debug)]
+pub(in crate::cli) struct ImportOptions {
+    /// Recordings of one system: traces, transcripts, job logs or load tests. Or queries with embeddings. Each may be a file
+    /// (plain, gzip, zstd, zip or xlsx), a directory, or `-` for standard input.
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
+    #[command(flatten)]
+    reading: ReadingOptions,
+    #[command(flatten)]
+    stated: StatedOptions,
+    /// Write the scenario to FILE. The recorded requests or durations (CSV), a JSON summary and the backtest chart go in the same
+    /// directory.
+    #[arg(long, value_name = "FILE", default_value = "scenario.toml")]
+    out: PathBuf,
+    /// Hold out the last FRACTION of the recording for the backtest, such as 1/3 or 30%. Use 0 to skip
+    /// the test.
+    #[arg(long, value_name = "FRACTION", default_value = "1/3", value_parser = holdout_fraction)]
+    holdout: f64,
+    /// Run the backtest against a separate recording instead of the end of this one.
+    #[arg(long, value_name = "FILE", num_args = 1..)]
+    holdout_file: Vec<PathBuf>,
+    /// A limit that the provider had during a recording of spans, so that the waits for it are removed. KEY is
+    /// provider.concurrency, provider.requests_per_minute or provider.tokens_per_minute. For a self-hosted model, KEY is
+    /// server.replicas, server.kv_tokens or server.max_running. Can be repeated.
+    #[arg(long, value_name = "KEY=N", value_parser = limit)]
+    set: Vec<(String, NonZeroU32)>,
+    /// Estimate the wrong hits of queries from FILE: the pairs that an earlier import wrote, with your judgements.
+    #[arg(long, value_name = "FILE")]
+    judged: Option<PathBuf>,
+    /// Print the findings that differ if a threshold of the import is moved by 20 %. Write no files.
+    #[arg(long, hide = true)]
+    sensitivity: bool,
+    /// Overwrite existing output files.
+    #[arg(long)]
+    force: bool,
+    /// Do not print notes.
+    #[arg(long, short)]
+    quiet: bool,
+}
+
+fn holdout_fraction(text: &str) -> Result<f64, String> {
+    if let Some((numerator, denominator)) = text.split_once('/')
+        && let (Ok(numerator), Ok(denominator)) =
+            (numerator.trim().parse::<f64>(), denominator.trim().parse::<f64>())
+        && (0.0..=HOLDOUT_MAX * denominator).contains(&numerator)
+    {
+        return Ok(numerator / denominator);
+    }
+    let parsed = text.parse::<Share>().map(Share::get);
+    let parsed = parsed.map_err(|error| error.to_string().replace(HELP_SEPARATOR, "; "))?;
+    let message = "the holdout leaves too little data to fit the scenario; use a value such as 1/3 or 30%";
+    Some(parsed).filter(|share| *share <= HOLDOUT_MAX).ok_or_else(|| message.to_owned())
+}
+
+/// Imports the files, and writes the scenario and its companion files.
+pub(in crate::cli) fn import(options: &ImportOptions) -> Outcome {
+    if options.out.extension().is_none_or(|extension| !extension.eq_ignore_ascii_case("toml")) {
+        let message = format!("{} is not a valid name for a scenario file", options.out.display());
+        return Err(Failure::usage(message)
+            .help("use the extension `.toml`; the durations go in a `.csv` file of the same name"));
+    }
+    if let Some(import) = options.reading.query_import(&options.files, options.judged.is_some())? {
+        return queries::import(options, &import);
+    }
+    let mut import = options.stated.added_to(options.reading.import()?)?.with_holdout(options.holdout);
+    for (key, value) in &options.set {
+        let invalid = |error: ImportError| Failure::usage(&error).help(error.help().unwrap_or_default());
+        let key = key.strip_prefix("model.").filter(|rest| rest.starts_with("server.")).unwrap_or(key);
+        import = import.with_limit(key, *value).map_err(invalid)?;
+    }
+    let (files, holdout_files) = (all_files(&options.files)?, all_files(&options.holdout_file)?);
+    let table = table_path(&options.out, &[&files[..], &holdout_files].concat());
+    let table_name = table.file_name().map_or_else(|| "times.csv".into(), |name| name.to_string_lossy());
+    if options.sensitivity {
+        return print(&import.sensitivity(&options.files).map_err(|error| failure(&error))?);
+    }
+    let summary = companion_path(&options.out, "import.json");
+    for path in [&options.out, &table, &summary] {
+        if files.iter().chain(&holdout_files).any(|file| is_same_file(path, file)) {
+            return Err(Failure::usage(format!(
+                "the output would overwrite the input file {}",
+                path.display()
+            ))
+            .help("choose another name with `--out FILE`; the durations go in a `.csv` file of that name"));
+        }
+        if *path != summary && path.exists() && !options.force {
+            return Err(Failure::input_output(format!("{} already exists", path.display()))
+                .help("choose another path with `--out FILE`, or overwrite it with `--force`"));
+        }
+    }
+    if !options.force {
+        FileType::ImportSummary.check(&summary, "--out")?;
+    }
+    let imported =
+        import.run(&options.files, &options.holdout_file, &table_name).map_err(|error| failure(&error))?;
+    write(options, &table, &imported)?;
+    print(&(told(&imported) + &next_commands(options, &imported.system)))?;
+    if !options.quiet {
+        imported.record.notes.iter().for_each(|note| eprint(format_args!("note: {note}")));
+        if files.first().is_some_and(|file| QueryImport::has_embeddings(file)) {
+            eprint("note: the input also has embeddings; `--as queries` fits them");
+        }
+    }
+    Ok(())
+}
+
+/// Writes the scenario, its table of durations, the JSON summary and the chart.
+fn write(options: &ImportOptions, table: &Path, imported: &Imported) -> Outcome {
+    let mut files = vec![(
+        companion_path(&options.out, "import.json"),
+        format!("{:#}\n", told_to_programs(imported)).into_bytes(),
+    )];
+    if !imported.scenario.table.is_empty() {
+        files.push((table.to_owned(), imported.scenario.table.clone().into_bytes()));
+    }
+    let timeline = imported.system.timeline(&table.file_name().unwrap_or_default().to_string_lossy());
+    files.extend(timeline.map(|(name, bytes)| (table.with_file_name(name), bytes.to_vec())));
+    let charts = chart(options, imported)?.into_iter();
+    files.extend(charts.map(|(name, bytes)| (companion_path(&options.out, &name), bytes)));
+    // Remove the chart of an earlier import, which shows a different recording.
+    let mut stale =
+        vec![companion_path(&options.out, "backtest.svg"), companion_path(&options.out, "backtest.png")];
+    stale.retain(|old| options.force && files.iter().all(|(path, _)| path != old));
+    write_files(files, &options.out, &imported.scenario.text, &stale)
+}
+
+/// Writes the scenario `text` to `out` and `files` next to it, and removes the `stale` ones.
+fn write_files(files: Vec<(PathBuf, Vec<u8>)>, out: &Path, text: &str, stale: &[PathBuf]) -> Outcome {
+    let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    let files: Vec<OutputFile> =
+        files.into_iter().map(|(path, bytes)| OutputFile { name: name(&path), bytes }).collect();
+    OutputFile::write_beside(&files, out, text.as_bytes(), stale).map_err(|(path, error)| {
+        let help = match error.kind() {
+            ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge => {
+                "free up disk space, or choose a path on another disk with `--out FILE`"
+            }
+            _ => "choose a writable path with `--out FILE`",
+        };
+        Failure::input_output(format!("cannot write {}: {}", path.display(), reason(&error))).help(help)
+    })
+}
+
+#[cfg(feature = "charts")]
+fn chart(options: &ImportOptions, imported: &Imported) -> Result<Vec<(String, Vec<u8>)>, Failure> {
+    let Some(backtest) = &imported.backtest else { return Ok(Vec::new()) };
+    let name = options.out.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
+    let files = ceiling_report::report::backtest_picture(backtest, &name)
+        .map_err(|error| Failure::internal(format!("cannot draw the chart: {error}")))?;
+    Ok(files.into_iter().map(|file| (file.name, file.bytes)).collect())
+}
+
+/// No chart: the feature `charts` is off.
+#[cfg(not(feature = "charts"))]
+fn chart(_options: &ImportOptions, _imported: &Imported) -> Result<Vec<(String, Vec<u8>)>, Failure> {
+    Ok(Vec::new())
+}
+
+/// The path of the table of durations: `NAME.csv`, or `NAME_times.csv` if that would overwrite an input file.
+fn table_path(scenario: &Path, read: &[PathBuf]) -> PathBuf {
+    let table = scenario.with_extension("csv");
+    if !read.iter().any(|file| is_same_file(&table, file)) {
+        return table;
+    }
+    let stem = scenario.file_stem().unwrap_or_default().to_string_lossy();
+    scenario.with_file_name(format!("{stem}_times.csv"))
+}
+
+/// Suggests next commands that suit the imported system.
+fn next_commands(options: &ImportOptions, system: &System) -> String {
+    let path = shell_quote::path(&options.out);
+    let size = system.agent_counts().last().copied().unwrap_or(1);
+    let has_external_arrivals = system.is_open() && !system.is_queue();
+    let limit = if system.can_be_full() || system.is_queue() {
+        ""
+    } else {
+        "   # add your limits, such as --set provider.concurrency=N"
+    };
+    let find = format!("ceiling find {path}{limit}");
+    let Some(twice) = system.more_work_setting(2.0).map(shell_quote::argument) else {
+        return format!(
+            "\nnext:\n  ceiling run {path}\n  {find}\n  ceiling explain {path} --agents {size}\n"
+        );
+    };
+    // With external arrivals, the load does not grow with the agent count.
+    let command = if has_external_arrivals { "run" } else { "find" };
+    format!(
+        "\nnext:\n  ceiling run {path}\n  {find}\nto test twice the load:\n  ceiling {command} {path} --set {twice}\n"
+    )
+}

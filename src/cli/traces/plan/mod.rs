@@ -1,0 +1,264 @@
+//! `ceiling plan`: says whether a system holds at a target load, what breaks first, and what it will cost.
+
+mod system;
+
+use std::io::IsTerminal;
+use std::num::NonZeroUsize;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
+
+use ceiling_plan::{CapacityPlan, PlanRequest, QueryFit, Target, Verdict};
+use ceiling_report::page::plan_html;
+use ceiling_report::report::{
+    Annotation, OutputFile, OutputFolder, Severity, plan_json, plan_junit, plan_markdown, plan_text,
+};
+use ceiling_scenario::Limit;
+use ceiling_tables::internal::reason;
+use clap::{Args, ValueEnum};
+
+use self::system::System;
+use super::recordings::{ReadingOptions, StatedOptions};
+use crate::cli::files::input::load;
+use crate::cli::files::overwrite::FileType;
+use crate::cli::find::execution;
+use crate::cli::machine::interrupt::Interrupt;
+use crate::cli::options::Changes;
+use crate::cli::options::values::{job_count, one_or_more};
+use crate::cli::page::report;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::failures::unwritable;
+use crate::cli::terminal::github;
+use crate::cli::terminal::output::{eprint, eprint_annotation, print, write_to};
+use crate::cli::terminal::progress::Progress;
+use crate::cli::terminal::shell_quote;
+
+/// Options of `plan`.
+#[derive(Args, Debug)]
+pub(in crate::cli) struct PlanOptions {
+    /// Recordings of one system, as for `ceiling import`, or one scenario file (.toml).
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
+    #[command(flatten)]
+    target: TargetOptions,
+    /// A requirement that must hold at the target, such as "p95 latency < 30 s". Can be repeated. Replaces all of the
+    /// scenario's requirements. [default: "peak utilization <= 80 %"]
+    #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
+    limit: Vec<String>,
+    /// The topology in use. The scenario's others are tried as changes. [default: the first]
+    #[arg(long, value_name = "NAME")]
+    topology: Option<String>,
+    /// The scenario that `ceiling import` has fitted to the system's queries. The plan then estimates what sharing saves
+    /// on similar requests, and how many answers it makes wrong.
+    #[arg(long, value_name = "FILE")]
+    queries: Option<PathBuf>,
+    #[command(flatten)]
+    changes: Changes,
+    #[command(flatten)]
+    reading: ReadingOptions,
+    #[command(flatten)]
+    stated: StatedOptions,
+    /// State that the system has no limit besides the known ones. Without this, "yes" needs a recording or a probe that
+    /// reaches the concurrency of the target.
+    #[arg(long)]
+    no_other_limits: bool,
+    /// Write plan.html, plan.json and an imported scenario to DIR. [default: results/<name>_plan]
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+    /// Format of the plan on stdout.
+    #[arg(long = "format", value_name = "FORMAT", value_enum, default_value_t = PlanFormat::Table)]
+    printed: PlanFormat,
+    /// Also write the plan as Markdown to FILE. Under GitHub Actions, it is added to the step summary anyway.
+    #[arg(long, value_name = "FILE")]
+    markdown: Option<PathBuf>,
+    /// Also write a JUnit report to FILE.
+    #[arg(long, value_name = "FILE")]
+    junit: Option<PathBuf>,
+    /// Open the page in a browser.
+    #[arg(long)]
+    open: bool,
+    /// Number of threads. Does not affect the results. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
+    jobs: Option<NonZeroUsize>,
+    /// Do not print progress or notes.
+    #[arg(long, short)]
+    quiet: bool,
+}
+
+#[derive(Args, Debug)]
+#[group(multiple = false)]
+struct TargetOptions {
+    /// Plan for FACTOR times today's load. [default: today's load]
+    #[arg(long, value_name = "FACTOR", value_parser = factor, allow_negative_numbers = true)]
+    scale: Option<f64>,
+    /// Plan for N users, or N agents if the scenario counts agents.
+    #[arg(long, value_name = "N", value_parser = one_or_more, allow_negative_numbers = true)]
+    users: Option<u64>,
+    /// Plan for RATE requests per second, or a rate such as 300/min.
+    #[arg(long, value_name = "RATE", value_parser = rate_hz, allow_negative_numbers = true)]
+    rate: Option<f64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum PlanFormat {
+    Table,
+    Json,
+    Markdown,
+    Junit,
+}
+
+pub(in crate::cli) fn factor(text: &str) -> Result<f64, String> {
+    let factor = text.trim().trim_end_matches(['x', 'X', '×']).trim().parse::<f64>().ok();
+    factor
+        .filter(|factor| factor.is_finite() && *factor > 0.0)
+        .ok_or_else(|| "expected a factor above zero, such as 10 or 1.5".to_owned())
+}
+
+pub(in crate::cli) fn rate_hz(text: &str) -> Result<f64, String> {
+    let with_unit = || {
+        text.parse::<Rate>().map(Rate::as_hz).map_err(|error| error.to_string().replace(HELP_SEPARATOR, "; "))
+    };
+    let hz = text.trim().parse::<f64>().or_else(|_| with_unit())?;
+    Some(hz)
+        .filter(|hz| hz.is_finite() && *hz > 0.0)
+        .ok_or_else(|| "expected a rate above zero, such as 5 or 300/min".to_owned())
+}
+
+impl TargetOptions {
+    fn target(&self) -> Target {
+        let given =
+            self.scale.map(Target::Scale).or(self.users.map(Target::Users)).or(self.rate.map(Target::Rate));
+        given.unwrap_or_default()
+    }
+}
+
+impl PlanOptions {
+    /// Rejects what can be seen to be wrong before any file is read.
+    fn check(&self) -> Outcome {
+        for limit in &self.limit {
+            Limit::from_text(limit).map_err(|error| {
+                let help = "write a metric, an operator and a value, such as \"p95 latency < 30 s\" or \"abandoned < 1 %\"; `ceiling list metrics` lists the metrics";
+                Failure::usage(format!("`--require {limit:?}`: {}", error.message())).help(help)
+            })?;
+        }
+        if self.changes.agents.len() > 1 {
+            return Err(Failure::usage(
+                "a plan needs a single value for `--agents`, which is today's number",
+            )
+            .help("set the target with `--users`, `--rate` or `--scale`"));
+        }
+        let reports =
+            [(&self.markdown, FileType::Markdown, "--markdown"), (&self.junit, FileType::Junit, "--junit")];
+        reports.into_iter().try_for_each(|(path, file_type, flag)| {
+            path.iter().try_for_each(|path| file_type.check(path, flag))
+        })
+    }
+}
+
+/// Plans the capacity, prints the plan and writes its page. Fails unless the verdict is yes.
+pub(in crate::cli) fn plan(options: &PlanOptions) -> Outcome {
+    options.check()?;
+    let interrupt = Interrupt::listen()?;
+    let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
+    let on_stage = |stage: &str| {
+        progress.begin_search(stage);
+        if !options.quiet && !std::io::stderr().is_terminal() {
+            eprint(stage);
+        }
+    };
+    let planned = planned(options, &interrupt, &progress, &on_stage);
+    progress.finish();
+    let (system, plan) = planned?;
+    let page = system.folder.join("plan.html");
+    let json = OutputFile { name: "plan.json".to_owned(), bytes: plan_json(&plan).into_bytes() };
+    let (files, html) = ([&system.files[..], &[json]].concat(), plan_html(&plan, &system.study));
+    interrupt.while_writing(|| write(&files, &page, &html))?;
+    print(&match options.printed {
+        PlanFormat::Table => plan_text(&plan),
+        PlanFormat::Json => plan_json(&plan),
+        PlanFormat::Markdown => plan_markdown(&plan),
+        PlanFormat::Junit => plan_junit(&plan),
+    })?;
+    deliver(&plan, options)?;
+    if !options.quiet {
+        system.notes.iter().for_each(|note| eprint(format_args!("note: {note}")));
+        if let Some(settings) = plan.first_change() {
+            let flags: Vec<String> =
+                settings.iter().map(|one| format!("--set {}", shell_quote::argument(one))).collect();
+            // With a recording, `--set` would state what the limit was while it was recorded.
+            let scenario =
+                system.files.first().map(|file| shell_quote::path(&system.folder.join(&file.name)));
+            let start = scenario
+                .map(|path| format!("pass {path} in place of the recording, and "))
+                .unwrap_or_default();
+            eprint(format_args!("to plan with the first change, {start}add: {}", flags.join(" ")));
+        }
+        eprint(format_args!("wrote {}", page.display()));
+    }
+    if options.open {
+        report::show(&page)?;
+    }
+    // The verdict is already on the screen.
+    if plan.verdict() == Verdict::Yes { Ok(()) } else { Err(Failure::expectation("").rendered()) }
+}
+
+fn planned(
+    options: &PlanOptions,
+    interrupt: &Interrupt,
+    progress: &Arc<Progress>,
+    on_stage: &dyn Fn(&str),
+) -> Result<(System, CapacityPlan), Failure> {
+    let queries = options.queries.as_deref().map(query_fit).transpose()?;
+    let system = System::read(options, on_stage)?;
+    interrupt
+        .while_deferred(|| OutputFolder::new(&system.folder).probe())
+        .map_err(|error| unwritable(&error))?;
+    interrupt.set_work(progress, system.folder.as_path());
+    let request = PlanRequest {
+        target: options.target.target(),
+        topology: options.topology.clone(),
+        report: system.report.clone(),
+        queries,
+        is_quick: false,
+    };
+    let plan = CapacityPlan::of(&system.study, &request, &execution(options.jobs, progress), on_stage)?;
+    Ok((system, plan))
+}
+
+fn query_fit(path: &Path) -> Result<QueryFit, Failure> {
+    QueryFit::of(load(path, &Changes::default())?.base()).ok_or_else(|| {
+        Failure::usage(format!("{} has no fit to your own queries", path.display())).help(
+            "write one with `ceiling import`, from a table or JSON lines with an embedding for each request",
+        )
+    })
+}
+
+fn write(files: &[OutputFile], page: &Path, html: &str) -> Outcome {
+    let folder = page.parent().unwrap_or(Path::new(""));
+    let created = std::fs::create_dir_all(folder).map_err(|error| (folder.to_owned(), error));
+    created.and_then(|()| OutputFile::write_beside(files, page, html.as_bytes(), &[])).map_err(
+        |(path, error)| {
+            Failure::input_output(format!("cannot write {}: {}", path.display(), reason(&error)))
+                .help("choose a writable directory on a disk with free space with `--out DIR`")
+        },
+    )
+}
+
+/// Writes the `--markdown` and `--junit` files and, under GitHub Actions, the step summary and an annotation.
+fn deliver(plan: &CapacityPlan, options: &PlanOptions) -> Outcome {
+    if let Some(path) = &options.markdown {
+        write_to(path, &plan_markdown(plan), FileType::Markdown, "--markdown")?;
+    }
+    if let Some(path) = &options.junit {
+        write_to(path, &plan_junit(plan), FileType::Junit, "--junit")?;
+    }
+    github::add_to_summary(|free_bytes| {
+        Some(plan_markdown(plan)).filter(|text| text.len() <= free_bytes).unwrap_or_default()
+    })?;
+    if github::is_active() && plan.verdict() != Verdict::Yes {
+        let (title, message) = ("ceiling plan".to_owned(), plan.answer().to_owned());
+        eprint_annotation(&Annotation { severity: Severity::Error, place: None, title, message });
+    }
+    Ok(())
+}

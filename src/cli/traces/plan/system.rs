@@ -1,0 +1,155 @@
+//! Reads the system that `plan` is asked about, from a scenario or from recordings.
+
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+
+use ceiling_import::summary::{GENERATED, ImportSummary};
+use ceiling_import::{Import, told_to_programs};
+use ceiling_report::report::OutputFile;
+use ceiling_scenario::FilesIn;
+use ceiling_scenario::document::Sources;
+use ceiling_study::session::Study;
+
+use super::PlanOptions;
+use crate::cli::files::input::{as_written, overrides, read, with_later_limits};
+use crate::cli::files::overwrite::is_same_file;
+use crate::cli::options::Changes;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::traces::recordings::{ReadingOptions, all_files, failure};
+
+/// The files of an imported scenario in the output directory.
+const SCENARIO: &str = "plan.toml";
+const TABLE: &str = "plan.csv";
+const REPORT: &str = "plan_import.json";
+
+/// A scenario, and what is known about its origin.
+pub(super) struct System {
+    pub(super) study: Study,
+    pub(super) report: Option<ImportSummary>,
+    /// The output directory.
+    pub(super) folder: PathBuf,
+    /// The files and the notes of an import.
+    pub(super) files: Vec<OutputFile>,
+    pub(super) notes: Vec<String>,
+}
+
+impl System {
+    pub(super) fn read(options: &PlanOptions, on_stage: &dyn Fn(&str)) -> Result<System, Failure> {
+        let limits = (!options.limit.is_empty()).then(|| format!("ceiling.limits={:?}", options.limit));
+        let statement = options.no_other_limits.then(|| "origin.no_other_limits=true".to_owned());
+        let set = limits.into_iter().chain(statement).chain(options.changes.set.iter().cloned()).collect();
+        let changes = Changes { set, ..options.changes.clone() };
+        let is_scenario =
+            |path: &PathBuf| path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("toml"));
+        match &options.files[..] {
+            files if !files.iter().any(is_scenario) => {
+                on_stage("reading the recording");
+                System::imported(options, &changes)
+            }
+            [path] if options.reading == ReadingOptions::default() => {
+                let study = as_written(read(path)?, &overrides(&changes)?, path)?;
+                let study = with_later_limits(study, &stated(options, Import::default())?)?;
+                let folder = folder(options, &study.base().scenario.name);
+                check_folder(&folder, &["plan.json"], &[])?;
+                Ok(System {
+                    report: ImportSummary::saved_beside(&study),
+                    study,
+                    folder,
+                    files: Vec::new(),
+                    notes: Vec::new(),
+                })
+            }
+            [_] => Err(Failure::usage(
+                "`--as`, `--column`, `--zone` and `--anonymous` apply to recordings, not to a scenario",
+            )
+            .help("remove them")),
+            _ => Err(Failure::usage("a plan takes either one scenario or the recordings of one system")
+                .help("pass only the .toml file, or only the recordings")),
+        }
+    }
+
+    fn imported(options: &PlanOptions, changes: &Changes) -> Result<System, Failure> {
+        let mut import = stated(options, options.reading.import()?)?;
+        // The recording may have met a given limit of the provider, so the import removes the waits for it.
+        for (key, value) in changes.set.iter().filter_map(|setting| setting.split_once('=')) {
+            let (key, value) = (key.trim(), value.trim().replace('_', "").parse::<NonZeroU32>().ok());
+            match value.and_then(|value| import.clone().with_limit(key, value).ok()) {
+                Some(limited) => import = limited,
+                None if key.starts_with("server.") => {
+                    return Err(Failure::usage(format!("`--set {key}` does not describe a measured server")).help(
+                        "set `server.replicas`, `server.kv_tokens` or `server.max_running` to a whole number; \
+                         `model.server.KEY` changes the fitted server",
+                    ));
+                }
+                None => (),
+            }
+        }
+        let name =
+            if options.reading.is_anonymous() { "recording".to_owned() } else { name_of(&options.files[0]) };
+        let (files, folder) = (all_files(&options.files)?, folder(options, &name));
+        check_folder(&folder, &[SCENARIO, TABLE, REPORT, "plan.json"], &files)?;
+        let imported = import.run(&options.files, &[], TABLE).map_err(|error| failure(&error))?;
+        let (report, summary) = (told_to_programs(&imported), ImportSummary::from(&imported));
+        let timeline =
+            imported.system.timeline(TABLE).map(|(name, bytes)| OutputFile { name, bytes: bytes.to_vec() });
+        let scenario = imported.scenario;
+        let sources = Sources::from_text("the imported scenario", &scenario.text);
+        // The keys of `server` describe the measured server, and are no keys of a scenario.
+        let overrides = overrides(changes)?;
+        let overrides = overrides.iter().filter(|(_, text)| !text.trim_start().starts_with("server."));
+        let sources = overrides.fold(sources, |sources, (flag, text)| sources.with_flag(flag, text));
+        let tables = FilesIn::new("").with_table(TABLE, scenario.table.as_bytes());
+        let study = Study::with_files(sources, Path::new(&format!("{name}.toml")), tables)?;
+        let written = [(SCENARIO, scenario.text), (TABLE, scenario.table), (REPORT, format!("{report:#}\n"))];
+        let file =
+            |(name, text): (&str, String)| OutputFile { name: name.to_owned(), bytes: text.into_bytes() };
+        let files =
+            written.into_iter().filter(|(_, text)| !text.is_empty()).map(file).chain(timeline).collect();
+        let notes = [format!("{}: {}", imported.record.formats.join(", "), imported.record.counts())]
+            .into_iter()
+            .chain(imported.record.notes);
+        Ok(System { study, report: Some(summary), folder, files, notes: notes.collect() })
+    }
+}
+
+/// Adds what the options state about the system. In a plan, `--agents` is today's number.
+fn stated(options: &PlanOptions, import: Import) -> Result<Import, Failure> {
+    let agents =
+        options.changes.agents.first().and_then(|count| NonZeroU32::new(u32::try_from(*count).ok()?));
+    let import = agents.into_iter().try_fold(import, |import, count| import.with_limit("agents", count));
+    options.stated.added_to(import.map_err(|error| failure(&error))?)
+}
+
+/// The name of a recording, without its extensions.
+fn name_of(path: &Path) -> String {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    name.split('.').find(|part| !part.is_empty() && *part != "-").unwrap_or("recording").to_owned()
+}
+
+fn folder(options: &PlanOptions, name: &str) -> PathBuf {
+    options.out.clone().unwrap_or_else(|| Path::new("results").join(format!("{name}_plan")))
+}
+
+/// Rejects a directory in which the files with these `names` would overwrite an input, or are not of an earlier plan.
+fn check_folder(folder: &Path, names: &[&str], inputs: &[PathBuf]) -> Outcome {
+    let starts = |name: &str, start: &str| {
+        std::fs::read_to_string(folder.join(name)).is_ok_and(|text| text.starts_with(start))
+    };
+    let has_plan = starts("plan.json", "{\n  \"verdict\"");
+    let has_import = folder.join(REPORT).exists() && starts(SCENARIO, GENERATED);
+    let is_foreign = |path: &PathBuf| {
+        let is_of_import = [SCENARIO, TABLE, REPORT].iter().any(|name| path.ends_with(name));
+        path.exists()
+            && (!has_plan
+                || is_of_import && !has_import
+                || inputs.iter().any(|input| is_same_file(path, input)))
+    };
+    match names.iter().chain(&["plan.html"]).map(|name| folder.join(name)).find(is_foreign) {
+        Some(path) => Err(Failure::input_output(format!(
+            "refusing to overwrite {}, which no plan has written",
+            path.display()
+        ))
+        .help("choose another directory with `--out DIR`")),
+        None => Ok(()),
+    }
+}

@@ -1,0 +1,99 @@
+//! `ceiling probe`: keeps requests in flight against an application, in rising steps, and records its spans.
+//!
+//! The file states the number of clients, so that `plan` takes only limits from it.
+
+mod address;
+mod clients;
+mod options;
+mod provider;
+mod request;
+mod run;
+mod spans;
+mod steps;
+mod target;
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use ceiling_numbers::{counted, significant};
+
+pub(in crate::cli) use self::options::{EXAMPLE, ProbeOptions};
+use self::request::Request;
+use self::run::Run;
+use self::spans::Watcher;
+use self::steps::{Finding, Steps};
+use super::record::{self, Application, Interrupts, OTLP_PORT, Privacy, Receiver, Tally, TraceFile};
+use crate::cli::http;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::shell_quote;
+
+pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
+    let request = Request::of(options)?;
+    let starts_processes = !options.application.is_empty() || options.command.is_some();
+    if starts_processes && !options.allow_paid {
+        provider::check_environment(&record::inherited_environment())?;
+    }
+    let client_count = target::client_count(options)?;
+    let (listener, receiver_address) = match (options.port, options.application.is_empty()) {
+        (None, true) if starts_processes => http::listen(OTLP_PORT).or_else(|_| http::listen(0)),
+        (port, is_running) => http::listen(port.unwrap_or(if is_running { OTLP_PORT } else { 0 })),
+    }?;
+    let interrupts = Interrupts::listen_with_hangup()?;
+    let file = TraceFile::open(&options.out, options.force)?;
+    let watcher = Arc::new(Watcher::new(!options.allow_paid));
+    let receiver = Receiver::start(listener, file, Privacy::DropText, Some(watcher.clone()));
+    eprint(format_args!(
+        "probing with up to {}, for at most {} s and {}\n\
+         warning: the application's tools will really run; point them and the model at mocks or test systems",
+        counted(client_count, "client"),
+        significant(options.duration_s, 3),
+        counted(options.max_requests, "request"),
+    ));
+    eprint(format_args!("recording from http://{receiver_address} to {}", options.out.display()));
+    let mut steps = Steps::new(client_count, options.duration_s, options.max_requests);
+    let ended = Run::new(options, request, receiver_address, &receiver, &watcher, interrupts).run(&mut steps);
+    let tally = receiver.close();
+    tally.warnings.iter().for_each(|warning| eprint(format_args!("warning: {warning}")));
+    print(&steps.table())?;
+    if tally.span_count > 0 {
+        eprint(format_args!("wrote {} to {}", counted(tally.span_count, "span"), options.out.display()));
+    }
+    ended?;
+    conclude(options, &steps, &tally, &watcher)
+}
+
+/// Starts the application, if the user has named one.
+fn start(options: &ProbeOptions, receiver: SocketAddr) -> Result<Option<Application>, Failure> {
+    let Some((program, arguments)) = options.application.split_first() else { return Ok(None) };
+    let mut command = spans::traced_command(program, receiver);
+    command.args(arguments).stdout(std::io::stderr());
+    Application::spawn(&mut command).map(Some)
+}
+
+/// Prints the finding and the next command. Fails if spans were lost.
+fn conclude(options: &ProbeOptions, steps: &Steps, tally: &Tally, watcher: &Watcher) -> Outcome {
+    let clients = |count: usize| counted(count, "client");
+    print(&match steps.finding() {
+        Finding::Waits(count) => {
+            format!("Found a limit: with {}, latency grows instead of throughput.\n", clients(count))
+        }
+        Finding::Failures(count) => {
+            format!("Found a limit: with {}, requests are rejected or fail.\n", clients(count))
+        }
+        Finding::Supported(count) => format!("Found no limit: the application supports {}.\n", clients(count)),
+        Finding::Undecided => {
+            "Undecided: too few requests have ended. Use a faster mock, or raise `--duration` or `--max-requests`.\n"
+                .to_owned()
+        }
+    })?;
+    if watcher.last_export_ns().is_some() && tally.call_count == 0 {
+        eprint("note: no span is a model call; instrument the agent framework or the model's client");
+    }
+    record::check_losses(&options.out, tally)?;
+    let recordings: Vec<String> = options.recordings.iter().map(|path| shell_quote::path(path)).collect();
+    let recordings = if recordings.is_empty() { "RECORDING".to_owned() } else { recordings.join(" ") };
+    let (out, target) = (shell_quote::path(&options.out), options.target.argument());
+    eprint(format!("next: ceiling plan {recordings} {out} {target}").trim_end());
+    Ok(())
+}

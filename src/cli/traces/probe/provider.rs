@@ -1,0 +1,115 @@
+//! Looks for signs that model calls reach a paid provider: in the environment, and in the spans.
+
+use opentelemetry_proto::tonic::common::v1::KeyValue;
+use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
+use opentelemetry_proto::tonic::trace::v1::Span;
+
+use super::address::{host_of, is_loopback};
+use crate::cli::terminal::exit::Failure;
+use crate::cli::terminal::output::eprint;
+use crate::cli::traces::record::Environment;
+
+/// The domains of providers' APIs.
+const DOMAINS: &str = "openai.com anthropic.com openai.azure.com cognitiveservices.azure.com ai.azure.com \
+    generativelanguage.googleapis.com aiplatform.googleapis.com mistral.ai cohere.com cohere.ai groq.com together.xyz \
+    together.ai fireworks.ai openrouter.ai deepseek.com x.ai perplexity.ai cerebras.ai deepinfra.com \
+    router.huggingface.co ai-gateway.vercel.sh";
+/// The starts of the variables `…_API_KEY` and `…_BASE_URL` of providers.
+const PROVIDERS: &str = "OPENAI ANTHROPIC AZURE GEMINI GOOGLE MISTRAL COHERE GROQ TOGETHER FIREWORKS OPENROUTER \
+    DEEPSEEK XAI PERPLEXITY CEREBRAS";
+/// The endings of the variables and attributes that have the address of an API, in lowercase.
+const BASE_ENDINGS: [&str; 4] = ["base_url", "api_base", "baseurl", "endpoint"];
+const ADDRESS_ATTRIBUTES: [&str; 5] =
+    ["server.address", "url.full", "http.url", "http.host", "net.peer.name"];
+/// The starts of the attributes of a model call.
+const MODEL_ATTRIBUTES: [&str; 4] = ["gen_ai.request.model", "gen_ai.usage.", "llm.", "ai.model."];
+/// A shorter key is a placeholder, such as `none`.
+const KEY_BYTES_MIN: usize = 16;
+
+const HELP: &str = "point the application at a mock model (docs/how-to/probe-your-service.md), or accept the cost \
+    with `--allow-paid`";
+
+/// Fails if the application would inherit a provider's key without the address of a mock. Not every instrumentation
+/// records addresses, so the spans may never show it.
+pub(super) fn check_environment(environment: &Environment) -> Result<(), Failure> {
+    let hosts = |start: &str| -> Vec<String> {
+        let is_base = |name: &str| name.starts_with(start) && is_base(name) && !name.starts_with("OTEL_");
+        let bases = environment.iter().filter(|(name, url)| is_base(name) && !url.is_empty());
+        bases.map(|(_, url)| host_of(url)).collect()
+    };
+    let has_mock = PROVIDERS.split(' ').flat_map(hosts).any(|host| is_loopback(&host));
+    for (name, key) in environment.iter().filter(|(_, key)| !key.is_empty()) {
+        let provider = PROVIDERS.split(' ').find(|provider| name.starts_with(provider));
+        let Some(provider) = provider.filter(|_| name.ends_with("_API_KEY") || name.ends_with("_AUTH_TOKEN"))
+        else {
+            continue;
+        };
+        let own = hosts(provider);
+        if !own.is_empty() && own.iter().all(|host| is_loopback(host)) {
+            continue;
+        }
+        let finding = format!("{name} is set, and no base URL of that provider is on this machine");
+        // A developer's shell has keys that the application does not use.
+        if key.len() < KEY_BYTES_MIN || has_mock && own.is_empty() {
+            eprint(format_args!("warning: {finding}; calls to it may cost money"));
+        } else {
+            return Err(
+                Failure::usage(format!("model calls may reach a paid provider: {finding}")).help(HELP)
+            );
+        }
+    }
+    Ok(())
+}
+
+/// The host of a span that calls a known provider, or that calls a model on another machine.
+pub(super) fn paid_host(span: &Span) -> Option<String> {
+    let is_of_model = |pair: &KeyValue| MODEL_ATTRIBUTES.iter().any(|start| pair.key.starts_with(start));
+    let is_model_call = span.attributes.iter().any(is_of_model);
+    let host = |pair: &KeyValue| {
+        let Some(Typed::StringValue(url)) = &pair.value.as_ref()?.value else { return None };
+        let is_address = ADDRESS_ATTRIBUTES.contains(&pair.key.as_str()) || is_base(&pair.key);
+        let host = Some(url).filter(|_| is_address).map(|url| host_of(url))?;
+        let calls_model = is_model_call || url.contains("/chat/completions");
+        (is_provider(&host) || calls_model && !host.is_empty() && !is_loopback(&host)).then_some(host)
+    };
+    span.attributes.iter().find_map(host)
+}
+
+pub(super) fn paid(host: &str) -> Failure {
+    Failure::invalid(format!(
+        "the probe has stopped, because model calls seem to reach a paid provider: {host}"
+    ))
+    .help(HELP)
+}
+
+fn is_base(name: &str) -> bool {
+    let name = name.to_lowercase();
+    BASE_ENDINGS.iter().any(|ending| name.ends_with(ending))
+}
+
+fn is_provider(host: &str) -> bool {
+    let is_in = |domain: &str| {
+        host.strip_suffix(domain).is_some_and(|rest| rest.is_empty() || rest.ends_with(['.', '-']))
+    };
+    DOMAINS.split(' ').any(is_in) || host.starts_with("bedrock") && is_in("amazonaws.com")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cli::traces::record::attribute;
+
+    #[test]
+    fn a_provider_or_a_remote_model_is_paid_but_a_remote_database_is_not() {
+        let is_paid = |pairs: &[(&str, &str)]| {
+            let text =
+                |(key, value): &(&str, &str)| attribute((*key).into(), Typed::StringValue((*value).into()));
+            paid_host(&Span { attributes: pairs.iter().map(text).collect(), ..Span::default() }).is_some()
+        };
+        let model = ("gen_ai.request.model", "small");
+        assert!(is_paid(&[("url.full", "https://api.anthropic.com/v1/messages")]));
+        assert!(is_paid(&[model, ("gen_ai.openai.api_base", "https://llm.example.com/v1/")]));
+        assert!(!is_paid(&[model, ("server.address", "localhost")]));
+        assert!(!is_paid(&[("server.address", "db.example.com")]));
+    }
+}

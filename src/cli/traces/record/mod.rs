@@ -1,0 +1,211 @@
+//! `ceiling record`: receives the spans of an application over OTLP/HTTP, and writes them to a file.
+//!
+//! The recorder keeps text by an allowlist that the import owns, and acknowledges an export only after it is synced.
+
+mod application;
+mod batch;
+mod budget;
+mod credentials;
+mod otlp;
+mod receiver;
+mod redaction;
+mod size;
+mod status;
+mod tally;
+mod trace_file;
+
+use std::ffi::OsString;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use ceiling_numbers::{counted, counted_as};
+use clap::Args;
+
+pub(in crate::cli) use self::application::{Application, Environment, Interrupts, inherited_environment};
+pub(in crate::cli) use self::receiver::{Observer, Receiver};
+pub(in crate::cli) use self::redaction::{Privacy, attribute};
+use self::status::Status;
+pub(in crate::cli) use self::tally::Tally;
+pub(in crate::cli) use self::trace_file::TraceFile;
+use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::shell_quote;
+
+/// The default port of OTLP/HTTP.
+pub(in crate::cli) const OTLP_PORT: u16 = 4318;
+const POLL_INTERVAL: Duration = Duration::from_millis(25);
+
+pub(in crate::cli) const EXAMPLE: &str = "Example:\n  ceiling record --out traces.jsonl.gz -- python app.py\n\
+    Runs app.py, and writes its spans without prompts and answers. Request bodies above\n\
+    64 MiB are rejected. See docs/how-to/record-traces.md for each agent framework.\n\n\
+    Next:\n  ceiling plan traces.jsonl.gz --scale 10\n\
+    Says whether the application holds at ten times the recorded load.";
+
+/// Options of `record`.
+#[derive(Args, Debug)]
+pub(in crate::cli) struct RecordOptions {
+    /// Write the spans to FILE as OTLP JSON lines, with gzip if the name ends in .gz.
+    #[arg(long, value_name = "FILE", default_value = "traces.jsonl.gz")]
+    out: PathBuf,
+    /// Overwrite FILE if it exists, once the first span arrives.
+    #[arg(long)]
+    force: bool,
+    /// Port to listen on at 127.0.0.1. 0 picks a free port. [default: a free port, or 4318 without a command]
+    #[arg(long, value_name = "PORT")]
+    port: Option<u16>,
+    /// Write a signature in place of each input, so that `ceiling plan` can measure repetition.
+    #[arg(long)]
+    signatures: bool,
+    /// Write the spans with prompts, answers and all other text. Only credentials are hashed.
+    #[arg(long, conflicts_with = "signatures")]
+    keep_text: bool,
+    /// Print only warnings and errors.
+    #[arg(long, short)]
+    quiet: bool,
+    /// The application and its arguments. [default: listen until Ctrl-C]
+    #[arg(trailing_var_arg = true, value_name = "COMMAND")]
+    command: Vec<OsString>,
+}
+
+impl RecordOptions {
+    fn privacy(&self) -> Privacy {
+        match (self.keep_text, self.signatures) {
+            (true, _) => Privacy::KeepText,
+            (false, true) => Privacy::Signatures,
+            (false, false) => Privacy::DropText,
+        }
+    }
+}
+
+pub(in crate::cli) fn record(options: &RecordOptions) -> Outcome {
+    let (listener, address) =
+        crate::cli::http::listen(options.port.unwrap_or(if options.command.is_empty() {
+            OTLP_PORT
+        } else {
+            0
+        }))?;
+    let mut interrupts = Interrupts::listen()?;
+    let file = TraceFile::open(&options.out, options.force)?;
+    let receiver = Receiver::start(listener, file, options.privacy(), None);
+    if !options.quiet {
+        announce(options, address);
+    }
+    let mut status = Status::new(options.quiet);
+    let code = supervise(&options.command, address, &mut interrupts, || status.update(&receiver));
+    let tally = receiver.close();
+    status.finish(&receiver);
+    let (code, outcome) = (code?, summarize(options, &tally, address));
+    if code != 0 && tally.span_count == 0 {
+        eprint(format_args!("note: the command has failed with exit code {code}"));
+    }
+    match outcome {
+        _ if code == 0 => outcome,
+        Ok(()) => Err(Failure::of_command(code)),
+        Err(failure) => Err(failure.with_code(code)),
+    }
+}
+
+fn announce(options: &RecordOptions, address: SocketAddr) {
+    let content = match options.privacy() {
+        Privacy::DropText => "without prompts and answers",
+        Privacy::Signatures => "with signatures in place of prompts",
+        Privacy::KeepText => "with prompts and answers",
+    };
+    eprint(format_args!("recording from http://{address} to {}, {content}", options.out.display()));
+    if options.command.is_empty() {
+        eprint(format_args!("  = help: {}. Ctrl-C ends the recording", how_to_connect(address)));
+    }
+}
+
+fn how_to_connect(address: SocketAddr) -> String {
+    format!(
+        "start the application with OTEL_EXPORTER_OTLP_ENDPOINT=http://{address} and \
+         OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf"
+    )
+}
+
+/// Runs `command` until it exits, and returns its exit code. Without a command, waits for a signal.
+fn supervise(
+    command: &[OsString],
+    address: SocketAddr,
+    interrupts: &mut Interrupts,
+    mut on_poll: impl FnMut(),
+) -> Result<u8, Failure> {
+    let application = command.split_first();
+    let application = application
+        .map(|(program, arguments)| Application::start(program, arguments, address))
+        .transpose()?;
+    loop {
+        for interrupt in interrupts.pending() {
+            let Some(application) = &application else { return Ok(0) };
+            application.forward(interrupt);
+        }
+        if let Some(code) = application.as_ref().map(Application::exit_code).transpose()?.flatten() {
+            return Ok(code);
+        }
+        on_poll();
+        std::thread::sleep(POLL_INTERVAL);
+    }
+}
+
+/// Prints what was written and what to run next. Fails if spans were lost, or none arrived.
+fn summarize(options: &RecordOptions, tally: &Tally, address: SocketAddr) -> Outcome {
+    if tally.span_count > 0 && !options.quiet {
+        let wrote = format!("wrote {} to {}", tally.counts(), options.out.display());
+        eprint(match tally.shortage() {
+            Some(need) => {
+                format!("{wrote}\nnote: the recording is too short for a reliable forecast: {need}")
+            }
+            None => format!("{wrote}; enough for a forecast"),
+        });
+        if tally.call_count == 0 {
+            eprint("note: no span is a model call; instrument the agent framework or the model's client");
+        }
+        eprint(format_args!("next: ceiling plan {} --scale 10", shell_quote::path(&options.out)));
+    }
+    if tally.span_count == 0 && tally.unwritten().is_none() {
+        return Err(nothing_recorded(options, tally, address));
+    }
+    check_losses(&options.out, tally)
+}
+
+/// Fails if spans could not be written to `path`, or exports were rejected.
+pub(in crate::cli) fn check_losses(path: &Path, tally: &Tally) -> Outcome {
+    match (tally.unwritten(), tally.rejected_count) {
+        (Some((span_count, cause)), _) => Err(unwritten(path, span_count, cause)),
+        (None, 0) => Ok(()),
+        (None, count) => Err(Failure::invalid(format!(
+            "the recording is incomplete: {} rejected",
+            counted_as(count, "export was", "exports were")
+        ))
+        .help("the warnings above give the reasons")),
+    }
+}
+
+fn unwritten(path: &Path, span_count: u64, cause: &str) -> Failure {
+    let spans = counted(span_count, "span");
+    Failure::input_output(format!("cannot write {spans} to {}: {cause}", path.display()))
+        .help("all acknowledged spans are in the file; free some disk space, or choose another disk with `--out FILE`")
+}
+
+fn nothing_recorded(options: &RecordOptions, tally: &Tally, address: SocketAddr) -> Failure {
+    let others: Vec<&str> = tally.other_signals.iter().copied().collect();
+    let what = match others.join(" and ") {
+        others if others.is_empty() => "no span arrived".to_owned(),
+        others => format!("only {others} arrived, but no span"),
+    };
+    let help = if tally.rejected_count > 0 {
+        "the warnings above say why exports were rejected".to_owned()
+    } else if !others.is_empty() {
+        "turn on the application's traces; see docs/how-to/record-traces.md".to_owned()
+    } else if options.command.is_empty() {
+        how_to_connect(address)
+    } else {
+        "the application needs an OpenTelemetry SDK with an OTLP/HTTP exporter that takes its endpoint from the \
+         environment, and must flush it before it exits; see docs/how-to/record-traces.md"
+            .to_owned()
+    };
+    let state = if options.out.exists() { "is unchanged" } else { "was not created" };
+    Failure::invalid(format!("{what}; {} {state}", options.out.display())).help(help)
+}
