@@ -27,6 +27,9 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+#[cfg(feature = "drawing")]
+#[doc(hidden)]
+pub use ceiling_import::backtest_picture;
 #[doc(hidden)]
 pub use ceiling_import::{
     Arrivals, HOLDOUT_MAX, LeftOut, MeasuredLoad, Name, Names, Record, Sample, Span, SpanKind, System, told,
@@ -36,6 +39,3 @@ pub use ceiling_import::{
 pub use ceiling_import::{
     Assumption, Backtest, Comparison, Format, Import, ImportError, Imported, ImportedScenario, Parameter,
 };
-#[cfg(feature = "charts")]
-#[doc(hidden)]
-pub use ceiling_report::report::backtest_picture;

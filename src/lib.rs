@@ -15,36 +15,40 @@
 //! | feature | adds |
 //! | --- | --- |
 //! | none | [`plane`] and [`outcome`] |
-//! | `search` | [`session`] |
-//! | `cli` (default) | [`import`] and the command |
-//! | `charts` (default) | SVG and PNG charts |
+//! | `session` | [`session`] |
+//! | `command` (default) | the command, and `session` |
+//! | `drawing` (default) | SVG and PNG charts, and `command` |
+//! | `traces` (default) | [`import`], the commands `import`, `plan`, `record` and `probe`, and `command` |
 //!
-//! Without `cli` the library compiles for `wasm32-unknown-unknown`.
+//! Three features combine these. `cli` is `command` with `traces`, `charts` is `cli` with `drawing`, and `search` is `session`
+//! with the plans that the HTML page computes.
+//!
+//! Without `command` the library compiles for `wasm32-unknown-unknown`.
 //!
 //! # Stability
 //!
 //! The documented items are the supported API. Every other path of version 0.1.0 still compiles, and is hidden from this
 //! documentation. The crates `ceiling-*` are internal and may change in any release, except `ceiling-outcome`.
 
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 #[doc(hidden)]
 #[allow(
     rustdoc::invalid_html_tags,
     reason = "doc comments on options are help texts that contain placeholders"
 )]
 pub mod cli;
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 #[doc(hidden)]
 pub mod fuzz;
-#[cfg(feature = "cli")]
+#[cfg(feature = "traces")]
 pub mod import;
-#[cfg(feature = "search")]
+#[cfg(feature = "session")]
 #[doc(hidden)]
 pub mod page;
 pub mod plane;
 #[doc(hidden)]
 mod released;
-#[cfg(feature = "search")]
+#[cfg(feature = "session")]
 pub mod session;
 
 #[doc(inline)]
@@ -54,6 +58,6 @@ pub use released::{
     analysis, coordination, kernel, learning, metrics, quantities, random, scenario, simulation, stations,
     swarm, tables, workload,
 };
-#[cfg(feature = "search")]
+#[cfg(feature = "session")]
 #[doc(hidden)]
 pub use released::{experiment, report};

@@ -1,7 +1,8 @@
 //! The HTML page of version 0.1.0.
 
+#[cfg(feature = "search")]
+pub use ceiling_plan::answer_page as answer;
 use ceiling_report::page as current;
-pub use ceiling_report::page::answer;
 use serde::Serialize;
 
 use crate::released::report::{CeilingStudy, ResultFolder};
@@ -25,11 +26,11 @@ impl Shown {
     }
 }
 
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 #[derive(Clone, Debug, Default)]
 pub struct Page(current::Page);
 
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 impl Page {
     pub fn of(results: impl IntoIterator<Item = Shown>) -> Page {
         Page(current::Page::of(results.into_iter().map(|shown| shown.0)))

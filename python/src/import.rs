@@ -3,8 +3,7 @@
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 
-use ceiling_import::{HOLDOUT_MAX, Import, ImportError, told, told_to_programs};
-use ceiling_report::report::backtest_picture;
+use ceiling_import::{HOLDOUT_MAX, Import, ImportError, backtest_picture, told, told_to_programs};
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};

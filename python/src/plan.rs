@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use ceiling_import::summary::ImportSummary;
-use ceiling_plan::{CapacityPlan, PlanRequest, QueryFit, Target};
-use ceiling_report::page::plan_html;
-use ceiling_report::report::{plan_json, plan_junit, plan_markdown, plan_text};
+use ceiling_plan::{
+    CapacityPlan, PlanRequest, QueryFit, Target, plan_html, plan_json, plan_junit, plan_markdown, plan_text,
+};
 use ceiling_study::session;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;

@@ -53,12 +53,14 @@ pub(super) enum CliCommand {
     /// Receives OpenTelemetry spans over OTLP/HTTP, and writes them without prompts and answers. Sets the
     /// OTEL_EXPORTER_OTLP_* variables for COMMAND, and exits with its exit code if it fails.
     #[command(after_help = super::traces::record::EXAMPLE)]
+    #[cfg(feature = "traces")]
     Record(super::traces::record::RecordOptions),
     /// Load an application for half a minute, to find its limit.
     ///
     /// Keeps requests in flight in rising steps, up to the number that the target needs, and records the spans. Stops
     /// once it has found a limit or reached the target. Run the application against a mock model.
     #[command(after_help = super::traces::probe::EXAMPLE)]
+    #[cfg(feature = "traces")]
     Probe(super::traces::probe::ProbeOptions),
     /// Say whether a system holds at a target load, and at what cost.
     ///
@@ -70,7 +72,11 @@ pub(super) enum CliCommand {
         after_help = "Example:\n  ceiling plan traces.jsonl --scale 10 --require \"p95 latency < 30 s\" --set provider.requests_per_minute=500\n\
             Prints the plan, and writes its page to results/traces_plan/plan.html."
     )]
+    #[cfg(feature = "traces")]
     Plan(super::traces::plan::PlanOptions),
+    #[cfg(not(feature = "traces"))]
+    #[command(flatten)]
+    TraceTool(super::without_traces::TraceTool),
     /// Simulate a scenario, and say how many agents it supports.
     ///
     /// Prints the ceiling and the bottleneck of each topology, and ranks the topologies. Writes a page, charts and CSV files.
@@ -110,6 +116,7 @@ pub(super) enum CliCommand {
             Queries:\n  ceiling import queries.jsonl --out queries.toml\n\
             Prints how often queries with an `embedding` match earlier ones, and how many of those\n\
             hits are wrong. See docs/how-to/fit-your-queries.md.")]
+    #[cfg(feature = "traces")]
     Import(super::traces::import::ImportOptions),
     /// Write results as an HTML page with an interactive simulator.
     #[command(after_help = "Example:\n  ceiling report results/hub_ceiling --open\n\

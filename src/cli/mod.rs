@@ -22,7 +22,10 @@ mod run;
 mod scenario;
 mod self_check;
 mod terminal;
+#[cfg(feature = "traces")]
 mod traces;
+#[cfg(not(feature = "traces"))]
+mod without_traces;
 
 use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -68,12 +71,18 @@ fn dispatch(command: CliCommand, cluster: Option<&dyn Cluster>) -> terminal::exi
         CliCommand::Init { file, example, force } => {
             scenario::init::init(file.as_deref(), example.as_deref(), force)
         }
+        #[cfg(feature = "traces")]
         CliCommand::Import(options) => traces::import::import(&options),
+        #[cfg(feature = "traces")]
         CliCommand::Record(options) => traces::record::record(&options),
+        #[cfg(feature = "traces")]
         CliCommand::Probe(options) => traces::probe::probe(&options),
+        #[cfg(not(feature = "traces"))]
+        CliCommand::TraceTool(tool) => Err(tool.failure()),
         CliCommand::Verify(options) => self_check::verify::verify(&options),
         CliCommand::Fuzz(options) => self_check::fuzz::fuzz(&options),
         CliCommand::Find(options) => find::find(&options),
+        #[cfg(feature = "traces")]
         CliCommand::Plan(options) => traces::plan::plan(&options),
         CliCommand::Coverage(options) => self_check::coverage::coverage(&options),
         CliCommand::Compare(options) => compare::compare(&options),

@@ -14,10 +14,10 @@ mod convert;
 
 pub mod analysis;
 pub mod coordination;
-#[cfg(feature = "search")]
+#[cfg(feature = "session")]
 pub mod experiment;
 pub mod learning;
-#[cfg(feature = "search")]
+#[cfg(feature = "session")]
 pub mod report;
 pub mod scenario;
 pub mod simulation;

@@ -51,7 +51,7 @@ pub use ceiling_study::experiment::{Cell, CellResult};
 #[doc(inline)]
 pub use ceiling_study::session::StudyError;
 
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 #[doc(hidden)]
 pub use self::released::{NamedTable, STARTER, ceiling_tables, explanation_tables, run_tables, this_program};
 #[doc(hidden)]

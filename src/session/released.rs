@@ -6,21 +6,21 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use ceiling_core::metrics::Metric;
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 use ceiling_report::outputs;
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 pub use ceiling_report::outputs::{NamedTable, STARTER, this_program};
 use ceiling_scenario::FilesIn;
 use ceiling_study::session as current;
 pub use ceiling_study::session::execution;
 
 use super::{Results, Sources, Study, StudyError};
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 use crate::released::analysis::Precision;
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 use crate::released::experiment::Sensitivity;
 use crate::released::experiment::{Execution, ExperimentError, FileHash};
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 use crate::released::report::OutputFile;
 use crate::released::report::{CeilingRow, CeilingStudy, CrossoverRow, Searched, TraceRecord};
 use crate::released::scenario::{Loaded, LoadedSweep, Scenario};
@@ -108,7 +108,7 @@ impl Study {
     }
 }
 
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 #[doc(hidden)]
 impl Study {
     pub fn run_files(
@@ -151,17 +151,17 @@ pub fn crossovers(
     Ok(Released::from_current(&rows))
 }
 
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 pub fn run_tables(study: &report::SweepStudy<'_>, memory_bytes: Option<u64>) -> Vec<NamedTable> {
     study.with_current(|study| outputs::run_tables(study, memory_bytes))
 }
 
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 pub fn ceiling_tables(found: &CeilingStudy<'_>) -> Vec<NamedTable> {
     found.with_current(outputs::ceiling_tables)
 }
 
-#[cfg(feature = "cli")]
+#[cfg(feature = "command")]
 pub fn explanation_tables(
     cells: &report::Study<'_>,
     sensitivities: Option<&[Sensitivity]>,

@@ -24,6 +24,8 @@
 
 #[cfg(feature = "pipeline")]
 mod backtest;
+#[cfg(feature = "charts")]
+mod chart;
 #[cfg(feature = "pipeline")]
 mod common;
 #[cfg(feature = "pipeline")]
@@ -48,6 +50,8 @@ mod system;
 #[cfg(feature = "pipeline")]
 mod timeline;
 
+#[cfg(feature = "charts")]
+pub use self::chart::backtest_picture;
 #[cfg(feature = "pipeline")]
 pub use self::{
     backtest::{Backtest, Comparison},

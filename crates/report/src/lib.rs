@@ -1,4 +1,4 @@
-//! Presents the results of a study or a plan as answers, tables, result directories, charts and an HTML page.
+//! Presents the results of a study as answers, tables, result directories, charts and an HTML page.
 
 pub mod outputs;
 pub mod page;
@@ -7,14 +7,19 @@ pub mod report;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::page::question::respond;
     pub use crate::report::ceilings::verbose_ceiling_table;
     pub use crate::report::comparison::ceiling_change::CeilingChange;
     pub use crate::report::comparison::report::ComparisonReport;
     pub use crate::report::comparison::saved_ceilings::{SavedCeilings, saved_ceilings};
     pub use crate::report::expectation_report::ExpectationReport;
+    pub use crate::report::junit::{Case, CaseOutcome, Suite, report as junit_report};
     pub use crate::report::manifest::{file_hashes, with_version};
+    pub use crate::report::markdown_text::escaped as escaped_markdown;
     #[cfg(feature = "files")]
     pub use crate::report::overview::overview;
+    #[cfg(feature = "charts")]
+    pub use crate::report::pictures::rendered;
     pub use crate::report::recorded::is_hash_of;
     pub use crate::report::remedies::{against_deadlock, deadlock_of_run};
     pub use crate::report::result_folder::{FolderScan, scan_result_folders};

@@ -3,9 +3,6 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use ceiling_import::Import;
-use ceiling_import::internal::{Refit, refitted};
-use ceiling_import::queries::QueryImport;
 use ceiling_scenario::document::{Mistakes, Sources};
 use ceiling_study::session::Study;
 
@@ -13,7 +10,10 @@ use crate::cli::machine::memory::check_sweep;
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::eprint;
-use crate::cli::traces::recordings::{failure, unfitted_queries};
+#[cfg(feature = "traces")]
+use crate::cli::traces::imported::{reject_queries, with_overridden_limits};
+#[cfg(not(feature = "traces"))]
+use crate::cli::without_traces::{reject_queries, with_overridden_limits};
 
 /// The prefix of `--set` overrides in error messages.
 const SET: &str = "--set ";
@@ -40,15 +40,7 @@ pub(in crate::cli) fn load_to_run(
 
 /// The text of the scenario at `path`.
 pub(in crate::cli) fn read(path: &Path) -> Result<Sources, Failure> {
-    let is_table =
-        |extension: &str| ["csv", "tsv", "json", "jsonl", "ndjson", "gz", "zst"].contains(&extension);
-    let extension = path.extension().unwrap_or_default().to_string_lossy().to_lowercase();
-    if is_table(&extension) && path.is_file() && QueryImport::has_embeddings(path) {
-        return Err(unfitted_queries(&format!(
-            "{} has queries with embeddings, and is not a scenario",
-            path.display()
-        )));
-    }
+    reject_queries(path)?;
     Sources::read(path).map_err(|errors| unreadable(path, &errors))
 }
 
@@ -58,7 +50,7 @@ pub(in crate::cli) fn load_text(
     changes: &[(impl AsRef<str>, String)],
     path: &Path,
 ) -> Result<Input, Failure> {
-    with_later_limits(as_written(sources, changes, path)?, &Import::default())
+    with_overridden_limits(as_written(sources, changes, path)?)
 }
 
 /// Like `load_text`, but leaves the recorded requests as they are.
@@ -73,24 +65,6 @@ pub(in crate::cli) fn as_written(
     };
     let sources = changes.iter().fold(sources, with_change);
     Ok(Study::from_sources(sources, path)?)
-}
-
-/// Removes from an imported scenario the waits for the limits that `later` and the overrides add.
-pub(in crate::cli) fn with_later_limits(study: Study, later: &Import) -> Result<Input, Failure> {
-    match refitted(&study, later).map_err(|error| failure(&error))? {
-        Refit::Done(study) => return Ok(*study),
-        Refit::Unneeded => (),
-        Refit::Impossible if later.has_statements() => {
-            return Err(Failure::usage(
-                "`--workers`, `--pool` and `--sampled` need the recorded times, which this scenario lacks",
-            )
-            .help("pass the recording instead of the scenario"));
-        }
-        Refit::Impossible => eprint(
-            "note: the recorded times are not available, so the requests keep any waits for the limits of `--set`; pass those limits to the import instead",
-        ),
-    }
-    Ok(study)
 }
 
 /// Loads all scenarios, or reports the errors in all of them.

@@ -3,7 +3,7 @@
 use ceiling_scenario::LoadedSweep;
 
 /// Prints a note if the chart font lacks any characters in the scenario's names.
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 pub(in crate::cli) fn note_missing_glyphs(loaded: &LoadedSweep) {
     const SHOWN_COUNT: usize = 8;
     let missing = ceiling_report::report::charts::lacking_letters(&names(loaded));
@@ -19,11 +19,11 @@ pub(in crate::cli) fn note_missing_glyphs(loaded: &LoadedSweep) {
 }
 
 /// Does nothing, because the `charts` feature is off.
-#[cfg(not(feature = "charts"))]
+#[cfg(not(feature = "drawing"))]
 pub(in crate::cli) fn note_missing_glyphs(_loaded: &LoadedSweep) {}
 
 /// All names of the scenario that appear in charts.
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 fn names(loaded: &LoadedSweep) -> String {
     let file = &loaded.base().file;
     let topologies = file.topology.iter().map(|topology| topology.name.clone());

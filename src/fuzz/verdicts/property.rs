@@ -2,7 +2,6 @@
 
 use std::error::Error;
 
-use ceiling_plan::{CapacityPlan, PlanRequest};
 use ceiling_study::experiment::{Execution, Plan, execute};
 use ceiling_study::internal::{Answer, SupportedSizes};
 use ceiling_study::session::{Searched, Study, execution};
@@ -35,7 +34,8 @@ impl VerdictProperty {
     pub(crate) fn statement(self) -> &'static str {
         match self {
             VerdictProperty::Lasts => "a supported load stays supported in longer runs",
-            VerdictProperty::Agrees => "run, find and plan agree",
+            VerdictProperty::Agrees if cfg!(feature = "traces") => "run, find and plan agree",
+            VerdictProperty::Agrees => "run and find agree",
             VerdictProperty::IgnoresUnreached => "a limit that is never reached changes no answer",
         }
     }
@@ -84,12 +84,15 @@ impl Answers {
     }
 
     fn disagreement(&self) -> Result<Option<String>, Failed> {
-        let request = PlanRequest { is_quick: true, ..PlanRequest::default() };
-        let plan = json!(CapacityPlan::of(&self.study, &request, &alone(), &|_| ())?.record());
+        let others = [
+            ("find", &self.find),
+            #[cfg(feature = "traces")]
+            ("plan", &of_plan(&self.study)?),
+        ];
         let of_command = |(command, other): (&str, &Value)| {
             Some(format!("{command} against run: {}", difference(&self.run, other, &["verdict", "caveats"])?))
         };
-        Ok([("find", &self.find), ("plan", &plan)].into_iter().find_map(of_command))
+        Ok(others.into_iter().find_map(of_command))
     }
 
     fn change_by(&self, setting: &str) -> Result<Option<String>, Failed> {
@@ -120,6 +123,14 @@ fn of_run(study: &Study) -> Result<Value, Failed> {
     let scenario = &study.base().scenario;
     let cells = execute(&Plan::new(scenario, &[])?, &alone())?;
     Ok(record(&SupportedSizes::of(scenario, &cells).answer().ok_or("the scenario has no agent count")?))
+}
+
+#[cfg(feature = "traces")]
+fn of_plan(study: &Study) -> Result<Value, Failed> {
+    use ceiling_plan::{CapacityPlan, PlanRequest};
+
+    let request = PlanRequest { is_quick: true, ..PlanRequest::default() };
+    Ok(json!(CapacityPlan::of(study, &request, &alone(), &|_| ())?.record()))
 }
 
 fn record(answer: &Answer) -> Value {

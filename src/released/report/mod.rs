@@ -4,7 +4,7 @@ mod ceilings;
 mod study;
 
 use ceiling_report::report as current;
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 use ceiling_report::report::charts::ChartError;
 pub use ceiling_report::report::{
     Annotation, CLAIMS_TITLE, Column, Dataset, Derived, OutputError, OutputFile, OutputFolder, ResultFolder,
@@ -27,7 +27,7 @@ use super::Released;
 use super::analysis::{Comparison, Precision};
 use super::experiment::Sensitivity;
 
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 pub mod charts {
     pub use ceiling_report::report::charts::{
         Arrangement, Axis, Bar, BarPanel, BarRow, Body, CellMark, Chart, ChartError, Colour, Guide, Heading,
@@ -93,17 +93,17 @@ wrappers!(CeilingStudy<'_> {
 
 wrappers!(SweepStudy<'_> { fn run_answers() -> String; });
 
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 wrappers!(Study<'_> {
     fn pictures() -> Result<Vec<OutputFile>, ChartError>;
     fn sensitivity_pictures(; sensitivities: &[Sensitivity]) -> Result<Vec<OutputFile>, ChartError>;
     fn time_parts_pictures() -> Result<Vec<OutputFile>, ChartError>;
 });
 
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 wrappers!(CeilingStudy<'_> { fn ceiling_pictures() -> Result<Vec<OutputFile>, ChartError>; });
 
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 wrappers!(SweepStudy<'_> { fn sweep_pictures() -> Result<(Vec<OutputFile>, Option<String>), ChartError>; });
 
 pub fn summary_json(study: &Study<'_>, judged: &[Judged<'_>]) -> String {

@@ -61,7 +61,8 @@ impl Page {
         Page { scenario: scenario.into(), ..Page::default() }
     }
 
-    pub(super) fn of_plan(title: String, data: Value) -> Page {
+    /// Creates the page of a plan from the `data` that its scripts show.
+    pub fn of_plan(title: String, data: Value) -> Page {
         Page { plan: Some((title, data)), ..Page::default() }
     }
 

@@ -11,15 +11,11 @@ mod animation;
 mod contents;
 #[cfg(feature = "files")]
 mod html;
-#[cfg(feature = "files")]
-mod plan;
-mod question;
+pub(crate) mod question;
 mod shown;
 mod sliders;
 
 #[cfg(feature = "files")]
 pub use html::Page;
-#[cfg(feature = "files")]
-pub use plan::plan_html;
 pub use question::answer;
 pub use shown::Shown;

@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use ceiling_plan::{CapacityPlan, PlanRequest};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::session::{Study, execution};
+use ceiling_study::session::{Study, StudyError, execution};
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::Shown;
@@ -20,25 +20,28 @@ use super::sliders::slider_parameters;
 use crate::outputs::Results;
 use crate::report::CeilingStudy;
 
-/// A request about a scenario.
+/// The fields of a request that state its scenario.
 #[derive(Deserialize)]
-struct Question {
-    ask: Ask,
+struct ScenarioFields {
     /// The scenario, as TOML.
     text: String,
     /// Overrides, in the syntax of `--set`.
     #[serde(default)]
     set: Vec<String>,
+    /// The tables that the scenario reads, by name.
+    #[serde(default)]
+    files: BTreeMap<String, String>,
+}
+
+/// The fields of a request that say what to do with its scenario.
+#[derive(Deserialize)]
+struct Question {
+    ask: Ask,
     /// The index of the topology to animate.
     #[serde(default)]
     topology: usize,
     /// The number of agents to animate. The default is the scenario's first.
     agents: Option<u32>,
-    /// The tables that the scenario reads, by name.
-    #[serde(default)]
-    files: BTreeMap<String, String>,
-    #[serde(default)]
-    plan: PlanRequest,
 }
 
 #[derive(Clone, Copy, Deserialize)]
@@ -54,33 +57,46 @@ enum Ask {
     Find,
     /// Record the start of a run for the animation.
     Replay,
-    /// Plan the capacity.
-    Plan,
 }
 
 /// Handles a JSON request and returns a JSON response. On failure, the field `mistakes` has the errors as the CLI
 /// prints them.
 pub fn answer(question: &str) -> String {
-    let question = serde_json::from_str::<Question>(question).map_err(|error| error.to_string());
-    let answer = question.and_then(|question| question.answer());
-    answer.unwrap_or_else(|errors| json!({ "mistakes": errors })).to_string()
+    respond(question, Question::answer)
 }
 
-impl Question {
-    fn answer(&self) -> Result<Value, String> {
+/// Opens the scenario of a JSON request, and returns what `answer` makes of it and of the request's other fields.
+pub fn respond<Q: DeserializeOwned>(
+    request: &str,
+    answer: impl FnOnce(&Q, &Study) -> Result<Value, String>,
+) -> String {
+    let response = || {
+        let question: Q = serde_json::from_str(request).map_err(|error| error.to_string())?;
+        let fields: ScenarioFields = serde_json::from_str(request).map_err(|error| error.to_string())?;
+        answer(&question, &fields.open().map_err(|error| error.to_string())?)
+    };
+    response().unwrap_or_else(|errors| json!({ "mistakes": errors })).to_string()
+}
+
+impl ScenarioFields {
+    fn open(&self) -> Result<Study, StudyError> {
         let sources = Sources::from_text("scenario", &*self.text);
         let sources = self.set.iter().fold(sources, |sources, change| sources.with_override(change));
         let files = self
             .files
             .iter()
             .fold(FilesIn::new(""), |files, (name, text)| files.with_table(name, text.as_bytes()));
-        let study = Study::with_files(sources, Path::new("scenario.toml"), files)
-            .map_err(|error| error.to_string())?;
+        Study::with_files(sources, Path::new("scenario.toml"), files)
+    }
+}
+
+impl Question {
+    fn answer(&self, study: &Study) -> Result<Value, String> {
         match self.ask {
-            Ask::Check => Ok(contents(&study)),
-            Ask::Numbers => Ok(json!({ "numbers": slider_parameters(&study) })),
+            Ask::Check => Ok(contents(study)),
+            Ask::Numbers => Ok(json!({ "numbers": slider_parameters(study) })),
             Ask::Run => {
-                let results = Results::run(&study, &[]).map_err(|error| error.to_string())?;
+                let results = Results::run(study, &[]).map_err(|error| error.to_string())?;
                 let runs = results.cells().iter().flatten().flat_map(|cell| &cell.runs);
                 let digests: Vec<String> = runs.map(|run| format!("{:016x}", run.summary.digest)).collect();
                 Ok(json!({ "results": Shown::of_runs(&results), "digests": digests }))
@@ -95,9 +111,6 @@ impl Question {
                 let agent_count = self.agents.unwrap_or(scenario.agent_counts[0]);
                 Animation::of(scenario, self.topology, agent_count).map(|animation| json!(animation))
             }
-            Ask::Plan => CapacityPlan::of(&study, &self.plan, &execution(), &|_| ())
-                .map(|plan| plan.view())
-                .map_err(|error| error.to_string()),
         }
     }
 }

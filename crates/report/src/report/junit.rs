@@ -5,20 +5,28 @@
 
 use std::fmt::Write;
 
+/// A named group of test cases.
 #[derive(Debug)]
-pub(crate) struct Suite {
-    pub(crate) name: String,
-    pub(crate) cases: Vec<Case>,
+pub struct Suite {
+    /// The name that a CI system shows.
+    pub name: String,
+    /// The test cases, in the order of the report.
+    pub cases: Vec<Case>,
 }
 
+/// One check, as a test case.
 #[derive(Debug)]
-pub(crate) struct Case {
-    pub(crate) name: String,
-    pub(crate) outcome: CaseOutcome,
+pub struct Case {
+    /// The name that a CI system shows.
+    pub name: String,
+    /// The verdict on the check.
+    pub outcome: CaseOutcome,
 }
 
+/// The verdict on a test case.
 #[derive(Debug)]
-pub(crate) enum CaseOutcome {
+pub enum CaseOutcome {
+    /// The check holds.
     Passed,
     /// The type of the failure, and at least one line that describes it.
     Failed(&'static str, Vec<String>),
@@ -27,7 +35,7 @@ pub(crate) enum CaseOutcome {
 }
 
 /// Returns a report with this name.
-pub(crate) fn report(name: &str, suites: &[Suite]) -> String {
+pub fn report(name: &str, suites: &[Suite]) -> String {
     let cases = || suites.iter().flat_map(|suite| &suite.cases);
     let mut text = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
     let (tests, failures) = (cases().count(), cases().filter(|case| case.is_failed()).count());

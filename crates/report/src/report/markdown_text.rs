@@ -3,7 +3,7 @@
 use ceiling_numbers::counted;
 
 /// Escapes every character that has a meaning in Markdown or HTML.
-pub(crate) fn escaped(text: &str) -> String {
+pub fn escaped(text: &str) -> String {
     let mut safe = String::new();
     for character in text.chars() {
         match character {

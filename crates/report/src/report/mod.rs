@@ -2,8 +2,6 @@
 //! module runs no simulations.
 
 mod annotation;
-#[cfg(feature = "charts")]
-mod backtest_chart;
 mod caveats;
 pub(crate) mod ceilings;
 mod cell_list;
@@ -23,10 +21,10 @@ mod groups;
 mod headline_chart;
 mod headline_metric;
 mod hosting;
-mod junit;
+pub(crate) mod junit;
 pub(crate) mod latency_components;
 pub(crate) mod manifest;
-mod markdown_text;
+pub(crate) mod markdown_text;
 #[cfg(feature = "charts")]
 mod metric_labels;
 pub(crate) mod models;
@@ -37,7 +35,6 @@ pub(crate) mod overview;
 mod panel_bars;
 #[cfg(feature = "charts")]
 pub(crate) mod pictures;
-mod plan;
 mod ranking;
 pub(crate) mod rate_unit;
 pub(crate) mod recorded;
@@ -75,8 +72,6 @@ mod verdicts;
 
 pub use annotation::{Annotation, Severity};
 #[cfg(feature = "charts")]
-pub use backtest_chart::backtest_picture;
-#[cfg(feature = "charts")]
 pub use ceilings::ceiling_pictures;
 pub use ceilings::{
     CeilingStudy, Coverage, Trial, ceiling_table, ceilings, ceilings_csv, ceilings_json, coverage_csv,
@@ -100,7 +95,6 @@ pub use output_folder::{OutputError, OutputFile, OutputFolder, new_file_in};
 pub(crate) use pictures::ceiling_svg;
 #[cfg(feature = "charts")]
 pub use pictures::{pictures, sensitivity_pictures, time_parts_pictures};
-pub use plan::{plan_json, plan_junit, plan_markdown, plan_text};
 pub use recorded::{ResultsError, recorded_studies};
 pub use records::{
     propagation, propagation_csv, runs, runs_csv, summary, summary_csv, summary_json, synthesis_paths,

@@ -163,17 +163,17 @@ fn write_files(files: Vec<(PathBuf, Vec<u8>)>, out: &Path, text: &str, stale: &[
     })
 }
 
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 fn chart(options: &ImportOptions, imported: &Imported) -> Result<Vec<(String, Vec<u8>)>, Failure> {
     let Some(backtest) = &imported.backtest else { return Ok(Vec::new()) };
     let name = options.out.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
-    let files = ceiling_report::report::backtest_picture(backtest, &name)
+    let files = ceiling_import::backtest_picture(backtest, &name)
         .map_err(|error| Failure::internal(format!("cannot draw the chart: {error}")))?;
     Ok(files.into_iter().map(|file| (file.name, file.bytes)).collect())
 }
 
 /// No chart: the feature `charts` is off.
-#[cfg(not(feature = "charts"))]
+#[cfg(not(feature = "drawing"))]
 fn chart(_options: &ImportOptions, _imported: &Imported) -> Result<Vec<(String, Vec<u8>)>, Failure> {
     Ok(Vec::new())
 }

@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
 
-use ceiling_plan::{CapacityPlan, PlanRequest, QueryFit, Target, Verdict};
-use ceiling_report::page::plan_html;
-use ceiling_report::report::{
-    Annotation, OutputFile, OutputFolder, Severity, plan_json, plan_junit, plan_markdown, plan_text,
+use ceiling_plan::{
+    CapacityPlan, PlanRequest, QueryFit, Target, Verdict, plan_html, plan_json, plan_junit, plan_markdown,
+    plan_text,
 };
+use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity};
 use ceiling_scenario::Limit;
 use ceiling_tables::internal::reason;
 use clap::{Args, ValueEnum};

@@ -11,10 +11,11 @@ use ceiling_scenario::document::Sources;
 use ceiling_study::session::Study;
 
 use super::PlanOptions;
-use crate::cli::files::input::{as_written, overrides, read, with_later_limits};
+use crate::cli::files::input::{as_written, overrides, read};
 use crate::cli::files::overwrite::is_same_file;
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::traces::imported::with_later_limits;
 use crate::cli::traces::recordings::{ReadingOptions, all_files, failure};
 
 /// The files of an imported scenario in the output directory.

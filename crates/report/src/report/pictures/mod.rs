@@ -80,7 +80,7 @@ pub(crate) fn cost_pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartE
 ///
 /// # Errors
 /// Fails if the chart cannot be drawn.
-pub(super) fn rendered(name: &str, mut chart: Chart) -> Result<[OutputFile; 2], ChartError> {
+pub fn rendered(name: &str, mut chart: Chart) -> Result<[OutputFile; 2], ChartError> {
     let Size { width_px, height_px } = chart.size;
     if width_px.max(height_px) > 2 * SIDE_PX_MAX {
         return Err(ChartError::NoRoom { width_px, height_px });

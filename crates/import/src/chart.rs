@@ -1,12 +1,12 @@
 //! Draws the chart that compares the forecast with the measurements.
 
-use ceiling_charts::{
+use ceiling_report::internal::rendered;
+use ceiling_report::report::OutputFile;
+use ceiling_report::report::charts::{
     Axis, BarRow, Chart, ChartError, Colour, Heading, IntervalBar, IntervalBars, Key, Sample, Unit,
 };
-use ceiling_import::{Backtest, Comparison};
 
-use super::OutputFile;
-use super::pictures::rendered;
+use crate::{Backtest, Comparison};
 
 /// Renders the chart of a backtest as SVG and PNG. Returns no files if nothing was compared.
 ///

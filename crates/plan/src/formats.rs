@@ -1,11 +1,9 @@
 //! Formats a plan for the terminal, as JSON, as Markdown and as JUnit XML.
 
-use ceiling_plan::{CapacityPlan, Section, Threshold, Verdict};
+use ceiling_report::internal::{Case, CaseOutcome, Suite, escaped_markdown as escaped, junit_report};
 use ceiling_wording::columns::aligned;
 
-use super::junit;
-use super::junit::{Case, CaseOutcome, Suite};
-use super::markdown_text::escaped;
+use crate::{CapacityPlan, Section, Threshold, Verdict};
 
 const LOADS: &str = "Load";
 const REQUIREMENTS: &str = "Requirements at the target";
@@ -92,7 +90,7 @@ pub fn plan_junit(plan: &CapacityPlan) -> String {
     let verdict = Case { name: "supports the target".to_owned(), outcome };
     let cases = [verdict].into_iter().chain(plan.thresholds().iter().map(of_threshold)).collect();
     let (scenario, topology) = plan.subject();
-    junit::report("ceiling plan", &[Suite { name: format!("{scenario}: {topology}"), cases }])
+    junit_report("ceiling plan", &[Suite { name: format!("{scenario}: {topology}"), cases }])
 }
 
 /// A Markdown table after an empty line, or nothing without rows.

@@ -1,10 +1,10 @@
 //! The page of a plan, with the scenario and its tables for the sliders.
 
-use ceiling_plan::{CapacityPlan, PlanRequest};
+use ceiling_report::page::Page;
 use ceiling_study::session::Study;
 use serde_json::{Value, json};
 
-use super::Page;
+use crate::{CapacityPlan, PlanRequest};
 
 /// The page of the plan, as one HTML file. `study` is the one that was planned.
 pub fn plan_html(plan: &CapacityPlan, study: &Study) -> String {
