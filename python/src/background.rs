@@ -9,6 +9,8 @@ use std::thread;
 use std::time::Duration;
 
 use ceiling_study::experiment::{Observer, Piece};
+use ceiling_study::session::{Session, Study, Watcher};
+use coordination_ceiling::cli::wall_ns;
 use pyo3::prelude::*;
 
 /// How often to check for Python signals and to report progress.
@@ -23,6 +25,12 @@ pub(crate) struct Watch {
 }
 
 impl Watch {
+    /// A session of `study` that reports to this watch, on `jobs` threads or on all cores.
+    pub(crate) fn session<'a>(&'a self, study: &'a Study, jobs: Option<usize>) -> Session<'a> {
+        let session = study.session().with_clock(wall_ns).with_watcher(self);
+        jobs.map_or(session, |job_count| session.with_jobs(job_count))
+    }
+
     fn counts(&self) -> (usize, usize) {
         (self.done.load(Ordering::Relaxed), self.total.load(Ordering::Relaxed))
     }
@@ -48,14 +56,7 @@ impl Observer for Watch {
     }
 }
 
-/// An observer that supports cancellation, but does not count runs as progress.
-pub(crate) struct CancelOnly<'a>(pub(crate) &'a Watch);
-
-impl Observer for CancelOnly<'_> {
-    fn on_piece_started(&self, piece: Piece) {
-        self.0.on_piece_started(piece);
-    }
-}
+impl Watcher for Watch {}
 
 /// Runs `work` on a background thread, and calls `progress(done, total)` whenever the run counts change. If the
 /// callback or a signal raises an exception, started runs finish in the background and no new ones start.

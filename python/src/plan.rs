@@ -12,7 +12,7 @@ use pyo3::prelude::*;
 
 use crate::background::run_in_background;
 use crate::import::Imported;
-use crate::study::{Study, request_error, watched_execution};
+use crate::study::{Study, request_error};
 
 /// A plan, in the formats of `ceiling plan`.
 #[pyclass(frozen, module = "ceiling._native")]
@@ -46,7 +46,7 @@ impl Plan {
         let request =
             PlanRequest { target: target.unwrap_or_default(), topology, report, queries, is_quick: false };
         let planned = run_in_background(py, progress.as_ref(), move |watch| {
-            let plan = CapacityPlan::of(&study, &request, &watched_execution(watch, jobs), &|_| ())?;
+            let plan = CapacityPlan::of(&study, &request, &watch.session(&study, jobs).execution(), &|_| ())?;
             Ok(Plan { study, plan })
         })?;
         planned.map_err(request_error)

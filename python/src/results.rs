@@ -9,9 +9,8 @@ use ceiling_report::report::{
     run_answers, sensitivity_table,
 };
 use ceiling_report::{outputs, report};
-use ceiling_study::analysis::Precision;
-use ceiling_study::experiment::{CellResult, Searched, Sensitivity};
-use ceiling_study::session::{CeilingRow, CrossoverRow, Study, StudyError};
+use ceiling_study::experiment::{CellResult, Sensitivity};
+use ceiling_study::session::{FoundCeilings, Runs, Study, StudyError};
 use coordination_ceiling::cli::memory_bytes_max;
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
 use pyo3::prelude::*;
@@ -22,18 +21,11 @@ use crate::table::Table;
 /// The results, by the method that produced them.
 pub(crate) enum Found {
     /// From `run`.
-    Runs { cells: Vec<Vec<CellResult>>, searched: Searched, precision: Option<Precision> },
+    Runs(Runs),
     /// From `find`.
-    Ceilings(Searches),
+    Ceilings(FoundCeilings),
     /// From `explain`.
     Explanation { cells: Vec<CellResult>, sensitivities: Option<Vec<Sensitivity>> },
-}
-
-/// The results of `find`.
-pub(crate) struct Searches {
-    pub(crate) searched: ceiling_study::session::Searched,
-    pub(crate) ceilings: Vec<CeilingRow>,
-    pub(crate) crossovers: Vec<CrossoverRow>,
 }
 
 /// The results of a study.
@@ -48,17 +40,12 @@ impl Results {
         Results { study, found }
     }
 
-    fn runs<'a>(&'a self, cells: &'a [Vec<CellResult>], searched: &'a Searched) -> SweepStudy<'a> {
-        SweepStudy { loaded: self.study.loaded(), results: cells, searched: Some(searched) }
+    fn runs<'a>(&'a self, runs: &'a Runs) -> SweepStudy<'a> {
+        SweepStudy::new(self.study.loaded(), runs)
     }
 
-    fn ceilings(&self, rows: &Searches) -> CeilingStudy<'_> {
-        CeilingStudy {
-            loaded: self.study.base(),
-            searched: rows.searched.clone(),
-            ceilings: rows.ceilings.clone(),
-            crossovers: rows.crossovers.clone(),
-        }
+    fn ceilings(&self, found: &FoundCeilings) -> CeilingStudy<'_> {
+        CeilingStudy::new(self.study.base(), found.clone())
     }
 
     fn cells<'a>(&'a self, cells: &'a [CellResult]) -> report::Study<'a> {
@@ -67,10 +54,13 @@ impl Results {
 
     fn output(&self) -> Result<Vec<OutputFile>, StudyError> {
         match &self.found {
-            Found::Runs { cells, searched, precision } => {
-                let runs = self.runs(cells, searched);
-                Ok(outputs::run_files(&self.study, &runs, precision.as_ref(), memory_bytes_max())?.0)
-            }
+            Found::Runs(runs) => Ok(outputs::run_files(
+                &self.study,
+                &self.runs(runs),
+                runs.precision.as_ref(),
+                memory_bytes_max(),
+            )?
+            .0),
             Found::Ceilings(rows) => outputs::ceiling_files(&self.study, &self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
                 outputs::explanation_files(&self.study, &self.cells(cells), sensitivities.as_deref())
@@ -80,9 +70,7 @@ impl Results {
 
     fn named_tables(&self) -> Vec<NamedTable> {
         match &self.found {
-            Found::Runs { cells, searched, .. } => {
-                run_tables(&self.runs(cells, searched), memory_bytes_max())
-            }
+            Found::Runs(runs) => run_tables(&self.runs(runs), memory_bytes_max()),
             Found::Ceilings(rows) => ceiling_tables(&self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
                 explanation_tables(&self.cells(cells), sensitivities.as_deref())
@@ -96,7 +84,7 @@ impl Results {
     /// The answer, with one sentence per topology.
     fn answer(&self) -> String {
         match &self.found {
-            Found::Runs { cells, searched, .. } => run_answers(&self.runs(cells, searched)),
+            Found::Runs(runs) => run_answers(&self.runs(runs)),
             Found::Ceilings(rows) => {
                 let table = ceiling_table(&self.ceilings(rows));
                 let sentences = table.lines().take_while(|line| !line.is_empty());
@@ -116,9 +104,9 @@ impl Results {
     /// The `answers` of the command's JSON. A sweep has those of each combination, in order.
     fn answers(&self) -> String {
         let answers = match &self.found {
-            Found::Runs { cells, searched, .. } => {
+            Found::Runs(runs) => {
                 let mut answers = Vec::new();
-                self.runs(cells, searched).visit(|_, study| answers.extend(study.answers()));
+                self.runs(runs).visit(|_, study| answers.extend(study.answers()));
                 answers
             }
             Found::Ceilings(rows) => self.ceilings(rows).answers(),
@@ -130,8 +118,8 @@ impl Results {
     /// The text that the corresponding command prints.
     fn text(&self) -> String {
         match &self.found {
-            Found::Runs { cells, searched, .. } => {
-                let runs = self.runs(cells, searched);
+            Found::Runs(runs) => {
+                let runs = self.runs(runs);
                 let answers = run_answers(&runs);
                 if answers.is_empty() { runs.table() } else { format!("{answers}\n{}", runs.table()) }
             }

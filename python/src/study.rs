@@ -7,23 +7,21 @@ use ceiling_core::quantities::did_you_mean;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_study::analysis::Precision;
-use ceiling_study::experiment::{
-    Execution, Keeping, Plan, PlanError, Portion, Searched, SweepPlan, execute, execute_portion,
-    execute_sweep, missing_portions, sensitivity,
-};
-use ceiling_study::internal::search_each;
+use ceiling_study::experiment::{PlanError, Portion, RunCache};
 use ceiling_study::session;
-use ceiling_study::session::{RequestError, StudyError, execution, metric_named};
+use ceiling_study::session::{
+    FindRequest, RequestError, RunSettings, StudyError, metric_named, topologies_named,
+};
 use coordination_ceiling::cli::wall_ns;
 use pyo3::exceptions::{PyFileNotFoundError, PyOSError, PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 
 use crate::ScenarioError;
-use crate::background::{CancelOnly, Watch, run_in_background};
+use crate::background::run_in_background;
 use crate::cache::{Cache, Record, records};
 use crate::import::Stated;
 use crate::refit::{Unfitted, with_later_limits};
-use crate::results::{Found, Results, Searches};
+use crate::results::{Found, Results};
 
 /// A portion of a plan, for Python: cell index, first replicate, end replicate (exclusive) and cost.
 type PortionParts = (usize, u32, u32, u64);
@@ -64,6 +62,15 @@ impl From<PlanError> for CallError {
     }
 }
 
+impl From<StudyError> for CallError {
+    fn from(error: StudyError) -> CallError {
+        match error {
+            StudyError::Plan(error) => error.into(),
+            error => failed(error),
+        }
+    }
+}
+
 fn failed(error: impl std::fmt::Display) -> CallError {
     CallError::Run(error.to_string())
 }
@@ -92,17 +99,6 @@ fn open_error(error: &std::io::Error, message: String) -> PyErr {
     match error.kind() {
         std::io::ErrorKind::NotFound => PyFileNotFoundError::new_err(message),
         _ => PyOSError::new_err(message),
-    }
-}
-
-/// Execution on `jobs` threads, or on all cores by default.
-pub(crate) fn watched_execution(watch: &Watch, jobs: Option<usize>) -> Execution<'_> {
-    let default = execution();
-    Execution {
-        job_count: jobs.map_or(default.job_count, |jobs| jobs.max(1)),
-        clock: wall_ns,
-        observer: watch,
-        ..default
     }
 }
 
@@ -243,18 +239,11 @@ impl Study {
             half_width_ratio_max,
             replicate_count_max,
         });
+        let settings =
+            RunSettings { topologies, logs_decisions: decisions, precision, skips_searches: false };
         let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
-            let keeping =
-                cache.as_ref().map(|cache| Keeping { keeper: &cache.get().0, files: study.files() });
-            let execution =
-                Execution { logs_decisions: decisions, keeping, ..watched_execution(watch, jobs) };
-            let loaded = study.loaded();
-            let plan = SweepPlan::new(loaded, &topologies)?;
-            let cells = execute_sweep(loaded, &plan, &execution, precision.as_ref()).map_err(failed)?;
-            let uncounted = Execution { observer: &CancelOnly(watch), keeping: None, ..execution };
-            let mut searched = Searched::for_statements(loaded, &plan, &uncounted).map_err(failed)?;
-            searched.ceilings = study.narrow(&cells, &uncounted).map_err(failed)?;
-            Ok(Found::Runs { cells, searched, precision })
+            let cache = cache.as_ref().map(|cache| &cache.get().0 as &dyn RunCache);
+            Ok(Found::Runs(watch.session(&study, jobs).with_cache(cache).run(&settings)?))
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))
     }
@@ -279,19 +268,9 @@ impl Study {
             .map_err(request_error)?;
         let searched = study.search_variable(over, knob, !metrics.is_empty()).map_err(request_error)?;
         let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
-            let (loaded, execution) = (study.base(), watched_execution(watch, jobs));
-            let plan = Plan::new(&loaded.scenario, &topologies)?;
-            let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
-            indices.dedup();
-            let search = |index: usize| study.search_topology(loaded, indices[index], &searched, &execution);
-            let ceilings = search_each(&execution, indices.len(), search).map_err(failed)?;
-            let mut crossovers = Vec::new();
-            for metric in metrics {
-                crossovers.extend(
-                    session::crossovers(&loaded.scenario, &indices, metric, &execution).map_err(failed)?,
-                );
-            }
-            Ok(Found::Ceilings(Searches { searched, ceilings, crossovers }))
+            let topologies = topologies_named(&study.base().scenario, &topologies)?;
+            let request = FindRequest { topologies, searched, crossovers: metrics };
+            Ok(Found::Ceilings(watch.session(&study, jobs).find(study.base(), &request).map_err(failed)?))
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))
     }
@@ -309,21 +288,10 @@ impl Study {
     ) -> PyResult<Results> {
         let study = Arc::clone(&self.0);
         let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
-            let base = study.base();
-            let plan = Plan::new(&base.scenario, &topologies)?;
-            let execution = watched_execution(watch, jobs);
-            let cells = execute(&plan, &execution).map_err(failed)?;
-            let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
-            indices.dedup();
-            let for_topology = |topology: usize| {
-                let parameters = base.file.parameters(topology);
-                let read = |variation: &ceiling_scenario::Variation| {
-                    Some(study.with_assignment(base, &variation.assignment)?.scenario)
-                };
-                sensitivity(&base.scenario, topology, parameters, read, &execution).map_err(failed)
-            };
-            let sensitivities = sensitivities.then(|| indices.into_iter().map(for_topology).collect());
-            Ok(Found::Explanation { cells, sensitivities: sensitivities.transpose()? })
+            let session = watch.session(&study, jobs);
+            let cells = session.break_down(study.base(), &topologies)?;
+            let sensitivities = sensitivities.then(|| session.sensitivities(study.base(), &cells));
+            Ok(Found::Explanation { sensitivities: sensitivities.transpose().map_err(failed)?, cells })
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))
     }
@@ -338,14 +306,14 @@ impl Study {
     ) -> PyResult<Vec<PortionParts>> {
         let study = &self.0;
         let missing = py.detach(|| -> Result<Vec<PortionParts>, CallError> {
-            let plan = SweepPlan::new(study.loaded(), &topologies)?;
-            let keeping = Keeping { keeper: &cache.get().0, files: study.files() };
-            let execution = Execution { logs_decisions: decisions, keeping: Some(keeping), ..execution() };
+            let settings = RunSettings { topologies, logs_decisions: decisions, ..RunSettings::default() };
+            let session = study.session().with_cache(Some(&cache.get().0));
+            let plan = session.plan(&settings)?;
             let parts = |one: &Portion| {
                 let Portion { cell, replicates } = one;
                 (*cell, replicates.start, replicates.end, one.cost(study.loaded(), &plan))
             };
-            Ok(missing_portions(study.loaded(), &plan, &execution).iter().map(parts).collect())
+            Ok(session.missing_portions(&plan, &settings).iter().map(parts).collect())
         })?;
         Ok(missing)
     }
@@ -360,20 +328,11 @@ impl Study {
     ) -> PyResult<Vec<Vec<Record<'py>>>> {
         let study = &self.0;
         let entries = py.detach(|| -> Result<_, CallError> {
-            let plan = SweepPlan::new(study.loaded(), &topologies)?;
+            let settings = RunSettings { topologies, logs_decisions: decisions, ..RunSettings::default() };
+            let session = study.session().with_jobs(1).with_clock(wall_ns);
+            let plan = session.plan(&settings)?;
             let for_one = |(cell, first, end): (usize, u32, u32)| {
-                let cache = Cache::default();
-                let keeping = Keeping { keeper: &cache.0, files: study.files() };
-                let execution = Execution {
-                    job_count: 1,
-                    logs_decisions: decisions,
-                    clock: wall_ns,
-                    keeping: Some(keeping),
-                    ..execution()
-                };
-                let portion = Portion { cell, replicates: first..end };
-                execute_portion(study.loaded(), &plan, &portion, &execution).map_err(failed)?;
-                Ok(cache.0.take())
+                Ok(session.run_portion(&plan, &Portion { cell, replicates: first..end }, &settings)?)
             };
             portions.into_iter().map(for_one).collect::<Result<Vec<_>, CallError>>()
         })?;

@@ -80,8 +80,14 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<CeilingStudy<'_>, ExperimentError> {
         let loaded = self.first();
-        let ceilings = Vec::from_current(&self.current.search_topologies(topologies, execution)?);
-        let searched = Searched::from_current(&current::Searched::load_of(self.current.base()));
+        let base = self.current.base();
+        let request = current::FindRequest {
+            topologies: topologies.into_iter().collect(),
+            ..current::FindRequest::all(base)
+        };
+        let found = self.current.session().with_execution(*execution).find(base, &request)?;
+        let ceilings = Vec::from_current(&found.ceilings);
+        let searched = Searched::from_current(&found.searched);
         Ok(CeilingStudy { loaded, searched, ceilings, crossovers: Vec::new() })
     }
 

@@ -76,8 +76,8 @@ impl Study {
     /// # Errors
     /// Fails if a run fails.
     pub fn find_ceilings(&self) -> Result<Ceilings<'_>, StudyError> {
-        let topologies = 0..self.current.base().scenario.topologies.len();
-        let rows = self.current.search_topologies(topologies, &current::execution());
-        Ok(Ceilings(CeilingStudy::new(self.current.base(), rows.map_err(StudyError::Search)?)))
+        let loaded = self.current.base();
+        let found = self.current.session().find(loaded, &current::FindRequest::all(loaded));
+        Ok(Ceilings(CeilingStudy::new(loaded, found.map_err(StudyError::Search)?)))
     }
 }

@@ -4,21 +4,20 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_core::kernel::TieOrder;
 use ceiling_numbers::counted_ungrouped;
 use ceiling_study::cache::{Opening, Origin, RunStore};
-use ceiling_study::experiment::{Execution, Keeping, SweepCell};
+use ceiling_study::experiment::SweepCell;
+use ceiling_study::session::RunSettings;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load_text, overrides_from, read, relative_path};
 use crate::cli::files::run_cache;
-use crate::cli::machine::clock::wall_ns;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::machine::memory::Capacity;
 use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, whole};
-use crate::cli::run::cells::{execute_one, plan};
 use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::failures::failed_in;
 use crate::cli::terminal::output::eprint;
 use crate::cli::terminal::progress::Progress;
 
@@ -61,7 +60,12 @@ pub(in crate::cli) fn cell(options: &CellOptions) -> Outcome {
     let changes = overrides_from(&options.changes, &folder)?;
     let text = sources.text().to_owned();
     let input = load_text(sources, &changes, &options.plan)?;
-    let plan = plan(&input.loaded, &options.topology)?;
+    let settings = RunSettings {
+        topologies: options.topology.clone(),
+        logs_decisions: options.decisions,
+        ..RunSettings::default()
+    };
+    let plan = input.session().plan(&settings)?;
     let index = usize::try_from(options.index).unwrap_or(usize::MAX);
     // An out-of-range index is reported when the cell is executed.
     let mut job_count = 1;
@@ -78,18 +82,12 @@ pub(in crate::cli) fn cell(options: &CellOptions) -> Outcome {
     interrupt.add_store(Some(&store));
     let progress = Arc::new(Progress::new(options.quiet, job_count));
     interrupt.set_work(&progress, None);
-    let execution = Execution {
-        job_count,
-        is_reversed: false,
-        tie_order: TieOrder::Schedule,
-        logs_decisions: options.decisions,
-        clock: wall_ns,
-        observer: &*progress,
-        keeping: Some(Keeping { keeper: &*store, files: &input.files }),
-    };
-    let cell = execute_one(&input.loaded, &plan, index, &execution);
+    let cell = progress.session(&input).with_cache(Some(&*store)).run_cell(&plan, index, &settings);
     progress.finish();
-    let cell = cell.inspect_err(|_| store.clear_away())?;
+    let cell = cell
+        .map_err(|error| failed_in(&input.loaded, error))
+        .and_then(|cell| cell.ok_or_else(|| no_such_cell(index, plan.cell_count())))
+        .inspect_err(|_| store.clear_away())?;
     let origin = Origin {
         plan: plan_hash(&input, &options.topology, options.decisions),
         scenario: options.plan.file_name().unwrap_or_default().to_string_lossy().into_owned(),
@@ -116,6 +114,11 @@ pub(in crate::cli) fn cell(options: &CellOptions) -> Outcome {
         ));
     }
     Ok(())
+}
+
+fn no_such_cell(index: usize, count: usize) -> Failure {
+    Failure::usage(format!("there is no cell {index}"))
+        .help(format!("the plan has {count} cells, numbered from 0 to {}", count - 1))
 }
 
 /// Hashes all inputs that determine a plan's cells and their results.

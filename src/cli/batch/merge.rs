@@ -4,25 +4,24 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_core::kernel::TieOrder;
 use ceiling_report::report::OutputFolder;
 use ceiling_scenario::document::Sources;
-use ceiling_study::cache::{ForeignFile, Origin, Program, RunStore};
-use ceiling_study::experiment::{Execution, FileHash, Keeping, Key, RunCache, SweepPlan};
+use ceiling_study::cache::{ForeignFile, Opening, Origin, Program, RunStore};
+use ceiling_study::experiment::{FileHash, Key, RunCache, SweepPlan};
+use ceiling_study::session::RunSettings;
 use clap::Args;
 
 use super::cell::plan_hash;
 use crate::cli::files::input::{Input, load_text, read, relative_path};
-use crate::cli::files::run_cache;
-use crate::cli::machine::clock::{default_job_count, wall_ns};
+use crate::cli::files::run_cache::{self, ResultsCache};
+use crate::cli::machine::clock::default_job_count;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::machine::memory::check_results_of;
 use crate::cli::options::Format;
-use crate::cli::run::cells::{execute, plan, search};
 use crate::cli::run::expectations::Expectations;
-use crate::cli::run::results::{Finished, Target, write_results};
+use crate::cli::run::results::{Target, write_results};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::unwritable;
+use crate::cli::terminal::failures::{failed_in, unwritable};
 use crate::cli::terminal::output::eprint;
 use crate::cli::terminal::progress::Progress;
 use crate::cli::terminal::shell_quote;
@@ -65,17 +64,17 @@ struct CellFolders {
 /// A run cache that reads from the cell directories and from the output's own cache. New runs go to the latter.
 struct MergedCache<'a> {
     folders: &'a [RunStore],
-    output_cache: Option<Arc<RunStore>>,
+    output_cache: ResultsCache,
 }
 
 impl RunCache for MergedCache<'_> {
     fn kept(&self, key: &Key) -> Option<Vec<u8>> {
-        let output_cache = self.output_cache.as_deref();
-        self.folders.iter().chain(output_cache).find_map(|store| store.kept(key))
+        let from_cells = self.folders.iter().find_map(|store| store.kept(key));
+        from_cells.or_else(|| self.output_cache.runs()?.kept(key))
     }
 
     fn keep(&self, key: &Key, bytes: &[u8]) {
-        if let Some(output_cache) = &self.output_cache {
+        if let Some(output_cache) = self.output_cache.runs() {
             output_cache.keep(key, bytes);
         }
     }
@@ -99,7 +98,12 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
     let (origin, store) = &origins[0];
     let input = input(origin, store, options)?;
     let current = current(&origins, &input, options, cells.has_other_versions)?;
-    let plan = plan(&input.loaded, &origin.topologies)?;
+    let settings = RunSettings {
+        topologies: origin.topologies.clone(),
+        logs_decisions: origin.logs_decisions,
+        ..RunSettings::default()
+    };
+    let plan = input.session().plan(&settings)?;
     check_complete(&current, &plan, options)?;
     check_results_of(&input, &plan)?;
     let path = options.plan.clone().unwrap_or_else(|| scenario_path(origin, store));
@@ -109,32 +113,18 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
     crate::cli::files::overwrite::check_folder(&input, folder.path())?;
     let interrupt = Interrupt::listen()?;
     interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
-    let output_cache =
-        run_cache::open(&run_cache::folder_for(folder.path()), false, options.quiet)?.map(Arc::new);
-    interrupt.add_store(output_cache.as_ref());
-    let runs = MergedCache { folders: &cells.folders, output_cache };
+    let output_cache = ResultsCache::open(folder.path(), Opening::Resume, options.quiet, &interrupt)?;
+    let cache = MergedCache { folders: &cells.folders, output_cache };
     let progress = Arc::new(Progress::new(options.quiet, default_job_count()));
     interrupt.set_work(&progress, folder.path());
-    let execution = Execution {
-        job_count: default_job_count(),
-        is_reversed: false,
-        tie_order: TieOrder::Schedule,
-        logs_decisions: origin.logs_decisions,
-        clock: wall_ns,
-        observer: &*progress,
-        keeping: Some(Keeping { keeper: &runs, files: &input.files }),
-    };
-    let results = execute(&input.loaded, &plan, &execution, None)?;
-    let searched = search(&input, &plan, &results, &execution)?;
+    let runs = progress.session(&input).with_cache(Some(&cache)).run(&settings);
+    let runs = runs.map_err(|error| failed_in(&input.loaded, error))?;
     progress.finish();
     let (done_count, _) = progress.counts();
     if done_count > 0 && !options.quiet {
         eprint(format_args!("note: recomputed {done_count} runs that the cell directories did not provide"));
     }
-    if let Some(output_cache) = &runs.output_cache {
-        run_cache::report_failure(output_cache);
-        output_cache.clear_away();
-    }
+    drop(cache);
     let target = Target {
         path: &path,
         folder: &folder,
@@ -145,8 +135,7 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
         opens_page: false,
     };
     let mut expectations = Expectations::default();
-    let finished = Finished { results: &results, searched: &searched, precision: None };
-    write_results(&input, &finished, &target, &mut expectations)?;
+    write_results(&input, &runs, &target, &mut expectations)?;
     expectations.outcome(options.quiet)
 }
 

@@ -6,14 +6,14 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use ceiling_core::kernel::TieOrder;
 use ceiling_report::outputs;
 use ceiling_report::report::{
     OutputFolder, Study, explanation_csv, explanation_json, explanation_table, sensitivity_json,
     sensitivity_table,
 };
-use ceiling_scenario::{Loaded, Variation};
-use ceiling_study::experiment::{Execution, Keeping, Plan, Sensitivity, execute, sensitivity};
+use ceiling_scenario::Loaded;
+use ceiling_study::experiment::Sensitivity;
+use ceiling_study::session::topologies_named;
 use clap::{Arg, Args};
 use serde_json::json;
 
@@ -21,14 +21,13 @@ use crate::cli::files::input::{Input, load};
 use crate::cli::files::notes::note_trace_issues;
 use crate::cli::files::overwrite::check_folder;
 use crate::cli::files::replacement_warning::warn_of_replacement;
-use crate::cli::files::run_cache;
-use crate::cli::machine::clock::wall_ns;
+use crate::cli::files::run_cache::{ResultsCache, opening};
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::machine::memory::Capacity;
 use crate::cli::options::values::job_count;
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::{failed, unknown_topology, unwritable};
+use crate::cli::terminal::failures::{failed, unwritable};
 use crate::cli::terminal::output::{eprint, print};
 use crate::cli::terminal::progress::Progress;
 
@@ -85,33 +84,21 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
         note_trace_issues(&input);
     }
     let interrupt = Interrupt::listen()?;
-    let plan = Plan::new(&loaded.scenario, &options.topology).map_err(|error| unknown_topology(&error))?;
     interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
     warn_of_replacement(&folder, &input, &loaded, &options.topology);
-    let store =
-        run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
-    interrupt.add_store(store.as_ref());
+    let cache = ResultsCache::open(folder.path(), opening(options.fresh), options.quiet, &interrupt)?;
     let progress = Arc::new(Progress::new(options.quiet, job_count));
     interrupt.set_work(&progress, folder.path());
-    let execution = Execution {
-        job_count,
-        is_reversed: false,
-        tie_order: TieOrder::Schedule,
-        logs_decisions: false,
-        clock: wall_ns,
-        observer: &*progress,
-        keeping: store.as_deref().map(|store| Keeping { keeper: store, files: &input.files }),
-    };
-    let cells = execute(&plan, &execution).map_err(|error| failed(&error, ""))?;
+    let cells = progress.session(&input).with_cache(cache.runs()).break_down(&loaded, &options.topology)?;
     progress.finish();
     let study = Study { loaded: &loaded, cells: &cells, found: &[] };
     let sensitivities = if options.no_sensitivity {
         Vec::new()
     } else {
-        let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
+        let progress = Arc::new(Progress::of_search(options.quiet, NonZeroUsize::new(job_count)));
         interrupt.set_work(&progress, folder.path());
-        let execution = Execution { observer: &*progress, ..execution };
-        let found = sensitivities(options, &input, &study, &execution, &progress)?;
+        let found = progress.session(&input).with_cache(cache.runs()).sensitivities(&loaded, &cells);
+        let found = found.map_err(|error| failed(&error, "sensitivity analysis: "))?;
         progress.finish();
         found
     };
@@ -119,10 +106,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     let files = outputs::explanation_files(&input, &study, shown).map_err(Failure::internal)?;
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     print(&printed_text(&study, &sensitivities, options))?;
-    if let Some(store) = &store {
-        run_cache::report_failure(store);
-        store.clear_away();
-    }
+    drop(cache);
     if !options.quiet {
         eprint(format_args!("wrote {} files to {}", files.len(), folder.path().display()));
     }
@@ -132,38 +116,12 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
 /// Rejects an agent count that does not fit in memory, caps the searches at counts that do, and returns the number of
 /// threads.
 fn fit_into_memory(loaded: &mut Loaded, options: &ExplainOptions) -> Result<usize, Failure> {
-    let topologies = crate::cli::find::topologies(&loaded.scenario, &options.topology)?;
+    let topologies = topologies_named(&loaded.scenario, &options.topology)?;
     let mut capacity = Capacity::for_size(loaded, &topologies, loaded.scenario.agent_counts[0])?;
     if !options.no_sensitivity {
         capacity = capacity.min(Capacity::for_search(loaded, &topologies)?);
     }
     Ok(capacity.job_count(options.jobs, options.quiet))
-}
-
-/// The sensitivity of each topology's ceiling to its parameters.
-fn sensitivities(
-    options: &ExplainOptions,
-    input: &Input,
-    study: &Study<'_>,
-    execution: &Execution<'_>,
-    progress: &Progress,
-) -> Result<Vec<Sensitivity>, Failure> {
-    let base = study.loaded;
-    let of_topology = |topology: usize| {
-        let parameters = base.file.parameters(topology);
-        progress.begin_search(&base.scenario.topologies[topology].name);
-        if !options.quiet {
-            let name = &base.scenario.topologies[topology].name;
-            eprint(format_args!(
-                "{name}: measuring the sensitivity of the ceiling to {} parameters",
-                parameters.len()
-            ));
-        }
-        let read = |variation: &Variation| Some(input.with_assignment(base, &variation.assignment)?.scenario);
-        sensitivity(&base.scenario, topology, parameters, read, execution)
-            .map_err(|error| failed(&error, "sensitivity analysis: "))
-    };
-    study.topologies().into_iter().map(of_topology).collect()
 }
 
 /// Formats the results for stdout.

@@ -11,13 +11,13 @@ use ceiling_report::internal::{against_deadlock, deadlock_of_run};
 use ceiling_report::report::{SpanNames, TraceLabels, trace_entries};
 use ceiling_scenario::{Loaded, Model};
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
-use ceiling_study::experiment::{Cell, Execution, Plan, Unobserved, measuring_starts};
+use ceiling_study::experiment::{Cell, Execution, Plan, measuring_starts};
+use ceiling_study::session::execution;
 use clap::{Arg, Args};
 use serde_json::json;
 
 use crate::cli::files::input::load;
 use crate::cli::files::overwrite::FileType;
-use crate::cli::machine::clock::wall_ns;
 use crate::cli::machine::memory::Capacity;
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
@@ -190,15 +190,7 @@ fn opens_at(
         return Ok(SimTime::ZERO);
     }
     let plan = Plan { scenario, cells: vec![Cell { topology, agent_count: scenario.agent_counts[0] }] };
-    let execution = Execution {
-        job_count,
-        is_reversed: false,
-        tie_order: TieOrder::Schedule,
-        logs_decisions: false,
-        clock: wall_ns,
-        observer: &Unobserved,
-        keeping: None,
-    };
+    let execution = Execution { job_count, ..execution() };
     let starts = measuring_starts(&plan, &execution).map_err(|error| failed(&error, ""))?;
     Ok(starts[0])
 }

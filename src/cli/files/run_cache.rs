@@ -1,18 +1,65 @@
 //! Opens the run cache, a directory next to a scenario's result directory.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use ceiling_report::outputs;
 use ceiling_study::cache::{OpenedStore, Opening, Program, RunStore, StoreError};
+use ceiling_study::experiment::RunCache;
 
+use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::terminal::exit::Failure;
 use crate::cli::terminal::output::eprint;
 
 /// Appended to the name of the result directory.
 const SUFFIX: &str = ".cells";
 
+/// The run cache of a result directory, if it can be written. Dropping it reports a failed write, and removes the directory
+/// if it is empty.
+#[derive(Default)]
+pub(in crate::cli) struct ResultsCache(Option<Arc<RunStore>>);
+
+impl ResultsCache {
+    /// Opens the cache next to the result directory `results`, and lets `interrupt` flush it.
+    pub(in crate::cli) fn open(
+        results: &Path,
+        opening: Opening,
+        is_quiet: bool,
+        interrupt: &Interrupt,
+    ) -> Result<Self, Failure> {
+        let store = open(&folder_for(results), opening, is_quiet)?.map(Arc::new);
+        interrupt.add_store(store.as_ref());
+        Ok(ResultsCache(store))
+    }
+
+    /// The cache for a session.
+    pub(in crate::cli) fn runs(&self) -> Option<&dyn RunCache> {
+        self.0.as_deref().map(|store| store as &dyn RunCache)
+    }
+
+    /// The directory of the cache.
+    pub(in crate::cli) fn path(&self) -> Option<&Path> {
+        self.0.as_deref().map(RunStore::path)
+    }
+}
+
+impl Drop for ResultsCache {
+    fn drop(&mut self) {
+        let Some(store) = &self.0 else { return };
+        if let Some(error) = store.take_failure() {
+            eprint(format_args!("warning: {error}; runs that were not cached will be recomputed next time"));
+        }
+        store.clear_away();
+    }
+}
+
+/// How the option `--fresh` opens a cache.
+pub(in crate::cli) fn opening(is_fresh: bool) -> Opening {
+    if is_fresh { Opening::Fresh } else { Opening::Resume }
+}
+
 /// The cache directory for the result directory `results`.
-pub(in crate::cli) fn folder_for(results: &Path) -> PathBuf {
+fn folder_for(results: &Path) -> PathBuf {
     match results.file_name() {
         Some(name) => {
             let mut name = name.to_owned();
@@ -25,8 +72,7 @@ pub(in crate::cli) fn folder_for(results: &Path) -> PathBuf {
 
 /// Opens the run cache at `path`, and reports corrupt and removed files. Returns `None` if the directory is not
 /// writable.
-pub(in crate::cli) fn open(path: &Path, is_fresh: bool, is_quiet: bool) -> Result<Option<RunStore>, Failure> {
-    let opening = if is_fresh { Opening::Fresh } else { Opening::Resume };
+fn open(path: &Path, opening: Opening, is_quiet: bool) -> Result<Option<RunStore>, Failure> {
     let opened = match RunStore::open(path, this_program()?, opening) {
         // The results can still be written, so continue without a cache.
         Err(error) if error.is_forbidden() => {
@@ -53,13 +99,6 @@ pub(in crate::cli) fn report_opened(opened: OpenedStore, path: &Path, is_quiet: 
         eprint(format_args!("warning: {} is corrupt; the affected runs will be recomputed", file.display()));
     }
     store
-}
-
-/// Warns if a write to the run cache has failed, after which no more runs are cached.
-pub(in crate::cli) fn report_failure(store: &RunStore) {
-    if let Some(error) = store.take_failure() {
-        eprint(format_args!("warning: {error}; runs that were not cached will be recomputed next time"));
-    }
 }
 
 pub(in crate::cli) fn failure(error: &StoreError) -> Failure {

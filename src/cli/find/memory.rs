@@ -1,9 +1,9 @@
 //! Keeps a search within the machine's memory.
 
 use ceiling_scenario::{Loaded, VariedKey};
-use ceiling_study::session::Searched;
+use ceiling_study::session::{Searched, topologies_named};
 
-use super::{FindOptions, topologies};
+use super::FindOptions;
 use crate::cli::files::input::Input;
 use crate::cli::machine::memory::Capacity;
 use crate::cli::terminal::exit::Failure;
@@ -16,7 +16,7 @@ pub(super) fn fit(
     searched: &Searched,
     options: &FindOptions,
 ) -> Result<usize, Failure> {
-    let topologies = topologies(&loaded.scenario, &options.question.topology)?;
+    let topologies = topologies_named(&loaded.scenario, &options.question.topology)?;
     let size = loaded.scenario.agent_counts[0];
     let mut capacity = match searched {
         Searched::Agents => Capacity::for_search(loaded, &topologies)?,

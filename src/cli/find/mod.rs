@@ -4,33 +4,27 @@ mod cheapest;
 mod files;
 mod memory;
 
-use std::io::IsTerminal;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
-use ceiling_core::kernel::TieOrder;
-use ceiling_core::metrics::MetricKey;
 use ceiling_model::internal::PROVIDER;
 use ceiling_report::report::{CeilingStudy, OutputFolder};
-use ceiling_scenario::{Loaded, Model};
-use ceiling_study::experiment::{Execution, Keeping, Plan};
-use ceiling_study::internal::{is_of_cost, is_of_speedup, may_deadlock, search_each};
-use ceiling_study::session::{Searched, crossovers, metric_named};
+use ceiling_scenario::Model;
+use ceiling_study::internal::{is_of_cost, is_of_speedup, may_deadlock};
+use ceiling_study::session::{FindRequest, Searched, metric_named, topologies_named};
 use clap::Args;
 
 use self::files::write_results;
 use crate::cli::files::input::{Input, load};
 use crate::cli::files::notes::{note_ignored_options, note_trace_issues};
 use crate::cli::files::replacement_warning::warn_of_replacement;
-use crate::cli::files::run_cache;
-use crate::cli::machine::clock::{default_job_count, wall_ns};
+use crate::cli::files::run_cache::{ResultsCache, opening};
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::values::{job_count, whole};
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::failures::{failed, unknown_topology, unwritable};
+use crate::cli::terminal::failures::{failed, unwritable};
 use crate::cli::terminal::output::eprint;
 use crate::cli::terminal::progress::Progress;
 
@@ -135,7 +129,7 @@ fn search(
     let changes = options.question.added_to(&options.changes);
     let input = load(&options.scenario, &changes)?;
     let loaded = input.loaded.base();
-    topologies(&loaded.scenario, &options.question.topology)?;
+    let topologies = topologies_named(&loaded.scenario, &options.question.topology)?;
     let metrics = options.crossover.iter().map(|label| metric_named(label)).collect::<Result<Vec<_>, _>>()?;
     let knob = options.knob.first().map(String::as_str);
     let searched = input.search_variable(options.over.as_deref(), knob, !metrics.is_empty())?;
@@ -159,29 +153,20 @@ fn search(
     }
     crate::cli::files::overwrite::check_folder(&input, folder.path())?;
     interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
-    let store =
-        run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
-    interrupt.add_store(store.as_ref());
-    let outcome = (0..input.loaded.combination_count()).try_for_each(|combination| {
+    let cache = ResultsCache::open(folder.path(), opening(options.fresh), options.quiet, interrupt)?;
+    let request = FindRequest { topologies, searched, crossovers: metrics };
+    (0..input.loaded.combination_count()).try_for_each(|combination| {
         let mut loaded = input.loaded.combination(combination);
-        let job_count = memory::fit(&input, &mut loaded, &searched, options)?;
+        let job_count = memory::fit(&input, &mut loaded, &request.searched, options)?;
         let folder = combination_folder(&input, combination, &folder);
         warn_of_replacement(&folder, &input, &loaded, &options.question.topology);
-        let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
+        let progress = Arc::new(Progress::of_search(options.quiet, NonZeroUsize::new(job_count)));
         interrupt.set_work(&progress, folder.path());
-        let keeping = store.as_deref().map(|store| Keeping { keeper: store, files: &input.files });
-        let execution = Execution { keeping, job_count, ..execution(options.jobs, &progress) };
-        let search = Search { input: &input, loaded: &loaded, searched: &searched, execution };
-        let study = search.study(options, &metrics, &progress)?;
+        let found = progress.session(&input).with_cache(cache.runs()).find(&loaded, &request);
+        let study = CeilingStudy::new(&loaded, found.map_err(|error| failed(&error, ""))?);
         progress.finish();
-        let label = input.loaded.words(combination);
-        on_result(&study, &input, &folder, &label)
-    });
-    if let Some(store) = &store {
-        run_cache::report_failure(store);
-        store.clear_away();
-    }
-    outcome
+        on_result(&study, &input, &folder, &input.loaded.words(combination))
+    })
 }
 
 /// The suffix of the default output directory, which keeps different kinds of search from overwriting each other.
@@ -262,73 +247,4 @@ fn check_prices(scenario: &Model) -> Outcome {
     };
     Err(Failure::usage(format!("the requirement \"{limit}\" needs prices, but {subject} has none"))
         .help(format!("set your prices, such as `--set '{setting}'`")))
-}
-
-/// The inputs of a search that all topologies share.
-struct Search<'a> {
-    input: &'a Input,
-    loaded: &'a Loaded,
-    searched: &'a Searched,
-    execution: Execution<'a>,
-}
-
-impl<'a> Search<'a> {
-    /// Searches the topologies that the options name, or all.
-    fn study(
-        &self,
-        options: &FindOptions,
-        metrics: &[MetricKey],
-        progress: &Progress,
-    ) -> Result<CeilingStudy<'a>, Failure> {
-        let scenario = &self.loaded.scenario;
-        let topologies = topologies(scenario, &options.question.topology)?;
-        let (prints_lines, done_count) =
-            (!options.quiet && !std::io::stderr().is_terminal(), AtomicUsize::new(0));
-        let ceilings = search_each(&self.execution, topologies.len(), |index| {
-            let name = &scenario.topologies[topologies[index]].name;
-            progress.begin_search(name);
-            if prints_lines {
-                eprint(format_args!("{name}: searching, topology {} of {}", index + 1, topologies.len()));
-            }
-            let row =
-                self.input.search_topology(self.loaded, topologies[index], self.searched, &self.execution)?;
-            let done_count = done_count.fetch_add(1, Ordering::Relaxed) + 1;
-            if prints_lines && topologies.len() > 1 {
-                eprint(format_args!("{name}: done, {done_count} of {} finished", topologies.len()));
-            }
-            Ok(row)
-        });
-        let mut study = CeilingStudy {
-            loaded: self.loaded,
-            searched: self.searched.clone(),
-            ceilings: ceilings.map_err(|error| failed(&error, ""))?,
-            crossovers: Vec::new(),
-        };
-        for metric in metrics {
-            let rows = crossovers(scenario, &topologies, *metric, &self.execution);
-            study.crossovers.extend(rows.map_err(|error| failed(&error, ""))?);
-        }
-        Ok(study)
-    }
-}
-
-/// The indices of the topologies in `names`, or of all.
-pub(super) fn topologies(scenario: &Model, names: &[String]) -> Result<Vec<usize>, Failure> {
-    let plan = Plan::new(scenario, names).map_err(|error| unknown_topology(&error))?;
-    let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
-    indices.dedup();
-    Ok(indices)
-}
-
-/// The execution settings of a search, without a run cache.
-pub(super) fn execution(jobs: Option<NonZeroUsize>, progress: &Progress) -> Execution<'_> {
-    Execution {
-        job_count: jobs.map_or_else(default_job_count, NonZeroUsize::get),
-        is_reversed: false,
-        tie_order: TieOrder::Schedule,
-        logs_decisions: false,
-        clock: wall_ns,
-        observer: progress,
-        keeping: None,
-    }
 }

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 
 use ceiling_report::report::{CeilingStudy, SweepStudy, ceilings_csv, coverage_csv};
-use ceiling_study::experiment::{Execution, SweepPlan};
+use ceiling_study::experiment::SweepPlan;
+use ceiling_study::session::{FindRequest, RunSettings};
 
 use super::regenerate::{files, is_compared};
 use super::saved::{Kind, SavedResults};
 use super::table::{Row, Table};
 use crate::cli::files::input::Input;
-use crate::cli::run::cells::{execute, plan};
 use crate::cli::self_check::coverage::searches;
 use crate::cli::terminal::exit::Failure;
-use crate::cli::terminal::failures::failed;
+use crate::cli::terminal::failures::{failed, failed_in};
 use crate::cli::terminal::progress::Progress;
 
 /// Results with at most this many events are rerun in full.
@@ -46,7 +46,6 @@ pub(super) fn check(
     saved: &SavedResults,
     input: &Input,
     single: impl FnOnce() -> Result<Input, Failure>,
-    execution: &Execution<'_>,
     progress: &Progress,
 ) -> Result<Checked, Failure> {
     let before = Table::read(&saved.folder.join(saved.kind.table()))?;
@@ -57,12 +56,12 @@ pub(super) fn check(
         return Ok(Checked { row_count: 0, all_count, difference });
     }
     let (row_count, difference) = if events.iter().sum::<u64>() <= SMALL_EVENTS {
-        (all_count, compare_all_files(saved, input, execution, progress)?)
+        (all_count, compare_all_files(saved, input, progress)?)
     } else {
         let rows = match saved.kind {
-            Kind::Runs => runs(input, &single()?, &events, execution)?,
-            Kind::Ceilings => ceilings(input, &before, execution)?,
-            Kind::Coverage => coverage(input, &before, execution, progress)?,
+            Kind::Runs => runs(input, &single()?, &events, progress)?,
+            Kind::Ceilings => ceilings(input, &before, progress)?,
+            Kind::Coverage => coverage(input, &before, progress)?,
         };
         match rows {
             Some((new, indices)) => {
@@ -88,10 +87,9 @@ fn events(kind: Kind, row: Row<'_>) -> u64 {
 fn compare_all_files(
     saved: &SavedResults,
     input: &Input,
-    execution: &Execution<'_>,
     progress: &Progress,
 ) -> Result<Option<String>, Failure> {
-    let files = saved.with_own_version(files(saved, input, execution, progress)?);
+    let files = saved.with_own_version(files(saved, input, None, progress)?);
     for file in files.iter().filter(|file| is_compared(&file.name)) {
         let Ok(committed) = std::fs::read(saved.folder.join(&file.name)) else {
             match saved.hash_of(&file.name) {
@@ -140,9 +138,9 @@ fn rows_differ(new: &Table, old: &Table, indices: &[usize]) -> Option<String> {
 type Rows = Option<(Table, Vec<usize>)>;
 
 /// Reruns one cell of each topology.
-fn runs(input: &Input, single: &Input, events: &[u64], execution: &Execution<'_>) -> Result<Rows, Failure> {
+fn runs(input: &Input, single: &Input, events: &[u64], progress: &Progress) -> Result<Rows, Failure> {
     let scenario = &input.base().scenario;
-    let (replicates, full_plan) = (scenario.replicate_count as usize, plan(&input.loaded, &[])?);
+    let (replicates, full_plan) = (scenario.replicate_count as usize, SweepPlan::new(&input.loaded, &[])?);
     if full_plan.cell_count() * replicates != events.len() {
         return Ok(None);
     }
@@ -153,7 +151,8 @@ fn runs(input: &Input, single: &Input, events: &[u64], execution: &Execution<'_>
         _ => (input, replicates),
     };
     let plan = full_plan.only(|cell| chosen.contains(&cell));
-    let results = execute(&input.loaded, &plan, execution, None)?;
+    let results = progress.session(input).run_cells(&plan, &RunSettings::default());
+    let results = results.map_err(|error| failed_in(&input.loaded, error))?;
     let study = SweepStudy { loaded: &input.loaded, results: &results, searched: None };
     let indices =
         chosen.iter().flat_map(|cell| (0..compared).map(move |run| cell * replicates + run)).collect();
@@ -182,23 +181,19 @@ fn sample(plan: &SweepPlan, events: impl Fn(usize) -> u64) -> Vec<usize> {
 }
 
 /// Repeats the search of the topology that needed the fewest events.
-fn ceilings(input: &Input, before: &Table, execution: &Execution<'_>) -> Result<Rows, Failure> {
+fn ceilings(input: &Input, before: &Table, progress: &Progress) -> Result<Rows, Failure> {
     let quickest = (0..before.rows().len())
         .min_by_key(|index| before.row(*index).map(|row| events(Kind::Ceilings, row)))
         .filter(|_| before.rows().len() == input.base().scenario.topologies.len());
     let Some(index) = quickest else { return Ok(None) };
-    let rows = input.search_topologies([index], execution).map_err(|error| failed(&error, ""))?;
-    let study = CeilingStudy::new(input.base(), rows);
+    let request = FindRequest { topologies: vec![index], ..FindRequest::all(input.base()) };
+    let found = progress.session(input).find(input.base(), &request).map_err(|error| failed(&error, ""))?;
+    let study = CeilingStudy::new(input.base(), found);
     Ok(table(&ceilings_csv(&study)).map(|table| (table, vec![index])))
 }
 
 /// Repeats the first search of each topology.
-fn coverage(
-    input: &Input,
-    before: &Table,
-    execution: &Execution<'_>,
-    progress: &Progress,
-) -> Result<Rows, Failure> {
+fn coverage(input: &Input, before: &Table, progress: &Progress) -> Result<Rows, Failure> {
     let scenario = &input.base().scenario;
     let mut topologies = Vec::new();
     for (index, topology) in scenario.topologies.iter().enumerate() {
@@ -206,7 +201,7 @@ fn coverage(
         topologies.extend(row_index.map(|row_index| (index, row_index)));
     }
     let (indices, row_indices): (Vec<usize>, Vec<usize>) = topologies.into_iter().unzip();
-    let coverages = searches(scenario, &indices, 1, execution, progress)?;
+    let coverages = searches(scenario, &indices, 1, &progress.session(input).execution(), progress)?;
     Ok(table(&coverage_csv(&coverages)).map(|table| (table, row_indices)))
 }
 

@@ -14,13 +14,12 @@ use std::sync::Arc;
 use ceiling_report::report::{
     CLAIMS_TITLE, Judged, OutputFolder, TestedScenario, claims_markdown, write_file,
 };
-use ceiling_study::experiment::{Execution, Keeping};
+use ceiling_study::cache::Opening;
 use ceiling_tables::internal::reason;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load};
-use crate::cli::files::run_cache;
-use crate::cli::find::execution;
+use crate::cli::files::run_cache::ResultsCache;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Changes;
 use crate::cli::options::values::job_count;
@@ -77,37 +76,28 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
         };
         let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
         interrupt.set_work(&progress, &*saved.folder);
-        let store = match options.check {
-            true => None,
-            false => {
-                run_cache::open(&run_cache::folder_for(&saved.folder), false, options.quiet)?.map(Arc::new)
-            }
+        let cache = match options.check {
+            true => ResultsCache::default(),
+            false => ResultsCache::open(&saved.folder, Opening::Resume, options.quiet, &interrupt)?,
         };
-        interrupt.add_store(store.as_ref());
-        let keeping = store.as_deref().map(|store| Keeping { keeper: store, files: &input.files });
-        let execution = Execution { keeping, ..execution(options.jobs, &progress) };
         if options.check {
             let single = || {
                 read(saved, options, 1)
                     .map(|input| input.expect("the trace was found when the scenario was first loaded"))
             };
-            let found = check::check(saved, input, single, &execution, &progress)?;
+            let found = check::check(saved, input, single, &progress)?;
             progress.finish();
             if !options.quiet {
                 eprint(format_args!("{}: {}", saved.folder.display(), found.summary()));
             }
             checked.push(found);
         } else {
-            let files = saved.replacement(regenerate::files(saved, input, &execution, &progress)?);
+            let files = saved.replacement(regenerate::files(saved, input, cache.runs(), &progress)?);
             progress.finish();
             let folder = OutputFolder::new(&*saved.folder);
             interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
             if !options.quiet {
                 eprint(format_args!("{}: {} files", saved.folder.display(), files.len()));
-            }
-            if let Some(store) = &store {
-                run_cache::report_failure(store);
-                store.clear_away();
             }
             let statements = &input.loaded.base().statements;
             if let Some(file) = files.iter().find(|file| file.name == VERDICTS) {

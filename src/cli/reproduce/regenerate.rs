@@ -3,15 +3,15 @@
 use ceiling_report::internal::overview;
 use ceiling_report::outputs;
 use ceiling_report::report::{CeilingStudy, OutputFile, SweepStudy, ceiling_table, coverage_table};
-use ceiling_study::experiment::Execution;
+use ceiling_study::experiment::RunCache;
+use ceiling_study::session::{FindRequest, RunSettings};
 
 use super::saved::{Kind, SavedResults};
 use crate::cli::files::input::Input;
 use crate::cli::machine::clock::memory_bytes_max;
-use crate::cli::run::cells::{execute, plan, search};
 use crate::cli::self_check::coverage::{coverage_files, searches};
 use crate::cli::terminal::exit::Failure;
-use crate::cli::terminal::failures::failed;
+use crate::cli::terminal::failures::{failed, failed_in};
 use crate::cli::terminal::progress::Progress;
 
 /// The file that holds a copy of the printed table.
@@ -26,15 +26,15 @@ pub(super) fn is_compared(name: &str) -> bool {
 pub(super) fn files(
     saved: &SavedResults,
     input: &Input,
-    execution: &Execution<'_>,
+    cache: Option<&dyn RunCache>,
     progress: &Progress,
 ) -> Result<Vec<OutputFile>, Failure> {
+    let session = progress.session(input).with_cache(cache);
     let (mut files, table) = match saved.kind {
         Kind::Runs => {
-            let plan = plan(&input.loaded, &[])?;
-            let results = execute(&input.loaded, &plan, execution, None)?;
-            let searched = search(input, &plan, &results, execution)?;
-            let study = SweepStudy { loaded: &input.loaded, results: &results, searched: Some(&searched) };
+            let runs =
+                session.run(&RunSettings::default()).map_err(|error| failed_in(&input.loaded, error))?;
+            let study = SweepStudy::new(&input.loaded, &runs);
             let files =
                 outputs::run_files(input, &study, None, memory_bytes_max()).map_err(Failure::internal)?;
             let overview =
@@ -42,9 +42,8 @@ pub(super) fn files(
             (files.0, overview.unwrap_or_default() + &study.table())
         }
         Kind::Ceilings => {
-            let topologies = 0..input.base().scenario.topologies.len();
-            let rows = input.search_topologies(topologies, execution).map_err(|error| failed(&error, ""))?;
-            let study = CeilingStudy::new(input.base(), rows);
+            let found = session.find(input.base(), &FindRequest::all(input.base()));
+            let study = CeilingStudy::new(input.base(), found.map_err(|error| failed(&error, ""))?);
             (outputs::ceiling_files(input, &study).map_err(Failure::internal)?, ceiling_table(&study))
         }
         Kind::Coverage => {
@@ -56,7 +55,8 @@ pub(super) fn files(
             };
             let topologies: Vec<usize> = (0..scenario.topologies.len()).filter(was_searched).collect();
             let seed_count = before.rows().count() / topologies.len().max(1);
-            let coverages = searches(scenario, &topologies, seed_count as u64, execution, progress)?;
+            let coverages =
+                searches(scenario, &topologies, seed_count as u64, &session.execution(), progress)?;
             (coverage_files(&coverages, input), coverage_table(&coverages))
         }
     };

@@ -2,10 +2,8 @@
 
 use std::path::Path;
 
-use ceiling_study::experiment::{
-    Execution, Keeping, Key, Observer, Portion, SweepPlan, decoded_run, missing_portions,
-};
-use ceiling_study::session::execution;
+use ceiling_study::experiment::{Key, Observer, Portion, RunCache, SweepPlan, decoded_run};
+use ceiling_study::session::RunSettings;
 
 use crate::cli::files::input::Input;
 use crate::cli::machine::interrupt::Interrupt;
@@ -58,13 +56,12 @@ pub(in crate::cli) struct Remote<'a> {
     pub(in crate::cli) is_quiet: bool,
 }
 
-/// Computes on the cluster all runs of `plan` that are not yet in `keeping`.
+/// Computes on the cluster all runs of `plan` that are not yet in `cache`.
 pub(in crate::cli) fn compute(
     input: &Input,
     plan: &SweepPlan,
-    topologies: &[String],
-    logs_decisions: bool,
-    keeping: Keeping<'_>,
+    settings: &RunSettings,
+    cache: &dyn RunCache,
     remote: &Remote<'_>,
 ) -> Outcome {
     let Remote { cluster, address, interrupt, folder, is_quiet } = *remote;
@@ -78,8 +75,7 @@ pub(in crate::cli) fn compute(
         Failure::input_output(format!("{address}: {message}"))
             .help("finished runs are cached; repeat the command to resume, with or without `--dask`")
     };
-    let lookup = Execution { logs_decisions, keeping: Some(keeping), ..execution() };
-    let portions = missing_portions(&input.loaded, plan, &lookup);
+    let portions = input.session().with_cache(Some(cache)).missing_portions(plan, settings);
     if portions.is_empty() {
         return Ok(());
     }
@@ -91,10 +87,16 @@ pub(in crate::cli) fn compute(
     progress.on_started(&pieces.collect::<Vec<_>>());
     let costs: Vec<u64> = portions.iter().map(|one| one.cost(&input.loaded, plan)).collect();
     let (study, sent) = (&Study::new(input.clone()), Vec::from_current(&portions));
-    let work = ClusterWork { study, topologies, logs_decisions, portions: &sent, costs: &costs };
+    let work = ClusterWork {
+        study,
+        topologies: &settings.topologies,
+        logs_decisions: settings.logs_decisions,
+        portions: &sent,
+        costs: &costs,
+    };
     let outcome = cluster.compute(address, &work, &mut |index, entries| {
         for (key, bytes) in entries {
-            keeping.keeper.keep(&key, &bytes);
+            cache.keep(&key, &bytes);
             if let Some(run) = decoded_run(&bytes) {
                 progress.on_piece_done(piece(&portions[index]), run.wall_ns, run.summary.counts.events);
             }

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use ceiling_numbers::counted_ungrouped;
+use ceiling_study::experiment::SweepPlan;
 use ceiling_study::experiment::{Cell, Trials, forecast_ns};
 use indicatif::{HumanBytes, HumanDuration};
 
-use super::cells::plan;
 use crate::cli::files::input::Input;
 use crate::cli::machine::clock::{memory_bytes_max, wall_ns};
 use crate::cli::machine::memory::{BYTES_PER_RUN, Capacity};
@@ -24,7 +24,7 @@ pub(in crate::cli) fn dry_run(
     job_count: usize,
     is_precise: bool,
 ) -> Outcome {
-    let plan = plan(&input.loaded, topologies)?;
+    let plan = SweepPlan::new(&input.loaded, topologies)?;
     let scenario = &input.loaded.base().scenario;
     let pilot_count = if scenario.horizon.warm_up.is_none() { scenario.replicate_count } else { 0 };
     // Trial runs use the full agent count, so they must fit in memory.

@@ -4,6 +4,7 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use ceiling_study::analysis::Precision;
+use ceiling_study::session::RunSettings;
 use clap::Args;
 
 use crate::cli::options::values::{job_count, one_or_more, positive_fraction};
@@ -74,9 +75,16 @@ pub(in crate::cli) struct RunOptions {
 }
 
 impl RunOptions {
-    /// The target width of confidence intervals, if `--precision` is given.
-    pub(in crate::cli) fn precision(&self) -> Option<Precision> {
+    /// What the options ask of the session.
+    pub(super) fn settings(&self) -> RunSettings {
         let replicate_count_max = u32::try_from(self.replicates_max).unwrap_or(u32::MAX);
-        self.precision.map(|half_width_ratio_max| Precision { half_width_ratio_max, replicate_count_max })
+        RunSettings {
+            topologies: self.topology.clone(),
+            logs_decisions: self.decisions,
+            precision: self
+                .precision
+                .map(|half_width_ratio_max| Precision { half_width_ratio_max, replicate_count_max }),
+            skips_searches: false,
+        }
     }
 }

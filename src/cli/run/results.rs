@@ -7,7 +7,8 @@ use ceiling_report::outputs;
 use ceiling_report::page::{Page, Shown};
 use ceiling_report::report::{OutputFolder, SweepStudy, run_answers, summary};
 use ceiling_study::analysis::Precision;
-use ceiling_study::experiment::{CellResult, Searched};
+use ceiling_study::experiment::CellResult;
+use ceiling_study::session::Runs;
 
 use super::expectations::Expectations;
 use crate::cli::files::input::Input;
@@ -36,26 +37,17 @@ pub(in crate::cli) struct Target<'a> {
     pub(in crate::cli) opens_page: bool,
 }
 
-/// The results of a scenario.
-pub(in crate::cli) struct Finished<'a> {
-    /// The results of each combination.
-    pub(in crate::cli) results: &'a [Vec<CellResult>],
-    /// The ceilings and crossovers that were searched for its expectations and claims.
-    pub(in crate::cli) searched: &'a Searched,
-    /// The target width of confidence intervals, if `--precision` was given.
-    pub(in crate::cli) precision: Option<&'a Precision>,
-}
-
 /// Writes the files of a scenario, prints its table, and adds the verdicts on its expectations to `expectations`.
 pub(in crate::cli) fn write_results(
     input: &Input,
-    finished: &Finished<'_>,
+    runs: &Runs,
     target: &Target<'_>,
     expectations: &mut Expectations,
 ) -> Outcome {
     let Target { path, folder, interrupt, format, is_quiet, is_verbose, opens_page } = target;
-    let Finished { results, searched, precision } = *finished;
-    let study = SweepStudy { loaded: &input.loaded, results, searched: Some(searched) };
+    let results = &runs.cells;
+    let precision = runs.precision.as_ref();
+    let study = SweepStudy::new(&input.loaded, runs);
     let files = outputs::run_files(input, &study, precision, memory_bytes_max());
     let (files, note) = files.map_err(Failure::internal)?;
     let write = || folder.write(&files).map(|_| write_page(folder.path()));

@@ -4,13 +4,13 @@ use std::path::PathBuf;
 
 use ceiling_numbers::counted_ungrouped;
 use ceiling_scenario::StatementKind;
+use ceiling_study::experiment::SweepPlan;
 use ceiling_wording::sharing::threshold_warning;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load_each};
 use crate::cli::files::notes::note_trace_issues;
 use crate::cli::options::Changes;
-use crate::cli::run::cells::plan;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::{eprint, print};
 
@@ -38,7 +38,7 @@ pub(in crate::cli) fn check(options: &CheckOptions) -> Outcome {
 /// The number of cells, replicates and runs of a scenario, as text.
 fn run_count_text(input: &Input) -> Result<String, Failure> {
     let loaded = &input.loaded;
-    let plan = plan(loaded, &[])?;
+    let plan = SweepPlan::new(loaded, &[])?;
     let scenario = &loaded.base().scenario;
     let (topologies, sizes) = (scenario.topologies.len(), scenario.agent_counts.len());
     let replicates = scenario.replicate_count as usize;

@@ -9,13 +9,14 @@ use ceiling_report::report::{
 };
 use ceiling_scenario::Model;
 use ceiling_study::analysis::closed_form_ceiling;
-use ceiling_study::experiment::{Execution, Keeping, find_ceiling};
+use ceiling_study::experiment::{Execution, find_ceiling};
 use ceiling_study::internal::each_on_threads;
+use ceiling_study::session::topologies_named;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load};
-use crate::cli::files::run_cache;
-use crate::cli::find::{QuestionOptions, execution, topologies};
+use crate::cli::files::run_cache::{ResultsCache, opening};
+use crate::cli::find::QuestionOptions;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, one_or_more};
@@ -64,18 +65,12 @@ pub(in crate::cli) fn coverage(options: &CoverageOptions) -> Outcome {
     interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
     let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
     interrupt.set_work(&progress, folder.path());
-    let store =
-        run_cache::open(&run_cache::folder_for(folder.path()), options.fresh, options.quiet)?.map(Arc::new);
-    interrupt.add_store(store.as_ref());
-    let keeping = store.as_deref().map(|store| Keeping { keeper: store, files: &input.files });
-    let execution = Execution { keeping, ..execution(options.jobs, &progress) };
-    let chosen = topologies(scenario, &options.question.topology)?;
+    let cache = ResultsCache::open(folder.path(), opening(options.fresh), options.quiet, &interrupt)?;
+    let execution = progress.session(&input).with_cache(cache.runs()).execution();
+    let chosen = topologies_named(scenario, &options.question.topology)?;
     let coverages = searches(scenario, &chosen, options.seeds, &execution, &progress)?;
     progress.finish();
-    if let Some(store) = &store {
-        run_cache::report_failure(store);
-        store.clear_away();
-    }
+    drop(cache);
     let files = coverage_files(&coverages, &input);
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
     print(&coverage_table(&coverages))?;

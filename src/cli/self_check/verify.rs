@@ -7,14 +7,15 @@ use ceiling_report::report::SweepStudy;
 use ceiling_scenario::Model;
 use ceiling_sim::{RunRequest, first_difference};
 use ceiling_study::experiment::{CellResult, Execution};
+use ceiling_study::session::RunSettings;
 use clap::Args;
 
 use crate::cli::files::input::load_to_run;
-use crate::cli::machine::clock::{default_job_count, wall_ns};
+use crate::cli::machine::clock::default_job_count;
 use crate::cli::machine::memory::Capacity;
 use crate::cli::options::Changes;
-use crate::cli::run::cells::{execute, plan};
 use crate::cli::terminal::exit::{Failure, Outcome};
+use crate::cli::terminal::failures::failed_in;
 use crate::cli::terminal::output::print;
 use crate::cli::terminal::progress::Progress;
 
@@ -36,22 +37,18 @@ pub(in crate::cli) struct VerifyOptions {
 /// Runs the scenario twice: on one thread, and on several with the cells in reverse order.
 pub(in crate::cli) fn verify(options: &VerifyOptions) -> Outcome {
     let input = load_to_run(&options.scenario, &options.changes, &options.topology)?;
-    let plan = plan(&input.loaded, &options.topology)?;
+    let settings = RunSettings { topologies: options.topology.clone(), ..RunSettings::default() };
+    let plan = input.session().plan(&settings)?;
     let jobs = std::num::NonZeroUsize::new(default_job_count().max(2));
     let job_count = Capacity::for_plan(&input, &plan)?.job_count(jobs, options.quiet);
     let progress = Progress::new(options.quiet, 1);
-    let execution = |job_count, is_reversed| Execution {
-        job_count,
-        is_reversed,
-        logs_decisions: false,
-        tie_order: TieOrder::Schedule,
-        clock: wall_ns,
-        observer: &progress,
-        keeping: None,
+    let run = |job_count, is_reversed| {
+        let session = progress.session(&input);
+        let session = session.with_execution(Execution { job_count, is_reversed, ..session.execution() });
+        session.run_cells(&plan, &settings).map_err(|error| failed_in(&input.loaded, error))
     };
-    let run = |execution| execute(&input.loaded, &plan, &execution, None);
-    let one = run(execution(1, false))?;
-    let other = run(execution(job_count, true))?;
+    let one = run(1, false)?;
+    let other = run(job_count, true)?;
     progress.finish();
     let bytes = |results: &[Vec<CellResult>]| {
         SweepStudy { loaded: &input.loaded, results, searched: None }.runs_csv()

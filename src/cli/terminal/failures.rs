@@ -2,8 +2,9 @@
 
 use ceiling_core::quantities::did_you_mean;
 use ceiling_report::report::OutputError;
+use ceiling_scenario::LoadedSweep;
 use ceiling_sim::RunError;
-use ceiling_study::experiment::{ExperimentError, PlanError};
+use ceiling_study::experiment::{ExperimentError, PlanError, SweepError};
 use ceiling_study::session::{RequestError, StudyError};
 
 use super::exit::Failure;
@@ -26,6 +27,19 @@ impl From<RequestError> for Failure {
             RequestError::Study(error) => error.into(),
         }
     }
+}
+
+impl From<PlanError> for Failure {
+    fn from(error: PlanError) -> Failure {
+        unknown_topology(&error)
+    }
+}
+
+/// Converts the error of a run of `loaded`, and names the combination that has failed.
+pub(in crate::cli) fn failed_in(loaded: &LoadedSweep, error: StudyError) -> Failure {
+    let StudyError::Run(SweepError { combination, error }) = error else { return error.into() };
+    let label = combination.map(|combination| loaded.words(combination)).unwrap_or_default();
+    failed(&error, &if label.is_empty() { label } else { format!("{label}: ") })
 }
 
 pub(in crate::cli) fn unknown_topology(error: &PlanError) -> Failure {

@@ -8,6 +8,7 @@ use std::thread::{self, ThreadId};
 use std::time::Duration;
 
 use ceiling_study::experiment::{Observer, Piece};
+use ceiling_study::session::{Session, Stage, Study, Watcher};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::output::eprint;
@@ -22,6 +23,7 @@ const LINE_PERIOD_NS: u64 = 15 * NS_PER_S;
 /// Shows the progress of runs on stderr.
 pub(in crate::cli) struct Progress {
     output: Output,
+    job_count: usize,
     total: AtomicUsize,
     done: AtomicUsize,
     kept: AtomicUsize,
@@ -75,6 +77,7 @@ impl Progress {
         };
         Progress {
             output,
+            job_count,
             total: AtomicUsize::new(0),
             done: AtomicUsize::new(0),
             kept: AtomicUsize::new(0),
@@ -84,6 +87,11 @@ impl Progress {
             reported_tenths: Mutex::new(0),
             searches: Mutex::default(),
         }
+    }
+
+    /// A session of `study` on the threads of this progress, which reports to it.
+    pub(in crate::cli) fn session<'a>(&'a self, study: &'a Study) -> Session<'a> {
+        study.session().with_jobs(self.job_count).with_clock(wall_ns).with_watcher(self)
     }
 
     /// Starts a search. The total number of runs is unknown, so no remaining time is shown.
@@ -146,6 +154,33 @@ impl Progress {
         if tenths > *reported {
             *reported = tenths;
             eprint(format_args!("{done} of {total} runs done, {}", self.pace()));
+        }
+    }
+}
+
+impl Watcher for Progress {
+    fn on_stage(&self, stage: Stage<'_>) {
+        let prints_lines = matches!(self.output, Output::Lines | Output::TimedLines(_));
+        match stage {
+            Stage::SearchStarted { topology, number, count } => {
+                self.begin_search(topology);
+                if prints_lines {
+                    eprint(format_args!("{topology}: searching, topology {number} of {count}"));
+                }
+            }
+            Stage::SearchDone { topology, done_count, count } => {
+                if prints_lines && count > 1 {
+                    eprint(format_args!("{topology}: done, {done_count} of {count} finished"));
+                }
+            }
+            Stage::SensitivityStarted { topology, parameter_count } => {
+                self.begin_search(topology);
+                if !matches!(self.output, Output::Silent) {
+                    eprint(format_args!(
+                        "{topology}: measuring the sensitivity of the ceiling to {parameter_count} parameters"
+                    ));
+                }
+            }
         }
     }
 }

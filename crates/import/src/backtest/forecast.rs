@@ -9,7 +9,7 @@ use ceiling_serving::fit::forecast_factor;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{CellResult, RunResult};
 use ceiling_study::internal::SamplingError;
-use ceiling_study::session::{Study, StudyError};
+use ceiling_study::session::{RunSettings, Study, StudyError};
 
 use super::metrics::HoldoutMetrics;
 use super::result::{NEGLIGIBLE_RATIO, WAIT};
@@ -54,7 +54,8 @@ impl Trial<'_> {
         let failed = |error: StudyError| ImportError::Scenario(error.to_string());
         let files = FilesIn::new("").with_table(self.table_name, table.as_bytes());
         let study = Study::with_files(sources, Path::new("scenario.toml"), files).map_err(failed)?;
-        let cells = study.run(&["recorded".to_owned()]).map_err(failed)?;
+        let cells =
+            study.session().run(&RunSettings::cells_of(&["recorded".to_owned()])).map_err(failed)?.cells;
         let comparisons = comparisons_for(measured, &cells[0][0], system);
         let HoldoutMetrics { agent_count, work_count, length_s, .. } = *measured;
         let likely_cause = likely_cause(&comparisons, system).map(str::to_owned);

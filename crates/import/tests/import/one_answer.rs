@@ -7,6 +7,7 @@ use ceiling_import::{Import, Imported};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_study::internal::{Sample, Support, judge};
+use ceiling_study::session::RunSettings;
 use ceiling_study::session::Study;
 use ceiling_testing::{sized, two_forms};
 
@@ -84,7 +85,10 @@ fn answer(texts: &[String], target_hz: f64) -> (Option<f64>, Support) {
     let tables = FilesIn::new("").with_table("times.csv", scenario.table.as_bytes());
     let study =
         Study::with_files(sources, Path::new("scenario.toml"), tables).expect("the scenario is valid");
-    let (model, cell) = (&study.base().scenario, &study.run(&[]).expect("it runs")[0][0]);
+    let (model, cell) = (
+        &study.base().scenario,
+        &study.session().run(&RunSettings::cells_of(&[])).expect("it runs").cells[0][0],
+    );
     let sample = Sample {
         scenario: model,
         topology: 0,
@@ -136,7 +140,10 @@ fn a_search_keeps_the_window_in_which_the_work_is_slow() {
     let tables = FilesIn::new("").with_table("times.csv", scenario.table.as_bytes());
     let study =
         Study::with_files(sources, Path::new("scenario.toml"), tables).expect("the scenario is valid");
-    let (model, runs) = (&study.base().scenario, &study.run(&[]).expect("it runs")[0][0].runs);
+    let (model, runs) = (
+        &study.base().scenario,
+        &study.session().run(&RunSettings::cells_of(&[])).expect("it runs").cells[0][0].runs,
+    );
     let busiest = ceiling_study::experiment::fullest_resource(runs).expect("the workers are a limit");
     assert!((busiest.busy_ratio / (0.5 * 6.0 / 8.0) - 1.0).abs() < 0.15, "{busiest:?}");
     assert_eq!(model.as_searched(&model.ceiling).workload.phases.spans_ns().count(), 3);

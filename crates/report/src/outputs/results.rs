@@ -2,7 +2,7 @@
 
 use ceiling_scenario::LoadedSweep;
 use ceiling_study::experiment::CellResult;
-use ceiling_study::session::{Study, StudyError};
+use ceiling_study::session::{RunSettings, Runs, Study, StudyError};
 
 use crate::report::models::{MODELS, models};
 use crate::report::{Dataset, SweepStudy, run_answers, runs, summary, verdicts};
@@ -10,21 +10,22 @@ use crate::report::{Dataset, SweepStudy, run_answers, runs, summary, verdicts};
 /// The finished cells of a study.
 pub struct Results<'a> {
     loaded: &'a LoadedSweep,
-    cells: Vec<Vec<CellResult>>,
+    runs: Runs,
 }
 
 impl<'a> Results<'a> {
-    /// Runs the topologies of `study` with these names, or all if `names` is empty.
+    /// Runs the topologies of `study` with these names, or all if `names` is empty. No searches follow, so that a page
+    /// answers at once.
     ///
     /// # Errors
     /// Fails if there is no such topology, or a run fails.
     pub fn run(study: &'a Study, names: &[String]) -> Result<Self, StudyError> {
-        Ok(Results { loaded: &study.loaded, cells: study.run(names)? })
+        Ok(Results { loaded: &study.loaded, runs: study.session().run(&RunSettings::cells_of(names))? })
     }
 
     /// The cells of each combination of a sweep. A scenario without a sweep has one combination.
     pub fn cells(&self) -> &[Vec<CellResult>] {
-        &self.cells
+        &self.runs.cells
     }
 
     /// One row for each cell and metric: the mean over the replicates, with its 95 % interval.
@@ -57,6 +58,6 @@ impl<'a> Results<'a> {
     }
 
     pub(crate) fn study(&self) -> SweepStudy<'_> {
-        SweepStudy { loaded: self.loaded, results: &self.cells, searched: None }
+        SweepStudy::new(self.loaded, &self.runs)
     }
 }

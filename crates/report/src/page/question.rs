@@ -9,7 +9,7 @@ use std::path::Path;
 
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::session::{Study, StudyError, execution};
+use ceiling_study::session::{FindRequest, Study, StudyError};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -102,8 +102,8 @@ impl Question {
                 Ok(json!({ "results": Shown::of_runs(&results), "digests": digests }))
             }
             Ask::Find => {
-                let rows = study.search_topologies(0..study.base().scenario.topologies.len(), &execution());
-                let found = CeilingStudy::new(study.base(), rows.map_err(|error| error.to_string())?);
+                let found = study.session().find(study.base(), &FindRequest::all(study.base()));
+                let found = CeilingStudy::new(study.base(), found.map_err(|error| error.to_string())?);
                 Ok(json!({ "results": Shown::from_search(&found) }))
             }
             Ask::Replay => {

@@ -5,6 +5,7 @@
 
 use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
 use ceiling_study::experiment::{CellResult, FoundCeiling, Searched};
+use ceiling_study::session::Runs;
 use serde_json::{Map, Value};
 
 use super::dataset::Dataset;
@@ -27,6 +28,11 @@ pub struct SweepStudy<'a> {
 pub type DatasetOf<'t> = (&'static str, &'t dyn Fn(&Study<'_>) -> Option<Dataset>);
 
 impl<'a> SweepStudy<'a> {
+    /// What a session has run of `loaded`.
+    pub fn new(loaded: &'a LoadedSweep, runs: &'a Runs) -> Self {
+        SweepStudy { loaded, results: &runs.cells, searched: runs.searched.as_ref() }
+    }
+
     /// The study at the first combination. The name, seed and agent counts cannot be swept, so they apply to all
     /// combinations.
     pub fn first(&self) -> Study<'a> {

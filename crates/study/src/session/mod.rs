@@ -1,12 +1,23 @@
 //! Opens a scenario, runs it and searches it, for every front end. It prints nothing and writes no file.
+//!
+//! A front end opens a [`Study`], gives its [`Session`] the threads, the cache and a [`Watcher`], and calls `run`, `find`
+//! or the two steps of an explanation. A step that every run needs belongs in [`Session::run`], and its option in
+//! [`RunSettings`].
 
+mod context;
+mod explain;
+mod find;
 mod narrow;
+mod run;
 mod search;
 mod searched;
 mod study;
 mod variable;
 
+pub use context::{Session, Stage, Watcher, execution};
+pub use find::{FindRequest, FoundCeilings};
+pub use run::{RunSettings, Runs};
 pub use search::crossovers;
 pub use searched::{CeilingRow, CrossoverRow, Searched};
-pub use study::{Study, StudyError, TraceRecord, execution};
+pub use study::{Study, StudyError, TraceRecord, topologies_named};
 pub use variable::{RequestError, knob_range, metric_named};

@@ -25,10 +25,7 @@ const RUN_COUNT_MIN: u64 = 8;
 impl Study {
     /// Searches for the ceiling of each topology in `results`. A sweep gets no searches, and neither does a scenario whose
     /// load is not searched by its agents.
-    ///
-    /// # Errors
-    /// Fails if a run fails.
-    pub fn narrow(
+    pub(super) fn narrow(
         &self,
         results: &[Vec<CellResult>],
         execution: &Execution<'_>,

@@ -1,23 +1,17 @@
-//! Loads a scenario and its input files, and runs it.
+//! Loads a scenario and its input files.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_core::kernel::TieOrder;
 use ceiling_scenario::document::{Mistakes, Sources};
-use ceiling_scenario::{ArrivalsFile, FilesIn, Loaded, LoadedSweep};
+use ceiling_scenario::{ArrivalsFile, FilesIn, Loaded, LoadedSweep, Model};
 use ceiling_tables::internal::reopen;
 use ceiling_tables::source::SourceError;
 use thiserror::Error;
 
-use super::{CeilingRow, Searched};
-use crate::experiment::{
-    CellResult, Execution, ExperimentError, FileHash, PlanError, SweepError, SweepPlan, Unobserved,
-    execute_sweep,
-};
-use crate::internal::search_each;
+use crate::experiment::{ExperimentError, FileHash, Plan, PlanError, SweepError};
 
 /// A loaded scenario that is ready to run.
 #[derive(Clone)]
@@ -132,31 +126,6 @@ impl Study {
         Ok(Study { sources, path, input_files, loaded, traces, files, calls_failed: calls_failed.counts() })
     }
 
-    /// Runs the topologies with these names, or all if `names` is empty. Returns the cells of each combination.
-    ///
-    /// # Errors
-    /// If there is no such topology, or a run fails.
-    pub fn run(&self, names: &[String]) -> Result<Vec<Vec<CellResult>>, StudyError> {
-        let plan = SweepPlan::new(&self.loaded, names)?;
-        execute_sweep(&self.loaded, &plan, &execution(), None).map_err(StudyError::Run)
-    }
-
-    /// Searches for the ceilings of some topologies, over the variable of [`Searched::load_of`].
-    ///
-    /// # Errors
-    /// If a run fails.
-    pub fn search_topologies(
-        &self,
-        topologies: impl IntoIterator<Item = usize>,
-        execution: &Execution<'_>,
-    ) -> Result<Vec<CeilingRow>, ExperimentError> {
-        let loaded = self.loaded.base();
-        let searched = Searched::load_of(loaded);
-        let topologies: Vec<usize> = topologies.into_iter().collect();
-        let ceiling = |index: usize| self.search_topology(loaded, topologies[index], &searched, execution);
-        search_each(execution, topologies.len(), ceiling)
-    }
-
     /// Returns the study for one combination of the sweep.
     ///
     /// # Errors
@@ -234,17 +203,15 @@ impl Study {
     }
 }
 
-/// The default execution settings: all cores, no timing and no run cache.
-pub fn execution() -> Execution<'static> {
-    Execution {
-        job_count: std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get),
-        is_reversed: false,
-        tie_order: TieOrder::Schedule,
-        logs_decisions: false,
-        clock: || 0,
-        observer: &Unobserved,
-        keeping: None,
-    }
+/// The indices of the topologies with these names, or of all if `names` is empty.
+///
+/// # Errors
+/// Fails if there is no such topology.
+pub fn topologies_named(scenario: &Model, names: &[String]) -> Result<Vec<usize>, PlanError> {
+    let plan = Plan::new(scenario, names)?;
+    let mut indices: Vec<usize> = plan.cells.iter().map(|cell| cell.topology).collect();
+    indices.dedup();
+    Ok(indices)
 }
 
 /// Returns the name and hash of a trace. The name has no directory, because results must not depend on file locations.

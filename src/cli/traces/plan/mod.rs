@@ -22,7 +22,6 @@ use self::system::System;
 use super::recordings::{ReadingOptions, StatedOptions};
 use crate::cli::files::input::load;
 use crate::cli::files::overwrite::FileType;
-use crate::cli::find::execution;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, one_or_more};
@@ -222,7 +221,8 @@ fn planned(
         queries,
         is_quick: false,
     };
-    let plan = CapacityPlan::of(&system.study, &request, &execution(options.jobs, progress), on_stage)?;
+    let plan =
+        CapacityPlan::of(&system.study, &request, &progress.session(&system.study).execution(), on_stage)?;
     Ok((system, plan))
 }
 

@@ -16,7 +16,7 @@ use ceiling_numbers::with_separators;
 use ceiling_scenario::{Loaded, Model};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
 use ceiling_study::experiment::FoundCeiling;
-use ceiling_study::session::{CeilingRow, CrossoverRow, Searched};
+use ceiling_study::session::{CeilingRow, CrossoverRow, FoundCeilings, Searched};
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
 
@@ -44,9 +44,10 @@ pub struct CeilingStudy<'a> {
 }
 
 impl<'a> CeilingStudy<'a> {
-    /// The `ceilings` of a scenario's default search variable, without crossovers.
-    pub fn new(loaded: &'a Loaded, ceilings: Vec<CeilingRow>) -> Self {
-        CeilingStudy { loaded, searched: Searched::load_of(loaded), ceilings, crossovers: Vec::new() }
+    /// What a session has found for `loaded`.
+    pub fn new(loaded: &'a Loaded, found: FoundCeilings) -> Self {
+        let FoundCeilings { searched, ceilings, crossovers } = found;
+        CeilingStudy { loaded, searched, ceilings, crossovers }
     }
 
     /// The typed answer for each topology.

@@ -1,0 +1,119 @@
+//! What a front end gives a study to work with: threads, a run cache, a clock and a receiver of progress.
+
+use ceiling_core::kernel::TieOrder;
+
+use super::Study;
+use crate::experiment::{Clock, Execution, Keeping, Observer, RunCache, Unobserved};
+
+/// A study, with the means to run it. None of them affects the results.
+#[derive(Clone, Copy)]
+pub struct Session<'a> {
+    pub(super) study: &'a Study,
+    pub(super) watcher: &'a dyn Watcher,
+    pub(super) execution: Execution<'a>,
+}
+
+/// Receives the progress of a session: its runs, and the searches that they belong to.
+pub trait Watcher: Observer {
+    /// Called on the thread that does the stage's work.
+    fn on_stage(&self, _stage: Stage<'_>) {}
+}
+
+impl Watcher for Unobserved {}
+
+/// A step of a session that takes many runs.
+#[derive(Clone, Copy, Debug)]
+pub enum Stage<'a> {
+    /// The search for a ceiling starts.
+    SearchStarted {
+        /// The name of the topology.
+        topology: &'a str,
+        /// The position of this search among all, from 1.
+        number: usize,
+        /// The number of searches.
+        count: usize,
+    },
+    /// The search for a ceiling has ended.
+    SearchDone {
+        /// The name of the topology.
+        topology: &'a str,
+        /// The number of searches that have ended, including this one.
+        done_count: usize,
+        /// The number of searches.
+        count: usize,
+    },
+    /// The searches for the sensitivity of a ceiling start.
+    SensitivityStarted {
+        /// The name of the topology.
+        topology: &'a str,
+        /// The number of parameters that are varied.
+        parameter_count: usize,
+    },
+}
+
+impl Study {
+    /// A session on all cores, without a cache, a clock or a watcher.
+    pub fn session(&self) -> Session<'_> {
+        Session { study: self, watcher: &Unobserved, execution: execution() }
+    }
+}
+
+impl<'a> Session<'a> {
+    /// Runs on `job_count` threads.
+    #[must_use]
+    pub fn with_jobs(mut self, job_count: usize) -> Self {
+        self.execution.job_count = job_count.max(1);
+        self
+    }
+
+    /// Takes finished runs from `cache`, and adds new ones to it.
+    #[must_use]
+    pub fn with_cache(mut self, cache: Option<&'a dyn RunCache>) -> Self {
+        self.execution.keeping = cache.map(|keeper| Keeping { keeper, files: &self.study.files });
+        self
+    }
+
+    /// Times the runs with `clock`.
+    #[must_use]
+    pub fn with_clock(mut self, clock: Clock) -> Self {
+        self.execution.clock = clock;
+        self
+    }
+
+    /// Reports progress to `watcher`.
+    #[must_use]
+    pub fn with_watcher(mut self, watcher: &'a dyn Watcher) -> Self {
+        self.watcher = watcher;
+        self.execution.observer = watcher;
+        self
+    }
+
+    /// Replaces all settings of the runs, also those that only a check of the simulator changes, such as their order.
+    #[must_use]
+    pub fn with_execution(self, execution: Execution<'a>) -> Self {
+        Session { execution, ..self }
+    }
+
+    /// The study that this session runs.
+    pub fn study(&self) -> &'a Study {
+        self.study
+    }
+
+    /// The settings for runs that a caller chooses itself, such as those of a capacity plan.
+    pub fn execution(&self) -> Execution<'a> {
+        self.execution
+    }
+}
+
+/// The default execution settings: all cores, no timing and no run cache.
+pub fn execution() -> Execution<'static> {
+    Execution {
+        job_count: std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get),
+        is_reversed: false,
+        tie_order: TieOrder::Schedule,
+        logs_decisions: false,
+        clock: || 0,
+        observer: &Unobserved,
+        keeping: None,
+    }
+}

@@ -1,0 +1,68 @@
+//! The steps of a search for the ceilings of a scenario.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::Loaded;
+
+use super::{CeilingRow, CrossoverRow, Searched, Session, Stage, crossovers};
+use crate::experiment::ExperimentError;
+use crate::internal::search_each;
+
+/// What to search for.
+#[derive(Clone, Debug)]
+pub struct FindRequest {
+    /// The indices of the topologies to search.
+    pub topologies: Vec<usize>,
+    /// The variable of the searches.
+    pub searched: Searched,
+    /// The metrics in which to search for the crossover of each pair of topologies.
+    pub crossovers: Vec<MetricKey>,
+}
+
+impl FindRequest {
+    /// The ceilings of all topologies, over the variable of [`Searched::load_of`].
+    pub fn all(loaded: &Loaded) -> FindRequest {
+        FindRequest {
+            topologies: (0..loaded.scenario.topologies.len()).collect(),
+            searched: Searched::load_of(loaded),
+            crossovers: Vec::new(),
+        }
+    }
+}
+
+/// The results of a [`FindRequest`].
+#[derive(Clone, Debug)]
+pub struct FoundCeilings {
+    /// The variable of the searches.
+    pub searched: Searched,
+    /// The result for each topology.
+    pub ceilings: Vec<CeilingRow>,
+    /// The crossover of each pair of topologies, in each metric.
+    pub crossovers: Vec<CrossoverRow>,
+}
+
+impl Session<'_> {
+    /// Searches for the ceilings, and then for the crossovers. `loaded` must be a combination of the session's study.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn find(&self, loaded: &Loaded, request: &FindRequest) -> Result<FoundCeilings, ExperimentError> {
+        let FindRequest { topologies, searched, crossovers: metrics } = request;
+        let count = topologies.len();
+        let done = AtomicUsize::new(0);
+        let ceilings = search_each(&self.execution, count, |index| {
+            let topology = &loaded.scenario.topologies[topologies[index]].name;
+            self.watcher.on_stage(Stage::SearchStarted { topology, number: index + 1, count });
+            let row = self.study.search_topology(loaded, topologies[index], searched, &self.execution)?;
+            let done_count = done.fetch_add(1, Ordering::Relaxed) + 1;
+            self.watcher.on_stage(Stage::SearchDone { topology, done_count, count });
+            Ok(row)
+        })?;
+        let mut found = FoundCeilings { searched: searched.clone(), ceilings, crossovers: Vec::new() };
+        for metric in metrics {
+            found.crossovers.extend(crossovers(&loaded.scenario, topologies, *metric, &self.execution)?);
+        }
+        Ok(found)
+    }
+}

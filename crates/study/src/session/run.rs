@@ -1,0 +1,130 @@
+//! The steps of a run of a scenario, whole or in portions for other machines.
+
+use super::{Session, StudyError};
+use crate::analysis::Precision;
+use crate::experiment::{
+    CellResult, Execution, Key, MemoryCache, Observer, Piece, PlanError, Portion, Searched, SweepPlan,
+    execute_cell, execute_portion, execute_sweep, missing_portions,
+};
+
+/// What to run of a scenario, and what to record.
+#[derive(Clone, Debug, Default)]
+pub struct RunSettings {
+    /// The names of the topologies to run; empty for all.
+    pub topologies: Vec<String>,
+    /// Whether to log every decision about a problem.
+    pub logs_decisions: bool,
+    /// If set, replicates are added until the intervals are this narrow.
+    pub precision: Option<Precision>,
+    /// Whether to run only the cells. Ceilings then lie between two agent counts, and checks of them have no data.
+    pub skips_searches: bool,
+}
+
+impl RunSettings {
+    /// Only the cells of the topologies with these names, or of all if `names` is empty.
+    pub fn cells_of(names: &[String]) -> RunSettings {
+        RunSettings { topologies: names.to_vec(), skips_searches: true, ..RunSettings::default() }
+    }
+}
+
+/// The results of a run of a scenario.
+#[derive(Clone, Debug)]
+pub struct Runs {
+    /// The cells of each combination. A scenario without a sweep has one combination.
+    pub cells: Vec<Vec<CellResult>>,
+    /// The narrowed ceilings, and the searches that expectations and claims refer to, unless the settings skip them.
+    pub searched: Option<Searched>,
+    /// The precision that was requested.
+    pub precision: Option<Precision>,
+}
+
+impl<'a> Session<'a> {
+    /// The cells to run: every topology and agent count, at every combination of swept values.
+    ///
+    /// # Errors
+    /// Fails if there is no such topology.
+    pub fn plan(&self, settings: &RunSettings) -> Result<SweepPlan, PlanError> {
+        SweepPlan::new(&self.study.loaded, &settings.topologies)
+    }
+
+    /// Runs the cells, and then the searches that follow from them.
+    ///
+    /// # Errors
+    /// Fails if there is no such topology, or a run fails.
+    pub fn run(&self, settings: &RunSettings) -> Result<Runs, StudyError> {
+        let plan = self.plan(settings)?;
+        let cells = self.run_cells(&plan, settings)?;
+        let searched = if settings.skips_searches { None } else { Some(self.search_after(&plan, &cells)?) };
+        Ok(Runs { cells, searched, precision: settings.precision })
+    }
+
+    /// Runs only the cells of `plan`, which may be a sample of all.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run_cells(
+        &self,
+        plan: &SweepPlan,
+        settings: &RunSettings,
+    ) -> Result<Vec<Vec<CellResult>>, StudyError> {
+        execute_sweep(&self.study.loaded, plan, &self.execution_for(settings), settings.precision.as_ref())
+            .map_err(StudyError::Run)
+    }
+
+    /// Runs the cell with this index in `plan`. Returns `None` if there is no such cell.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run_cell(
+        &self,
+        plan: &SweepPlan,
+        index: usize,
+        settings: &RunSettings,
+    ) -> Result<Option<CellResult>, StudyError> {
+        execute_cell(&self.study.loaded, plan, index, &self.execution_for(settings)).map_err(StudyError::Run)
+    }
+
+    /// The portions of `plan` that the session's cache lacks.
+    pub fn missing_portions(&self, plan: &SweepPlan, settings: &RunSettings) -> Vec<Portion> {
+        missing_portions(&self.study.loaded, plan, &self.execution_for(settings))
+    }
+
+    /// Runs a portion of `plan`, and returns the entries for the cache of the session that has asked for it.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run_portion(
+        &self,
+        plan: &SweepPlan,
+        portion: &Portion,
+        settings: &RunSettings,
+    ) -> Result<Vec<(Key, Vec<u8>)>, StudyError> {
+        let entries = MemoryCache::default();
+        let execution = self.with_cache(Some(&entries)).execution_for(settings);
+        execute_portion(&self.study.loaded, plan, portion, &execution).map_err(StudyError::Run)?;
+        Ok(entries.take())
+    }
+
+    fn execution_for(&self, settings: &RunSettings) -> Execution<'a> {
+        Execution { logs_decisions: settings.logs_decisions, ..self.execution }
+    }
+
+    /// Runs the searches that expectations and claims refer to, and narrows the ceilings that `cells` bracket.
+    fn search_after(&self, plan: &SweepPlan, cells: &[Vec<CellResult>]) -> Result<Searched, StudyError> {
+        let uncounted = CancelOnly(self.execution.observer);
+        let execution = Execution { observer: &uncounted, keeping: None, ..self.execution };
+        let mut searched =
+            Searched::for_statements(&self.study.loaded, plan, &execution).map_err(StudyError::Run)?;
+        searched.ceilings = self.study.narrow(cells, &execution).map_err(StudyError::Search)?;
+        Ok(searched)
+    }
+}
+
+/// Lets an observer cancel runs, without counting them as progress.
+struct CancelOnly<'a>(&'a dyn Observer);
+
+impl Observer for CancelOnly<'_> {
+    fn on_piece_started(&self, piece: Piece) {
+        self.0.on_piece_started(piece);
+    }
+}
