@@ -23,6 +23,9 @@ use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
 use crate::cli::terminal::output::{eprint, print, write_to};
 
+/// The charts that show a whole answer. A run names the first that it has drawn.
+const MAIN_CHARTS: [&str; 2] = ["ceiling.svg", "answer.svg"];
+
 /// The source, destination and print options of a scenario's results.
 pub(in crate::cli) struct Target<'a> {
     /// The scenario file.
@@ -76,6 +79,9 @@ pub(in crate::cli) fn write_results(
             files.len() + usize::from(page.is_ok()),
             folder.path().display()
         ));
+        if let Some(chart) = MAIN_CHARTS.iter().find(|name| files.iter().any(|file| file.name == **name)) {
+            eprint(format_args!("the chart is {}", folder.path().join(chart).display()));
+        }
     }
     match page {
         Ok(page) if *opens_page => show(&page)?,
