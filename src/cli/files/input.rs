@@ -11,9 +11,11 @@ use crate::cli::options::Changes;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::eprint;
 #[cfg(feature = "traces")]
-use crate::cli::traces::imported::{reject_queries, with_overridden_limits};
+use crate::cli::traces::imported;
 #[cfg(not(feature = "traces"))]
-use crate::cli::without_traces::{reject_queries, with_overridden_limits};
+use crate::cli::without_traces as imported;
+
+pub(in crate::cli) use self::imported::with_overridden_limits;
 
 /// The prefix of `--set` overrides in error messages.
 const SET: &str = "--set ";
@@ -40,7 +42,7 @@ pub(in crate::cli) fn load_to_run(
 
 /// The text of the scenario at `path`.
 pub(in crate::cli) fn read(path: &Path) -> Result<Sources, Failure> {
-    reject_queries(path)?;
+    imported::reject_queries(path)?;
     Sources::read(path).map_err(|errors| unreadable(path, &errors))
 }
 

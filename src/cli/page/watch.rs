@@ -17,7 +17,7 @@ use ceiling_tables::internal::reason;
 use clap::Args;
 use serde_json::{Value, json};
 
-use crate::cli::files::input::{overrides, read};
+use crate::cli::files::input::{overrides, read, with_overridden_limits};
 use crate::cli::http;
 use crate::cli::http::{Head, ReadError, Response};
 use crate::cli::options::Changes;
@@ -103,6 +103,7 @@ fn results(options: &WatchOptions, sources: Sources) -> Result<Value, String> {
     let changes = overrides(&options.changes).map_err(|failure| failure.message().to_owned())?;
     let sources = changes.iter().fold(sources, |sources, (flag, text)| sources.with_flag(flag, text));
     let study = Study::from_sources(sources, &options.scenario).map_err(|error| error.to_string())?;
+    let study = with_overridden_limits(study).map_err(|failure| failure.message().to_owned())?;
     let results = Results::run(&study, &[]).map_err(|error| error.to_string())?;
     Ok(json!({ "results": Shown::of_runs(&results) }))
 }
