@@ -2,6 +2,7 @@
 //!
 //! They are one binary, so that the library is linked once.
 
+mod builds;
 mod cli;
 mod committed_files;
 mod committed_results;
