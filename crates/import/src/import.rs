@@ -207,7 +207,8 @@ impl Import {
         let mut record = self.record(files)?;
         let workload = Workload::from_record(&mut record)?;
         let findings = |is_replayed: bool| {
-            let (mut workload, mut record) = (workload.clone(), record.clone());
+            let mut workload = workload.clone();
+            let mut record = record.clone();
             if is_replayed {
                 let trial = Trial::fit(&mut workload, &self.given, &mut record, Vec::new(), "times.csv")?;
                 return Ok(trial.system.findings());

@@ -69,7 +69,8 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
             value.trim().replace('_', "").parse().ok().filter(|_| key.trim().starts_with("provider."));
         value.and_then(|value| import.clone().with_limit(key.trim(), value).ok()).unwrap_or(import)
     };
-    let (sources, file) = (study.sources(), &study.base().file);
+    let sources = study.sources();
+    let file = &study.base().file;
     let mut later = sources.changes().fold(later.clone(), with_override);
     if later.given != Given::default() {
         let written = toml::from_str::<Value>(sources.text()).ok();
@@ -109,10 +110,12 @@ fn refit(
     later: &Given,
 ) -> Result<Option<(String, String)>, ImportError> {
     let scenario = |given: Given| {
-        let (mut workload, mut record) = (workload.clone(), Record { known_server, ..Record::default() });
+        let mut workload = workload.clone();
+        let mut record = Record { known_server, ..Record::default() };
         Trial::fit(&mut workload, &given, &mut record, Vec::new(), table_name).map(|trial| trial.scenario)
     };
-    let (after, before) = (scenario(later.or(&given))?, scenario(given)?);
+    let after = scenario(later.or(&given))?;
+    let before = scenario(given)?;
     let parsed = [text, &before.text, &after.text].map(|text| toml::from_str::<Value>(text).ok());
     let [Some(own), Some(base), Some(changed)] = parsed else { return Ok(None) };
     let merged =

@@ -13,7 +13,8 @@ pub(crate) fn backtest(server: &FittedServer, tests: &[LoadTest], holdout: f64) 
     let calls = &test.generation.as_ref()?.calls;
     let first = (calls.len() as f64 * (1.0 - holdout)).round() as usize;
     (first >= CALL_COUNT_MIN && calls.len() - first >= CALL_COUNT_MIN).then_some(())?;
-    let (mut training, mut all) = (Evidence::default(), Evidence::default());
+    let mut training = Evidence::default();
+    let mut all = Evidence::default();
     let (fitted, measured) = match first <= REPLAYED_COUNT_MAX / 2 {
         true => (&calls[..calls.len().min(REPLAYED_COUNT_MAX)], 0..first),
         false => window(&calls[..first], REPLAYED_COUNT_MAX),
@@ -33,7 +34,8 @@ pub(crate) fn backtest(server: &FittedServer, tests: &[LoadTest], holdout: f64) 
     }
     let work_count = Some(latencies_s.0.count()).filter(|count| *count > 0)?;
     let compare = |what, (measured, forecast): &(Sample, Sample), statistic: fn(&Sample) -> f64| {
-        let (measured, forecast) = (statistic(measured), statistic(forecast));
+        let measured = statistic(measured);
+        let forecast = statistic(forecast);
         let half_width = forecast * (forecast_factor(1.0) - 1.0);
         Comparison { what, unit: "s", measured, forecast, half_width, negligible: 0.0 }
     };
@@ -44,6 +46,7 @@ pub(crate) fn backtest(server: &FittedServer, tests: &[LoadTest], holdout: f64) 
     ];
     let cause = "the later requests reached a limit that the earlier ones did not. The scenario is fitted to all requests";
     let likely_cause = comparisons.iter().any(|one| !one.is_covered()).then(|| cause.to_owned());
-    let (agent_count, length_s) = (test.whole.user_count(), calls.last()?.start_s - calls[first].start_s);
+    let agent_count = test.whole.user_count();
+    let length_s = calls.last()?.start_s - calls[first].start_s;
     Some(Backtest { agent_count, work_count, length_s, is_load_given: true, comparisons, likely_cause })
 }

@@ -23,7 +23,8 @@ impl HoldoutLoad {
     pub(crate) fn choose(system: &System, training: &[Recording], holdout: &Recording) -> Option<Self> {
         let given = HoldoutLoad::given(system, training.last(), holdout)?;
         let is_expected = |steady: &Profile| {
-            let (steady_hz, actual_hz) = (steady.mean_hz(), given.profile.mean_hz());
+            let steady_hz = steady.mean_hz();
+            let actual_hz = given.profile.mean_hz();
             let noise_hz = steady_hz.half_width.unwrap_or(0.0) + actual_hz.half_width.unwrap_or(0.0);
             holdout.is_later_part
                 || !given.profile.is_uneven() && (steady_hz.mean - actual_hz.mean).abs() <= noise_hz

@@ -19,7 +19,8 @@ const SPAN_COUNT_MAX: usize = 12_000;
 impl Trial<'_> {
     /// Returns a caveat if the replay differs from the recording in the p95 latency or the rejections.
     pub(crate) fn reproduction(&self) -> Result<Option<Caveat>, ImportError> {
-        let (system, peak_index) = (&self.system, self.system.origin.peak_index);
+        let system = &self.system;
+        let peak_index = self.system.origin.peak_index;
         // An overload has no steady state, and a limit that the recording contradicts belongs to another system.
         let is_comparable = self.workload.tests.is_empty()
             && system.batches().is_none()
@@ -60,7 +61,8 @@ impl Trial<'_> {
 
     /// The phase of the recording with the most requests in progress, and the part before it.
     fn busiest_period(&self) -> Option<(Recording, Recording)> {
-        let (system, peak) = (&self.system, &self.workload.recordings[self.system.origin.peak_index]);
+        let system = &self.system;
+        let peak = &self.workload.recordings[self.system.origin.peak_index];
         let cycle = system.profile.clone().or_else(|| Profile::along(peak))?;
         let phase =
             |one: &Workflow| system.phases.partition_point(|at| at.offset_s <= cycle.offset_s(one.start_ns));
@@ -75,7 +77,8 @@ impl Trial<'_> {
         let own = &all[(all.len() - count) / 2..][..count];
         let from_ns = own[0].start_ns;
         let first = peak.workflows.partition_point(|one| one.start_ns < from_ns);
-        let (weight, user_count) = (peak.weight, peak.user_count);
+        let weight = peak.weight;
+        let user_count = peak.user_count;
         let part = |all: &[Workflow]| Recording { weight, user_count, ..Recording::new(all.to_vec()) };
         let earlier =
             Recording { until_ns: from_ns, ..part(&peak.workflows[first.saturating_sub(count)..first]) };
@@ -85,7 +88,8 @@ impl Trial<'_> {
 
 /// How a metric differs by more than chance and its tolerance, and whether the replay is the worse one.
 fn difference(one: &Comparison) -> Option<(String, bool)> {
-    let (&Comparison { measured, forecast, .. }, error_max) = (one, thresholds::REPRODUCED_ERROR_MAX.get());
+    let &Comparison { measured, forecast, .. } = one;
+    let error_max = thresholds::REPRODUCED_ERROR_MAX.get();
     let least = thresholds::REPRODUCED_FAILURE_FACTOR_MAX.get() * measured.min(forecast);
     let fails_differently = |scale: f64| {
         measured.max(forecast) > least.max(scale * thresholds::REPRODUCED_FAILURE_RATIO_MIN.get())

@@ -126,7 +126,9 @@ mod tests {
 
     #[test]
     fn a_wait_error_that_is_small_relative_to_the_job_is_a_match() {
-        let (measured, forecast, half_width) = (0.269, 0.034, 0.188);
+        let measured = 0.269;
+        let forecast = 0.034;
+        let half_width = 0.188;
         let of_job = |mean_s: f64| {
             let negligible = NEGLIGIBLE_RATIO * mean_s;
             Comparison { what: WAIT, unit: "s", measured, forecast, half_width, negligible }

@@ -13,7 +13,9 @@ impl Occupancy {
         let (mut starts_ns, mut ends_ns): (Vec<i64>, Vec<i64>) = open.unzip();
         starts_ns.sort_unstable();
         ends_ns.sort_unstable();
-        let (mut steps, mut start_count, mut end_count) = (Vec::with_capacity(2 * ends_ns.len()), 0, 0);
+        let mut steps = Vec::with_capacity(2 * ends_ns.len());
+        let mut start_count = 0;
+        let mut end_count = 0;
         while let Some(end_ns) = ends_ns.get(end_count) {
             let at_ns = *starts_ns.get(start_count).map_or(end_ns, |start_ns| start_ns.min(end_ns));
             start_count += starts_ns[start_count..].iter().take_while(|ns| **ns == at_ns).count();

@@ -29,9 +29,11 @@ pub(crate) fn leaves_and_gaps(requests: &Requests) -> (BTreeMap<Label, Vec<u32>>
     let mut gaps: Vec<Vec<Timed>> = vec![Vec::new(); requests.recording_count];
     for request in requests.list.iter().filter(|request| request.is_inner && !request.is_probe) {
         let Some(recording) = request.recording else { continue };
-        let (root, mut total_ns) = (request.nodes.start, 0);
+        let root = request.nodes.start;
+        let mut total_ns = 0;
         for (index, node) in request.nodes.clone().map(|index| (index, requests.node(index))) {
-            let (is_leaf, own) = (requests.is_leaf(index), leaves.entry(node.label).or_default());
+            let is_leaf = requests.is_leaf(index);
+            let own = leaves.entry(node.label).or_default();
             total_ns += node.gap_ns + if is_leaf { 0 } else { node.own_ns };
             // The calls of one request are not independent, so only its first counts.
             let is_first = own.last().is_none_or(|last| *last < root);
@@ -89,9 +91,11 @@ fn within_recording(times: &[Timed]) -> Option<f64> {
 /// the concurrency differs by at least a factor of 2 and the effect is significant.
 fn between_recordings(recorded: &[Vec<Timed>]) -> Option<f64> {
     let by_concurrency: Vec<_> = recorded.iter().map(|times| (max_in_progress(times), times)).collect();
-    let (least, most) = (by_concurrency.iter().min()?, by_concurrency.iter().max()?);
+    let least = by_concurrency.iter().min()?;
+    let most = by_concurrency.iter().max()?;
     let mean = |times: &[Timed]| batch_means(seconds(times.iter()).values());
-    let (quiet, busy) = (mean(least.1)?, mean(most.1)?);
+    let quiet = mean(least.1)?;
+    let busy = mean(most.1)?;
     let is_significant = busy.mean - quiet.mean
         > thresholds::SLOWDOWN_HALF_WIDTHS_MIN.get() * (quiet.half_width? + busy.half_width?);
     (most.0 / 2 >= least.0 && is_significant).then(|| busy.mean / quiet.mean)

@@ -179,7 +179,8 @@ impl Limit {
 
     /// Notes that the system has handled more than this given limit allows.
     pub(super) fn exceed(&mut self, conflict: &str) {
-        (self.conflict, self.is_exceeded) = (Some(conflict.to_owned()), true);
+        self.conflict = Some(conflict.to_owned());
+        self.is_exceeded = true;
     }
 
     /// Whether its size is the scenario's `agents`.
@@ -283,7 +284,8 @@ impl Limit {
 
     /// The nanoseconds for which a node holds a slot.
     fn held_ns(&self, requests: &Requests, lengths_ns: &[i64], index: u32) -> i64 {
-        let (node, labels) = (requests.node(index), self.subject.labels());
+        let node = requests.node(index);
+        let labels = self.subject.labels();
         let length_ns = lengths_ns[index as usize];
         match &self.subject {
             Subject::Cpu(process) => {
@@ -327,10 +329,12 @@ impl Limit {
 
 /// Sets the demands of the limits, and decides how the scenario states workers.
 pub(super) fn measure(workload: &Workload, load: &Load, limits: &mut [Limit]) {
-    let (requests, lengths_ns) = (&workload.requests, workload.requests.lengths_ns());
+    let requests = &workload.requests;
+    let lengths_ns = workload.requests.lengths_ns();
     let latencies_ns =
         (0..requests.list.len() as u32).map(|request| requests.latency_ns(request, &lengths_ns) as f64);
-    let (total_s, mut has_agents) = (latencies_ns.sum::<f64>() / 1e9, load.is_closed());
+    let total_s = latencies_ns.sum::<f64>() / 1e9;
+    let mut has_agents = load.is_closed();
     // The workers that the user has given are the ones that `agents` means.
     limits.sort_by_key(|limit| {
         !(limit.evidence == Evidence::Given && matches!(limit.subject, Subject::Workers { .. }))

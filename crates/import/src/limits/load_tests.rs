@@ -59,7 +59,8 @@ pub(super) fn find(
 
 /// Seeks a limit in the summaries of the tests, and then in the single requests of the heaviest.
 fn without_server(workload: &mut Workload, points: &Points<'_>) -> Limits {
-    let ((found, service_s), test) = (saturation::find(points), points.heavy.test);
+    let (found, service_s) = saturation::find(points);
+    let test = points.heavy.test;
     if !found.list.iter().any(Limit::is_measured) && !test.requests.is_empty() && test.generation.is_none() {
         let calls =
             test.requests.iter().map(|one| (one.start_ns()..one.end_ns, one.outcome, Lengths::default()));

@@ -12,7 +12,8 @@ const DIGITS: usize = 4;
 impl FittedQueries {
     /// The results as JSON. An unknown value is `null`.
     pub fn json(&self) -> Value {
-        let (sample, fit) = (&self.source.sample, &self.fit);
+        let sample = &self.source.sample;
+        let fit = &self.fit;
         let left_out =
             self.source.left_out().into_iter().map(|(key, count, _)| (key.to_owned(), count.into()));
         let parameters = self.parameters().into_iter().map(|(key, value, _)| (key.to_owned(), value.into()));

@@ -38,7 +38,8 @@ impl FittedQueries {
     }
 
     fn input_line(&self) -> String {
-        let (sample, rows) = (&self.source.sample, &self.source.rows);
+        let sample = &self.source.sample;
+        let rows = &self.source.rows;
         let column = rows.label_column.as_ref().map_or_else(String::new, |name| format!(" in `{name}`"));
         let labels = match sample.labeled_count() {
             0 => "no labels".to_owned(),
@@ -61,7 +62,8 @@ impl FittedQueries {
     fn table(&self) -> String {
         let count = self.source.sample.query_count();
         let [now, later] = [count, FORECAST_FACTOR * count].map(|count| with_separators(&count.to_string()));
-        let (now, later) = (format!("sample: {now}"), format!("forecast: {later}"));
+        let now = format!("sample: {now}");
+        let later = format!("forecast: {later}");
         let names = ["threshold", "hits", "fitted", "wrong hits", "judged", "hits", "fitted", "wrong hits"];
         let header = [["", &now, "", "", "", &later, "", ""], names].map(|row| row.map(str::to_owned));
         let row = |row: &ThresholdFit| {

@@ -84,7 +84,8 @@ impl Clock {
         let zone = self.zone.clone().unwrap_or(TimeZone::UTC);
         let instant = zone.to_ambiguous_timestamp(TimeZone::UTC.to_datetime(as_utc));
         let ns_of = |one: Timestamp| i64::try_from(one.as_nanosecond()).ok();
-        let (ns, later_ns) = (ns_of(instant.earlier().ok()?)?, ns_of(instant.later().ok()?)?);
+        let ns = ns_of(instant.earlier().ok()?)?;
+        let later_ns = ns_of(instant.later().ok()?)?;
         // In the hour that is skipped when daylight saving time starts, the two values may be in reverse order.
         Some(Instant { ns: ns.min(later_ns), later_ns: ns.max(later_ns) })
     }
@@ -116,7 +117,8 @@ pub(crate) fn parse_in_unit(text: &str, unit_ns: i64) -> Option<i64> {
 /// Returns the first two numbers of a date such as `03/04/2026`, or `None` if the text has another format.
 pub(crate) fn slash_date_prefix(text: &str) -> Option<(u32, u32)> {
     let mut parts = text.trim().splitn(3, '/');
-    let (first, second) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
+    let first = parts.next()?.parse().ok()?;
+    let second = parts.next()?.parse().ok()?;
     let has_year = parts.next()?.bytes().take_while(u8::is_ascii_digit).count() == 4;
     has_year.then_some((first, second))
 }

@@ -34,7 +34,8 @@ pub(crate) fn at<'v>(value: &'v Value, name: &str) -> Option<&'v Value> {
 
 /// The rest of `name` if it starts with `key`. `trace_id`, `traceId` and `Trace ID` are the same key.
 fn after_key<'n>(name: &'n str, key: &str) -> Option<&'n str> {
-    let (mut rest, key) = (name.as_bytes(), key.as_bytes());
+    let mut rest = name.as_bytes();
+    let key = key.as_bytes();
     if !rest.first()?.eq_ignore_ascii_case(key.first()?) {
         return None;
     }

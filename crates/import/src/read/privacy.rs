@@ -93,7 +93,8 @@ pub fn without_credentials<'t>(key: &str, text: &'t str) -> Cow<'t, str> {
         return text.into();
     }
     found.sort_by_key(|range| range.start);
-    let (mut public, mut end) = (String::new(), 0);
+    let mut public = String::new();
+    let mut end = 0;
     for range in found {
         if range.start >= end {
             public.extend([&text[end..range.start], &hashed(&text[range.clone()])]);

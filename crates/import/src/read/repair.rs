@@ -11,7 +11,9 @@ pub(crate) fn json_of(text: &[u8]) -> serde_json::Result<Value> {
 /// Replaces half a character with U+FFFD, and `NaN` and infinite numbers with `null`. Returns `None` if there are none.
 pub fn repaired_json(bytes: &[u8]) -> Option<Vec<u8>> {
     let text = String::from_utf8_lossy(bytes);
-    let (mut rest, mut repaired, mut is_quoted) = (text.as_bytes(), Vec::with_capacity(text.len()), false);
+    let mut rest = text.as_bytes();
+    let mut repaired = Vec::with_capacity(text.len());
+    let mut is_quoted = false;
     while let Some(first) = rest.first() {
         let unit = |at: usize| {
             let digits = rest.get(at..at + 6)?.strip_prefix(b"\\u")?;

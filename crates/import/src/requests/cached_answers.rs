@@ -31,6 +31,7 @@ pub(super) fn remove(spans: &mut [Span], record: &mut Record) {
         ));
     }
     for span in cached {
-        (span.kind, span.name) = (SpanKind::Other, record.names.of("cached answer"));
+        span.kind = SpanKind::Other;
+        span.name = record.names.of("cached answer");
     }
 }

@@ -19,8 +19,8 @@ pub(crate) fn resolve_call(call: &mut Span, detail: &mut Detail, children: &mut 
             // Often only the report of the client library knows about the cache.
             if detail.cache_read_tokens == 0 && only.detail.cache_read_tokens > 0 {
                 let Detail { cache_read_tokens, cache_write_tokens, .. } = only.detail;
-                (call.tokens, *detail) =
-                    (only.span.tokens, Detail { cache_read_tokens, cache_write_tokens, ..*detail });
+                call.tokens = only.span.tokens;
+                *detail = Detail { cache_read_tokens, cache_write_tokens, ..*detail };
             }
             children.clear();
             return true;
@@ -30,8 +30,10 @@ pub(crate) fn resolve_call(call: &mut Span, detail: &mut Detail, children: &mut 
         _ => children.push(beside(*call, *detail, children)),
     }
     if !children.is_empty() {
-        (call.kind, call.name) = (SpanKind::Other, Name::NONE);
-        (call.has_failed, detail.is_rate_limited) = (false, false);
+        call.kind = SpanKind::Other;
+        call.name = Name::NONE;
+        call.has_failed = false;
+        detail.is_rate_limited = false;
     }
     false
 }

@@ -79,7 +79,8 @@ impl Bounds {
         self.upper_ns.sort_unstable();
         let count = self.lower_ns.len();
         // Ignore the most extreme 5 % of the bounds, which may be outliers.
-        let (lower_ns, upper_ns) = (self.lower_ns[count - 1 - count / 20], self.upper_ns[count / 20]);
+        let lower_ns = self.lower_ns[count - 1 - count / 20];
+        let upper_ns = self.upper_ns[count / 20];
         if lower_ns <= TOLERANCE_NS && upper_ns >= -TOLERANCE_NS {
             return Some(0);
         }

@@ -68,7 +68,8 @@ fn join_overlapping(spans: &[Span], first: &mut [usize], is_probe: impl Fn(u16) 
         let (start_ns, end_ns) = extent(trace);
         let new = FileGroup { start_ns, end_ns, ..FileGroup::default() };
         let one = group.entry(first[usize::from(trace[0].file)]).or_insert(new);
-        (one.start_ns, one.end_ns) = (one.start_ns.min(start_ns), one.end_ns.max(end_ns));
+        one.start_ns = one.start_ns.min(start_ns);
+        one.end_ns = one.end_ns.max(end_ns);
         one.work_count += 1;
         one.is_job_log = trace.iter().all(|span| span.kind == SpanKind::Job);
         for span in trace {

@@ -52,7 +52,8 @@ impl<'a> Jobs<'a> {
             let name = if job.name == Name::NONE { self.job } else { job.name };
             let label = requests.labels.intern(Noun::Job, name, names);
             let node = requests.push(root, label, *ready_ns..job.end_ns);
-            (node.host, node.is_queued) = ((job.instance >> 16) as u32, true);
+            node.host = (job.instance >> 16) as u32;
+            node.is_queued = true;
             node.outcome = Outcome::new(job.has_failed, Detail::find(job, self.details).is_rate_limited);
         }
         // The order of the jobs follows from the times at which they could have started.
@@ -61,7 +62,8 @@ impl<'a> Jobs<'a> {
         }
         for (node, (ready_ns, job)) in requests.nodes[first..].iter_mut().zip(jobs) {
             let wait_ns = job.start_ns - ready_ns;
-            let (gap_ns, own_ns) = (node.gap_ns + wait_ns, job.end_ns - job.start_ns);
+            let gap_ns = node.gap_ns + wait_ns;
+            let own_ns = job.end_ns - job.start_ns;
             *node = Node { start_ns: job.start_ns, gap_ns, own_ns, wait_ns, ..*node };
         }
         requests.end();

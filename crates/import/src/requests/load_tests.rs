@@ -55,7 +55,8 @@ impl Workload {
         name: &str,
         calls: impl Iterator<Item = (Range<i64>, Outcome, Lengths)>,
     ) {
-        let (mut names, mut workflows) = (Names::default(), Vec::new());
+        let mut names = Names::default();
+        let mut workflows = Vec::new();
         let mut requests =
             Requests { labels: Labels::new(&[], false), tick_ns: 1_000_000, ..Requests::default() };
         let label = requests.labels.intern(Noun::Model, names.of(name), &names);
@@ -64,7 +65,8 @@ impl Workload {
                 [lengths.input, lengths.cached, lengths.output].map(|count| count.round() as u32);
             let root = requests.begin(std::iter::empty());
             let node = requests.push(root, label, time_ns);
-            (node.kind, node.outcome) = (RowKind::Model, outcome);
+            node.kind = RowKind::Model;
+            node.outcome = outcome;
             node.tokens =
                 ByToken { input: input.saturating_sub(cache_read), cache_write: 0, cache_read, output };
             requests.end();
@@ -111,7 +113,8 @@ fn remove_warm_up(test: &mut LoadTest, record: &mut Record) {
         _ => load.request_hz,
     };
     let is_warm_up = |index: &usize| {
-        let (stage, later) = (&test.stages[*index], &test.stages[index + 1..]);
+        let stage = &test.stages[*index];
+        let later = &test.stages[index + 1..];
         later.iter().any(|later| {
             later.answers.count > 0
                 && offered(later) >= 0.9 * offered(stage)
@@ -130,7 +133,8 @@ impl<'t> Points<'t> {
         let points = tests.iter().flat_map(|test| test.loads().iter().map(move |load| Point { test, load }));
         let mut all: Vec<Point<'t>> = points.filter(|point| point.load.answers.count > 0).collect();
         all.sort_by(|one, other| one.load.pressure().total_cmp(&other.load.pressure()));
-        let (light, heavy) = (*all.first()?, *all.last()?);
+        let light = *all.first()?;
+        let heavy = *all.last()?;
         // The heaviest test that shows its pacing decides.
         let open = match all.iter().rev().map(|point| point.test.pacing).find(|one| *one != Pacing::Unclear) {
             Some(Pacing::Open(evidence)) => Some(evidence),

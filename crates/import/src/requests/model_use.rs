@@ -66,7 +66,8 @@ impl ModelUse {
 
     /// What a call takes of a quota that `counts`.
     pub(crate) fn charges(&self, counts: Counted) -> impl Fn(&Node) -> f64 + use<> {
-        let (accounting, max_tokens) = (self.accounting(), self.max_tokens());
+        let accounting = self.accounting();
+        let max_tokens = self.max_tokens();
         move |call| {
             let cached = if accounting.counts_cached_tokens { call.tokens.cache_read } else { 0 };
             let input = (call.new_tokens() as u32).saturating_add(cached);

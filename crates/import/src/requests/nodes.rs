@@ -41,7 +41,8 @@ pub(super) fn add_request(branch: &Branch, root: u32, names: &Names, requests: &
 
 /// Adds the node of a branch and those of its descendants.
 fn add_nodes(branch: &Branch, place: Place, names: &Names, requests: &mut Requests) {
-    let (Branch { span, detail, children, .. }, index) = (branch, requests.nodes.len() as u32);
+    let Branch { span, detail, children, .. } = branch;
+    let index = requests.nodes.len() as u32;
     let (kind, label, agent) = classify(branch, place, names, requests);
     let only_waits = span.kind == SpanKind::Tool
         || branch.is_extended
@@ -66,7 +67,8 @@ fn add_nodes(branch: &Branch, place: Place, names: &Names, requests: &mut Reques
     let has_phases =
         place.is_top && phases().zip(phases().skip(1)).any(|(one, next)| one.span.name != next.span.name);
     for child in children {
-        let (is_top, is_phase) = (place.is_top && is_only_child, has_phases && child.has_calls);
+        let is_top = place.is_top && is_only_child;
+        let is_phase = has_phases && child.has_calls;
         let below = Place { parent: index, service: span.service, is_top, agent, is_only_child, is_phase };
         add_nodes(child, below, names, requests);
     }
@@ -115,12 +117,16 @@ fn classify(
 pub(super) fn order_children(requests: &mut Requests, parent: u32) {
     let Node { start_ns, end_ns, .. } = *requests.node(parent);
     let mut running: BinaryHeap<Reverse<(i64, u32)>> = BinaryHeap::new();
-    let (mut stage, mut predecessor, mut since_ns, mut last_ns) = (0, parent, start_ns, start_ns);
+    let mut stage = 0;
+    let mut predecessor = parent;
+    let mut since_ns = start_ns;
+    let mut last_ns = start_ns;
     for index in requests.children(parent).collect::<Vec<u32>>() {
         let child = *requests.node(index);
         while let Some(&Reverse((_, ended))) = running.peek().filter(|first| first.0.0 <= child.start_ns) {
             running.pop();
-            (predecessor, since_ns) = (ended, requests.node(ended).end_ns);
+            predecessor = ended;
+            since_ns = requests.node(ended).end_ns;
         }
         let is_background = child.end_ns > end_ns;
         if !is_background {

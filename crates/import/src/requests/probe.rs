@@ -17,7 +17,8 @@ pub(super) fn remove_own_spans(spans: &mut Vec<Span>, record: &mut Record) {
     for trace in spans.chunk_by_mut(|one, other| one.trace == other.trace) {
         let Some(own) = trace.iter().find(|span| span.service == service).copied() else { continue };
         for child in trace.iter_mut().filter(|span| span.parent == own.id) {
-            (child.parent, child.queued_ns) = (0, Some(own.start_ns.min(child.start_ns)));
+            child.parent = 0;
+            child.queued_ns = Some(own.start_ns.min(child.start_ns));
             root = Some(*child);
         }
     }
@@ -27,7 +28,8 @@ pub(super) fn remove_own_spans(spans: &mut Vec<Span>, record: &mut Record) {
             && only.service == service
             && record.detail(only).is_rate_limited
         {
-            (only.name, only.service) = (name, of_root);
+            only.name = name;
+            only.service = of_root;
         }
     }
     let count = spans.extract_if(.., |span| span.service == service && traced.contains(&span.file)).count();

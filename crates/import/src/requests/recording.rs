@@ -173,7 +173,8 @@ impl Recording {
         // batch of finished work.
         let window_ns = (self.length_ns() / END_WINDOW_DIVISOR).min((median_s * 1e9) as i64);
         let last_ns = self.until_ns - window_ns;
-        let (count, usual_count) = (self.workflows.len(), self.workflows.len() / END_WINDOW_DIVISOR as usize);
+        let count = self.workflows.len();
+        let usual_count = self.workflows.len() / END_WINDOW_DIVISOR as usize;
         let earlier_ns = sorted(self.workflows.iter().map(|one| one.end_ns).filter(|ns| *ns < last_ns));
         let cut_count = count - earlier_ns.len();
         let is_cut = cut_count > 3 + 5 * usual_count

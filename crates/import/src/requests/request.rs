@@ -211,12 +211,14 @@ impl Requests {
             let inner_ns = recording.from_ns + margin_ns..=recording.until_ns - end_margin_ns;
             for workflow in &recording.workflows {
                 let request = &mut self.list[workflow.request as usize];
-                (request.recording, request.is_inner) = (Some(index), inner_ns.contains(&workflow.start_ns));
+                request.recording = Some(index);
+                request.is_inner = inner_ns.contains(&workflow.start_ns);
                 request.is_sampled = recording.is_sampled();
                 request.is_probe = recording.is_test && recording.is_probe();
                 let root = &mut self.nodes[request.nodes.start as usize];
                 if workflow.is_carried_over {
-                    (root.gap_ns, root.wait_ns) = (0, 0);
+                    root.gap_ns = 0;
+                    root.wait_ns = 0;
                 }
             }
         }
@@ -338,13 +340,17 @@ impl Requests {
 
     /// For each node, its duration without the waits that were removed.
     pub(crate) fn lengths_ns(&self) -> Vec<i64> {
-        let (mut lengths, mut ends) = (vec![0; self.nodes.len()], vec![0; self.nodes.len()]);
+        let mut lengths = vec![0; self.nodes.len()];
+        let mut ends = vec![0; self.nodes.len()];
         for node in (0..self.nodes.len() as u32).rev() {
-            let (mut stage, mut stage_start, mut end) = (0, 0, 0);
+            let mut stage = 0;
+            let mut stage_start = 0;
+            let mut end = 0;
             for index in self.children(node).filter(|child| !self.node(*child).is_background) {
                 let child = self.node(index);
                 if child.stage != stage {
-                    (stage, stage_start) = (child.stage, end);
+                    stage = child.stage;
+                    stage_start = end;
                 }
                 let start = self.follows(index).map_or(stage_start, |sibling| ends[sibling as usize]);
                 ends[index as usize] = start + child.gap_ns + lengths[index as usize];

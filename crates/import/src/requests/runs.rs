@@ -54,7 +54,8 @@ fn are_categories(spans: &[Span], run: impl Fn(&Span) -> u64) -> bool {
     let first_ns = jobs.iter().map(|job| job.1).min().unwrap_or(0);
     let log_ns = jobs.iter().map(|job| job.2).max().unwrap_or(0) - first_ns;
     let is_spread = |jobs: &&[(u64, i64, i64)]| {
-        let (mut until_ns, mut idle_ns) = (jobs[0].1, 0);
+        let mut until_ns = jobs[0].1;
+        let mut idle_ns = 0;
         for (_, from_ns, end_ns) in *jobs {
             idle_ns += (from_ns - until_ns).max(0);
             until_ns = until_ns.max(*end_ns);

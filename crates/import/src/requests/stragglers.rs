@@ -42,7 +42,8 @@ pub(crate) fn filter_out(workflows: &mut Vec<Workflow>, record: &mut Record) {
     let mut count = 0;
     // Such a job keeps its load on the workers, but not its wait.
     for job in workflows.iter_mut().filter(|job| job.start_ns < from_ns) {
-        (job.is_carried_over, job.start_ns) = (true, job.began_ns.max(from_ns).min(job.end_ns));
+        job.is_carried_over = true;
+        job.start_ns = job.began_ns.max(from_ns).min(job.end_ns);
         count += 1;
     }
     if count > 0 {

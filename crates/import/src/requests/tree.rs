@@ -85,9 +85,11 @@ impl<'a> TreeBuilder<'a> {
         lifted: &mut Vec<Branch>,
     ) -> Vec<Branch> {
         let from = by_parent.partition_point(|(id, _)| *id < parent);
-        let (later, mut branches) = (&by_parent[from..], Vec::new());
+        let later = &by_parent[from..];
+        let mut branches = Vec::new();
         for (_, span) in later.iter().take_while(|(id, _)| *id == parent && above.depth < DEPTH_MAX) {
-            let (detail, mut sent) = (Detail::find(span, details), Vec::new());
+            let detail = Detail::find(span, details);
+            let mut sent = Vec::new();
             let is_trigger = parent.is_none() && self.awaited.is_trigger(span);
             let below = Above {
                 depth: above.depth + 1,
@@ -152,7 +154,9 @@ impl Branch {
     /// A root for the spans of a trace that has none.
     fn around(children: Vec<Branch>) -> Branch {
         let end_ns = children.iter().map(|child| child.span.end_ns).max().unwrap_or(0);
-        let (name, agent, kind) = (Name::NONE, Name::NONE, SpanKind::Workflow);
+        let name = Name::NONE;
+        let agent = Name::NONE;
+        let kind = SpanKind::Workflow;
         let span = Span { name, agent, kind, end_ns, has_failed: false, ..children[0].span };
         Branch::new(span, Detail::default(), without_wrappers(children))
     }

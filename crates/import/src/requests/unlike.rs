@@ -56,7 +56,8 @@ fn mix(requests: &Requests, recording: &Recording) -> BTreeMap<Label, f64> {
     let is_call = |node: &u32| matches!(requests.node(*node).kind, RowKind::Model | RowKind::Tool);
     let has_calls = nodes().any(|node| is_call(&node));
     let counted = || nodes().filter(|node| if has_calls { is_call(node) } else { requests.is_leaf(*node) });
-    let (mut mix, ratio) = (BTreeMap::new(), 1.0 / counted().count() as f64);
+    let mut mix = BTreeMap::new();
+    let ratio = 1.0 / counted().count() as f64;
     counted().for_each(|node| *mix.entry(requests.node(node).label).or_default() += ratio);
     mix
 }

@@ -111,7 +111,8 @@ impl Workload {
         requests.session_starts_ns = std::mem::take(&mut record.session_starts_ns);
         let jobs = (self.kind == WorkKind::Jobs).then(|| Jobs::new(&spans, &details, record));
         let builder = TreeBuilder::new(if jobs.is_some() { &[] } else { &spans }, &details, record);
-        let (names, clients) = (std::mem::take(&mut record.names), record.probe_clients.clone());
+        let names = std::mem::take(&mut record.names);
+        let clients = record.probe_clients.clone();
         let workflows = workflow::by_recording(&spans, record, |trace| {
             match &jobs {
                 Some(jobs) => jobs.add(trace, &names, requests),
@@ -162,7 +163,8 @@ impl Workload {
     /// Warns of what only some model calls lack. If all lack tokens, the scenario says so.
     fn warn_of_gaps(&self, record: &mut Record) {
         let calls = || self.requests.nodes.iter().filter(|node| node.is_answer());
-        let (all, untimed) = (calls().count(), calls().filter(|call| call.recorded_ns() == 0).count());
+        let all = calls().count();
+        let untimed = calls().filter(|call| call.recorded_ns() == 0).count();
         let uncounted = calls().filter(|call| call.all_tokens() == 0.0).count();
         if (1..all).contains(&uncounted) {
             record.warn(format!("{uncounted} of {all} model calls have no token counts, and count as none"));

@@ -29,7 +29,8 @@ impl Writer<'_> {
         self.comment_on_sample("workload.arrivals.closed.think", think, how);
         let has_column =
             system.replay.has_think_times && system.structure.session_count < system.structure.replayed_count;
-        let (file, mean) = (quoted(self.table_name), quoted(&duration(think.mean_s())));
+        let file = quoted(self.table_name);
+        let mean = quoted(&duration(think.mean_s()));
         let think = match think.is_constant() {
             false if has_column => format!(
                 "{{ empirical = {{ file = {file}, column = \"think_s\", unit = \"s\", empty = \"skip\" }} }}"

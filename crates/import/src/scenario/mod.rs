@@ -96,7 +96,9 @@ impl Writer<'_> {
     }
 
     fn parameter(&mut self, key: &str, estimate: Estimate, unit: &'static str, how: &str) {
-        let (Estimate { mean, half_width, count }, key, how) = (estimate, key.to_owned(), how.to_owned());
+        let Estimate { mean, half_width, count } = estimate;
+        let key = key.to_owned();
+        let how = how.to_owned();
         self.parameters.push(Parameter { key, mean, half_width, unit, count, how });
     }
 
@@ -113,7 +115,8 @@ impl Writer<'_> {
 
     /// Records `estimate` as a parameter, and writes a TOML comment that describes it.
     fn comment(&mut self, key: &str, estimate: Estimate, unit: &'static str, how: &str) {
-        let (system, Estimate { mean, half_width, count }) = (self.system, estimate);
+        let system = self.system;
+        let Estimate { mean, half_width, count } = estimate;
         let formatted = |value: f64| match unit {
             "s" => duration(value),
             "1/s" => system.rate_unit(mean).format(value),
@@ -163,7 +166,8 @@ impl Writer<'_> {
 
     /// The seconds for which a run warms up, and for which it measures.
     fn horizon_s(&self) -> (f64, f64) {
-        let (system, structure) = (self.system, &self.system.structure);
+        let system = self.system;
+        let structure = &self.system.structure;
         let latency_s = structure.latency.mean.clamp(1e-3, 1e7);
         let (settling_s, measured_s) = match &system.arrivals {
             Arrivals::Closed { think, .. } => {

@@ -13,7 +13,8 @@ const JITTER_RATIO: f64 = 0.5;
 
 impl Writer<'_> {
     pub(super) fn models(&mut self) {
-        let (system, limits) = (self.system, &self.system.limits.list);
+        let system = self.system;
+        let limits = &self.system.limits.list;
         let shared: Vec<&Limit> = limits.iter().filter(|limit| limit.is_of_provider()).collect();
         let fallbacks = || limits.iter().filter_map(|limit| limit.fallback);
         let mut labels: Vec<_> = system.structure.models().map(|model| model.label).collect();
@@ -112,7 +113,8 @@ impl Writer<'_> {
 
     /// Writes the `[model.server]` table of the model that was written last.
     fn fitted_server(&mut self, server: &FittedServer) {
-        let (config, known) = (server.fit.config, server.known);
+        let config = server.fit.config;
+        let known = server.known;
         let write = |writer: &mut Self, key: &str, mean: f64, unit: &'static str, how: &str| {
             let estimate = exactly(mean, if how == "given" { 0 } else { server.call_count });
             writer.parameter(&format!("model.{}.server.{key}", server.name), estimate, unit, how);

@@ -8,7 +8,8 @@ use crate::summary::INPUT;
 
 impl Writer<'_> {
     pub(super) fn origin(&mut self) {
-        let (system, origin) = (self.system, &self.system.origin);
+        let system = self.system;
+        let origin = &self.system.origin;
         self.line("\n# What the import has seen and assumed. It affects the verdicts, but no run.\n[origin]");
         for limit in system.limits.list.iter().filter(|limit| limit.evidence != Evidence::Given) {
             let table = if limit.is_measured() { "measured" } else { "assumed" };

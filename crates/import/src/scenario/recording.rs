@@ -8,7 +8,8 @@ use crate::system::ASSUMED_AGENT_COUNT;
 
 impl Writer<'_> {
     pub(super) fn recording(&mut self) {
-        let (system, structure) = (self.system, &self.system.structure);
+        let system = self.system;
+        let structure = &self.system.structure;
         let work = format!("{} {}", structure.replayed_count, system.work_name());
         self.line(format!("[recording]\n# {work}, without the time that they waited for the limits below."));
         self.durations();
@@ -28,7 +29,8 @@ impl Writer<'_> {
         }
         self.workers();
         for limit in &system.limits.list {
-            let ((key, labels), name) = (resource_users(limit), quoted(&limit.name(&system.replay.names)));
+            let (key, labels) = resource_users(limit);
+            let name = quoted(&limit.name(&system.replay.names));
             labels.iter().for_each(|label| self.line(format!("{key}.{} = {name}", self.name(*label))));
             if limit.replica_count > 1 {
                 self.line(format!("replicas.{name} = {}", limit.replica_count));
@@ -78,7 +80,8 @@ impl Writer<'_> {
 
     /// Records the size of a limit as a parameter, and writes a comment on its source.
     pub(super) fn source_of(&mut self, limit: &Limit) {
-        let (key, mean) = (limit.key(&self.system.replay.names), limit.supply.amount());
+        let key = limit.key(&self.system.replay.names);
+        let mean = limit.supply.amount();
         let how = limit.source();
         if limit.is_measured() {
             return self.comment(&key, exactly(mean, limit.count), "1", how);

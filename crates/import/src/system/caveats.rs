@@ -25,7 +25,9 @@ const CONTENTION_RATIO_MIN: f64 = 0.01;
 const UNCOUNTED_RATIO_MIN: f64 = 0.02;
 
 pub(super) fn of(workload: &Workload, deck: &Deck, limits: &Limits, structure: &Structure) -> Vec<Caveat> {
-    let (requests, list, mut warnings) = (&workload.requests, &limits.list[..], Vec::new());
+    let requests = &workload.requests;
+    let list = &limits.list[..];
+    let mut warnings = Vec::new();
     if workload.kind != WorkKind::Requests {
         let sign = retries(requests, limits, structure).or_else(|| contention(requests, limits, structure));
         warnings = vec![
@@ -160,8 +162,9 @@ fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<Cave
     ];
     let of_limits = limits.iter().map(|limit| of_requests(&|request| limit.demands[request as usize].into()));
     let top_ratio = |demands: Sample| {
-        let (count, mean, deviation) =
-            (demands.count() as f64, demands.mean_s(), demands.cv() * demands.mean_s());
+        let count = demands.count() as f64;
+        let mean = demands.mean_s();
+        let deviation = demands.cv() * demands.mean_s();
         let cubes = demands.values().iter().map(|value| libm::pow((value - mean) / deviation, 3.0));
         let skewness = cubes.sum::<f64>() / count;
         let bound = demands.quantile(0.99);
@@ -212,7 +215,8 @@ fn missing_tokens(structure: &Structure) -> Option<Caveat> {
 
 /// What the scenario assumes about a limit.
 fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
-    let (name, key) = (limit.name(names), limit.key(names));
+    let name = limit.name(names);
+    let key = limit.key(names);
     let mut all = Vec::from_iter(limit.conflict.as_ref().map(|conflict| {
         let given = match limit.subject {
             Subject::Models { .. } => format!("`{key}`"),

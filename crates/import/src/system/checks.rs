@@ -18,7 +18,8 @@ pub(super) fn failed(workload: &Workload, load: &Load, deck: &Deck, structure: &
     if workload.kind == WorkKind::Requests {
         return Vec::new();
     }
-    let (requests, peak) = (&workload.requests, &workload.recordings[load.peak_index]);
+    let requests = &workload.requests;
+    let peak = &workload.recordings[load.peak_index];
     let complete = workload.gap.as_ref().map(|what| {
         Caveat::warning(what, "state the fraction of the requests that was recorded, as in `--sampled 10%`")
             .failing(EvidenceCheck::Complete)
@@ -51,7 +52,8 @@ fn failures(requests: &Requests, peak: &Recording) -> Option<Caveat> {
         high.count >= thresholds::REJECTION_COUNT_MIN.count() && high.mean - low.mean > least
     };
     let depends_on_load = succeeded.mean().zip(failed.mean()).is_some_and(is_higher);
-    let (pct, when) = (100.0 * ratio, if depends_on_load { ", mostly under load" } else { "" });
+    let pct = 100.0 * ratio;
+    let when = if depends_on_load { ", mostly under load" } else { "" };
     let what = format!("{pct:.0} % of the requests failed{when}, and the replay forecasts no such failures");
     let caveat =
         Caveat::warning(what, "find their cause, and record again").failing(EvidenceCheck::Reproduces);
@@ -72,7 +74,8 @@ fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<C
         let chance =
             thresholds::PEAK_DEVIATIONS_MAX.get() * (expected * dispersion).sqrt() + 2.0 * dispersion;
         if count > thresholds::PEAK_FACTOR_MAX.get() * expected + chance {
-            let (length, factor) = (duration(length_s), count / expected);
+            let length = duration(length_s);
+            let factor = count / expected;
             let what = format!(
                 "within {length}, requests arrived {factor:.1} times as fast as at the scenario's peak"
             );

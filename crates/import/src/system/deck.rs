@@ -53,7 +53,8 @@ pub(crate) struct Deck {
 
 impl Deck {
     pub(crate) fn choose(workload: &Workload, load: &Load, limits: &[Limit], record: &mut Record) -> Deck {
-        let (requests, recordings) = (&workload.requests, workload.real());
+        let requests = &workload.requests;
+        let recordings = workload.real();
         let lengths_ns = requests.lengths_ns();
         if workload.kind == WorkKind::Requests {
             let answered = recordings[0].workflows.iter().filter(|one| !requests.has_failed(one.request));
@@ -83,7 +84,8 @@ impl Deck {
             record.warn(what);
         }
         let sample = deck.sampled(requests, SPAN_COUNT_MAX).with_all_names(&deck, requests);
-        let (count, all) = (sample.cards.len(), deck.cards.len());
+        let count = sample.cards.len();
+        let all = deck.cards.len();
         let note = format!("the scenario replays a random sample of {count} of the {all} requests");
         record.notes.extend((count < all).then_some(note));
         sample
@@ -96,7 +98,8 @@ impl Deck {
         let windows = |are_split: bool| -> BTreeSet<u16> {
             self.cards.iter().filter(|card| are_split || card.starts_session).map(&window).collect()
         };
-        let (are_split, mut last) = (load.is_closed() || windows(true) != windows(false), None);
+        let are_split = load.is_closed() || windows(true) != windows(false);
+        let mut last = None;
         for card in &mut self.cards {
             card.window = last.filter(|_| !card.starts_session && !are_split).unwrap_or(window(card));
             card.starts_session |= last.replace(card.window) != Some(card.window);
@@ -178,7 +181,8 @@ impl Card {
 
 /// The first request of each user, if those take significantly longer than the later ones.
 fn warm_up(requests: &Requests, recordings: &[Recording], lengths_ns: &[i64]) -> Option<BTreeSet<u32>> {
-    let (mut first, mut times) = (BTreeSet::new(), [Sample::default(), Sample::default()]);
+    let mut first = BTreeSet::new();
+    let mut times = [Sample::default(), Sample::default()];
     for recording in recordings {
         let mut users = BTreeSet::new();
         for workflow in recording.workflows.iter().filter(|one| one.session != 0) {
@@ -187,7 +191,8 @@ fn warm_up(requests: &Requests, recordings: &[Recording], lengths_ns: &[i64]) ->
             times[usize::from(is_first)].push(requests.latency_ns(workflow.request, lengths_ns) as f64);
         }
     }
-    let (later, early) = (times[0].mean()?, times[1].mean()?);
+    let later = times[0].mean()?;
+    let early = times[1].mean()?;
     let is_significant = early.mean - later.mean > libm::hypot(early.half_width?, later.half_width?);
     (is_significant && early.mean > WARM_UP_FACTOR * later.mean && later.count > 2 * early.count)
         .then_some(first)
@@ -195,7 +200,8 @@ fn warm_up(requests: &Requests, recordings: &[Recording], lengths_ns: &[i64]) ->
 
 /// The representative requests of a recording by session, or all of them if it is short.
 fn cards(requests: &Requests, recording: &Recording, number: u16, strain: Strain, load: &Load) -> Vec<Card> {
-    let (is_closed, all) = (load.is_closed(), &recording.workflows);
+    let is_closed = load.is_closed();
+    let all = &recording.workflows;
     let settled_ns = recording.until_ns - recording.margin_ns();
     let is_usable = |workflow: &Workflow| match strain.utilization < LIGHT_RATIO {
         _ if load.schedule.is_some() => true,
@@ -206,7 +212,8 @@ fn cards(requests: &Requests, recording: &Recording, number: u16, strain: Strain
     let total_ns: f64 = all.iter().map(|workflow| workflow.latency_ns() as f64).sum();
     let pause_ns = if is_closed { f64::MAX } else { PAUSE_FACTOR * total_ns / all.len() as f64 };
     let pause_ns = pause_ns.min(TRACE_NS_MAX as f64);
-    let (mut workflows, mut cards) = (Vec::from_iter(all), Vec::new());
+    let mut workflows = Vec::from_iter(all);
+    let mut cards = Vec::new();
     workflows.sort_by_key(|workflow| workflow.session);
     let part = |one: &Workflow| requests.session_starts_ns.partition_point(|ns| *ns <= one.start_ns);
     for session in

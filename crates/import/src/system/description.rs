@@ -50,8 +50,9 @@ impl System {
                 format!("{} users send requests in a closed loop", listed(client_counts))
             }
             Arrivals::Open { .. } if let Some(batches) = self.batches() => {
-                let (count, size, period) =
-                    (batches.burst_count, batches.job_count, duration(batches.every_s));
+                let count = batches.burst_count;
+                let size = batches.job_count;
+                let period = duration(batches.every_s);
                 format!("work arrives in {count} batches of about {size}, one every {period}")
             }
             Arrivals::Open { rate_hz, busiest_hz, .. } => {

@@ -24,12 +24,16 @@ pub(super) fn measure(
     structure: &Structure,
     caveats: &[Caveat],
 ) -> ReachedFile {
-    let (requests, latency_s) = (&workload.requests, structure.latency.mean);
-    let (mut most, mut sustained, mut calls) = (0, 0.0, BTreeMap::<Label, u32>::new());
+    let requests = &workload.requests;
+    let latency_s = structure.latency.mean;
+    let mut most = 0;
+    let mut sustained = 0.0;
+    let mut calls = BTreeMap::<Label, u32>::new();
     if let Some(points) = Points::new(&workload.tests) {
         let level = points.most_productive().load.answers.rate_hz * latency_s;
         // A single load does not show whether its requests have waited.
-        (most, sustained) = (level.round() as u32, if points.all.len() > 1 { level } else { 0.0 });
+        most = level.round() as u32;
+        sustained = if points.all.len() > 1 { level } else { 0.0 };
     }
     let is_seen = |one: &&Recording| {
         workload.kind != WorkKind::Requests

@@ -67,7 +67,8 @@ fn has_growing_latency(Recording { workflows, .. }: &Recording) -> bool {
 
 /// Warns if the demand per request on some limit is significantly lower at the highest load than in the lighter recordings.
 pub(super) fn fall(workload: &Workload, load: &Load, limits: &[Limit], strains: &[Strain]) -> Option<Caveat> {
-    let (requests, peak) = (&workload.requests, &workload.recordings[load.peak_index]);
+    let requests = &workload.requests;
+    let peak = &workload.recordings[load.peak_index];
     let is_lighter =
         |one: &&Recording| one.workflows.len() >= REQUEST_COUNT_MIN && 1.5 * one.rate_hz() <= peak.rate_hz();
     let of_limit = |limit: &Limit| {
@@ -90,7 +91,8 @@ pub(super) fn fall(workload: &Workload, load: &Load, limits: &[Limit], strains: 
         true => format!("up to {:.0} % higher", (100.0 * (factor - 1.0)).ceil().max(1.0)),
         false => "far higher".to_owned(),
     };
-    let (pct, limit) = (100.0 * ratio, limit.name(requests.labels.texts()));
+    let pct = 100.0 * ratio;
+    let limit = limit.name(requests.labels.texts());
     let what = format!(
         "the cost per request falls with load: at the highest recorded load, a request needs {pct:.0} % less of {limit}. The \
          scenario replays only that recording, so its capacity is a lower bound, and is {range} if the trend continues"

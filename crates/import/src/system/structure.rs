@@ -53,7 +53,8 @@ pub(crate) struct Part {
 
 impl Structure {
     pub(crate) fn summarize(workload: &Workload, deck: &Deck) -> Structure {
-        let (requests, lengths_ns) = (&workload.requests, workload.requests.lengths_ns());
+        let requests = &workload.requests;
+        let lengths_ns = workload.requests.lengths_ns();
         let latency_s = |request: u32| requests.latency_ns(request, &lengths_ns) as f64 / 1e9;
         let latencies: Sample = deck.cards.iter().map(|card| latency_s(card.request)).collect();
         let thinks_s: f64 = deck.cards.iter().filter_map(|card| Some(card.think_ns? as f64 / 1e9)).sum();
@@ -161,7 +162,8 @@ impl Part {
 fn parts(requests: &Requests, deck: &Deck, lengths_ns: &[i64]) -> Vec<Part> {
     let mut members: BTreeMap<(RowKind, Label), Vec<u32>> = BTreeMap::new();
     for card in &deck.cards {
-        let (nodes, lead) = (requests.nodes_of(card.request), requests.list[card.request as usize].lead);
+        let nodes = requests.nodes_of(card.request);
+        let lead = requests.list[card.request as usize].lead;
         // A lead that makes no call itself is only the name of the application.
         let is_own_call = |node: &u32| {
             requests.node(*node).kind == RowKind::Model
@@ -175,7 +177,8 @@ fn parts(requests: &Requests, deck: &Deck, lengths_ns: &[i64]) -> Vec<Part> {
         }
     }
     let part = |((kind, label), nodes): ((RowKind, Label), Vec<u32>)| {
-        let (count, calls) = (deck.cards.len() as f64, requests.select(&nodes));
+        let count = deck.cards.len() as f64;
+        let calls = requests.select(&nodes);
         let add = |total: ByToken<f64>, call: &Node| total.zip(call.tokens, |sum, one| sum + f64::from(one));
         Part {
             kind,

@@ -51,7 +51,8 @@ fn rows(requests: &Requests, card: &Card) -> impl Iterator<Item = (Fields, Optio
 }
 
 fn fields(requests: &Requests, index: u32, is_delayed: bool) -> Fields {
-    let (node, first) = (requests.node(index), requests.request_of(index).nodes.start);
+    let node = requests.node(index);
+    let first = requests.request_of(index).nodes.start;
     let number = |other: u32| (other - first + 1 + u32::from(is_delayed)).to_string();
     let count = |count: u32| if count == 0 { String::new() } else { count.to_string() };
     let below_root = |text: String| if index == first && !is_delayed { String::new() } else { text };
@@ -77,10 +78,12 @@ fn fields(requests: &Requests, index: u32, is_delayed: bool) -> Fields {
 fn replicas(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Replicas {
     let mut all = Replicas::new();
     for limit in limits.iter().filter(|limit| limit.replica_count > 1) {
-        let (labels, mut periods) = (limit.subject.labels(), BTreeMap::<u32, (i64, i64)>::new());
+        let labels = limit.subject.labels();
+        let mut periods = BTreeMap::<u32, (i64, i64)>::new();
         for node in deck.nodes(requests).filter(|one| labels.contains(&one.label)) {
             let (from_ns, until_ns) = periods.entry(node.host).or_insert((i64::MAX, i64::MIN));
-            (*from_ns, *until_ns) = (node.start_ns.min(*from_ns), node.end_ns.max(*until_ns));
+            *from_ns = node.start_ns.min(*from_ns);
+            *until_ns = node.end_ns.max(*until_ns);
         }
         // After a deployment, a new host succeeds the one that has ended first.
         let mut ends: BTreeSet<(i64, u32)> =

@@ -58,7 +58,8 @@ pub(super) fn phases(workload: &Workload, load: &Load, deck: &mut Deck) -> Vec<P
     offsets_s.dedup();
     offsets_s.push(cycle.seconds());
     let phase = |ends_s: &[f64]| {
-        let (offset_s, seconds) = (ends_s[0], ends_s[1] - ends_s[0]);
+        let offset_s = ends_s[0];
+        let seconds = ends_s[1] - ends_s[0];
         let own = cycle.offsets_s().take_while(|own| own.1 <= offset_s && load.profile.is_some()).last();
         let rate_hz = own.map(|(own, _)| cycle.estimate(own.rate_hz(), own.count));
         Phase { name: cycle.name(offset_s), offset_s, seconds, rate_hz, window: window_at(&starts, offset_s) }

@@ -26,7 +26,8 @@ impl Finder<'_> {
         let is_given = |limit: &Limit| {
             limit.evidence == Evidence::Given && matches!(limit.subject, Subject::Models { .. })
         };
-        let (mut by_quota, mut by_slots) = (false, false);
+        let mut by_quota = false;
+        let mut by_slots = false;
         for limit in self.limits.iter_mut().filter(|limit| is_given(limit)) {
             let explained = all.iter().map(|(one, weight)| one.explained_count(limit.supply, *weight));
             let explains = has_rejections && 2 * explained.sum::<usize>() > rejected_count;
@@ -37,7 +38,8 @@ impl Finder<'_> {
             if all.iter().any(|(one, weight)| one.exceed(counts, amount, *weight)) {
                 limit.exceed("the provider has accepted more during the recording");
             } else if explains && !limit.is_exceeded {
-                (limit.conflict, by_quota) = (None, true);
+                limit.conflict = None;
+                by_quota = true;
             }
         }
         let is_repeated = |limit: &Limit| {
@@ -60,8 +62,10 @@ impl Finder<'_> {
 impl Attempts<'_> {
     /// Whether the accepted calls have used more than a quota of `amount` per minute allows.
     fn exceed(&self, counts: Counted, amount: f64, weight: f64) -> bool {
-        let (charge, capacity) = (self.requests.charges(counts), 2.0 * amount * weight.sqrt());
-        let (mut available, mut last_ns) = (capacity, self.accepted.first().map_or(0, |call| call.start_ns));
+        let charge = self.requests.charges(counts);
+        let capacity = 2.0 * amount * weight.sqrt();
+        let mut available = capacity;
+        let mut last_ns = self.accepted.first().map_or(0, |call| call.start_ns);
         self.accepted.iter().filter(|call| call.outcome == Outcome::Done).any(|call| {
             let elapsed_ns = (call.start_ns - std::mem::replace(&mut last_ns, call.start_ns)) as f64;
             let refill = thresholds::QUOTA_EXCESS_FACTOR_MAX.get() * amount * elapsed_ns / MINUTE_NS as f64;

@@ -113,12 +113,14 @@ fn named_count(requests: &Requests, nodes: &[u32]) -> Option<u32> {
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<Workers>> {
     let backlog = Backlog::measure(requests, nodes)?;
-    let (slots, mean) = (backlog.level().or_else(|| backlog.paused_count(nodes))?, backlog.levels.mean_s());
+    let slots = backlog.level().or_else(|| backlog.paused_count(nodes))?;
+    let mean = backlog.levels.mean_s();
     let busy_ratio = (mean / slots).min(1.0);
     let fetch_ns =
         if busy_ratio < PROMPT_RATIO { (backlog.mean_ns * (1.0 / busy_ratio - 1.0)) as i64 } else { 0 };
     let has_hosts = backlog.jobs.iter().any(|job| job.host != backlog.jobs[0].host);
-    let (count, detail) = (backlog.overdue_count, Workers { busy_ratio, fetch_ns, has_hosts });
+    let count = backlog.overdue_count;
+    let detail = Workers { busy_ratio, fetch_ns, has_hosts };
     Some(Finding { supply: Supply::Slots(slots as u32), score: count as f64 * mean / slots, count, detail })
 }
 
@@ -143,7 +145,9 @@ impl<'a> Backlog<'a> {
 
     /// The number of jobs that run whenever others are overdue, if it is fixed.
     fn level(&self) -> Option<f64> {
-        let (slots, mean, cv) = (self.levels.quantile(0.95), self.levels.mean_s(), self.levels.cv());
+        let slots = self.levels.quantile(0.95);
+        let mean = self.levels.mean_s();
+        let cv = self.levels.cv();
         let is_level = cv * cv * mean <= thresholds::BACKLOG_DISPERSION_MAX.get()
             && mean >= thresholds::BACKLOG_BUSY_RATIO_MIN.get() * slots
             && self.running.seconds_from((1.1 * slots) as u32 + 1) <= 0.01 * self.running.seconds_from(1);
@@ -152,7 +156,8 @@ impl<'a> Backlog<'a> {
 
     /// The number of named workers, if each was either running a job or in its pause after one whenever others were overdue.
     fn paused_count(&self, nodes: &[u32]) -> Option<f64> {
-        let (count, mean) = (f64::from(named_count(self.requests, nodes)?), self.levels.mean_s());
+        let count = f64::from(named_count(self.requests, nodes)?);
+        let mean = self.levels.mean_s();
         let pause = |pair: &[Hold]| {
             let pause_ns = pair[1].from_ns - pair[0].until_ns;
             let has_waited = self.requests.node(pair[1].node).wait_ns > pause_ns;

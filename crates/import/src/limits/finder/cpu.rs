@@ -73,7 +73,8 @@ fn pieces(requests: &Requests) -> BTreeMap<(Label, u16), Vec<Piece>> {
         let tail = (node.own_ns > 0).then_some((node, node.end_ns, node.own_ns, true));
         for (span, until_ns, length_ns, is_tail) in before.into_iter().chain(tail) {
             if span.process != Label::NONE {
-                let (lane, owner) = (span.host, owner(requests, node.request));
+                let lane = span.host;
+                let owner = owner(requests, node.request);
                 let hold = Hold {
                     lane,
                     from_ns: until_ns - length_ns,

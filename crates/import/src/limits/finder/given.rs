@@ -89,7 +89,8 @@ impl Finder<'_> {
 
     /// The labels of the spans in a list that commas separate.
     fn pool_labels(&self, names: &str) -> Result<Vec<Label>, ImportError> {
-        let (texts, known) = (self.requests.labels.texts(), self.groups.all_labels());
+        let texts = self.requests.labels.texts();
+        let known = self.groups.all_labels();
         let text = |label: &Label| &texts[label.index()];
         let label = |name: &str| {
             let spellings = [name, name.strip_prefix("execute_tool ").unwrap_or(name)];
@@ -115,7 +116,8 @@ impl Finder<'_> {
         let supply = Supply::Slots(count);
         let are_models = |subject: &Subject| matches!(subject, Subject::Models { .. });
         let repeats = |limit: &Limit| {
-            let (own, labels) = (&group.labels, limit.subject.labels());
+            let own = &group.labels;
+            let labels = limit.subject.labels();
             let is_same = own.len() == labels.len() && own.iter().all(|label| labels.contains(label));
             let is_nested = || self.are_inside(own, labels, 0.0) || self.are_inside(labels, own, 0.0);
             let is_equal = is_near(limit.supply.amount(), count.into(), thresholds::CHANGE_RATIO_MIN.get());
@@ -160,7 +162,9 @@ impl Finder<'_> {
 
     /// Whether the spans `inner` lie inside the spans `outer`, and take at least `ratio_min` of their time.
     fn are_inside(&self, inner: &[Label], outer: &[Label], ratio_min: f64) -> bool {
-        let (mut inner_ns, mut inside_ns, mut outer_ns) = (0.0, 0.0, 0.0);
+        let mut inner_ns = 0.0;
+        let mut inside_ns = 0.0;
+        let mut outer_ns = 0.0;
         let lengths_ns = self.requests.lengths_ns();
         for (index, node) in self.requests.indexed() {
             let length_ns = lengths_ns[index as usize] as f64;

@@ -70,7 +70,8 @@ impl Groups {
         let start =
             |&node: &u32| Some((requests.request_of(node).recording?, requests.node(node).start_ns, node));
         let starts = nodes.iter().map(|own| sorted(own.iter().filter_map(start))).collect();
-        let (is_explained, echoes) = (vec![false; nodes.len()], vec![Vec::new(); nodes.len()]);
+        let is_explained = vec![false; nodes.len()];
+        let echoes = vec![Vec::new(); nodes.len()];
         Groups { nodes, starts, ranked, queued, is_explained, echoes }
     }
 
@@ -79,7 +80,8 @@ impl Groups {
     pub(super) fn candidates(&self) -> Vec<Group> {
         let mut sets: Vec<Vec<Label>> =
             self.ranked.iter().take(NAME_COUNT_MAX).map(|(label, _)| vec![*label]).collect();
-        let (models, tools) = (self.labels(RowKind::Model), self.labels(RowKind::Tool));
+        let models = self.labels(RowKind::Model);
+        let tools = self.labels(RowKind::Tool);
         let main = &tools[..tools.len().min(COMBINED_COUNT_MAX)];
         // A scenario has one provider, so only all models can share a limit.
         sets.push(models.clone());
@@ -116,7 +118,8 @@ impl Groups {
     pub(super) fn group(&self, labels: Vec<Label>) -> Group {
         let models = self.labels(RowKind::Model);
         let are_among = |all: &[Label]| labels.iter().all(|label| all.contains(label));
-        let (is_of_models, is_queued) = (are_among(&models), are_among(&self.queued));
+        let is_of_models = are_among(&models);
+        let is_queued = are_among(&self.queued);
         Group { is_of_models, is_of_all_models: labels == models, is_queued, labels }
     }
 

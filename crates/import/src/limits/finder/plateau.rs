@@ -207,7 +207,8 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
 /// The holds of the nodes, sorted by lane and start.
 pub(super) fn holds(requests: &Requests, nodes: &[u32], shape: Shape) -> Vec<Hold> {
     let hold = |index: &u32| {
-        let (node, is_leaf) = (requests.node(*index), requests.is_leaf(*index));
+        let node = requests.node(*index);
+        let is_leaf = requests.is_leaf(*index);
         let lane = if shape == Shape::PerHost { node.host } else { 0 };
         let (from_ns, until_ns, waiting) = match shape {
             Shape::PerHost | Shape::Whole => (node.start_ns, node.end_ns, *index),
@@ -240,7 +241,8 @@ pub(super) fn lane_count(holds: &[Hold]) -> u32 {
         // A busy instance that has got no requests for the lesser part of its life is draining, and its successor may already run.
         let mut seen = BTreeSet::new();
         let firsts: Vec<&Hold> = lane.iter().filter(|hold| seen.insert(hold.request)).collect();
-        let (from_ns, until_ns) = (lane[0].from_ns, lane[lane.len() - 1].until_ns);
+        let from_ns = lane[0].from_ns;
+        let until_ns = lane[lane.len() - 1].until_ns;
         let last_ns = firsts[firsts.len() - 1].until_ns;
         let drains =
             firsts.len() >= thresholds::SPAN_COUNT_MIN.count() && until_ns - last_ns < last_ns - from_ns;
@@ -279,7 +281,8 @@ impl Plateau {
 
     /// Whether most starts below the plateau follow an end too, as those of clients without a think time do.
     fn is_followed_below(&self, holds: &[Hold]) -> bool {
-        let (occupancy, ends) = (occupancy(holds, 0), Ends::new(holds));
+        let occupancy = occupancy(holds, 0);
+        let ends = Ends::new(holds);
         let below =
             || holds.iter().filter(|hold| !is_high(occupancy.at(hold.from_ns), self.units * self.lane_count));
         let count = below().filter(|hold| ends.precede(hold, self.window)).count();
@@ -290,7 +293,8 @@ impl Plateau {
     fn handovers<'h>(&self, holds: &'h [Hold]) -> impl Iterator<Item = (&'h Hold, bool)> {
         let Plateau { units, window, .. } = *self;
         lanes(holds).flat_map(move |lane| {
-            let (occupancy, ends) = (occupancy(lane, window.before_ns), Ends::new(lane));
+            let occupancy = occupancy(lane, window.before_ns);
+            let ends = Ends::new(lane);
             let is_handover = move |hold: &Hold| {
                 is_high(occupancy.at(hold.from_ns + window.after_ns), units) && ends.precede(hold, window)
             };
@@ -327,7 +331,10 @@ impl Level {
     /// Returns the plateau if handovers are more frequent than chance allows.
     fn test(&self, holds: &[Hold], window: Window, mean_ns: f64, tick_ns: i64) -> Option<Plateau> {
         let width_ns = window.after_ns + window.before_ns + tick_ns;
-        let (mut count, mut handover_count, mut mirrored_count, mut expected) = (0_usize, 0, 0, 0.0);
+        let mut count = 0_usize;
+        let mut handover_count = 0;
+        let mut mirrored_count = 0;
+        let mut expected = 0.0;
         for (lane, occupancy) in lanes(holds).zip(&self.lanes) {
             let ends = Ends::new(lane);
             let ends_per_ns = (lane.len() as f64 / 1e9 / occupancy.seconds_from(0))
@@ -340,8 +347,8 @@ impl Level {
                 expected -= libm::expm1(-ends_per_ns * width_ns as f64);
             }
         }
-        let (ratio, chance) =
-            (handover_count as f64 / count as f64, expected.max(mirrored_count as f64) / count as f64);
+        let ratio = handover_count as f64 / count as f64;
+        let chance = expected.max(mirrored_count as f64) / count as f64;
         let score = count as f64 * divergence(ratio, chance);
         let plateau =
             Plateau { units: self.units, lane_count: lane_count(holds), score, handover_count, window };

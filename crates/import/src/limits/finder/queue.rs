@@ -156,7 +156,8 @@ impl Calls {
     /// Returns the server with at most `slots_max` slots that explains the durations, if there is one.
     pub(super) fn find_server(&self, may_batch: bool, slots_max: u32) -> Option<Finding<Server>> {
         let peak = self.occupancy.peak();
-        let (mut too_few, mut fewest) = (0, peak);
+        let mut too_few = 0;
+        let mut fewest = peak;
         while too_few + 1 < fewest {
             let middle = u32::midpoint(too_few, fewest);
             *(if self.is_feasible(middle) { &mut fewest } else { &mut too_few }) = middle;
@@ -178,7 +179,8 @@ impl Calls {
     fn best_slots(&self, counts: std::ops::Range<u32>, slowdown: f64) -> Option<(Server, f64)> {
         let mut best: Option<(Server, f64)> = None;
         for slots in counts {
-            let (server, score) = (Server { slots, slowdown }, self.score(Server { slots, slowdown }));
+            let server = Server { slots, slowdown };
+            let score = self.score(Server { slots, slowdown });
             match best {
                 Some((known, _)) if slots > known.slots + WORSE_COUNT_MAX => break,
                 Some((_, highest)) if highest >= score => (),
@@ -191,7 +193,8 @@ impl Calls {
     /// The server with `slots` and the most likely slowdown, which is 0 unless it is significant, and its score.
     pub(super) fn with_best_slowdown(&self, slots: u32) -> (Server, f64) {
         let scored = |slowdown: f64| (Server { slots, slowdown }, self.score(Server { slots, slowdown }));
-        let (plain, others) = (scored(0.0), f64::from(slots.min(self.occupancy.peak()).max(2) - 1));
+        let plain = scored(0.0);
+        let others = f64::from(slots.min(self.occupancy.peak()).max(2) - 1);
         let coarse = highest(SLOWDOWN_FACTORS.map(|factor| scored((factor - 1.0) / others)), |one| one.1);
         let refined = |(coarse, _): (Server, f64)| {
             let slowdowns = (-6..=6).map(|step| (coarse.slowdown * (1.0 + 0.05 * f64::from(step))).min(1.0));
@@ -284,12 +287,15 @@ impl Calls {
 fn without_level(mut logs: Vec<f64>) -> Vec<f64> {
     let finite = || logs.iter().filter(|log| log.is_finite());
     let mean = finite().sum::<f64>() / finite().count().max(1) as f64;
-    let (mut level, mut product, mut square) = (0.0, 0.0, f64::MIN_POSITIVE);
+    let mut level = 0.0;
+    let mut product = 0.0;
+    let mut square = f64::MIN_POSITIVE;
     let mut levels = Vec::with_capacity(logs.len());
     for log in &logs {
         levels.push(level);
         if log.is_finite() {
-            (product, square) = (product + level * (log - mean), square + level * level);
+            product = product + level * (log - mean);
+            square = square + level * level;
             level += LEVEL_WEIGHT * (log - mean - level);
         }
     }

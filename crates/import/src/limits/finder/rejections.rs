@@ -28,7 +28,8 @@ impl Finder<'_> {
             let (attempts, quick_ns) = Attempts::collect(self.requests, nodes, group.is_of_models)?;
             let supply = attempts.slots().map(|slots| (Supply::Slots(slots), 0.0));
             let quota = || attempts.quota(group.labels.len() == 1).filter(|_| group.is_of_models);
-            let ((supply, spread), count) = (supply.or_else(quota)?, attempts.rejected_ns.len());
+            let (supply, spread) = supply.or_else(quota)?;
+            let count = attempts.rejected_ns.len();
             let score = count as f64 / (spread + thresholds::QUOTA_SPREAD_MAX.get() / 10.0);
             Some(Finding { supply, score, count, detail: quick_ns })
         });
@@ -124,7 +125,8 @@ impl<'a> Attempts<'a> {
         let charges: Sample = self.accepted.iter().map(|call| charge(call)).collect();
         let chance_cv = ((1.0 + charges.cv() * charges.cv()) * charges.mean_s() / totals.mean_s()).sqrt();
         let fit = |per_minute: Sample| {
-            let (median, close_ratio) = (per_minute.quantile(0.5), thresholds::QUOTA_CLOSE_RATIO.get());
+            let median = per_minute.quantile(0.5);
+            let close_ratio = thresholds::QUOTA_CLOSE_RATIO.get();
             let errors = per_minute.values().iter().map(|amount| (amount / median - 1.0).abs());
             let spread = quantile_of(errors, close_ratio);
             let chance = libm::erf(spread / chance_cv / std::f64::consts::SQRT_2);
@@ -137,7 +139,9 @@ impl<'a> Attempts<'a> {
 
     /// Disjoint periods from one rejection to another about `length_s` later.
     fn windows(&self, length_s: f64) -> Vec<(i64, i64)> {
-        let (length_ns, mut windows, mut first) = ((length_s * 1e9) as i64, Vec::new(), 0);
+        let length_ns = (length_s * 1e9) as i64;
+        let mut windows = Vec::new();
+        let mut first = 0;
         while let Some(from_ns) = self.rejected_ns.get(first) {
             let next = self.rejected_ns.partition_point(|at_ns| *at_ns < from_ns + length_ns);
             let error_ns = |last: &usize| (self.rejected_ns[*last] - from_ns - length_ns).abs();

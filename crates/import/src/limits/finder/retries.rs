@@ -38,8 +38,8 @@ pub(super) fn remove(requests: &mut Requests, limits: &mut [Limit]) {
         if call.outcome != Outcome::Rejected || call.kind != RowKind::Model {
             continue;
         }
-        let (count, own) =
-            (attempts.remove(&index).unwrap_or(0) + 1, observed.entry(call.label).or_default());
+        let count = attempts.remove(&index).unwrap_or(0) + 1;
+        let own = observed.entry(call.label).or_default();
         own.attempt_count_max = own.attempt_count_max.max(count);
         match remove_attempt(requests, index) {
             Some(next) if requests.node(next).label == call.label => {
@@ -66,7 +66,8 @@ pub(super) fn remove(requests: &mut Requests, limits: &mut [Limit]) {
 /// Removes a rejected call, and the gaps until the model call that follows it. Returns that call.
 fn remove_attempt(requests: &mut Requests, index: u32) -> Option<u32> {
     let call = requests.node_mut(index);
-    (call.kind, call.own_ns) = (RowKind::Span, 0);
+    call.kind = RowKind::Span;
+    call.own_ns = 0;
     // Each attempt may have its own wrappers.
     let is_wrapper = |above: &u32| {
         requests.node(*above).subtree_end == index + 1 && requests.node(*above).kind == RowKind::Span
@@ -124,7 +125,8 @@ fn offer_first(requests: &mut Requests, calls: &[u32], asked: Label, model: Labe
     for index in calls {
         let call = requests.node_mut(*index);
         call.own_ns = (call.own_ns as f64 * own.seconds(terms(call)) / token_fit.seconds(terms(call))) as i64;
-        (call.label, call.cost) = (asked, 0.0);
+        call.label = asked;
+        call.cost = 0.0;
     }
     Fallback { model, token_fit, cv: ratios.cv() }
 }

@@ -10,7 +10,8 @@ use crate::requests::load_tests::{Point, Points};
 pub(crate) fn find(points: &Points<'_>) -> (Limits, Option<f64>) {
     let mut caveats = Vec::new();
     let (limit, service_s) = by_queueing(points).or_else(|| by_rejections(points, &mut caveats)).unzip();
-    let (light_s, heavy_s) = (points.light.load.answers.mean_s, points.heavy.load.answers.mean_s);
+    let light_s = points.light.load.answers.mean_s;
+    let heavy_s = points.heavy.load.answers.mean_s;
     if limit.is_none() && heavy_s > thresholds::SLOWER_FACTOR.get() * points.light.mean_s_max() {
         let what = format!(
             "responses took {:.0} % longer at the highest load, but the server was not saturated, so its capacity is unknown",
@@ -39,7 +40,8 @@ fn of_server(slots: u32, count: u64, evidence: Evidence) -> Limit {
 
 /// Finds the limit of a server whose response time has grown because its throughput could not.
 fn by_queueing(points: &Points<'_>) -> Option<(Limit, f64)> {
-    let (light_s, heavy_s) = (points.light.mean_s_max(), points.heavy.load.answers.mean_s);
+    let light_s = points.light.mean_s_max();
+    let heavy_s = points.heavy.load.answers.mean_s;
     let is_throttled = if points.open.is_some() {
         heavy_s > thresholds::SLOWER_FACTOR.get() * light_s && points.heavy.has_fallen_behind(light_s)
     } else {
@@ -82,7 +84,8 @@ fn by_queueing(points: &Points<'_>) -> Option<(Limit, f64)> {
 /// The mean number of requests in service is a lower bound, which evenly spaced arrivals reach. Random arrivals are
 /// also rejected while some slots are idle on average, so Erlang's loss formula gives an upper bound.
 fn by_rejections(points: &Points<'_>, caveats: &mut Vec<Caveat>) -> Option<(Limit, f64)> {
-    let (heavy, service_s) = (points.heavy.load, points.light.load.answers.mean_s);
+    let heavy = points.heavy.load;
+    let service_s = points.light.load.answers.mean_s;
     let ratio = rejected_ratio(points.heavy, points);
     if ratio < FAILURE_RATIO_MIN {
         return None;
@@ -98,7 +101,8 @@ fn by_rejections(points: &Points<'_>, caveats: &mut Vec<Caveat>) -> Option<(Limi
         ((0.97 * in_service).ceil().max(observed.unwrap_or(0.0)) as u32).clamp(1, slot_count_max);
     let fits = |point: &Point<'_>| {
         let loss = losses(offered(*point)).nth(slot_count as usize).unwrap_or(0.0);
-        let (rejected, count) = (rejected_ratio(*point, points), point.load.request_count() as f64);
+        let rejected = rejected_ratio(*point, points);
+        let count = point.load.request_count() as f64;
         rejected <= 2.0 * loss + 0.02 + 2.0 / count && 1.0 - rejected >= 0.8 * (1.0 - loss)
     };
     if !points.all.iter().all(fits) {
@@ -134,7 +138,9 @@ fn losses(offered: f64) -> impl Iterator<Item = f64> {
 /// The fraction of the requests that the server has rejected. Without a status, a rejection is a fast failure that the
 /// load has caused.
 fn rejected_ratio(point: Point<'_>, points: &Points<'_>) -> f64 {
-    let (load, light, heavy) = (point.load, points.light, points.heavy);
+    let load = point.load;
+    let light = points.light;
+    let heavy = points.heavy;
     // A light load that reaches the throughput of the heavy one is at the limit too.
     let is_at_limit =
         is_near(load.answers.rate_hz, heavy.load.answers.rate_hz, 0.2) && is_failing_under_load(heavy, light);
@@ -147,7 +153,8 @@ fn rejected_ratio(point: Point<'_>, points: &Points<'_>) -> f64 {
 
 /// Whether significantly more requests have failed than at the light load.
 fn is_failing_under_load(point: Point<'_>, light: Point<'_>) -> bool {
-    let (ratio, light_ratio) = (point.load.failure_ratio(), light.load.failure_ratio());
+    let ratio = point.load.failure_ratio();
+    let light_ratio = light.load.failure_ratio();
     let error = (ratio * (1.0 - ratio) / light.load.request_count() as f64).sqrt();
     ratio > light_ratio + 2.0 * error
         && point.load.pressure() > thresholds::SLOWER_FACTOR.get() * light.load.pressure()

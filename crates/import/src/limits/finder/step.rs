@@ -40,8 +40,11 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     let mut by_level: BTreeMap<u32, [f64; 3]> = BTreeMap::new();
     for (call, level) in scored() {
         let ratio = call.seconds() / call.expected_s(&token_fits);
-        let (log, [count, sum, squares]) = (libm::log(ratio.max(1e-3)), by_level.entry(level).or_default());
-        (*count, *sum, *squares) = (*count + 1.0, *sum + log, *squares + log * log);
+        let log = libm::log(ratio.max(1e-3));
+        let [count, sum, squares] = by_level.entry(level).or_default();
+        *count = *count + 1.0;
+        *sum = *sum + log;
+        *squares = *squares + log * log;
     }
     // From here on, each level has the sums of the levels up to it.
     let mut total = [0.0; 3];
@@ -52,7 +55,8 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     let below = |level: u32| by_level.range(..level).next_back().map_or([0.0; 3], |(_, sums)| *sums);
     // The mean of some levels, with the half-width of its 95 % interval.
     let mean = |levels: std::ops::Range<u32>| {
-        let (from, until) = (below(levels.start), below(levels.end));
+        let from = below(levels.start);
+        let until = below(levels.end);
         let [count, sum, squares]: [f64; 3] = std::array::from_fn(|index| until[index] - from[index]);
         let variance = (squares - sum * sum / count).max(0.0) / (count - 1.0);
         (count >= thresholds::STEP_CALL_COUNT_MIN.get())
@@ -63,8 +67,10 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
         // A trend can be distinguished from a jump only if there are lower levels.
         let near = slots.checked_sub(width).filter(|near| *near > 0)?;
         let count = (total[0] - below(*slots)[0]) as usize;
-        let (above, below) = (mean(*slots..slots + width)?, mean(near..*slots)?);
-        let (jump, trend) = (above.0 - below.0, below.0 - mean(0..near).map_or(below.0, |far| far.0));
+        let above = mean(*slots..slots + width)?;
+        let below = mean(near..*slots)?;
+        let jump = above.0 - below.0;
+        let trend = below.0 - mean(0..near).map_or(below.0, |far| far.0);
         let score = jump / libm::hypot(above.1, below.1);
         let finding = Finding { supply: Supply::Slots(*slots), score, count, detail: *slots };
         (score >= thresholds::STEP_HALF_WIDTHS_MIN.get()
@@ -78,14 +84,16 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
 /// Shortens the calls that found all slots taken, so that on average they take as long as the others. Returns
 /// `false`, and changes nothing, if they were not longer, or if the slots could not have served them.
 pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) -> bool {
-    let (calls, levels) = (Calls::collect(requests, nodes), levels(requests, nodes));
+    let calls = Calls::collect(requests, nodes);
+    let levels = levels(requests, nodes);
     let done = (0..nodes.len()).filter(|index| requests.node(nodes[*index]).outcome == Outcome::Done);
     let (mut waited, free): (Vec<usize>, Vec<usize>) = done.partition(|index| levels[*index] >= slots);
     let token_fits = token_fits(free.iter().map(|index| (&calls.list[*index], calls.list[*index].seconds())));
     waited.retain(|index| token_fits.contains_key(&calls.list[*index].label));
     let expected_s: f64 = waited.iter().map(|index| calls.list[*index].expected_s(&token_fits)).sum();
     let factor = (expected_s / waited.iter().map(|index| calls.list[*index].seconds()).sum::<f64>()).min(1.0);
-    let (work_s, margin) = (factor * calls.occupancy.total_s(), 1.0 + thresholds::STEP_RATIO_MIN.get());
+    let work_s = factor * calls.occupancy.total_s();
+    let margin = 1.0 + thresholds::STEP_RATIO_MIN.get();
     if factor * margin > 1.0 || work_s > margin * f64::from(slots) * calls.occupancy.seconds_from(0) {
         return false;
     }

@@ -53,7 +53,8 @@ impl Service {
         spans.sort_by_key(|span| (span.0, span.1, span.2));
         let high = HIGH_RATIO * f64::from(spans.get(spans.len() * 19 / 20)?.0);
         let starts_ns = || spans.iter().filter(|span| f64::from(span.0) >= high).map(|span| span.1);
-        let (from_ns, until_ns) = (starts_ns().min()?, starts_ns().max()?);
+        let from_ns = starts_ns().min()?;
+        let until_ns = starts_ns().max()?;
         let count = spans.iter().filter(|span| (from_ns..until_ns).contains(&span.2)).count();
         let open_ns: i64 = spans.iter().map(|span| (span.2.min(until_ns) - span.1.max(from_ns)).max(0)).sum();
         let length_ns = (until_ns - from_ns) as f64;

@@ -24,7 +24,8 @@ pub(super) fn before_ns(requests: &Requests, node: u32) -> i64 {
 pub(super) fn shorten(requests: &mut Requests, node: u32, excess_ns: i64) {
     let longest = requests.entry(node).max_by_key(|node| requests.node(*node).gap_ns).unwrap_or(node);
     let longest = requests.node_mut(longest);
-    (longest.gap_ns, longest.may_wait) = ((longest.gap_ns - excess_ns.max(0)).max(0), true);
+    longest.gap_ns = (longest.gap_ns - excess_ns.max(0)).max(0);
+    longest.may_wait = true;
 }
 
 /// Moves time from the gap before each of `nodes` into it, because a unit is not free during that time.
@@ -146,9 +147,11 @@ fn service_ratio(present: f64, slots: u32, cv: f64) -> f64 {
     if f64::from(slots) > 4.0 * present + 20.0 {
         return 1.0;
     }
-    let (mut low, mut high) = (0.0, present.min(slots.into()));
+    let mut low = 0.0;
+    let mut high = present.min(slots.into());
     for _ in 0..30 {
-        let (busy, count) = (f64::midpoint(low, high), f64::from(slots));
+        let busy = f64::midpoint(low, high);
+        let count = f64::from(slots);
         let loss = (1..=slots).fold(1.0, |loss, slot| busy * loss / (f64::from(slot) + busy * loss));
         let waits_ratio = loss / (1.0 - busy / count * (1.0 - loss));
         let waiting = waits_ratio * busy / (count - busy) * f64::midpoint(1.0, cv * cv);

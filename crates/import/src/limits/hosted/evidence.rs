@@ -36,12 +36,13 @@ impl Evidence {
             let GeneratedCall { first_token_s, latency_s, .. } = calls[index];
             Some(MeasuredCall { index, first_token_s, latency_s: latency_s? })
         };
-        let (arrivals, timed) =
-            (calls.iter().map(arrival).collect(), measured.clone().filter_map(times).collect());
+        let arrivals = calls.iter().map(arrival).collect();
+        let timed = measured.clone().filter_map(times).collect();
         self.experiments.push(Experiment { arrivals, calls: timed, ..Experiment::default() });
         let decoding =
             |call: &GeneratedCall| Some(call.start_s + call.first_token_s?..call.start_s + call.latency_s?);
-        let (mut counts, mut tokens) = (Sample::default(), Sample::default());
+        let mut counts = Sample::default();
+        let mut tokens = Sample::default();
         for at_s in calls[measured].iter().filter_map(|call| Some(decoding(call)?.start)) {
             let contexts = calls.iter().filter_map(|call| {
                 let Range { start, end } = decoding(call).filter(|period| period.contains(&at_s))?;
@@ -60,7 +61,8 @@ impl Evidence {
 
     /// Adds a test of which only the means are known.
     pub(crate) fn add_summary(&mut self, test: &LoadTest, generation: &Generation) {
-        let (answers, lengths) = (&test.whole.answers, generation.lengths);
+        let answers = &test.whole.answers;
+        let lengths = generation.lengths;
         // Users who pause are replayed at the rate that they have reached.
         let is_paced = test.pacing != Pacing::Unclear && !test.is_back_to_back();
         let rate_hz = is_paced.then_some(test.offered_hz.max(test.whole.request_hz));
@@ -76,7 +78,8 @@ impl Evidence {
         };
         let arrivals: Vec<Arrival> =
             (0..answers.count.min(needed).min(STAGE_CALL_COUNT_MAX)).map(next).collect();
-        let (latency_s, first_token_s) = (answers.mean_s, generation.first_token_s.min(answers.mean_s));
+        let latency_s = answers.mean_s;
+        let first_token_s = generation.first_token_s.min(answers.mean_s);
         let summary =
             Summary { latency_s: Some(latency_s), first_token_s: Some(first_token_s), ..Summary::default() };
         let stages = vec![Stage { calls: 0..arrivals.len(), summary, weight: 1.0 }];

@@ -126,10 +126,12 @@ fn level((test, generation): Test<'_>) -> f64 {
 
 /// Fits closed loops of uncached calls with the same lengths, unless calls have waited for a slot or for memory.
 fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
-    let (lengths, replica_count) = (tests[0].1.lengths, f64::from(known.replica_count.unwrap_or(1)));
+    let lengths = tests[0].1.lengths;
+    let replica_count = f64::from(known.replica_count.unwrap_or(1));
     let point = |test: &Test<'_>| {
-        let (own, first_token_s, latency_s) =
-            (test.1.lengths, test.1.first_token_s, test.0.whole.answers.mean_s);
+        let own = test.1.lengths;
+        let first_token_s = test.1.first_token_s;
+        let latency_s = test.0.whole.answers.mean_s;
         let is_alike = is_near(own.input, lengths.input, 0.1) && is_near(own.output, lengths.output, 0.1);
         let concurrency = level(*test) / replica_count;
         (test.0.is_back_to_back() && is_alike && own.cached == 0.0 && concurrency >= 1.0)

@@ -33,7 +33,8 @@ pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> O
         let lengths =
             Lengths::new(Some(node.new_tokens() + cached), Some(cached), Some(node.tokens.output.into()));
         let Some((recording, lengths)) = requests.request_of(index).recording.zip(lengths) else { continue };
-        let (start_s, latency_s) = (node.start_ns as f64 / 1e9, Some(node.recorded_s()));
+        let start_s = node.start_ns as f64 / 1e9;
+        let latency_s = Some(node.recorded_s());
         let call = GeneratedCall { start_s, lengths, first_token_s: None, latency_s };
         recordings[usize::from(recording)].push(call);
     }
@@ -49,13 +50,16 @@ pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> O
     }
     let level = levels(&recordings[0], 0.5).quantile(0.9);
     (level >= LEVEL_MIN).then_some(())?;
-    let (fit, calls) = (evidence.fit(known)?, recordings.concat());
+    let fit = evidence.fit(known)?;
+    let calls = recordings.concat();
     let points = || nodes().map(|(_, node)| (terms(node), node.recorded_ns().max(1) as f64 / 1e9));
     let token_fit = TokenFit::fit(points());
     let errors = points().map(|(terms, seconds)| libm::log(token_fit.seconds(terms) / seconds));
     let plain_error_ratio = (errors.map(|error| error * error).sum::<f64>() / points().count() as f64).sqrt();
     let mean = |tokens: fn(&Lengths) -> f64| mean_of(calls.iter().map(|call| tokens(&call.lengths)));
-    let (input, cached, output) = (mean(|one| one.input), mean(|one| one.cached), mean(|one| one.output));
+    let input = mean(|one| one.input);
+    let cached = mean(|one| one.cached);
+    let output = mean(|one| one.output);
     (fit.error_ratio <= ERROR_RATIO_MAX.min(RELATIVE_ERROR_MAX * plain_error_ratio)).then(|| FittedServer {
         name: requests.labels.text(label).to_owned(),
         fit,

@@ -20,7 +20,9 @@ impl Tool {
     /// A shell command that runs a test of uncached calls at each of the `concurrencies`. Each has a seed of its own,
     /// because a server would have cached the prompts of an earlier one.
     pub(crate) fn command(self, concurrencies: &str, input_tokens: f64, output_tokens: f64) -> String {
-        let (input, output, count) = (input_tokens.round(), output_tokens.round(), "$((20 + 8 * n))");
+        let input = input_tokens.round();
+        let output = output_tokens.round();
+        let count = "$((20 + 8 * n))";
         let run = match self {
             Tool::Vllm => format!(
                 "vllm bench serve --base-url URL --model MODEL --dataset-name random --random-input-len {input} \
@@ -45,14 +47,16 @@ impl Tool {
 impl FittedServer {
     /// The first lines of the report: the quality of the fit, and what it leaves unknown.
     pub(crate) fn headline(&self) -> String {
-        let (name, error_pct) = (&self.name, 100.0 * self.fit.error_ratio);
+        let name = &self.name;
+        let error_pct = 100.0 * self.fit.error_ratio;
         let mut text = format!(
             "Fitted the self-hosted model `{name}` to {} calls, with up to {} at once per replica. It typically misses \
              their times by {error_pct:.1} %.\n",
             self.call_count,
             self.measured_calls()
         );
-        let (Lengths { input, output, .. }, longest) = (self.lengths, self.input_tokens_max);
+        let Lengths { input, output, .. } = self.lengths;
+        let longest = self.input_tokens_max;
         if !self.fit.determines_prefill {
             let command = self.tool.command("1 4 16", input.max(PROMPT_TOKENS_MIN), output.max(100.0));
             text += &format!(

@@ -79,7 +79,8 @@ fn summary(document: &Value) -> LoadTest {
     let phase = items(document, &["input_config.phases"]).iter().find(|phase| phase["kind"] == "profiling");
     let load = phase.or_else(|| field(document, &["input_config.loadgen"]));
     let setting = |names: &[&str]| number(load?, names).filter(|value| *value > 0.0);
-    let (rate_hz, users) = (setting(&["rate", "request_rate"]), setting(&["concurrency"]));
+    let rate_hz = setting(&["rate", "request_rate"]);
+    let users = setting(&["concurrency"]);
     let seconds = |name: &str| Some(number(document, &[&format!("request_latency.{name}")])? / 1e3);
     let times =
         Times { mean_s: seconds("avg").unwrap_or(0.0), quantiles_s: usual_quantiles("p50", &seconds) };
@@ -94,7 +95,8 @@ fn summary(document: &Value) -> LoadTest {
         let outcome = Outcome::from_http(&text(error, &["error_details.code"])?, Some(false));
         number(error, &["count"]).filter(|_| outcome == Outcome::Rejected)
     });
-    (whole.rejected_count, whole.failure_s) = (rejected.sum::<f64>() as u64, 0.0);
+    whole.rejected_count = rejected.sum::<f64>() as u64;
+    whole.failure_s = 0.0;
     let lengths = lengths(mean, number(document, &PREFIXES));
     let first_token_s = mean("time_to_first_token").map(|ms| ms / 1e3);
     let pacing = match (rate_hz, users) {

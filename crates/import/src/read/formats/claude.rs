@@ -89,7 +89,8 @@ impl Claude {
     fn chain_of(&mut self, line: &Value) -> u64 {
         let is_prompt =
             line["type"] == "user" && parts(line).iter().all(|part| part.get("tool_use_id").is_none());
-        let (own, known) = (id(line, &["uuid"]), self.chains.get(&id(line, &["parentUuid"])).copied());
+        let own = id(line, &["uuid"]);
+        let known = self.chains.get(&id(line, &["parentUuid"])).copied();
         self.latest_chain = known.unwrap_or(if is_prompt { own } else { self.latest_chain });
         self.chains.extend((own != 0).then_some((own, self.latest_chain)));
         self.latest_chain
@@ -114,7 +115,8 @@ impl Claude {
 
 /// One response is several lines with the same ID. The results of its first tools may come between them.
 fn on_response(line: &Value, ns: i64, transcript: &mut Transcript, record: &mut Record) {
-    let (model, is_error) = (text(line, &["message.model"]), is_true(line, &["isApiErrorMessage"]));
+    let model = text(line, &["message.model"]);
+    let is_error = is_true(line, &["isApiErrorMessage"]);
     if model.as_deref() == Some("<synthetic>") && !is_error {
         return record.skip(LeftOut::Aside);
     }

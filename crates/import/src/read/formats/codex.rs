@@ -76,7 +76,8 @@ impl Parser for Codex {
                 self.transcript.tool_result(ns, &text_of("item.id"), Some(&text_of("item.agent_thread_id")));
             }
             ("event_msg", "task_complete" | "turn_aborted") => {
-                (self.is_in_task, self.response) = (false, self.response + 1);
+                self.is_in_task = false;
+                self.response = self.response + 1;
                 let Some(error) = field(payload, &["error"]) else { return record.skip(LeftOut::Aside) };
                 if let Some(call) = self.answer(ns, record) {
                     call.set(Field::Error, Some(error.to_string()));

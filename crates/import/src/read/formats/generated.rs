@@ -39,7 +39,8 @@ impl Calls {
 
     /// Adds a request by its start and its duration, without its tokens, as a failure is.
     pub(super) fn tally(&mut self, outcome: Outcome, times_s: [Option<f64>; 2], record: &mut Record) {
-        let (start_s, seconds) = (times_s[0], times_s[1].unwrap_or(0.0).max(0.0));
+        let start_s = times_s[0];
+        let seconds = times_s[1].unwrap_or(0.0).max(0.0);
         match start_s {
             _ if self.list.len() == CALL_COUNT_MAX && outcome != Outcome::Done => (),
             Some(start_s) => {
@@ -60,7 +61,8 @@ impl Calls {
         }
         let mut test = self.timeline.into_test(Pacing::Unclear);
         if !is_timed {
-            (test.requests, test.whole.level_at_rejection) = (Vec::new(), None);
+            test.requests = Vec::new();
+            test.whole.level_at_rejection = None;
         }
         LoadTest { stages: Vec::new(), generation: Generation::from_calls(tool, self.list), ..test }
     }

@@ -58,8 +58,8 @@ fn read_table(rows: &mut Rows<'_>, _options: &ReadOptions, record: &mut Record) 
             headings.iter().zip(names).all(|(row, name)| row[*index].trim().eq_ignore_ascii_case(name))
         })
     };
-    let (strategy, columns) =
-        (position(["Benchmark", "Strategy", ""]), COLUMNS.map(|(names, field)| (position(names), field)));
+    let strategy = position(["Benchmark", "Strategy", ""]);
+    let columns = COLUMNS.map(|(names, field)| (position(names), field));
     while rows.advance(record)? {
         record.read_count += 1;
         let value = |(index, field): &(Option<usize>, &str)| {
@@ -101,7 +101,8 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
         mean_s: latency_s("mean").unwrap_or(0.0),
         quantiles_s: usual_quantiles("median", &latency_s),
     };
-    let (answer_count, failed_count) = (total("successful"), total("errored"));
+    let answer_count = total("successful");
+    let failed_count = total("errored");
     // A time limit cuts off the requests in progress, and the reported rate omits them.
     let by_users = users.filter(|_| total("incomplete") > 0).map(|users| users / times.mean_s);
     let answer_hz = by_users.or_else(|| metric("requests_per_second", "mean")).unwrap_or(0.0);
@@ -111,7 +112,8 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
     let requests = |status: &str| items(benchmark, &[&format!("requests.{status}")]);
     let errors = requests("errored").iter().filter_map(|one| text(one, &["info.error", "error"]));
     let rejected = errors.filter(|error| Outcome::from_error(error) == Outcome::Rejected);
-    (whole.rejected_count, whole.failure_s) = (rejected.count() as u64, 0.0);
+    whole.rejected_count = rejected.count() as u64;
+    whole.failure_s = 0.0;
     let cached: Vec<f64> =
         requests("successful").iter().filter_map(|one| number(one, &["cached_tokens"])).collect();
     let cached =

@@ -24,7 +24,8 @@ fn read(document: &Value, _: &ReadOptions, record: &mut Record) {
 
 fn add(span: &Value, trace: &Value, record: &mut Record) {
     let process = field(span, &["process"]).or_else(|| trace["processes"].get(&*text(span, &["processID"])?));
-    let (process, tags) = (process.unwrap_or(&Value::Null), Attributes::read(field(span, &["tags"])));
+    let process = process.unwrap_or(&Value::Null);
+    let tags = Attributes::read(field(span, &["tags"]));
     let scope = tags.text(&["otel.scope.name", "otel.library.name"]).unwrap_or_default();
     let resource = Attributes::read(field(process, &["tags"]));
     let origin = Origin::from_resource(&resource, &string(process, "serviceName"), &scope, record);

@@ -72,7 +72,8 @@ fn reject_json(_: &Value, _: &ReadOptions, record: &mut Record) {
 
 fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), TableDefect> {
     let mut results = Results { clock: options.clock.clone(), ..Results::default() };
-    let (names, has_header) = (rows.table.names(), !is_sample(rows.table.names()));
+    let names = rows.table.names();
+    let has_header = !is_sample(rows.table.names());
     let indices = FIELDS.map(|(name, position, _)| if has_header { rows.column(name) } else { position });
     if !has_header {
         let sample = indices.map(|index| names.get(index).map_or("", String::as_str));
@@ -88,7 +89,8 @@ fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -
 /// Reads results in XML. JMeter writes each tag on one line, and escapes `<`, `>` and `"` elsewhere.
 /// The escapes stay, because labels and thread names are only compared with each other.
 fn read_xml(lines: &mut Lines<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), LineError> {
-    let (mut results, mut depth) = (Results { clock: options.clock.clone(), ..Results::default() }, 0_u32);
+    let mut results = Results { clock: options.clock.clone(), ..Results::default() };
+    let mut depth = 0_u32;
     while record.refusal.is_none() && lines.advance()? {
         for (tag, _) in lines.text().split('<').skip(1).filter_map(|rest| rest.split_once('>')) {
             match tag.split(' ').next() {
@@ -180,8 +182,8 @@ impl Results {
     }
 
     fn end_test(&mut self, record: &mut Record) {
-        let (requests, transactions) =
-            (std::mem::take(&mut self.requests), std::mem::take(&mut self.transactions));
+        let requests = std::mem::take(&mut self.requests);
+        let transactions = std::mem::take(&mut self.transactions);
         if requests.period_ns.is_none() {
             return transactions.finish(record);
         }
@@ -242,9 +244,10 @@ impl Run {
             if start_ns <= thread.until_ns && parents.any(|(at, _)| id_of(&label[..at]) == thread.label) {
                 return false;
             }
-            (thread.from_ns, thread.until_ns) =
-                (thread.from_ns.min(start_ns), thread.until_ns.max(request.end_ns));
-            (thread.request_count, thread.label) = (thread.request_count + 1.0, id_of(label));
+            thread.from_ns = thread.from_ns.min(start_ns);
+            thread.until_ns = thread.until_ns.max(request.end_ns);
+            thread.request_count = thread.request_count + 1.0;
+            thread.label = id_of(label);
             thread.busy_s += request.seconds;
         }
         let (from_ns, until_ns) = self.period_ns.unwrap_or((start_ns, request.end_ns));
@@ -264,8 +267,8 @@ impl Run {
             peak = peak.max(second.users.unwrap_or(0.0));
         }
         let sum = |value: fn(&Thread) -> f64| self.threads.values().map(value).sum::<f64>();
-        let (pause_count, pauses_s) =
-            (sum(|one| one.request_count - 1.0), sum(|one| one.length_s() - one.busy_s));
+        let pause_count = sum(|one| one.request_count - 1.0);
+        let pauses_s = sum(|one| one.length_s() - one.busy_s);
         let pacing = match self.threads.len() as f64 {
             count if count >= 20.0 && count > 3.0 * peak => {
                 Pacing::Open("JMeter has started threads throughout a test")

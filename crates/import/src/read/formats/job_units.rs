@@ -103,12 +103,14 @@ pub(super) fn parse_duration_s(text: &str) -> Option<f64> {
         let seconds = parts.reduce(|seconds, part| Some(seconds? * 60.0 + part?))??;
         return Some(day_count * 86_400.0 + seconds);
     }
-    let (mut total_s, mut rest) = (0.0, text.trim());
+    let mut total_s = 0.0;
+    let mut rest = text.trim();
     while !rest.is_empty() {
         let unit_at = rest.find(char::is_alphabetic)?;
         let length = rest[unit_at..].find(|character: char| character.is_ascii_digit());
         let (part, later) = rest.split_at(length.map_or(rest.len(), |length| unit_at + length));
-        let (number, unit) = (part[..unit_at].trim(), part[unit_at..].trim());
+        let number = part[..unit_at].trim();
+        let unit = part[unit_at..].trim();
         let unit = if unit == "m" { "min" } else { unit };
         total_s += SimDuration::from_text(&format!("{number} {unit}")).ok()?.as_s();
         rest = later;

@@ -111,7 +111,8 @@ pub(super) fn add_job(job: &Job<'_>, record: &mut Record) {
     // follow for a job that is shorter than the clock's resolution.
     let is_known = job.id != 0 && (job.has_id || !job.worker.is_empty() && start_ns != end_ns);
     let id = if is_known { job.id } else { record.read_count };
-    let (kind, worker) = (record.names.of(job.kind), record.names.of("worker"));
+    let kind = record.names.of(job.kind);
+    let worker = record.names.of("worker");
     if job.link != JobLink::default() {
         record.job_links.insert(id, job.link);
     }
@@ -161,7 +162,9 @@ pub(crate) fn read_jobs(
     marks: &DecimalMarks,
     record: &mut Record,
 ) -> Result<Dates, TableDefect> {
-    let (table, named, mut clock) = (&rows.table, &options.columns, options.clock.clone());
+    let table = &rows.table;
+    let named = &options.columns;
+    let mut clock = options.clock.clone();
     let mut columns = Columns::find(table.names(), named).expect("the header is that of a job log");
     columns.decimal_marks.clone_from(marks);
     // The note contains column names.
@@ -170,7 +173,10 @@ pub(crate) fn read_jobs(
     }
     // Slurm lists the steps of a job as extra rows, with a dot in the ID.
     let slurm_id = slurm_id(table.names());
-    let (before, mut last_ns, mut dates, mut meaning) = (record.spans.len(), None, Dates::AsRead, None);
+    let before = record.spans.len();
+    let mut last_ns = None;
+    let mut dates = Dates::AsRead;
+    let mut meaning = None;
     let index = |name: &str| table.names().iter().position(|header| folded(header) == folded(name));
     let link_indices = [JOB_IDS.into_iter().find_map(index), index(PIPELINE), index(ATTEMPT)];
     let cause_indices: Vec<usize> = OUTCOME_FIELDS.split(' ').filter_map(index).collect();
@@ -219,8 +225,10 @@ pub(crate) fn read_jobs(
         let resolved_ns = queued.or(started).map_or(0, |instant| instant.ns.cast_unsigned());
         let id = (0..table.names().len()).fold(resolved_ns, |id, index| mixed(id, id_of(table.field(index))));
         let causes = cause_indices.iter().map(|index| Outcome::from_status(table.field(*index).trim()));
-        let (cause, has_id) = (causes.max().unwrap_or_default(), !key.is_empty() && key != kind);
-        let (was_taken, is_of_rerun) = (meaning.was_taken(&columns), is_rerun(attempt));
+        let cause = causes.max().unwrap_or_default();
+        let has_id = !key.is_empty() && key != kind;
+        let was_taken = meaning.was_taken(&columns);
+        let is_of_rerun = is_rerun(attempt);
         let job = Job { times: own, worker, was_taken, kind, outcome, cause, id, has_id, link, is_of_rerun };
         add_job(&job, record);
     }

@@ -50,7 +50,8 @@ pub(super) fn is_job(document: &Value, named: &[NamedColumn]) -> bool {
 }
 
 fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Record) {
-    let (named, clock) = (&options.columns, &options.clock);
+    let named = &options.columns;
+    let clock = &options.clock;
     let fields = keys.fields(job, named);
     let at = |column: JobColumn| clock.read(&best_field(&fields, column)?.1);
     let mut duration_of = |column: JobColumn| {
@@ -82,8 +83,10 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
     let id = text(job, &["id", "databaseId", "job_id", "jobId"]).map_or(0, |id| mixed(id_of(&id), start_ns));
     let [worker, kind, parent] = &[Worker, Kind, Parent].map(text_of);
     let link = link(&text(job, &JOB_IDS).unwrap_or_default(), parent, &string(job, PIPELINE), &attempt);
-    let (outcome, cause) = (&*outcome, Outcome::from_fields(job, false));
-    let (has_id, is_of_rerun) = (id != 0, is_rerun(&attempt));
+    let outcome = &*outcome;
+    let cause = Outcome::from_fields(job, false);
+    let has_id = id != 0;
+    let is_of_rerun = is_rerun(&attempt);
     add_job(&Job { times, worker, was_taken, kind, outcome, cause, id, has_id, link, is_of_rerun }, record);
 }
 

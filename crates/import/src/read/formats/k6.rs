@@ -34,8 +34,8 @@ fn is_header(names: &[String]) -> bool {
 
 fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), TableDefect> {
     let index = |name: &str| rows.column(&name.replace('_', ""));
-    let ([metric, at, value], tags) =
-        (["metric_name", "timestamp", "metric_value"].map(index), TAGS.map(index));
+    let [metric, at, value] = ["metric_name", "timestamp", "metric_value"].map(index);
+    let tags = TAGS.map(index);
     let mut samples = K6 { is_started: true, ..K6::default() };
     while rows.advance(record)? {
         let sample =
@@ -111,7 +111,8 @@ impl Parser for K6 {
 impl K6 {
     fn add(&mut self, sample: Sample<'_>, at_ns: &dyn Fn() -> Option<i64>, record: &mut Record) {
         let (metric, value, [expected, status, error, group]) = sample;
-        (record.read_count, self.is_started) = (record.read_count + 1, true);
+        record.read_count = record.read_count + 1;
+        self.is_started = true;
         let metric = metric.to_ascii_lowercase();
         let is_timed = matches!(&*metric, "http_req_duration" | "grpc_req_duration" | "vus");
         let Some(value) = value.filter(|_| !matches!(group, "::setup" | "::teardown")) else {
@@ -178,7 +179,8 @@ impl Users {
 
     /// Adds the offered rate and the think time to a test.
     fn completed(&self, mut test: LoadTest, length_s: f64) -> LoadTest {
-        let (whole, count) = (&test.whole, test.whole.request_count() as f64);
+        let whole = &test.whole;
+        let count = test.whole.request_count() as f64;
         // After its last iteration has started, a test waits for the responses.
         let slow = whole.answers.quantiles_s.iter().find(|(ratio, _)| *ratio >= 0.95);
         let sending_s =

@@ -43,7 +43,8 @@ impl Lifecycle {
 
     /// Processes a row. If the row ends a job, returns the job's times.
     pub(super) fn ended(&mut self, table: &Table, now: Instant) -> Option<Times> {
-        let (id, state) = (id_of(table.field(self.indices.0)), folded(table.field(self.indices.1)));
+        let id = id_of(table.field(self.indices.0));
+        let state = folded(table.field(self.indices.1));
         let job = self.open.entry(id).or_default();
         if QUEUED.contains(&state.as_str()) {
             job.queued.get_or_insert(now);

@@ -215,7 +215,8 @@ impl<'t> Period<'t> {
 
     /// Cuts the period into parts that are long enough to measure, and joins neighbors with the same load.
     fn stages(self, follows_users: bool) -> Vec<Period<'t>> {
-        let (mut cuts, mut total) = (vec![0], Second::default());
+        let mut cuts = vec![0];
+        let mut total = Second::default();
         for (index, (_, second)) in self.seconds.iter().enumerate() {
             total = total.plus(second);
             // In a shorter part, only the fast requests would end.
@@ -229,7 +230,8 @@ impl<'t> Period<'t> {
         let is_same = |one: Period<'_>, other: Period<'_>| match (one.mean_users(), other.mean_users()) {
             (Some(one), Some(other)) if follows_users => is_near(one, other, 0.1),
             _ => {
-                let (count, others) = (one.total().count(), other.total().count());
+                let count = one.total().count();
+                let others = other.total().count();
                 let noise_ratio = 3.0 / count.min(others).sqrt();
                 is_near(count / one.length_s(), others / other.length_s(), 0.1 + noise_ratio)
             }

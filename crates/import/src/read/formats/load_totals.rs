@@ -51,10 +51,12 @@ impl Totals {
         let ratio = self.failure_ratio();
         let failure_s =
             if ratio > 0.0 { (self.times.mean_s - (1.0 - ratio) * answers.mean_s) / ratio } else { 0.0 };
-        let (rate_hz, count) = (self.request_hz * (1.0 - ratio), self.count - failed_count);
+        let rate_hz = self.request_hz * (1.0 - ratio);
+        let count = self.count - failed_count;
         let Times { mean_s, quantiles_s } = answers;
         let answers = MeasuredLoad { rate_hz, quantiles_s, mean_s, count, ..MeasuredLoad::default() };
-        let (request_hz, failure_s) = (self.request_hz, failure_s.max(0.0));
+        let request_hz = self.request_hz;
+        let failure_s = failure_s.max(0.0);
         Load { answers, request_hz, failed_count, failure_s, ..Load::default() }
     }
 
@@ -62,7 +64,8 @@ impl Totals {
     ///
     /// Rejections are the fastest requests and timeouts the slowest, so either leaves a gap in the quantiles.
     pub(super) fn separated(&self) -> (Load, Option<&'static str>) {
-        let (ratio, Times { mean_s, quantiles_s }) = (self.failure_ratio(), &self.times);
+        let ratio = self.failure_ratio();
+        let Times { mean_s, quantiles_s } = &self.times;
         if ratio == 0.0 || ratio == 1.0 {
             return (self.load(), None);
         }
@@ -73,8 +76,8 @@ impl Totals {
             let gap = below.last().zip(above.first()).map_or(0.0, |(low, high)| high.1 / low.1.max(1e-3));
             (below, above, gap)
         };
-        let ((fastest, slow_answers, fast_gap), (fast_answers, _, slow_gap)) =
-            (split(ratio), split(1.0 - ratio));
+        let (fastest, slow_answers, fast_gap) = split(ratio);
+        let (fast_answers, _, slow_gap) = split(1.0 - ratio);
         let rescaled = |quantiles: &[(f64, f64)], from: f64| -> Vec<(f64, f64)> {
             quantiles.iter().map(|(at, seconds)| (((at - from) / (1.0 - ratio)).min(1.0), *seconds)).collect()
         };

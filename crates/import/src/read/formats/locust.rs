@@ -43,7 +43,9 @@ fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -
         return read_failures(rows, record);
     }
     let quantiles = quantile_columns(rows.table.names());
-    let (mut history, mut total, mut parts) = (History::default(), None, Vec::new());
+    let mut history = History::default();
+    let mut total = None;
+    let mut parts = Vec::new();
     while rows.advance(record)? {
         record.read_count += 1;
         let Some(totals) = totals(rows, columns, &quantiles) else {
@@ -129,8 +131,8 @@ fn add_totals(total: Option<Totals>, mut parts: Vec<Totals>, resolution: Resolut
         return record.refuse("the results have no request rate", "import the file as Locust has written it");
     }
     let (loads, guesses): (Vec<Load>, Vec<_>) = parts.iter().map(Totals::separated).unzip();
-    let (whole, guesses) =
-        (mixed(&loads, request_hz).with_users(None), guesses.into_iter().flatten().collect());
+    let whole = mixed(&loads, request_hz).with_users(None);
+    let guesses = guesses.into_iter().flatten().collect();
     LoadTest { resolution, pacing: Pacing::Closed, whole, guesses, ..LoadTest::default() }.add_to(record);
 }
 
@@ -139,8 +141,8 @@ const MIXED_COUNT: f64 = 2_000.0;
 
 fn mixed(parts: &[Load], request_hz: f64) -> Load {
     let sum = |value: fn(&Load) -> f64| parts.iter().map(value).sum::<f64>();
-    let (count, answer_count) =
-        (sum(|part| part.request_count() as f64), sum(|part| part.answers.count as f64));
+    let count = sum(|part| part.request_count() as f64);
+    let answer_count = sum(|part| part.answers.count as f64);
     let values = |Load { answers, .. }: &Load| {
         interpolated(&answers.quantiles_s, (MIXED_COUNT * answers.count as f64 / answer_count) as usize)
     };

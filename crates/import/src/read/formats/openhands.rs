@@ -90,7 +90,8 @@ impl Parser for OpenHands {
         self.conversation_count += 1;
         let mut transcript =
             Transcript::new(&format!("{} {}", self.file, self.conversation_count)).with_unique_responses();
-        let (mut before, mut is_delegating) = ([0.0; 4], false);
+        let mut before = [0.0; 4];
+        let mut is_delegating = false;
         for ((ns, _, own_id), event) in std::mem::take(&mut self.events) {
             match event {
                 // The task of a delegate is written as a message from the user.

@@ -79,7 +79,9 @@ impl<Read: Fn(&Value, &ReadOptions, &mut Record)> Parser for Read {
 impl Reader {
     /// A format of JSON documents that nothing identifies yet.
     pub(super) const fn new(name: &'static str, title: &'static str, parser: NewParser) -> Reader {
-        let (layouts, lists, tables) = (&[], &[], Tables::Never);
+        let layouts = &[];
+        let lists = &[];
+        let tables = Tables::Never;
         Reader {
             name,
             title,

@@ -44,7 +44,8 @@ impl Parser for Records {
         if document.get("engine_kwargs").is_some() {
             return read_settings(document, record);
         }
-        (self.record_count, record.read_count) = (self.record_count + 1, record.read_count + 1);
+        self.record_count = self.record_count + 1;
+        record.read_count = record.read_count + 1;
         let names = |names: &'static str| names.split('|').collect::<Vec<&str>>();
         let time_ns = |columns| options.time(document, &names(columns));
         let start_ns = time_ns(START).or_else(|| Some((1e6 * number(document, &names(START_MS))?) as i64));
@@ -56,7 +57,8 @@ impl Parser for Records {
             let with_unit = || parse_duration_s(&text(document, &durations)?);
             of_times.or_else(|| number(document, &durations[..2])).or_else(of_ms).or_else(with_unit)
         };
-        let (start_s, latency_s) = (start_ns.map(|ns| ns as f64 / 1e9), seconds(LAST_TOKEN, LATENCY));
+        let start_s = start_ns.map(|ns| ns as f64 / 1e9);
+        let latency_s = seconds(LAST_TOKEN, LATENCY);
         let model = id(document, &["model", "model_id", "model_name"]);
         if model != 0 && *self.model.get_or_insert(model) != model {
             let help = "import the records of each server separately; if one server has answered all, remove the model's field";
@@ -66,7 +68,8 @@ impl Parser for Records {
         let [input, output, cached] = [INPUT, OUTPUT, "cached_tokens|num_cached_tokens"]
             .map(|columns| number(document, &names(columns)));
         let call = || {
-            let (lengths, first_token_s) = (Lengths::new(input, cached, output)?, seconds(FIRST_TOKEN, TTFT));
+            let lengths = Lengths::new(input, cached, output)?;
+            let first_token_s = seconds(FIRST_TOKEN, TTFT);
             Some(GeneratedCall { start_s: start_s?, lengths, first_token_s, latency_s: Some(latency_s?) })
         };
         match Outcome::from_fields(document, true) {

@@ -42,7 +42,8 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     let count = answer_count + failed_count;
     let by_throughput = value("request_throughput").filter(|hz| *hz > 0.0).map(|hz| answer_count / hz);
     let length_s = by_throughput.or(value("duration")).unwrap_or(1.0).max(1e-3);
-    let (request_hz, failed_count) = (count / length_s, failed_count as u64);
+    let request_hz = count / length_s;
+    let failed_count = failed_count as u64;
     let totals = Totals { count: count as u64, failed_count, request_hz, times };
     let mut whole = totals.load().with_users(value("max_concurrency").map(|cap| cap.min(count)));
     // A failure has no time. Without its error, only a comparison of the tests shows that it was a rejection.

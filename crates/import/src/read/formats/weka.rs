@@ -80,7 +80,8 @@ impl Weka {
         let time = |request: &Value| Some(zero_ns.saturating_add(scaled(request, &["t"], SECOND_NS)?));
         let known: Sample = requests.iter().filter_map(|request| number(request, &["api_time"])).collect();
         let mean_ns = if known.count() == 0 { SECOND_NS } else { (known.mean_s() * 1e9) as i64 };
-        let (mut end_ns, mut has_called_tool) = (zero_ns, false);
+        let mut end_ns = zero_ns;
+        let mut has_called_tool = false;
         for (index, request) in requests.iter().enumerate() {
             record.read_count += 1;
             let Some(at_ns) = time(request) else {
@@ -120,8 +121,8 @@ impl Weka {
                 let next_ns = requests.get(index + 1).and_then(time).unwrap_or(i64::MAX);
                 mean_ns.min(next_ns.saturating_sub(start_ns))
             });
-            (end_ns, has_called_tool) =
-                (start_ns.saturating_add(length_ns.max(0)), request["stop"] == "tool_use");
+            end_ns = start_ns.saturating_add(length_ns.max(0));
+            has_called_tool = request["stop"] == "tool_use";
             if let Some(call) = transcript.answer(end_ns, index as u64, record) {
                 call.set(Field::Model, text(request, &["model"]));
                 call.set(Field::Provider, Some("anthropic"));

@@ -46,7 +46,8 @@ impl Parser for Zipkin {
         // A trace ID of 128 bits is the same as its lower 64 bits.
         let trace = string(span, "traceId");
         let trace = id_of(trace.get(trace.len().saturating_sub(16)..).unwrap_or(&trace)).max(1);
-        let (own, is_shared) = (id(span, &["id"]), is_true(span, &["shared"]));
+        let own = id(span, &["id"]);
+        let is_shared = is_true(span, &["shared"]);
         self.shared.extend(is_shared.then_some((trace, own)));
         let start_ns = scaled(span, &["timestamp"], 1_000);
         SourceSpan {

@@ -85,7 +85,8 @@ fn first_json_line(mut lines: Lines<'_>) -> u64 {
 /// The format of the first JSON document that fits any.
 fn document_format(lines: Lines<'_>, options: &ReadOptions) -> FileResult<&'static Reader> {
     let mut documents = Documents::new(lines);
-    let (mut unknown, mut broken): (Option<FileError>, Option<Broken>) = (None, None);
+    let mut unknown: Option<FileError> = None;
+    let mut broken: Option<Broken> = None;
     for _ in 0..ATTEMPT_COUNT_MAX {
         match documents.advance()? {
             Next::End => break,

@@ -72,7 +72,8 @@ impl<'bytes> Documents<'bytes> {
             return Ok(portion);
         }
         self.large = Vec::new();
-        let (mut text, mut scanner) = (Vec::new(), Scanner::default());
+        let mut text = Vec::new();
+        let mut scanner = Scanner::default();
         loop {
             if self.at == self.line.len() {
                 let starts_line = self.lines.is_terminated();
@@ -83,7 +84,8 @@ impl<'bytes> Documents<'bytes> {
                     self.first_line = self.lines.line();
                     return Ok(Next::Document(document));
                 }
-                (self.line, self.at) = (self.lines.bytes().to_vec(), 0);
+                self.line = self.lines.bytes().to_vec();
+                self.at = 0;
                 self.line.extend(self.lines.is_terminated().then_some(b'\n'));
                 if starts_line && scanner.is_truncated_before(&self.line) {
                     return Ok(self.unfinished(&text));
@@ -213,8 +215,8 @@ impl Scanner {
 
     pub(super) fn step(&mut self, byte: u8) -> Step {
         if self.is_quoted {
-            (self.is_quoted, self.is_escaped) =
-                (self.is_escaped || byte != b'"', !self.is_escaped && byte == b'\\');
+            self.is_quoted = self.is_escaped || byte != b'"';
+            self.is_escaped = !self.is_escaped && byte == b'\\';
             return Step::Within;
         }
         if !byte.is_ascii_whitespace() {
@@ -251,7 +253,8 @@ impl Scanner {
 
 /// Whether a JSON text has more than `count_max` values. A key, a list and an object count as several, by their memory.
 pub fn has_more_values(text: &[u8], count_max: usize) -> bool {
-    let (mut scanner, mut count) = (Scanner::default(), 0);
+    let mut scanner = Scanner::default();
+    let mut count = 0;
     let exceeds = |byte: &u8| {
         scanner.step(*byte);
         count += match byte {
@@ -280,8 +283,9 @@ fn value_of(text: &str) -> serde_json::Result<Value> {
     if !runs().any(is_long) {
         return serde_json::from_str(text).or_else(|_| json_of(text.as_bytes()));
     }
-    let (mut scanner, mut quoted, mut runs) =
-        (Scanner::default(), Vec::with_capacity(text.len()), runs().peekable());
+    let mut scanner = Scanner::default();
+    let mut quoted = Vec::with_capacity(text.len());
+    let mut runs = runs().peekable();
     while let Some(run) = runs.next() {
         let is_integer = is_long(run) && !scanner.is_quoted && scanner.last == b':';
         let quote: &[u8] =

@@ -120,7 +120,8 @@ impl From<Broken> for FileError {
                 "make the exporter write a real line break, or repair the file: sed 's/}\\\\n{/}\\n{/g'",
             ),
             Flaw::TooLarge => {
-                let (mib, millions) = (DOCUMENT_BYTES_MAX >> 20, VALUE_COUNT_MAX / 1_000_000);
+                let mib = DOCUMENT_BYTES_MAX >> 20;
+                let millions = VALUE_COUNT_MAX / 1_000_000;
                 let limit = format!(
                     "{mib} MiB, and about {millions} million values outside its list of spans or jobs"
                 );

@@ -28,7 +28,8 @@ pub(crate) struct Judgements {
 
 /// The judgements in a file of pairs. A pair without one is skipped.
 pub(crate) fn read_judgements(path: &Path) -> Result<Judgements, ImportError> {
-    let (mut all, mut has_table) = (Judgements::default(), false);
+    let mut all = Judgements::default();
+    let mut has_table = false;
     containers::each_content(path, &mut |name, content, _| {
         has_table |= read(content, &mut all).map_err(|error| error.at(name))?;
         Ok(())
@@ -57,7 +58,8 @@ fn read(content: &mut dyn Content, all: &mut Judgements) -> FileResult<bool> {
         let is_among = |words: &str| words.split(' ').any(|one| one == word);
         if is_among(SAME) || is_among(DIFFERENT) {
             let text = text.map_or("", |index| table.field(index)).to_owned();
-            let (id, is_same) = (table.field(id).to_owned(), is_among(SAME));
+            let id = table.field(id).to_owned();
+            let is_same = is_among(SAME);
             all.decided.push(Judgement { line: lines.line(), id, text, is_same });
         } else if is_among(UNDECIDED) {
             all.undecided_count += 1;

@@ -39,7 +39,8 @@ use crate::error::ImportError;
 
 /// Reads `paths` into `record`. A file inside a directory or an archive is skipped if it has no known format.
 pub(crate) fn read(paths: &[PathBuf], options: &ReadOptions, record: &mut Record) -> Result<(), ImportError> {
-    let (mut reading, mut skipped) = (Reading { options, record, current: None }, Vec::new());
+    let mut reading = Reading { options, record, current: None };
+    let mut skipped = Vec::new();
     containers::each_content_below(paths, &mut |name, content, is_part| {
         let detected = detection::content_format(content, options);
         match detected.map_err(|error| query_syntax::explained(error, content, options)) {
@@ -89,13 +90,15 @@ struct Reading<'a> {
 
 impl Reading<'_> {
     fn read(&mut self, name: &str, format: Detected, content: &mut dyn Content) -> Result<(), ImportError> {
-        let ((syntax, reader), current) = (format, self.current.as_ref());
+        let (syntax, reader) = format;
+        let current = self.current.as_ref();
         if !current.is_some_and(|(_, own, parser)| own.name == reader.name && parser.continues(name)) {
             self.finish()?;
         }
         let Reading { options, record, current } = self;
         if let Some(given) = options.reader.filter(|given| given.name != reader.name) {
-            let (found, given) = (reader.title, given.title);
+            let found = reader.title;
+            let given = given.title;
             record.warn(format!("a file is read as {found}, because it lacks the fields of {given}"));
         }
         current.get_or_insert_with(|| (name.to_owned(), reader, (reader.parser)(name)));
@@ -128,7 +131,8 @@ impl Reading<'_> {
 
     fn read_documents(&mut self, name: &str, content: &mut dyn Content) -> FileResult {
         let Reading { options, record, current: Some((_, reader, parser)) } = self else { return Ok(()) };
-        let (mut documents, is_otlp) = (Documents::new(content.lines()?), reader.name == OTLP.name);
+        let mut documents = Documents::new(content.lines()?);
+        let is_otlp = reader.name == OTLP.name;
         while record.refusal.is_none() {
             let unreadable_count = record.count_of(LeftOut::Unreadable);
             let add = |line: &[u8]| {

@@ -44,7 +44,8 @@ impl Divider<'_> {
             b'[' => (value.start + 1..value.end - 1, self.list(&value, key)),
             _ => (value.clone(), self.object(value, key)),
         };
-        let (before, after) = (whole.start..inner.start, inner.end..whole.end);
+        let before = whole.start..inner.start;
+        let after = inner.end..whole.end;
         let enclosed = |portion| [vec![before.clone()], portion, vec![after.clone()]].concat();
         portions.into_iter().map(enclosed).collect()
     }
@@ -77,7 +78,8 @@ impl Divider<'_> {
     /// Returns the ranges of a list's elements, or of an object's alternating keys and values, without surrounding
     /// whitespace.
     fn items(&self, whole: &Range<usize>) -> impl Iterator<Item = Range<usize>> {
-        let (mut scanner, mut from) = (Scanner::default(), whole.start + 1);
+        let mut scanner = Scanner::default();
+        let mut from = whole.start + 1;
         scanner.step(b'{');
         (whole.start + 1..whole.end).filter_map(move |at| {
             let ends_item = matches!(self.text[at], b',' | b':' | b']' | b'}') && scanner.is_outermost();

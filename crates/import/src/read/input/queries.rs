@@ -138,7 +138,8 @@ impl QueryRows {
 
     fn read_documents(&mut self, content: &mut dyn Content, columns: &QueryColumns) -> FileResult {
         let mut documents = Documents::new(content.lines()?);
-        let (mut names, mut fields) = (Vec::new(), None);
+        let mut names = Vec::new();
+        let mut fields = None;
         // A line of a batch may have several queries, so it must be parsed to be counted.
         let mut may_be_batch = true;
         loop {
@@ -159,7 +160,8 @@ impl QueryRows {
             for (own_names, values) in rows_of(&object, columns) {
                 if self.sampler.wants(self.row_count) {
                     if own_names != names {
-                        (fields, names) = (self.fields(&own_names, columns)?, own_names);
+                        fields = self.fields(&own_names, columns)?;
+                        names = own_names;
                     }
                     self.add(fields.as_ref().unwrap_or(&Fields::default()), &values, documents.line())?;
                 }
@@ -248,7 +250,8 @@ fn labels(value: &Value) -> Vec<String> {
     let Some(inside) = inside('[', ']').or_else(|| inside('{', '}')).filter(|_| !is_object) else {
         return vec![text];
     };
-    let (mut all, mut quote) = (vec![String::new()], None);
+    let mut all = vec![String::new()];
+    let mut quote = None;
     for character in inside.chars() {
         let last = all.len() - 1;
         match (quote, character) {

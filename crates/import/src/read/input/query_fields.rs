@@ -56,7 +56,8 @@ impl Fields {
             None if given.is_none() && !qualified.is_empty() => (vec![qualified[0]], qualified.len() > 1),
             None => numbered(&folded_names, given.as_deref()).or(of_pinecone.map(|at| (vec![at], false)))?,
         };
-        let (text, label) = (find(&columns.text, TEXT_NAMES), find(&columns.label, LABEL_NAMES));
+        let text = find(&columns.text, TEXT_NAMES);
+        let label = find(&columns.label, LABEL_NAMES);
         Some(Fields { embedding, is_ambiguous, text, label })
     }
 }

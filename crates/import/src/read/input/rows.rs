@@ -27,7 +27,8 @@ pub(super) fn read(
         check_length(content)?;
         marks = decimal_marks(&mut open(reader, content, options)?, options, record);
     }
-    let (first, rewind) = (record.spans.len(), checkpoint(record));
+    let first = record.spans.len();
+    let rewind = checkpoint(record);
     let mut read = |options: &ReadOptions| -> FileResult<(Dates, i64)> {
         rewind(record);
         let rows = &mut open(reader, content, options)?;
@@ -79,7 +80,8 @@ const LINE_COUNT_MAX: u64 = 16_000_000;
 
 /// Rejects a log that is far too long, which is much faster than to parse it up to the limit on jobs.
 fn check_length(content: &mut dyn Content) -> FileResult {
-    let (mut source, mut count) = (content.open()?, 0);
+    let mut source = content.open()?;
+    let mut count = 0;
     // The reader of the rows reports any error.
     while count <= LINE_COUNT_MAX && source.skip_until(b'\n').is_ok_and(|size| size > 0) {
         count += 1;
@@ -102,7 +104,8 @@ fn read_objects(
     options: &ReadOptions,
     record: &mut Record,
 ) -> Result<Dates, TableDefect> {
-    let (mut parser, mut dates) = ((reader.parser)(""), None);
+    let mut parser = (reader.parser)("");
+    let mut dates = None;
     while rows.advance(record)? {
         let table = &rows.table;
         let mut value = |name: &str, text: &str| {
@@ -139,7 +142,8 @@ fn read_objects(
 pub(super) fn nested<'n>(fields: impl Iterator<Item = (&'n str, Value)>) -> Value {
     let mut row = Map::new();
     for (name, value) in fields {
-        let (mut object, mut rest) = (&mut row, name);
+        let mut object = &mut row;
+        let mut rest = name;
         for _ in 0..DEPTH_MAX {
             let is_free = |(first, _): &(&str, &str)| {
                 object.get(*first).is_none_or(|old| old.is_object() || old.is_null())
@@ -149,7 +153,8 @@ pub(super) fn nested<'n>(fields: impl Iterator<Item = (&'n str, Value)>) -> Valu
             if inner.is_null() {
                 *inner = Map::new().into();
             }
-            (object, rest) = (inner.as_object_mut().expect("the field is an object"), tail);
+            object = inner.as_object_mut().expect("the field is an object");
+            rest = tail;
         }
         if !value.is_null() || !object.contains_key(rest) {
             object.insert(rest.to_owned(), value);

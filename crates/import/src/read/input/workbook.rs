@@ -44,8 +44,10 @@ pub(super) fn each_sheet(
 /// A sheet as CSV, or `None` if that is too large.
 fn csv(workbook: &mut Xlsx<Box<dyn Seekable>>, sheet: &str) -> Result<Option<Vec<u8>>, XlsxError> {
     let mut cells = workbook.worksheet_cells_reader(sheet)?;
-    let (mut text, mut row, mut column, mut width) =
-        (String::new(), None, 0, cells.dimensions().end.1.min(WIDTH_MAX));
+    let mut text = String::new();
+    let mut row = None;
+    let mut column = 0;
+    let mut width = cells.dimensions().end.1.min(WIDTH_MAX);
     loop {
         let cell = cells.next_cell()?;
         let position = cell.as_ref().map(calamine::Cell::get_position);
@@ -64,7 +66,8 @@ fn csv(workbook: &mut Xlsx<Box<dyn Seekable>>, sheet: &str) -> Result<Option<Vec
         }
         text += &",".repeat(skipped_count);
         text += &field(cell.get_value());
-        (row, column) = (Some(own_row), own_column.max(column));
+        row = Some(own_row);
+        column = own_column.max(column);
     }
 }
 

@@ -34,7 +34,8 @@ pub(super) fn stated(text: &str) -> impl Iterator<Item = Range<usize>> {
     let mut previous = 0..0;
     let is_credential = move |token: &Range<usize>| {
         let label = std::mem::replace(&mut previous, token.clone());
-        let (gap, value) = (&text[label.end..token.start], &text[token.clone()]);
+        let gap = &text[label.end..token.start];
+        let value = &text[token.clone()];
         has_prefix(value) || is_labeled(&text[label], gap, value)
     };
     tokens(text)
@@ -49,7 +50,8 @@ pub(super) fn is_label(label: &str) -> bool {
 
 /// The parts between whitespace, punctuation and the escape sequences of JSON.
 fn tokens(text: &str) -> impl Iterator<Item = Range<usize>> {
-    let (bytes, mut at) = (text.as_bytes(), 0);
+    let bytes = text.as_bytes();
+    let mut at = 0;
     let is_gap = |byte: u8| matches!(byte, 0..=b' ' | b'"' | b'&'..=b')' | b',' | b':'..=b'?' | b'['..=b']' | b'`' | b'{'..=b'}');
     std::iter::from_fn(move || {
         while is_gap(*bytes.get(at)?) {

@@ -130,12 +130,14 @@ impl LoadTest {
     }
 
     fn take_settings(&mut self, summary: &LoadTest) {
-        (self.pacing, self.offered_hz, self.timed_think_s) =
-            (summary.pacing, summary.offered_hz, summary.timed_think_s);
+        self.pacing = summary.pacing;
+        self.offered_hz = summary.offered_hz;
+        self.timed_think_s = summary.timed_think_s;
         let answers = &summary.whole.answers;
         self.whole =
             self.whole.clone().with_users(answers.is_concurrency_told.then_some(answers.concurrency));
-        (self.lacks_settings, self.labels) = (summary.lacks_settings, summary.labels.clone());
+        self.lacks_settings = summary.lacks_settings;
+        self.labels = summary.labels.clone();
         self.guesses.extend(&summary.guesses);
         let uncached = self.generation.as_mut().filter(|own| own.lengths.cached == 0.0);
         if let Some((own, other)) = uncached.zip(summary.generation.as_ref()) {
@@ -175,7 +177,8 @@ impl LoadTest {
     /// A tool may pause between the turns of a conversation. The users are then idle for longer than the last responses
     /// explain, and Little's law gives the think time.
     fn check_think_time(&mut self) {
-        let (load, users) = (&self.whole, f64::from(self.whole.user_count()));
+        let load = &self.whole;
+        let users = f64::from(self.whole.user_count());
         let slowest_s =
             load.answers.quantiles_s.last().map_or(0.0, |last| last.1).max(2.0 * load.answers.mean_s);
         let has_paused = load.pressure() < KEPT_RATIO * users && load.idle_s() > 2.0 * users * slowest_s;
@@ -209,15 +212,18 @@ impl LoadTest {
             for load in std::iter::once(&mut self.whole).chain(&mut self.stages) {
                 let expected_s = answers.mean_s + load.failure_ratio() * (failure_s - answers.mean_s);
                 let scale = load.mean_s() / expected_s.max(DURATION_S_MIN);
-                (load.answers.mean_s, load.failure_s) = (scale * answers.mean_s, scale * failure_s);
+                load.answers.mean_s = scale * answers.mean_s;
+                load.failure_s = scale * failure_s;
                 load.bound();
             }
             self.guesses = summary.guesses;
         }
         let whole = &mut self.whole;
         if answers.count.saturating_add(failed_count) > whole.request_count() {
-            (whole.answers.count, whole.answers.mean_s) = (answers.count, answers.mean_s);
-            (whole.failed_count, whole.failure_s) = (failed_count, failure_s);
+            whole.answers.count = answers.count;
+            whole.answers.mean_s = answers.mean_s;
+            whole.failed_count = failed_count;
+            whole.failure_s = failure_s;
         }
         if !answers.quantiles_s.is_empty() {
             self.whole.answers.quantiles_s = answers.quantiles_s;
@@ -226,7 +232,8 @@ impl LoadTest {
 
     /// The totals of two files of one test may differ slightly, because one can end a few seconds earlier.
     fn is_same_test(&self, other: &LoadTest) -> bool {
-        let (own, others) = (&self.whole, &other.whole);
+        let own = &self.whole;
+        let others = &other.whole;
         if self.resolution == other.resolution {
             // A summary may have corrected the totals of a history.
             if self.resolution == Resolution::Seconds {
@@ -318,7 +325,8 @@ pub(crate) fn interpolated(quantiles_s: &[(f64, f64)], count: usize) -> Vec<f64>
     let points = [&[(0.0, first.1 * first.0.min(0.5))], quantiles_s, &[(1.0, last.1 * 1.2)]].concat();
     let at = |ratio: f64| {
         let above = points.iter().position(|(other, _)| *other >= ratio).unwrap_or(points.len() - 1).max(1);
-        let ((from, from_s), (to, to_s)) = (points[above - 1], points[above]);
+        let (from, from_s) = points[above - 1];
+        let (to, to_s) = points[above];
         from_s + (to_s - from_s) * if to > from { (ratio - from) / (to - from) } else { 0.0 }
     };
     (0..count).map(|index| at((index as f64 + 0.5) / count as f64)).collect()

@@ -74,7 +74,8 @@ impl Inputs {
         let mut inputs: Vec<(Input, [f64; 2])> = works.iter().map(of_trace).collect();
         inputs.sort_by_key(|(input, _)| input.position);
         let first = inputs.len().saturating_sub(COMPARED_COUNT_MAX);
-        let (mut identical, mut similar) = (Vec::new(), 0);
+        let mut identical = Vec::new();
+        let mut similar = 0;
         let similarity_min = Policy::default().similarity_min;
         for (index, (input, avoidable)) in inputs.iter().enumerate().skip(first) {
             let Some(Problem(hash, signature)) = input.problem else { continue };

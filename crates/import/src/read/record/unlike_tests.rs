@@ -18,7 +18,8 @@ pub(crate) fn remove_unlike_tests(record: &mut Record) {
     }
     let faster = |test: &LoadTest| {
         let alike = tests.iter().filter(|other| has_same_load(test, other)).map(|other| &other.whole.answers);
-        let (own, slowest) = (&test.whole.answers, highest(alike, |answers| answers.mean_s)?);
+        let own = &test.whole.answers;
+        let slowest = highest(alike, |answers| answers.mean_s)?;
         let error_ratio = 1.5 / (own.count.min(slowest.count) as f64).sqrt();
         let disagrees = !is_near(own.mean_s, slowest.mean_s, DIFFERENCE_RATIO_MAX + error_ratio);
         (own.mean_s < slowest.mean_s).then_some((disagrees, slowest.mean_s / own.mean_s))

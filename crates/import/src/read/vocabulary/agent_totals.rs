@@ -78,7 +78,8 @@ fn complete_trace(
         .map(|at| spans[at].tokens == (0, 0) && !spans[at].has_failed && below[at].1.is_empty())
         .collect();
     for (at, total) in totals {
-        let (own, stated) = (spans[at], counts(total));
+        let own = spans[at];
+        let stated = counts(total);
         let sum = |counts: &Counts| counts[..3].iter().map(|count| u64::from(*count)).sum::<u64>();
         if 5 * sum(&below[at].0) >= 4 * sum(&stated) || above(at).any(|at| spans[at].kind == SpanKind::Model)
         {
@@ -120,7 +121,8 @@ fn calls_between_tools(agent: &Span, (call, detail): &Call, trace: &mut [Span]) 
     let children = trace.iter_mut().filter(|span| span.parent == agent.id);
     let (mut others, mut tools): (Vec<_>, Vec<_>) = children.partition(|span| span.kind == SpanKind::Other);
     tools.sort_by_key(|tool| tool.start_ns);
-    let (mut gaps, mut from_ns) = (Vec::new(), agent.start_ns);
+    let mut gaps = Vec::new();
+    let mut from_ns = agent.start_ns;
     for (start_ns, end_ns) in
         tools.iter().map(|tool| (tool.start_ns, tool.end_ns)).chain([(agent.end_ns, agent.end_ns)])
     {

@@ -71,7 +71,8 @@ fn pairs(calls: &[Call<'_>], names: &Names) -> Vec<(usize, usize)> {
     let usages: BTreeSet<_> = calls.iter().map(|(span, _)| span.tokens).collect();
     let has_varied_usage = usages.len() >= USAGE_COUNT_MIN;
     // A third report follows the second, so each has at most one before it and one after it.
-    let (mut before, mut is_first) = (vec![None::<usize>; calls.len()], vec![false; calls.len()]);
+    let mut before = vec![None::<usize>; calls.len()];
+    let mut is_first = vec![false; calls.len()];
     for one in (0..calls.len()).filter(|_| counts.len() > 1) {
         let ordered =
             (one + 1..calls.len()).take(NEIGHBOR_COUNT).flat_map(|other| [(one, other), (other, one)]);

@@ -136,8 +136,8 @@ impl<'v> Facts<'v> {
         if let Some(uncached) = uncached {
             return Stated { input: uncached + cache_read + cache_write, ..parts }.tokens();
         }
-        let (input, is_split) =
-            (count(Field::NewInput).or(count(Field::Input)), count(Field::NewInput).is_some());
+        let input = count(Field::NewInput).or(count(Field::Input));
+        let is_split = count(Field::NewInput).is_some();
         // The spans of Claude Code count as Anthropic's API does.
         let is_split = is_split || self.text(Field::Kind).is_some_and(|kind| kind.ends_with("llm_request"));
         Stated { input: input.unwrap_or(0), total, is_split, ..parts }.tokens()

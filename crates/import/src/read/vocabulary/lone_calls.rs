@@ -30,7 +30,9 @@ pub(super) fn join(record: &mut Record) {
     let place = |span: &Span| (span.service, record.detail(span).host);
     let mut children: Vec<&Span> = record.spans.iter().collect();
     children.sort_unstable_by_key(|span| (span.trace, span.parent, span.start_ns));
-    let (mut calls, mut gaps, mut call_starts) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
+    let mut calls = Vec::new();
+    let mut gaps = BTreeSet::new();
+    let mut call_starts = BTreeSet::new();
     for (index, span) in record.spans.iter().enumerate() {
         let after =
             &children[children.partition_point(|one| (one.trace, one.parent) < (span.trace, span.id))..];
@@ -56,7 +58,8 @@ pub(super) fn join(record: &mut Record) {
     }
     let shifted = calls.iter().map(|call| (call.0, call.1 - SHIFT_NS, call.2 - SHIFT_NS, call.3)).collect();
     let chance_count = parents(shifted, gaps.clone(), call_starts.clone()).0.len();
-    let (count, (parents, clear_count)) = (calls.len(), parents(calls, gaps, call_starts));
+    let count = calls.len();
+    let (parents, clear_count) = parents(calls, gaps, call_starts);
     if 2 * clear_count <= count || parents.len() <= 2 * chance_count {
         return;
     }
@@ -82,7 +85,8 @@ fn parents(
     mut call_starts: BTreeSet<(usize, i64)>,
 ) -> (Vec<(usize, usize)>, usize) {
     let mut clear_count = 0;
-    let (mut pairs, reversed) = (Vec::new(), |one: &Period| (one.0, -one.2, -one.1, one.3));
+    let mut pairs = Vec::new();
+    let reversed = |one: &Period| (one.0, -one.2, -one.1, one.3);
     for _ in 0..2 {
         calls.sort_unstable_by_key(|call| Reverse(*call));
         calls.retain(|&(place, end_ns, start_ns, call)| {
@@ -98,7 +102,8 @@ fn parents(
             pairs.push((call, gap.3));
             false
         });
-        (calls, gaps) = (calls.iter().map(reversed).collect(), gaps.iter().map(reversed).collect());
+        calls = calls.iter().map(reversed).collect();
+        gaps = gaps.iter().map(reversed).collect();
     }
     (pairs, clear_count)
 }

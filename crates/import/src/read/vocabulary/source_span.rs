@@ -91,7 +91,8 @@ impl SourceSpan<'_> {
             (Some(start_ns), Some(end_ns)) if end_ns > 0 || start_ns <= 0 => (start_ns, end_ns),
             _ => return record.skip(LeftOut::NeverEnded),
         };
-        let (facts, kind) = (&self.facts, self.kind());
+        let facts = &self.facts;
+        let kind = self.kind();
         if kind != SpanKind::Tool {
             record.inputs.offer(self.trace, (start_ns, end_ns), &|| self.problem());
         }
@@ -122,7 +123,8 @@ impl SourceSpan<'_> {
     }
 
     fn compact(&self, kind: SpanKind, start_ns: i64, end_ns: i64, record: &mut Record) -> (Span, Detail) {
-        let (facts, is_call) = (&self.facts, kind == SpanKind::Model);
+        let facts = &self.facts;
+        let is_call = kind == SpanKind::Model;
         let (tokens, model) =
             if is_call { (facts.tokens(), facts.text(Field::Model)) } else { Default::default() };
         let operation =

@@ -29,14 +29,16 @@ pub(super) struct Tokens {
 
 impl Stated {
     pub(super) fn tokens(self) -> Tokens {
-        let (cached, cache_read) = (self.cache_read + self.cache_write, self.cache_read);
+        let cached = self.cache_read + self.cache_write;
+        let cache_read = self.cache_read;
         // The values that a count may stand for, starting with the conventional one.
         let wholes = |count: u64, part: u64| match count < part {
             true => [count + part; 2],
             false if self.is_split => [count + part, count],
             false => [count, count + part],
         };
-        let (inputs, outputs) = (wholes(self.input, cached), wholes(self.output, self.reasoning));
+        let inputs = wholes(self.input, cached);
+        let outputs = wholes(self.output, self.reasoning);
         let mut pairs = inputs.into_iter().flat_map(|input| outputs.map(|output| (input, output)));
         let (input, output) =
             pairs.find(|(input, output)| input + output == self.total).unwrap_or((inputs[0], outputs[0]));

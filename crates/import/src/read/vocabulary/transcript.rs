@@ -136,7 +136,8 @@ impl Transcript {
         if turn.response.is_none() {
             turn.first_response = mixed(response, ns as u64);
         }
-        (turn.response, turn.end_ns) = (Some((response, index)), turn.end_ns.max(ns));
+        turn.response = Some((response, index));
+        turn.end_ns = turn.end_ns.max(ns);
         let span = &mut turn.spans[index];
         span.end_ns = span.end_ns.max(Some(ns));
         Some(&mut span.facts)
@@ -170,7 +171,8 @@ impl Transcript {
         let Some(turn) = &mut self.turn else { return false };
         let Some(index) = turn.tools.get(id).copied() else { return false };
         let span = &mut turn.spans[index];
-        (span.end_ns, turn.end_ns) = (span.end_ns.max(span.start_ns).max(Some(ns)), turn.end_ns.max(ns));
+        span.end_ns = span.end_ns.max(span.start_ns).max(Some(ns));
+        turn.end_ns = turn.end_ns.max(ns);
         if let Some(task) = task {
             turn.tools.insert(task.to_owned(), index);
             turn.agents.entry(index).and_modify(|agent| *agent = id_of(task));
@@ -192,7 +194,9 @@ impl Transcript {
         let mut facts = Facts::with_kind(if self.caller.is_some() { "turn" } else { "workflow" });
         facts.set(Field::Agent, Some(if self.caller.is_some() { "subagent" } else { "lead" }));
         facts.set(Field::Session, Some(&self.session));
-        let (start, end, count) = (Some(start_ns), Some(end_ns), record.spans.len());
+        let start = Some(start_ns);
+        let end = Some(end_ns);
+        let count = record.spans.len();
         SourceSpan { trace, id: trace, start_ns: start, end_ns: end, facts, ..SourceSpan::default() }
             .add_to(record);
         if record.spans.len() == count {

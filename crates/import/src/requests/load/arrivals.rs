@@ -112,7 +112,9 @@ fn by_session(workflows: &[&Workflow]) -> Option<Clients> {
 /// steady.
 fn by_restart(workflows: &[&Workflow]) -> Option<Clients> {
     let ends = sorted(workflows.iter().map(|workflow| workflow.end_ns));
-    let (mut ended_count, mut delays, mut levels) = (0, Sample::default(), Vec::new());
+    let mut ended_count = 0;
+    let mut delays = Sample::default();
+    let mut levels = Vec::new();
     for (started_count, workflow) in (1_usize..).zip(workflows) {
         let before = ended_count;
         ended_count += ends[ended_count..].partition_point(|end_ns| *end_ns <= workflow.start_ns);
@@ -151,7 +153,8 @@ fn by_absence_of_overlap(workflows: &[&Workflow]) -> Option<Clients> {
 fn open(recordings: &[Vec<&Workflow>]) -> Arrivals {
     let mut rates = Vec::new();
     for workflows in recordings {
-        let (first_ns, mut last_ns) = (workflows[0].start_ns, workflows[workflows.len() - 1].start_ns);
+        let first_ns = workflows[0].start_ns;
+        let mut last_ns = workflows[workflows.len() - 1].start_ns;
         if last_ns == first_ns {
             // All workflows arrived at once, so divide their number by the time that it took to finish them.
             last_ns = workflows.iter().map(|workflow| workflow.end_ns).max().unwrap_or(last_ns);

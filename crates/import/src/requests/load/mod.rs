@@ -63,7 +63,8 @@ impl Load {
         self.schedule.iter_mut().for_each(|one| one.job_count = scaled(one.job_count as f64) as usize);
         match &mut self.arrivals {
             Arrivals::Open { rate_hz, busiest_hz, .. } => {
-                (rate_hz.mean, rate_hz.half_width) = (scaled(rate_hz.mean), rate_hz.half_width.map(scaled));
+                rate_hz.mean = scaled(rate_hz.mean);
+                rate_hz.half_width = rate_hz.half_width.map(scaled);
                 *busiest_hz = busiest_hz.map(scaled);
             }
             Arrivals::Closed { client_counts, think, how } => {

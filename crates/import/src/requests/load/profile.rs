@@ -49,7 +49,8 @@ impl Phase {
     }
 
     fn joined(self, next: Phase) -> Phase {
-        let (length_ns, count) = (self.length_ns + next.length_ns, self.count + next.count);
+        let length_ns = self.length_ns + next.length_ns;
+        let count = self.count + next.count;
         Phase { length_ns, count, observed_s: self.observed_s + next.observed_s, ..self }
     }
 
@@ -88,7 +89,8 @@ impl Profile {
     /// all arrivals are simultaneous.
     pub(crate) fn along(recording: &Recording) -> Option<Profile> {
         let starts = starts_ns(recording);
-        let (first_ns, last_ns) = (*starts.first()?, *starts.last()?);
+        let first_ns = *starts.first()?;
+        let last_ns = *starts.last()?;
         // A bin should be at least five requests wide. A shorter peak is a burst, not a load to size for.
         let works_s = recording.workflows.iter().map(|one| (one.end_ns - one.began_ns) as f64 / 1e9);
         let work_s = works_s.sum::<f64>() / recording.workflows.len() as f64;
@@ -243,7 +245,8 @@ fn starts_ns(recording: &Recording) -> Vec<i64> {
 /// Counts sorted arrivals in bins that are aligned to multiples of `width_ns`. The last arrival ends the last bin, and
 /// is not counted.
 fn bins(starts_ns: &[i64], width_ns: i64) -> Vec<Phase> {
-    let (mut from_ns, last_ns) = (starts_ns[0], starts_ns[starts_ns.len() - 1]);
+    let mut from_ns = starts_ns[0];
+    let last_ns = starts_ns[starts_ns.len() - 1];
     let before = |at_ns: i64| starts_ns.partition_point(|start_ns| *start_ns < at_ns);
     let mut bins = Vec::new();
     while from_ns < last_ns {

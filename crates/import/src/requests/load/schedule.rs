@@ -48,7 +48,8 @@ impl Schedule {
         let every_s = quantile_of(bursts.windows(2).map(|pair| pair[1][0] - pair[0][0]), 0.5);
         let job_count = quantile_of(bursts.iter().map(|burst| burst.len() as f64), 0.5).round() as usize;
         let is_regular = |pair: &&[&[f64]]| {
-            let (burst, next) = (pair[0], pair[1]);
+            let burst = pair[0];
+            let next = pair[1];
             let deviation_s = (next[0] - burst[0] - every_s).abs().max(burst[burst.len() - 1] - burst[0]);
             burst.len() == job_count && deviation_s <= TOLERANCE_RATIO * every_s
         };
@@ -81,7 +82,8 @@ impl Schedule {
 }
 
 fn is_batch(workflows: &[Workflow]) -> bool {
-    let (first_ns, last_ns) = (workflows[0].start_ns, workflows[workflows.len() - 1].start_ns);
+    let first_ns = workflows[0].start_ns;
+    let last_ns = workflows[workflows.len() - 1].start_ns;
     workflows.len() >= BATCH_SIZE_MIN
         && (last_ns - first_ns) as f64 <= BATCH_ARRIVAL_RATIO * (end_ns(workflows) - first_ns) as f64
 }
