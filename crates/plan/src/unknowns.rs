@@ -129,10 +129,10 @@ pub(crate) fn of_input(survey: &Survey<'_>) -> Vec<String> {
 /// What the self-hosted models leave unknown.
 fn of_servers(survey: &Survey<'_>) -> Vec<Unknown> {
     let scenario = survey.runner.scenario();
-    let of_peak = survey.found.peak().map(|_| hosting::Doubt::of_peak());
+    let of_peak = survey.found.peak().map(|_| hosting::OpenQuestion::of_peak());
     let at_target =
-        survey.steady(survey.target).and_then(|point| hosting::Doubt::of_extrapolation(&point.runs));
-    let all = hosting::Doubt::of_parameters(scenario).chain(of_peak).chain(at_target);
+        survey.steady(survey.target).and_then(|point| hosting::OpenQuestion::of_extrapolation(&point.runs));
+    let all = hosting::OpenQuestion::of_parameters(scenario).chain(of_peak).chain(at_target);
     all.map(|doubt| Unknown::new(&doubt.what, doubt.measure)).collect()
 }
 

@@ -143,7 +143,7 @@ fn by_runs(survey: &Survey<'_>, answer: &Answer) -> String {
     {
         Some(Doubt::NoLimitKnown) => return no_limit(scenario),
         Some(Doubt::CollapseUnknown) => {
-            hosting::Doubt::of_parameters(scenario).next().map(|doubt| doubt.what)
+            hosting::OpenQuestion::of_parameters(scenario).next().map(|question| question.what)
         }
         Some(Doubt::SignsOfLimit) => survey.unexplained_failures().map(failures_of_test),
         _ => None,

@@ -23,7 +23,7 @@ const TEMPLATE_WORD_COUNT: usize = 4;
 
 /// A reason to distrust a fit.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Doubt {
+pub enum FitWarning {
     /// The sample is smaller than the validated ones.
     Small,
     /// The generator misses the hit rate at the threshold with this index.
@@ -48,7 +48,7 @@ pub enum Doubt {
     ConflictingLabels(usize),
 }
 
-pub(crate) fn find(sample: &Sample, rows: &[ThresholdFit], evidence: Evidence) -> Vec<Doubt> {
+pub(crate) fn find(sample: &Sample, rows: &[ThresholdFit], evidence: Evidence) -> Vec<FitWarning> {
     let misfit = |index: &usize| (rows[*index].hit_ratio - rows[*index].fitted_hit_ratio).abs();
     let worst = (0..rows.len()).max_by(|one, other| misfit(one).total_cmp(&misfit(other)));
     let misses_wrong_hits = |row: &ThresholdFit| {
@@ -60,18 +60,18 @@ pub(crate) fn find(sample: &Sample, rows: &[ThresholdFit], evidence: Evidence) -
     };
     let has_few_judged = rows[DEFAULT_THRESHOLD_INDEX].judged_count < JUDGED_COUNT_PRECISE;
     let doubts = [
-        worst.filter(|index| misfit(index) > MISFIT_MAX).map(Doubt::PoorHits),
-        rows.iter().position(misses_wrong_hits).map(Doubt::PoorWrongHits),
-        (sample.query_count() < VALIDATED_COUNT_MIN).then_some(Doubt::Small),
-        (evidence != Evidence::None && has_few_judged).then_some(Doubt::FewJudged),
-        template(sample).or((sample.mean_cosine >= COMMON_COSINE_MIN).then_some(Doubt::Alike)),
-        is_ordered(sample).then_some(Doubt::Ordered),
-        (sample.ambiguous_text_count > 0).then_some(Doubt::AmbiguousTexts(sample.ambiguous_text_count)),
+        worst.filter(|index| misfit(index) > MISFIT_MAX).map(FitWarning::PoorHits),
+        rows.iter().position(misses_wrong_hits).map(FitWarning::PoorWrongHits),
+        (sample.query_count() < VALIDATED_COUNT_MIN).then_some(FitWarning::Small),
+        (evidence != Evidence::None && has_few_judged).then_some(FitWarning::FewJudged),
+        template(sample).or((sample.mean_cosine >= COMMON_COSINE_MIN).then_some(FitWarning::Alike)),
+        is_ordered(sample).then_some(FitWarning::Ordered),
+        (sample.ambiguous_text_count > 0).then_some(FitWarning::AmbiguousTexts(sample.ambiguous_text_count)),
     ];
     doubts.into_iter().flatten().collect()
 }
 
-fn template(sample: &Sample) -> Option<Doubt> {
+fn template(sample: &Sample) -> Option<FitWarning> {
     let texts: BTreeSet<&str> = sample.members.iter().map(|member| member.text.as_str()).collect();
     let mut counts: BTreeMap<(bool, u64), usize> = BTreeMap::new();
     for words in texts.iter().map(|text| text.split_whitespace().collect::<Vec<&str>>()) {
@@ -83,7 +83,7 @@ fn template(sample: &Sample) -> Option<Doubt> {
         }
     }
     let count = counts.into_values().max()?;
-    (count >= 10 && 3 * count >= texts.len()).then(|| Doubt::Template(count as f64 / texts.len() as f64))
+    (count >= 10 && 3 * count >= texts.len()).then(|| FitWarning::Template(count as f64 / texts.len() as f64))
 }
 
 /// Whether the tenths of the input differ from each other clearly more than random tenths do.
@@ -105,7 +105,7 @@ fn is_ordered(sample: &Sample) -> bool {
 }
 
 /// The reasons to think that the labels do not identify answers.
-pub(crate) fn of_labels(sample: &Sample) -> Vec<Doubt> {
+pub(crate) fn of_labels(sample: &Sample) -> Vec<FitWarning> {
     let (mut by_identity, mut conflict_count) = (BTreeMap::new(), 0);
     for member in sample.members.iter().filter(|member| !member.labels.is_empty()) {
         let first: &Vec<u64> = by_identity.entry(member.identity).or_insert(&member.labels);
@@ -117,11 +117,11 @@ pub(crate) fn of_labels(sample: &Sample) -> Vec<Doubt> {
     let same_ratio = counts.into_values().map(pair_count).sum::<f64>() / pair_count(by_identity.len());
     let variety = match same_ratio {
         _ if by_identity.len() < 10 => None,
-        0.0 => Some(Doubt::UniqueLabels),
-        _ => (same_ratio >= SAME_LABEL_RATIO_MIN).then_some(Doubt::CoarseLabels(same_ratio)),
+        0.0 => Some(FitWarning::UniqueLabels),
+        _ => (same_ratio >= SAME_LABEL_RATIO_MIN).then_some(FitWarning::CoarseLabels(same_ratio)),
     };
     let has_conflicts = 100 * conflict_count > sample.labeled_count();
-    [variety, has_conflicts.then_some(Doubt::ConflictingLabels(conflict_count))]
+    [variety, has_conflicts.then_some(FitWarning::ConflictingLabels(conflict_count))]
         .into_iter()
         .flatten()
         .collect()

@@ -5,7 +5,7 @@ use std::array::from_fn;
 use ceiling_core::internal::QueryMix;
 
 use crate::answers::{self, Judged};
-use crate::doubts::{self, Doubt};
+use crate::doubts::{self, FitWarning};
 use crate::error::JudgementError;
 use crate::forecast::{self, FORECAST_FACTOR};
 use crate::generated::Generated;
@@ -75,7 +75,7 @@ pub struct Fit {
     /// The results at each of [`THRESHOLDS`].
     pub thresholds: ByThreshold<ThresholdFit>,
     /// The reasons to distrust the results.
-    pub doubts: Vec<Doubt>,
+    pub doubts: Vec<FitWarning>,
 }
 
 impl Fit {
@@ -142,7 +142,8 @@ impl Fit {
 
     /// Whether judged pairs would say more about the wrong hits than the labels do.
     pub fn needs_judgements(&self) -> bool {
-        let is_of_labels = |doubt: &Doubt| matches!(doubt, Doubt::CoarseLabels(_) | Doubt::UniqueLabels);
+        let is_of_labels =
+            |doubt: &FitWarning| matches!(doubt, FitWarning::CoarseLabels(_) | FitWarning::UniqueLabels);
         let labels_suffice =
             self.thresholds[0].judged_count >= JUDGED_COUNT_ENOUGH && !self.doubts.iter().any(is_of_labels);
         self.evidence == Evidence::None || self.evidence == Evidence::Labels && !labels_suffice

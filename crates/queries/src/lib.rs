@@ -20,7 +20,7 @@ mod rate;
 mod replay;
 mod sample;
 
-pub use doubts::Doubt;
+pub use doubts::FitWarning;
 pub use embedding::{parse_embedding, parse_number};
 pub use error::{EmbeddingError, JudgementError, SampleError};
 pub use fit::{Evidence, Fit, ThresholdFit, WrongHits};

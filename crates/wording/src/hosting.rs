@@ -11,29 +11,29 @@ use crate::replay::amount;
 /// The interval of a forecast is stated from this multiple of the measured load upward.
 const DISTANCE_MIN: f64 = 1.2;
 /// Something that a self-hosted model leaves unknown, and what would settle it. Both are clauses.
-pub struct Doubt {
+pub struct OpenQuestion {
     /// What is unknown.
     pub what: String,
     /// What would settle it.
     pub measure: &'static str,
 }
 
-impl Doubt {
-    /// The doubt about any peak.
-    pub fn of_peak() -> Doubt {
+impl OpenQuestion {
+    /// The question about any peak.
+    pub fn of_peak() -> OpenQuestion {
         let what = "the position of the peak is approximate, and real servers have collapsed with fewer sessions than \
                     such a model predicts";
-        Doubt { what: what.to_owned(), measure: "confirm it with a load test of whole sessions" }
+        OpenQuestion { what: what.to_owned(), measure: "confirm it with a load test of whole sessions" }
     }
 
     /// Why a collapse cannot be forecast, for each model to which that applies.
-    pub fn of_parameters(scenario: &Model) -> impl Iterator<Item = Doubt> {
+    pub fn of_parameters(scenario: &Model) -> impl Iterator<Item = OpenQuestion> {
         scenario.hosted().filter_map(|(name, hosting)| match hosting.fleet.kv_tokens {
-            _ if hosting.is_prefill_guessed => Some(Doubt {
+            _ if hosting.is_prefill_guessed => Some(OpenQuestion {
                 what: format!("the prefill cost of {name} is a guess, so it is unknown whether and where throughput collapses"),
                 measure: "import a load test with uncached prompts",
             }),
-            None => Some(Doubt {
+            None => Some(OpenQuestion {
                 what: format!("the KV cache of {name} has no size, so the scenario cannot collapse and may be too optimistic"),
                 measure: "set `server.kv_tokens` to the \"GPU KV cache size\" in the server's log",
             }),
@@ -42,7 +42,7 @@ impl Doubt {
     }
 
     /// The doubt about `runs` that go beyond the load at which a server was measured.
-    pub fn of_extrapolation(runs: &[RunResult]) -> Option<Doubt> {
+    pub fn of_extrapolation(runs: &[RunResult]) -> Option<OpenQuestion> {
         let Extrapolation { load_ratio, factor } = Extrapolation::of(runs)?;
         let what = format!(
             "at this load a server has {} times the most calls at once with which it was measured, so its latency may be {} \
@@ -51,7 +51,8 @@ impl Doubt {
             Notation::Percent.number(1.0 - 1.0 / factor, 2),
             Notation::Percent.number(factor - 1.0, 2)
         );
-        (load_ratio >= DISTANCE_MIN).then_some(Doubt { what, measure: "import a heavier load test too" })
+        (load_ratio >= DISTANCE_MIN)
+            .then_some(OpenQuestion { what, measure: "import a heavier load test too" })
     }
 
     /// The doubt as an indented line.
@@ -95,7 +96,7 @@ pub fn collapse(top: Level, beyond: Level, load: impl Fn(f64) -> String) -> Stri
     )
 }
 
-/// The indented lines of [`Doubt::of_parameters`].
+/// The indented lines of [`OpenQuestion::of_parameters`].
 pub fn of_parameters(scenario: &Model) -> String {
-    Doubt::of_parameters(scenario).map(|doubt| doubt.line()).collect()
+    OpenQuestion::of_parameters(scenario).map(|question| question.line()).collect()
 }

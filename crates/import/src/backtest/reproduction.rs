@@ -6,7 +6,7 @@ use super::forecast::{ABANDONED, REJECTED};
 use super::load::HoldoutLoad;
 use super::metrics::HoldoutMetrics;
 use super::{Comparison, Trial};
-use crate::common::{Caveat, duration, highest};
+use crate::common::{ImportCaveat, duration, highest};
 use crate::error::ImportError;
 use crate::limits::{Evidence, Limit, thresholds};
 use crate::requests::load::Profile;
@@ -18,7 +18,7 @@ const SPAN_COUNT_MAX: usize = 12_000;
 
 impl Trial<'_> {
     /// Returns a caveat if the replay differs from the recording in the p95 latency or the rejections.
-    pub(crate) fn reproduction(&self) -> Result<Option<Caveat>, ImportError> {
+    pub(crate) fn reproduction(&self) -> Result<Option<ImportCaveat>, ImportError> {
         let system = &self.system;
         let peak_index = self.system.origin.peak_index;
         // An overload has no steady state, and a limit that the recording contradicts belongs to another system.
@@ -55,8 +55,8 @@ impl Trial<'_> {
             true => "check the limits in the scenario",
             false => "run `ceiling probe` to find what the requests wait for",
         };
-        let caveat = Caveat::warning(what, remedy).failing(EvidenceCheck::Reproduces);
-        Ok(Some(Caveat { underestimates: is_too_slow, about, ..caveat }))
+        let caveat = ImportCaveat::warning(what, remedy).failing(EvidenceCheck::Reproduces);
+        Ok(Some(ImportCaveat { underestimates: is_too_slow, about, ..caveat }))
     }
 
     /// The phase of the recording with the most requests in progress, and the part before it.

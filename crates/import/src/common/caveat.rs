@@ -4,7 +4,7 @@ use ceiling_scenario::internal::EvidenceCheck;
 
 /// A warning or an assumption, which the scenario stores so that every answer can repeat it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Caveat {
+pub(crate) struct ImportCaveat {
     /// What is wrong or assumed, as a clause.
     pub(crate) what: String,
     /// What to do about it, as a clause in the imperative.
@@ -20,17 +20,17 @@ pub(crate) struct Caveat {
     pub(crate) fails: Option<EvidenceCheck>,
 }
 
-impl Caveat {
-    pub(crate) fn warning(what: impl Into<String>, remedy: impl Into<String>) -> Caveat {
-        Caveat { what: what.into(), remedy: remedy.into(), ..Caveat::default() }
+impl ImportCaveat {
+    pub(crate) fn warning(what: impl Into<String>, remedy: impl Into<String>) -> ImportCaveat {
+        ImportCaveat { what: what.into(), remedy: remedy.into(), ..ImportCaveat::default() }
     }
 
-    pub(crate) fn overestimating(self) -> Caveat {
-        Caveat { overestimates: true, ..self }
+    pub(crate) fn overestimating(self) -> ImportCaveat {
+        ImportCaveat { overestimates: true, ..self }
     }
 
-    pub(crate) fn failing(self, check: EvidenceCheck) -> Caveat {
-        Caveat { fails: Some(check), ..self }
+    pub(crate) fn failing(self, check: EvidenceCheck) -> ImportCaveat {
+        ImportCaveat { fails: Some(check), ..self }
     }
 
     /// The caveat as sentences.

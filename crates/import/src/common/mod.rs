@@ -6,7 +6,7 @@ mod formatting;
 mod occupancy;
 mod sample;
 
-pub(crate) use self::caveat::Caveat;
+pub(crate) use self::caveat::ImportCaveat;
 pub(crate) use self::collections::{
     ascending, distinct, elected, grouped, highest, lowest, most_within, sorted,
 };

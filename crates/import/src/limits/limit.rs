@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ceiling_model::internal::{Counted, PROVIDER, RowKind};
 
 use super::token_fit::TokenFit;
-use crate::common::{Caveat, quoted, sorted};
+use crate::common::{ImportCaveat, quoted, sorted};
 use crate::requests::load::Load;
 use crate::requests::{Label, Requests, Workload};
 
@@ -34,7 +34,7 @@ pub(crate) struct Limit {
     /// Whether its spans stop all other work of their process.
     pub(crate) is_event_loop: bool,
     /// What its detector has assumed.
-    pub(crate) remarks: Vec<Caveat>,
+    pub(crate) remarks: Vec<ImportCaveat>,
     /// By request: the fraction of a second's supply that it needs.
     pub(crate) demands: Vec<f32>,
 }
@@ -174,7 +174,7 @@ impl Limit {
     }
 
     pub(super) fn remark(&mut self, what: impl Into<String>, remedy: &str) {
-        self.remarks.push(Caveat::warning(what, remedy));
+        self.remarks.push(ImportCaveat::warning(what, remedy));
     }
 
     /// Notes that the system has handled more than this given limit allows.

@@ -3,7 +3,7 @@
 use super::finder::{Finder, saturation};
 use super::hosted::fit_server;
 use super::{Given, Limit, Limits};
-use crate::common::Caveat;
+use crate::common::ImportCaveat;
 use crate::error::ImportError;
 use crate::read::record::{FAILURE_RATIO_MIN, Lengths, Load as TestLoad, LoadTest, Record};
 use crate::requests::Workload;
@@ -50,7 +50,10 @@ pub(super) fn find(
             "{pct:.0} % of the requests of a load test failed, and no limit in the scenario explains it"
         );
         let remedy = "import a test in which the requests succeed together with a heavier one";
-        limits.caveats.push(Caveat { has_failures: true, ..Caveat::warning(what, remedy).overestimating() });
+        limits.caveats.push(ImportCaveat {
+            has_failures: true,
+            ..ImportCaveat::warning(what, remedy).overestimating()
+        });
     }
     limits.unexplained_failure_ratio = Some(ratio);
     workload.tests = tests;

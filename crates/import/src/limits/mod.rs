@@ -16,7 +16,7 @@ pub(crate) use self::hidden_retries::delayed_ratio;
 use self::hosted::FittedServer;
 pub(crate) use self::limit::{Backoff, Evidence, Fallback, Limit, Placement, Subject, Supply};
 pub(crate) use self::token_fit::{TokenFit, terms};
-use crate::common::Caveat;
+use crate::common::ImportCaveat;
 use crate::error::ImportError;
 use crate::read::record::Record;
 use crate::requests::load::Load;
@@ -32,7 +32,7 @@ pub(crate) struct Limits {
     /// The models that slow down as a self-hosted one does.
     pub(crate) servers: Vec<FittedServer>,
     /// What the search has left open.
-    pub(crate) caveats: Vec<Caveat>,
+    pub(crate) caveats: Vec<ImportCaveat>,
     /// For load tests: the highest fraction of failed requests that no limit explains.
     pub(crate) unexplained_failure_ratio: Option<f64>,
 }

@@ -1,7 +1,7 @@
 //! Words the doubts about a fit, and its assumptions.
 
 use ceiling_numbers::{counted, rough_percent};
-use ceiling_queries::{DEFAULT_THRESHOLD_INDEX, Doubt, Evidence};
+use ceiling_queries::{DEFAULT_THRESHOLD_INDEX, Evidence, FitWarning};
 
 use super::FittedQueries;
 
@@ -18,26 +18,26 @@ impl FittedQueries {
         undecided.into_iter().chain(self.fit.doubts.iter().map(|doubt| self.warning(*doubt))).collect()
     }
 
-    fn warning(&self, doubt: Doubt) -> String {
+    fn warning(&self, doubt: FitWarning) -> String {
         let rows = &self.fit.thresholds;
         match doubt {
-            Doubt::Small => "the sample has fewer than 500 queries, so the forecast is rough".to_owned(),
-            Doubt::PoorHits(index) => format!(
+            FitWarning::Small => "the sample has fewer than 500 queries, so the forecast is rough".to_owned(),
+            FitWarning::PoorHits(index) => format!(
                 "the fit is poor: at {}, the scenario has {} hits where the sample has {}",
                 rows[index].threshold,
                 rough_percent(rows[index].fitted_hit_ratio),
                 rough_percent(rows[index].hit_ratio)
             ),
-            Doubt::PoorWrongHits(index) => format!(
+            FitWarning::PoorWrongHits(index) => format!(
                 "the fit of the wrong hits is poor: at {}, the scenario has {} where the sample has {}",
                 rows[index].threshold,
                 rough_percent(rows[index].fitted_wrong_ratio.unwrap_or_default()),
                 rough_percent(rows[index].wrong.map_or(0.0, |wrong| wrong.sample.ratio))
             ),
-            Doubt::FewJudged if self.fit.mix.answers.is_none() => {
+            FitWarning::FewJudged if self.fit.mix.answers.is_none() => {
                 "too few hits are judged for a fit, so the scenario's wrong answers are unknown".to_owned()
             }
-            Doubt::FewJudged => {
+            FitWarning::FewJudged => {
                 let row = &rows[DEFAULT_THRESHOLD_INDEX];
                 let (low, high) = row.wrong.map_or((0.0, 1.0), |wrong| (wrong.sample.low, wrong.sample.high));
                 format!(
@@ -49,34 +49,34 @@ impl FittedQueries {
                     row.threshold
                 )
             }
-            Doubt::Template(ratio) => format!(
+            FitWarning::Template(ratio) => format!(
                 "{} of the texts start or end with the same words. A template makes different queries match; embed \
                  the queries without it",
                 rough_percent(ratio)
             ),
-            Doubt::Alike => format!(
+            FitWarning::Alike => format!(
                 "two random queries have a mean cosine of {:.2}. They may share a template or a topic, and then \
                  match although their answers differ",
                 self.source.sample.mean_cosine()
             ),
-            Doubt::Ordered => "the mix of queries changes along the input, which seems to be sorted by time, topic or \
+            FitWarning::Ordered => "the mix of queries changes along the input, which seems to be sorted by time, topic or \
                                label. If it is only a part of such a log, the forecast may be too high; sample the \
                                whole log at random"
                 .to_owned(),
-            Doubt::AmbiguousTexts(count) => format!(
+            FitWarning::AmbiguousTexts(count) => format!(
                 "the same text has different embeddings in {}, which count as different queries. Check that texts and \
                  embeddings belong together",
                 counted(count, "row")
             ),
-            Doubt::CoarseLabels(ratio) => format!(
+            FitWarning::CoarseLabels(ratio) => format!(
                 "{} of all pairs of queries have the same label. If the labels are classes or ratings, wrong hits \
                  count as right; judge pairs instead",
                 rough_percent(ratio)
             ),
-            Doubt::UniqueLabels => "no two different queries have the same label. If the labels are IDs or free text, \
+            FitWarning::UniqueLabels => "no two different queries have the same label. If the labels are IDs or free text, \
                                     right hits count as wrong; judge pairs instead"
                 .to_owned(),
-            Doubt::ConflictingLabels(count) => format!(
+            FitWarning::ConflictingLabels(count) => format!(
                 "identical queries have different labels in {}. The scenario gives identical queries one answer, so it \
                  may have too few wrong answers",
                 counted(count, "row")

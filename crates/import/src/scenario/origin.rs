@@ -1,7 +1,7 @@
 //! Writes what the import has seen and assumed, so that it survives a copy of the scenario.
 
 use super::Writer;
-use crate::common::{Caveat, quoted};
+use crate::common::{ImportCaveat, quoted};
 use crate::limits::Evidence;
 use crate::requests::WorkKind;
 use crate::summary::INPUT;
@@ -32,7 +32,7 @@ impl Writer<'_> {
         self.general_assumptions();
     }
 
-    fn caveat(&mut self, caveat: &Caveat) {
+    fn caveat(&mut self, caveat: &ImportCaveat) {
         self.line(format!("\n[[origin.caveat]]\ntext = {}", quoted(&caveat.text())));
         caveat.about.iter().for_each(|about| self.string("about", about));
         self.flag("overestimates", caveat.overestimates);

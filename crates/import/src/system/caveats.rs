@@ -5,7 +5,7 @@ use ceiling_scenario::internal::EvidenceCheck;
 
 use super::deck::Deck;
 use super::structure::Structure;
-use crate::common::{Caveat, Sample, highest, mean_of, sorted};
+use crate::common::{ImportCaveat, Sample, highest, mean_of, sorted};
 use crate::limits::contention::{self, Timed, leaves_and_gaps, without_token_effects};
 use crate::limits::finder::is_lagging;
 use crate::limits::{Evidence, Limit, Limits, Placement, Subject, Supply, delayed_ratio, thresholds};
@@ -24,7 +24,12 @@ const CONTENTION_RATIO_MIN: f64 = 0.01;
 /// Fewer calls without token counts change the use of a quota by less than its sampling error.
 const UNCOUNTED_RATIO_MIN: f64 = 0.02;
 
-pub(super) fn of(workload: &Workload, deck: &Deck, limits: &Limits, structure: &Structure) -> Vec<Caveat> {
+pub(super) fn of(
+    workload: &Workload,
+    deck: &Deck,
+    limits: &Limits,
+    structure: &Structure,
+) -> Vec<ImportCaveat> {
     let requests = &workload.requests;
     let list = &limits.list[..];
     let mut warnings = Vec::new();
@@ -33,7 +38,7 @@ pub(super) fn of(workload: &Workload, deck: &Deck, limits: &Limits, structure: &
         warnings = vec![
             overload(deck),
             failures(list, structure),
-            sign.or_else(|| lag(requests, list)).map(Caveat::overestimating),
+            sign.or_else(|| lag(requests, list)).map(ImportCaveat::overestimating),
             deck.fall.clone(),
             shortness(workload.real(), structure),
             heavy_tail(requests, deck, list),
@@ -44,20 +49,20 @@ pub(super) fn of(workload: &Workload, deck: &Deck, limits: &Limits, structure: &
     warnings.into_iter().flatten().chain(limits.caveats.iter().cloned()).chain(of_limits).collect()
 }
 
-fn overload(deck: &Deck) -> Option<Caveat> {
+fn overload(deck: &Deck) -> Option<ImportCaveat> {
     deck.strains.iter().find(|strain| strain.is_overloaded)?;
     if deck.is_of_overload {
         let what = "the system was overloaded during the recording. Long requests then fail or stay unfinished, so the \
                     capacity may be too high";
         let remedy = "import a recording at a lower load together with this one";
-        return Some(Caveat::warning(what, remedy).overestimating());
+        return Some(ImportCaveat::warning(what, remedy).overestimating());
     }
     let what =
         "the system was overloaded during one recording, so only the requests of the others are replayed";
-    Some(Caveat::warning(what, "compare the ceiling with the load of that recording"))
+    Some(ImportCaveat::warning(what, "compare the ceiling with the load of that recording"))
 }
 
-fn failures(limits: &[Limit], structure: &Structure) -> Option<Caveat> {
+fn failures(limits: &[Limit], structure: &Structure) -> Option<ImportCaveat> {
     let Structure { request_count, failed_count, rejected_count, .. } = *structure;
     let failed = format!("{failed_count} of the {request_count} recorded requests failed");
     let rejects = |limit: &Limit| limit.retry.is_some() || limit.evidence == Evidence::Rejections;
@@ -66,18 +71,20 @@ fn failures(limits: &[Limit], structure: &Structure) -> Option<Caveat> {
             "{rejected_count} calls were rate-limited and {failed}, but the rejections fit no limit. Retries inside a \
              client library may hide the limit, and the forecast leaves these failures out"
         );
-        return Some(Caveat::warning(what, "pass your limits to `ceiling import --set`").overestimating());
+        return Some(
+            ImportCaveat::warning(what, "pass your limits to `ceiling import --set`").overestimating(),
+        );
     }
     (100 * failed_count >= request_count).then_some(())?;
     if rejected_count == 0 {
         let what = format!("{failed}. The replay repeats their work, but forecasts no failures");
-        return Some(Caveat::warning(what, "find out whether the failures depend on the load"));
+        return Some(ImportCaveat::warning(what, "find out whether the failures depend on the load"));
     }
     let what = format!("{failed}, and {rejected_count} calls were rate-limited");
-    Some(Caveat::warning(what, "keep the load below that of the recording"))
+    Some(ImportCaveat::warning(what, "keep the load below that of the recording"))
 }
 
-fn retries(requests: &Requests, limits: &Limits, structure: &Structure) -> Option<Caveat> {
+fn retries(requests: &Requests, limits: &Limits, structure: &Structure) -> Option<ImportCaveat> {
     let mut unlimited = structure.models().filter(|model| !limits.is_limited(model.label));
     let (model, ratio) = unlimited.find_map(|model| Some((model, delayed_ratio(requests, model.label)?)))?;
     let what = format!(
@@ -87,12 +94,12 @@ fn retries(requests: &Requests, limits: &Limits, structure: &Structure) -> Optio
         model.name
     );
     let remedy = "record the HTTP requests as spans too, or import again with `--set provider.concurrency=N`";
-    Some(Caveat::warning(what, remedy))
+    Some(ImportCaveat::warning(what, remedy))
 }
 
 /// Warns if some spans, or the gaps, take longer under load although all known waits are removed. A self-hosted model does so
 /// in the scenario too.
-fn contention(requests: &Requests, limits: &Limits, structure: &Structure) -> Option<Caveat> {
+fn contention(requests: &Requests, limits: &Limits, structure: &Structure) -> Option<ImportCaveat> {
     let (mut leaves, gaps) = leaves_and_gaps(requests);
     leaves.retain(|label, _| limits.servers.iter().all(|server| server.name != requests.labels.text(*label)));
     let least_ns = CONTENTION_RATIO_MIN * structure.latency.mean * 1e9;
@@ -122,10 +129,10 @@ fn contention(requests: &Requests, limits: &Limits, structure: &Structure) -> Op
          {:.0} % longer, and no known limit explains this",
         100.0 * (factor - 1.0)
     );
-    Some(Caveat::warning(what, remedy))
+    Some(ImportCaveat::warning(what, remedy))
 }
 
-fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
+fn lag(requests: &Requests, limits: &[Limit]) -> Option<ImportCaveat> {
     let calls = requests.indexed().filter(|(_, node)| node.kind == RowKind::Model);
     let calls = calls.filter(|(index, _)| requests.request_of(*index).recording.is_some());
     let starts = sorted(calls.map(|(index, call)| (call.start_ns, index)));
@@ -134,10 +141,10 @@ fn lag(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
     let what = "the gaps between spans were long for many requests at once, as if the process were short of CPU, or waited \
                 for a pool or a rate limiter. The scenario replays them as fixed delays, so it may overestimate the capacity";
     let remedy = "find the cause, and add a span around the work that it limits";
-    (!has_cpu && is_lagging(requests, &calls)).then(|| Caveat::warning(what, remedy))
+    (!has_cpu && is_lagging(requests, &calls)).then(|| ImportCaveat::warning(what, remedy))
 }
 
-fn shortness(recordings: &[Recording], structure: &Structure) -> Option<Caveat> {
+fn shortness(recordings: &[Recording], structure: &Structure) -> Option<ImportCaveat> {
     let recorded_s: f64 = recordings.iter().map(Recording::seconds).sum();
     let reason = match structure.replayed_count {
         1 => "it has 1 usable request".to_owned(),
@@ -148,11 +155,11 @@ fn shortness(recordings: &[Recording], structure: &Structure) -> Option<Caveat> 
         _ => return None,
     };
     let what = format!("the recording is too short for a reliable forecast: {reason}");
-    Some(Caveat::warning(what, "record for longer"))
+    Some(ImportCaveat::warning(what, "record for longer"))
 }
 
 /// Warns if a few requests decide the mean of the model time, the tokens, or the demand on a limit.
-fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<Caveat> {
+fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<ImportCaveat> {
     let of_requests =
         |demand: &dyn Fn(u32) -> f64| deck.cards.iter().map(|card| demand(card.request)).collect();
     let calls = |request| requests.spans_of(request).iter().filter(|node| node.kind == RowKind::Model);
@@ -178,11 +185,11 @@ fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<Cave
          capacity may be too high, and its interval too narrow",
         100.0 * ratio
     );
-    Some(Caveat::warning(what, "record ten times as many requests"))
+    Some(ImportCaveat::warning(what, "record ten times as many requests"))
 }
 
 /// Fails a check if a quota on tokens applies to calls that state none, as streams often do.
-fn uncounted_quota(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
+fn uncounted_quota(requests: &Requests, limits: &[Limit]) -> Option<ImportCaveat> {
     let is_of_tokens =
         |limit: &&Limit| matches!(limit.supply, Supply::PerMinute(counts, _) if counts != Counted::Requests);
     let uncounted_ratio = |limit: &Limit| {
@@ -203,18 +210,18 @@ fn uncounted_quota(requests: &Requests, limits: &[Limit]) -> Option<Caveat> {
         100.0 * ratio
     );
     let remedy = "record the usage of every call; a stream may need `include_usage`";
-    Some(Caveat::warning(what, remedy).overestimating().failing(EvidenceCheck::Complete))
+    Some(ImportCaveat::warning(what, remedy).overestimating().failing(EvidenceCheck::Complete))
 }
 
-fn missing_tokens(structure: &Structure) -> Option<Caveat> {
+fn missing_tokens(structure: &Structure) -> Option<ImportCaveat> {
     let name = &structure.models().find(|model| !model.has_tokens())?.name;
     let what =
         format!("the calls of `{name}` have no token counts, so token quotas and the cost leave them out");
-    Some(Caveat::warning(what, "record `gen_ai.usage.input_tokens` and `gen_ai.usage.output_tokens`"))
+    Some(ImportCaveat::warning(what, "record `gen_ai.usage.input_tokens` and `gen_ai.usage.output_tokens`"))
 }
 
 /// What the scenario assumes about a limit.
-fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
+fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<ImportCaveat> {
     let name = limit.name(names);
     let key = limit.key(names);
     let mut all = Vec::from_iter(limit.conflict.as_ref().map(|conflict| {
@@ -229,8 +236,8 @@ fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
         } else {
             "check the value, and whether other clients share it; if you have raised it since, confirm that with `ceiling probe`"
         };
-        let caveat = Caveat::warning(what, remedy).failing(EvidenceCheck::Consistent);
-        Caveat { underestimates: limit.is_exceeded, ..caveat }
+        let caveat = ImportCaveat::warning(what, remedy).failing(EvidenceCheck::Consistent);
+        ImportCaveat { underestimates: limit.is_exceeded, ..caveat }
     }));
     all.extend_from_slice(&limit.remarks);
     if limit.slowdown > 0.0 {
@@ -239,30 +246,30 @@ fn assumptions(limit: &Limit, deck: &Deck, names: &[String]) -> Vec<Caveat> {
              similar, and would make the capacity too low",
             100.0 * limit.slowdown
         );
-        all.push(Caveat::warning(what, "compare the time per call at two steady loads"));
+        all.push(ImportCaveat::warning(what, "compare the time per call at two steady loads"));
     }
     if matches!(limit.subject, Subject::Cpu(_)) {
         let what = format!(
             "the gaps between spans are all the work of {name}, and their cost does not change with load. The cost per \
              request often falls with load, because wake-ups are shared; the capacity is then higher, so this one is a lower bound"
         );
-        all.push(Caveat::warning(what, "compare with the CPU time of the process at a higher load"));
+        all.push(ImportCaveat::warning(what, "compare with the CPU time of the process at a higher load"));
     }
     let is_saturated = deck.strains.iter().all(|one| one.utilization >= thresholds::SATURATED_RATIO.get());
     if is_saturated && limit.evidence == Evidence::Queue {
         let what = format!(
             "{name} serves in FIFO order. It was saturated throughout, so the capacity is measured, but the latency at a low load is not"
         );
-        all.push(Caveat::warning(what, "import a recording at a lower load together with this one"));
+        all.push(ImportCaveat::warning(what, "import a recording at a lower load together with this one"));
     }
     if matches!(limit.subject, Subject::Workers { is_sticky: true, placement, .. } if placement != Placement::Requests)
     {
         let what = format!("{name} are one pool, although requests wait for particular instances");
-        all.push(Caveat::warning(what, "expect a higher latency near the ceiling"));
+        all.push(ImportCaveat::warning(what, "expect a higher latency near the ceiling"));
     }
     if limit.retry.is_some_and(|backoff| backoff.is_assumed) {
         let what = "the client library makes 3 attempts inside each span, like those of OpenAI and Anthropic";
-        all.push(Caveat::warning(what, "set `retry` to the settings of your client"));
+        all.push(ImportCaveat::warning(what, "set `retry` to the settings of your client"));
     }
-    all.into_iter().map(|caveat| Caveat { about: Some(name.clone()), ..caveat }).collect()
+    all.into_iter().map(|caveat| ImportCaveat { about: Some(name.clone()), ..caveat }).collect()
 }

@@ -5,7 +5,7 @@ use ceiling_study::analysis::Estimate;
 
 use super::reached::failure_ratio;
 use super::{Deck, Structure};
-use crate::common::{Caveat, Occupancy, Sample, duration, most_within};
+use crate::common::{ImportCaveat, Occupancy, Sample, duration, most_within};
 use crate::limits::thresholds;
 use crate::requests::load::{Arrivals, Load};
 use crate::requests::{Recording, Requests, WorkKind, Workload};
@@ -14,15 +14,23 @@ use crate::requests::{Recording, Requests, WorkKind, Workload};
 pub(super) const PEAK_S_MIN: f64 = 300.0;
 
 /// A caveat for each check that fails.
-pub(super) fn failed(workload: &Workload, load: &Load, deck: &Deck, structure: &Structure) -> Vec<Caveat> {
+pub(super) fn failed(
+    workload: &Workload,
+    load: &Load,
+    deck: &Deck,
+    structure: &Structure,
+) -> Vec<ImportCaveat> {
     if workload.kind == WorkKind::Requests {
         return Vec::new();
     }
     let requests = &workload.requests;
     let peak = &workload.recordings[load.peak_index];
     let complete = workload.gap.as_ref().map(|what| {
-        Caveat::warning(what, "state the fraction of the requests that was recorded, as in `--sampled 10%`")
-            .failing(EvidenceCheck::Complete)
+        ImportCaveat::warning(
+            what,
+            "state the fraction of the requests that was recorded, as in `--sampled 10%`",
+        )
+        .failing(EvidenceCheck::Complete)
     });
     let tests = workload.recordings.iter().filter(|one| one.is_test);
     let ratio = tests.map(|one| failure_ratio(requests, one)).fold(0.0, f64::max);
@@ -30,7 +38,8 @@ pub(super) fn failed(workload: &Workload, load: &Load, deck: &Deck, structure: &
         let pct = 100.0 * ratio;
         let what =
             format!("{pct:.0} % of the requests of a load test or probe failed, and no limit explains it");
-        Caveat::warning(what, "find the cause in the application's log, and probe again").overestimating()
+        ImportCaveat::warning(what, "find the cause in the application's log, and probe again")
+            .overestimating()
     });
     let at_the_peak = missed_peak(peak, load, structure).or_else(|| heavier_recording(workload, load, deck));
     let at_the_peak = at_the_peak.map(|one| one.failing(EvidenceCheck::AtThePeak));
@@ -38,7 +47,7 @@ pub(super) fn failed(workload: &Workload, load: &Load, deck: &Deck, structure: &
 }
 
 /// Fails if many requests have failed, or those at a high concurrency. A replay forecasts only the failures by a limit.
-fn failures(requests: &Requests, peak: &Recording) -> Option<Caveat> {
+fn failures(requests: &Requests, peak: &Recording) -> Option<ImportCaveat> {
     let occupancy = Occupancy::new(peak.workflows.iter().map(|one| (one.start_ns, one.end_ns)));
     let [succeeded, failed]: [Sample; 2] = [false, true].map(|has_failed| {
         let own =
@@ -56,12 +65,12 @@ fn failures(requests: &Requests, peak: &Recording) -> Option<Caveat> {
     let when = if depends_on_load { ", mostly under load" } else { "" };
     let what = format!("{pct:.0} % of the requests failed{when}, and the replay forecasts no such failures");
     let caveat =
-        Caveat::warning(what, "find their cause, and record again").failing(EvidenceCheck::Reproduces);
+        ImportCaveat::warning(what, "find their cause, and record again").failing(EvidenceCheck::Reproduces);
     (depends_on_load && ratio >= 0.01 || ratio >= thresholds::FAILURE_RATIO_MAX.get()).then_some(caveat)
 }
 
 /// Fails if more requests arrived in some window than the scenario's peak explains.
-fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<Caveat> {
+fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<ImportCaveat> {
     let Arrivals::Open { rate_hz, gap_cv, busiest_hz } = &load.arrivals else { return None };
     let rate_hz = busiest_hz.unwrap_or(rate_hz.mean) / peak.weight;
     let per_session = structure.replayed_count as f64 / structure.session_count as f64;
@@ -79,7 +88,7 @@ fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<C
             let what = format!(
                 "within {length}, requests arrived {factor:.1} times as fast as at the scenario's peak"
             );
-            return Some(Caveat::warning(what, "import only that busy period"));
+            return Some(ImportCaveat::warning(what, "import only that busy period"));
         }
         length_s *= 4.0;
     }
@@ -87,10 +96,10 @@ fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<C
 }
 
 /// Fails if a recording with fewer requests per second has a higher load on some limit.
-fn heavier_recording(workload: &Workload, load: &Load, deck: &Deck) -> Option<Caveat> {
+fn heavier_recording(workload: &Workload, load: &Load, deck: &Deck) -> Option<ImportCaveat> {
     let least = thresholds::PEAK_FACTOR_MAX.get() * deck.strains[load.peak_index].utilization;
     let mut others = workload.real().iter().zip(&deck.strains);
     let is_heavier = others.any(|(one, strain)| one.is_long() && strain.utilization > least);
     let what = "a recording with fewer requests has larger ones, and a higher load than the scenario";
-    is_heavier.then(|| Caveat::warning(what, "plan that recording by itself"))
+    is_heavier.then(|| ImportCaveat::warning(what, "plan that recording by itself"))
 }

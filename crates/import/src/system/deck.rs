@@ -9,7 +9,7 @@ use ceiling_core::random::mixed;
 use ceiling_model::internal::RowKind;
 
 use super::strain::{Strain, fall};
-use crate::common::{Caveat, Sample, grouped, sorted};
+use crate::common::{ImportCaveat, Sample, grouped, sorted};
 use crate::limits::Limit;
 use crate::read::record::Record;
 use crate::requests::load::Load;
@@ -46,7 +46,7 @@ pub(crate) struct Deck {
     /// By recording.
     pub(crate) strains: Vec<Strain>,
     /// The warning that only the highest load is replayed, because its requests need less of a limit.
-    pub(crate) fall: Option<Caveat>,
+    pub(crate) fall: Option<ImportCaveat>,
     /// Whether requests of an overloaded recording had to be used.
     pub(crate) is_of_overload: bool,
 }

@@ -6,7 +6,7 @@ use ceiling_numbers::counted_ungrouped;
 use ceiling_scenario::internal::EvidenceCheck;
 
 use super::System;
-use crate::common::{Caveat, duration, listed};
+use crate::common::{ImportCaveat, duration, listed};
 use crate::limits::Limit;
 use crate::limits::hosted::FittedServer;
 use crate::requests::WorkKind;
@@ -16,7 +16,7 @@ impl System {
     /// Returns the warnings of the import, each of which starts a line.
     pub fn warning(&self) -> Option<String> {
         let warnings = self.caveats.iter().filter(|caveat| caveat.about.is_none() || caveat.fails.is_some());
-        warnings.map(Caveat::text).reduce(|all, one| format!("{all}\n{one}"))
+        warnings.map(ImportCaveat::text).reduce(|all, one| format!("{all}\n{one}"))
     }
 
     /// Returns the plural noun for the system's units of work, such as "jobs".

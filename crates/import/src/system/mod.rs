@@ -20,7 +20,7 @@ pub use self::caveats::{LATENCY_COUNT_MIN, REQUEST_COUNT_MIN};
 pub(crate) use self::deck::Deck;
 pub(crate) use self::structure::{Part, Structure};
 pub(crate) use self::windows::Phase;
-use crate::common::{Caveat, Sample, distinct};
+use crate::common::{ImportCaveat, Sample, distinct};
 use crate::limits::{Limits, Subject};
 use crate::read::record::Record;
 use crate::requests::load::{Arrivals, Load, Profile, Schedule};
@@ -53,7 +53,7 @@ pub struct System {
     pub(crate) replay: Replay,
     pub(crate) structure: Structure,
     pub(crate) limits: Limits,
-    pub(crate) caveats: Vec<Caveat>,
+    pub(crate) caveats: Vec<ImportCaveat>,
     pub(crate) origin: Origin,
 }
 

@@ -7,7 +7,7 @@ use ceiling_model::internal::RowKind;
 use ceiling_scenario::internal::ReachedFile;
 
 use super::Structure;
-use crate::common::{Caveat, Occupancy, grouped, sorted};
+use crate::common::{ImportCaveat, Occupancy, grouped, sorted};
 use crate::limits::finder::throughput::Service;
 use crate::limits::{Limit, Limits, Supply, thresholds};
 use crate::requests::load::{Arrivals, Load};
@@ -22,7 +22,7 @@ pub(super) fn measure(
     load: &Load,
     limits: &Limits,
     structure: &Structure,
-    caveats: &[Caveat],
+    caveats: &[ImportCaveat],
 ) -> ReachedFile {
     let requests = &workload.requests;
     let latency_s = structure.latency.mean;

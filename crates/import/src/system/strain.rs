@@ -3,7 +3,7 @@
 use ceiling_study::analysis::Estimate;
 
 use super::deck::REQUEST_COUNT_MIN;
-use crate::common::{Caveat, highest, quantile_of};
+use crate::common::{ImportCaveat, highest, quantile_of};
 use crate::limits::{Limit, thresholds};
 use crate::requests::load::Load;
 use crate::requests::{Recording, Requests, Workflow, Workload};
@@ -66,7 +66,12 @@ fn has_growing_latency(Recording { workflows, .. }: &Recording) -> bool {
 }
 
 /// Warns if the demand per request on some limit is significantly lower at the highest load than in the lighter recordings.
-pub(super) fn fall(workload: &Workload, load: &Load, limits: &[Limit], strains: &[Strain]) -> Option<Caveat> {
+pub(super) fn fall(
+    workload: &Workload,
+    load: &Load,
+    limits: &[Limit],
+    strains: &[Strain],
+) -> Option<ImportCaveat> {
     let requests = &workload.requests;
     let peak = &workload.recordings[load.peak_index];
     let is_lighter =
@@ -97,5 +102,5 @@ pub(super) fn fall(workload: &Workload, load: &Load, limits: &[Limit], strains: 
         "the cost per request falls with load: at the highest recorded load, a request needs {pct:.0} % less of {limit}. The \
          scenario replays only that recording, so its capacity is a lower bound, and is {range} if the trend continues"
     );
-    Some(Caveat::warning(what, "record a load that is closer to the ceiling"))
+    Some(ImportCaveat::warning(what, "record a load that is closer to the ceiling"))
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ceiling_queries::{Doubt, Evidence, Fit, Judgement, JudgementError};
+use ceiling_queries::{Evidence, Fit, FitWarning, Judgement, JudgementError};
 use ceiling_testing::{record, sized, two_forms};
 
 use crate::forecasts::Score;
@@ -48,7 +48,7 @@ fn fifty_different_pairs_show_the_wrong_hits_but_not_the_avoidable_work() {
         (fit.evidence, fit.mix.answers.is_some(), fit.has_answer_count),
         (Evidence::Pairs, true, false)
     );
-    assert!(fit.doubts.contains(&Doubt::FewJudged), "{:?}", fit.doubts);
+    assert!(fit.doubts.contains(&FitWarning::FewJudged), "{:?}", fit.doubts);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::counted;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::Level;
-use ceiling_wording::hosting::{Doubt, collapse, of_parameters};
+use ceiling_wording::hosting::{OpenQuestion, collapse, of_parameters};
 
 use super::Study;
 
@@ -38,11 +38,11 @@ pub(super) fn notes_of_run(study: &Study<'_>, topology: usize) -> String {
             "from {} on, a client finishes too few tasks for its context to grow, so throughput and cache hits are not steady",
             load(count.into())
         );
-        text += &Doubt { what, measure: "raise `duration` and `warm_up`" }.line();
+        text += &OpenQuestion { what, measure: "raise `duration` and `warm_up`" }.line();
     }
     let largest = study.of_topology(topology).max_by_key(|cell| cell.cell.agent_count);
     text + &largest
-        .and_then(|cell| Doubt::of_extrapolation(&cell.runs))
-        .map(|doubt| doubt.line())
+        .and_then(|cell| OpenQuestion::of_extrapolation(&cell.runs))
+        .map(|question| question.line())
         .unwrap_or_default()
 }

@@ -7,7 +7,7 @@ use ceiling_scenario::internal::EvidenceCheck;
 
 use super::plateau::{Hold, Shape, holds, lane_count, lanes, occupancy};
 use super::{Finder, Finding, waits};
-use crate::common::{Caveat, Occupancy, Sample, quantile_of, sorted};
+use crate::common::{ImportCaveat, Occupancy, Sample, quantile_of, sorted};
 use crate::limits::{Evidence, Limit, Placement, Subject, Supply, contention, thresholds};
 use crate::requests::{Label, Node, Outcome, Requests, WorkKind};
 
@@ -70,9 +70,9 @@ impl Finder<'_> {
         let what = format!(
             "there are only the {count} workers that the log names; too few jobs waited for them to show that"
         );
-        let remark = Caveat::warning(what, "state their number with `--workers N`");
+        let remark = ImportCaveat::warning(what, "state their number with `--workers N`");
         let limit = Limit::new(workers(group.labels), Supply::Slots(count), Evidence::Assumed, 0);
-        self.limits.push(Limit { remarks: vec![Caveat { underestimates: true, ..remark }], ..limit });
+        self.limits.push(Limit { remarks: vec![ImportCaveat { underestimates: true, ..remark }], ..limit });
     }
 
     /// Adds a caveat to a number of workers that no detector has found, if jobs have waited under load while some of them were idle.
@@ -89,7 +89,7 @@ impl Finder<'_> {
             limit.supply.amount()
         );
         let remedy = "check whether workers pause between jobs, or take only some of them, and import a log with a long backlog";
-        limit.remarks.push(Caveat::warning(what, remedy).failing(EvidenceCheck::Consistent));
+        limit.remarks.push(ImportCaveat::warning(what, remedy).failing(EvidenceCheck::Consistent));
         Some(())
     }
 }

@@ -1,6 +1,6 @@
 //! Finds a server's concurrency limit in the summaries of load tests, from the requests that it has queued or rejected.
 
-use crate::common::Caveat;
+use crate::common::ImportCaveat;
 use crate::limits::{Evidence, Limit, Limits, Subject, Supply, thresholds};
 use crate::read::record::{FAILURE_RATIO_MIN, LOAD_MAX, is_near};
 use crate::requests::Label;
@@ -17,7 +17,7 @@ pub(crate) fn find(points: &Points<'_>) -> (Limits, Option<f64>) {
             "responses took {:.0} % longer at the highest load, but the server was not saturated, so its capacity is unknown",
             100.0 * (heavy_s / light_s - 1.0)
         );
-        caveats.push(Caveat::warning(what, "import a heavier test").overestimating());
+        caveats.push(ImportCaveat::warning(what, "import a heavier test").overestimating());
     }
     let is_queue = limit.as_ref().is_some_and(|limit| limit.evidence != Evidence::Rejections);
     let unexplained = |point: &Point<'_>| match limit {
@@ -73,7 +73,7 @@ fn by_queueing(points: &Points<'_>) -> Option<(Limit, f64)> {
         let what = "the highest measured throughput is the capacity, but the server may not have been saturated; one \
                     that batches requests may reach more";
         let remedy = "import a heavier test too, and see whether the throughput rises";
-        limit.remarks.push(Caveat { underestimates: !is_seen, ..Caveat::warning(what, remedy) });
+        limit.remarks.push(ImportCaveat { underestimates: !is_seen, ..ImportCaveat::warning(what, remedy) });
     }
     // The slots are a whole number, so this time keeps the capacity at the measured throughput.
     Some((limit, slots / capacity_hz))
@@ -83,7 +83,7 @@ fn by_queueing(points: &Points<'_>) -> Option<(Limit, f64)> {
 ///
 /// The mean number of requests in service is a lower bound, which evenly spaced arrivals reach. Random arrivals are
 /// also rejected while some slots are idle on average, so Erlang's loss formula gives an upper bound.
-fn by_rejections(points: &Points<'_>, caveats: &mut Vec<Caveat>) -> Option<(Limit, f64)> {
+fn by_rejections(points: &Points<'_>, caveats: &mut Vec<ImportCaveat>) -> Option<(Limit, f64)> {
     let heavy = points.heavy.load;
     let service_s = points.light.load.answers.mean_s;
     let ratio = rejected_ratio(points.heavy, points);
@@ -111,7 +111,7 @@ fn by_rejections(points: &Points<'_>, caveats: &mut Vec<Caveat>) -> Option<(Limi
             60.0 * heavy.answers.rate_hz
         );
         let what = "the server rejected requests, but not as a concurrency limit would";
-        caveats.push(Caveat::warning(what, remedy).overestimating());
+        caveats.push(ImportCaveat::warning(what, remedy).overestimating());
         return None;
     }
     let mut limit = of_server(slot_count, heavy.request_count(), Evidence::Rejections);

@@ -4,7 +4,7 @@ use ceiling_serving::fit::{CurvePoint, Fit, fit_curve};
 
 use super::FittedServer;
 use super::evidence::{Evidence, spread, window};
-use crate::common::{Caveat, Sample};
+use crate::common::{ImportCaveat, Sample};
 use crate::limits::load_tests::SERVER;
 use crate::read::record::{
     FAILURE_RATIO_MIN, Generation, KnownServer, Lengths, LoadTest, Pacing, Record, is_near, levels,
@@ -34,7 +34,7 @@ type Test<'t> = (&'t LoadTest, &'t Generation);
 /// Fits a server to all of `tests`, if they are of a language model. Also returns the calls that its scenario replays.
 pub(crate) fn fit_server(
     tests: &[LoadTest],
-    caveats: &mut Vec<Caveat>,
+    caveats: &mut Vec<ImportCaveat>,
     record: &mut Record,
 ) -> Option<(FittedServer, Vec<Lengths>)> {
     let mut tests: Vec<Test<'_>> =
@@ -65,9 +65,9 @@ pub(crate) fn fit_server(
         let what =
             "the server neither batches calls nor has a KV cache; fitting those needs tests at three loads";
         let command = heaviest.tool.command("1 8 32", heaviest.lengths.input, heaviest.lengths.output);
-        caveats.push(Caveat {
+        caveats.push(ImportCaveat {
             about: Some(SERVER.to_owned()),
-            ..Caveat::warning(what, format!("run: {command}"))
+            ..ImportCaveat::warning(what, format!("run: {command}"))
         });
         return None;
     }

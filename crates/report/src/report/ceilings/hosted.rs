@@ -7,7 +7,7 @@ use ceiling_scenario::Model;
 use ceiling_study::experiment::{FoundCeiling, RunResult, pooled_estimate};
 use ceiling_study::internal::Level;
 use ceiling_study::session::Searched;
-use ceiling_wording::hosting::{Doubt, collapse};
+use ceiling_wording::hosting::{OpenQuestion, collapse};
 use ceiling_wording::phrases::agents;
 
 use super::{CeilingStudy, exact};
@@ -38,7 +38,7 @@ pub(super) fn notes(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
                 "\n  `admission.max_sessions = {count}` keeps the throughput at its peak, and lets further sessions wait."
             );
         }
-        text += &Doubt::of_peak().line();
+        text += &OpenQuestion::of_peak().line();
     } else if let Some(index) = Level::first_thrashing(&levels).filter(|_| !found.is_need) {
         text = format!(
             "\n  Throughput has no clear peak, but the KV cache overflows: at {}, cache hits have fallen to {:.0} %. Limit \
@@ -48,8 +48,12 @@ pub(super) fn notes(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
         );
     }
     text.extend(found.nearest_evaluation().map(|nearest| remedies(scenario, &nearest.runs)));
-    let extrapolation = found.nearest_evaluation().and_then(|nearest| Doubt::of_extrapolation(&nearest.runs));
-    text + &Doubt::of_parameters(scenario).chain(extrapolation).map(|doubt| doubt.line()).collect::<String>()
+    let extrapolation =
+        found.nearest_evaluation().and_then(|nearest| OpenQuestion::of_extrapolation(&nearest.runs));
+    text + &OpenQuestion::of_parameters(scenario)
+        .chain(extrapolation)
+        .map(|question| question.line())
+        .collect::<String>()
 }
 
 /// Indented lines on calls that do not fit, and on a router that ignores the caches.
