@@ -1,5 +1,7 @@
 //! The last stage: formats the result of an import as text and as JSON, and summarizes it for a plan.
 
+mod summary;
+
 use ceiling_numbers::RateUnit;
 use serde_json::{Value, json};
 
@@ -9,7 +11,7 @@ use crate::limits::hosted::FittedServer;
 use crate::read::record::Record;
 use crate::requests::{HOLDOUT_WORKFLOWS_MIN, WorkKind};
 use crate::scenario::{ImportedScenario, Parameter};
-use crate::summary::{INPUT, ImportSummary};
+use crate::summary::INPUT;
 use crate::system::System;
 
 /// The result of an import.
@@ -25,12 +27,6 @@ pub struct Imported {
     pub scenario: ImportedScenario,
     /// The forecast for the holdout, or `None` if the holdout is too small.
     pub backtest: Option<Backtest>,
-}
-
-impl From<&Imported> for ImportSummary {
-    fn from(imported: &Imported) -> ImportSummary {
-        serde_json::from_value(told_to_programs(imported)).expect("the report has the fields of a summary")
-    }
 }
 
 /// Returns the text report of an import: its verdict and warnings, the input, the backtest, the parameters and the
