@@ -28,5 +28,6 @@ mod servers;
 mod span_cases;
 mod spans;
 mod stragglers;
+mod summary;
 mod tools;
 mod transcripts;
