@@ -14,7 +14,9 @@ pub(super) fn provider(study: &Study<'_>) -> Option<Chart> {
     let limits = [MetricKey::ProviderBusy, MetricKey::ProviderTokens, MetricKey::ProviderRequests];
     let has_limit =
         study.cells.iter().any(|cell| limits.iter().any(|limit| cell.estimate_of(*limit).is_some()));
-    (has_limit || study.loaded.scenario.hosted().next().is_none()).then_some(())?;
+    if !has_limit && study.loaded.scenario.hosted().next().is_some() {
+        return None;
+    }
     let fraction = |label: &str| Axis::linear(label, Unit::Ratio).covering(0.0, 1.0);
     let limit = || [Guide::limit(1.0, "limit")];
     let panels = [

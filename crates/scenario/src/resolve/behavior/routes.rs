@@ -68,7 +68,10 @@ pub(super) fn add_routes(
     models.default_route = if file.route.is_empty() { 0 } else { models.list.len() as u16 };
     models.routes = routes;
     models.counts_offered_load = true;
-    (is_acyclic && models.routes.iter().all(|route| !route.deployments.is_empty())).then_some(())
+    if !is_acyclic || models.routes.iter().any(|route| route.deployments.is_empty()) {
+        return None;
+    }
+    Some(())
 }
 
 fn deployments(context: &mut Context<'_>, path: &str, file: &RouteFile, names: &[&str]) -> Vec<Deployment> {

@@ -37,7 +37,10 @@ pub(super) fn check_named_bodies(context: &mut Context<'_>) -> Option<()> {
             are_known &= context.index_of("body", &names, name, &at).is_some();
         }
     }
-    are_known.then_some(())
+    if !are_known {
+        return None;
+    }
+    Some(())
 }
 
 /// Sets the body of each step. Each such step gets the estimated duration of its body, from which searches choose the
@@ -208,7 +211,10 @@ fn check_use(context: &mut Context<'_>, bodies: &Bodies, models: &Models, plan: 
         };
         context.reject(format!("body[{index}].name"), format!("nothing runs the body `{}`", body.name), help);
     }
-    is_bounded.then_some(())
+    if !is_bounded {
+        return None;
+    }
+    Some(())
 }
 
 /// Adds a step without predecessors for each body that is posted to, or spawned through the coordination strategy.

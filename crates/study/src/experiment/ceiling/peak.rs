@@ -104,8 +104,9 @@ impl PeakSearch<'_> {
         let start = range.nearest(self.start);
         let (scenario, _) = self.variable.at(start)?;
         let is_known = scenario.hosted().all(|(_, hosting)| !hosting.is_prefill_guessed);
-        (scenario.behavior.models.as_ref()?.has_kv_limit() && is_known && !scenario.lasts_until_done())
-            .then_some(())?;
+        if !scenario.behavior.models.as_ref()?.has_kv_limit() || !is_known || scenario.lasts_until_done() {
+            return None;
+        }
         let load = |value: f64| {
             let (scenario, agent_count) = self.variable.at(value)?;
             let arrivals = &scenario.workload.arrivals;
@@ -236,7 +237,9 @@ impl Scan<'_> {
     fn nearer(&self, top: usize) -> Option<f64> {
         let is_full = self.levels.iter().any(|level| level.kv_ratio >= PLATEAU_RATIO);
         let has_collapsed = Level::collapse(&self.levels).is_some();
-        (is_full || has_collapsed).then_some(())?;
+        if !is_full && !has_collapsed {
+            return None;
+        }
         // With open arrivals, the peak is where the first run collapses.
         let first = if has_collapsed && self.levels[top].is_open { top } else { top.saturating_sub(1) };
         let around = &self.levels[first..self.levels.len().min(top + 2)];
