@@ -22,6 +22,10 @@ pub const HOLDOUT_MAX: f64 = 0.9;
 
 /// The number of groups in which [`Import::sensitivity`] moves the thresholds.
 const SENSITIVITY_GROUP_COUNT: usize = 7;
+/// The factors by which it moves them.
+const SENSITIVITY_FACTORS: [f64; 2] = [0.8, 1.2];
+/// The lowest sampling rate that can be stated.
+const SAMPLED_RATIO_MIN: f64 = 1e-6;
 
 /// The options of an import.
 #[derive(Clone, Debug)]
@@ -35,8 +39,13 @@ pub struct Import {
 
 impl Default for Import {
     fn default() -> Self {
-        let (options, given, known_server) = Default::default();
-        Import { options, holdout: 1.0 / 3.0, is_anonymous: false, given, known_server }
+        Import {
+            options: ReadOptions::default(),
+            holdout: 1.0 / 3.0,
+            is_anonymous: false,
+            given: Given::default(),
+            known_server: KnownServer::default(),
+        }
     }
 }
 
@@ -141,7 +150,7 @@ impl Import {
     pub fn with_sampled(mut self, ratio: f64) -> Result<Self, String> {
         self.given.sampled_ratio = Some(ratio);
         let message = "a sampling rate is from 0.0001 % to 100 %, as in `10%`";
-        if (1e-6..=1.0).contains(&ratio) { Ok(self) } else { Err(message.to_owned()) }
+        if (SAMPLED_RATIO_MIN..=1.0).contains(&ratio) { Ok(self) } else { Err(message.to_owned()) }
     }
 
     /// Whether workers, a pool or a sampling rate are stated, for which a scenario has no single key.
@@ -172,11 +181,13 @@ impl Import {
         let mut record = self.record(files)?;
         let mut workload = Workload::from_record(&mut record)?;
         let holdout =
-            (!held_back.is_empty()).then(|| self.holdout_workload(held_back, &mut record)).transpose()?;
+            if held_back.is_empty() { None } else { Some(self.holdout_workload(held_back, &mut record)?) };
         let timeline = timeline::encode(&workload, self);
         let trial = Trial::fit(&mut workload, &self.given, &mut record, timeline, table_name)?;
-        let backtest =
-            holdout.as_ref().map_or_else(|| trial.against_end(self.holdout), |other| trial.against(other))?;
+        let backtest = match &holdout {
+            Some(other) => trial.against(other)?,
+            None => trial.against_end(self.holdout)?,
+        };
         let Trial { mut system, scenario, .. } = trial;
         if holdout.is_some() && backtest.is_none() {
             let need = if workload.tests.is_empty() {
@@ -192,7 +203,9 @@ impl Import {
     fn holdout_workload(&self, files: &[PathBuf], record: &mut Record) -> Result<Workload, ImportError> {
         let mut other = self.record(files)?;
         let mut workload = Workload::from_record(&mut other)?;
-        self.given.sampled_ratio.into_iter().for_each(|ratio| workload.set_sampled(ratio));
+        if let Some(ratio) = self.given.sampled_ratio {
+            workload.set_sampled(ratio);
+        }
         record.notes.append(&mut other.notes);
         Ok(workload)
     }
@@ -216,21 +229,29 @@ impl Import {
             let (limits, load) = limits::find(&mut workload, &self.given, &mut record)?;
             Ok::<_, ImportError>(System::new(&workload, load, limits, &mut record).0.findings())
         };
-        let usual = [findings(false)?, findings(true)?];
-        let mut text = format!("usual\t1\t{}\n", usual[1]);
+        let usual_without_replay = findings(false)?;
+        let usual_with_replay = findings(true)?;
+        let mut text = format!("usual\t1\t{usual_with_replay}\n");
         let (of_replay, others): (Vec<Threshold>, _) =
             thresholds::ALL.iter().partition(|one| one.name.starts_with("REPRODUCED"));
         // Thresholds that are far apart in the table belong to different detectors, so they are first moved together.
         let group = |first| others.iter().copied().skip(first).step_by(SENSITIVITY_GROUP_COUNT).collect();
         let groups =
             (0..SENSITIVITY_GROUP_COUNT).map(|first| (group(first), false)).chain([(of_replay, true)]);
-        for ((group, is_replayed), factor) in groups.flat_map(|group| [(group.clone(), 0.8), (group, 1.2)]) {
-            let changed = |moved: &[Threshold]| {
-                let found = thresholds::moved(moved, factor, || findings(is_replayed));
-                found.map(|found| Some(found).filter(|found| *found != usual[usize::from(is_replayed)]))
-            };
-            for one in changed(&group)?.map_or(&[][..], |_| &group) {
-                text.extend(changed(&[*one])?.map(|found| format!("{}\t{factor}\t{found}\n", one.name)));
+        for (group, is_replayed) in groups {
+            let usual = if is_replayed { &usual_with_replay } else { &usual_without_replay };
+            for factor in SENSITIVITY_FACTORS {
+                let findings_with =
+                    |moved: &[Threshold]| thresholds::moved(moved, factor, || findings(is_replayed));
+                if findings_with(&group)? == *usual {
+                    continue;
+                }
+                for one in &group {
+                    let found = findings_with(&[*one])?;
+                    if found != *usual {
+                        text += &format!("{}\t{factor}\t{found}\n", one.name);
+                    }
+                }
             }
         }
         Ok(text)

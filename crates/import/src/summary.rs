@@ -81,8 +81,10 @@ impl ImportSummary {
     /// Reads the report that `ceiling import` has written beside the scenario, if it is still there. A scenario that the
     /// user has written in its place does not get the old report.
     pub fn saved_beside(study: &Study) -> Option<ImportSummary> {
-        let is_imported = study.sources().text().contains(GENERATED);
-        let source = is_imported.then(|| reopen(&companion_path(study.path(), "import.json")))?.ok()?;
+        if !study.sources().text().contains(GENERATED) {
+            return None;
+        }
+        let source = reopen(&companion_path(study.path(), "import.json")).ok()?;
         serde_json::from_reader(source).ok()
     }
 

@@ -28,7 +28,13 @@ const SPAN_COUNT_MAX: usize = 250_000;
 /// Neither a timeline nor a table is larger.
 const BYTE_COUNT_MAX: u64 = 1 << 28;
 
-type Contents = (Workload, Given, KnownServer);
+/// What a timeline stores, in this order.
+#[derive(serde::Deserialize)]
+struct Contents {
+    workload: Workload,
+    given: Given,
+    known_server: KnownServer,
+}
 
 /// The outcome of [`refitted`].
 pub enum Refit {
@@ -42,10 +48,14 @@ pub enum Refit {
 
 /// The timeline of `workload`. It is empty for load tests, and for very many spans.
 pub(crate) fn encode(workload: &Workload, import: &Import) -> Vec<u8> {
-    let contents = (workload, &import.given, import.known_server);
-    let is_kept = workload.tests.is_empty() && workload.requests.nodes.len() <= SPAN_COUNT_MAX;
-    let body = is_kept.then(|| postcard::to_allocvec(&contents).ok()).flatten();
-    body.map(|body| [HEADER, &checksum(&body), &body].concat()).unwrap_or_default()
+    if !workload.tests.is_empty() || workload.requests.nodes.len() > SPAN_COUNT_MAX {
+        return Vec::new();
+    }
+    // A tuple is encoded like `Contents`, and needs no copy of the workload.
+    let Ok(body) = postcard::to_allocvec(&(workload, &import.given, import.known_server)) else {
+        return Vec::new();
+    };
+    [HEADER, &checksum(&body), &body].concat()
 }
 
 fn checksum(body: &[u8]) -> [u8; 8] {
@@ -93,7 +103,7 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
     let contents = read(timeline).and_then(|bytes| decode(&bytes));
     let table = read(&recording.file).and_then(|bytes| String::from_utf8(bytes).ok());
     let Some((contents, table)) = contents.zip(table) else { return Ok(Refit::Impossible) };
-    let changed = refit(sources.text(), (&recording.file, &table), contents, &later.given)?;
+    let changed = refit(sources.text(), &recording.file, &table, contents, &later.given)?;
     let Some((text, table)) = changed else { return Ok(Refit::Impossible) };
     let plain = Sources::from_text(sources.name(), text);
     let sources = sources.changes().fold(plain, |all, (flag, assignment)| all.with_flag(flag, assignment));
@@ -105,8 +115,9 @@ pub fn refitted(study: &Study, later: &Import) -> Result<Refit, ImportError> {
 /// The scenario `text` and its `table` with the `later` limits.
 fn refit(
     text: &str,
-    (table_name, table): (&str, &str),
-    (workload, given, known_server): Contents,
+    table_name: &str,
+    table: &str,
+    Contents { workload, given, known_server }: Contents,
     later: &Given,
 ) -> Result<Option<(String, String)>, ImportError> {
     let scenario = |given: Given| {
@@ -116,8 +127,9 @@ fn refit(
     };
     let after = scenario(later.or(&given))?;
     let before = scenario(given)?;
-    let parsed = [text, &before.text, &after.text].map(|text| toml::from_str::<Value>(text).ok());
-    let [Some(own), Some(base), Some(changed)] = parsed else { return Ok(None) };
+    let Ok(own) = toml::from_str::<Value>(text) else { return Ok(None) };
+    let Ok(base) = toml::from_str::<Value>(&before.text) else { return Ok(None) };
+    let Ok(changed) = toml::from_str::<Value>(&after.text) else { return Ok(None) };
     let merged =
         merged(Some(&own), Some(&base), Some(&changed)).filter(|_| before.table.lines().eq(table.lines()));
     let merged = merged.and_then(|value| toml::to_string(&value).ok());
@@ -135,8 +147,8 @@ fn merged(own: Option<&Value>, base: Option<&Value>, changed: Option<&Value>) ->
             Some(Value::Table(entries.collect()))
         }
         (Some(Value::Array(own)), _) if own.iter().all(Value::is_table) => {
-            let [base, changed] =
-                [base, changed].map(|all| all.and_then(Value::as_array).map_or(&[][..], Vec::as_slice));
+            let base = base.and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+            let changed = changed.and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
             // Tables correspond by their name, or else by their content.
             let identity = |one: &Value| one.get("name").unwrap_or(one).clone();
             let find =

@@ -26,6 +26,21 @@ const CONFIDENCE: f64 = 0.99;
 /// The names of the metrics for failures.
 pub(super) const ABANDONED: &str = "abandoned requests";
 pub(super) const REJECTED: &str = "rejected calls per request";
+/// A run warms up for this many mean latencies.
+const WARM_UP_LATENCIES: f64 = 10.0;
+/// A sample determines the tail of a distribution less precisely than the mean, by this factor.
+const TAIL_ERROR_FACTOR: f64 = 1.5;
+/// The least relative uncertainty of the rate of a load test.
+const TEST_RATE_ERROR_MIN: f64 = 0.05;
+
+/// One metric of the holdout, and its value in each run.
+struct Metric {
+    what: &'static str,
+    unit: &'static str,
+    /// `None` if the metric is not compared.
+    measured: Option<f64>,
+    runs: Vec<f64>,
+}
 
 impl Trial<'_> {
     /// Replays the requests of `table`, which has one window, in `run_count` runs.
@@ -36,7 +51,8 @@ impl Trial<'_> {
         run_count: usize,
     ) -> Result<Backtest, ImportError> {
         let system = &self.system;
-        let warm_up_s = (measured.latency_s.max(system.structure.latency.mean) * 10.0).max(1.0);
+        let latency_s = measured.latency_s.max(system.structure.latency.mean);
+        let warm_up_s = (latency_s * WARM_UP_LATENCIES).max(1.0);
         let mut changes = vec![
             format!("agents=[{}]", measured.agent_count),
             format!("replicates={run_count}"),
@@ -72,38 +88,80 @@ fn comparisons_for(measured: &HoldoutMetrics, cell: &CellResult, system: &System
     let quantiles = |ratio: f64| -> Vec<f64> {
         cell.runs.iter().map(|run| latency_s(run, ratio)).collect::<Option<_>>().unwrap_or_default()
     };
-    let or_zeros =
-        |metric| Some(values(metric)).filter(|runs| !runs.is_empty()).unwrap_or(vec![0.0; cell.runs.len()]);
+    let or_zeros = |metric| {
+        let runs = values(metric);
+        if runs.is_empty() { vec![0.0; cell.runs.len()] } else { runs }
+    };
     // If the arrival rate is an input to the simulation, throughput is not a forecast.
     let throughput_hz = (!measured.is_load_given()).then_some(measured.throughput_hz);
     let if_timed = |seconds: Option<f64>| seconds.filter(|_| measured.has_latencies);
     let metrics = [
-        ("throughput", "1/s", throughput_hz, values(MetricKey::Throughput)),
-        ("latency, mean", "s", if_timed(Some(measured.latency_s)), values(MetricKey::TaskLatencyMean)),
-        ("latency, median", "s", if_timed(measured.median_s), quantiles(0.5)),
-        ("latency, p95", "s", if_timed(measured.p95_s), quantiles(0.95)),
-        (WAIT, "s", measured.waits.mean().map(|wait| wait.mean), values(MetricKey::WaitForAgentMean)),
-        (ABANDONED, "%", measured.abandoned_ratio, or_zeros(MetricKey::GivenUp)),
-        (REJECTED, "1", measured.rejections_per_request, or_zeros(MetricKey::ProviderRefusals)),
-        ("workers busy", "%", measured.workers_ratio, values(MetricKey::AgentsBusy)),
+        Metric {
+            what: "throughput",
+            unit: "1/s",
+            measured: throughput_hz,
+            runs: values(MetricKey::Throughput),
+        },
+        Metric {
+            what: "latency, mean",
+            unit: "s",
+            measured: if_timed(Some(measured.latency_s)),
+            runs: values(MetricKey::TaskLatencyMean),
+        },
+        Metric {
+            what: "latency, median",
+            unit: "s",
+            measured: if_timed(measured.median_s),
+            runs: quantiles(0.5),
+        },
+        Metric { what: "latency, p95", unit: "s", measured: if_timed(measured.p95_s), runs: quantiles(0.95) },
+        Metric {
+            what: WAIT,
+            unit: "s",
+            measured: measured.waits.mean().map(|wait| wait.mean),
+            runs: values(MetricKey::WaitForAgentMean),
+        },
+        Metric {
+            what: ABANDONED,
+            unit: "%",
+            measured: measured.abandoned_ratio,
+            runs: or_zeros(MetricKey::GivenUp),
+        },
+        Metric {
+            what: REJECTED,
+            unit: "1",
+            measured: measured.rejections_per_request,
+            runs: or_zeros(MetricKey::ProviderRefusals),
+        },
+        Metric {
+            what: "workers busy",
+            unit: "%",
+            measured: measured.workers_ratio,
+            runs: values(MetricKey::AgentsBusy),
+        },
     ];
     let of_server =
         cell.estimate_of(MetricKey::MeasuredLoad).map_or(0.0, |ratio| forecast_factor(ratio.mean) - 1.0);
     let parameter_error = libm::hypot(parameter_error(system, measured), of_server);
-    let compare = |(what, unit, value, runs): (&'static str, &'static str, Option<f64>, Vec<f64>)| {
+    metrics.into_iter().filter_map(|metric| metric.compare(parameter_error, measured.latency_s)).collect()
+}
+
+impl Metric {
+    /// `parameter_error` is the relative uncertainty of the scenario, and `latency_s` the holdout's mean latency.
+    fn compare(self, parameter_error: f64, latency_s: f64) -> Option<Comparison> {
+        let Metric { what, unit, measured, runs } = self;
         let scale = if unit == "%" { 100.0 } else { 1.0 };
         let runs: Vec<f64> = runs.iter().map(|value| scale * value).collect();
         let Estimate { mean, half_width, count } = Estimate::with_confidence(&runs, CONFIDENCE)?;
         // The holdout corresponds to a single run, so convert the confidence interval of the mean to a prediction
         // interval.
         let of_runs = half_width? * ((count + 1) as f64).sqrt();
-        // A sample determines the tail of a distribution less precisely than the mean.
-        let of_parameters = if what == "latency, p95" { 1.5 } else { 1.0 } * parameter_error * mean;
+        let error_factor = if what == "latency, p95" { TAIL_ERROR_FACTOR } else { 1.0 };
+        let of_parameters = error_factor * parameter_error * mean;
         let half_width = (of_runs * of_runs + of_parameters * of_parameters).sqrt();
-        let negligible = if what == WAIT { NEGLIGIBLE_RATIO * measured.latency_s } else { 0.0 };
-        Some(Comparison { what, unit, measured: scale * value?, forecast: mean, half_width, negligible })
-    };
-    metrics.into_iter().filter_map(compare).collect()
+        let negligible = if what == WAIT { NEGLIGIBLE_RATIO * latency_s } else { 0.0 };
+        Some(Comparison { what, unit, measured: scale * measured?, forecast: mean, half_width, negligible })
+    }
 }
 
 /// The relative uncertainty of the fitted parameters, which widens the prediction interval.
@@ -111,7 +169,9 @@ fn parameter_error(system: &System, measured: &HoldoutMetrics) -> f64 {
     let relative = |mean: Estimate| Some(mean.half_width? / mean.mean);
     let rate_error = match &system.arrivals {
         // The totals of a load test include its start and its end, in which the load is lower.
-        _ if system.kind == WorkKind::Requests => (measured.latency_s / measured.length_s).clamp(0.05, 1.0),
+        _ if system.kind == WorkKind::Requests => {
+            (measured.latency_s / measured.length_s).clamp(TEST_RATE_ERROR_MIN, 1.0)
+        }
         Arrivals::Open { rate_hz, .. } if !measured.is_load_given() => relative(*rate_hz).unwrap_or(1.0),
         _ => 0.0,
     };

@@ -6,34 +6,50 @@ use crate::limits::hosted::{CALL_COUNT_MIN, Evidence, FittedServer, REPLAYED_COU
 use crate::read::record::LoadTest;
 use ceiling_serving::fit::forecast_factor;
 
+/// One duration of the same calls, in the test and in its replay.
+#[derive(Default)]
+struct Paired {
+    measured: Sample,
+    forecast: Sample,
+}
+
 /// Fits a server to a single test without its last fraction `holdout`, and compares the calls in that fraction. All
 /// arrivals are replayed.
 pub(crate) fn backtest(server: &FittedServer, tests: &[LoadTest], holdout: f64) -> Option<Backtest> {
     let [test] = tests else { return None };
     let calls = &test.generation.as_ref()?.calls;
     let first = (calls.len() as f64 * (1.0 - holdout)).round() as usize;
-    (first >= CALL_COUNT_MIN && calls.len() - first >= CALL_COUNT_MIN).then_some(())?;
+    if first < CALL_COUNT_MIN || calls.len() - first < CALL_COUNT_MIN {
+        return None;
+    }
     let mut training = Evidence::default();
     let mut all = Evidence::default();
-    let (fitted, measured) = match first <= REPLAYED_COUNT_MAX / 2 {
-        true => (&calls[..calls.len().min(REPLAYED_COUNT_MAX)], 0..first),
-        false => window(&calls[..first], REPLAYED_COUNT_MAX),
+    let (fitted, measured) = if first <= REPLAYED_COUNT_MAX / 2 {
+        (&calls[..calls.len().min(REPLAYED_COUNT_MAX)], 0..first)
+    } else {
+        window(&calls[..first], REPLAYED_COUNT_MAX)
     };
     training.add_calls(fitted, measured);
     all.add_calls(calls, 0..0);
     let config = training.fit(server.known)?.config;
-    all.fits_into(config.kv_tokens).then_some(())?;
+    if !all.fits_into(config.kv_tokens) {
+        return None;
+    }
     let replayed = all.experiments[0].replay(&config);
-    let [mut latencies_s, mut first_tokens_s] = <[(Sample, Sample); 2]>::default();
+    let mut latencies_s = Paired::default();
+    let mut first_tokens_s = Paired::default();
     for (call, simulated) in calls.iter().zip(&replayed).skip(first) {
         let Some((latency_s, first_token_s)) = call.latency_s.zip(call.first_token_s) else { continue };
-        latencies_s.0.push(latency_s);
-        latencies_s.1.push(simulated.latency_s);
-        first_tokens_s.0.push(first_token_s);
-        first_tokens_s.1.push(simulated.first_token_s);
+        latencies_s.measured.push(latency_s);
+        latencies_s.forecast.push(simulated.latency_s);
+        first_tokens_s.measured.push(first_token_s);
+        first_tokens_s.forecast.push(simulated.first_token_s);
     }
-    let work_count = Some(latencies_s.0.count()).filter(|count| *count > 0)?;
-    let compare = |what, (measured, forecast): &(Sample, Sample), statistic: fn(&Sample) -> f64| {
+    let work_count = latencies_s.measured.count();
+    if work_count == 0 {
+        return None;
+    }
+    let compare = |what, Paired { measured, forecast }: &Paired, statistic: fn(&Sample) -> f64| {
         let measured = statistic(measured);
         let forecast = statistic(forecast);
         let half_width = forecast * (forecast_factor(1.0) - 1.0);

@@ -40,7 +40,9 @@ impl HoldoutLoad {
 
     /// The arrival rates of `holdout`, and those of `earlier` if it leads up to it.
     pub(crate) fn given(system: &System, earlier: Option<&Recording>, holdout: &Recording) -> Option<Self> {
-        (system.is_open() && system.schedule.is_none()).then_some(())?;
+        if !system.is_open() || system.schedule.is_some() {
+            return None;
+        }
         let profile = |recording: &Recording| Some(Profile::along(recording)?.scaled(recording.weight));
         let earlier = earlier.filter(|earlier| holdout.is_later_part && earlier.until_ns == holdout.from_ns);
         Some(HoldoutLoad { profile: profile(holdout)?, is_given: true, before: earlier.and_then(profile) })

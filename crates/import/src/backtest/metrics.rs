@@ -5,6 +5,11 @@ use crate::common::Sample;
 use crate::requests::{Node, Recording, Workflow, Workload};
 use crate::system::System;
 
+/// The fewest workflows that must finish in the measurement window.
+const ENDED_COUNT_MIN: usize = 10;
+/// The warm-up takes at most the length of the holdout divided by this.
+const WARM_UP_DIVISOR: i64 = 4;
+
 /// The metrics of the workflows that finished within the measurement window.
 #[derive(Default)]
 pub(crate) struct HoldoutMetrics {
@@ -43,7 +48,8 @@ impl HoldoutMetrics {
         let workflows = &holdout.workflows;
         let latency_ns = workflows.iter().map(Workflow::latency_ns).max()?;
         // A separate recording may start with an empty system, so skip a warm-up period.
-        let skipped_ns = if holdout.is_later_part { 0 } else { latency_ns.min(holdout.length_ns() / 4) };
+        let skipped_ns =
+            if holdout.is_later_part { 0 } else { latency_ns.min(holdout.length_ns() / WARM_UP_DIVISOR) };
         let from_ns = holdout.from_ns + skipped_ns;
         // After the last arrival, an open system only drains, so end the window there.
         let last_ns = workflows.last()?.start_ns;
@@ -53,7 +59,7 @@ impl HoldoutMetrics {
         let ended: Vec<&Workflow> =
             answered().filter(|workflow| workflow.end_ns > from_ns && workflow.end_ns <= until_ns).collect();
         let length_s = (until_ns - from_ns) as f64 / 1e9;
-        if ended.len() < 10 || length_s <= 0.0 {
+        if ended.len() < ENDED_COUNT_MIN || length_s <= 0.0 {
             return None;
         }
         // A run measures the latency of work that arrives during its window. Under a constant load, the work that finishes

@@ -68,13 +68,18 @@ impl<'a> Trial<'a> {
         if !recording.is_long() || fraction == 0.0 || system.batches().is_some() {
             return Ok(None);
         }
-        let (training, holdout) =
-            recording.split(fraction.min(HOLDOUT_SPAN_COUNT_MAX as f64 / recording.span_count() as f64));
+        let fraction_max = HOLDOUT_SPAN_COUNT_MAX as f64 / recording.span_count() as f64;
+        let (training, holdout) = recording.split(fraction.min(fraction_max));
         let mut is_held_out = vec![false; self.workload.requests.list.len()];
         holdout.workflows.iter().for_each(|workflow| is_held_out[workflow.request as usize] = true);
-        let decks = [&self.deck.of_period(&holdout), &self.deck.as_one_window()]
-            .map(|deck| deck.without(|request| is_held_out[request as usize]));
-        let Some(deck) = decks.into_iter().find(|deck| !deck.cards.is_empty()) else { return Ok(None) };
+        let training_part = |deck: Deck| deck.without(|request| is_held_out[request as usize]);
+        let mut deck = training_part(self.deck.of_period(&holdout));
+        if deck.cards.is_empty() {
+            deck = training_part(self.deck.as_one_window());
+        }
+        if deck.cards.is_empty() {
+            return Ok(None);
+        }
         let load = HoldoutLoad::choose(system, &[training], &holdout);
         self.tested(HoldoutMetrics::measure(system, workload, &holdout, load), &deck)
     }

@@ -26,11 +26,14 @@ impl Trial<'_> {
             && system.batches().is_none()
             && !self.deck.strains[peak_index].is_overloaded
             && system.limits.list.iter().all(|limit| limit.conflict.is_none());
-        let measured = self.busiest_period().filter(|_| is_comparable).and_then(|(earlier, period)| {
-            let load = HoldoutLoad::given(system, Some(&earlier), &period);
-            Some((HoldoutMetrics::measure(system, self.workload, &period, load)?, period))
-        });
-        let Some((mut measured, period)) = measured else { return Ok(None) };
+        if !is_comparable {
+            return Ok(None);
+        }
+        let Some((earlier, period)) = self.busiest_period() else { return Ok(None) };
+        let load = HoldoutLoad::given(system, Some(&earlier), &period);
+        let Some(mut measured) = HoldoutMetrics::measure(system, self.workload, &period, load) else {
+            return Ok(None);
+        };
         let requests = &self.workload.requests;
         if system.limits.list.iter().any(|limit| limit.evidence == Evidence::Rejections) {
             let count = period.nodes(requests).filter(|node| requests.is_rejection(*node)).count();
@@ -51,9 +54,10 @@ impl Trial<'_> {
         let demand = |limit: &&Limit| limit.demands.iter().sum::<f32>().to_bits();
         let tightest = system.limits.list.iter().max_by_key(demand).filter(|_| is_far_off);
         let about = tightest.map(|limit| limit.name(&system.replay.names));
-        let remedy = match is_too_slow {
-            true => "check the limits in the scenario",
-            false => "run `ceiling probe` to find what the requests wait for",
+        let remedy = if is_too_slow {
+            "check the limits in the scenario"
+        } else {
+            "run `ceiling probe` to find what the requests wait for"
         };
         let caveat = ImportCaveat::warning(what, remedy).failing(EvidenceCheck::Reproduces);
         Ok(Some(ImportCaveat { underestimates: is_too_slow, about, ..caveat }))
@@ -97,8 +101,9 @@ fn difference(one: &Comparison) -> Option<(String, bool)> {
     let what = match one.what {
         _ if one.is_covered() => return None,
         "latency, p95" if one.error().abs() > error_max => {
-            let [replayed, recorded] =
-                [forecast, measured].map(|seconds| duration(ceiling_numbers::rounded(seconds, 3)));
+            let text = |seconds: f64| duration(ceiling_numbers::rounded(seconds, 3));
+            let replayed = text(forecast);
+            let recorded = text(measured);
             format!("has a p95 latency of {replayed} instead of {recorded}")
         }
         ABANDONED if fails_differently(100.0) => {

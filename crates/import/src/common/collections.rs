@@ -47,7 +47,18 @@ pub(crate) fn elected<K: Ord>(
     votes: impl IntoIterator<Item = (K, bool)>,
     wins: fn(f64, f64) -> bool,
 ) -> BTreeSet<K> {
-    let mut counts: BTreeMap<K, [f64; 2]> = BTreeMap::new();
-    votes.into_iter().for_each(|(key, is_for)| counts.entry(key).or_default()[usize::from(is_for)] += 1.0);
-    counts.into_iter().filter(|(_, [no, yes])| wins(*yes, no + yes)).map(|(key, _)| key).collect()
+    let mut tallies: BTreeMap<K, Tally> = BTreeMap::new();
+    for (key, is_for) in votes {
+        let tally = tallies.entry(key).or_default();
+        tally.for_count += f64::from(is_for);
+        tally.count += 1.0;
+    }
+    tallies.into_iter().filter(|(_, tally)| wins(tally.for_count, tally.count)).map(|(key, _)| key).collect()
+}
+
+/// The votes on one key.
+#[derive(Default)]
+struct Tally {
+    for_count: f64,
+    count: f64,
 }

@@ -50,16 +50,31 @@ impl Occupancy {
     /// The nanoseconds of work that an interval receives between two instants, if all open intervals share a server. `speed`
     /// gets their number.
     pub(crate) fn progress(&self, speed: impl Fn(f64) -> f64) -> impl Fn(i64, i64) -> f64 {
-        // For each step: its instant, the work until it, and the speed from then on.
-        let mut totals: Vec<(i64, f64, f64)> = Vec::with_capacity(self.steps.len());
-        let work_ns = |last: Option<&(i64, f64, f64)>, at_ns: i64| {
-            last.map_or(0.0, |(from_ns, total, speed)| total + speed * (at_ns - from_ns) as f64)
-        };
-        for &(at_ns, level) in &self.steps {
-            totals.push((at_ns, work_ns(totals.last(), at_ns), speed(f64::from(level).max(1.0))));
+        let mut stretches: Vec<Stretch> = Vec::with_capacity(self.steps.len());
+        for &(from_ns, level) in &self.steps {
+            let done_ns = stretches.last().map_or(0.0, |last| last.work_ns(from_ns));
+            stretches.push(Stretch { from_ns, done_ns, speed: speed(f64::from(level).max(1.0)) });
         }
-        let until = move |ns: i64| work_ns(totals[..totals.partition_point(|step| step.0 <= ns)].last(), ns);
+        let until = move |at_ns: i64| {
+            let count = stretches.partition_point(|stretch| stretch.from_ns <= at_ns);
+            stretches[..count].last().map_or(0.0, |last| last.work_ns(at_ns))
+        };
         move |from_ns, until_ns| until(until_ns) - until(from_ns)
+    }
+}
+
+/// A period in which a shared server has a constant speed.
+struct Stretch {
+    from_ns: i64,
+    /// The work before the period.
+    done_ns: f64,
+    speed: f64,
+}
+
+impl Stretch {
+    /// The work until an instant of the period.
+    fn work_ns(&self, at_ns: i64) -> f64 {
+        self.done_ns + self.speed * (at_ns - self.from_ns) as f64
     }
 }
 

@@ -6,6 +6,9 @@ use ceiling_study::analysis::Estimate;
 
 use super::{ascending, sorted};
 
+/// Values with a lower coefficient of variation count as constant.
+const CONSTANT_CV_MAX: f64 = 1e-3;
+
 /// Observed durations, in seconds.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Sample {
@@ -69,7 +72,7 @@ impl Sample {
 
     /// Returns `true` if the coefficient of variation is below 0.001.
     pub fn is_constant(&self) -> bool {
-        self.cv() < 1e-3
+        self.cv() < CONSTANT_CV_MAX
     }
 }
 

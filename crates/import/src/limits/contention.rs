@@ -19,9 +19,15 @@ const BLOCK_COUNT: usize = 30;
 const TIMES_PER_BLOCK_MIN: usize = 5;
 /// The length of the window in which recent arrivals are counted, in mean durations.
 const WINDOW_TIMES: f64 = 2.0;
+/// Two recordings are compared if their concurrencies differ by at least this factor.
+const CONCURRENCY_FACTOR_MIN: u32 = 2;
 
-/// The arrival time and the duration of a span, in nanoseconds.
-pub(crate) type Timed = (i64, i64);
+/// The arrival time and the duration of a span.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Timed {
+    pub(crate) arrived_ns: i64,
+    pub(crate) work_ns: i64,
+}
 
 /// By label: the first leaf of each complete request. By recording: the mean gap of each such request.
 pub(crate) fn leaves_and_gaps(requests: &Requests) -> (BTreeMap<Label, Vec<u32>>, Vec<Vec<Timed>>) {
@@ -37,10 +43,13 @@ pub(crate) fn leaves_and_gaps(requests: &Requests) -> (BTreeMap<Label, Vec<u32>>
             total_ns += node.gap_ns + if is_leaf { 0 } else { node.own_ns };
             // The calls of one request are not independent, so only its first counts.
             let is_first = own.last().is_none_or(|last| *last < root);
-            own.extend((is_leaf && is_first && node.outcome == Outcome::Done).then_some(index));
+            if is_leaf && is_first && node.outcome == Outcome::Done {
+                own.push(index);
+            }
         }
         let mean_ns = total_ns / request.nodes.len() as i64;
-        gaps[usize::from(recording)].push((requests.node(root).start_ns, mean_ns));
+        gaps[usize::from(recording)]
+            .push(Timed { arrived_ns: requests.node(root).start_ns, work_ns: mean_ns });
     }
     (leaves, gaps)
 }
@@ -53,7 +62,7 @@ pub(crate) fn without_token_effects(requests: &Requests, nodes: &[u32]) -> Vec<V
     for call in requests.select(nodes) {
         let recording = requests.list[call.request as usize].recording.unwrap_or(0);
         let length_ns = call.own_ns as f64 * mean_s / token_fit.seconds(terms(call));
-        times[usize::from(recording)].push((call.start_ns, length_ns as i64));
+        times[usize::from(recording)].push(Timed { arrived_ns: call.start_ns, work_ns: length_ns as i64 });
     }
     times
 }
@@ -61,7 +70,7 @@ pub(crate) fn without_token_effects(requests: &Requests, nodes: &[u32]) -> Vec<V
 /// Returns the factor by which work is slower at high load, if that is at least `least`. `recorded` has the work of each recording.
 pub(crate) fn slowdown(mut recorded: Vec<Vec<Timed>>, least: f64) -> Option<f64> {
     recorded.retain(|times| times.len() >= BLOCK_COUNT * TIMES_PER_BLOCK_MIN);
-    recorded.iter_mut().for_each(|times| times.sort_by_key(|(arrived_ns, _)| *arrived_ns));
+    recorded.iter_mut().for_each(|times| times.sort_by_key(|one| one.arrived_ns));
     let factors =
         recorded.iter().filter_map(|times| within_recording(times)).chain(between_recordings(&recorded));
     factors.filter(|factor| factor.is_finite() && *factor >= least).max_by(f64::total_cmp)
@@ -71,18 +80,20 @@ pub(crate) fn slowdown(mut recorded: Vec<Vec<Timed>>, least: f64) -> Option<f64>
 /// durations, if the effect is significant.
 fn within_recording(times: &[Timed]) -> Option<f64> {
     let window_ns = (WINDOW_TIMES * seconds(times.iter()).mean_s() * 1e9) as i64;
-    let before = |at_ns: i64| times.partition_point(|(arrived_ns, _)| *arrived_ns < at_ns);
+    let before = |at_ns: i64| times.partition_point(|one| one.arrived_ns < at_ns);
     let recent_count = |at_ns: i64| before(at_ns) - before(at_ns.saturating_sub(window_ns));
-    let counts: Sample = times.iter().map(|(arrived_ns, _)| recent_count(*arrived_ns) as f64).collect();
+    let counts: Sample = times.iter().map(|one| recent_count(one.arrived_ns) as f64).collect();
     let mean_count = counts.mean()?.mean;
-    let scores = normal_scores(&times.iter().map(|(_, work_ns)| *work_ns).collect::<Vec<i64>>());
+    let scores = normal_scores(&times.iter().map(|one| one.work_ns).collect::<Vec<i64>>());
     let products: Vec<f64> =
         counts.values().iter().zip(scores).map(|(count, score)| (count - mean_count) * score).collect();
     let covariance = batch_means(&products)?;
-    let [quiet_s, busy_s] = [false, true].map(|is_busy| {
+    let mean_s = |is_busy: bool| {
         let selected = times.iter().zip(counts.values()).filter(|one| (*one.1 > mean_count) == is_busy);
         seconds(selected.map(|(timed, _)| timed)).mean_s()
-    });
+    };
+    let quiet_s = mean_s(false);
+    let busy_s = mean_s(true);
     let chance = thresholds::SLOWDOWN_HALF_WIDTHS_MIN.get() * covariance.half_width?;
     (covariance.mean > chance && max_in_progress(times) > 1).then(|| busy_s / quiet_s)
 }
@@ -98,15 +109,15 @@ fn between_recordings(recorded: &[Vec<Timed>]) -> Option<f64> {
     let busy = mean(most.1)?;
     let is_significant = busy.mean - quiet.mean
         > thresholds::SLOWDOWN_HALF_WIDTHS_MIN.get() * (quiet.half_width? + busy.half_width?);
-    (most.0 / 2 >= least.0 && is_significant).then(|| busy.mean / quiet.mean)
+    (most.0 / CONCURRENCY_FACTOR_MIN >= least.0 && is_significant).then(|| busy.mean / quiet.mean)
 }
 
 fn max_in_progress(times: &[Timed]) -> u32 {
-    Occupancy::new(times.iter().map(|(at_ns, work_ns)| (*at_ns, at_ns + work_ns))).peak().max(1)
+    Occupancy::new(times.iter().map(|one| (one.arrived_ns, one.arrived_ns + one.work_ns))).peak().max(1)
 }
 
 fn seconds<'t>(times: impl Iterator<Item = &'t Timed>) -> Sample {
-    times.map(|(_, work_ns)| *work_ns as f64 / 1e9).collect()
+    times.map(|one| one.work_ns as f64 / 1e9).collect()
 }
 
 fn batch_means(values: &[f64]) -> Option<Estimate> {

@@ -11,6 +11,8 @@ use crate::requests::{Label, Requests, Workload};
 
 /// Workers run whole requests if they are busy for at least this fraction of the requests' time.
 const WORKER_RATIO_MIN: f64 = 0.95;
+/// The name of a pool lists at most this many spans.
+const NAMED_COUNT_MAX: usize = 3;
 
 /// A limit that was found or given.
 #[derive(Clone, Debug, PartialEq)]
@@ -225,7 +227,9 @@ impl Limit {
             Subject::Models { labels, .. } => format!("model {}", text(&labels[0])),
             Subject::Spans(labels) if self.is_event_loop => format!("{} event loop", text(&labels[0])),
             Subject::Spans(labels) if self.replica_count > 1 => format!("{} concurrency", text(&labels[0])),
-            Subject::Spans(labels) if labels.len() > 3 => format!("pool of {} spans", labels.len()),
+            Subject::Spans(labels) if labels.len() > NAMED_COUNT_MAX => {
+                format!("pool of {} spans", labels.len())
+            }
             Subject::Spans(labels) => {
                 let noun = if self.supply == Supply::Slots(1) { "lock" } else { "pool" };
                 format!("{} {noun}", sorted(labels.iter().map(text)).join(" and "))
@@ -345,11 +349,14 @@ pub(super) fn measure(workload: &Workload, load: &Load, limits: &mut [Limit]) {
         if let Subject::Workers { placement, .. } = &mut limit.subject {
             let runs_requests =
                 (WORKER_RATIO_MIN..=1.0 + 1e-6).contains(&(amounts.iter().sum::<f64>() / total_s));
-            *placement = match std::mem::replace(&mut has_agents, true) {
-                true => Placement::Resource,
-                false if runs_requests && !workload.are_runs => Placement::Requests,
-                false => Placement::Spans,
+            *placement = if has_agents {
+                Placement::Resource
+            } else if runs_requests && !workload.are_runs {
+                Placement::Requests
+            } else {
+                Placement::Spans
             };
+            has_agents = true;
         }
     }
 }

@@ -13,7 +13,8 @@ use crate::requests::load_tests::Points;
 /// The name of the model that stands for a tested server.
 pub(super) const SERVER: &str = "server";
 /// The range of the number of requests that are interpolated between the quantiles of a test.
-const REQUEST_COUNTS: (usize, usize) = (100, 2_000);
+const REQUEST_COUNT_MIN: usize = 100;
+const REQUEST_COUNT_MAX: usize = 2_000;
 
 pub(super) fn find(
     workload: &mut Workload,
@@ -75,7 +76,7 @@ fn without_server(workload: &mut Workload, points: &Points<'_>) -> Limits {
     }
     // Without a limit nothing waits in the scenario, so it needs the response times of the highest load.
     let point = if service_s.is_some() { points.light } else { points.heavy };
-    let count = (point.load.answers.count as usize).clamp(REQUEST_COUNTS.0, REQUEST_COUNTS.1);
+    let count = (point.load.answers.count as usize).clamp(REQUEST_COUNT_MIN, REQUEST_COUNT_MAX);
     let seconds = point.sample(count, service_s.unwrap_or(point.load.answers.mean_s));
     let calls: Vec<_> = seconds.values().iter().map(|one| (*one, Lengths::default())).collect();
     workload.set_durations(SERVER, &calls);

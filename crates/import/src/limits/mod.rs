@@ -46,7 +46,9 @@ pub(crate) fn find(
     let (mut limits, load) = if workload.kind == WorkKind::Requests {
         load_tests::find(workload, given, record)?
     } else {
-        given.sampled_ratio.into_iter().for_each(|ratio| workload.set_sampled(ratio));
+        if let Some(ratio) = given.sampled_ratio {
+            workload.set_sampled(ratio);
+        }
         let load = Load::measure(workload);
         (Limits { list: Finder::find_all(workload, &load, given, record)?, ..Limits::default() }, load)
     };

@@ -4,6 +4,9 @@ use ceiling_numbers::{dot, nonnegative_least_squares};
 
 use crate::requests::Node;
 
+/// No prediction is below this fraction of the mean duration.
+const PREDICTION_RATIO_MIN: f64 = 0.05;
+
 /// The mean duration of a call as a linear function of its new input and its output tokens.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct TokenFit {
@@ -26,12 +29,16 @@ pub(crate) fn terms(call: &Node) -> Terms {
 impl TokenFit {
     /// Fits the coefficients to calls with their durations in seconds.
     pub(crate) fn fit(calls: impl Iterator<Item = (Terms, f64)> + Clone) -> TokenFit {
-        let (count, total_s) =
-            calls.clone().fold((0, 0.0), |(count, total_s), call| (count + 1, total_s + call.1));
+        let mut count = 0;
+        let mut total_s = 0.0;
+        for (_, seconds) in calls.clone() {
+            count += 1;
+            total_s += seconds;
+        }
         let mean_s = total_s / count.max(1) as f64;
         let coefficients =
             if count < CALL_COUNT_MIN { [mean_s, 0.0, 0.0] } else { nonnegative_least_squares(calls) };
-        TokenFit { coefficients, least_s: (0.05 * mean_s).max(1e-9) }
+        TokenFit { coefficients, least_s: (PREDICTION_RATIO_MIN * mean_s).max(1e-9) }
     }
 
     /// Fits the coefficients to the durations of `calls` without waits.

@@ -14,9 +14,8 @@ impl FittedQueries {
     pub fn json(&self) -> Value {
         let sample = &self.source.sample;
         let fit = &self.fit;
-        let left_out =
-            self.source.left_out().into_iter().map(|(key, count, _)| (key.to_owned(), count.into()));
-        let parameters = self.parameters().into_iter().map(|(key, value, _)| (key.to_owned(), value.into()));
+        let left_out = self.source.left_out().into_iter().map(|one| (one.key.to_owned(), one.count.into()));
+        let parameters = self.parameters().into_iter().map(|one| (one.key.to_owned(), one.value.into()));
         json!({
             "format": FORMAT,
             "rows": self.source.rows.row_count,

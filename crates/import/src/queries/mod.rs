@@ -44,12 +44,13 @@ impl QueryImport {
     /// # Errors
     /// If `column` is not `embedding`, `text` or `label`.
     pub fn with_column(mut self, column: &str, name: &str) -> Result<Self, ImportError> {
-        *match column {
+        let given = match column {
             "embedding" => &mut self.columns.embedding,
             "text" => &mut self.columns.text,
             "label" => &mut self.columns.label,
             _ => return Err(ImportError::UnknownQueryColumn(column.to_owned())),
-        } = Some(name.to_owned());
+        };
+        *given = Some(name.to_owned());
         Ok(self)
     }
 
@@ -72,9 +73,12 @@ pub fn has_only_unjudged_pairs(path: &Path) -> bool {
 }
 
 fn judgements_in(path: &Path) -> Result<Judgements, ImportError> {
-    let help = "write `yes` or `no` in `same_answer`";
-    let none = || ImportError::file(path.display(), "no pair is judged", help);
-    Some(read_judgements(path)?).filter(|all| !all.decided.is_empty()).ok_or_else(none)
+    let judgements = read_judgements(path)?;
+    if judgements.decided.is_empty() {
+        let help = "write `yes` or `no` in `same_answer`";
+        return Err(ImportError::file(path.display(), "no pair is judged", help));
+    }
+    Ok(judgements)
 }
 
 /// A sample, and the input that it is from.
@@ -91,18 +95,41 @@ impl Source {
         Ok(Source { sample: sample.map_err(|cause| ImportError::file(name, &cause, cause.help()))?, rows })
     }
 
-    /// The entries that were skipped, by their name in the JSON report, with a clause.
-    fn left_out(&self) -> Vec<(&'static str, u64, String)> {
-        let QueryRows { empty_count, unreadable_count, total_count, skipped_file_count, .. } = self.rows;
+    /// The kinds of entries of which any were skipped.
+    fn left_out(&self) -> Vec<Skipped> {
+        let rows = &self.rows;
         let all = [
-            ("without_embedding", empty_count, "row", "without an embedding"),
-            ("unreadable", unreadable_count, "line", "without a complete JSON object"),
-            ("totals", total_count, "row", "of totals"),
-            ("files", skipped_file_count, "file", "without embeddings"),
+            Skipped {
+                key: "without_embedding",
+                count: rows.empty_count,
+                noun: "row",
+                why: "without an embedding",
+            },
+            Skipped {
+                key: "unreadable",
+                count: rows.unreadable_count,
+                noun: "line",
+                why: "without a complete JSON object",
+            },
+            Skipped { key: "totals", count: rows.total_count, noun: "row", why: "of totals" },
+            Skipped { key: "files", count: rows.skipped_file_count, noun: "file", why: "without embeddings" },
         ];
-        let some = all.into_iter().filter(|(_, count, ..)| *count > 0);
-        some.map(|(key, count, noun, why)| (key, count, format!("skipped {} {why}", counted(count, noun))))
-            .collect()
+        all.into_iter().filter(|skipped| skipped.count > 0).collect()
+    }
+}
+
+/// The entries of the input that were skipped for one reason.
+struct Skipped {
+    /// Their name in the JSON report.
+    key: &'static str,
+    count: u64,
+    noun: &'static str,
+    why: &'static str,
+}
+
+impl Skipped {
+    fn clause(&self) -> String {
+        format!("skipped {} {}", counted(self.count, self.noun), self.why)
     }
 }
 

@@ -43,13 +43,20 @@ coordination.independent = {}
 learning.outcome_routing = { route = "index", mode = "pull" }
 "#;
 
+/// A key of `[workload.queries]`.
+pub(super) struct FittedParameter {
+    pub(super) key: &'static str,
+    pub(super) value: f64,
+    meaning: &'static str,
+}
+
 impl FittedQueries {
     /// The scenario, as TOML.
     pub fn scenario(&self) -> String {
         let caveat =
             |clause: &String| format!("\n[[origin.caveat]]\ntext = {:?}\n", format!("Warning: {clause}."));
         let caveats: String = self.warnings().iter().map(caveat).collect();
-        let line = |(key, value, meaning): (&str, f64, &str)| {
+        let line = |FittedParameter { key, value, meaning }| {
             let assignment =
                 if value < 1e5 { format!("{key} = {value}") } else { format!("{key} = {value:e}") };
             format!("{assignment:<17} # {meaning}\n")
@@ -69,22 +76,21 @@ impl FittedQueries {
         )
     }
 
-    /// The key, the value and the meaning of each fitted parameter.
-    pub(super) fn parameters(&self) -> Vec<(&'static str, f64, &'static str)> {
+    pub(super) fn parameters(&self) -> Vec<FittedParameter> {
         let mix = self.fit.mix;
-        let mut all = vec![
-            ("texts", mix.texts, "with more texts, fewer queries repeat"),
-            ("spread", mix.spread, "how unequal their popularity is"),
-            ("step", mix.step, "how fast similarity falls with distance"),
-            ("near", mix.near, "the unit of distance"),
-            ("far", mix.far, "the angle between unrelated queries"),
-        ];
+        let mut all = Vec::new();
+        let mut add = |key, value, meaning| all.push(FittedParameter { key, value, meaning });
+        add("texts", mix.texts, "with more texts, fewer queries repeat");
+        add("spread", mix.spread, "how unequal their popularity is");
+        add("step", mix.step, "how fast similarity falls with distance");
+        add("near", mix.near, "the unit of distance");
+        add("far", mix.far, "the angle between unrelated queries");
         if let Some(answers) = mix.answers {
-            all.push(("reach", answers.reach, "the angle over which queries share an answer"));
-            let meaning = "the fraction of texts with another answer than their neighbors";
-            all.push(("stray", answers.stray, meaning));
-            let median = ("answers", answers.median, "with more answers, less work is avoidable");
-            all.extend(self.fit.has_answer_count.then_some(median));
+            add("reach", answers.reach, "the angle over which queries share an answer");
+            add("stray", answers.stray, "the fraction of texts with another answer than their neighbors");
+            if self.fit.has_answer_count {
+                add("answers", answers.median, "with more answers, less work is avoidable");
+            }
         }
         all
     }

@@ -12,7 +12,7 @@ impl FittedQueries {
         let lines = |title: &str, clauses: Vec<String>| -> String {
             clauses.iter().map(|clause| format!("{title}: {clause}.\n")).collect()
         };
-        let skipped = self.source.left_out().into_iter().map(|(.., clause)| clause).collect();
+        let skipped = self.source.left_out().iter().map(super::Skipped::clause).collect();
         let assumed: String = self.assumptions().iter().map(|clause| format!("  {clause}\n")).collect();
         format!(
             "{}\n{}\n{}{}\n{}\n{}\n\nassumed:\n{assumed}",
@@ -51,9 +51,10 @@ impl FittedQueries {
             }
             _ => String::new(),
         };
-        let sampled = match rows.row_count - rows.empty_count > sample.query_count() as u64 {
-            true => format!(" The sample is drawn at random from {}.", counted(rows.row_count, "row")),
-            false => String::new(),
+        let sampled = if rows.row_count - rows.empty_count > sample.query_count() as u64 {
+            format!(" The sample is drawn at random from {}.", counted(rows.row_count, "row"))
+        } else {
+            String::new()
         };
         let values = counted(sample.dimension(), "value");
         format!("Input: embeddings of {values}, with {labels}{pairs}.{sampled}")
@@ -61,18 +62,16 @@ impl FittedQueries {
 
     fn table(&self) -> String {
         let count = self.source.sample.query_count();
-        let [now, later] = [count, FORECAST_FACTOR * count].map(|count| with_separators(&count.to_string()));
-        let now = format!("sample: {now}");
-        let later = format!("forecast: {later}");
+        let now = format!("sample: {}", with_separators(&count.to_string()));
+        let later = format!("forecast: {}", with_separators(&(FORECAST_FACTOR * count).to_string()));
         let names = ["threshold", "hits", "fitted", "wrong hits", "judged", "hits", "fitted", "wrong hits"];
         let header = [["", &now, "", "", "", &later, "", ""], names].map(|row| row.map(str::to_owned));
         let row = |row: &ThresholdFit| {
-            let [wrong, later_wrong] = match row.wrong {
-                Some(wrong) => [wrong.sample, wrong.forecast].map(interval),
-                None => ["unknown"; 2].map(str::to_owned),
-            };
-            let ratios = [row.hit_ratio, row.fitted_hit_ratio, row.fitted_forecast_ratio];
-            let [hits, fitted, later_fitted] = ratios.map(rough_percent);
+            let wrong = row.wrong.map_or("unknown".to_owned(), |wrong| interval(wrong.sample));
+            let later_wrong = row.wrong.map_or("unknown".to_owned(), |wrong| interval(wrong.forecast));
+            let hits = rough_percent(row.hit_ratio);
+            let fitted = rough_percent(row.fitted_hit_ratio);
+            let later_fitted = rough_percent(row.fitted_forecast_ratio);
             let threshold = format!("{:.2}", row.threshold);
             let judged = with_separators(&row.judged_count.to_string());
             [threshold, hits, fitted, wrong, judged, interval(row.forecast_hits), later_fitted, later_wrong]
@@ -98,6 +97,7 @@ impl FittedQueries {
 
 /// Such as `45 % (38 to 52)`.
 fn interval(estimate: Estimate) -> String {
-    let [low, high] = [estimate.low, estimate.high].map(|ratio| rough_percent(ratio).replace(" %", ""));
+    let low = rough_percent(estimate.low).replace(" %", "");
+    let high = rough_percent(estimate.high).replace(" %", "");
     format!("{} ({low} to {high})", rough_percent(estimate.ratio))
 }

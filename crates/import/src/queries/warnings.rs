@@ -92,7 +92,9 @@ impl FittedQueries {
         if self.fit.evidence == Evidence::Labels {
             all.push("queries with a common label have the same answer; intents or topics overstate that");
             let is_partial = sample.labeled_count() < sample.query_count();
-            all.extend(is_partial.then_some("the labeled queries are typical of all"));
+            if is_partial {
+                all.push("the labeled queries are typical of all");
+            }
         }
         if self.fit.evidence == Evidence::Pairs {
             all.push("identical queries have the same answer");

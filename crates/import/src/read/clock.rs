@@ -8,6 +8,8 @@ use jiff::tz::TimeZone;
 
 /// Days from the spreadsheet epoch (December 30, 1899) to the Unix epoch.
 const DAYS_TO_1970: f64 = 25_569.0;
+/// A number with this many decimals is no timestamp.
+const DECIMAL_COUNT_LIMIT: usize = 40;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clock {
@@ -101,7 +103,7 @@ fn parse_unix_ns(text: &str) -> Option<i64> {
         15..=17 => 1_000,
         _ => 1,
     };
-    parse_in_unit(text, unit_ns).filter(|_| decimals.len() < 40)
+    parse_in_unit(text, unit_ns).filter(|_| decimals.len() < DECIMAL_COUNT_LIMIT)
 }
 
 /// Parses a decimal number in units of `unit_ns`, and returns nanoseconds.

@@ -41,7 +41,10 @@ fn after_key<'n>(name: &'n str, key: &str) -> Option<&'n str> {
     }
     for byte in key.iter().filter(|byte| !matches!(byte, b'_' | b' ')) {
         let (first, tail) = rest.strip_prefix(b"_").unwrap_or(rest).split_first()?;
-        rest = first.eq_ignore_ascii_case(byte).then_some(tail)?;
+        if !first.eq_ignore_ascii_case(byte) {
+            return None;
+        }
+        rest = tail;
     }
     name.get(name.len() - rest.len()..)
 }
@@ -105,8 +108,10 @@ pub(crate) fn decoded(text: &str) -> Option<Value> {
         let json = words.iter().fold(text.to_owned(), |text, (python, json)| text.replace(python, json));
         json_of(json.as_bytes()).ok()
     };
-    let is_small = text.len() <= DECODED_BYTES_MAX;
-    (is_small && text.starts_with(['{', '['])).then(|| json_of(text.as_bytes()).ok().or_else(of_python))?
+    if text.len() > DECODED_BYTES_MAX || !text.starts_with(['{', '[']) {
+        return None;
+    }
+    json_of(text.as_bytes()).ok().or_else(of_python)
 }
 
 /// A decoded text takes up to 40 times its size.

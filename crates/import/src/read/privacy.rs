@@ -37,6 +37,9 @@ const EXTENSIONS: [&str; 16] = [
     "xlsx", "yaml", "zip",
 ];
 
+/// A longer part of a word is a key if it has a digit.
+const PART_BYTES_MAX: usize = 20;
+
 /// Truncates a name before its first word that may be a path, a host, a user or a value. Returns `None` if nothing
 /// remains, or if the name has too many words.
 pub(crate) fn public_name(name: &str) -> Option<String> {
@@ -149,7 +152,9 @@ fn is_private(word: &str) -> bool {
 fn is_key(word: &str) -> bool {
     let bare = word.trim_matches(|character: char| !character.is_alphanumeric());
     bare.starts_with("sk-")
-        || bare.split(['-', '_', '.']).any(|part| part.len() > 20 && part.contains(char::is_numeric))
+        || bare
+            .split(['-', '_', '.'])
+            .any(|part| part.len() > PART_BYTES_MAX && part.contains(char::is_numeric))
 }
 
 fn is_unspaced_text(word: &str) -> bool {

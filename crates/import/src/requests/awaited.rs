@@ -6,8 +6,9 @@ use super::workflow::{parent_of, traces};
 use crate::common::elected;
 use crate::read::record::{Name, Record, Span, SpanKind, extent};
 
-/// A span that ends later than another by more than this, and by a tenth of its duration, outlasts it.
+/// A span that ends later than another by more than this, and by its duration ÷ `LATE_DIVISOR`, outlasts it.
 const LATE_NS: i64 = 50_000_000;
+const LATE_DIVISOR: i64 = 10;
 /// The fraction of the spans of a name that decides for all of them.
 const MOST_RATIO: f64 = 0.75;
 /// A root that lasts less than this fraction of its trace, and makes no call, only starts the work.
@@ -26,13 +27,15 @@ pub(super) struct Awaited {
 
 /// Whether `span` ends clearly after `end_ns`.
 pub(super) fn outlasts(span: &Span, end_ns: i64) -> bool {
-    span.end_ns > end_ns.saturating_add(LATE_NS.max((span.end_ns - span.start_ns) / 10))
+    span.end_ns > end_ns.saturating_add(LATE_NS.max((span.end_ns - span.start_ns) / LATE_DIVISOR))
 }
 
 impl Awaited {
     /// `spans` are sorted by trace and ID.
     pub(super) fn infer(spans: &[Span], record: &mut Record) -> Awaited {
-        let [mut enclosed, mut beside_calls, mut triggers] = <[Vec<(Name, bool)>; 3]>::default();
+        let mut enclosed = Vec::new();
+        let mut beside_calls = Vec::new();
+        let mut triggers = Vec::new();
         for trace in traces(spans).filter(|trace| trace.len() <= SPAN_COUNT_MAX).take(TRACE_COUNT_MAX) {
             let ancestors = |span: &Span| {
                 std::iter::successors(parent_of(trace, span), |span| parent_of(trace, span)).take(trace.len())

@@ -6,7 +6,8 @@ use crate::read::record::{Record, Span, SpanKind};
 /// No model generates this many tokens in this time.
 const OUTPUT_TOKENS_MIN: u32 = 10;
 const CACHED_S_MAX: f64 = 0.05;
-/// A tenth of the calls of the same name take at least this long. Otherwise the model itself is a mock.
+/// This quantile of the calls of the same name takes at least `SLOW_S_MIN`. Otherwise the model itself is a mock.
+const SLOW_QUANTILE: f64 = 0.9;
 const SLOW_S_MIN: f64 = 0.5;
 
 /// Turns the cached answers among `spans` into plain spans.
@@ -20,7 +21,7 @@ pub(super) fn remove(spans: &mut [Span], record: &mut Record) {
     };
     let mut durations =
         grouped(spans.iter().filter(|one| is_answer(one)).map(|one| (one.name, one.seconds())));
-    durations.retain(|_, seconds| quantile_of(seconds.iter().copied(), 0.9) >= SLOW_S_MIN);
+    durations.retain(|_, seconds| quantile_of(seconds.iter().copied(), SLOW_QUANTILE) >= SLOW_S_MIN);
     let is_cached = |span: &Span| is_answer(span) && is_instant(span) && durations.contains_key(&span.name);
     let cached: Vec<&mut Span> = spans.iter_mut().filter(|span| is_cached(span)).collect();
     if !cached.is_empty() {

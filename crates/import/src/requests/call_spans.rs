@@ -58,9 +58,10 @@ fn attempts(call: Span, detail: Detail, children: &[Branch]) -> Vec<Branch> {
     let mut requests: Vec<&Branch> = Vec::new();
     let mut open: Vec<&Branch> = children.iter().collect();
     while let Some(branch) = open.pop() {
-        match branch.detail.is_client || branch.span.has_failed && branch.children.is_empty() {
-            true => requests.push(branch),
-            false => open.extend(&branch.children),
+        if branch.detail.is_client || branch.span.has_failed && branch.children.is_empty() {
+            requests.push(branch);
+        } else {
+            open.extend(&branch.children);
         }
     }
     requests.sort_by_key(|request| (request.span.start_ns, request.span.end_ns));
@@ -89,9 +90,10 @@ fn attempts(call: Span, detail: Detail, children: &[Branch]) -> Vec<Branch> {
 fn beside(call: Span, detail: Detail, tools: &[Branch]) -> Branch {
     let first_ns = tools.iter().map(|tool| tool.span.start_ns).fold(call.end_ns, i64::min).max(call.start_ns);
     let last_ns = tools.iter().map(|tool| tool.span.end_ns).fold(call.start_ns, i64::max).min(call.end_ns);
-    match first_ns - call.start_ns >= call.end_ns - last_ns {
-        true => leaf(Span { end_ns: first_ns, ..call }, detail),
-        false => leaf(Span { start_ns: last_ns, ..call }, detail),
+    if first_ns - call.start_ns >= call.end_ns - last_ns {
+        leaf(Span { end_ns: first_ns, ..call }, detail)
+    } else {
+        leaf(Span { start_ns: last_ns, ..call }, detail)
     }
 }
 

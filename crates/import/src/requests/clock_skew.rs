@@ -11,6 +11,10 @@ use crate::read::record::{Name, Record, Span};
 
 /// Offsets up to this size are treated as network latency, not as clock skew.
 const TOLERANCE_NS: i64 = 1_000_000;
+/// The most extreme bounds, one in this many, are ignored as possible outliers.
+const OUTLIER_DIVISOR: usize = 20;
+/// This is added to the spread of the bounds, so that their weight is finite.
+const SPREAD_FLOOR_NS: i64 = 1_000;
 
 /// Bounds on the clock offset of a service relative to a caller, with one entry per call.
 #[derive(Default)]
@@ -78,17 +82,20 @@ impl Bounds {
         self.lower_ns.sort_unstable();
         self.upper_ns.sort_unstable();
         let count = self.lower_ns.len();
-        // Ignore the most extreme 5 % of the bounds, which may be outliers.
-        let lower_ns = self.lower_ns[count - 1 - count / 20];
-        let upper_ns = self.upper_ns[count / 20];
+        let outlier_count = count / OUTLIER_DIVISOR;
+        let lower_ns = self.lower_ns[count - 1 - outlier_count];
+        let upper_ns = self.upper_ns[outlier_count];
         if lower_ns <= TOLERANCE_NS && upper_ns >= -TOLERANCE_NS {
             return Some(0);
         }
         // If both sides of a call have spans, both bounds are tight. Otherwise one bound varies with the work,
         // so weight each bound by the inverse of its squared spread.
-        let spreads =
-            [&self.lower_ns, &self.upper_ns].map(|all| (all[count * 3 / 4] - all[count / 4] + 1_000) as f64);
-        let [lower_variance, upper_variance] = spreads.map(|spread| spread * spread);
+        let variance = |all_ns: &[i64]| {
+            let spread = (all_ns[count * 3 / 4] - all_ns[count / 4] + SPREAD_FLOOR_NS) as f64;
+            spread * spread
+        };
+        let lower_variance = variance(&self.lower_ns);
+        let upper_variance = variance(&self.upper_ns);
         let shift_ns = (upper_ns - lower_ns) as f64 * (lower_variance / (lower_variance + upper_variance));
         (lower_ns <= upper_ns + TOLERANCE_NS).then(|| lower_ns + shift_ns.round() as i64)
     }

@@ -6,6 +6,9 @@ use super::workflow::traces;
 use crate::common::sorted;
 use crate::read::record::{Span, SpanKind, extent};
 
+/// In one run, at most this percentage of the requests overlap one of their session in another group.
+const COLLISION_PCT_MAX: usize = 5;
+
 /// Returns the index of the recording for each file. Files that share a workflow belong to the same recording.
 pub(crate) fn recordings_of_files(spans: &[Span], is_probe: impl Fn(u16) -> bool) -> Vec<usize> {
     let count = spans.iter().map(|span| usize::from(span.file) + 1).max().unwrap_or(0);
@@ -42,20 +45,29 @@ struct FileGroup {
     is_job_log: bool,
 }
 
-/// Whether more than one in twenty requests overlaps one of the same session in another group. A user waits for each
+/// A request of a session, and its group of files.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Turn {
+    session: u64,
+    start_ns: i64,
+    end_ns: i64,
+    group: usize,
+}
+
+/// Whether many requests overlap one of the same session in another group. A user waits for each
 /// response, so the groups are then separate runs that reuse their IDs.
 fn are_sessions_repeated(spans: &[Span], first: &[usize]) -> bool {
     let request = |trace: &[Span]| {
         let session = trace.iter().map(|span| span.session).find(|session| *session != 0)?;
         let (start_ns, end_ns) = extent(trace);
-        Some((session, start_ns, end_ns, first[usize::from(trace[0].file)]))
+        Some(Turn { session, start_ns, end_ns, group: first[usize::from(trace[0].file)] })
     };
     let requests = sorted(traces(spans).filter_map(request));
-    let collides = |pair: &&[(u64, i64, i64, usize)]| {
-        let [(session, _, end_ns, group), (next_session, start_ns, _, next_group)] = [pair[0], pair[1]];
-        session == next_session && start_ns < end_ns && group != next_group
+    let collide = |one: &Turn, next: &Turn| {
+        one.session == next.session && next.start_ns < one.end_ns && one.group != next.group
     };
-    20 * requests.windows(2).filter(collides).count() > requests.len()
+    let collision_count = requests.windows(2).filter(|pair| collide(&pair[0], &pair[1])).count();
+    100 * collision_count > COLLISION_PCT_MAX * requests.len()
 }
 
 /// Merges groups that overlap in time, such as one log per worker or per workflow. Groups of several traces that share
@@ -73,8 +85,12 @@ fn join_overlapping(spans: &[Span], first: &mut [usize], is_probe: impl Fn(u16) 
         one.work_count += 1;
         one.is_job_log = trace.iter().all(|span| span.kind == SpanKind::Job);
         for span in trace {
-            one.workers.extend(Some(span.session).filter(|session| are_sessions_repeated && *session != 0));
-            one.workers.extend(Some(span.instance).filter(|instance| *instance != 0));
+            if are_sessions_repeated && span.session != 0 {
+                one.workers.insert(span.session);
+            }
+            if span.instance != 0 {
+                one.workers.insert(span.instance);
+            }
         }
     }
     let mut by_start: Vec<(usize, FileGroup)> =

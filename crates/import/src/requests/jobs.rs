@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::labels::Noun;
 use super::nodes::order_children;
-use super::request::{Node, Requests};
+use super::request::Requests;
 use super::workflow::traces;
 use crate::common::elected;
 use crate::read::record::{Detail, Name, Names, Outcome, Record, Span, extent};
@@ -45,7 +45,9 @@ impl<'a> Jobs<'a> {
         jobs.sort_by_key(|(ready_ns, job)| (*ready_ns, job.end_ns));
         if run.len() > 1 {
             let label = requests.labels.intern(Noun::Span, self.run, names);
-            requests.push(root, label, jobs[0].0..extent(run).1).subtree_end += run.len() as u32;
+            let (_, end_ns) = extent(run);
+            let node = requests.push(root, label, jobs[0].0..end_ns);
+            node.subtree_end += run.len() as u32;
         }
         let first = requests.nodes.len();
         for (ready_ns, job) in &jobs {
@@ -62,9 +64,10 @@ impl<'a> Jobs<'a> {
         }
         for (node, (ready_ns, job)) in requests.nodes[first..].iter_mut().zip(jobs) {
             let wait_ns = job.start_ns - ready_ns;
-            let gap_ns = node.gap_ns + wait_ns;
-            let own_ns = job.end_ns - job.start_ns;
-            *node = Node { start_ns: job.start_ns, gap_ns, own_ns, wait_ns, ..*node };
+            node.start_ns = job.start_ns;
+            node.gap_ns += wait_ns;
+            node.own_ns = job.end_ns - job.start_ns;
+            node.wait_ns = wait_ns;
         }
         requests.end();
     }

@@ -10,8 +10,10 @@ use crate::read::{public_name, public_span_name};
 
 /// The most names of one noun. Further names share one.
 const COUNT_MAX: usize = 120;
-/// Among at least this many requests, a name that only one or two have is probably data, such as a prompt or an ID.
+/// Among at least this many requests, a rare name is probably data, such as a prompt or an ID.
 const REQUEST_COUNT_MIN: usize = 20;
+/// The most requests that have a rare name.
+const RARE_COUNT_MAX: usize = 2;
 
 /// An index into [`Labels`]. Zero is the empty label.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -66,11 +68,17 @@ impl Labels {
         for span in spans {
             for name in [span.name, span.agent, span.tool] {
                 let (trace, count) = traces.entry(name).or_insert((span.trace, 1));
-                (*trace, *count) = (span.trace, *count + usize::from(*trace != span.trace));
+                if *trace != span.trace {
+                    *trace = span.trace;
+                    *count += 1;
+                }
             }
         }
         let are_many = super::workflow::traces(spans).nth(REQUEST_COUNT_MIN - 1).is_some();
-        let rare = traces.into_iter().filter(|(_, (_, count))| are_many && *count <= 2).map(|(name, _)| name);
+        let rare = traces
+            .into_iter()
+            .filter(|(_, (_, count))| are_many && *count <= RARE_COUNT_MAX)
+            .map(|(name, _)| name);
         Labels { texts: vec![String::new()], rare: rare.collect(), is_anonymous, ..Labels::default() }
     }
 

@@ -20,6 +20,10 @@ use crate::read::record::{
 const WARM_UP_FACTOR: f64 = 1.25;
 /// The number of values that are interpolated between the quantiles to measure their spread.
 const VALUE_COUNT: usize = 400;
+/// A later stage has as high a load from this fraction upward.
+const SAME_LOAD_RATIO_MIN: f64 = 0.9;
+/// A test is taken to send requests for at least this fraction of its length.
+const SENDING_RATIO_MIN: f64 = 0.5;
 
 /// A load, and the test that it belongs to.
 #[derive(Clone, Copy)]
@@ -61,8 +65,9 @@ impl Workload {
             Requests { labels: Labels::new(&[], false), tick_ns: 1_000_000, ..Requests::default() };
         let label = requests.labels.intern(Noun::Model, names.of(name), &names);
         for (time_ns, outcome, lengths) in calls {
-            let [input, cache_read, output] =
-                [lengths.input, lengths.cached, lengths.output].map(|count| count.round() as u32);
+            let input = lengths.input.round() as u32;
+            let cache_read = lengths.cached.round() as u32;
+            let output = lengths.output.round() as u32;
             let root = requests.begin(std::iter::empty());
             let node = requests.push(root, label, time_ns);
             node.kind = RowKind::Model;
@@ -117,7 +122,7 @@ fn remove_warm_up(test: &mut LoadTest, record: &mut Record) {
         let later = &test.stages[index + 1..];
         later.iter().any(|later| {
             later.answers.count > 0
-                && offered(later) >= 0.9 * offered(stage)
+                && offered(later) >= SAME_LOAD_RATIO_MIN * offered(stage)
                 && stage.answers.mean_s > WARM_UP_FACTOR * later.answers.mean_s
         })
     };
@@ -231,6 +236,6 @@ impl Point<'_> {
     pub(crate) fn has_fallen_behind(self, response_s: f64) -> bool {
         let count = self.load.request_count() as f64;
         let length_s = count / self.load.request_hz;
-        count < KEPT_RATIO * self.test.offered_hz * (length_s - response_s).max(0.5 * length_s)
+        count < KEPT_RATIO * self.test.offered_hz * (length_s - response_s).max(SENDING_RATIO_MIN * length_s)
     }
 }

@@ -11,8 +11,9 @@ use super::request::{Node, Requests};
 use super::tree::Branch;
 use crate::read::record::{Name, Names, Outcome, SpanKind};
 
-/// Consecutive spans may overlap by this, and by a twentieth of the first one.
+/// Consecutive spans may overlap by this, and by the duration of the first one ÷ `OVERLAP_DIVISOR`.
 const OVERLAP_NS: i64 = 20_000_000;
+const OVERLAP_DIVISOR: i64 = 20;
 
 /// Where a branch stands in its tree.
 #[derive(Clone, Copy, Default)]
@@ -35,7 +36,9 @@ pub(super) fn add_request(branch: &Branch, root: u32, names: &Names, requests: &
     let place = Place { parent: root, service: span.service, is_top: true, ..Place::default() };
     add_nodes(branch, place, names, requests);
     let wait_ns = span.queued_ns.map_or(0, |queued_ns| (span.start_ns - queued_ns).max(0));
-    *requests.node_mut(root) = Node { gap_ns: wait_ns, wait_ns, ..*requests.node(root) };
+    let root = requests.node_mut(root);
+    root.gap_ns = wait_ns;
+    root.wait_ns = wait_ns;
     requests.end();
 }
 
@@ -49,16 +52,20 @@ fn add_nodes(branch: &Branch, place: Place, names: &Names, requests: &mut Reques
         || matches!(&children[..], [only] if only.span.service != span.service && (detail.is_client || index > place.parent));
     let (input, output) = if kind == RowKind::Model { span.tokens } else { (0, 0) };
     let cache_write = detail.cache_write_tokens.min(input);
-    let process = match only_waits || children.is_empty() {
-        true => Label::NONE,
-        false => requests.labels.intern(Noun::Service, span.service, names),
+    let process = if only_waits || children.is_empty() {
+        Label::NONE
+    } else {
+        requests.labels.intern(Noun::Service, span.service, names)
     };
     let node = requests.push(place.parent, label, span.start_ns..span.end_ns);
     let cache_read = detail.cache_read_tokens;
     node.tokens = ByToken { input: input - cache_write, cache_write, cache_read, output };
     node.outcome = Outcome::new(span.has_failed, detail.is_rate_limited);
-    let host = detail.host ^ span.service.0;
-    *node = Node { cost: detail.cost, host, process, kind, is_queued: detail.is_queued, ..*node };
+    node.host = detail.host ^ span.service.0;
+    node.cost = detail.cost;
+    node.process = process;
+    node.kind = kind;
+    node.is_queued = detail.is_queued;
     if kind == RowKind::Model && !span.has_failed {
         requests.models.entry(label).or_default().add(detail, output);
     }
@@ -131,7 +138,8 @@ pub(super) fn order_children(requests: &mut Requests, parent: u32) {
         let is_background = child.end_ns > end_ns;
         if !is_background {
             stage += u32::from(running.is_empty() && predecessor != parent);
-            running.push(Reverse((child.end_ns - OVERLAP_NS.min(child.recorded_ns() / 20), index)));
+            running
+                .push(Reverse((child.end_ns - OVERLAP_NS.min(child.recorded_ns() / OVERLAP_DIVISOR), index)));
             last_ns = last_ns.max(child.end_ns);
         }
         let gap_ns = (child.start_ns - since_ns).max(0);

@@ -8,6 +8,19 @@ use serde::{Deserialize, Serialize};
 use super::{Requests, Workflow};
 use crate::common::{most_within, quantile_of, sorted};
 
+/// The margin at each end is at most the length of the recording divided by this.
+const MARGIN_DIVISOR: i64 = 4;
+/// A pause between busy periods also lasts this many slow workflows.
+const PAUSE_FACTOR_MIN: i64 = 10;
+/// A single pause of more than this fraction of a recording splits it.
+const BREAK_RATIO_MIN: f64 = 0.5;
+/// A silence of all users must last more than this many slow workflows.
+const SILENT_FACTOR_MIN: i64 = 2;
+/// By chance, this many further workflows may end in the final window.
+const CUT_COUNT_SLACK: usize = 3;
+/// Work was truncated if more than this many times the usual number of workflows end in the final window.
+const CUT_FACTOR: usize = 5;
+
 /// One continuous observation of a system.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Recording {
@@ -90,14 +103,18 @@ impl Recording {
 
     /// The mean arrival rate.
     pub(crate) fn rate_hz(&self) -> f64 {
-        let (count, last_ns) =
-            self.settled().fold((0, self.from_ns), |(count, _), one| (count + 1, one.start_ns));
+        let mut count = 0;
+        let mut last_ns = self.from_ns;
+        for workflow in self.settled() {
+            count += 1;
+            last_ns = workflow.start_ns;
+        }
         self.weight * f64::from((count - 1).max(0)) / ((last_ns - self.from_ns).max(1) as f64 / 1e9)
     }
 
     /// Returns the time at each end of the recording in which a slow workflow may be missing.
     pub(crate) fn margin_ns(&self) -> i64 {
-        if self.is_whole { 0 } else { self.long_ns().min(self.length_ns() / 4) }
+        if self.is_whole { 0 } else { self.long_ns().min(self.length_ns() / MARGIN_DIVISOR) }
     }
 
     /// Returns the duration of a slow workflow.
@@ -108,14 +125,15 @@ impl Recording {
 
     /// Splits the recording into its busy periods, if it is idle for nearly all of its time.
     pub(crate) fn split_at_pauses(self) -> Vec<Recording> {
-        let pause_ns = PAUSE_NS_MIN.max(10 * self.long_ns());
+        let pause_ns = PAUSE_NS_MIN.max(PAUSE_FACTOR_MIN * self.long_ns());
         let periods = || self.workflows.chunk_by(|one, next| next.start_ns - one.start_ns < pause_ns);
         let busy_ns: i64 = periods().map(|all| all[all.len() - 1].end_ns - all[0].start_ns).sum();
         let is_idle = busy_ns as f64 <= (1.0 - IDLE_RATIO_MIN) * self.length_ns() as f64;
         let most = (self.workflows.len() / PERIOD_COUNT_MIN).min(PERIOD_COUNT_MAX);
-        match is_idle && periods().count() <= most && self.workflows.iter().all(|one| one.session == 0) {
-            true => periods().map(|period| Recording::new(period.to_vec())).collect(),
-            false => self.split_at_pause(),
+        if is_idle && periods().count() <= most && self.workflows.iter().all(|one| one.session == 0) {
+            periods().map(|period| Recording::new(period.to_vec())).collect()
+        } else {
+            self.split_at_pause()
         }
     }
 
@@ -127,7 +145,7 @@ impl Recording {
             (PERIOD_COUNT_MIN..self.workflows.len().saturating_sub(PERIOD_COUNT_MIN)).max_by_key(pause_ns);
         let is_break = |next: &usize| {
             let ratio = pause_ns(next) as f64 / self.length_ns() as f64;
-            ratio > 0.5 || ratio > SILENT_RATIO_MIN && self.do_users_return(*next, pause_ns(next))
+            ratio > BREAK_RATIO_MIN || ratio > SILENT_RATIO_MIN && self.do_users_return(*next, pause_ns(next))
         };
         let Some(next) = longest.filter(is_break) else { return vec![self] };
         let later = Recording::new(self.workflows.split_off(next));
@@ -137,13 +155,15 @@ impl Recording {
     /// Whether the same users are active on both sides of a pause before the workflow `next`, which is too long to be a think time.
     /// The recording then has a hole, or the users have a common break. Neither lowers their load while they work.
     fn do_users_return(&self, next: usize, pause_ns: i64) -> bool {
-        let [before, after] = [&self.workflows[..next], &self.workflows[next..]].map(|part| {
-            part.iter().map(|one| one.session).filter(|session| *session != 0).collect::<BTreeSet<u64>>()
-        });
+        let users = |part: &[Workflow]| -> BTreeSet<u64> {
+            part.iter().map(|one| one.session).filter(|session| *session != 0).collect()
+        };
+        let before = users(&self.workflows[..next]);
+        let after = users(&self.workflows[next..]);
         let count = before.intersection(&after).count();
         count >= SILENT_USER_COUNT_MIN
             && 2 * count > before.len().max(after.len())
-            && pause_ns > 2 * self.long_ns()
+            && pause_ns > SILENT_FACTOR_MIN * self.long_ns()
     }
 
     /// Returns the workflows that started early enough to finish within the recording even if they were slow. Later
@@ -177,7 +197,7 @@ impl Recording {
         let usual_count = self.workflows.len() / END_WINDOW_DIVISOR as usize;
         let earlier_ns = sorted(self.workflows.iter().map(|one| one.end_ns).filter(|ns| *ns < last_ns));
         let cut_count = count - earlier_ns.len();
-        let is_cut = cut_count > 3 + 5 * usual_count
+        let is_cut = cut_count > CUT_COUNT_SLACK + CUT_FACTOR * usual_count
             && 2 * cut_count < count
             && cut_count > most_within(&earlier_ns, |length_ns| length_ns <= window_ns);
         self.workflows.extract_if(.., |workflow| is_cut && workflow.end_ns >= last_ns).collect()

@@ -18,6 +18,8 @@ use crate::read::record::{Outcome, Span};
 pub(crate) const RECEIPT_NS_MAX: i64 = 1_000_000;
 /// The most nodes that belong to one start.
 const ENTRY_COUNT_MAX: usize = 80;
+/// The margin at the end of a recording is at most its length divided by this.
+const END_MARGIN_DIVISOR: i64 = 3;
 
 /// A span of a request. The nodes of a request are in depth-first order, and siblings are sorted by their start.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -207,7 +209,7 @@ impl Requests {
             let margin_ns = recording.margin_ns();
             let last = &recording.workflows[recording.workflows.len() * 3 / 4..];
             let median_ns = quantile_of(last.iter().map(|one| one.latency_ns() as f64), 0.5) as i64;
-            let end_margin_ns = (margin_ns + median_ns).min(recording.length_ns() / 3);
+            let end_margin_ns = (margin_ns + median_ns).min(recording.length_ns() / END_MARGIN_DIVISOR);
             let inner_ns = recording.from_ns + margin_ns..=recording.until_ns - end_margin_ns;
             for workflow in &recording.workflows {
                 let request = &mut self.list[workflow.request as usize];

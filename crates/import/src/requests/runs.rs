@@ -9,6 +9,8 @@ use crate::read::record::{DEPTH_MAX, JobLink, Record, Span};
 const RUN_COUNT_MIN: usize = 8;
 /// Parents are jobs if at least one in this many has no parent itself.
 const ROOT_DIVISOR: usize = 40;
+/// A category is idle for longer than the length of the log divided by this, and for most of its own time.
+const IDLE_DIVISOR: i64 = 8;
 
 /// Puts the jobs of each run into one trace. Returns `false` if the jobs stay independent.
 pub(crate) fn join(record: &mut Record) -> bool {
@@ -46,23 +48,35 @@ pub(crate) fn join(record: &mut Record) -> bool {
     true
 }
 
+/// The time from the arrival of a job to its end, and its supposed run.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Period {
+    run: u64,
+    from_ns: i64,
+    end_ns: i64,
+}
+
 /// Returns `true` if the supposed runs are categories, such as teams. The jobs of a run follow each other, and those of
 /// a category are spread over the log with long pauses.
 fn are_categories(spans: &[Span], run: impl Fn(&Span) -> u64) -> bool {
-    let period = |span: &Span| (run(span), span.queued_ns.unwrap_or(span.start_ns), span.end_ns);
-    let jobs = sorted(spans.iter().map(period));
-    let first_ns = jobs.iter().map(|job| job.1).min().unwrap_or(0);
-    let log_ns = jobs.iter().map(|job| job.2).max().unwrap_or(0) - first_ns;
-    let is_spread = |jobs: &&[(u64, i64, i64)]| {
-        let mut until_ns = jobs[0].1;
-        let mut idle_ns = 0;
-        for (_, from_ns, end_ns) in *jobs {
-            idle_ns += (from_ns - until_ns).max(0);
-            until_ns = until_ns.max(*end_ns);
-        }
-        idle_ns > log_ns / 8 && idle_ns > (until_ns - jobs[0].1) / 2
+    let period = |span: &Span| Period {
+        run: run(span),
+        from_ns: span.queued_ns.unwrap_or(span.start_ns),
+        end_ns: span.end_ns,
     };
-    let runs = jobs.chunk_by(|one, other| one.0 == other.0).filter(|jobs| jobs.len() > 1);
+    let jobs = sorted(spans.iter().map(period));
+    let first_ns = jobs.iter().map(|job| job.from_ns).min().unwrap_or(0);
+    let log_ns = jobs.iter().map(|job| job.end_ns).max().unwrap_or(0) - first_ns;
+    let is_spread = |jobs: &&[Period]| {
+        let mut until_ns = jobs[0].from_ns;
+        let mut idle_ns = 0;
+        for job in *jobs {
+            idle_ns += (job.from_ns - until_ns).max(0);
+            until_ns = until_ns.max(job.end_ns);
+        }
+        idle_ns > log_ns / IDLE_DIVISOR && idle_ns > (until_ns - jobs[0].from_ns) / 2
+    };
+    let runs = jobs.chunk_by(|one, other| one.run == other.run).filter(|jobs| jobs.len() > 1);
     2 * runs.clone().filter(is_spread).count() > runs.count()
 }
 

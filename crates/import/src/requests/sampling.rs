@@ -32,7 +32,10 @@ pub(super) fn equalize(spans: &mut Vec<Span>, record: &mut Record) -> f64 {
     let dropped: Vec<u64> = weights.iter().filter(is_dropped).map(|(trace, _)| *trace).collect();
     let count = spans.extract_if(.., |span| dropped.binary_search(&span.trace).is_ok()).count();
     record.skip_all(LeftOut::Aside, count);
-    let note = format!("skipped {} traces that the sampler has favored over others", dropped.len());
-    record.notes.extend((count > 0).then_some(note));
+    if count > 0 {
+        record
+            .notes
+            .push(format!("skipped {} traces that the sampler has favored over others", dropped.len()));
+    }
     (total / (weights.len() - dropped.len()).max(1) as f64).max(1.0)
 }

@@ -15,8 +15,9 @@ use crate::read::record::{Detail, Name, Names, Record, Span, SpanKind};
 
 /// Spans at this depth become leaves.
 const DEPTH_MAX: usize = 64;
-/// An unclassified span is part of a gap if nine in ten spans of its name are shorter than this.
+/// An unclassified span is part of a gap if fewer than one in `LONG_DIVISOR` spans of its name last this long.
 const MINOR_NS: i64 = 20_000_000;
+const LONG_DIVISOR: f64 = 10.0;
 
 pub(crate) struct TreeBuilder<'a> {
     details: &'a [Detail],
@@ -55,7 +56,7 @@ impl<'a> TreeBuilder<'a> {
     pub(crate) fn new(spans: &[Span], details: &'a [Detail], record: &mut Record) -> Self {
         let plain = spans.iter().filter(|span| span.kind == SpanKind::Other);
         let votes = plain.map(|span| (span.name, span.end_ns - span.start_ns >= MINOR_NS));
-        let minor = elected(votes, |long_count, count| 10.0 * long_count < count);
+        let minor = elected(votes, |long_count, count| LONG_DIVISOR * long_count < count);
         let awaited = Awaited::infer(spans, record);
         TreeBuilder { details, minor, awaited, duplicate_count: Cell::new(0) }
     }
@@ -103,8 +104,9 @@ impl<'a> TreeBuilder<'a> {
                 && outlasts(&branch.span, above.worker_end_ns)
                 && self.awaited.includes(&branch.span, above.horizon_ns);
             let sent = sent.into_iter().map(|task| Branch { is_extended: true, ..task });
-            (if is_sent_off { &mut *lifted } else { &mut branches })
-                .extend(std::iter::once(branch).chain(sent));
+            let siblings = if is_sent_off { &mut *lifted } else { &mut branches };
+            siblings.push(branch);
+            siblings.extend(sent);
         }
         branches.sort_by_key(|branch| branch.span.start_ns);
         branches
@@ -154,10 +156,14 @@ impl Branch {
     /// A root for the spans of a trace that has none.
     fn around(children: Vec<Branch>) -> Branch {
         let end_ns = children.iter().map(|child| child.span.end_ns).max().unwrap_or(0);
-        let name = Name::NONE;
-        let agent = Name::NONE;
-        let kind = SpanKind::Workflow;
-        let span = Span { name, agent, kind, end_ns, has_failed: false, ..children[0].span };
+        let span = Span {
+            name: Name::NONE,
+            agent: Name::NONE,
+            kind: SpanKind::Workflow,
+            end_ns,
+            has_failed: false,
+            ..children[0].span
+        };
         Branch::new(span, Detail::default(), without_wrappers(children))
     }
 }

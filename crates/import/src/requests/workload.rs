@@ -15,6 +15,8 @@ use crate::read::record::{LeftOut, LoadTest, Record, SpanKind};
 
 /// The ends of a recording cut off fewer spans than this fraction.
 const LOST_RATIO_MAX: f64 = 0.25;
+/// If a higher percentage of the model calls take no time, the timestamps may be too coarse.
+const UNTIMED_PCT_MAX: usize = 10;
 
 /// The kind of work that a system processes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -169,7 +171,7 @@ impl Workload {
         if (1..all).contains(&uncounted) {
             record.warn(format!("{uncounted} of {all} model calls have no token counts, and count as none"));
         }
-        if 10 * untimed > all {
+        if 100 * untimed > UNTIMED_PCT_MAX * all {
             let what = format!("{untimed} of {all} model calls take no time");
             record.warn(what + "; the timestamps may be too coarse");
         }

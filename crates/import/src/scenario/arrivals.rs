@@ -9,6 +9,8 @@ use crate::requests::load::{Arrivals, Schedule};
 
 /// The largest coefficient of variation that a scenario accepts for `gamma`.
 const GAMMA_CV_MAX: f64 = 30.0;
+/// The smallest coefficient of variation that is written for `gamma`.
+const GAMMA_CV_MIN: f64 = 0.05;
 
 impl Writer<'_> {
     pub(super) fn arrivals(&mut self) {
@@ -43,7 +45,8 @@ impl Writer<'_> {
 
     fn bursts(&mut self, Schedule { job_count, every_s, burst_count, batch_sizes }: Schedule) {
         self.line("[workload.arrivals.bursts]");
-        let [count, every] = [job_count as f64, every_s].map(|mean| exactly(mean, burst_count));
+        let count = exactly(job_count as f64, burst_count);
+        let every = exactly(every_s, burst_count);
         self.comment("workload.arrivals.bursts.count", count, "1", "jobs per burst");
         self.line(format!("count = {job_count}"));
         self.comment("workload.arrivals.bursts.every", every, "s", "time between bursts");
@@ -83,7 +86,7 @@ impl Writer<'_> {
         }
         self.line(format!("# The interarrival times have a coefficient of variation (cv) of {gap_cv:.2}."));
         if system.process() == "gamma" {
-            self.line(format!("cv = {:.3}", gap_cv.clamp(0.05, GAMMA_CV_MAX)));
+            self.line(format!("cv = {:.3}", gap_cv.clamp(GAMMA_CV_MIN, GAMMA_CV_MAX)));
         }
         if gap_cv > GAMMA_CV_MAX {
             let what = format!(

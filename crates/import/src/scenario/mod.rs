@@ -17,8 +17,22 @@ use crate::system::{ASSUMED_AGENT_COUNT, System};
 
 /// A run with open arrivals measures at least this many requests.
 const REQUEST_COUNT: f64 = 3_000.0;
-/// A run measures at least the first number of cycles of a closed-loop user. Up to the second, it lasts at least a minute.
-const CYCLE_COUNTS: (f64, f64) = (200.0, 2_000.0);
+/// A run measures at least this many cycles of a closed-loop user.
+const CYCLE_COUNT_MIN: f64 = 200.0;
+/// A run measures for at least this long, unless that takes more than `EXTENSION_FACTOR_MAX` times its requests or cycles.
+const MEASURED_S_MIN: f64 = 60.0;
+const EXTENSION_FACTOR_MAX: f64 = 10.0;
+/// A run warms up for this many cycles or sessions.
+const SETTLING_COUNT: f64 = 10.0;
+/// The warm-up also covers `SLOW_COUNT` latencies at this quantile.
+const SLOW_QUANTILE: f64 = 0.99;
+const SLOW_COUNT: f64 = 2.0;
+/// A run is sized for at least this latency.
+const LATENCY_S_MIN: f64 = 1e-3;
+/// The longest warm-up, and so the longest latency for which a run is sized.
+const WARM_UP_S_MAX: f64 = 1e7;
+/// The longest measurement, before it is rounded up to whole periods.
+const MEASURED_S_MAX: f64 = 1e8;
 
 /// A scenario parameter that was estimated from the input.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -65,8 +79,13 @@ impl ImportedScenario {
     /// table.
     #[doc(hidden)]
     pub fn of(system: &System, source: &str, table_name: &str) -> ImportedScenario {
-        let (text, parameters, assumptions) = Default::default();
-        let mut writer = Writer { system, table_name, text, parameters, assumptions };
+        let mut writer = Writer {
+            system,
+            table_name,
+            text: String::new(),
+            parameters: Vec::new(),
+            assumptions: Vec::new(),
+        };
         writer.line(format!("{GENERATED} from {source}.\n"));
         writer.heading();
         writer.arrivals();
@@ -129,7 +148,9 @@ impl Writer<'_> {
 
     /// Writes a key whose default is `false`.
     fn flag(&mut self, key: &str, is_set: bool) {
-        self.text.extend(is_set.then(|| format!("{key} = true\n")));
+        if is_set {
+            self.line(format!("{key} = true"));
+        }
     }
 
     /// Writes a key whose value is a string.
@@ -168,20 +189,25 @@ impl Writer<'_> {
     fn horizon_s(&self) -> (f64, f64) {
         let system = self.system;
         let structure = &self.system.structure;
-        let latency_s = structure.latency.mean.clamp(1e-3, 1e7);
+        let latency_s = structure.latency.mean.clamp(LATENCY_S_MIN, WARM_UP_S_MAX);
         let (settling_s, measured_s) = match &system.arrivals {
             Arrivals::Closed { think, .. } => {
                 let cycle_s = latency_s + think.mean_s();
-                (10.0 * cycle_s, (CYCLE_COUNTS.0 * cycle_s).max((CYCLE_COUNTS.1 * cycle_s).min(60.0)))
+                let extended_s = (EXTENSION_FACTOR_MAX * CYCLE_COUNT_MIN * cycle_s).min(MEASURED_S_MIN);
+                (SETTLING_COUNT * cycle_s, (CYCLE_COUNT_MIN * cycle_s).max(extended_s))
             }
             Arrivals::Open { rate_hz, .. } => {
                 let count_s = REQUEST_COUNT / rate_hz.mean.max(1e-6);
-                (10.0 * structure.session_s.max(latency_s), count_s.max((10.0 * count_s).min(60.0)))
+                let extended_s = (EXTENSION_FACTOR_MAX * count_s).min(MEASURED_S_MIN);
+                (SETTLING_COUNT * structure.session_s.max(latency_s), count_s.max(extended_s))
             }
         };
-        let slow_s = structure.latencies.quantile(0.99);
-        let warm_up_s = settling_s.max(2.0 * slow_s).max((measured_s / 60.0).min(1.0)).min(1e7);
-        let measured_s = measured_s.max(2.0 * warm_up_s).min(1e8);
+        let slow_s = structure.latencies.quantile(SLOW_QUANTILE);
+        let warm_up_s = settling_s
+            .max(SLOW_COUNT * slow_s)
+            .max((measured_s / MEASURED_S_MIN).min(1.0))
+            .min(WARM_UP_S_MAX);
+        let measured_s = measured_s.max(2.0 * warm_up_s).min(MEASURED_S_MAX);
         // Measure whole periods, so that every phase and batch occurs equally often.
         let cycle_s = system.phases.iter().map(|phase| phase.seconds).reduce(|all, one| all + one);
         let period_s = cycle_s.or(system.schedule.map(|bursts| bursts.every_s)).unwrap_or(measured_s);

@@ -10,6 +10,8 @@ use crate::system::Part;
 
 /// The largest random addition to a retry delay, as a fraction of it.
 const JITTER_RATIO: f64 = 0.5;
+/// With a shorter think time, a user resubmits at once.
+const THINK_S_MIN: f64 = 1e-6;
 
 impl Writer<'_> {
     pub(super) fn models(&mut self) {
@@ -31,7 +33,9 @@ impl Writer<'_> {
             if fitted.is_none() {
                 self.provider_rules(label);
             }
-            system.structure.model(label).into_iter().for_each(|model| self.prices(model));
+            if let Some(model) = system.structure.model(label) {
+                self.prices(model);
+            }
             if let Some(Fallback { token_fit, cv, .. }) = fallbacks().find(|one| one.model == label) {
                 self.line("# The duration of the calls that it answers as a fallback.");
                 let keys = ["time_to_first_token", "time_per_input_token", "time_per_output_token"];
@@ -47,7 +51,9 @@ impl Writer<'_> {
             let own: Vec<&Limit> = limits.iter().filter(is_own).collect();
             is_provider_used |= own.is_empty();
             self.server(&own);
-            fitted.into_iter().for_each(|server| self.fitted_server(server));
+            if let Some(server) = fitted {
+                self.fitted_server(server);
+            }
         }
         if !shared.is_empty() && is_provider_used {
             self.line("[provider]");
@@ -64,15 +70,21 @@ impl Writer<'_> {
         if model.lacks_max_tokens() {
             self.line("accounting = { max_tokens_rule = \"ignored\" }");
         }
-        model.max_tokens().into_iter().for_each(|count| self.line(format!("max_tokens = {count}")));
+        if let Some(count) = model.max_tokens() {
+            self.line(format!("max_tokens = {count}"));
+        }
     }
 
     fn prices(&mut self, model: &Part) {
         let Some(prices) = model.prices else { return };
         let entry = |key: &str, price: f64| format!("{key} = {}", ceiling_numbers::rounded(price * 1e6, 4));
         let mut entries = vec![entry("input", prices.input), entry("output", prices.output)];
-        entries.extend((prices.cache_read > 0.0).then(|| entry("cache_read", prices.cache_read)));
-        entries.extend((prices.cache_write > 0.0).then(|| entry("cache_write", prices.cache_write)));
+        if prices.cache_read > 0.0 {
+            entries.push(entry("cache_read", prices.cache_read));
+        }
+        if prices.cache_write > 0.0 {
+            entries.push(entry("cache_write", prices.cache_write));
+        }
         self.line("# These prices reproduce the recorded costs.");
         self.line(format!("prices_per_million = {{ {} }}", entries.join(", ")));
     }
@@ -91,7 +103,9 @@ impl Writer<'_> {
             }
         }
         if let Some((backoff, fallback)) = limits.iter().find_map(|one| Some((one.retry?, one.fallback))) {
-            fallback.iter().for_each(|one| self.line(format!("fallback = {}", self.name(one.model))));
+            if let Some(fallback) = fallback {
+                self.line(format!("fallback = {}", self.name(fallback.model)));
+            }
             self.retry(backoff);
         }
         self.line("");
@@ -100,7 +114,7 @@ impl Writer<'_> {
     fn retry(&mut self, Backoff { first_s, factor, attempt_count_max, .. }: Backoff) {
         // A caller that makes one attempt and resubmits at once would never let time advance.
         let is_endless =
-            matches!(&self.system.arrivals, Arrivals::Closed { think, .. } if think.mean_s() < 1e-6);
+            matches!(&self.system.arrivals, Arrivals::Closed { think, .. } if think.mean_s() < THINK_S_MIN);
         let attempts = attempt_count_max.map(|count| {
             format!("max_attempts = {}, ", count.clamp(1 + u32::from(is_endless), u16::MAX.into()))
         });
@@ -127,7 +141,9 @@ impl Writer<'_> {
             ("max_running", config.running_max, known.running_max),
         ] {
             let how = given.map_or("inferred from the calls that ran while others waited", |_| "given");
-            value.into_iter().for_each(|value| write(self, key, value.into(), "1", how));
+            if let Some(value) = value {
+                write(self, key, value.into(), "1", how);
+            }
         }
         self.line("# These durations were fitted together. They trade off, and are no physical constants.");
         let source = |is_fitted| if is_fitted { "fitted" } else { "*assumed*: the data do not determine it" };

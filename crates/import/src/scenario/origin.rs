@@ -34,7 +34,9 @@ impl Writer<'_> {
 
     fn caveat(&mut self, caveat: &ImportCaveat) {
         self.line(format!("\n[[origin.caveat]]\ntext = {}", quoted(&caveat.text())));
-        caveat.about.iter().for_each(|about| self.string("about", about));
+        if let Some(about) = &caveat.about {
+            self.string("about", about);
+        }
         self.flag("overestimates", caveat.overestimates);
         self.flag("underestimates", caveat.underestimates);
         self.flag("has_failures", caveat.has_failures);

@@ -23,6 +23,14 @@ const SKEWNESS_MIN: f64 = 4.0;
 const CONTENTION_RATIO_MIN: f64 = 0.01;
 /// Fewer calls without token counts change the use of a quota by less than its sampling error.
 const UNCOUNTED_RATIO_MIN: f64 = 0.02;
+/// Failures get a warning from this percentage of the requests upward.
+const FAILED_PCT_MIN: usize = 1;
+/// A request has many gaps, so their mean needs only `CONTENTION_RATIO_MIN` divided by this.
+const GAP_DIVISOR: f64 = 10.0;
+/// The tail of the requests starts at this quantile. The warning calls it the largest 1 %.
+const TAIL_QUANTILE: f64 = 0.99;
+/// A heavy tail causes at least this fraction of the load.
+const TAIL_RATIO_MIN: f64 = 0.1;
 
 pub(super) fn of(
     workload: &Workload,
@@ -50,7 +58,9 @@ pub(super) fn of(
 }
 
 fn overload(deck: &Deck) -> Option<ImportCaveat> {
-    deck.strains.iter().find(|strain| strain.is_overloaded)?;
+    if !deck.strains.iter().any(|strain| strain.is_overloaded) {
+        return None;
+    }
     if deck.is_of_overload {
         let what = "the system was overloaded during the recording. Long requests then fail or stay unfinished, so the \
                     capacity may be too high";
@@ -75,7 +85,9 @@ fn failures(limits: &[Limit], structure: &Structure) -> Option<ImportCaveat> {
             ImportCaveat::warning(what, "pass your limits to `ceiling import --set`").overestimating(),
         );
     }
-    (100 * failed_count >= request_count).then_some(())?;
+    if 100 * failed_count < FAILED_PCT_MIN * request_count {
+        return None;
+    }
     if rejected_count == 0 {
         let what = format!("{failed}. The replay repeats their work, but forecasts no failures");
         return Some(ImportCaveat::warning(what, "find out whether the failures depend on the load"));
@@ -103,10 +115,10 @@ fn contention(requests: &Requests, limits: &Limits, structure: &Structure) -> Op
     let (mut leaves, gaps) = leaves_and_gaps(requests);
     leaves.retain(|label, _| limits.servers.iter().all(|server| server.name != requests.labels.text(*label)));
     let least_ns = CONTENTION_RATIO_MIN * structure.latency.mean * 1e9;
-    let mean_ns = |times: &[Vec<Timed>]| mean_of(times.iter().flatten().map(|timed| timed.1 as f64));
+    let mean_ns = |times: &[Vec<Timed>]| mean_of(times.iter().flatten().map(|timed| timed.work_ns as f64));
     let of_leaves = leaves.iter().map(|(label, nodes)| (*label, without_token_effects(requests, nodes)));
     let of_leaves = of_leaves.filter(|(_, times)| mean_ns(times) >= least_ns);
-    let of_gaps = Some((Label::NONE, gaps)).filter(|(_, times)| mean_ns(times) >= least_ns / 10.0);
+    let of_gaps = Some((Label::NONE, gaps)).filter(|(_, times)| mean_ns(times) >= least_ns / GAP_DIVISOR);
     let is_unlimited_model = |label: Label| structure.model(label).is_some() && !limits.is_limited(label);
     let slowdowns = of_leaves.chain(of_gaps).filter_map(|(label, times)| {
         let least =
@@ -174,9 +186,11 @@ fn heavy_tail(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Option<Impo
         let deviation = demands.cv() * demands.mean_s();
         let cubes = demands.values().iter().map(|value| libm::pow((value - mean) / deviation, 3.0));
         let skewness = cubes.sum::<f64>() / count;
-        let bound = demands.quantile(0.99);
+        let bound = demands.quantile(TAIL_QUANTILE);
         let ratio = demands.values().iter().filter(|value| **value >= bound).sum::<f64>() / (count * mean);
-        (skewness >= SKEWNESS_MIN && count < COUNT_PER_SQUARED_SKEWNESS * skewness * skewness && ratio >= 0.1)
+        (skewness >= SKEWNESS_MIN
+            && count < COUNT_PER_SQUARED_SKEWNESS * skewness * skewness
+            && ratio >= TAIL_RATIO_MIN)
             .then_some(ratio)
     };
     let ratio = of_models.into_iter().chain(of_limits).filter_map(top_ratio).reduce(f64::max)?;

@@ -10,8 +10,22 @@ use crate::limits::thresholds;
 use crate::requests::load::{Arrivals, Load};
 use crate::requests::{Recording, Requests, WorkKind, Workload};
 
-/// A shorter peak is a burst, not a load to size for. So is one of fewer than ten latencies.
+/// A shorter peak is a burst, not a load to size for.
 pub(super) const PEAK_S_MIN: f64 = 300.0;
+/// A peak of fewer mean latencies is a burst too.
+const PEAK_LATENCIES_MIN: f64 = 10.0;
+/// Failures depend on the load if they start at a concurrency that is higher by this many half-widths.
+const LEVEL_HALF_WIDTHS_MIN: f64 = 2.0;
+/// That concurrency must also be higher by this fraction.
+const LEVEL_RATIO_MIN: f64 = 0.2;
+/// Failures that depend on the load fail the check from this fraction of the requests upward.
+const LOAD_FAILURE_RATIO_MIN: f64 = 0.01;
+/// The most burstiness (variance ÷ mean) of the starts of sessions that excuses a peak.
+const DISPERSION_MAX: f64 = 30.0;
+/// Chance may also add this many bursts to a window.
+const BURST_COUNT: f64 = 2.0;
+/// Each length of a window that is tried is this many times the previous one.
+const LENGTH_FACTOR: f64 = 4.0;
 
 /// A caveat for each check that fails.
 pub(super) fn failed(
@@ -49,15 +63,19 @@ pub(super) fn failed(
 /// Fails if many requests have failed, or those at a high concurrency. A replay forecasts only the failures by a limit.
 fn failures(requests: &Requests, peak: &Recording) -> Option<ImportCaveat> {
     let occupancy = Occupancy::new(peak.workflows.iter().map(|one| (one.start_ns, one.end_ns)));
-    let [succeeded, failed]: [Sample; 2] = [false, true].map(|has_failed| {
+    let levels = |has_failed: bool| -> Sample {
         let own =
             peak.settled().filter(|one| !one.is_abandoned && requests.has_failed(one.request) == has_failed);
         own.map(|one| occupancy.at(one.start_ns - 1).into()).collect()
-    });
+    };
+    let succeeded = levels(false);
+    let failed = levels(true);
     let ratio = failed.count() as f64 / (failed.count() + succeeded.count()) as f64;
     let is_higher = |(low, high): (Estimate, Estimate)| {
-        let [low_width, high_width] = [low, high].map(|one| one.half_width.unwrap_or(f64::MAX));
-        let least = (2.0 * libm::hypot(low_width, high_width)).max(0.2 * low.mean);
+        let low_width = low.half_width.unwrap_or(f64::MAX);
+        let high_width = high.half_width.unwrap_or(f64::MAX);
+        let least =
+            (LEVEL_HALF_WIDTHS_MIN * libm::hypot(low_width, high_width)).max(LEVEL_RATIO_MIN * low.mean);
         high.count >= thresholds::REJECTION_COUNT_MIN.count() && high.mean - low.mean > least
     };
     let depends_on_load = succeeded.mean().zip(failed.mean()).is_some_and(is_higher);
@@ -66,7 +84,8 @@ fn failures(requests: &Requests, peak: &Recording) -> Option<ImportCaveat> {
     let what = format!("{pct:.0} % of the requests failed{when}, and the replay forecasts no such failures");
     let caveat =
         ImportCaveat::warning(what, "find their cause, and record again").failing(EvidenceCheck::Reproduces);
-    (depends_on_load && ratio >= 0.01 || ratio >= thresholds::FAILURE_RATIO_MAX.get()).then_some(caveat)
+    (depends_on_load && ratio >= LOAD_FAILURE_RATIO_MIN || ratio >= thresholds::FAILURE_RATIO_MAX.get())
+        .then_some(caveat)
 }
 
 /// Fails if more requests arrived in some window than the scenario's peak explains.
@@ -74,14 +93,14 @@ fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<I
     let Arrivals::Open { rate_hz, gap_cv, busiest_hz } = &load.arrivals else { return None };
     let rate_hz = busiest_hz.unwrap_or(rate_hz.mean) / peak.weight;
     let per_session = structure.replayed_count as f64 / structure.session_count as f64;
-    let dispersion = (gap_cv * gap_cv).clamp(1.0, 30.0) * (2.0 * per_session - 1.0);
+    let dispersion = (gap_cv * gap_cv).clamp(1.0, DISPERSION_MAX) * (2.0 * per_session - 1.0);
     let starts_ns: Vec<i64> = peak.settled().map(|one| one.start_ns).collect();
-    let mut length_s = PEAK_S_MIN.max(10.0 * structure.latency.mean);
+    let mut length_s = PEAK_S_MIN.max(PEAK_LATENCIES_MIN * structure.latency.mean);
     while length_s < peak.seconds() && load.schedule.is_none() {
         let count = most_within(&starts_ns, |ns| (ns as f64) < 1e9 * length_s) as f64;
         let expected = rate_hz * length_s;
         let chance =
-            thresholds::PEAK_DEVIATIONS_MAX.get() * (expected * dispersion).sqrt() + 2.0 * dispersion;
+            thresholds::PEAK_DEVIATIONS_MAX.get() * (expected * dispersion).sqrt() + BURST_COUNT * dispersion;
         if count > thresholds::PEAK_FACTOR_MAX.get() * expected + chance {
             let length = duration(length_s);
             let factor = count / expected;
@@ -90,7 +109,7 @@ fn missed_peak(peak: &Recording, load: &Load, structure: &Structure) -> Option<I
             );
             return Some(ImportCaveat::warning(what, "import only that busy period"));
         }
-        length_s *= 4.0;
+        length_s *= LENGTH_FACTOR;
     }
     None
 }

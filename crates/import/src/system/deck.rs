@@ -25,6 +25,12 @@ const LIGHT_RATIO: f64 = 0.5;
 const PAUSE_FACTOR: f64 = 100.0;
 /// The users' first requests are a warm-up if they take this many times as long as the others.
 const WARM_UP_FACTOR: f64 = 1.5;
+/// A window belongs to a period if it has at least as many of its requests as the main window, divided by this.
+const PERIOD_WINDOW_DIVISOR: usize = 4;
+/// A warm-up is dropped only if the later requests are more than this many times as many.
+const LATER_FACTOR_MIN: usize = 2;
+/// Even the longest think time is taken to be recorded with this probability.
+const SEEN_RATIO_MIN: f64 = 0.5;
 
 /// A request of the deck.
 #[derive(Clone, Copy, Debug)]
@@ -79,15 +85,20 @@ impl Deck {
         let mut deck = Deck { cards, strains, fall, is_of_overload };
         if let Some(first) = warm_up(requests, recordings, &lengths_ns).filter(|_| load.is_closed()) {
             let rest = deck.without(|request| first.contains(&request));
-            deck = if rest.cards.is_empty() { deck } else { rest };
+            if !rest.cards.is_empty() {
+                deck = rest;
+            }
             let what = "each user's first request took much longer than the later ones, and is not replayed";
             record.warn(what);
         }
         let sample = deck.sampled(requests, SPAN_COUNT_MAX).with_all_names(&deck, requests);
         let count = sample.cards.len();
         let all = deck.cards.len();
-        let note = format!("the scenario replays a random sample of {count} of the {all} requests");
-        record.notes.extend((count < all).then_some(note));
+        if count < all {
+            record
+                .notes
+                .push(format!("the scenario replays a random sample of {count} of the {all} requests"));
+        }
         sample
     }
 
@@ -102,7 +113,8 @@ impl Deck {
         let mut last = None;
         for card in &mut self.cards {
             card.window = last.filter(|_| !card.starts_session && !are_split).unwrap_or(window(card));
-            card.starts_session |= last.replace(card.window) != Some(card.window);
+            card.starts_session |= last != Some(card.window);
+            last = Some(card.window);
         }
         self.cards.sort_by_key(|card| card.window);
     }
@@ -120,7 +132,8 @@ impl Deck {
         let last_ns = period.workflows.last().map_or(period.from_ns, |one| one.start_ns);
         let inside = self.cards.iter().filter(|card| (period.from_ns..=last_ns).contains(&card.arrived_ns));
         let inside = grouped(inside.map(|card| (card.window, card)));
-        let least = inside.values().map(Vec::len).max().map_or(0, |most| most.div_ceil(4));
+        let least =
+            inside.values().map(Vec::len).max().map_or(0, |most| most.div_ceil(PERIOD_WINDOW_DIVISOR));
         let own = self.cards.iter().filter(|card| inside.get(&card.window).map_or(0, Vec::len) >= least);
         self.with_cards(own.copied().collect()).as_one_window()
     }
@@ -160,10 +173,12 @@ impl Deck {
         let ratio = span_count_max as f64 / self.nodes(requests).count() as f64;
         let is_kept = |request: u32| ceiling_core::random::uniform(mixed(0, request.into())) < ratio;
         let sessions = self.sessions().filter(|cards| is_kept(cards[0].request));
-        match self.sessions().count() as f64 * ratio >= REQUEST_COUNT_MIN as f64 {
-            _ if ratio >= 1.0 => self.clone(),
-            true => self.with_cards(sessions.flatten().copied().collect()),
-            false => self.without(|request| !is_kept(request)),
+        if ratio >= 1.0 {
+            self.clone()
+        } else if self.sessions().count() as f64 * ratio >= REQUEST_COUNT_MIN as f64 {
+            self.with_cards(sessions.flatten().copied().collect())
+        } else {
+            self.without(|request| !is_kept(request))
         }
     }
 
@@ -182,19 +197,26 @@ impl Card {
 /// The first request of each user, if those take significantly longer than the later ones.
 fn warm_up(requests: &Requests, recordings: &[Recording], lengths_ns: &[i64]) -> Option<BTreeSet<u32>> {
     let mut first = BTreeSet::new();
-    let mut times = [Sample::default(), Sample::default()];
+    let mut early = Sample::default();
+    let mut later = Sample::default();
     for recording in recordings {
         let mut users = BTreeSet::new();
         for workflow in recording.workflows.iter().filter(|one| one.session != 0) {
-            let is_first = users.insert(workflow.session);
-            first.extend(is_first.then_some(workflow.request));
-            times[usize::from(is_first)].push(requests.latency_ns(workflow.request, lengths_ns) as f64);
+            let latency_ns = requests.latency_ns(workflow.request, lengths_ns) as f64;
+            if users.insert(workflow.session) {
+                first.insert(workflow.request);
+                early.push(latency_ns);
+            } else {
+                later.push(latency_ns);
+            }
         }
     }
-    let later = times[0].mean()?;
-    let early = times[1].mean()?;
+    let later = later.mean()?;
+    let early = early.mean()?;
     let is_significant = early.mean - later.mean > libm::hypot(early.half_width?, later.half_width?);
-    (is_significant && early.mean > WARM_UP_FACTOR * later.mean && later.count > 2 * early.count)
+    (is_significant
+        && early.mean > WARM_UP_FACTOR * later.mean
+        && later.count > LATER_FACTOR_MIN * early.count)
         .then_some(first)
 }
 
@@ -203,10 +225,14 @@ fn cards(requests: &Requests, recording: &Recording, number: u16, strain: Strain
     let is_closed = load.is_closed();
     let all = &recording.workflows;
     let settled_ns = recording.until_ns - recording.margin_ns();
-    let is_usable = |workflow: &Workflow| match strain.utilization < LIGHT_RATIO {
-        _ if load.schedule.is_some() => true,
-        true => workflow.start_ns <= settled_ns,
-        false => requests.list[workflow.request as usize].is_inner,
+    let is_usable = |workflow: &Workflow| {
+        if load.schedule.is_some() {
+            true
+        } else if strain.utilization < LIGHT_RATIO {
+            workflow.start_ns <= settled_ns
+        } else {
+            requests.list[workflow.request as usize].is_inner
+        }
     };
     let is_short = all.iter().filter(|workflow| is_usable(workflow)).count() < REQUEST_COUNT_MIN;
     let total_ns: f64 = all.iter().map(|workflow| workflow.latency_ns() as f64).sum();
@@ -227,7 +253,9 @@ fn cards(requests: &Requests, recording: &Recording, number: u16, strain: Strain
             let starts_session = !is_open || think_ns.is_none() || part(session[index - 1]) != part(workflow);
             is_open = is_short || is_usable(workflow);
             let think_ns = think_ns.filter(|_| is_closed || !starts_session);
-            cards.extend(is_open.then(|| Card::new(workflow, number, think_ns, starts_session)));
+            if is_open {
+                cards.push(Card::new(workflow, number, think_ns, starts_session));
+            }
         }
     }
     if is_closed {
@@ -239,7 +267,7 @@ fn cards(requests: &Requests, recording: &Recording, number: u16, strain: Strain
 /// Corrects the think times for the length of their recording, which contains a long one less often than a short one.
 fn lengthen_think_times(cards: &mut [Card], length_ns: f64) {
     let thinks_ns: Sample = cards.iter().filter_map(|card| Some(card.think_ns? as f64)).collect();
-    let weight = |think_ns: &f64| 1.0 / (1.0 - think_ns / length_ns).max(0.5);
+    let weight = |think_ns: &f64| 1.0 / (1.0 - think_ns / length_ns).max(SEEN_RATIO_MIN);
     let weighted_ns: f64 = thinks_ns.values().iter().map(|think_ns| think_ns * weight(think_ns)).sum();
     let factor = weighted_ns / thinks_ns.values().iter().map(weight).sum::<f64>() / thinks_ns.mean_s();
     for think_ns in cards.iter_mut().filter_map(|card| card.think_ns.as_mut()).filter(|_| factor > 1.0) {

@@ -76,7 +76,9 @@ impl System {
         for caveat in &self.caveats {
             let check = caveat.fails.or(caveat.overestimates.then_some(EvidenceCheck::Consistent));
             all.extend(check.map(|check| format!("fails {check:?}")));
-            all.extend(caveat.what.contains("overloaded").then(|| "overloaded".to_owned()));
+            if caveat.what.contains("overloaded") {
+                all.insert("overloaded".to_owned());
+            }
         }
         Vec::from_iter(all).join("; ")
     }

@@ -34,6 +34,10 @@ const SCALE_FACTORS: [u32; 3] = [2, 5, 10];
 const AGENTS_MAX: u32 = 4_000_000;
 /// The lowest rate of requests that is written per second.
 const PER_SECOND_HZ_MIN: f64 = 0.05;
+/// Arrivals count as Poisson if their gaps have at least this coefficient of variation.
+const POISSON_CV_MIN: f64 = 0.8;
+/// From this coefficient of variation upward, they are too bursty for that.
+const POISSON_CV_LIMIT: f64 = 1.25;
 
 /// A system, as its recordings show it.
 #[derive(Clone, Debug, PartialEq)]
@@ -191,7 +195,7 @@ impl System {
     /// Returns the scenario key of the open arrival process: `poisson` or `gamma`.
     pub(crate) fn process(&self) -> &'static str {
         match self.arrivals {
-            Arrivals::Open { gap_cv, .. } if !(0.8..1.25).contains(&gap_cv) => "gamma",
+            Arrivals::Open { gap_cv, .. } if !(POISSON_CV_MIN..POISSON_CV_LIMIT).contains(&gap_cv) => "gamma",
             _ => "poisson",
         }
     }

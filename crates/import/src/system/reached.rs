@@ -106,7 +106,10 @@ fn level_of(times: &[(i64, i64)], recording: &Recording) -> u32 {
 
 /// In a test, spans that take much longer at the highest load have waited. Returns the most that count as handled.
 fn unhindered(times: &[(i64, i64)], recording: &Recording) -> u32 {
-    let service = recording.is_test.then(|| Service::measure(times)).flatten();
-    let slowed = service.filter(|one| one.open > thresholds::SLOWER_FACTOR.get() * one.served);
+    if !recording.is_test {
+        return u32::MAX;
+    }
+    let slowed =
+        Service::measure(times).filter(|one| one.open > thresholds::SLOWER_FACTOR.get() * one.served);
     slowed.map_or(u32::MAX, |one| one.served.ceil() as u32)
 }

@@ -8,6 +8,13 @@ use crate::limits::{Limit, thresholds};
 use crate::requests::load::Load;
 use crate::requests::{Recording, Requests, Workflow, Workload};
 
+/// A recording is compared with the peak if that has this many times its rate.
+const LOAD_FACTOR_MIN: f64 = 1.5;
+/// A fall in the demand must exceed this many half-widths of its 95 % interval.
+const FALL_HALF_WIDTHS_MIN: f64 = 1.5;
+/// From this factor upward, the warning gives no number for the capacity along the trend.
+const STATED_FACTOR_MAX: f64 = 100.0;
+
 /// How close to its limits a recording was.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Strain {
@@ -74,13 +81,15 @@ pub(super) fn fall(
 ) -> Option<ImportCaveat> {
     let requests = &workload.requests;
     let peak = &workload.recordings[load.peak_index];
-    let is_lighter =
-        |one: &&Recording| one.workflows.len() >= REQUEST_COUNT_MIN && 1.5 * one.rate_hz() <= peak.rate_hz();
+    let is_lighter = |one: &&Recording| {
+        one.workflows.len() >= REQUEST_COUNT_MIN && LOAD_FACTOR_MIN * one.rate_hz() <= peak.rate_hz()
+    };
     let of_limit = |limit: &Limit| {
         let high = demand(requests, peak, limit)?;
         let fall = |lighter: &Recording| {
             let low = demand(requests, lighter, limit)?;
-            let is_significant = low.mean - high.mean > 1.5 * libm::hypot(low.half_width?, high.half_width?);
+            let is_significant =
+                low.mean - high.mean > FALL_HALF_WIDTHS_MIN * libm::hypot(low.half_width?, high.half_width?);
             // The demand is proportional to the rate to the power of minus this.
             let exponent = libm::log(low.mean / high.mean) / libm::log(peak.rate_hz() / lighter.rate_hz());
             let ratio = 1.0 - high.mean / low.mean;
@@ -92,9 +101,10 @@ pub(super) fn fall(
     let utilization = strains.iter().map(|strain| strain.utilization).fold(0.0, f64::max).min(1.0);
     // Along the trend, utilization grows like the rate to the power of 1 − exponent.
     let factor = libm::pow(utilization, -exponent / (1.0 - exponent));
-    let range = match exponent < 1.0 && factor < 100.0 {
-        true => format!("up to {:.0} % higher", (100.0 * (factor - 1.0)).ceil().max(1.0)),
-        false => "far higher".to_owned(),
+    let range = if exponent < 1.0 && factor < STATED_FACTOR_MAX {
+        format!("up to {:.0} % higher", (100.0 * (factor - 1.0)).ceil().max(1.0))
+    } else {
+        "far higher".to_owned()
     };
     let pct = 100.0 * ratio;
     let limit = limit.name(requests.labels.texts());

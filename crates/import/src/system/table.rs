@@ -27,10 +27,13 @@ pub(crate) fn csv(requests: &Requests, deck: &Deck, limits: &[Limit]) -> String 
     let cards = sessions.flat_map(|(session, cards)| cards.iter().map(move |card| (session, card)));
     for (number, (session, card)) in (1_u32..).zip(cards) {
         // Only the first row of a request has these.
-        let think = card.think_ns.map(seconds).unwrap_or_default();
-        let mut of_root = [session.to_string(), think, (card.window + 1).to_string()];
+        let mut think = card.think_ns.map(seconds).unwrap_or_default();
+        let mut session = session.to_string();
+        let mut window = (card.window + 1).to_string();
         for (fields, node) in rows(requests, card) {
-            let [session, think, window] = std::mem::take(&mut of_root);
+            let think = std::mem::take(&mut think);
+            let session = std::mem::take(&mut session);
+            let window = std::mem::take(&mut window);
             let replica = node.and_then(|node| replica(&replicas, requests.node(node)));
             let optional = [window, replica.map(|number| number.to_string()).unwrap_or_default()];
             let all = [number.to_string(), session, think].into_iter().chain(fields);
@@ -102,7 +105,8 @@ fn replicas(requests: &Requests, deck: &Deck, limits: &[Limit]) -> Replicas {
 /// The replica of a node, counted from 1. If the deck has too few hosts, its requests take turns.
 fn replica(replicas: &Replicas, node: &Node) -> Option<u32> {
     let (count, hosts) = replicas.get(&node.label)?;
-    Some(if hosts.len() < *count as usize { node.request } else { hosts[&node.host] } % count + 1)
+    let index = if hosts.len() < *count as usize { node.request } else { hosts[&node.host] };
+    Some(index % count + 1)
 }
 
 /// Formats nanoseconds as seconds, rounded to microseconds.

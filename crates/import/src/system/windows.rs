@@ -17,6 +17,12 @@ const BIN_COUNT_MAX: usize = 40;
 const BIN_SIZE_MIN: usize = 15;
 /// A window starts with a phase of the arrival rate if it is within this fraction of the cycle.
 const SNAP_RATIO: f64 = 0.03;
+/// Two windows need this many bins.
+const BIN_COUNT_MIN: usize = 4;
+/// This fraction of the mean is added to each value before its logarithm is taken.
+const LOG_OFFSET_RATIO: f64 = 0.1;
+/// The least variance of those logarithms, so that tiny differences between constant requests form no window.
+const VARIANCE_MIN: f64 = 1e-4;
 
 /// A period with one arrival rate and one window.
 #[derive(Clone, Debug, PartialEq)]
@@ -84,10 +90,16 @@ pub(super) fn busy_s(phases: &[Phase], deck: &Deck, latencies: &Sample) -> f64 {
 
 /// The starts of the windows of `cards`, which are requests sorted by their offset in the cycle. Alike parts share a window.
 fn windows(properties: &[Vec<f64>], cards: &[(f64, u32)], cycle: &Profile) -> Option<Vec<Start>> {
-    let bin_count = Some((cards.len() / BIN_SIZE_MIN).min(BIN_COUNT_MAX)).filter(|count| *count >= 4)?;
+    let bin_count = (cards.len() / BIN_SIZE_MIN).min(BIN_COUNT_MAX);
+    if bin_count < BIN_COUNT_MIN {
+        return None;
+    }
     let edges: Vec<usize> = (0..=bin_count).map(|bin| bin * cards.len() / bin_count).collect();
     let (best, gain) = highest(properties.iter().map(|values| partition(values, &edges)), |one| one.1)?;
-    (gain >= thresholds::WINDOW_GAIN_MIN.get() / 2.0).then_some(())?;
+    let is_significant = gain >= thresholds::WINDOW_GAIN_MIN.get() / 2.0;
+    if !is_significant {
+        return None;
+    }
     let mut starts: Vec<Start> = Vec::new();
     for (first, window) in best {
         let offset_s = if first == 0 { 0.0 } else { snapped(cards[first].0, cycle) };
@@ -108,7 +120,8 @@ fn windows(properties: &[Vec<f64>], cards: &[(f64, u32)], cycle: &Profile) -> Op
     let least_factor = |window: usize| {
         let own = starts.iter().zip(ends_s()).filter(|(start, _)| usize::from(start.1) == window);
         let is_short = own.map(|(start, end_s)| end_s - start.0).sum::<f64>() < PEAK_S_MIN;
-        if is_short { thresholds::PEAK_FACTOR_MAX } else { thresholds::WINDOW_FACTOR_MIN }.get()
+        let threshold = if is_short { thresholds::PEAK_FACTOR_MAX } else { thresholds::WINDOW_FACTOR_MIN };
+        threshold.get()
     };
     let is_larger = |values: &Vec<f64>| {
         let mean = values.iter().sum::<f64>() / values.len() as f64;
@@ -147,7 +160,7 @@ fn properties(requests: &Requests, cards: &[(f64, u32)]) -> [Vec<f64>; 4] {
 /// each, and the penalized gain in log-likelihood over one part.
 fn partition(values: &[f64], edges: &[usize]) -> (Vec<(usize, u16)>, f64) {
     // The logarithm tames heavy tails, and the offset admits zeros.
-    let offset = 0.1 * values.iter().sum::<f64>() / values.len() as f64 + 1e-9;
+    let offset = LOG_OFFSET_RATIO * values.iter().sum::<f64>() / values.len() as f64 + 1e-9;
     let logs: Vec<f64> = values.iter().map(|value| libm::log(value.max(0.0) + offset)).collect();
     let mean = logs.iter().sum::<f64>() / logs.len() as f64;
     let sums: Vec<f64> = edges.iter().map(|edge| logs[..*edge].iter().map(|log| log - mean).sum()).collect();
@@ -157,7 +170,7 @@ fn partition(values: &[f64], edges: &[usize]) -> (Vec<(usize, u16)>, f64) {
     let median = quantile_of((2..edges.len()).map(|end| (bin_mean(end - 1) - bin_mean(end - 2)).abs()), 0.5);
     let squares = logs.windows(2).map(|pair| (pair[1] - pair[0]) * (pair[1] - pair[0]));
     let of_values = squares.sum::<f64>() / (2 * logs.len()) as f64;
-    let variance = of_values.max(part(0, 1).1 * median * median).max(1e-4);
+    let variance = of_values.max(part(0, 1).1 * median * median).max(VARIANCE_MIN);
     let likelihood = |(sum, count): (f64, f64)| sum * sum / count / (2.0 * variance);
     let penalty = thresholds::WINDOW_GAIN_MIN.get() / 2.0;
     // For each edge: the best score up to it, and the edge at which its last part starts.

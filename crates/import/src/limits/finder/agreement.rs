@@ -12,6 +12,10 @@ use crate::requests::Outcome;
 const MINUTE_NS: i64 = 60_000_000_000;
 /// Some providers enforce a quota on requests in windows of this length.
 const SHORT_WINDOW_NS: i64 = 10_000_000_000;
+/// A provider may accept the quota of this many minutes at once.
+const BURST_MINUTES_MAX: f64 = 2.0;
+/// The allowance for the chance of a sample grows with its weight, up to this one.
+const ALLOWANCE_WEIGHT_MAX: f64 = 4.0;
 
 impl Finder<'_> {
     /// Marks the given limits of `models` that the recordings contradict. Removes a measured quota if a given one explains
@@ -63,11 +67,12 @@ impl Attempts<'_> {
     /// Whether the accepted calls have used more than a quota of `amount` per minute allows.
     fn exceed(&self, counts: Counted, amount: f64, weight: f64) -> bool {
         let charge = self.requests.charges(counts);
-        let capacity = 2.0 * amount * weight.sqrt();
+        let capacity = BURST_MINUTES_MAX * amount * weight.sqrt();
         let mut available = capacity;
         let mut last_ns = self.accepted.first().map_or(0, |call| call.start_ns);
         self.accepted.iter().filter(|call| call.outcome == Outcome::Done).any(|call| {
-            let elapsed_ns = (call.start_ns - std::mem::replace(&mut last_ns, call.start_ns)) as f64;
+            let elapsed_ns = (call.start_ns - last_ns) as f64;
+            last_ns = call.start_ns;
             let refill = thresholds::QUOTA_EXCESS_FACTOR_MAX.get() * amount * elapsed_ns / MINUTE_NS as f64;
             available = (available + refill).min(capacity) - weight * charge(call);
             available < 0.0
@@ -77,8 +82,9 @@ impl Attempts<'_> {
     /// The number of rejections at which nearly all of `supply` was in use.
     fn explained_count(&self, supply: Supply, weight: f64) -> usize {
         // In a sample, the use at an instant is too low by chance half of the time.
-        let least =
-            thresholds::EXPLAINING_USE_RATIO.get() * supply.amount() / weight / weight.min(4.0).sqrt();
+        let least = thresholds::EXPLAINING_USE_RATIO.get() * supply.amount()
+            / weight
+            / weight.min(ALLOWANCE_WEIGHT_MAX).sqrt();
         let Supply::PerMinute(counts, _) = supply else {
             let occupancy = Occupancy::new(self.accepted.iter().map(|call| call.times()));
             let least = if weight > 1.0 { least.floor() } else { least };
@@ -86,7 +92,9 @@ impl Attempts<'_> {
         };
         let charge = self.requests.charges(counts);
         let mut totals = vec![0.0];
-        self.accepted.iter().for_each(|call| totals.push(totals[totals.len() - 1] + charge(call)));
+        for call in &self.accepted {
+            totals.push(totals[totals.len() - 1] + charge(call));
+        }
         let until = |at_ns: i64| totals[self.accepted.partition_point(|call| call.start_ns <= at_ns)];
         let is_used = |at_ns: i64, length_ns: i64| {
             until(at_ns) - until(at_ns - length_ns) >= least * length_ns as f64 / MINUTE_NS as f64

@@ -5,7 +5,7 @@
 
 use ceiling_scenario::internal::EvidenceCheck;
 
-use super::plateau::{Hold, Shape, holds, lane_count, lanes, occupancy};
+use super::holds::{Hold, Shape, holds, lane_count, lanes, occupancy};
 use super::{Finder, Finding, waits};
 use crate::common::{ImportCaveat, Occupancy, Sample, quantile_of, sorted};
 use crate::limits::{Evidence, Limit, Placement, Subject, Supply, contention, thresholds};
@@ -15,6 +15,20 @@ use crate::requests::{Label, Node, Outcome, Requests, WorkKind};
 const INSTANT_COUNT: i64 = 2_000;
 /// Workers that are busier than this need no time to fetch a job.
 const PROMPT_RATIO: f64 = 0.98;
+/// Workers that are less busy than this while jobs wait get a remark.
+const REMARKED_BUSY_RATIO: f64 = 0.9;
+/// Two jobs of a worker may overlap by the shorter duration divided by this.
+const OVERLAP_DIVISOR: i64 = 10;
+/// Workers run one job at a time if at most this percentage of the jobs overlap by more.
+const OVERLAPPING_PCT_MAX: usize = 10;
+/// The quantile of the waits that is the usual delay of the queue.
+const USUAL_WAIT_QUANTILE: f64 = 0.1;
+/// The quantile of the running jobs, while others are overdue, that is the number of workers.
+const WORKERS_QUANTILE: f64 = 0.95;
+/// More running jobs than this many times the workers are an excess.
+const EXCESS_FACTOR: f64 = 1.1;
+/// An excess may last for this fraction of the busy time.
+const EXCESS_TIME_RATIO_MAX: f64 = 0.01;
 
 /// The jobs of one recording, in the order of their arrival.
 struct Backlog<'a> {
@@ -49,7 +63,7 @@ impl Finder<'_> {
             if are_jobs || has_hosts {
                 limit.subject = workers(limit.subject.labels().to_vec());
             }
-            if busy_ratio < 0.9 {
+            if busy_ratio < REMARKED_BUSY_RATIO {
                 let what = format!(
                     "the workers were idle for {:.0} % of the time while jobs waited, which counts as part of each job",
                     100.0 * (1.0 - busy_ratio)
@@ -104,11 +118,16 @@ fn named_count(requests: &Requests, nodes: &[u32]) -> Option<u32> {
     // Rounded timestamps cause small overlaps.
     let overlaps = holds.windows(2).filter(|pair| {
         let shorter_ns = pair.iter().map(Hold::length_ns).min().unwrap_or(0);
-        pair[0].lane == pair[1].lane && pair[1].from_ns < pair[0].until_ns - shorter_ns / 10
+        pair[0].lane == pair[1].lane && pair[1].from_ns < pair[0].until_ns - shorter_ns / OVERLAP_DIVISOR
     });
     let do_stay = holds.len() >= thresholds::WORKER_JOB_COUNT_MIN.count() * lanes(&holds).count();
-    (holds.first()?.lane != 0 && do_stay && 10 * overlaps.count() <= holds.len())
-        .then(|| lane_count(&holds).max(occupancy(&holds, 0).peak().min(lanes(&holds).count() as u32)))
+    let are_named = holds.first()?.lane != 0;
+    let run_one_job = 100 * overlaps.count() <= OVERLAPPING_PCT_MAX * holds.len();
+    if !are_named || !do_stay || !run_one_job {
+        return None;
+    }
+    let running_count = occupancy(&holds, 0).peak().min(lanes(&holds).count() as u32);
+    Some(lane_count(&holds).max(running_count))
 }
 
 fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<Workers>> {
@@ -131,26 +150,29 @@ impl<'a> Backlog<'a> {
             requests.select(nodes).filter(|job| job.outcome != Outcome::Rejected).collect();
         jobs.sort_by_key(|job| (job.start_ns - job.wait_ns, job.start_ns));
         let running = Occupancy::new(jobs.iter().map(|job| job.times()));
-        let usual_ns = quantile_of(jobs.iter().map(|job| job.wait_ns as f64), 0.1) as i64;
+        let usual_ns = quantile_of(jobs.iter().map(|job| job.wait_ns as f64), USUAL_WAIT_QUANTILE) as i64;
         let mean_ns = 1e9 * running.total_s() / jobs.len() as f64;
         let due_ns = usual_ns + ((thresholds::OVERDUE_RATIO.get() * mean_ns) as i64).max(requests.tick_ns);
         let inner = jobs.iter().filter(|job| requests.list[job.request as usize].is_inner);
         let overdue = inner.filter(|job| job.wait_ns > due_ns);
         let overdue: Vec<_> =
             overdue.map(|job| (job.start_ns - job.wait_ns + due_ns, job.start_ns)).collect();
-        (overdue.len() >= thresholds::OVERDUE_COUNT_MIN.count()).then_some(())?;
+        if overdue.len() < thresholds::OVERDUE_COUNT_MIN.count() {
+            return None;
+        }
         let levels = instants(&overdue).map(|at_ns| running.at(at_ns).into()).collect();
         Some(Backlog { requests, jobs, running, mean_ns, due_ns, overdue_count: overdue.len(), levels })
     }
 
     /// The number of jobs that run whenever others are overdue, if it is fixed.
     fn level(&self) -> Option<f64> {
-        let slots = self.levels.quantile(0.95);
+        let slots = self.levels.quantile(WORKERS_QUANTILE);
         let mean = self.levels.mean_s();
         let cv = self.levels.cv();
         let is_level = cv * cv * mean <= thresholds::BACKLOG_DISPERSION_MAX.get()
             && mean >= thresholds::BACKLOG_BUSY_RATIO_MIN.get() * slots
-            && self.running.seconds_from((1.1 * slots) as u32 + 1) <= 0.01 * self.running.seconds_from(1);
+            && self.running.seconds_from((EXCESS_FACTOR * slots) as u32 + 1)
+                <= EXCESS_TIME_RATIO_MAX * self.running.seconds_from(1);
         (slots >= 1.0 && is_level && self.depends_on_load(slots)).then_some(slots)
     }
 
@@ -175,27 +197,36 @@ impl<'a> Backlog<'a> {
     /// Whether a job is overdue much more often if it finds at least `level` others that run or wait.
     fn depends_on_load(&self, level: f64) -> bool {
         let ends_ns = sorted(self.jobs.iter().map(|job| job.end_ns));
-        // By whether a job found that many: whether it was overdue.
-        let mut overdue = <[Sample; 2]>::default();
+        // Whether each job was overdue, for those that found fewer and those that found that many.
+        let mut when_free = Sample::default();
+        let mut when_full = Sample::default();
         let all = self.jobs.iter().enumerate();
         for (index, job) in all.filter(|(_, job)| self.requests.list[job.request as usize].is_inner) {
             let ended_count = ends_ns.partition_point(|end_ns| *end_ns <= job.start_ns - job.wait_ns);
             let is_full = index.saturating_sub(ended_count) as f64 >= level;
-            overdue[usize::from(is_full)].push((job.wait_ns > self.due_ns).into());
+            let overdue = if is_full { &mut when_full } else { &mut when_free };
+            overdue.push((job.wait_ns > self.due_ns).into());
         }
-        let [free, full] = overdue.map(|all| all.mean_s());
+        let free = when_free.mean_s();
+        let full = when_full.mean_s();
         free <= thresholds::FREE_OVERDUE_RATIO_MAX.get() * full && full > 0.0
     }
 
     /// Whether the waits grow with the jobs that arrived before, although `count` workers were not all busy.
     fn contradicts(&self, count: f64) -> bool {
-        let timed = self.jobs.iter().map(|job| (job.start_ns - job.wait_ns, job.wait_ns)).collect();
+        let wait =
+            |job: &&Node| contention::Timed { arrived_ns: job.start_ns - job.wait_ns, work_ns: job.wait_ns };
+        let timed = self.jobs.iter().map(wait).collect();
         let waits_ns: f64 = self.jobs.iter().map(|job| job.wait_ns as f64).sum();
-        self.levels.mean_s() < thresholds::BACKLOG_BUSY_RATIO_MIN.get() * count
-            && waits_ns > thresholds::LAG_RATIO_MIN.get() * self.mean_ns * self.jobs.len() as f64
-            && (self.depends_on_load(self.levels.mean_s())
-                && self.overdue_count >= thresholds::SPAN_COUNT_MIN.count()
-                || contention::slowdown(vec![timed], thresholds::SLOWDOWN_MIN.get()).is_some())
+        let were_idle = self.levels.mean_s() < thresholds::BACKLOG_BUSY_RATIO_MIN.get() * count;
+        let are_waits_long =
+            waits_ns > thresholds::LAG_RATIO_MIN.get() * self.mean_ns * self.jobs.len() as f64;
+        if !were_idle || !are_waits_long {
+            return false;
+        }
+        let are_many = self.overdue_count >= thresholds::SPAN_COUNT_MIN.count();
+        are_many && self.depends_on_load(self.levels.mean_s())
+            || contention::slowdown(vec![timed], thresholds::SLOWDOWN_MIN.get()).is_some()
     }
 }
 
@@ -203,8 +234,11 @@ impl<'a> Backlog<'a> {
 fn instants(intervals: &[(i64, i64)]) -> impl Iterator<Item = i64> {
     let mut union = intervals.to_vec();
     union.dedup_by(|next, last| {
-        last.1 = if next.0 <= last.1 { last.1.max(next.1) } else { last.1 };
-        next.0 <= last.1
+        let overlaps = next.0 <= last.1;
+        if overlaps {
+            last.1 = last.1.max(next.1);
+        }
+        overlaps
     });
     let step_ns =
         (union.iter().map(|(from_ns, until_ns)| until_ns - from_ns).sum::<i64>() / INSTANT_COUNT).max(1);

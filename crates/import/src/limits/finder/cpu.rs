@@ -4,13 +4,16 @@
 //! other, or queue for one core.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
-use super::plateau::{Hold, Plateau, lane_count, lanes, occupancy, owner};
+use super::holds::{Hold, lane_count, lanes, occupancy, owner};
+use super::plateau::Plateau;
 use super::queue::{Call, Calls};
 use super::{Finder, waits};
 use crate::common::{Occupancy, Sample, normal_scores};
 use crate::limits::{Evidence, Limit, Subject, Supply, thresholds};
-use crate::requests::{Label, Outcome, Requests};
+
+use crate::requests::{Label, Node, Outcome, Requests};
 
 /// Shorter gaps are not tested for a plateau, and for a queue.
 const PLATEAU_GAP_NS_MIN: i64 = 300_000;
@@ -31,8 +34,8 @@ impl Finder<'_> {
         let all = pieces(self.requests);
         for ((process, recording), pieces) in &all {
             let recording = &self.recordings[usize::from(*recording)];
-            let limit = (!recording.is_sampled()).then(|| find(self.requests, *process, pieces)).flatten();
-            if let Some(limit) = limit
+            if !recording.is_sampled()
+                && let Some(limit) = find(self.requests, *process, pieces)
                 && recording.user_count.is_none_or(|users| f64::from(users) > limit.supply.amount())
                 && found.get(process).is_none_or(|known| limit.count > known.count)
             {
@@ -68,23 +71,25 @@ fn pieces(requests: &Requests) -> BTreeMap<(Label, u16), Vec<Piece>> {
         let Some(recording) = requests.request_of(index).recording else { continue };
         let is_after_rejection = requests.node(node.predecessor).outcome == Outcome::Rejected;
         let may_wait = node.may_wait || node.is_queued || node.wait_ns > 0;
-        let before = (requests.node(node.parent), node.start_ns, node.gap_ns, false);
-        let before = (!is_after_rejection && !may_wait).then_some(before);
-        let tail = (node.own_ns > 0).then_some((node, node.end_ns, node.own_ns, true));
-        for (span, until_ns, length_ns, is_tail) in before.into_iter().chain(tail) {
-            if span.process != Label::NONE {
-                let lane = span.host;
-                let owner = owner(requests, node.request);
-                let hold = Hold {
-                    lane,
-                    from_ns: until_ns - length_ns,
-                    until_ns,
-                    owner,
-                    request: node.request,
-                    node: index,
-                };
-                all.entry((span.process, recording)).or_default().push(Piece { hold, is_tail });
+        let mut add = |span: &Node, time_ns: Range<i64>, is_tail: bool| {
+            if span.process == Label::NONE {
+                return;
             }
+            let hold = Hold {
+                lane: span.host,
+                from_ns: time_ns.start,
+                until_ns: time_ns.end,
+                owner: owner(requests, node.request),
+                request: node.request,
+                node: index,
+            };
+            all.entry((span.process, recording)).or_default().push(Piece { hold, is_tail });
+        };
+        if !is_after_rejection && !may_wait {
+            add(requests.node(node.parent), node.start_ns - node.gap_ns..node.start_ns, false);
+        }
+        if node.own_ns > 0 {
+            add(node, node.end_ns - node.own_ns..node.end_ns, true);
         }
     }
     all
@@ -131,7 +136,9 @@ fn find(requests: &Requests, process: Label, pieces: &[Piece]) -> Option<Limit> 
         is_scored: requests.request_of(hold.node).is_inner,
     };
     let largest = lanes(&holds).max_by_key(|lane| lane.len())?;
-    (is_work && largest.len() >= thresholds::SPAN_COUNT_MIN.count()).then_some(())?;
+    if !is_work || largest.len() < thresholds::SPAN_COUNT_MIN.count() {
+        return None;
+    }
     let finding = Calls::new(largest.iter().map(call).collect()).find_server(false, 1)?;
     Some(limit(lane_count(&holds), finding.count, Evidence::Queue))
 }
@@ -155,8 +162,12 @@ fn remove_waits(requests: &mut Requests, mut pieces: Vec<Piece>) {
         let progress = occupancy.progress(|count| 1.0 / count);
         for Piece { hold, is_tail } in lane {
             let node = requests.node_mut(hold.node);
-            *(if *is_tail { &mut node.own_ns } else { &mut node.gap_ns }) =
-                progress(hold.from_ns, hold.until_ns) as i64;
+            let work_ns = progress(hold.from_ns, hold.until_ns) as i64;
+            if *is_tail {
+                node.own_ns = work_ns;
+            } else {
+                node.gap_ns = work_ns;
+            }
         }
     }
 }

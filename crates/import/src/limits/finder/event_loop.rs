@@ -33,8 +33,9 @@ impl Finder<'_> {
             leaves.filter(|node| own.contains(&process(*node)) && !requests.is_within(*node, labels));
         let ends_ns: Vec<i64> = others.map(|node| requests.node(node).end_ns).collect();
         // Chance would let as many ends fall into the spans as it does of the earlier instants.
-        let [count, chance_count] =
-            [0, half_ns].map(|ns| ends_ns.iter().filter(|end_ns| held.at(*end_ns - ns) > 0).count());
+        let count_within = |ns: i64| ends_ns.iter().filter(|end_ns| held.at(*end_ns - ns) > 0).count();
+        let count = count_within(0);
+        let chance_count = count_within(half_ns);
         let are_rare = count as f64 <= thresholds::BLOCKING_END_RATIO_MAX.get() * chance_count as f64;
         Some(chance_count >= thresholds::SPAN_COUNT_MIN.count() && are_rare)
     }

@@ -14,6 +14,10 @@ use crate::requests::{Label, Recording, WorkKind, Workload};
 
 /// Spans lie inside others if this fraction of their time does.
 const INSIDE_RATIO_MIN: f64 = 0.9;
+/// A pool of the given size is the workers if its spans take this fraction of the requests' time.
+const WORKER_TIME_RATIO_MIN: f64 = 0.5;
+/// The most names that the help for an unknown name lists.
+const SUGGESTED_COUNT_MAX: usize = 12;
 
 impl Finder<'_> {
     /// Adds the given limits to those of load tests, in which `reached` requests were served at once.
@@ -52,13 +56,16 @@ impl Finder<'_> {
         let quotas =
             [(Counted::Requests, given.requests_per_minute), (Counted::Tokens, given.tokens_per_minute)];
         let Some(group) = self.groups.all_models().or_else(of_jobs) else {
-            let has_any = given.concurrency.or(quotas[0].1).or(quotas[1].1).is_some();
-            let note = "the input has no model calls, so the provider's limits have no effect";
-            self.notes.extend(has_any.then(|| note.to_owned()));
+            if given.concurrency.or(given.requests_per_minute).or(given.tokens_per_minute).is_some() {
+                let note = "the input has no model calls, so the provider's limits have no effect";
+                self.notes.push(note.to_owned());
+            }
             return Ok(());
         };
         let subject = Subject::Models { labels: group.labels.clone(), are_all: true };
-        given.concurrency.into_iter().for_each(|count| self.add_slots(&group, subject.clone(), count));
+        if let Some(count) = given.concurrency {
+            self.add_slots(&group, subject.clone(), count);
+        }
         for (counts, amount) in quotas {
             let Some(supply) = amount.map(|amount| Supply::PerMinute(counts, amount.into())) else {
                 continue;
@@ -79,7 +86,7 @@ impl Finder<'_> {
         let of_workers = |limit: &&Limit| match &limit.subject {
             Subject::Workers { .. } => true,
             Subject::Spans(labels) => {
-                limit.supply == Supply::Slots(count) && self.are_inside(labels, &roots, 0.5)
+                limit.supply == Supply::Slots(count) && self.are_inside(labels, &roots, WORKER_TIME_RATIO_MIN)
             }
             _ => false,
         };
@@ -97,8 +104,10 @@ impl Finder<'_> {
             let is_named =
                 |label: &&Label| spellings.iter().any(|name| text(label).eq_ignore_ascii_case(name));
             known.iter().find(is_named).copied().ok_or_else(|| {
-                let main =
-                    Vec::from_iter(known.iter().take(12).map(|one| format!("`{}`", text(one)))).join(", ");
+                let main = Vec::from_iter(
+                    known.iter().take(SUGGESTED_COUNT_MAX).map(|one| format!("`{}`", text(one))),
+                )
+                .join(", ");
                 let message = format!("the recording has no span, tool or model `{name}`");
                 let help = format!(
                     "name the spans that hold a unit of the pool; those with the most time are {main}"
@@ -125,16 +134,19 @@ impl Finder<'_> {
             let is_of_replicas = limit.replica_count > 1 && are_models(&subject);
             let is_comparable = are_models(&limit.subject) == are_models(&subject);
             let is_repeated = is_same && is_comparable || is_equal && (is_same || is_nested());
-            limit.is_measured() && limit.supply.key() == supply.key() && !is_of_replicas && is_repeated
-                || limit.evidence == Evidence::Assumed && is_same
+            let is_measured_alike =
+                limit.is_measured() && limit.supply.key() == supply.key() && !is_of_replicas;
+            let is_assumed_alike = limit.evidence == Evidence::Assumed && is_same;
+            is_measured_alike && is_repeated || is_assumed_alike
         };
         let found = self.limits.iter().position(repeats);
         let is_explained =
             found.is_some() || self.groups.is_explained(group) || self.kind == WorkKind::Requests;
         let slowdown = (!is_explained).then(|| self.remove_given_waits(group, count));
-        let conflict = match self.recordings.iter().any(Recording::is_sampled) {
-            true => "at this sampling rate, more were in progress at once",
-            false => "more were in progress at once during the recording, and did not wait",
+        let conflict = if self.recordings.iter().any(Recording::is_sampled) {
+            "at this sampling rate, more were in progress at once"
+        } else {
+            "more were in progress at once during the recording, and did not wait"
         };
         let limit = self.replace(found, subject, supply);
         match slowdown {
@@ -194,9 +206,10 @@ impl Finder<'_> {
             if is_fitted { calls.with_best_slowdown(slots).0 } else { Server { slots, slowdown: 0.0 } };
         let mut has_applied = true;
         for (nodes, recording) in members() {
-            has_applied &= match recording.is_sampled() {
-                true => waits::remove_sampled(self.requests, nodes, slots, recording),
-                false => waits::remove(self.requests, nodes, server),
+            has_applied &= if recording.is_sampled() {
+                waits::remove_sampled(self.requests, nodes, slots, recording)
+            } else {
+                waits::remove(self.requests, nodes, server)
             };
         }
         has_applied.then_some(server.slowdown)

@@ -14,6 +14,12 @@ use crate::requests::{Label, Node, RECEIPT_NS_MAX, Requests};
 const NAME_COUNT_MAX: usize = 48;
 /// Any two or more of this many models or tools are tested together.
 const COMBINED_COUNT_MAX: usize = 4;
+/// What holds for more than this percentage of the spans of a name holds for the name.
+const MOST_PCT: usize = 90;
+/// A plateau inside or around a known one repeats it from this fraction of its size upward.
+const ECHO_FACTOR_MIN: f64 = 0.9;
+/// A plateau around a known one repeats it up to this multiple of its size.
+const ECHO_FACTOR_MAX: f64 = 1.1;
 
 /// The spans with some names.
 #[derive(Clone, Debug)]
@@ -40,14 +46,20 @@ pub(super) struct Groups {
     echoes: Vec<Vec<RangeInclusive<f64>>>,
 }
 
-/// The recording of a node, its start, and its index.
-type Start = (u16, i64, u32);
+/// The start of a node. Starts are ordered by recording, and then by time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Start {
+    recording: u16,
+    at_ns: i64,
+    node: u32,
+}
 
 impl Group {
     pub(super) fn subject(&self) -> Subject {
-        match self.is_of_models {
-            true => Subject::Models { labels: self.labels.clone(), are_all: self.is_of_all_models },
-            false => Subject::Spans(self.labels.clone()),
+        if self.is_of_models {
+            Subject::Models { labels: self.labels.clone(), are_all: self.is_of_all_models }
+        } else {
+            Subject::Spans(self.labels.clone())
         }
     }
 }
@@ -67,8 +79,10 @@ impl Groups {
         ranked.sort_by_cached_key(|(label, _)| Reverse(requests.recorded_ns(&nodes[label.index()])));
         let is_queued = |label: &Label| requests.select(&nodes[label.index()]).any(|node| node.is_queued);
         let queued = ranked.iter().map(|(label, _)| *label).filter(is_queued).collect();
-        let start =
-            |&node: &u32| Some((requests.request_of(node).recording?, requests.node(node).start_ns, node));
+        let start = |&node: &u32| {
+            let recording = requests.request_of(node).recording?;
+            Some(Start { recording, at_ns: requests.node(node).start_ns, node })
+        };
         let starts = nodes.iter().map(|own| sorted(own.iter().filter_map(start))).collect();
         let is_explained = vec![false; nodes.len()];
         let echoes = vec![Vec::new(); nodes.len()];
@@ -129,11 +143,13 @@ impl Groups {
             group.labels.iter().flat_map(|label| &self.starts[label.index()]).copied().collect();
         if group.labels.len() > 1 && !group.is_of_models {
             let is_member = |above: u32| group.labels.contains(&requests.node(above).label);
-            starts.retain(|start| !requests.ancestors(start.2).any(is_member));
+            starts.retain(|start| !requests.ancestors(start.node).any(is_member));
         }
-        starts.sort_by_key(|(recording, at_ns, _)| (*recording, *at_ns));
+        starts.sort_by_key(|start| (start.recording, start.at_ns));
         let mut members = vec![Vec::new(); requests.recording_count];
-        starts.into_iter().for_each(|(recording, _, node)| members[usize::from(recording)].push(node));
+        for start in starts {
+            members[usize::from(start.recording)].push(start.node);
+        }
         members
     }
 
@@ -151,7 +167,9 @@ impl Groups {
     /// Marks a group as explained by `limit`, together with the spans that only wrap it. A plateau also shows in the spans
     /// that run while a unit is held, and in those around them.
     pub(super) fn explain(&mut self, requests: &Requests, group: &Group, limit: &Limit) {
-        let [mut is_own, mut is_inside, mut is_around] = [(); 3].map(|()| vec![false; requests.nodes.len()]);
+        let mut is_own = vec![false; requests.nodes.len()];
+        let mut is_inside = is_own.clone();
+        let mut is_around = is_own.clone();
         for node in group.labels.iter().flat_map(|label| &self.nodes[label.index()]) {
             let holder =
                 if matches!(limit.subject, Subject::Opened(_)) { requests.node(*node).parent } else { *node };
@@ -171,12 +189,17 @@ impl Groups {
         let size = limit.supply.amount();
         for (label, nodes) in self.nodes.iter().enumerate() {
             let are_most = |marks: &[bool]| {
-                10 * nodes.iter().filter(|node| marks[**node as usize]).count() > 9 * nodes.len()
+                let marked_count = nodes.iter().filter(|node| marks[**node as usize]).count();
+                100 * marked_count > MOST_PCT * nodes.len()
             };
             self.is_explained[label] |= are_most(&is_own);
             if matches!(limit.evidence, Evidence::Plateau | Evidence::Backlog) {
-                self.echoes[label].extend(are_most(&is_inside).then_some(0.9 * size..=f64::MAX));
-                self.echoes[label].extend(are_most(&is_around).then_some(0.9 * size..=1.1 * size));
+                if are_most(&is_inside) {
+                    self.echoes[label].push(ECHO_FACTOR_MIN * size..=f64::MAX);
+                }
+                if are_most(&is_around) {
+                    self.echoes[label].push(ECHO_FACTOR_MIN * size..=ECHO_FACTOR_MAX * size);
+                }
             }
         }
     }

@@ -20,6 +20,7 @@ mod cpu;
 mod event_loop;
 mod given;
 mod groups;
+mod holds;
 mod plateau;
 mod queue;
 mod rejections;
@@ -53,6 +54,15 @@ struct Finding<T> {
 struct Findings<T> {
     group: Group,
     by_recording: Vec<Option<Finding<T>>>,
+}
+
+/// The finding that stands for all recordings.
+struct Choice<'f, T> {
+    finding: &'f Finding<T>,
+    /// The index of the latest recording that has a finding.
+    latest_recording: usize,
+    /// Whether the recordings disagree.
+    has_changed: bool,
 }
 
 pub(super) struct Finder<'a> {
@@ -119,14 +129,16 @@ impl<'a> Finder<'a> {
             let tested = members.iter().zip(self.recordings).map(|(nodes, recording)| {
                 let is_testable =
                     nodes.len() >= thresholds::SPAN_COUNT_MIN.count() && !recording.is_sampled();
-                is_testable.then(|| test(&group, nodes, recording))?
+                if is_testable { test(&group, nodes, recording) } else { None }
             });
             let mut by_recording: Vec<Option<Finding<T>>> = tested.collect();
             // The mock model of a probe says nothing about a limit that real calls have shown.
             let is_real =
                 by_recording.iter().zip(self.recordings).any(|(own, one)| own.is_some() && !one.is_probe());
             for (finding, recording) in by_recording.iter_mut().zip(self.recordings) {
-                finding.take_if(|_| group.is_of_models && is_real && recording.is_probe());
+                if group.is_of_models && is_real && recording.is_probe() {
+                    *finding = None;
+                }
             }
             by_recording.iter().any(Option::is_some).then_some(Findings { group, by_recording })
         };
@@ -145,7 +157,7 @@ impl<'a> Finder<'a> {
         describe: impl Fn(&mut Limit, &T),
     ) {
         for findings in all {
-            let (chosen, recording, has_changed) = findings.chosen(self.recordings);
+            let Choice { finding: chosen, latest_recording, has_changed } = findings.chosen(self.recordings);
             let mut limit = Limit::new(findings.group.subject(), chosen.supply, evidence, chosen.count);
             describe(&mut limit, &chosen.detail);
             if self.groups.is_explained(&findings.group) || self.groups.is_echo(&findings.group, &limit) {
@@ -160,7 +172,7 @@ impl<'a> Finder<'a> {
                 let what = "the recordings show different values of this limit, and the latest applies";
                 limit.remark(what, "check the value");
             }
-            if self.is_lifted(&limit, &members, recording) {
+            if self.is_lifted(&limit, &members, latest_recording) {
                 let note = format!("a later probe has exceeded a limit of {}", limit.supply.amount());
                 self.notes.push(note + ", so it no longer applies");
             } else {
@@ -194,15 +206,16 @@ impl<T> Findings<T> {
         preference * self.by_recording.iter().flatten().map(|finding| finding.score).sum::<f64>()
     }
 
-    /// The finding that the scenario gets, its recording, and whether the recordings disagree. Missing spans make a limit
-    /// look lower, so it is the highest. If the limit has changed, it is that of the latest recording.
-    fn chosen(&self, recordings: &[Recording]) -> (&Finding<T>, usize, bool) {
+    /// The finding that the scenario gets. Missing spans make a limit look lower, so it is the highest. If the limit has
+    /// changed, it is that of the latest recording.
+    fn chosen(&self, recordings: &[Recording]) -> Choice<'_, T> {
         let found =
             || self.by_recording.iter().enumerate().filter_map(|(index, one)| Some((index, one.as_ref()?)));
         let largest = highest(found(), |one| one.1.supply.amount()).expect("there is a finding");
         let least = (1.0 - thresholds::CHANGE_RATIO_MIN.get()) * largest.1.supply.amount();
         let (latest, finding) = found().max_by_key(|one| recordings[one.0].from_ns).unwrap_or(largest);
         let has_changed = found().any(|(_, one)| one.supply.amount() < least);
-        (if has_changed { finding } else { largest.1 }, latest, has_changed)
+        let finding = if has_changed { finding } else { largest.1 };
+        Choice { finding, latest_recording: latest, has_changed }
     }
 }

@@ -3,9 +3,8 @@
 //! The number of open spans then never exceeds the limit. A span that has waited starts just after another one has
 //! ended, which is called a *handover*.
 
-use std::collections::BTreeSet;
-
 use super::groups::Group;
+use super::holds::{Hold, Shape, holds, lane_count, lanes, occupancy};
 use super::{Finder, Finding, divergence, waits};
 use crate::common::{Occupancy, Sample, highest, sorted};
 use crate::limits::{Evidence, Limit, Placement, Subject, Supply, thresholds};
@@ -15,20 +14,18 @@ use crate::requests::{Recording, Requests, WorkKind};
 const WINDOWS_NS: [i64; 4] = [200_000, 1_000_000, 5_000_000, 50_000_000];
 /// The most consecutive spans that are tested.
 const HOLD_COUNT_MAX: usize = 50_000;
-
-/// The time for which a unit may be held.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Hold {
-    /// Each lane has its own units, as the instances of a service do.
-    pub(super) lane: u32,
-    pub(super) from_ns: i64,
-    pub(super) until_ns: i64,
-    /// The session, or else the request. Its own next span is no handover.
-    pub(super) owner: u64,
-    pub(super) request: u32,
-    /// The node in or before which the wait lies.
-    pub(super) node: u32,
-}
+/// The score of a plateau of model calls per host is divided by this.
+const MODEL_SCORE_DIVISOR: f64 = 2.0;
+/// Replicas are sticky if more than one in this many handovers happens while another has a free unit.
+const STICKY_DIVISOR: usize = 4;
+/// The score of a plateau of a span's children counts this much.
+const CHILDREN_SCORE_FACTOR: f64 = 0.8;
+/// A window that is shorter than the resolution of the timestamps divided by this is not tried.
+const TICK_DIVISOR: i64 = 10;
+/// A span may release its unit one window before its end if the mean span lasts more than this many windows.
+const EARLY_WINDOW_FACTOR: f64 = 20.0;
+/// Handovers end visible waits if this quantile of the times before them exceeds their window.
+const WAIT_QUANTILE: f64 = 0.75;
 
 /// A maximum of open spans, with handovers at it.
 #[derive(Clone, Copy, Debug)]
@@ -47,18 +44,6 @@ struct Window {
     after_ns: i64,
     /// A span may end this long after it has released its unit.
     before_ns: i64,
-}
-
-/// Which part of a span holds the unit.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Shape {
-    /// All of it, and each instance of its service has its own units.
-    PerHost,
-    Whole,
-    /// From the start of its first child.
-    Children,
-    /// From its end to the end of its parent, as with a `connect` span.
-    RestOfParent,
 }
 
 /// A plateau of spans.
@@ -85,7 +70,9 @@ impl Finder<'_> {
             match has_slots {
                 true if self.plateau(group, nodes, Shape::Whole, recording).is_some_and(is_shared) => None,
                 // The calls of a worker have the plateau of the worker.
-                true if group.is_of_models => Some(Finding { score: finding.score / 2.0, ..finding }),
+                true if group.is_of_models => {
+                    Some(Finding { score: finding.score / MODEL_SCORE_DIVISOR, ..finding })
+                }
                 _ => Some(finding).filter(|_| !group.is_of_models),
             }
         });
@@ -108,11 +95,15 @@ impl Finder<'_> {
         let middle = (nodes.len() - nodes.len().min(HOLD_COUNT_MAX)) / 2;
         let holds = holds(self.requests, &nodes[middle..nodes.len() - middle], shape);
         let has_lanes = shape != Shape::PerHost || lanes(&holds).count() >= 2;
-        (holds.len() >= thresholds::SPAN_COUNT_MIN.count() && has_lanes).then_some(())?;
+        if holds.len() < thresholds::SPAN_COUNT_MIN.count() || !has_lanes {
+            return None;
+        }
         let plateau = Plateau::find(&holds, self.requests.tick_ns)?;
         // Many combinations of names are tested, and each has the handovers of its members.
         let is_combined = group.labels.len() > 1 && !group.is_of_models && !group.is_queued;
-        (!is_combined || plateau.handover_count >= thresholds::WAITED_COUNT_MIN.count()).then_some(())?;
+        if is_combined && plateau.handover_count < thresholds::WAITED_COUNT_MIN.count() {
+            return None;
+        }
         let total = plateau.units * plateau.lane_count;
         let has_waits = || plateau.has_waits(self.requests, &holds, shape);
         // Closed-loop users are a maximum of their own. So are those of a load test that rises in steps.
@@ -128,7 +119,7 @@ impl Finder<'_> {
         let is_bound = first.parent != nodes[0] && self.requests.node(first.parent).host == first.host;
         let is_sticky = match plateau.units {
             1 => 2 * beside_free_count > plateau.handover_count,
-            _ => is_bound && !group.is_queued || 4 * beside_free_count > plateau.handover_count,
+            _ => is_bound && !group.is_queued || STICKY_DIVISOR * beside_free_count > plateau.handover_count,
         };
         let are_workers = match shape {
             Shape::PerHost => plateau.units == 1 || group.is_queued && !is_sticky,
@@ -136,24 +127,9 @@ impl Finder<'_> {
         };
         let detail = Found { plateau, shape, is_sticky, are_workers };
         // The children of a span show the plateau of their first one, whose name says more.
-        let score = if shape == Shape::Children { 0.8 * plateau.score } else { plateau.score };
+        let score =
+            if shape == Shape::Children { CHILDREN_SCORE_FACTOR * plateau.score } else { plateau.score };
         Some(Finding { supply: Supply::Slots(total), score, count: plateau.handover_count, detail })
-    }
-}
-
-impl Hold {
-    pub(super) fn length_ns(&self) -> i64 {
-        self.until_ns - self.from_ns
-    }
-}
-
-impl Shape {
-    /// The time in which `hold` may have waited for its unit.
-    fn wait_ns(self, requests: &Requests, hold: &Hold) -> i64 {
-        match self {
-            Shape::RestOfParent => requests.node(hold.node).own_ns,
-            _ => waits::before_ns(requests, hold.node),
-        }
     }
 }
 
@@ -204,63 +180,14 @@ fn remove_waits(requests: &mut Requests, nodes: &[u32], finding: &Finding<Found>
     }
 }
 
-/// The holds of the nodes, sorted by lane and start.
-pub(super) fn holds(requests: &Requests, nodes: &[u32], shape: Shape) -> Vec<Hold> {
-    let hold = |index: &u32| {
-        let node = requests.node(*index);
-        let is_leaf = requests.is_leaf(*index);
-        let lane = if shape == Shape::PerHost { node.host } else { 0 };
-        let (from_ns, until_ns, waiting) = match shape {
-            Shape::PerHost | Shape::Whole => (node.start_ns, node.end_ns, *index),
-            Shape::Children if !is_leaf => (requests.node(index + 1).start_ns, node.end_ns, index + 1),
-            Shape::RestOfParent if is_leaf => (node.end_ns, requests.node(node.parent).end_ns, *index),
-            _ => return None,
-        };
-        let request = node.request;
-        Some(Hold { lane, from_ns, until_ns, owner: owner(requests, request), request, node: waiting })
-    };
-    let mut holds: Vec<Hold> = nodes.iter().filter_map(hold).collect();
-    holds.sort_by_key(|hold| (hold.lane, hold.from_ns));
-    holds
-}
-
-pub(super) fn owner(requests: &Requests, request: u32) -> u64 {
-    Some(requests.list[request as usize].session).filter(|session| *session != 0).unwrap_or(request.into())
-}
-
-pub(super) fn lanes(holds: &[Hold]) -> impl Iterator<Item = &[Hold]> {
-    holds.chunk_by(|one, other| one.lane == other.lane)
-}
-
-/// The most lanes that exist at once for some time. An instance that restarts has a new lane, which overlaps its old one briefly.
-pub(super) fn lane_count(holds: &[Hold]) -> u32 {
-    if holds.first().map(|hold| hold.lane) == holds.last().map(|hold| hold.lane) {
-        return 1;
-    }
-    let period = |lane: &[Hold]| {
-        // A busy instance that has got no requests for the lesser part of its life is draining, and its successor may already run.
-        let mut seen = BTreeSet::new();
-        let firsts: Vec<&Hold> = lane.iter().filter(|hold| seen.insert(hold.request)).collect();
-        let from_ns = lane[0].from_ns;
-        let until_ns = lane[lane.len() - 1].until_ns;
-        let last_ns = firsts[firsts.len() - 1].until_ns;
-        let drains =
-            firsts.len() >= thresholds::SPAN_COUNT_MIN.count() && until_ns - last_ns < last_ns - from_ns;
-        (from_ns, if drains { last_ns } else { until_ns })
-    };
-    let present = Occupancy::new(lanes(holds).map(period));
-    let least_s = thresholds::REPLICA_TIME_RATIO_MIN.get() * present.seconds_from(1);
-    let counts: Vec<u32> = (1..=present.peak()).collect();
-    counts.partition_point(|count| present.seconds_from(*count) >= least_s).max(1) as u32
-}
-
 impl Plateau {
     /// Tests `holds`, which are sorted by lane and start, for a plateau.
     pub(super) fn find(holds: &[Hold], tick_ns: i64) -> Option<Plateau> {
         let mean_ns = holds.iter().map(|hold| hold.length_ns() as f64).sum::<f64>() / holds.len() as f64;
-        let is_possible = |delay_ns: &i64| (*delay_ns as f64) < mean_ns && *delay_ns >= tick_ns / 10;
+        let is_possible =
+            |delay_ns: &i64| (*delay_ns as f64) < mean_ns && *delay_ns >= tick_ns / TICK_DIVISOR;
         let windows = WINDOWS_NS.into_iter().filter(is_possible).flat_map(|after_ns| {
-            let early = (after_ns as f64 * 20.0 < mean_ns).then_some(after_ns);
+            let early = (after_ns as f64 * EARLY_WINDOW_FACTOR < mean_ns).then_some(after_ns);
             [0].into_iter().chain(early).map(move |before_ns| Window { after_ns, before_ns })
         });
         // The windows with the same `before_ns` have the same occupancy, and most spans fail its test.
@@ -276,7 +203,8 @@ impl Plateau {
     fn has_waits(&self, requests: &Requests, holds: &[Hold], shape: Shape) -> bool {
         let handovers = self.handovers(holds).filter(|(_, is_handover)| *is_handover);
         let waits: Sample = handovers.map(|(hold, _)| shape.wait_ns(requests, hold) as f64).collect();
-        waits.quantile(0.75) > (self.window.after_ns + self.window.before_ns + requests.tick_ns) as f64
+        waits.quantile(WAIT_QUANTILE)
+            > (self.window.after_ns + self.window.before_ns + requests.tick_ns) as f64
     }
 
     /// Whether most starts below the plateau follow an end too, as those of clients without a think time do.
@@ -303,10 +231,6 @@ impl Plateau {
     }
 }
 
-pub(super) fn occupancy(lane: &[Hold], shortened_ns: i64) -> Occupancy {
-    Occupancy::new(lane.iter().map(|hold| (hold.from_ns, hold.until_ns - shortened_ns)))
-}
-
 fn is_high(level: u32, units: u32) -> bool {
     f64::from(level) >= thresholds::HIGH_RATIO.get() * f64::from(units)
 }
@@ -324,8 +248,8 @@ impl Level {
         let blocked = |(lane, occupancy): (&[Hold], &Occupancy)| {
             (lane.len() - 1) as f64 * occupancy.seconds_from(units) / occupancy.seconds_from(0).max(1e-9)
         };
-        (lanes(holds).zip(&all).map(blocked).sum::<f64>() >= thresholds::BLOCKED_COUNT_MIN.get())
-            .then_some(Level { lanes: all, units })
+        let blocked_count: f64 = lanes(holds).zip(&all).map(blocked).sum();
+        (blocked_count >= thresholds::BLOCKED_COUNT_MIN.get()).then_some(Level { lanes: all, units })
     }
 
     /// Returns the plateau if handovers are more frequent than chance allows.

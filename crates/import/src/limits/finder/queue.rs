@@ -29,6 +29,18 @@ const LEVEL_WEIGHT: f64 = 0.2;
 const SIGMA_MIN: f64 = 0.01;
 /// The factors by which calls may take longer at the highest concurrency than alone.
 const SLOWDOWN_FACTORS: [f64; 10] = [1.15, 1.3, 1.5, 1.8, 2.2, 2.8, 3.6, 5.0, 7.0, 10.0];
+/// The score of a queue in spans with children is divided by this.
+const WRAPPER_SCORE_DIVISOR: f64 = 2.0;
+/// At the start of a part of the calls, this many times the peak concurrency are not scored.
+const UNSCORED_PEAK_FACTOR: usize = 4;
+/// The best of the `SLOWDOWN_FACTORS` is refined by this many steps in each direction.
+const REFINEMENT_STEP_COUNT: i32 = 6;
+/// Each step is this fraction of the slowdown.
+const REFINEMENT_STEP_RATIO: f64 = 0.05;
+/// Outliers are spread evenly up to this many mean durations.
+const OUTLIER_RANGE_FACTOR: f64 = 10.0;
+/// The services of calls with and without a wait are compared at this quantile, and at the median.
+const SHORT_SERVICE_QUANTILE: f64 = 0.1;
 
 /// A call as its caller has recorded it.
 #[derive(Clone, Copy, Debug)]
@@ -88,7 +100,10 @@ impl Finder<'_> {
             }
             // A span around the limited one shows the same queue, plus its own time.
             let is_leaf = self.requests.is_leaf(nodes[0]);
-            Some(Finding { score: if is_leaf { finding.score } else { finding.score / 2.0 }, ..finding })
+            Some(Finding {
+                score: if is_leaf { finding.score } else { finding.score / WRAPPER_SCORE_DIVISOR },
+                ..finding
+            })
         });
         let remove = |all: &mut _, nodes: &_, found: &Finding<Server>| remove_waits(all, nodes, found.detail);
         self.accept(all, Evidence::Queue, remove, |limit, server| limit.slowdown = server.slowdown);
@@ -142,12 +157,13 @@ impl Calls {
 
     /// The consecutive calls with the most time, if there are too many.
     pub(super) fn peak_period(requests: &Requests, nodes: &[u32]) -> Calls {
-        let chunks = nodes.chunks(nodes.len().div_ceil(nodes.len().div_ceil(CALL_COUNT_MAX).max(1)).max(1));
+        let chunk_count = nodes.len().div_ceil(CALL_COUNT_MAX).max(1);
+        let chunks = nodes.chunks(nodes.len().div_ceil(chunk_count).max(1));
         let chunk = chunks.max_by_key(|chunk| requests.recorded_ns(chunk)).unwrap_or_default();
         let mut calls = Calls::collect(requests, chunk);
         if chunk.len() < nodes.len() {
             // The first calls have waited for calls of the previous chunk.
-            let count = (4 * calls.occupancy.peak() as usize).min(chunk.len() / 2);
+            let count = (UNSCORED_PEAK_FACTOR * calls.occupancy.peak() as usize).min(chunk.len() / 2);
             calls.list[..count].iter_mut().for_each(|call| call.is_scored = false);
         }
         calls
@@ -160,7 +176,11 @@ impl Calls {
         let mut fewest = peak;
         while too_few + 1 < fewest {
             let middle = u32::midpoint(too_few, fewest);
-            *(if self.is_feasible(middle) { &mut fewest } else { &mut too_few }) = middle;
+            if self.is_feasible(middle) {
+                fewest = middle;
+            } else {
+                too_few = middle;
+            }
         }
         let counts = fewest..peak.min(slots_max.saturating_add(1));
         let (mut server, mut score) = self.best_slots(counts.clone(), 0.0)?;
@@ -197,7 +217,9 @@ impl Calls {
         let others = f64::from(slots.min(self.occupancy.peak()).max(2) - 1);
         let coarse = highest(SLOWDOWN_FACTORS.map(|factor| scored((factor - 1.0) / others)), |one| one.1);
         let refined = |(coarse, _): (Server, f64)| {
-            let slowdowns = (-6..=6).map(|step| (coarse.slowdown * (1.0 + 0.05 * f64::from(step))).min(1.0));
+            let steps = -REFINEMENT_STEP_COUNT..=REFINEMENT_STEP_COUNT;
+            let slowdowns = steps
+                .map(|step| (coarse.slowdown * (1.0 + REFINEMENT_STEP_RATIO * f64::from(step))).min(1.0));
             highest(slowdowns.map(scored), |one| one.1)
         };
         coarse.filter(|one| one.1 > plain.1 + thresholds::GAIN_MIN.get()).and_then(refined).unwrap_or(plain)
@@ -220,9 +242,12 @@ impl Calls {
     /// Whether nearly all calls end after their service would begin.
     pub(super) fn is_feasible(&self, slots: u32) -> bool {
         let calls = self.list.iter().zip(self.service_starts(slots)).filter(|(call, _)| call.is_scored);
-        let (count, early_count) = calls.fold((0.0, 0.0), |(count, early_count), (call, begins_ns)| {
-            (count + 1.0, early_count + f64::from(begins_ns > call.start_ns && begins_ns >= call.end_ns))
-        });
+        let mut count = 0.0;
+        let mut early_count = 0.0;
+        for (call, begins_ns) in calls {
+            count += 1.0;
+            early_count += f64::from(begins_ns > call.start_ns && begins_ns >= call.end_ns);
+        }
         early_count <= thresholds::EARLY_RATIO_MAX.get() * count
     }
 
@@ -258,7 +283,7 @@ impl Calls {
             let open_count = || self.occupancy.at(call.end_ns - 1).max(1).into();
             let speed = if server.slowdown > 0.0 { server.speed(open_count()) } else { 1.0 };
             let density = if log.is_finite() { speed * lognormal } else { 0.0 };
-            libm::log(OUTLIER_RATIO / (10.0 * recorded_s) + density)
+            libm::log(OUTLIER_RATIO / (OUTLIER_RANGE_FACTOR * recorded_s) + density)
         };
         services.iter().zip(&logs).map(density).sum()
     }
@@ -266,9 +291,11 @@ impl Calls {
     /// The number of calls that have waited, unless they are few, or served for a shorter time than the others.
     fn waited_count(&self, server: Server) -> Option<usize> {
         let services = self.services(server);
-        let [direct, waited]: [Sample; 2] = [false, true].map(|has_waited| {
+        let ratios = |has_waited: bool| -> Sample {
             services.iter().filter(|one| one.has_waited == has_waited).map(|one| one.ratio).collect()
-        });
+        };
+        let direct = ratios(false);
+        let waited = ratios(true);
         let is_alike =
             |ratio| waited.quantile(ratio) >= thresholds::SERVICE_RATIO_MIN.get() * direct.quantile(ratio);
         // Calls of a constant duration end in order, and so fit any queue.
@@ -276,7 +303,7 @@ impl Calls {
         let is_plausible = if direct.count() < thresholds::WAITED_COUNT_MIN.count() {
             durations.cv() > thresholds::DURATION_CV_MIN.get()
         } else {
-            is_alike(0.1) && is_alike(0.5)
+            is_alike(SHORT_SERVICE_QUANTILE) && is_alike(0.5)
         };
         (waited.count() >= thresholds::WAITED_COUNT_MIN.count() && is_plausible).then_some(waited.count())
     }
@@ -294,8 +321,8 @@ fn without_level(mut logs: Vec<f64>) -> Vec<f64> {
     for log in &logs {
         levels.push(level);
         if log.is_finite() {
-            product = product + level * (log - mean);
-            square = square + level * level;
+            product += level * (log - mean);
+            square += level * level;
             level += LEVEL_WEIGHT * (log - mean - level);
         }
     }

@@ -9,6 +9,14 @@ use crate::requests::{Node, Outcome, Requests};
 
 /// The lengths of the windows that are tried.
 const WINDOWS_S: [f64; 2] = [60.0, 15.0];
+/// The largest spread of a quota divided by this is added to each spread, so that a score is finite.
+const SPREAD_FLOOR_DIVISOR: f64 = 10.0;
+/// The quantile of the concurrency at rejections that must be near the slots.
+const REJECTION_LEVEL_QUANTILE: f64 = 0.25;
+/// The spread of a quota on only the input or the output counts this many times.
+const PARTIAL_QUOTA_PENALTY: f64 = 2.0;
+/// A window may differ from its intended length by that length divided by this.
+const WINDOW_ERROR_DIVISOR: i64 = 4;
 
 /// The calls of a group in one recording, in the order of their starts.
 pub(super) struct Attempts<'a> {
@@ -30,7 +38,7 @@ impl Finder<'_> {
             let quota = || attempts.quota(group.labels.len() == 1).filter(|_| group.is_of_models);
             let (supply, spread) = supply.or_else(quota)?;
             let count = attempts.rejected_ns.len();
-            let score = count as f64 / (spread + thresholds::QUOTA_SPREAD_MAX.get() / 10.0);
+            let score = count as f64 / (spread + thresholds::QUOTA_SPREAD_MAX.get() / SPREAD_FLOOR_DIVISOR);
             Some(Finding { supply, score, count, detail: quick_ns })
         });
         let mark = |requests: &mut Requests, nodes: &[u32], finding: &Finding<i64>| {
@@ -85,7 +93,8 @@ impl<'a> Attempts<'a> {
         let slots = at_rejections.quantile(0.5).round();
         let above_count =
             self.accepted.iter().filter(|call| f64::from(occupancy.at(call.start_ns)) > slots).count();
-        let is_sharp = at_rejections.quantile(0.25) >= thresholds::REJECTION_LEVEL_RATIO.get() * slots
+        let is_sharp = at_rejections.quantile(REJECTION_LEVEL_QUANTILE)
+            >= thresholds::REJECTION_LEVEL_RATIO.get() * slots
             && above_count as f64 <= thresholds::ABOVE_SLOTS_RATIO_MAX.get() * self.accepted.len() as f64;
         let is_rare = occupancy.seconds_from(slots as u32)
             < thresholds::FULL_TIME_RATIO_MAX.get() * occupancy.seconds_from(0);
@@ -97,10 +106,13 @@ impl<'a> Attempts<'a> {
     fn quota(&self, is_of_one_model: bool) -> Option<(Supply, f64)> {
         // Input tokens are nearly all tokens, so a quota on a part has to fit much better.
         let whole = [(Counted::Requests, 1.0), (Counted::Tokens, 1.0)];
-        let parts = [(Counted::InputTokens, 2.0), (Counted::OutputTokens, 2.0)];
+        let parts =
+            [(Counted::InputTokens, PARTIAL_QUOTA_PENALTY), (Counted::OutputTokens, PARTIAL_QUOTA_PENALTY)];
         WINDOWS_S.into_iter().find_map(|length_s| {
             let windows = self.windows(length_s);
-            (windows.len() >= thresholds::QUOTA_WINDOW_COUNT_MIN.count()).then_some(())?;
+            if windows.len() < thresholds::QUOTA_WINDOW_COUNT_MIN.count() {
+                return None;
+            }
             let fits =
                 whole.iter().chain(parts.iter().filter(|_| is_of_one_model)).flat_map(|(counts, penalty)| {
                     let fits = self.fits(&windows, *counts, length_s == 60.0);
@@ -146,8 +158,10 @@ impl<'a> Attempts<'a> {
             let next = self.rejected_ns.partition_point(|at_ns| *at_ns < from_ns + length_ns);
             let error_ns = |last: &usize| (self.rejected_ns[*last] - from_ns - length_ns).abs();
             let nearest = (next - 1..self.rejected_ns.len()).take(2).min_by_key(error_ns);
-            let last = nearest.filter(|last| error_ns(last) <= length_ns / 4);
-            windows.extend(last.map(|last| (*from_ns, self.rejected_ns[last])));
+            let last = nearest.filter(|last| error_ns(last) <= length_ns / WINDOW_ERROR_DIVISOR);
+            if let Some(last) = last {
+                windows.push((*from_ns, self.rejected_ns[last]));
+            }
             first = last.unwrap_or(first + 1);
         }
         windows

@@ -16,12 +16,18 @@ const COUNT_MIN: usize = 5;
 /// The defaults of the OpenAI and Anthropic client libraries: two retries, after about 0.44 s and 0.88 s.
 const CLIENT_BACKOFF: Backoff =
     Backoff { first_s: 0.4375, factor: 2.0, attempt_count_max: Some(3), is_assumed: true };
+/// The first delay of a backoff, if too few were observed.
+const DEFAULT_DELAY_S: f64 = 1.0;
+/// The growth of its delays, if too few were observed.
+const DEFAULT_FACTOR: f64 = 2.0;
 
 /// What has followed the rejections by one model.
 #[derive(Default)]
 struct Observed {
-    /// The delays before the second and the third attempt.
-    delays: [Sample; 2],
+    /// The delays before the second attempt.
+    first_delays: Sample,
+    /// The delays before the third attempt.
+    second_delays: Sample,
     attempt_count_max: u32,
     abandoned_count: usize,
     /// By model: the calls that have answered in its place.
@@ -44,7 +50,11 @@ pub(super) fn remove(requests: &mut Requests, limits: &mut [Limit]) {
         match remove_attempt(requests, index) {
             Some(next) if requests.node(next).label == call.label => {
                 let delay_s = (requests.node(next).start_ns - call.end_ns) as f64 / 1e9;
-                own.delays.get_mut(count as usize - 1).into_iter().for_each(|delays| delays.push(delay_s));
+                match count {
+                    1 => own.first_delays.push(delay_s),
+                    2 => own.second_delays.push(delay_s),
+                    _ => (),
+                }
                 attempts.insert(next, count);
             }
             Some(next) => own.fallbacks.entry(requests.node(next).label).or_default().push(next),
@@ -91,7 +101,9 @@ const SIBLING_COUNT_MAX: usize = 1_000;
 
 impl Observed {
     fn count(&self) -> usize {
-        self.delays[0].count() + self.abandoned_count + self.fallbacks.values().map(Vec::len).sum::<usize>()
+        self.first_delays.count()
+            + self.abandoned_count
+            + self.fallbacks.values().map(Vec::len).sum::<usize>()
     }
 
     /// The model that callers usually turn to, and its calls.
@@ -103,15 +115,17 @@ impl Observed {
     /// `are_visible` says whether each attempt has its own span.
     fn backoff(&self, has_fallback: bool, are_visible: bool) -> Backoff {
         let mean_s = |delays: &Sample| (delays.count() >= COUNT_MIN).then(|| delays.mean_s().max(1e-3));
-        match self.delays.each_ref().map(mean_s) {
-            [None, _] if !are_visible => CLIENT_BACKOFF,
-            [first, second] => Backoff {
-                first_s: first.unwrap_or(1.0),
-                factor: first.zip(second).map_or(2.0, |(first, second)| (second / first).max(1.0)),
-                attempt_count_max: (self.abandoned_count > 0 || has_fallback)
-                    .then_some(self.attempt_count_max),
-                is_assumed: false,
-            },
+        let first = mean_s(&self.first_delays);
+        let second = mean_s(&self.second_delays);
+        if first.is_none() && !are_visible {
+            return CLIENT_BACKOFF;
+        }
+        let gives_up = self.abandoned_count > 0 || has_fallback;
+        Backoff {
+            first_s: first.unwrap_or(DEFAULT_DELAY_S),
+            factor: first.zip(second).map_or(DEFAULT_FACTOR, |(first, second)| (second / first).max(1.0)),
+            attempt_count_max: gives_up.then_some(self.attempt_count_max),
+            is_assumed: false,
         }
     }
 }
@@ -120,7 +134,8 @@ impl Observed {
 fn offer_first(requests: &mut Requests, calls: &[u32], asked: Label, model: Label) -> Fallback {
     let answers =
         |label| requests.nodes.iter().filter(move |one| one.label == label && one.outcome == Outcome::Done);
-    let [own, token_fit] = [asked, model].map(|label| TokenFit::of_calls(answers(label)));
+    let own = TokenFit::of_calls(answers(asked));
+    let token_fit = TokenFit::of_calls(answers(model));
     let ratios: Sample = answers(model).map(|call| call.own_s() / token_fit.seconds(terms(call))).collect();
     for index in calls {
         let call = requests.node_mut(*index);

@@ -6,6 +6,27 @@ use crate::read::record::{FAILURE_RATIO_MIN, LOAD_MAX, is_near};
 use crate::requests::Label;
 use crate::requests::load_tests::{Point, Points};
 
+/// The fewest failures in a stage that count.
+const STAGE_FAILURE_COUNT_MIN: u64 = 5;
+/// Above this fraction of the capacity, requests may have waited even at the lowest load.
+const LIGHT_RATIO_MAX: f64 = 0.6;
+/// A number of slots explains the rejections if Erlang's loss is at most this many times their fraction.
+const LOSS_TOLERANCE_FACTOR: f64 = 1.02;
+/// The requests in service are reduced by this factor before they are rounded up, because their mean is inexact.
+const IN_SERVICE_FACTOR: f64 = 0.97;
+/// A load fits a number of slots if at most this many times Erlang's loss is rejected, plus the two slacks.
+const REJECTED_FACTOR_MAX: f64 = 2.0;
+/// The slack as a fraction of the requests.
+const REJECTED_SLACK_RATIO: f64 = 0.02;
+/// The slack as a number of requests, for short tests.
+const REJECTED_SLACK_COUNT: f64 = 2.0;
+/// The load must also get this fraction of the answers that the slots allow.
+const ANSWERED_RATIO_MIN: f64 = 0.8;
+/// A load is at the limit if its throughput is within this fraction of that of the heaviest.
+const AT_LIMIT_RATIO: f64 = 0.2;
+/// The load causes failures if their fraction exceeds that of the light load by this many standard errors.
+const FAILURE_ERRORS_MIN: f64 = 2.0;
+
 /// What the loads show. With a limit, also the mean seconds for which a request holds a slot.
 pub(crate) fn find(points: &Points<'_>) -> (Limits, Option<f64>) {
     let mut caveats = Vec::new();
@@ -26,7 +47,9 @@ pub(crate) fn find(points: &Points<'_>) -> (Limits, Option<f64>) {
         None => point.load.failure_ratio(),
     };
     // A few failures in a short stage are chance.
-    let has_failures = |point: &&Point<'_>| point.test.stages.is_empty() || point.load.failed_count >= 5;
+    let has_failures = |point: &&Point<'_>| {
+        point.test.stages.is_empty() || point.load.failed_count >= STAGE_FAILURE_COUNT_MIN
+    };
     let ratio = points.all.iter().filter(has_failures).map(unexplained).fold(0.0, f64::max);
     let list = Vec::from_iter(limit);
     (Limits { list, servers: Vec::new(), caveats, unexplained_failure_ratio: Some(ratio) }, service_s)
@@ -65,7 +88,7 @@ fn by_queueing(points: &Points<'_>) -> Option<(Limit, f64)> {
     let is_seen = is_confirmed || heavy_s > least_factor.get() * light_s;
     let evidence = if is_seen { Evidence::Throughput } else { Evidence::Assumed };
     let mut limit = of_server(slots as u32, best.load.request_count(), evidence);
-    if points.light.load.answers.rate_hz > 0.6 * capacity_hz {
+    if points.light.load.answers.rate_hz > LIGHT_RATIO_MAX * capacity_hz {
         let what = "no request waited at the lowest load; otherwise the server has fewer and faster slots";
         limit.remark(what, "import a test with a single user too");
     }
@@ -91,19 +114,20 @@ fn by_rejections(points: &Points<'_>, caveats: &mut Vec<ImportCaveat>) -> Option
         return None;
     }
     let offered = |point: Point<'_>| (point.load.request_hz * service_s).min(LOAD_MAX);
-    let is_enough = |loss: f64| loss <= ratio * 1.02;
+    let is_enough = |loss: f64| loss <= ratio * LOSS_TOLERANCE_FACTOR;
     let slot_count_max = (losses(offered(points.heavy)).position(is_enough)? as u32).max(1);
     let in_service = points.most_productive().load.answers.rate_hz * service_s;
     // The requests in progress include those in a queue, if the server has one.
     let has_no_queue = heavy.answers.mean_s < thresholds::SLOWER_FACTOR.get() * service_s;
     let observed = heavy.level_at_rejection.filter(|_| has_no_queue);
-    let slot_count =
-        ((0.97 * in_service).ceil().max(observed.unwrap_or(0.0)) as u32).clamp(1, slot_count_max);
+    let slot_count = ((IN_SERVICE_FACTOR * in_service).ceil().max(observed.unwrap_or(0.0)) as u32)
+        .clamp(1, slot_count_max);
     let fits = |point: &Point<'_>| {
         let loss = losses(offered(*point)).nth(slot_count as usize).unwrap_or(0.0);
         let rejected = rejected_ratio(*point, points);
         let count = point.load.request_count() as f64;
-        rejected <= 2.0 * loss + 0.02 + 2.0 / count && 1.0 - rejected >= 0.8 * (1.0 - loss)
+        let rejected_max = REJECTED_FACTOR_MAX * loss + REJECTED_SLACK_RATIO + REJECTED_SLACK_COUNT / count;
+        rejected <= rejected_max && 1.0 - rejected >= ANSWERED_RATIO_MIN * (1.0 - loss)
     };
     if !points.all.iter().all(fits) {
         let remedy = format!(
@@ -130,7 +154,9 @@ fn by_rejections(points: &Points<'_>, caveats: &mut Vec<ImportCaveat>) -> Option
 /// Erlang's loss probabilities for 0, 1, 2, … slots.
 fn losses(offered: f64) -> impl Iterator<Item = f64> {
     let next = move |loss: &mut f64, slots: u32| {
-        Some(std::mem::replace(loss, offered * *loss / (f64::from(slots) + offered * *loss)))
+        let current = *loss;
+        *loss = offered * current / (f64::from(slots) + offered * current);
+        Some(current)
     };
     (1..=2 * LOAD_MAX as u32).scan(1.0, next)
 }
@@ -142,8 +168,8 @@ fn rejected_ratio(point: Point<'_>, points: &Points<'_>) -> f64 {
     let light = points.light;
     let heavy = points.heavy;
     // A light load that reaches the throughput of the heavy one is at the limit too.
-    let is_at_limit =
-        is_near(load.answers.rate_hz, heavy.load.answers.rate_hz, 0.2) && is_failing_under_load(heavy, light);
+    let is_at_limit = is_near(load.answers.rate_hz, heavy.load.answers.rate_hz, AT_LIMIT_RATIO)
+        && is_failing_under_load(heavy, light);
     let is_fast = load.failure_s < thresholds::TEST_QUICK_RATIO.get() * load.answers.mean_s;
     if is_fast && (is_at_limit || is_failing_under_load(point, light)) {
         return load.failure_ratio();
@@ -156,6 +182,6 @@ fn is_failing_under_load(point: Point<'_>, light: Point<'_>) -> bool {
     let ratio = point.load.failure_ratio();
     let light_ratio = light.load.failure_ratio();
     let error = (ratio * (1.0 - ratio) / light.load.request_count() as f64).sqrt();
-    ratio > light_ratio + 2.0 * error
+    ratio > light_ratio + FAILURE_ERRORS_MIN * error
         && point.load.pressure() > thresholds::SLOWER_FACTOR.get() * light.load.pressure()
 }

@@ -12,6 +12,25 @@ use crate::common::highest;
 use crate::limits::{Evidence, Supply, thresholds};
 use crate::requests::{Outcome, Requests};
 
+/// On each side of a jump, the slots divided by this give the number of levels that are compared.
+const WIDTH_DIVISOR: u32 = 8;
+/// A duration counts as at least this fraction of the expected one, so that its logarithm is finite.
+const DURATION_RATIO_MIN: f64 = 1e-3;
+
+/// The sums of some values, from which their mean and variance follow.
+#[derive(Clone, Copy, Default)]
+struct Sums {
+    count: f64,
+    sum: f64,
+    squares: f64,
+}
+
+/// A mean, with the half-width of its 95 % interval.
+struct Mean {
+    value: f64,
+    half_width: f64,
+}
+
 impl Finder<'_> {
     pub(super) fn find_steps(&mut self) {
         let mut groups = self.groups_of_calls();
@@ -37,41 +56,31 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
     let calls = Calls::collect(requests, nodes);
     let scored = || calls.list.iter().zip(levels(requests, nodes)).filter(|(call, _)| call.is_scored);
     let token_fits = token_fits(scored().map(|(call, _)| (call, call.seconds())));
-    let mut by_level: BTreeMap<u32, [f64; 3]> = BTreeMap::new();
+    let mut by_level: BTreeMap<u32, Sums> = BTreeMap::new();
     for (call, level) in scored() {
         let ratio = call.seconds() / call.expected_s(&token_fits);
-        let log = libm::log(ratio.max(1e-3));
-        let [count, sum, squares] = by_level.entry(level).or_default();
-        *count = *count + 1.0;
-        *sum = *sum + log;
-        *squares = *squares + log * log;
+        let log = libm::log(ratio.max(DURATION_RATIO_MIN));
+        let sums = by_level.entry(level).or_default();
+        *sums = sums.plus(Sums { count: 1.0, sum: log, squares: log * log });
     }
     // From here on, each level has the sums of the levels up to it.
-    let mut total = [0.0; 3];
+    let mut total = Sums::default();
     for sums in by_level.values_mut() {
-        total = std::array::from_fn(|index| total[index] + sums[index]);
+        total = total.plus(*sums);
         *sums = total;
     }
-    let below = |level: u32| by_level.range(..level).next_back().map_or([0.0; 3], |(_, sums)| *sums);
-    // The mean of some levels, with the half-width of its 95 % interval.
-    let mean = |levels: std::ops::Range<u32>| {
-        let from = below(levels.start);
-        let until = below(levels.end);
-        let [count, sum, squares]: [f64; 3] = std::array::from_fn(|index| until[index] - from[index]);
-        let variance = (squares - sum * sum / count).max(0.0) / (count - 1.0);
-        (count >= thresholds::STEP_CALL_COUNT_MIN.get())
-            .then(|| (sum / count, 2.0 * (variance / count).sqrt()))
-    };
+    let below = |level: u32| by_level.range(..level).next_back().map_or(Sums::default(), |(_, sums)| *sums);
+    let mean = |levels: std::ops::Range<u32>| below(levels.end).minus(below(levels.start)).mean();
     let jump_at = |slots: &u32| {
-        let width = (slots / 8).max(1);
+        let width = (slots / WIDTH_DIVISOR).max(1);
         // A trend can be distinguished from a jump only if there are lower levels.
         let near = slots.checked_sub(width).filter(|near| *near > 0)?;
-        let count = (total[0] - below(*slots)[0]) as usize;
+        let count = (total.count - below(*slots).count) as usize;
         let above = mean(*slots..slots + width)?;
         let below = mean(near..*slots)?;
-        let jump = above.0 - below.0;
-        let trend = below.0 - mean(0..near).map_or(below.0, |far| far.0);
-        let score = jump / libm::hypot(above.1, below.1);
+        let jump = above.value - below.value;
+        let trend = below.value - mean(0..near).map_or(below.value, |far| far.value);
+        let score = jump / libm::hypot(above.half_width, below.half_width);
         let finding = Finding { supply: Supply::Slots(*slots), score, count, detail: *slots };
         (score >= thresholds::STEP_HALF_WIDTHS_MIN.get()
             && jump >= thresholds::STEP_RATIO_MIN.get()
@@ -79,6 +88,34 @@ fn find(requests: &Requests, nodes: &[u32]) -> Option<Finding<u32>> {
             .then_some(finding)
     };
     highest(by_level.keys().filter_map(jump_at), |finding| finding.score)
+}
+
+impl Sums {
+    fn plus(self, other: Sums) -> Sums {
+        Sums {
+            count: self.count + other.count,
+            sum: self.sum + other.sum,
+            squares: self.squares + other.squares,
+        }
+    }
+
+    fn minus(self, other: Sums) -> Sums {
+        Sums {
+            count: self.count - other.count,
+            sum: self.sum - other.sum,
+            squares: self.squares - other.squares,
+        }
+    }
+
+    /// Returns `None` if there are too few values.
+    fn mean(self) -> Option<Mean> {
+        let Sums { count, sum, squares } = self;
+        if count < thresholds::STEP_CALL_COUNT_MIN.get() {
+            return None;
+        }
+        let variance = (squares - sum * sum / count).max(0.0) / (count - 1.0);
+        Some(Mean { value: sum / count, half_width: 2.0 * (variance / count).sqrt() })
+    }
 }
 
 /// Shortens the calls that found all slots taken, so that on average they take as long as the others. Returns
@@ -91,7 +128,8 @@ pub(super) fn remove_waits(requests: &mut Requests, nodes: &[u32], slots: u32) -
     let token_fits = token_fits(free.iter().map(|index| (&calls.list[*index], calls.list[*index].seconds())));
     waited.retain(|index| token_fits.contains_key(&calls.list[*index].label));
     let expected_s: f64 = waited.iter().map(|index| calls.list[*index].expected_s(&token_fits)).sum();
-    let factor = (expected_s / waited.iter().map(|index| calls.list[*index].seconds()).sum::<f64>()).min(1.0);
+    let recorded_s: f64 = waited.iter().map(|index| calls.list[*index].seconds()).sum();
+    let factor = (expected_s / recorded_s).min(1.0);
     let work_s = factor * calls.occupancy.total_s();
     let margin = 1.0 + thresholds::STEP_RATIO_MIN.get();
     if factor * margin > 1.0 || work_s > margin * f64::from(slots) * calls.occupancy.seconds_from(0) {

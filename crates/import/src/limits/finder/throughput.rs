@@ -23,6 +23,8 @@ const ROUND_COUNT: usize = 3;
 const USUAL_RATIO: f64 = 0.75;
 /// The formula for the idle slots holds only if most spans wait.
 const DIRECT_RATIO_MAX: f64 = 0.6;
+/// The percentile of the concurrency at the starts that is its usual maximum.
+const USUAL_MAX_PCT: usize = 95;
 
 /// The mean numbers of spans at the highest load.
 #[derive(Clone, Copy, Debug)]
@@ -38,6 +40,14 @@ pub(crate) struct Service {
     period_ns: (i64, i64),
 }
 
+/// A span, with the number of spans that were open at its start.
+struct Leveled {
+    level: u32,
+    start_ns: i64,
+    end_ns: i64,
+    terms: Terms,
+}
+
 impl Service {
     /// Measures the spans with these starts and ends. Returns `None` if too few ran at a low concurrency.
     pub(crate) fn measure(times: &[(i64, i64)]) -> Option<Service> {
@@ -47,32 +57,42 @@ impl Service {
     /// `terms` has the tokens of each span. The few spans at a low concurrency may have more or fewer than the others.
     fn with_tokens(times: &[(i64, i64)], terms: &[Terms]) -> Option<Service> {
         let occupancy = Occupancy::new(times.iter().copied());
-        let spans =
-            times.iter().zip(terms).map(|(time, terms)| (occupancy.at(time.0), time.0, time.1, *terms));
-        let mut spans: Vec<(u32, i64, i64, Terms)> = spans.collect();
-        spans.sort_by_key(|span| (span.0, span.1, span.2));
-        let high = HIGH_RATIO * f64::from(spans.get(spans.len() * 19 / 20)?.0);
-        let starts_ns = || spans.iter().filter(|span| f64::from(span.0) >= high).map(|span| span.1);
+        let leveled = |(&(start_ns, end_ns), &terms): (&(i64, i64), &Terms)| Leveled {
+            level: occupancy.at(start_ns),
+            start_ns,
+            end_ns,
+            terms,
+        };
+        let mut spans: Vec<Leveled> = times.iter().zip(terms).map(leveled).collect();
+        spans.sort_by_key(|span| (span.level, span.start_ns, span.end_ns));
+        let usual_max = spans.get(spans.len() * USUAL_MAX_PCT / 100)?.level;
+        let high = HIGH_RATIO * f64::from(usual_max);
+        let starts_ns =
+            || spans.iter().filter(|span| f64::from(span.level) >= high).map(|span| span.start_ns);
         let from_ns = starts_ns().min()?;
         let until_ns = starts_ns().max()?;
-        let count = spans.iter().filter(|span| (from_ns..until_ns).contains(&span.2)).count();
-        let open_ns: i64 = spans.iter().map(|span| (span.2.min(until_ns) - span.1.max(from_ns)).max(0)).sum();
+        let count = spans.iter().filter(|span| (from_ns..until_ns).contains(&span.end_ns)).count();
+        let open_ns: i64 =
+            spans.iter().map(|span| (span.end_ns.min(until_ns) - span.start_ns.max(from_ns)).max(0)).sum();
         let length_ns = (until_ns - from_ns) as f64;
-        (count >= COUNT_MIN && f64::from(spans[COUNT_MIN - 1].0) < high).then_some(())?;
+        if count < COUNT_MIN || f64::from(spans[COUNT_MIN - 1].level) >= high {
+            return None;
+        }
         let ends_ns = sorted(times.iter().map(|(_, until_ns)| *until_ns));
         let third = (ends_ns.len() / 3).max(STEADY_COUNT_MIN);
         let least_ns = ends_ns.windows(third + 1).map(|ends_ns| ends_ns[third] - ends_ns[0]).min();
         let per_ns = count as f64 / length_ns;
         let most_per_ns = least_ns.map_or(0.0, |ns| third as f64 / ns.max(1) as f64).max(per_ns);
-        let busy = &spans[spans.partition_point(|span| f64::from(span.0) < high)..];
+        let busy = &spans[spans.partition_point(|span| f64::from(span.level) < high)..];
         // The durations are those of the spans that started at no more than `level` at once.
         let from_level = |level: f64| {
-            let light = &spans[..spans.partition_point(|span| f64::from(span.0) <= level).max(COUNT_MIN)];
-            let light = light.iter().map(|span| (span.3, (span.2 - span.1) as f64 / 1e9));
+            let light = &spans[..spans.partition_point(|span| f64::from(span.level) <= level).max(COUNT_MIN)];
+            let light = light.iter().map(|span| (span.terms, (span.end_ns - span.start_ns) as f64 / 1e9));
             let token_fit = TokenFit::fit(light.clone());
             let mean_ns = 1e9 * terms.iter().map(|one| token_fit.seconds(*one)).collect::<Sample>().mean_s();
             let usual_ns = 1e9 * light.map(|(_, seconds)| seconds).collect::<Sample>().quantile(USUAL_RATIO);
-            let quick_count = busy.iter().filter(|span| (span.2 - span.1) as f64 <= usual_ns).count();
+            let quick_count =
+                busy.iter().filter(|span| (span.end_ns - span.start_ns) as f64 <= usual_ns).count();
             let direct_ratio = (quick_count as f64 / USUAL_RATIO / busy.len() as f64).min(DIRECT_RATIO_MAX);
             Service {
                 open: open_ns as f64 / length_ns,
@@ -90,12 +110,16 @@ impl Service {
 impl Finder<'_> {
     pub(super) fn find_flat_throughputs(&mut self) {
         let all = self.test(self.groups_of_calls(), |group, nodes, recording| {
-            recording.probe_clients()?;
+            if !recording.is_probe() {
+                return None;
+            }
             find(self.requests, nodes).filter(|_| !group.is_of_models || !is_lagging(self.requests, nodes))
         });
         // The spans behind the first limit do not get the probe's load.
-        let first = all.into_iter().take(usize::from(self.limits.is_empty())).collect();
-        self.accept(first, Evidence::Throughput, step::remove_found_waits, |_, _| ());
+        if self.limits.is_empty() {
+            let first = all.into_iter().take(1).collect();
+            self.accept(first, Evidence::Throughput, step::remove_found_waits, |_, _| ());
+        }
     }
 
     /// If requests have queued in a probe while even its fullest pool was idle at times, a unit needs that time between its spans.
@@ -124,7 +148,9 @@ impl Finder<'_> {
         let limit = &self.limits[fullest];
         let is_pool = limit.evidence == Evidence::Plateau && matches!(limit.subject, Subject::Spans(_));
         let ratios = thresholds::OVERHEAD_BUSY_RATIO_MIN.get()..thresholds::SATURATED_RATIO.get();
-        (is_pool && ratios.contains(&busy_ratio)).then_some(())?;
+        if !is_pool || !ratios.contains(&busy_ratio) {
+            return None;
+        }
         let nodes = members(limit).concat();
         waits::add_overhead(self.requests, &nodes, (mean_ns * (1.0 / busy_ratio - 1.0)) as i64);
         let what = format!(

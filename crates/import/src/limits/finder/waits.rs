@@ -14,6 +14,18 @@ use crate::requests::{Label, Node, Recording, Requests};
 const UNDELAYED_QUANTILE: f64 = 0.1;
 /// Sampled calls keep their own durations if they were served for this fraction of their time.
 const SERVED_RATIO_MIN: f64 = 0.9;
+/// Sampled spans have waited before their start if the gaps exceed the usual one by this fraction of their duration.
+const GAP_WAIT_RATIO_MIN: f64 = 0.01;
+/// Sampled spans may seem to occupy this many times their slots, besides chance.
+const BUSY_FACTOR_MAX: f64 = 1.1;
+/// Chance adds up to this many standard errors.
+const BUSY_ERRORS_MAX: f64 = 4.0;
+/// No call waits if the slots exceed this many times the calls that are present, plus `AMPLE_SLOTS_MARGIN`.
+const AMPLE_SLOTS_FACTOR: f64 = 4.0;
+/// The further slots that cover the bursts of a low load.
+const AMPLE_SLOTS_MARGIN: f64 = 20.0;
+/// The steps of the search for the number of busy slots.
+const BISECTION_COUNT: usize = 30;
 
 /// The gaps that directly precede the start of a node.
 pub(super) fn before_ns(requests: &Requests, node: u32) -> i64 {
@@ -104,12 +116,16 @@ pub(super) fn remove_sampled(requests: &mut Requests, nodes: &[u32], slots: u32,
     let durations: Sample = requests.select(nodes).map(Node::recorded_s).collect();
     let usual_ns = gaps.quantile(UNDELAYED_QUANTILE);
     let are_queued = requests.select(nodes).any(|node| node.is_queued);
-    if are_queued || leaves != nodes || gaps.mean_s() - usual_ns > 0.01 * 1e9 * durations.mean_s() {
+    if are_queued
+        || leaves != nodes
+        || gaps.mean_s() - usual_ns > GAP_WAIT_RATIO_MIN * 1e9 * durations.mean_s()
+    {
         let held_ns =
             |(node, leaf): (&u32, &u32)| (requests.node(*node).end_ns - requests.node(*leaf).start_ns) as f64;
         let busy =
             sample.weight * nodes.iter().zip(&leaves).map(held_ns).sum::<f64>() / 1e9 / sample.seconds();
-        let is_possible = busy <= f64::from(slots) * (1.1 + 4.0 / (nodes.len() as f64).sqrt());
+        let is_possible =
+            busy <= f64::from(slots) * (BUSY_FACTOR_MAX + BUSY_ERRORS_MAX / (nodes.len() as f64).sqrt());
         for ((node, leaf), gap_ns) in nodes.iter().zip(leaves).zip(gaps.values()) {
             let longest = (*node..=leaf).max_by_key(|inner| before_ns(requests, *inner)).unwrap_or(leaf);
             shorten(requests, longest, (gap_ns - usual_ns) as i64);
@@ -130,9 +146,10 @@ fn keep_service(requests: &mut Requests, nodes: &[u32], ratio: f64) {
     let expected_ns = |index: usize| 1e9 * calls[index].expected_s(&token_fits);
     let service_ns = |index: usize| {
         let other = (mixed(1, index as u64) % nodes.len() as u64) as usize;
-        match ratio < SERVED_RATIO_MIN {
-            true => expected_ns(index) * libm::pow(own_ns[other] / expected_ns(other), ratio),
-            false => own_ns[index],
+        if ratio < SERVED_RATIO_MIN {
+            expected_ns(index) * libm::pow(own_ns[other] / expected_ns(other), ratio)
+        } else {
+            own_ns[index]
         }
     };
     let factor = ratio * own_ns.iter().sum::<f64>() / (0..nodes.len()).map(service_ns).sum::<f64>();
@@ -144,18 +161,22 @@ fn keep_service(requests: &mut Requests, nodes: &[u32], ratio: f64) {
 /// The fraction of their time that calls are served, if `present` are in a queue with `slots` on average. It follows from the
 /// approximation of Allen and Cunneen.
 fn service_ratio(present: f64, slots: u32, cv: f64) -> f64 {
-    if f64::from(slots) > 4.0 * present + 20.0 {
+    if f64::from(slots) > AMPLE_SLOTS_FACTOR * present + AMPLE_SLOTS_MARGIN {
         return 1.0;
     }
     let mut low = 0.0;
     let mut high = present.min(slots.into());
-    for _ in 0..30 {
+    for _ in 0..BISECTION_COUNT {
         let busy = f64::midpoint(low, high);
         let count = f64::from(slots);
         let loss = (1..=slots).fold(1.0, |loss, slot| busy * loss / (f64::from(slot) + busy * loss));
         let waits_ratio = loss / (1.0 - busy / count * (1.0 - loss));
         let waiting = waits_ratio * busy / (count - busy) * f64::midpoint(1.0, cv * cv);
-        *(if busy + waiting > present { &mut high } else { &mut low }) = busy;
+        if busy + waiting > present {
+            high = busy;
+        } else {
+            low = busy;
+        }
     }
     if present > 0.0 { high / present } else { 1.0 }
 }

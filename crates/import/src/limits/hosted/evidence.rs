@@ -16,6 +16,16 @@ const CALLS_PER_CLIENT: u64 = 8;
 const STAGE_CALL_COUNT_MIN: u64 = 100;
 /// Answers of one length would keep all clients in step, which real engines do not. Their lengths vary by this fraction.
 const SPREAD_RATIO: f64 = 0.2;
+/// The quantile of the tokens in decoding that stands for their maximum.
+const TOKENS_QUANTILE: f64 = 0.6;
+/// The quantile of a number of calls that stands for its maximum.
+const COUNT_QUANTILE: f64 = 0.9;
+/// The quantile of the latency for which the calls at the end of a window are not compared.
+const MARGIN_QUANTILE: f64 = 0.9;
+/// At the start of a window, the margin is this many times as long.
+const START_MARGIN_FACTOR: f64 = 3.0;
+/// At least one in this many calls of a window must lie between its margins.
+const COMPARED_DIVISOR: usize = 4;
 
 /// The measurements of one server.
 #[derive(Debug, Default)]
@@ -53,9 +63,9 @@ impl Evidence {
         }
         if counts.count() > 0 {
             // A preempted call holds no memory, but is counted here. The maximum would be too high.
-            self.running_tokens = self.running_tokens.max(tokens.quantile(0.6));
-            self.running_count = self.running_count.max(counts.quantile(0.9));
-            self.present_count = self.present_count.max(levels(calls, 0.5).quantile(0.9));
+            self.running_tokens = self.running_tokens.max(tokens.quantile(TOKENS_QUANTILE));
+            self.running_count = self.running_count.max(counts.quantile(COUNT_QUANTILE));
+            self.present_count = self.present_count.max(levels(calls, 0.5).quantile(COUNT_QUANTILE));
         }
     }
 
@@ -131,17 +141,18 @@ pub(crate) fn window(calls: &[GeneratedCall], count: usize) -> (&[GeneratedCall]
     let length_s = |window: &&[GeneratedCall]| window[count - 1].start_s - window[0].start_s;
     let Some(densest) = lowest(calls.windows(count), length_s) else { return (calls, 0..calls.len()) };
     // If calls queue for longer than the window, it must start where the server was idle.
-    let margin_s = quantile_of(densest.iter().filter_map(|call| call.latency_s), 0.9);
+    let margin_s = quantile_of(densest.iter().filter_map(|call| call.latency_s), MARGIN_QUANTILE);
     let before = |at_s: f64| densest.partition_point(|call| call.start_s < at_s);
-    let inner = before(densest[0].start_s + 3.0 * margin_s)..before(densest[count - 1].start_s - margin_s);
-    if inner.len() >= count / 4 { (densest, inner) } else { (&calls[..count], 0..count / 2) }
+    let inner = before(densest[0].start_s + START_MARGIN_FACTOR * margin_s)
+        ..before(densest[count - 1].start_s - margin_s);
+    if inner.len() >= count / COMPARED_DIVISOR { (densest, inner) } else { (&calls[..count], 0..count / 2) }
 }
 
 /// The lengths of the call `index` of a test that has only their means.
 pub(crate) fn spread(lengths: Lengths, index: u64) -> Lengths {
     // Consecutive calls mirror each other, so that the mean is exact.
-    let offset =
-        SPREAD_RATIO * uniform(mixed(2, index / 2)) * if index.is_multiple_of(2) { 1.0 } else { -1.0 };
+    let sign = if index.is_multiple_of(2) { 1.0 } else { -1.0 };
+    let offset = SPREAD_RATIO * uniform(mixed(2, index / 2)) * sign;
     Lengths { output: lengths.output * (1.0 + offset), ..lengths }
 }
 

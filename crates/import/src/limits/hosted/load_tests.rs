@@ -23,10 +23,25 @@ pub(crate) const REPLAYED_COUNT_MAX: usize = 2_400;
 const CURVE_ERROR_RATIO_MAX: f64 = 0.1;
 const ERROR_RATIO_MAX: f64 = 0.25;
 /// The fewest and the most requests in the table of a scenario.
-const ROW_COUNTS: (usize, usize) = (200, 2_000);
+const ROW_COUNT_MIN: usize = 200;
+const ROW_COUNT_MAX: usize = 2_000;
 
 /// The name of the model in the scenario.
 const MODEL: &str = "llm";
+/// The quantile of the load among single calls that stands for the highest.
+const HIGH_LEVEL_QUANTILE: f64 = 0.95;
+/// The quantile that stands for the lowest.
+const LOW_LEVEL_QUANTILE: f64 = 0.05;
+/// Answers within this fraction of the mean length count as equally long.
+const EQUAL_OUTPUT_RATIO: f64 = 0.05;
+/// The tests of one curve have the same tokens within this fraction.
+const ALIKE_LENGTH_RATIO: f64 = 0.1;
+/// Calls have waited if their first token takes this many times as long as the prefills of others explain.
+const PREFILL_WAIT_FACTOR_MAX: f64 = 1.3;
+/// The first token must then also take this fraction of the latency.
+const FIRST_TOKEN_RATIO_MIN: f64 = 0.2;
+/// The fewest single calls that are replayed for each user of a test.
+const CALLS_PER_USER_MIN: usize = 4;
 
 /// A test with its tokens.
 type Test<'t> = (&'t LoadTest, &'t Generation);
@@ -51,8 +66,8 @@ pub(crate) fn fit_server(
     // A closed loop has a lower load only while it starts.
     let open = tests.iter().filter(|(test, _)| matches!(test.pacing, Pacing::Open(_)));
     let calls: Sample = open.flat_map(|(_, one)| levels(&one.calls, 0.0).values().to_vec()).collect();
-    let does_vary =
-        calls.count() >= CALL_COUNT_MIN && calls.quantile(0.95) >= LEVEL_FACTOR_MIN * calls.quantile(0.05);
+    let does_vary = calls.count() >= CALL_COUNT_MIN
+        && calls.quantile(HIGH_LEVEL_QUANTILE) >= LEVEL_FACTOR_MIN * calls.quantile(LOW_LEVEL_QUANTILE);
     if loads.len() < LOAD_COUNT_MIN && !does_vary {
         if record.known_server != KnownServer::default() {
             record.warn(format!(
@@ -103,12 +118,13 @@ pub(crate) fn fit_server(
 
 /// The calls that a scenario replays. Answers of one length would keep its users in step, so they are spread.
 fn rows(test: &Generation) -> Vec<Lengths> {
-    let chosen = test.calls.iter().step_by(test.calls.len().div_ceil(ROW_COUNTS.1).max(1));
+    let chosen = test.calls.iter().step_by(test.calls.len().div_ceil(ROW_COUNT_MAX).max(1));
     let mut rows: Vec<Lengths> = chosen.map(|call| call.lengths).collect();
     if rows.len() < CALL_COUNT_MIN {
-        rows = vec![test.lengths; ROW_COUNTS.0];
+        rows = vec![test.lengths; ROW_COUNT_MIN];
     }
-    let equal_count = rows.iter().filter(|row| is_near(row.output, test.lengths.output, 0.05)).count();
+    let equal_count =
+        rows.iter().filter(|row| is_near(row.output, test.lengths.output, EQUAL_OUTPUT_RATIO)).count();
     if 2 * equal_count > rows.len() {
         rows = (0..).zip(rows).map(|(index, row)| spread(row, index)).collect();
     }
@@ -132,7 +148,8 @@ fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
         let own = test.1.lengths;
         let first_token_s = test.1.first_token_s;
         let latency_s = test.0.whole.answers.mean_s;
-        let is_alike = is_near(own.input, lengths.input, 0.1) && is_near(own.output, lengths.output, 0.1);
+        let is_alike = is_near(own.input, lengths.input, ALIKE_LENGTH_RATIO)
+            && is_near(own.output, lengths.output, ALIKE_LENGTH_RATIO);
         let concurrency = level(*test) / replica_count;
         (test.0.is_back_to_back() && is_alike && own.cached == 0.0 && concurrency >= 1.0)
             .then_some(CurvePoint { concurrency, first_token_s, latency_s })
@@ -143,11 +160,14 @@ fn curve(tests: &[Test<'_>], known: KnownServer) -> Option<Fit> {
         let most_s = points[0].first_token_s * (point.concurrency + 1.0) / (points[0].concurrency + 1.0);
         let reaches =
             |limit: Option<u32>, each| limit.is_some_and(|most| point.concurrency * each > f64::from(most));
-        point.first_token_s > (1.3 * most_s).max(0.2 * point.latency_s)
+        point.first_token_s > (PREFILL_WAIT_FACTOR_MAX * most_s).max(FIRST_TOKEN_RATIO_MIN * point.latency_s)
             || reaches(known.running_max, 1.0)
             || reaches(known.kv_tokens, lengths.input + lengths.output / 2.0)
     };
-    let fit = (!points.iter().any(has_waited)).then(|| fit_curve(&points, lengths.input, lengths.output))?;
+    if points.iter().any(has_waited) {
+        return None;
+    }
+    let fit = fit_curve(&points, lengths.input, lengths.output);
     let timing = fit.config.timing;
     (timing.step_s + timing.batch_s > 0.0).then_some(Fit { config: known.config(timing), ..fit })
 }
@@ -156,7 +176,8 @@ fn evidence(tests: &[Test<'_>]) -> Evidence {
     let mut evidence = Evidence::default();
     let chosen = || tests.iter().rev().step_by(tests.len().div_ceil(TEST_COUNT_MAX));
     for (test, generation) in chosen() {
-        let count = (REPLAYED_COUNT_MAX / chosen().count()).max(4 * test.whole.user_count() as usize);
+        let count = (REPLAYED_COUNT_MAX / chosen().count())
+            .max(CALLS_PER_USER_MIN * test.whole.user_count() as usize);
         match window(&generation.calls, count.min(REPLAYED_COUNT_MAX)) {
             ([], _) => evidence.add_summary(test, generation),
             (calls, measured) => evidence.add_calls(calls, measured),

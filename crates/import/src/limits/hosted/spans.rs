@@ -17,10 +17,15 @@ const LEVEL_MIN: f64 = 3.0;
 /// The noisy latencies of a provider's API fail this test.
 const ERROR_RATIO_MAX: f64 = 0.2;
 const RELATIVE_ERROR_MAX: f64 = 0.7;
+/// The percentage of the calls that must state their tokens.
+const COUNTED_PCT_MIN: usize = 90;
+/// The quantile of the calls in progress that stands for their maximum.
+const LEVEL_QUANTILE: f64 = 0.9;
 
 /// Returns the server of the model `label`, if one explains the durations of its calls.
 pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> Option<FittedServer> {
     let times = without_token_effects(requests, leaves_and_gaps(requests).0.get(&label)?);
+    // Only a model that slows down under load may be self-hosted.
     slowdown(times, thresholds::BATCH_SLOWDOWN_MIN.get())?;
     let is_call = |(index, node): &(u32, &Node)| {
         let is_real = !requests.request_of(*index).is_sampled && !requests.request_of(*index).is_probe;
@@ -40,7 +45,10 @@ pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> O
     }
     recordings.retain(|calls| !calls.is_empty());
     // Calls without tokens would be missing from the load.
-    (10 * recordings.iter().map(Vec::len).sum::<usize>() >= 9 * nodes().count().max(1)).then_some(())?;
+    let counted_count: usize = recordings.iter().map(Vec::len).sum();
+    if 100 * counted_count < COUNTED_PCT_MIN * nodes().count().max(1) {
+        return None;
+    }
     recordings.iter_mut().for_each(|calls| calls.sort_by(|one, other| one.start_s.total_cmp(&other.start_s)));
     recordings.sort_by_cached_key(|calls| std::cmp::Reverse(levels(calls, 0.5).mean_s().to_bits()));
     let chosen = || recordings.iter().step_by(recordings.len().div_ceil(RECORDING_COUNT_MAX));
@@ -48,8 +56,10 @@ pub(crate) fn fitted(requests: &Requests, label: Label, known: KnownServer) -> O
     for (calls, measured) in chosen().map(|calls| window(calls, REPLAYED_COUNT_MAX / chosen().count())) {
         evidence.add_calls(calls, measured);
     }
-    let level = levels(&recordings[0], 0.5).quantile(0.9);
-    (level >= LEVEL_MIN).then_some(())?;
+    let level = levels(&recordings[0], 0.5).quantile(LEVEL_QUANTILE);
+    if level < LEVEL_MIN {
+        return None;
+    }
     let fit = evidence.fit(known)?;
     let calls = recordings.concat();
     let points = || nodes().map(|(_, node)| (terms(node), node.recorded_ns().max(1) as f64 / 1e9));

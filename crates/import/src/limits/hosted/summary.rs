@@ -10,11 +10,23 @@ use crate::read::record::{Lengths, Tool};
 
 /// A test of the prefill cost has prompts of at least this length.
 const PROMPT_TOKENS_MIN: f64 = 8_000.0;
-/// A test of the cost of long contexts has four times the measured prompts, up to this length.
+/// The length up to which `LONG_FACTOR` applies.
 const LONG_TOKENS_MAX: f64 = 32_000.0;
 /// The multiples of the measured concurrency that the report forecasts, up to `CLIENT_COUNT_MAX` clients.
 const FORECAST_FACTORS: [f64; 3] = [2.0, 4.0, 8.0];
 const CLIENT_COUNT_MAX: f64 = 10_000.0;
+/// A test of the prefill cost has answers of at least this length.
+const OUTPUT_TOKENS_MIN: f64 = 100.0;
+/// A test of the cost of long contexts has prompts of this many times the measured length.
+const LONG_FACTOR: f64 = 4.0;
+/// Even beyond `LONG_TOKENS_MAX`, they have this many times that length.
+const LONG_FACTOR_MIN: f64 = 1.5;
+/// The calls of each client in a forecast.
+const ROUND_COUNT: u64 = 20;
+/// The first round that is measured, after the clients have started.
+const STEADY_FROM_ROUND: usize = 5;
+/// The round at which the measurement ends, before the clients finish.
+const STEADY_UNTIL_ROUND: usize = 15;
 
 impl Tool {
     /// A shell command that runs a test of uncached calls at each of the `concurrencies`. Each has a seed of its own,
@@ -58,15 +70,19 @@ impl FittedServer {
         let Lengths { input, output, .. } = self.lengths;
         let longest = self.input_tokens_max;
         if !self.fit.determines_prefill {
-            let command = self.tool.command("1 4 16", input.max(PROMPT_TOKENS_MIN), output.max(100.0));
+            let command =
+                self.tool.command("1 4 16", input.max(PROMPT_TOKENS_MIN), output.max(OUTPUT_TOKENS_MIN));
             text += &format!(
                 "Warning: the data do not determine the prefill cost, as when prompts were cached, so a collapse cannot be forecast. Run this load \
                  test with uncached prompts as long as your real ones, and import it:\n  {command}\n"
             );
         }
         if !self.fit.determines_context {
-            let command =
-                self.tool.command("1 4 16", (4.0 * longest).min(LONG_TOKENS_MAX).max(1.5 * longest), output);
+            let command = self.tool.command(
+                "1 4 16",
+                (LONG_FACTOR * longest).min(LONG_TOKENS_MAX).max(LONG_FACTOR_MIN * longest),
+                output,
+            );
             text += &format!(
                 "Warning: the data do not determine how contexts slow the decoding, so the scenario may decode longer ones \
                  too fast. To forecast those, also import this test:\n  {command}\n"
@@ -86,14 +102,18 @@ impl FittedServer {
         let row = |factor: f64| {
             let clients = (factor * measured).round().max(factor);
             let client_count = (clients <= CLIENT_COUNT_MAX).then_some(clients as usize)?;
-            let calls = (0..20 * client_count as u64).map(|index| spread(self.lengths, index));
+            let calls = (0..ROUND_COUNT * client_count as u64).map(|index| spread(self.lengths, index));
             let arrivals: Vec<Arrival> = calls.map(|lengths| arrival(0.0, lengths)).collect();
-            arrivals.iter().all(|call| config.fits(call.prompt.tokens, call.output_tokens)).then_some(())?;
+            if !arrivals.iter().all(|call| config.fits(call.prompt.tokens, call.output_tokens)) {
+                return None;
+            }
             let replayed = replay(config, &arrivals, Some(client_count as u32), 1);
-            let steady = 5 * client_count..15 * client_count;
+            let steady = STEADY_FROM_ROUND * client_count..STEADY_UNTIL_ROUND * client_count;
             let latency_s = Summary::of(&arrivals[steady.clone()], &replayed[steady]).latency_s?;
-            let [lower, mean, upper] = [1.0 / forecast_factor(factor), 1.0, forecast_factor(factor)]
-                .map(|ratio| format!("{} s", rounded(ratio * latency_s, 3)));
+            let text = |ratio: f64| format!("{} s", rounded(ratio * latency_s, 3));
+            let lower = text(1.0 / forecast_factor(factor));
+            let mean = text(1.0);
+            let upper = text(forecast_factor(factor));
             Some(vec![client_count.to_string(), mean, format!("{lower} to {upper}")])
         };
         FORECAST_FACTORS.into_iter().filter_map(row).collect()

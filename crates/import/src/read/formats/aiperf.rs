@@ -21,7 +21,7 @@ pub(super) const READER: &Reader = &Reader {
     })
 };
 
-const LABELS: &str = "models.items endpoint.model_names endpoint.urls endpoint.url";
+const LABELS: &[&str] = &["models.items", "endpoint.model_names", "endpoint.urls", "endpoint.url"];
 const PREFIXES: [&str; 2] =
     ["input_config.datasets.0.prefix_prompts.length", "input_config.input.prompt.prefix_prompt.length"];
 const DELAYS: [&str; 4] = [
@@ -48,7 +48,7 @@ impl Parser for AiPerf {
         let calls = self.calls.get_or_insert_default();
         if field(document, &["error"]).is_some() || is_true(document, &["metadata.was_cancelled"]) {
             let outcome = Outcome::from_http(&string(document, "error.code"), Some(false));
-            return calls.tally(outcome, [Some(start_ns / 1e9), None], record);
+            return calls.tally(outcome, Some(start_ns / 1e9), None, record);
         }
         let metric = |name: &str| number(document, &[&format!("metrics.{name}.value")]);
         let latency_s = metric("request_latency").map(|ms| ms / 1e3);
@@ -84,8 +84,8 @@ fn summary(document: &Value) -> LoadTest {
     let seconds = |name: &str| Some(number(document, &[&format!("request_latency.{name}")])? / 1e3);
     let times =
         Times { mean_s: seconds("avg").unwrap_or(0.0), quantiles_s: usual_quantiles("p50", &seconds) };
-    let [answer_count, failed_count] =
-        ["request_count", "error_request_count"].map(|name| mean(name).unwrap_or(0.0));
+    let answer_count = mean("request_count").unwrap_or(0.0);
+    let failed_count = mean("error_request_count").unwrap_or(0.0);
     let count = answer_count + failed_count;
     let by_duration = mean("benchmark_duration").map(|length_s| count / length_s);
     let request_hz = by_duration.or_else(|| mean("request_throughput")).unwrap_or(0.0);

@@ -40,7 +40,9 @@ fn add(trajectory: &Value, id: &str, mut transcript: Transcript, options: &ReadO
             Err(reason) => record.skip(reason),
             Ok(ns) if source == "agent" && number(step, &["llm_call_count"]) != Some(0.0) => {
                 let returned = returns_ns[..returns_ns.partition_point(|return_ns| *return_ns <= ns)].last();
-                returned.into_iter().for_each(|return_ns| transcript.input(*return_ns));
+                if let Some(return_ns) = returned {
+                    transcript.input(*return_ns);
+                }
                 describe(transcript.answer(ns, index, record), trajectory, step, record);
             }
             Ok(ns) if source == "user" || !transcript.has_turn() => {

@@ -39,7 +39,9 @@ struct Claude {
 impl Parser for Claude {
     fn read(&mut self, line: &Value, options: &ReadOptions, record: &mut Record) {
         record.read_count += 1;
-        let [kind, session, agent] = ["type", "sessionId", "agentId"].map(|name| string(line, name));
+        let kind = string(line, "type");
+        let session = string(line, "sessionId");
+        let agent = string(line, "agentId");
         let Some(ns) = options.time(line, &["timestamp"]) else {
             let is_message = kind == "user" || kind == "assistant";
             return record.skip(if is_message { LeftOut::WithoutTime } else { LeftOut::Aside });
@@ -50,9 +52,10 @@ impl Parser for Claude {
             return self.on_progress(line, ns, &session, record);
         }
         let chain = if is_subagent && agent.is_empty() { self.chain_of(line) } else { 0 };
-        let transcript = match is_subagent {
-            true => self.subagent(format!("{session} {agent} {chain}"), &session, &agent),
-            false => self.lead(&session),
+        let transcript = if is_subagent {
+            self.subagent(format!("{session} {agent} {chain}"), &session, &agent)
+        } else {
+            self.lead(&session)
         };
         match &*kind {
             "assistant" => on_response(line, ns, transcript, record),
@@ -92,13 +95,16 @@ impl Claude {
         let own = id(line, &["uuid"]);
         let known = self.chains.get(&id(line, &["parentUuid"])).copied();
         self.latest_chain = known.unwrap_or(if is_prompt { own } else { self.latest_chain });
-        self.chains.extend((own != 0).then_some((own, self.latest_chain)));
+        if own != 0 {
+            self.chains.insert(own, self.latest_chain);
+        }
         self.latest_chain
     }
 
     /// Reads a subagent's message that its caller's transcript repeats. The subagent starts with the call of its tool.
     fn on_progress(&mut self, line: &Value, ns: i64, session: &str, record: &mut Record) {
-        let [call, agent] = ["parentToolUseID", "data.agentId"].map(|name| string(line, name));
+        let call = string(line, "parentToolUseID");
+        let agent = string(line, "data.agentId");
         let start_ns = self.lead(session).start_of(&call);
         let transcript = self.subagent(format!("{session} {call} inline"), session, &agent);
         transcript.is_inline = true;
@@ -175,9 +181,10 @@ fn on_compaction(line: &Value, ns: i64, transcript: &mut Transcript, record: &mu
     let Some(length_ns) = scaled(line, &["compactMetadata.durationMs"], 1_000_000) else {
         return record.skip(LeftOut::Aside);
     };
-    match transcript.is_idle() {
-        true => transcript.prompt(ns.saturating_sub(length_ns), None, record),
-        false => transcript.input(ns.saturating_sub(length_ns)),
+    if transcript.is_idle() {
+        transcript.prompt(ns.saturating_sub(length_ns), None, record);
+    } else {
+        transcript.input(ns.saturating_sub(length_ns));
     }
     let model = transcript.latest_call().and_then(|call| Some(call.text(Field::Model)?.to_owned()));
     if let Some(call) = transcript.answer(ns, ns as u64, record) {

@@ -77,7 +77,7 @@ impl Parser for Codex {
             }
             ("event_msg", "task_complete" | "turn_aborted") => {
                 self.is_in_task = false;
-                self.response = self.response + 1;
+                self.response += 1;
                 let Some(error) = field(payload, &["error"]) else { return record.skip(LeftOut::Aside) };
                 if let Some(call) = self.answer(ns, record) {
                     call.set(Field::Error, Some(error.to_string()));
@@ -119,9 +119,10 @@ impl Codex {
     fn prompt(&mut self, ns: i64, message: Option<&Value>, record: &mut Record) {
         self.response += 1;
         // The user may steer a task while it runs.
-        match self.is_in_task && self.transcript.latest_call().is_some() {
-            true => self.transcript.input(ns),
-            false => self.transcript.prompt(ns, message, record),
+        if self.is_in_task && self.transcript.latest_call().is_some() {
+            self.transcript.input(ns);
+        } else {
+            self.transcript.prompt(ns, message, record);
         }
     }
 
@@ -138,11 +139,12 @@ impl Codex {
             "function_call" | "custom_tool_call" | "local_shell_call" | "tool_search_call" => {
                 self.answer(ns, record);
                 let is_agent = text_of("name") == "spawn_agent";
-                let arguments =
-                    is_agent.then(|| decoded(&text_of("arguments"))).flatten().unwrap_or_default();
-                let name = match is_agent {
-                    true => text(&arguments, &["agent_type"]).unwrap_or("subagent".into()),
-                    false => text(item, &["name"]).unwrap_or(kind.into()),
+                let name = if is_agent {
+                    let arguments = decoded(&text_of("arguments")).unwrap_or_default();
+                    text(&arguments, &["agent_type"])
+                        .map_or("subagent".into(), |name| name.into_owned().into())
+                } else {
+                    text(item, &["name"]).unwrap_or(kind.into())
                 };
                 self.transcript.call_tool(ns, &text_of("call_id"), &name, is_agent);
             }
@@ -177,13 +179,14 @@ impl Codex {
 
     /// Depending on the version, the counts precede the items of their response, follow them, or follow the tools' output.
     fn add_usage(&mut self, ns: i64, usage: &Value, record: &mut Record) {
-        let call = match self.is_counted() {
-            true => {
-                self.response += 1;
-                self.answer(ns, record)
-            }
-            false => self.transcript.latest_call(),
+        let call = if self.is_counted() {
+            self.response += 1;
+            self.answer(ns, record)
+        } else {
+            self.transcript.latest_call()
         };
-        call.into_iter().for_each(|call| call.add_usage(Some(usage)));
+        if let Some(call) = call {
+            call.add_usage(Some(usage));
+        }
     }
 }

@@ -19,13 +19,20 @@ pub(super) struct EventLog {
 
 impl EventLog {
     /// Processes the parent, the worker and the kind of an event. If it ends a job, returns its start and its round.
-    pub(super) fn ended(&mut self, event: [&str; 3], now: Instant) -> Option<(Instant, u64)> {
-        let [parent, worker, kind] = event;
+    pub(super) fn ended(
+        &mut self,
+        parent: &str,
+        worker: &str,
+        kind: &str,
+        now: Instant,
+    ) -> Option<(Instant, u64)> {
         let parent = id_of(parent);
         let kind = kind.to_lowercase();
         let begins = kind.contains("start") || kind.contains("begin");
         if worker.is_empty() {
-            self.rounds.extend(begins.then(|| (parent, (now, BTreeSet::new()))));
+            if begins {
+                self.rounds.insert(parent, (now, BTreeSet::new()));
+            }
             return None;
         }
         let worker = id_of(worker);

@@ -26,7 +26,7 @@ impl Calls {
             }
             Some(call) if is_ordered(&call) => {
                 self.list.push(call);
-                self.tally(Outcome::Done, [Some(call.start_s), call.latency_s], record);
+                self.tally(Outcome::Done, Some(call.start_s), call.latency_s, record);
             }
             Some(_) => record.skip(LeftOut::Backwards),
             None => record.skip(LeftOut::WithoutTime),
@@ -38,9 +38,14 @@ impl Calls {
     }
 
     /// Adds a request by its start and its duration, without its tokens, as a failure is.
-    pub(super) fn tally(&mut self, outcome: Outcome, times_s: [Option<f64>; 2], record: &mut Record) {
-        let start_s = times_s[0];
-        let seconds = times_s[1].unwrap_or(0.0).max(0.0);
+    pub(super) fn tally(
+        &mut self,
+        outcome: Outcome,
+        start_s: Option<f64>,
+        latency_s: Option<f64>,
+        record: &mut Record,
+    ) {
+        let seconds = latency_s.unwrap_or(0.0).max(0.0);
         match start_s {
             _ if self.list.len() == CALL_COUNT_MAX && outcome != Outcome::Done => (),
             Some(start_s) => {
@@ -54,7 +59,8 @@ impl Calls {
 
     /// The test, without its pacing.
     pub(super) fn into_test(mut self, tool: Tool, record: &mut Record) -> LoadTest {
-        let is_timed = std::mem::replace(&mut self.timeline.is_fine, true) && self.untimed.is_empty();
+        let is_timed = self.timeline.is_fine && self.untimed.is_empty();
+        self.timeline.is_fine = true;
         let end_ns = self.timeline.seconds.keys().last().map_or(0, |at_s| at_s.saturating_mul(1_000_000_000));
         for outcome in self.untimed {
             self.timeline.add(Request { end_ns, seconds: 0.0, outcome }, record);

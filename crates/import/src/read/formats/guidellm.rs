@@ -30,7 +30,8 @@ const COLUMNS: [([&str; 3], &str); 9] = [
     (["Token Metrics", "Successful Output Tokens", "Mean"], "metrics.output_token_count.successful.mean"),
 ];
 
-const LABELS: &str = "config.backend.model worker.backend_model config.backend.target worker.backend_target";
+const LABELS: &[&str] =
+    &["config.backend.model", "worker.backend_model", "config.backend.target", "worker.backend_target"];
 
 fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     let prefix_tokens = number(document, &["config.spec.data.0.prefix_buckets.0.prefix_tokens"]);
@@ -143,8 +144,9 @@ fn test(benchmark: &Value, prefix_tokens: Option<f64>) -> LoadTest {
 }
 
 fn answered_call(request: &Value, means: Lengths) -> Option<GeneratedCall> {
-    let [input, cached, output] =
-        ["prompt_tokens", "cached_tokens", "output_tokens"].map(|name| number(request, &[name]));
+    let input = number(request, &["prompt_tokens"]);
+    let cached = number(request, &["cached_tokens"]);
+    let output = number(request, &["output_tokens"]);
     Some(GeneratedCall {
         start_s: start_s(request)?,
         lengths: Lengths::new(input, cached.or(Some(means.cached)), output)?,

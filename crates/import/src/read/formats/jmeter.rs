@@ -20,19 +20,72 @@ pub(super) const READER: &Reader = &Reader {
     ..Reader::new("jmeter", "JMeter results", |_| Box::new(reject_json))
 };
 
-/// The fields of a [`Sample`]: the column, its position in a file without a header, and the XML attribute.
-const FIELDS: [(&str, usize, &str); 9] = [
-    ("timestamp", 0, "ts"),
-    ("elapsed", 1, "t"),
-    ("label", 2, "lb"),
-    ("responsecode", 3, "rc"),
-    ("responsemessage", 4, "rm"),
-    ("threadname", 5, "tn"),
-    ("success", 7, "s"),
-    ("allthreads", usize::MAX, "na"),
-    ("samplecount", usize::MAX, "sc"),
-];
-type Sample<'t> = [&'t str; 9];
+/// Fewer requests do not show the pace of a test, so that no pause ends it.
+const TEST_REQUEST_COUNT_MIN: usize = 10;
+/// A pause between two tests is longer than this.
+const PAUSE_S_MIN: f64 = 5.0;
+/// It is also longer than this many mean gaps between requests.
+const PAUSE_GAPS_MIN: f64 = 20.0;
+/// The most threads whose pace is compared with a pause.
+const CHECKED_THREAD_COUNT_MAX: usize = 1_000;
+/// The fewest threads that show open arrivals.
+const OPEN_THREAD_COUNT_MIN: f64 = 20.0;
+/// Arrivals are open if a test has more than this many times the threads that run at once.
+const OPEN_THREAD_FACTOR_MIN: f64 = 3.0;
+/// A thread has ended if it is idle for more than this many of its cycles.
+const IDLE_CYCLES_MAX: f64 = 5.0;
+/// A thread with one request has ended if it is idle for longer than this.
+const UNPACED_IDLE_S_MAX: f64 = 300.0;
+
+/// Where a file has a field of a sample.
+struct Source {
+    column: &'static str,
+    /// The position in a file without a header, or `usize::MAX` if such a file lacks the field.
+    position: usize,
+    /// The attribute in XML.
+    attribute: &'static str,
+}
+
+/// The fields of a sample: their texts, or where to find them.
+struct Sample<T> {
+    stamp: T,
+    elapsed: T,
+    label: T,
+    status: T,
+    message: T,
+    thread: T,
+    success: T,
+    users: T,
+    batch_size: T,
+}
+
+const SOURCES: Sample<Source> = Sample {
+    stamp: Source { column: "timestamp", position: 0, attribute: "ts" },
+    elapsed: Source { column: "elapsed", position: 1, attribute: "t" },
+    label: Source { column: "label", position: 2, attribute: "lb" },
+    status: Source { column: "responsecode", position: 3, attribute: "rc" },
+    message: Source { column: "responsemessage", position: 4, attribute: "rm" },
+    thread: Source { column: "threadname", position: 5, attribute: "tn" },
+    success: Source { column: "success", position: 7, attribute: "s" },
+    users: Source { column: "allthreads", position: usize::MAX, attribute: "na" },
+    batch_size: Source { column: "samplecount", position: usize::MAX, attribute: "sc" },
+};
+
+impl<T> Sample<T> {
+    fn map<U>(&self, convert: impl Fn(&T) -> U) -> Sample<U> {
+        Sample {
+            stamp: convert(&self.stamp),
+            elapsed: convert(&self.elapsed),
+            label: convert(&self.label),
+            status: convert(&self.status),
+            message: convert(&self.message),
+            thread: convert(&self.thread),
+            success: convert(&self.success),
+            users: convert(&self.users),
+            batch_size: convert(&self.batch_size),
+        }
+    }
+}
 
 /// The most threads that are tracked. Only a test that starts a thread for each arrival has more.
 const THREAD_COUNT_MAX: usize = 200_000;
@@ -74,13 +127,13 @@ fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -
     let mut results = Results { clock: options.clock.clone(), ..Results::default() };
     let names = rows.table.names();
     let has_header = !is_sample(rows.table.names());
-    let indices = FIELDS.map(|(name, position, _)| if has_header { rows.column(name) } else { position });
+    let indices = SOURCES.map(|source| if has_header { rows.column(source.column) } else { source.position });
     if !has_header {
-        let sample = indices.map(|index| names.get(index).map_or("", String::as_str));
-        results.add(sample, &|text| rows.whole_in(text), record);
+        let sample = indices.map(|index| names.get(*index).map_or("", String::as_str));
+        results.add(&sample, &|text| rows.whole_in(text), record);
     }
     while rows.advance(record)? {
-        results.add(indices.map(|index| rows.table.field(index)), &|text| rows.whole_in(text), record);
+        results.add(&indices.map(|index| rows.table.field(*index)), &|text| rows.whole_in(text), record);
     }
     results.finish(record);
     Ok(())
@@ -100,8 +153,8 @@ fn read_xml(lines: &mut Lines<'_>, options: &ReadOptions, record: &mut Record) -
                         |name: &str| Some(tag.split_once(&format!(" {name}=\""))?.1.split_once('"')?.0);
                     // A nested sample is a redirect, an embedded resource or a part of a transaction.
                     if depth == 0 {
-                        let sample = FIELDS.map(|(.., name)| attribute(name).unwrap_or_default());
-                        results.add(sample, &|text| text.parse().ok(), record);
+                        let sample = SOURCES.map(|source| attribute(source.attribute).unwrap_or_default());
+                        results.add(&sample, &|text| text.parse().ok(), record);
                     }
                     depth = depth.saturating_add((!tag.ends_with('/')).into());
                 }
@@ -145,8 +198,8 @@ struct Thread {
 }
 
 impl Results {
-    fn add(&mut self, sample: Sample<'_>, number: &dyn Fn(&str) -> Option<f64>, record: &mut Record) {
-        let [stamp, elapsed, label, status, message, thread, success, users, batch_size] = sample;
+    fn add(&mut self, sample: &Sample<&str>, number: &dyn Fn(&str) -> Option<f64>, record: &mut Record) {
+        let Sample { stamp, elapsed, label, status, message, thread, success, users, batch_size } = *sample;
         record.read_count += 1;
         self.sample_count += 1;
         let Some(ms) = number(elapsed).filter(|ms| (0.0..DURATION_S_MAX).contains(&(ms / 1e3))) else {
@@ -208,7 +261,10 @@ impl Results {
 fn start_ns(stamp: &str, number: &dyn Fn(&str) -> Option<f64>, clock: &Clock) -> Option<i64> {
     // A spreadsheet shows milliseconds as `1.76726E+12`, which has lost the time.
     if let Some(count) = number(stamp) {
-        return (!stamp.contains(['e', 'E'])).then(|| clock.read(&format!("{count}")))?.map(|at| at.ns);
+        if stamp.contains(['e', 'E']) {
+            return None;
+        }
+        return clock.read(&format!("{count}")).map(|at| at.ns);
     }
     let text = match stamp.as_bytes() {
         [_, _, b'/', _, _, b'/', _, _, b' ', ..] => format!("{}20{}", &stamp[..6], &stamp[6..]),
@@ -221,14 +277,16 @@ fn start_ns(stamp: &str, number: &dyn Fn(&str) -> Option<f64>, clock: &Clock) ->
 impl Run {
     /// Whether a sample belongs to another test, because it is apart from this one by much more than a user's cycle.
     fn is_over_at(&self, at_ns: i64) -> bool {
-        let (Some((from_ns, until_ns)), count @ 10..) = (self.period_ns, self.timeline.requests.len()) else {
+        let Some((from_ns, until_ns)) = self.period_ns else { return false };
+        let count = self.timeline.requests.len();
+        if count < TEST_REQUEST_COUNT_MIN {
             return false;
-        };
+        }
         let apart_s = at_ns.saturating_sub(until_ns).max(from_ns.saturating_sub(at_ns)) as f64 / 1e9;
         let gap_s = until_ns.saturating_sub(from_ns) as f64 / 1e9 / count as f64;
-        apart_s > 5.0
-            && apart_s > 20.0 * gap_s
-            && self.threads.values().take(1_000).all(|one| one.is_over(apart_s))
+        apart_s > PAUSE_S_MIN
+            && apart_s > PAUSE_GAPS_MIN * gap_s
+            && self.threads.values().take(CHECKED_THREAD_COUNT_MAX).all(|one| one.is_over(apart_s))
     }
 
     /// Notes a request of a thread. Returns `false` for a redirect or an embedded resource, which is a part of the
@@ -246,7 +304,7 @@ impl Run {
             }
             thread.from_ns = thread.from_ns.min(start_ns);
             thread.until_ns = thread.until_ns.max(request.end_ns);
-            thread.request_count = thread.request_count + 1.0;
+            thread.request_count += 1.0;
             thread.label = id_of(label);
             thread.busy_s += request.seconds;
         }
@@ -270,7 +328,7 @@ impl Run {
         let pause_count = sum(|one| one.request_count - 1.0);
         let pauses_s = sum(|one| one.length_s() - one.busy_s);
         let pacing = match self.threads.len() as f64 {
-            count if count >= 20.0 && count > 3.0 * peak => {
+            count if count >= OPEN_THREAD_COUNT_MIN && count > OPEN_THREAD_FACTOR_MIN * peak => {
                 Pacing::Open("JMeter has started threads throughout a test")
             }
             count if pause_count >= count && count > 0.0 => Pacing::Closed,
@@ -294,6 +352,9 @@ impl Thread {
 
     /// Whether the thread would have sent several requests in `idle_s`. One request does not show its pace.
     fn is_over(&self, idle_s: f64) -> bool {
-        idle_s > if self.request_count < 2.0 { 300.0 } else { 5.0 * self.length_s() / self.request_count }
+        if self.request_count < 2.0 {
+            return idle_s > UNPACED_IDLE_S_MAX;
+        }
+        idle_s > IDLE_CYCLES_MAX * self.length_s() / self.request_count
     }
 }

@@ -14,6 +14,13 @@ use super::job_units::{
 use crate::read::clock::{Clock, Instant, parse_in_unit};
 use crate::read::record::Record;
 
+/// A number is a spreadsheet's day count from this value, which is in 1982.
+const DAY_COUNT_MIN: f64 = 30_000.0;
+/// The end of those day counts, which is in 2119.
+const DAY_COUNT_LIMIT: f64 = 80_000.0;
+/// A timestamp with fewer digits is no Unix time, so its length does not show its unit.
+const UNIX_DIGIT_COUNT_MIN: usize = 9;
+
 /// The layout of a job log: the index of each column and, if its name has a unit suffix, that unit in nanoseconds.
 #[derive(Debug, Default)]
 pub(super) struct Columns {
@@ -43,14 +50,17 @@ impl Columns {
                 (0..names.len())
                     .find(|at| !taken.contains(at) && header_matches(&headers[*at], column, usual))
             });
-            taken.extend(index);
-            columns.indices.extend(index.map(|index| (column, (index, headers[index].1))));
+            if let Some(index) = index {
+                taken.push(index);
+                columns.indices.insert(column, (index, headers[index].1));
+            }
         }
         for (column, usual) in DATE_NAMES {
             let position = |usual| headers.iter().position(|(stem, _)| is_stem_of(stem, usual));
             let is_apart = |index: &usize| columns.indices.get(&column).is_some_and(|(own, _)| own != index);
-            let index = usual.split(' ').find_map(position).filter(is_apart);
-            columns.dates.extend(index.map(|index| (column, index)));
+            if let Some(index) = usual.iter().copied().find_map(position).filter(is_apart) {
+                columns.dates.insert(column, index);
+            }
         }
         let has_start = columns.has(Started) || columns.has(Queued);
         (columns.has(Ended) || has_start && columns.has(Duration)).then_some(columns)
@@ -124,7 +134,8 @@ impl Columns {
         let is_day = |column: JobColumn| {
             let number = table.decimals().number(self.text(table, column)).ok();
             let day = number.filter(|text| text.contains('.')).and_then(|text| text.parse::<f64>().ok());
-            self.unit_ns(column).is_none() && day.is_some_and(|day| (30_000.0..80_000.0).contains(&day))
+            self.unit_ns(column).is_none()
+                && day.is_some_and(|day| (DAY_COUNT_MIN..DAY_COUNT_LIMIT).contains(&day))
         };
         [Queued, Started, Ended].into_iter().any(is_day)
     }
@@ -139,7 +150,10 @@ impl Columns {
             let is_read = match column {
                 Duration => !(self.has(Started) && self.has(Ended)),
                 Wait => !(self.has(Queued) && self.has(Started)),
-                _ => !column.is_text() && number.split('.').next().is_some_and(|whole| whole.len() < 9),
+                _ => {
+                    !column.is_text()
+                        && number.split('.').next().is_some_and(|whole| whole.len() < UNIX_DIGIT_COUNT_MIN)
+                }
             };
             is_read && unit_ns.is_none() && number.parse::<f64>().is_ok()
         };

@@ -15,6 +15,9 @@ use super::{ReadOptions, Rows};
 use crate::read::clock::Clock;
 use crate::read::record::{ENTRIES_MAX, Record};
 
+/// The two readings of an ambiguous number differ by a factor of 1,000. This is their geometric mean, √1000.
+const READING_FACTOR: f64 = 31.6;
+
 pub(crate) type DecimalMarks = BTreeMap<JobColumn, DecimalMark>;
 
 /// The evidence for the decimal mark of one column.
@@ -54,7 +57,9 @@ pub(crate) fn decimal_marks(rows: &mut Rows<'_>, options: &ReadOptions, record: 
     let mut marks = DecimalMarks::new();
     for (column, evidence) in by_column {
         let Some((text, ambiguous)) = &evidence.ambiguous else {
-            marks.extend(evidence.seen.only().map(|mark| (column, mark)));
+            if let Some(mark) = evidence.seen.only() {
+                marks.insert(column, mark);
+            }
             continue;
         };
         let known = evidence.seen.only().or_else(|| evidence.likely(*ambiguous, table));
@@ -96,9 +101,13 @@ impl MarkEvidence {
         let value = number.and_then(|number| number.replace(',', ".").parse::<f64>().ok());
         let unit_ns = columns.unit_ns(JobColumn::Duration).unwrap_or(1_000_000_000);
         let Some(decimal_ns) = value.map(|value| value * unit_ns as f64) else { return };
-        // The two readings differ by a factor of 1,000, so the threshold is their geometric mean (√1000 ≈ 31.6).
-        let is_decimal = ((end_ns - start_ns) as f64) < decimal_ns * 31.6;
-        *(if is_decimal { &mut self.as_decimal } else { &mut self.as_thousands }) += 1;
+
+        let is_decimal = ((end_ns - start_ns) as f64) < decimal_ns * READING_FACTOR;
+        if is_decimal {
+            self.as_decimal += 1;
+        } else {
+            self.as_thousands += 1;
+        }
     }
 
     /// Infers the decimal mark from the end times, from numbers without a mark, or from the other columns.

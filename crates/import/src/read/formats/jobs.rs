@@ -20,8 +20,8 @@ use super::lifecycle::Lifecycle;
 use super::{ReadOptions, Rows};
 use crate::read::clock::{Instant, slash_date_prefix};
 use crate::read::record::{
-    Detail, JobLink, LeftOut, Name, OUTCOME_FIELDS, Outcome, Record, SUCCEEDED, Span, SpanKind, UNREADABLE,
-    id_of,
+    Detail, JobLink, LeftOut, Name, OUTCOME_FIELDS, Outcome, Record, SUCCEEDED, Span, SpanKind,
+    UNREADABLE_DURATIONS, UNREADABLE_TIMES, id_of,
 };
 
 /// A job, independent of the input format.
@@ -177,9 +177,7 @@ pub(crate) fn read_jobs(
     let mut last_ns = None;
     let mut dates = Dates::AsRead;
     let mut meaning = None;
-    let index = |name: &str| table.names().iter().position(|header| folded(header) == folded(name));
-    let link_indices = [JOB_IDS.into_iter().find_map(index), index(PIPELINE), index(ATTEMPT)];
-    let cause_indices: Vec<usize> = OUTCOME_FIELDS.split(' ').filter_map(index).collect();
+    let extra = ExtraColumns::find(table.names());
     while rows.advance(record)? {
         let table = &rows.table;
         let meaning = meaning.get_or_insert_with(|| {
@@ -197,7 +195,7 @@ pub(crate) fn read_jobs(
             };
             columns.instant(table, column, &clock)
         };
-        let parsed = [Queued, Started, Ended].map(&mut at);
+        let parsed = Times { queued: at(Queued), started: at(Started), ended: at(Ended), round: 0 };
         if dates == Dates::DayFirst {
             return Ok(dates);
         }
@@ -207,32 +205,73 @@ pub(crate) fn read_jobs(
             record.skip_entry(if times.ended.is_some() { LeftOut::Aside } else { LeftOut::WithoutTime });
             continue;
         };
-        let Times { queued, started, ended, .. } = own;
-        let text = |column: JobColumn| columns.text(table, column);
+        let Times { started, ended, .. } = own;
         if started.is_none() {
-            note_unreadable(Started, text(Started), record);
+            note_unreadable(Started, columns.text(table, Started), record);
         }
         if started.is_some() && ended.is_none() && has_unreadable_end(&columns, table, record) {
             continue;
         }
-        let [key, pipeline, attempt] =
-            link_indices.map(|index| index.map_or("", |index| table.field(index).trim()));
-        let [worker, kind, outcome, parent] = [Worker, Kind, JobColumn::Outcome, Parent].map(text);
-        let is_linked = columns.has(Parent) && !matches!(meaning, Meaning::Events(_));
-        let link = if is_linked { link(key, parent, pipeline, attempt) } else { JobLink::default() };
-        // When daylight saving time ends, an identical row one hour later is a different job, so the ID includes the
-        // resolved time.
-        let resolved_ns = queued.or(started).map_or(0, |instant| instant.ns.cast_unsigned());
-        let id = (0..table.names().len()).fold(resolved_ns, |id, index| mixed(id, id_of(table.field(index))));
-        let causes = cause_indices.iter().map(|index| Outcome::from_status(table.field(*index).trim()));
-        let cause = causes.max().unwrap_or_default();
-        let has_id = !key.is_empty() && key != kind;
-        let was_taken = meaning.was_taken(&columns);
-        let is_of_rerun = is_rerun(attempt);
-        let job = Job { times: own, worker, was_taken, kind, outcome, cause, id, has_id, link, is_of_rerun };
-        add_job(&job, record);
+        add_job(&job_of_row(table, &columns, &extra, meaning, own), record);
     }
     Ok(dates)
+}
+
+/// The indices of the columns that `--column` cannot map.
+struct ExtraColumns {
+    key: Option<usize>,
+    pipeline: Option<usize>,
+    attempt: Option<usize>,
+    /// Those that may state an outcome.
+    causes: Vec<usize>,
+}
+
+impl ExtraColumns {
+    fn find(names: &[String]) -> ExtraColumns {
+        let index = |name: &str| names.iter().position(|header| folded(header) == folded(name));
+        ExtraColumns {
+            key: JOB_IDS.into_iter().find_map(index),
+            pipeline: index(PIPELINE),
+            attempt: index(ATTEMPT),
+            causes: OUTCOME_FIELDS.iter().copied().filter_map(index).collect(),
+        }
+    }
+}
+
+/// The job in the current row of `table`.
+fn job_of_row<'t>(
+    table: &'t Table,
+    columns: &Columns,
+    extra: &ExtraColumns,
+    meaning: &Meaning,
+    times: Times,
+) -> Job<'t> {
+    let text = |column: JobColumn| columns.text(table, column);
+    let field = |index: Option<usize>| index.map_or("", |index| table.field(index).trim());
+    let key = field(extra.key);
+    let attempt = field(extra.attempt);
+    let kind = text(Kind);
+    let is_linked = columns.has(Parent) && !matches!(meaning, Meaning::Events(_));
+    // When daylight saving time ends, an identical row one hour later is a different job, so the ID includes the
+    // resolved time.
+    let resolved_ns = times.queued.or(times.started).map_or(0, |instant| instant.ns.cast_unsigned());
+    let causes = extra.causes.iter().map(|index| Outcome::from_status(table.field(*index).trim()));
+    Job {
+        times,
+        worker: text(Worker),
+        was_taken: meaning.was_taken(columns),
+        kind,
+        outcome: text(JobColumn::Outcome),
+        cause: causes.max().unwrap_or_default(),
+        id: (0..table.names().len()).fold(resolved_ns, |id, index| mixed(id, id_of(table.field(index)))),
+        has_id: !key.is_empty() && key != kind,
+        link: if is_linked {
+            link(key, text(Parent), field(extra.pipeline), attempt)
+        } else {
+            JobLink::default()
+        },
+        is_of_rerun: is_rerun(attempt),
+    }
 }
 
 const DAY_NS: i64 = 86_400_000_000_000;
@@ -263,8 +302,8 @@ impl Times {
 }
 
 /// Completes the timestamps of a row from its durations. A time in a repeated hour is resolved by the preceding rows.
-fn times(columns: &Columns, table: &Table, parsed: [Option<Instant>; 3], last_ns: &mut Option<i64>) -> Times {
-    let [mut queued, mut started, mut ended] = parsed;
+fn times(columns: &Columns, table: &Table, parsed: Times, last_ns: &mut Option<i64>) -> Times {
+    let Times { mut queued, mut started, mut ended, .. } = parsed;
     let first = if queued.is_some() { &mut queued } else { &mut started };
     *first = first.map(|instant| instant.nearest(last_ns.unwrap_or(instant.ns)));
     *last_ns = first.map(|instant| instant.ns).or(*last_ns);
@@ -314,8 +353,7 @@ impl Meaning {
             Meaning::Jobs => Some(times),
             Meaning::Changes(lifecycle) => lifecycle.ended(table, times.ended?),
             Meaning::Events(events) => {
-                let event = [Parent, Worker, Kind].map(text);
-                let (began, round) = events.ended(event, times.ended?)?;
+                let (began, round) = events.ended(text(Parent), text(Worker), text(Kind), times.ended?)?;
                 Some(Times { started: Some(began), round, ..times })
             }
         }
@@ -342,8 +380,8 @@ fn has_time(text: &str) -> bool {
 /// Adds at most one note about unreadable timestamps, and one about unreadable durations.
 fn note_unreadable(column: JobColumn, text: &str, record: &mut Record) {
     let (prefix, expected) = match column {
-        Duration => (UNREADABLE[1], "expected a number of seconds or a number with a unit"),
-        _ => (UNREADABLE[0], "expected a date and a time"),
+        Duration => (UNREADABLE_DURATIONS, "expected a number of seconds or a number with a unit"),
+        _ => (UNREADABLE_TIMES, "expected a date and a time"),
     };
     if !text.is_empty() && !record.notes.iter().any(|note| note.starts_with(prefix)) {
         record.notes.push(format!("{prefix} `{}` cannot be read: {expected}", masked_text(text)));

@@ -65,9 +65,13 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
     let text_of = |column: JobColumn| best_field(&fields, column).map(|(_, text)| text).unwrap_or_default();
     // In GitHub's format, `status` says whether a job has finished, and `conclusion` gives the outcome.
     let outcome = text(job, &["conclusion"]).unwrap_or_else(|| text_of(JobColumn::Outcome));
-    let [queued, started, ended] = [Queued, Started, Ended].map(at);
+    let queued = at(Queued);
+    let started = at(Started);
+    let ended = at(Ended);
     let mut times = Times { queued, started, ended, round: 0 }.completed(&mut duration_of);
-    times.ended.take_if(|_| string(job, "status") == "in_progress");
+    if string(job, "status") == "in_progress" {
+        times.ended = None;
+    }
     let attempt = text(job, &[ATTEMPT, "runAttempt"]).unwrap_or_default();
     // GitHub's `run_id` is no guess.
     let is_guessed = job.get("conclusion").is_none() && !is_named(named, Parent);
@@ -81,7 +85,9 @@ fn add(job: &Value, options: &ReadOptions, keys: &mut JobKeys, record: &mut Reco
     // Another attempt of a job, or another day's job, may have the same ID.
     let start_ns = times.started.or(queued).map_or(0, |at| at.ns.cast_unsigned());
     let id = text(job, &["id", "databaseId", "job_id", "jobId"]).map_or(0, |id| mixed(id_of(&id), start_ns));
-    let [worker, kind, parent] = &[Worker, Kind, Parent].map(text_of);
+    let worker = &text_of(Worker);
+    let kind = &text_of(Kind);
+    let parent = &text_of(Parent);
     let link = link(&text(job, &JOB_IDS).unwrap_or_default(), parent, &string(job, PIPELINE), &attempt);
     let outcome = &*outcome;
     let cause = Outcome::from_fields(job, false);

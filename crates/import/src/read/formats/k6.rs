@@ -23,10 +23,27 @@ pub(super) const READER: &Reader = &Reader {
     ..Reader::new("k6", "k6 results", |_| Box::<K6>::default())
 };
 
-/// The tags that describe how a request has ended, and the group that it belongs to.
-const TAGS: [&str; 4] = ["expected_response", "status", "error_code", "group"];
-/// The metric, the value and the [`TAGS`] of a sample.
-type Sample<'t> = (&'t str, Option<f64>, [&'t str; 4]);
+/// A closed loop activates at least this fraction of the allocated users, apart from one.
+const ACTIVE_RATIO_MIN: f64 = 0.9;
+/// Its users spend at least this fraction of the test in iterations.
+const BUSY_RATIO_MIN: f64 = 0.75;
+/// The quantile of the response time for which a test outlasts its last start.
+const SLOW_QUANTILE: f64 = 0.95;
+/// Users send several requests at once if more than this many per user are in progress.
+const PARALLEL_FACTOR_MIN: f64 = 1.2;
+
+/// One value of a metric, with the tags that describe how a request has ended.
+#[derive(Clone, Copy)]
+struct Sample<'t> {
+    metric: &'t str,
+    value: Option<f64>,
+    /// Whether the script has expected the response.
+    expected: &'t str,
+    status: &'t str,
+    error: &'t str,
+    /// The part of the script that has made the request.
+    group: &'t str,
+}
 
 fn is_header(names: &[String]) -> bool {
     ["metricname", "timestamp", "metricvalue"].iter().all(|name| column(names, name).is_some())
@@ -34,12 +51,23 @@ fn is_header(names: &[String]) -> bool {
 
 fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), TableDefect> {
     let index = |name: &str| rows.column(&name.replace('_', ""));
-    let [metric, at, value] = ["metric_name", "timestamp", "metric_value"].map(index);
-    let tags = TAGS.map(index);
+    let metric = index("metric_name");
+    let at = index("timestamp");
+    let value = index("metric_value");
+    let expected = index("expected_response");
+    let status = index("status");
+    let error = index("error_code");
+    let group = index("group");
     let mut samples = K6 { is_started: true, ..K6::default() };
     while rows.advance(record)? {
-        let sample =
-            (rows.table.field(metric), rows.decimal(value), tags.map(|index| rows.table.field(index)));
+        let sample = Sample {
+            metric: rows.table.field(metric),
+            value: rows.decimal(value),
+            expected: rows.table.field(expected),
+            status: rows.table.field(status),
+            error: rows.table.field(error),
+            group: rows.table.field(group),
+        };
         samples.add(sample, &|| rows.time_ns(at, &options.clock), record);
     }
     samples.finish(record);
@@ -84,8 +112,14 @@ impl Parser for K6 {
         let is_point = string(document, "type").eq_ignore_ascii_case("point");
         let metric = text(document, &["metric"]).filter(|_| is_point).unwrap_or_default();
         let tags = field(document, &["data.tags"]).unwrap_or(&Value::Null);
-        let tags = TAGS.map(|tag| string(tags, tag));
-        let sample = (&*metric, number(document, &["data.value"]), tags.each_ref().map(AsRef::as_ref));
+        let sample = Sample {
+            metric: &metric,
+            value: number(document, &["data.value"]),
+            expected: &string(tags, "expected_response"),
+            status: &string(tags, "status"),
+            error: &string(tags, "error_code"),
+            group: &string(tags, "group"),
+        };
         self.add(sample, &|| options.time(document, &["data.time"]), record);
     }
 
@@ -110,8 +144,8 @@ impl Parser for K6 {
 
 impl K6 {
     fn add(&mut self, sample: Sample<'_>, at_ns: &dyn Fn() -> Option<i64>, record: &mut Record) {
-        let (metric, value, [expected, status, error, group]) = sample;
-        record.read_count = record.read_count + 1;
+        let Sample { metric, value, expected, status, error, group } = sample;
+        record.read_count += 1;
         self.is_started = true;
         let metric = metric.to_ascii_lowercase();
         let is_timed = matches!(&*metric, "http_req_duration" | "grpc_req_duration" | "vus");
@@ -130,7 +164,11 @@ impl K6 {
             }
             "http_req_failed" => {
                 let answered = self.pending.as_mut().filter(|request| request.outcome == Outcome::Done);
-                answered.into_iter().filter(|_| value > 0.0).for_each(|one| one.outcome = Outcome::Failed);
+                if value > 0.0
+                    && let Some(request) = answered
+                {
+                    request.outcome = Outcome::Failed;
+                }
             }
             _ if is_timed => (),
             _ => return record.skip(LeftOut::Aside),
@@ -167,13 +205,14 @@ impl Users {
     /// other executors keep all of theirs busy.
     fn pacing(&self, length_s: f64) -> Pacing {
         let Some(peak) = self.peak.or(self.allocated) else { return Pacing::Unclear };
-        match () {
-            () if self.dropped_count > 0.0 => Pacing::Open("k6 has dropped iterations"),
-            () if self.allocated.is_some_and(|allocated| peak + 1.0 < 0.9 * allocated) => {
-                Pacing::Open("k6 has left allocated users idle")
-            }
-            () if self.iterations_s >= 0.75 * peak * length_s => Pacing::Closed,
-            () => Pacing::Unclear,
+        if self.dropped_count > 0.0 {
+            Pacing::Open("k6 has dropped iterations")
+        } else if self.allocated.is_some_and(|allocated| peak + 1.0 < ACTIVE_RATIO_MIN * allocated) {
+            Pacing::Open("k6 has left allocated users idle")
+        } else if self.iterations_s >= BUSY_RATIO_MIN * peak * length_s {
+            Pacing::Closed
+        } else {
+            Pacing::Unclear
         }
     }
 
@@ -182,13 +221,14 @@ impl Users {
         let whole = &test.whole;
         let count = test.whole.request_count() as f64;
         // After its last iteration has started, a test waits for the responses.
-        let slow = whole.answers.quantiles_s.iter().find(|(ratio, _)| *ratio >= 0.95);
+        let slow = whole.answers.quantiles_s.iter().find(|(ratio, _)| *ratio >= SLOW_QUANTILE);
         let sending_s =
             length_s - slow.map_or(whole.answers.mean_s, |(_, seconds)| *seconds).min(length_s / 2.0);
         let per_iteration = if self.iteration_count > 0.0 { count / self.iteration_count } else { 1.0 };
         test.offered_hz = (count + self.dropped_count * per_iteration) / sending_s;
         let think_s = self.iterations_s / count - whole.mean_s();
-        let is_parallel = self.peak.is_some_and(|peak| whole.request_hz * whole.mean_s() > 1.2 * peak);
+        let is_parallel =
+            self.peak.is_some_and(|peak| whole.request_hz * whole.mean_s() > PARALLEL_FACTOR_MIN * peak);
         if is_parallel && !matches!(test.pacing, Pacing::Open(_)) {
             test.whole = test.whole.with_users(None);
             test.stages = test.stages.into_iter().map(|stage| stage.with_users(None)).collect();

@@ -38,8 +38,10 @@ impl Parser for Runs {
         for row in lists.iter().copied().flatten().chain(lists.is_empty().then_some(document)) {
             let id = id(row, &["id"]);
             let mut earlier = self.open.remove(&id);
-            record.read_count += u64::from(earlier.is_some());
-            earlier.iter_mut().for_each(|run| merge(run, row));
+            if let Some(run) = &mut earlier {
+                record.read_count += 1;
+                merge(run, row);
+            }
             match earlier.as_ref().unwrap_or(row) {
                 run if id == 0 || is_whole(run) || self.open.len() == OPEN_COUNT_MAX => {
                     add(run, 0, options, record);
@@ -78,7 +80,9 @@ fn add(run: &Value, outer_trace: u64, options: &ReadOptions, record: &mut Record
     facts.add_all("", field(run, &["extra.metadata", "metadata"]));
     facts.add_usage(field(run, &["outputs.usage_metadata", "outputs.llm_output.token_usage"]));
     for name in ["prompt_tokens", "completion_tokens", "prompt_token_details"] {
-        field(run, &[name]).into_iter().for_each(|value| facts.add(&format!("usage.{name}"), value));
+        if let Some(value) = field(run, &[name]) {
+            facts.add(&format!("usage.{name}"), value);
+        }
     }
     facts.add_parameters(field(run, &["extra.invocation_params"]));
     facts.set(Field::Kind, text(run, &["run_type"]));

@@ -26,7 +26,8 @@ const STARTED: [&str; 9] =
 
 pub(super) struct Lifecycle {
     /// The column indices of the job ID and of the state.
-    indices: (usize, usize),
+    id_index: usize,
+    state_index: usize,
     /// The queue and start times of the unfinished jobs, by job ID.
     open: BTreeMap<u64, Times>,
 }
@@ -35,16 +36,20 @@ impl Lifecycle {
     /// Recognizes a state-change log by its columns and its first row, whose state must be queued or started.
     pub(super) fn recognize(table: &Table) -> Option<Lifecycle> {
         let position = |name: &&str| table.names().iter().position(|header| folded(header) == *name);
-        let indices = (IDS.iter().find_map(position)?, STATES.iter().find_map(position)?);
-        let state = &*folded(table.field(indices.1));
-        (QUEUED.contains(&state) || STARTED.contains(&state))
-            .then(|| Lifecycle { indices, open: BTreeMap::new() })
+        let id_index = IDS.iter().find_map(position)?;
+        let state_index = STATES.iter().find_map(position)?;
+        let state = &*folded(table.field(state_index));
+        (QUEUED.contains(&state) || STARTED.contains(&state)).then(|| Lifecycle {
+            id_index,
+            state_index,
+            open: BTreeMap::new(),
+        })
     }
 
     /// Processes a row. If the row ends a job, returns the job's times.
     pub(super) fn ended(&mut self, table: &Table, now: Instant) -> Option<Times> {
-        let id = id_of(table.field(self.indices.0));
-        let state = folded(table.field(self.indices.1));
+        let id = id_of(table.field(self.id_index));
+        let state = folded(table.field(self.state_index));
         let job = self.open.entry(id).or_default();
         if QUEUED.contains(&state.as_str()) {
             job.queued.get_or_insert(now);

@@ -18,6 +18,22 @@ const SECOND_COUNT_MAX: usize = 1_000_000;
 /// The most single requests that a test retains.
 const TIMED_COUNT_MAX: usize = 50_000;
 const SECOND_NS: i64 = 1_000_000_000;
+/// With coarse timestamps, the whole seconds of a test give its rate if they have this many requests.
+const INNER_COUNT_MIN: f64 = 50.0;
+/// They must also last this long.
+const INNER_S_MIN: f64 = 5.0;
+/// A stage lasts at least this many mean response times.
+const STAGE_LATENCIES_MIN: f64 = 5.0;
+/// The shortest stage.
+const STAGE_S_MIN: f64 = 3.0;
+/// The fewest requests of a stage.
+const STAGE_REQUEST_COUNT_MIN: f64 = 20.0;
+/// The most stages of a test.
+const STAGE_COUNT_MAX: f64 = 20.0;
+/// Two parts have the same load if their users or their rates differ by at most this fraction, besides chance.
+const SAME_LOAD_RATIO: f64 = 0.1;
+/// Chance moves a rate by up to this many standard errors.
+const RATE_ERRORS_MAX: f64 = 3.0;
 
 /// The users in one second, and the requests that have ended in it.
 #[derive(Clone, Copy, Debug, Default)]
@@ -100,7 +116,7 @@ impl Timeline {
             Period { seconds: seconds.get(1..seconds.len() - 1).unwrap_or_default(), until_s: last_s };
         let total = all.total();
         let length_s = match inner.total().count() {
-            count if !self.is_fine && count >= 50.0 && inner.length_s() >= 5.0 => {
+            count if !self.is_fine && count >= INNER_COUNT_MIN && inner.length_s() >= INNER_S_MIN => {
                 inner.length_s() * total.count() / count
             }
             _ => self.length_s(),
@@ -144,7 +160,7 @@ impl Timeline {
             failed_count: total.failed_count as u64,
             rejected_count: total.rejected_count as u64,
             failure_s: total.failures_s / total.failed_count.max(1.0),
-            level_at_rejection: self.is_fine.then(|| level_at_rejection(requests)).flatten(),
+            level_at_rejection: if self.is_fine { level_at_rejection(requests) } else { None },
         };
         load.with_users(period.median_users())
     }
@@ -160,7 +176,9 @@ pub(super) fn quantiles(seconds: Vec<f64>) -> Vec<(f64, f64)> {
 /// The median number of successful requests in progress when a rejected one started. `requests` are sorted by their end.
 fn level_at_rejection(requests: &[Request]) -> Option<f64> {
     let with = |outcome: Outcome| requests.iter().filter(move |request| request.outcome == outcome);
-    with(Outcome::Rejected).next()?;
+    if requests.iter().all(|request| request.outcome != Outcome::Rejected) {
+        return None;
+    }
     let occupancy = Occupancy::new(with(Outcome::Done).map(|request| (request.start_ns(), request.end_ns)));
     let levels = with(Outcome::Rejected).map(|request| occupancy.at(request.start_ns()).into());
     upper_median(&ascending(levels.collect()))
@@ -220,20 +238,22 @@ impl<'t> Period<'t> {
         for (index, (_, second)) in self.seconds.iter().enumerate() {
             total = total.plus(second);
             // In a shorter part, only the fast requests would end.
-            let least_s =
-                (5.0 * total.total_s() / total.count().max(1.0)).max(self.length_s() / 20.0).max(3.0);
-            if total.count() >= 20.0 && self.part(cuts[cuts.len() - 1], index + 1).length_s() >= least_s {
+            let of_requests_s = STAGE_LATENCIES_MIN * total.total_s() / total.count().max(1.0);
+            let least_s = of_requests_s.max(self.length_s() / STAGE_COUNT_MAX).max(STAGE_S_MIN);
+            if total.count() >= STAGE_REQUEST_COUNT_MIN
+                && self.part(cuts[cuts.len() - 1], index + 1).length_s() >= least_s
+            {
                 cuts.push(index + 1);
                 total = Second::default();
             }
         }
         let is_same = |one: Period<'_>, other: Period<'_>| match (one.mean_users(), other.mean_users()) {
-            (Some(one), Some(other)) if follows_users => is_near(one, other, 0.1),
+            (Some(one), Some(other)) if follows_users => is_near(one, other, SAME_LOAD_RATIO),
             _ => {
                 let count = one.total().count();
                 let others = other.total().count();
-                let noise_ratio = 3.0 / count.min(others).sqrt();
-                is_near(count / one.length_s(), others / other.length_s(), 0.1 + noise_ratio)
+                let noise_ratio = RATE_ERRORS_MAX / count.min(others).sqrt();
+                is_near(count / one.length_s(), others / other.length_s(), SAME_LOAD_RATIO + noise_ratio)
             }
         };
         let mut stages: Vec<(usize, usize)> = Vec::new();

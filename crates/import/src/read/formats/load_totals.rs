@@ -5,10 +5,13 @@ use serde_json::Value;
 use crate::read::fields::field;
 use crate::read::record::{Load, MeasuredLoad, id_of, interpolated};
 
-/// The labels of a test: those of the fields in `names`, separated by whitespace, that `document` has.
-pub(super) fn labels(document: &Value, names: &'static str) -> Vec<(&'static str, u64)> {
+/// Above fast failures, the fastest answer is taken as this fraction of the lowest known quantile, or of the mean.
+const FASTEST_ANSWER_RATIO: f64 = 0.9;
+
+/// The labels of a test: those of the fields in `names` that `document` has.
+pub(super) fn labels(document: &Value, names: &[&'static str]) -> Vec<(&'static str, u64)> {
     let label = |name| Some((name, id_of(&field(document, &[name])?.to_string())));
-    names.split_whitespace().filter_map(label).collect()
+    names.iter().copied().filter_map(label).collect()
 }
 
 /// The quantiles that benchmarks of model servers report. `seconds` looks one up by a name such as `p90`, or `median`.
@@ -86,7 +89,10 @@ impl Totals {
             let longest_s = quantiles_s.last().filter(|last| last.0 == 1.0).map_or(f64::MAX, |last| last.1);
             let mean_s = ((mean_s - ratio * failure_s) / (1.0 - ratio)).min(longest_s);
             let mut quantiles_s = rescaled(slow_answers, ratio);
-            quantiles_s.insert(0, (0.0, (0.9 * slow_answers[0].1).min(0.9 * mean_s)));
+            quantiles_s.insert(
+                0,
+                (0.0, (FASTEST_ANSWER_RATIO * slow_answers[0].1).min(FASTEST_ANSWER_RATIO * mean_s)),
+            );
             (Times { mean_s, quantiles_s }, FAST_FAILURES)
         } else if slow_gap >= GAP_FACTOR {
             let quantiles_s = rescaled(fast_answers, 0.0);

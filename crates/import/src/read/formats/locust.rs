@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::load_timeline::Timeline;
 use super::load_totals::{Times, Totals};
-use super::rows::{Rows, column};
+use super::rows::{Rows, column, column_among};
 use super::{Parser, ReadOptions, Reader, Tables};
 use crate::common::ascending;
 use crate::read::fields::{number, number_of};
@@ -23,23 +23,40 @@ pub(super) const READER: &Reader = &Reader {
 };
 
 /// The names of a column in the statistics, in the history, and in the statistics of versions before 1.0.
-const COUNT: &str = "requestcount totalrequestcount requests";
-const FAILED: &str = "failurecount totalfailurecount failures";
-const MEAN: &str = "averageresponsetime totalaverageresponsetime";
-const LEAST: &str = "minresponsetime totalminresponsetime";
+const COUNT: &[&str] = &["requestcount", "totalrequestcount", "requests"];
+const FAILED: &[&str] = &["failurecount", "totalfailurecount", "failures"];
+const MEAN: &[&str] = &["averageresponsetime", "totalaverageresponsetime"];
+const LEAST: &[&str] = &["minresponsetime", "totalminresponsetime"];
+
+/// The indices of the columns with the totals. A missing one is `usize::MAX`.
+#[derive(Clone, Copy)]
+struct TotalColumns {
+    count: usize,
+    failed: usize,
+    mean: usize,
+    rate: usize,
+}
 
 /// Returns `true` for the header of any table that `--csv` writes, including those of failures and exceptions.
 fn is_header(names: &[String]) -> bool {
     let has = |wanted: &str| column(names, wanted).is_some();
-    has(COUNT) && has(MEAN) || has("traceback") && has("nodes") || has("occurrences") && has("error")
+    let has_totals = column_among(names, COUNT).is_some() && column_among(names, MEAN).is_some();
+    has_totals || has("traceback") && has("nodes") || has("occurrences") && has("error")
 }
 
 /// Reads a table. The rows named `Aggregated` have the totals.
 fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -> Result<(), TableDefect> {
-    let [name, method, stamp, users] =
-        ["name", "type", "timestamp", "usercount"].map(|name| rows.column(name));
-    let columns @ [count, _, mean, _] = [COUNT, FAILED, MEAN, "requestss"].map(|names| rows.column(names));
-    if count == usize::MAX || mean == usize::MAX {
+    let name = rows.column("name");
+    let method = rows.column("type");
+    let stamp = rows.column("timestamp");
+    let users = rows.column("usercount");
+    let columns = TotalColumns {
+        count: rows.column_among(COUNT),
+        failed: rows.column_among(FAILED),
+        mean: rows.column_among(MEAN),
+        rate: rows.column("requestss"),
+    };
+    if columns.count == usize::MAX || columns.mean == usize::MAX {
         return read_failures(rows, record);
     }
     let quantiles = quantile_columns(rows.table.names());
@@ -76,7 +93,8 @@ fn read_table(rows: &mut Rows<'_>, options: &ReadOptions, record: &mut Record) -
 
 /// Reads the table of failures, which shows how many were rejections, or skips that of exceptions.
 fn read_failures(rows: &mut Rows<'_>, record: &mut Record) -> Result<(), TableDefect> {
-    let [error, count] = ["error", "occurrences"].map(|name| rows.column(name));
+    let error = rows.column("error");
+    let count = rows.column("occurrences");
     let mut failures = Failures::default();
     while rows.advance(record)? {
         record.read_count += 1;
@@ -99,15 +117,16 @@ fn quantile_columns(names: &[String]) -> Vec<(f64, usize)> {
         Some((name.strip_suffix('%')?.trim().replace(',', ".").parse::<f64>().ok()? / 100.0, index))
     };
     let mut quantiles: Vec<(f64, usize)> = names.iter().enumerate().filter_map(quantile).collect();
-    quantiles.extend(column(names, LEAST).map(|index| (0.0, index)));
+    quantiles.extend(column_among(names, LEAST).map(|index| (0.0, index)));
     quantiles.sort_by(|one, other| one.0.total_cmp(&other.0));
     quantiles
 }
 
-fn totals(rows: &Rows<'_>, columns: [usize; 4], quantiles: &[(f64, usize)]) -> Option<Totals> {
-    let [count, failed, mean, rate] = columns;
+fn totals(rows: &Rows<'_>, columns: TotalColumns, quantiles: &[(f64, usize)]) -> Option<Totals> {
+    let TotalColumns { count, failed, mean, rate } = columns;
     let quantile = |&(ratio, index): &(f64, usize)| {
-        Some((ratio, if ratio == 0.0 { rows.decimal(index) } else { rows.whole(index) }? / 1e3))
+        let ms = if ratio == 0.0 { rows.decimal(index)? } else { rows.whole(index)? };
+        Some((ratio, ms / 1e3))
     };
     let quantiles_s = quantiles.iter().filter_map(quantile).collect();
     Some(Totals {

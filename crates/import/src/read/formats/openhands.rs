@@ -62,7 +62,8 @@ impl Parser for OpenHands {
         if let Some(models) = field(document, &["stats.usage_to_metrics"]).and_then(Value::as_object) {
             let usages = models.values().filter_map(|metrics| list(metrics, &["token_usages"])).flatten();
             self.usages.extend(usages.map(|usage| (id(usage, &["response_id"]), usage.clone())));
-            return record.read_count += 1;
+            record.read_count += 1;
+            return;
         }
         for value in entries(document, READER.lists) {
             // Version 0 numbers the events of a conversation from zero.
@@ -76,7 +77,10 @@ impl Parser for OpenHands {
                 (None, _) => record.skip(LeftOut::WithoutTime),
                 (_, None) => record.skip(LeftOut::Aside),
                 (Some(key), Some(event)) => {
-                    self.events.insert(key, event).into_iter().for_each(|_| record.skip(LeftOut::Twice));
+                    let earlier = self.events.insert(key, event);
+                    if earlier.is_some() {
+                        record.skip(LeftOut::Twice);
+                    }
                 }
             }
         }
@@ -110,9 +114,9 @@ impl Parser for OpenHands {
                     }
                     // The events of a delegate follow in the same stream.
                     is_delegating = tool.as_deref() == Some("delegate") && own_id.parse::<u64>().is_ok();
-                    tool.iter()
-                        .filter(|_| !is_delegating)
-                        .for_each(|tool| transcript.call_tool(ns, &own_id, tool, false));
+                    if !is_delegating && let Some(tool) = &tool {
+                        transcript.call_tool(ns, &own_id, tool, false);
+                    }
                 }
                 Event::Result(action) => _ = transcript.tool_result(ns, &action, None),
                 Event::Failure(code) => transcript.fail(ns, &code, record),

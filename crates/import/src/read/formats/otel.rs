@@ -54,7 +54,8 @@ fn read(document: &Value, options: &ReadOptions, record: &mut Record) {
 }
 
 pub(crate) fn otlp_origin(resource: &Value, scope: &Value, record: &mut Record) -> Origin {
-    let [own, of_scope] = [resource, scope].map(|owner| owner.get("attributes"));
+    let own = resource.get("attributes");
+    let of_scope = scope.get("attributes");
     let origin = Origin::from_resource(&Attributes::read(own), "", &string(scope, "name"), record);
     origin.sampled(own, record).sampled(of_scope, record)
 }

@@ -103,7 +103,9 @@ impl Span<'_> {
         facts.add_message(text(&self.status, &["message", "description"]));
         self.events.iter().for_each(|event| facts.add_event(&Attributes::read(event.get("attributes"))));
         facts.set(Field::TraceState, Some(self.trace_state));
-        let [trace, id] = [self.trace_id, self.span_id].map(|id| id_of(id).max((!id.is_empty()).into()));
+        let hash = |id: &str| id_of(id).max((!id.is_empty()).into());
+        let trace = hash(self.trace_id);
+        let id = hash(self.span_id);
         let parent = id_of(self.parent_span_id);
         SourceSpan {
             trace,

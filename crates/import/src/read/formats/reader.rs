@@ -79,18 +79,15 @@ impl<Read: Fn(&Value, &ReadOptions, &mut Record)> Parser for Read {
 impl Reader {
     /// A format of JSON documents that nothing identifies yet.
     pub(super) const fn new(name: &'static str, title: &'static str, parser: NewParser) -> Reader {
-        let layouts = &[];
-        let lists = &[];
-        let tables = Tables::Never;
         Reader {
             name,
             title,
-            layouts,
-            lists,
+            layouts: &[],
+            lists: &[],
             fits: |_, _| false,
             is_generic: false,
             parser,
-            tables,
+            tables: Tables::Never,
             xml: None,
         }
     }

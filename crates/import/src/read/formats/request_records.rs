@@ -32,6 +32,9 @@ pub(super) const READER: &Reader = &Reader {
     ..Reader::new("requests", "request records", |_| Box::<Records>::default())
 };
 
+/// A smaller time in seconds is no Unix time, so it may be in another unit.
+const UNIX_S_MIN: f64 = 1e9;
+
 #[derive(Default)]
 struct Records {
     calls: Calls,
@@ -44,8 +47,8 @@ impl Parser for Records {
         if document.get("engine_kwargs").is_some() {
             return read_settings(document, record);
         }
-        self.record_count = self.record_count + 1;
-        record.read_count = record.read_count + 1;
+        self.record_count += 1;
+        record.read_count += 1;
         let names = |names: &'static str| names.split('|').collect::<Vec<&str>>();
         let time_ns = |columns| options.time(document, &names(columns));
         let start_ns = time_ns(START).or_else(|| Some((1e6 * number(document, &names(START_MS))?) as i64));
@@ -65,8 +68,9 @@ impl Parser for Records {
             return record
                 .refuse("the records name different models, which may be on different servers", help);
         }
-        let [input, output, cached] = [INPUT, OUTPUT, "cached_tokens|num_cached_tokens"]
-            .map(|columns| number(document, &names(columns)));
+        let input = number(document, &names(INPUT));
+        let output = number(document, &names(OUTPUT));
+        let cached = number(document, &names("cached_tokens|num_cached_tokens"));
         let call = || {
             let lengths = Lengths::new(input, cached, output)?;
             let first_token_s = seconds(FIRST_TOKEN, TTFT);
@@ -74,7 +78,7 @@ impl Parser for Records {
         };
         match Outcome::from_fields(document, true) {
             Outcome::Done => self.calls.add(call(), record),
-            outcome => self.calls.tally(outcome, [start_s, latency_s], record),
+            outcome => self.calls.tally(outcome, start_s, latency_s, record),
         }
     }
 
@@ -97,7 +101,7 @@ impl Parser for Records {
         }
         let calls = test.generation.as_ref().map_or(&[][..], |generation| &generation.calls);
         if let [first, .., last] = calls {
-            if last.start_s < 1e9 && calls.iter().all(|call| call.start_s.fract() == 0.0) {
+            if last.start_s < UNIX_S_MIN && calls.iter().all(|call| call.start_s.fract() == 0.0) {
                 record.warn("the arrival times are read as seconds; if they are milliseconds, name their field `arrival_ms`");
             }
             let answer_hz = (calls.len() - 1) as f64 / (last.start_s - first.start_s).max(1e-3);

@@ -30,6 +30,11 @@ impl Rows<'_> {
         column(self.table.names(), wanted).unwrap_or(usize::MAX)
     }
 
+    /// Like [`Rows::column`], for the first of several names.
+    pub(crate) fn column_among(&self, wanted: &[&str]) -> usize {
+        column_among(self.table.names(), wanted).unwrap_or(usize::MAX)
+    }
+
     /// Parses a field in the table's notation. No number of a load test is negative.
     pub(super) fn decimal(&self, index: usize) -> Option<f64> {
         self.decimal_in(self.table.field(index))
@@ -61,10 +66,15 @@ impl Rows<'_> {
     }
 }
 
-/// The index of the first of the `wanted` columns. These have only lowercase letters and digits, and spaces between them.
-pub(super) fn column(names: &[String], wanted: &str) -> Option<usize> {
-    let is_named = |name: &str, wanted: &str| {
+/// The index of the first of the `wanted` columns that exists.
+pub(crate) fn column_among(names: &[String], wanted: &[&str]) -> Option<usize> {
+    wanted.iter().find_map(|wanted| column(names, wanted))
+}
+
+/// The index of the column `wanted`, which has only lowercase letters and digits.
+pub(crate) fn column(names: &[String], wanted: &str) -> Option<usize> {
+    let is_wanted = |name: &String| {
         name.bytes().filter(u8::is_ascii_alphanumeric).map(|one| one.to_ascii_lowercase()).eq(wanted.bytes())
     };
-    wanted.split(' ').find_map(|wanted| names.iter().position(|name| is_named(name, wanted)))
+    names.iter().position(is_wanted)
 }

@@ -16,7 +16,18 @@ pub(super) const READER: &Reader = &Reader {
 };
 
 /// The fields that identify the server. All but the first come from `--metadata`.
-const LABELS: &str = "model_id deployment server hardware hw gpu tp tensor_parallel_size base_url host";
+const LABELS: &[&str] = &[
+    "model_id",
+    "deployment",
+    "server",
+    "hardware",
+    "hw",
+    "gpu",
+    "tp",
+    "tensor_parallel_size",
+    "base_url",
+    "host",
+];
 
 fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
     record.read_count += 1;
@@ -74,8 +85,10 @@ fn read(document: &Value, _options: &ReadOptions, record: &mut Record) {
 
 /// The tokens of the test. Its results do not say whether prompts were cached.
 fn generation(document: &Value, requests: &[Request], answer_count: f64) -> Option<Generation> {
-    let [starts, first_tokens, inputs, outputs] =
-        ["start_times", "ttfts", "input_lens", "output_lens"].map(|key| items(document, &[key]));
+    let starts = items(document, &["start_times"]);
+    let first_tokens = items(document, &["ttfts"]);
+    let inputs = items(document, &["input_lens"]);
+    let outputs = items(document, &["output_lens"]);
     let call = |(index, request): (usize, &Request)| {
         let value = |values: &[Value]| values.get(index).and_then(number_of);
         Some(GeneratedCall {
@@ -86,8 +99,9 @@ fn generation(document: &Value, requests: &[Request], answer_count: f64) -> Opti
         })
     };
     Generation::from_calls(Tool::Vllm, requests.iter().enumerate().filter_map(call).collect()).or_else(|| {
-        let [input, output] = ["total_input_tokens", "total_output_tokens"]
-            .map(|key| Some(number(document, &[key])? / answer_count));
+        let per_answer = |key: &str| Some(number(document, &[key])? / answer_count);
+        let input = per_answer("total_input_tokens");
+        let output = per_answer("total_output_tokens");
         let first_token_s =
             number(document, &["mean_ttft_ms"]).filter(|_| !is_ramp(document)).map(|ms| ms / 1e3);
         Generation::from_means(Tool::Vllm, Lengths::new(input, None, output), first_token_s)
@@ -115,9 +129,12 @@ fn paced(document: &Value) -> LoadTest {
 
 /// The requests of `--save-detailed`. Older versions have only the times to the first token and between the tokens.
 fn requests(document: &Value) -> Vec<Request> {
-    let [latencies, first_tokens, gaps, starts, errors, lengths] =
-        ["latencies", "ttfts", "itls", "start_times", "errors", "output_lens"]
-            .map(|key| items(document, &[key]));
+    let latencies = items(document, &["latencies"]);
+    let first_tokens = items(document, &["ttfts"]);
+    let gaps = items(document, &["itls"]);
+    let starts = items(document, &["start_times"]);
+    let errors = items(document, &["errors"]);
+    let lengths = items(document, &["output_lens"]);
     let request = |index: usize| {
         let value = |values: &[Value]| values.get(index).and_then(number_of);
         let gaps = gaps.get(index).and_then(Value::as_array).into_iter().flatten().filter_map(number_of);

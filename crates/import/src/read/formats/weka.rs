@@ -22,6 +22,8 @@ const SECOND_NS: i64 = 1_000_000_000;
 const TOOL_NS_MAX: i64 = 600 * SECOND_NS;
 /// The name of the one user who has all sessions.
 const USER: &str = "user";
+/// The tokens in a block of a prompt, unless the session states them.
+const BLOCK_TOKENS: f64 = 64.0;
 
 #[derive(Default)]
 struct Weka {
@@ -48,7 +50,7 @@ impl Parser for Weka {
         if !self.sessions.insert(hash) && document["id"].is_string() {
             return record.skip_entry(LeftOut::Twice);
         }
-        self.block_tokens = number(document, &["block_size"]).unwrap_or(64.0);
+        self.block_tokens = number(document, &["block_size"]).unwrap_or(BLOCK_TOKENS);
         self.blocks.clear();
         record.session_starts_ns.push(self.start_ns);
         let end_ns = self.add(requests, self.start_ns, None, record);
@@ -99,7 +101,7 @@ impl Weka {
                     self.prompt(end_ns, start_ns, transcript, record);
                 }
                 let returned_ns = start_ns.saturating_add(length_ns);
-                self.call_subagent(request, (start_ns, returned_ns), transcript);
+                self.call_subagent(request, start_ns, returned_ns, transcript);
                 end_ns = end_ns.max(returned_ns);
                 let zero_ns = if is_relative { start_ns } else { self.start_ns };
                 self.add(items(request, &["requests"]), zero_ns, Some(&id), record);
@@ -142,7 +144,7 @@ impl Weka {
         transcript.prompt(ns, None, record);
     }
 
-    fn call_subagent(&mut self, marker: &Value, (start_ns, end_ns): (i64, i64), caller: &mut Transcript) {
+    fn call_subagent(&mut self, marker: &Value, start_ns: i64, end_ns: i64, caller: &mut Transcript) {
         self.subagent_count += 1;
         let id = format!("subagent {}", self.subagent_count);
         caller.call_tool(start_ns, &id, &text(marker, &["subagent_type"]).unwrap_or("subagent".into()), true);

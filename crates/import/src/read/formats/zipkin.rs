@@ -13,11 +13,14 @@ use crate::read::vocabulary::{Attributes, Facts, Field, Origin, SourceSpan};
 pub(super) const READER: &Reader = &Reader {
     // Without an endpoint, only the microseconds distinguish a span from a job.
     fits: |span, _| {
-        span.get("traceId").and(span.get("id")).is_some() && span["timestamp"].as_f64() > Some(1e14)
+        span.get("traceId").and(span.get("id")).is_some() && span["timestamp"].as_f64() > Some(UNIX_US_MIN)
     },
     layouts: &[&["traceId", "id", "timestamp", "localEndpoint"]],
     ..Reader::new("zipkin", "Zipkin spans", |_| Box::<Zipkin>::default())
 };
+
+/// A larger timestamp is a Unix time in microseconds.
+const UNIX_US_MIN: f64 = 1e14;
 
 /// The two halves of a remote call may share an ID. The server's half gets its own, and becomes the client's child.
 #[derive(Default)]
@@ -48,7 +51,9 @@ impl Parser for Zipkin {
         let trace = id_of(trace.get(trace.len().saturating_sub(16)..).unwrap_or(&trace)).max(1);
         let own = id(span, &["id"]);
         let is_shared = is_true(span, &["shared"]);
-        self.shared.extend(is_shared.then_some((trace, own)));
+        if is_shared {
+            self.shared.insert((trace, own));
+        }
         let start_ns = scaled(span, &["timestamp"], 1_000);
         SourceSpan {
             trace,

@@ -16,6 +16,8 @@ use crate::error::ImportError;
 
 /// The number of bytes from which the type of a content is detected.
 const HEAD_BYTES: u64 = 512;
+/// The head of a text has at most this many control bytes.
+const CONTROL_COUNT_MAX: usize = 2;
 
 /// The bytes of a file, of a member of an archive, or of a sheet.
 pub(super) trait Content {
@@ -119,7 +121,7 @@ pub(super) fn check_is_text(head: &[u8]) -> FileResult {
              `ceiling.import_queries(texts, embeddings=np.load(FILE))` in Python",
         ));
     }
-    if utf_16(head).is_none() && head.iter().filter(|byte| **byte < b'\t').count() > 2 {
+    if utf_16(head).is_none() && head.iter().filter(|byte| **byte < b'\t').count() > CONTROL_COUNT_MAX {
         let message = "the file is binary, but not OTLP protobuf with spans";
         return Err(FileError::foreign(message, "export the data as JSON, CSV or xlsx"));
     }

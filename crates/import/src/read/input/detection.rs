@@ -170,7 +170,8 @@ fn only(
         [one] => Ok(Some(one)),
         [one, other, ..] => {
             let help = format!("choose one with `--as {}` or `--as {}`", one.name, other.name);
-            let [one, other] = [one, other].map(|reader| described(reader));
+            let one = described(one);
+            let other = described(other);
             let message = format!("line {line} has the fields of two formats: {one}, and {other}");
             Err(FileError::new(message, help))
         }

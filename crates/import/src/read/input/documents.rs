@@ -14,6 +14,8 @@ pub(super) const DOCUMENT_BYTES_MAX: usize = 512 << 20;
 pub(super) const VALUE_COUNT_MAX: usize = 10_000_000;
 /// Documents larger than this are parsed in portions.
 pub(super) const PORTION_BYTES_MAX: usize = 1 << 20;
+/// An integer with this many digits may not fit into 64 bits.
+const LONG_DIGIT_COUNT: usize = 20;
 
 pub(super) struct Documents<'bytes> {
     lines: Lines<'bytes>,
@@ -80,13 +82,17 @@ impl<'bytes> Documents<'bytes> {
                 if !self.lines.advance_in_parts()? {
                     return Ok(if text.is_empty() { Next::End } else { self.unfinished(&text) });
                 }
-                if let Some(document) = text.is_empty().then(|| whole(self.lines.bytes())).flatten() {
+                if text.is_empty()
+                    && let Some(document) = whole(self.lines.bytes())
+                {
                     self.first_line = self.lines.line();
                     return Ok(Next::Document(document));
                 }
                 self.line = self.lines.bytes().to_vec();
                 self.at = 0;
-                self.line.extend(self.lines.is_terminated().then_some(b'\n'));
+                if self.lines.is_terminated() {
+                    self.line.push(b'\n');
+                }
                 if starts_line && scanner.is_truncated_before(&self.line) {
                     return Ok(self.unfinished(&text));
                 }
@@ -272,13 +278,15 @@ pub fn has_more_values(text: &[u8], count_max: usize) -> bool {
 /// The document of a line that is exactly one. Most lines are, and they need no scan.
 fn whole(line: &[u8]) -> Option<Value> {
     let is_candidate = line.len() <= PORTION_BYTES_MAX && line.starts_with(b"{") && line.ends_with(b"}");
-    let line = is_candidate.then(|| std::str::from_utf8(line).ok())??;
-    value_of(line).ok()
+    if !is_candidate {
+        return None;
+    }
+    value_of(std::str::from_utf8(line).ok()?).ok()
 }
 
 /// Parses JSON. An integer of more than 64 bits, such as a trace ID, becomes a string, so that it is not rounded.
 fn value_of(text: &str) -> serde_json::Result<Value> {
-    let is_long = |digits: &[u8]| digits.len() >= 20 && digits[0].is_ascii_digit();
+    let is_long = |digits: &[u8]| digits.len() >= LONG_DIGIT_COUNT && digits[0].is_ascii_digit();
     let runs = || text.as_bytes().chunk_by(|one, other| one.is_ascii_digit() && other.is_ascii_digit());
     if !runs().any(is_long) {
         return serde_json::from_str(text).or_else(|_| json_of(text.as_bytes()));

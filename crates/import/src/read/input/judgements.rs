@@ -13,11 +13,27 @@ use crate::error::ImportError;
 pub(crate) const PAIR_COLUMNS: [&str; 6] =
     ["same_answer", "query", "matched_query", "row", "matched_row", "pair"];
 
-const SAME: &str = "yes y true t 1 same ok right correct ja wahr oui vrai sí si";
-const DIFFERENT: &str = "no n false f 0 different wrong incorrect nein falsch non faux falso";
-const UNDECIDED: &str = "? - n/a unsure maybe skip";
+const SAME: &[&str] = &[
+    "yes", "y", "true", "t", "1", "same", "ok", "right", "correct", "ja", "wahr", "oui", "vrai", "sí", "si",
+];
+const DIFFERENT: &[&str] = &[
+    "no",
+    "n",
+    "false",
+    "f",
+    "0",
+    "different",
+    "wrong",
+    "incorrect",
+    "nein",
+    "falsch",
+    "non",
+    "faux",
+    "falso",
+];
+const UNDECIDED: &[&str] = &["?", "-", "n/a", "unsure", "maybe", "skip"];
 /// An empty cell, as R and pandas write it.
-const EMPTY: &str = "na nan";
+const EMPTY: &[&str] = &["na", "nan"];
 
 #[derive(Debug, Default)]
 pub(crate) struct Judgements {
@@ -35,9 +51,12 @@ pub(crate) fn read_judgements(path: &Path) -> Result<Judgements, ImportError> {
         Ok(())
     })?;
     let help = "pass the file of pairs that the import wrote, as CSV or xlsx";
-    has_table.then_some(all).ok_or_else(|| {
-        FileError::new("there is no header with `pair` and `same_answer`", help).at(path.display())
-    })
+    if !has_table {
+        return Err(
+            FileError::new("there is no header with `pair` and `same_answer`", help).at(path.display())
+        );
+    }
+    Ok(all)
 }
 
 /// Adds the judgements to `all`. Returns `false` if the content is no table of pairs.
@@ -55,7 +74,7 @@ fn read(content: &mut dyn Content, all: &mut Judgements) -> FileResult<bool> {
     while table.advance(&mut lines).map_err(|defect| FileError::from(defect).at_line(lines.line()))? {
         let word = table.field(answer).to_lowercase();
         let word = word.trim_end_matches(".0").trim_end_matches(",0").trim_end_matches(['.', '!']);
-        let is_among = |words: &str| words.split(' ').any(|one| one == word);
+        let is_among = |words: &[&str]| words.contains(&word);
         if is_among(SAME) || is_among(DIFFERENT) {
             let text = text.map_or("", |index| table.field(index)).to_owned();
             let id = table.field(id).to_owned();

@@ -75,7 +75,10 @@ fn report_skipped(skipped: &[(String, FileError)], record: &mut Record) {
         if !all.is_empty() {
             record.warn(format!("skipped {} {clause}", counted_ungrouped(all.len(), "file")));
         }
-        for (file, error) in all.iter().take(if record.is_anonymous { 0 } else { NAMED_COUNT_MAX }) {
+        if record.is_anonymous {
+            continue;
+        }
+        for (file, error) in all.iter().take(NAMED_COUNT_MAX) {
             record.notes.push(format!("skipped {}: {}", base_name(file), error.message));
         }
     }
@@ -112,9 +115,8 @@ impl Reading<'_> {
     }
 
     fn finish(&mut self) -> Result<(), ImportError> {
-        let (Some((name, reader, mut parser)), record) = (self.current.take(), &mut *self.record) else {
-            return Ok(());
-        };
+        let Some((name, reader, mut parser)) = self.current.take() else { return Ok(()) };
+        let record = &mut *self.record;
         parser.finish(record);
         if let Some((message, help)) = record.refusal.take() {
             return Err(FileError::new(message, help).at(name));
@@ -138,8 +140,12 @@ impl Reading<'_> {
             let add = |line: &[u8]| {
                 is_otlp && line.len() <= PORTION_BYTES_MAX && add_otlp_line(line, options, record)
             };
-            let is_read = documents.take_line(add);
-            match is_read.and_then(|is_read| (!is_read).then(|| documents.advance()).transpose()) {
+            let next = match documents.take_line(add) {
+                Ok(true) => Ok(None),
+                Ok(false) => documents.advance().map(Some),
+                Err(error) => Err(error),
+            };
+            match next {
                 Ok(None) => (),
                 Ok(Some(Next::End)) => break,
                 Ok(Some(Next::Document(document))) => parser.read(&document, options, record),

@@ -18,14 +18,24 @@ pub(super) fn portions(text: &[u8], bytes_max: usize) -> Vec<Portion> {
 }
 
 /// Returns the keys that lead to spans or jobs from an object under the key `outer`.
-fn keys_below(outer: &str) -> &'static str {
+fn keys_below(outer: &str) -> &'static [&'static str] {
     match outer {
-        "" => "resourceSpans resource_spans batches spans data runs jobs observations traces",
+        "" => &[
+            "resourceSpans",
+            "resource_spans",
+            "batches",
+            "spans",
+            "data",
+            "runs",
+            "jobs",
+            "observations",
+            "traces",
+        ],
         "resourceSpans" | "resource_spans" | "batches" => {
-            "scopeSpans scope_spans instrumentationLibrarySpans"
+            &["scopeSpans", "scope_spans", "instrumentationLibrarySpans"]
         }
-        "scopeSpans" | "scope_spans" | "instrumentationLibrarySpans" | "data" => "spans",
-        _ => "",
+        "scopeSpans" | "scope_spans" | "instrumentationLibrarySpans" | "data" => &["spans"],
+        _ => &[],
     }
 }
 
@@ -59,7 +69,7 @@ impl Divider<'_> {
         let items: Vec<Range<usize>> = self.items(whole).take(2 * MEMBER_COUNT_MAX).collect();
         let index = (1..items.len()).step_by(2).max_by_key(|index| items[*index].len())?;
         let written: String = serde_json::from_slice(&self.text[items[index - 1].clone()]).ok()?;
-        let key = keys_below(outer).split_whitespace().find(|key| *key == written)?;
+        let key = keys_below(outer).iter().copied().find(|key| *key == written)?;
         (whole.len() - items[index].len() <= self.bytes_max).then(|| (key, items[index].clone()))
     }
 
@@ -85,7 +95,8 @@ impl Divider<'_> {
             let ends_item = matches!(self.text[at], b',' | b':' | b']' | b'}') && scanner.is_outermost();
             scanner.step(self.text[at]);
             ends_item.then(|| {
-                let item = self.text[std::mem::replace(&mut from, at + 1)..at].trim_ascii_start();
+                let item = self.text[from..at].trim_ascii_start();
+                from = at + 1;
                 at - item.len()..at - item.len() + item.trim_ascii_end().len()
             })
         })

@@ -5,13 +5,31 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 /// The names of each column in lowercase and without separators, the best first.
-const EMBEDDING_NAMES: &str = "embedding embeddings vector vectors emb vec embed";
-const TEXT_NAMES: &str =
-    "text query question prompt querytext request utterance sentence input message content document texts";
-const LABEL_NAMES: &str = "label labels answerlabel answerid intent answer answers category class";
+const EMBEDDING_NAMES: &[&str] = &["embedding", "embeddings", "vector", "vectors", "emb", "vec", "embed"];
+/// The endings of a longer name of an embedding.
+const EMBEDDING_ENDINGS: &[&str] = &["embedding", "embeddings", "vector"];
+const TEXT_NAMES: &[&str] = &[
+    "text",
+    "query",
+    "question",
+    "prompt",
+    "querytext",
+    "request",
+    "utterance",
+    "sentence",
+    "input",
+    "message",
+    "content",
+    "document",
+    "texts",
+];
+const LABEL_NAMES: &[&str] =
+    &["label", "labels", "answerlabel", "answerid", "intent", "answer", "answers", "category", "class"];
 
 /// The fewest numbered columns that are taken for an embedding, unless their name says so.
 const NUMBERED_COUNT_MIN: usize = 8;
+/// The fewest numbered columns of an embedding if their name says so.
+const NAMED_COUNT_MIN: usize = 2;
 
 /// The columns that the user has named.
 #[derive(Clone, Debug, Default)]
@@ -38,14 +56,14 @@ impl Fields {
     pub(super) fn find(names: &[String], columns: &QueryColumns) -> Option<Fields> {
         let folded_names: Vec<String> = names.iter().map(|name| folded(name)).collect();
         let position = |wanted: &str| folded_names.iter().position(|name| name == wanted && !name.is_empty());
-        let find = |given: &Option<String>, known: &str| match given {
+        let find = |given: &Option<String>, known: &[&str]| match given {
             Some(name) => position(&folded(name)),
-            None => known.split(' ').find_map(position),
+            None => known.iter().copied().find_map(position),
         };
         // Such as `ada_embedding`. A name with other characters is a title, or a row split at the wrong separator.
         let is_qualified = |index: &usize| {
             names[*index].chars().all(|one| one.is_alphanumeric() || "_.-".contains(one))
-                && EMBEDDING_NAMES.split(' ').take(3).any(|ending| folded_names[*index].ends_with(ending))
+                && EMBEDDING_ENDINGS.iter().any(|ending| folded_names[*index].ends_with(ending))
         };
         let qualified: Vec<usize> = (0..names.len()).filter(is_qualified).collect();
         let given = columns.embedding.as_deref().map(folded);
@@ -72,12 +90,10 @@ fn numbered(names: &[String], given_prefix: Option<&str>) -> Option<(Vec<usize>,
         }
     }
     let is_embedding = |(prefix, columns): &(&str, BTreeMap<usize, usize>)| {
-        let is_named = given_prefix.is_some()
-            || *prefix == "e"
-            || EMBEDDING_NAMES.split(' ').any(|name| name == *prefix);
+        let is_named = given_prefix.is_some() || *prefix == "e" || EMBEDDING_NAMES.contains(prefix);
         let first = columns.keys().next().copied().filter(|first| *first <= 1);
         given_prefix.is_none_or(|given| given == *prefix)
-            && columns.len() >= if is_named { 2 } else { NUMBERED_COUNT_MIN }
+            && columns.len() >= if is_named { NAMED_COUNT_MIN } else { NUMBERED_COUNT_MIN }
             && first.is_some_and(|first| columns.keys().copied().eq(first..first + columns.len()))
     };
     let mut found = groups.into_iter().filter(is_embedding);
@@ -87,8 +103,7 @@ fn numbered(names: &[String], given_prefix: Option<&str>) -> Option<(Vec<usize>,
 /// Whether `name` is that of a query's text, and unusual in a log.
 pub(super) fn is_query_text(name: &str) -> bool {
     let name = folded(name);
-    TEXT_NAMES.split(' ').any(|known| known == name)
-        && !["request", "input", "message", "content"].contains(&&*name)
+    TEXT_NAMES.contains(&&*name) && !["request", "input", "message", "content"].contains(&&*name)
 }
 
 /// `Answer ID`, `answer_id` and `answerId` are the same name.

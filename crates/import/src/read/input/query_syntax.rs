@@ -102,7 +102,10 @@ fn header(content: &mut dyn Content, columns: &QueryColumns) -> Option<Vec<Strin
 /// Whether a line is only an embedding. Consecutive integers are a header, as pandas writes it.
 fn is_bare(line: &str) -> bool {
     let is_numeric = line.bytes().all(|byte| b"0123456789+-.eEnaif,; \t[]".contains(&byte));
-    let mut values = is_numeric.then(|| parse_embedding(line).ok()).flatten().unwrap_or_default();
+    if !is_numeric {
+        return false;
+    }
+    let mut values = parse_embedding(line).unwrap_or_default();
     values.sort_by(f64::total_cmp);
     values.len() >= BARE_COUNT_MIN && values.windows(2).any(|pair| (pair[1] - pair[0] - 1.0).abs() > 1e-9)
 }

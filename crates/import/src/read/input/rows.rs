@@ -61,17 +61,23 @@ pub(super) fn read(
 /// Returns a function that removes what a reading of a table has added to the record since this call. A copy of the whole
 /// record for each file would take quadratic time.
 fn checkpoint(record: &Record) -> impl Fn(&mut Record) + use<> {
-    let Record { spans, details, load_tests, notes, warnings, .. } = record;
-    let lengths = [spans.len(), details.len(), load_tests.len(), notes.len(), warnings.len()];
-    let state = (record.read_count, record.left_out.clone(), record.refusal.clone());
+    let span_count = record.spans.len();
+    let detail_count = record.details.len();
+    let test_count = record.load_tests.len();
+    let note_count = record.notes.len();
+    let warning_count = record.warnings.len();
+    let read_count = record.read_count;
+    let left_out = record.left_out.clone();
+    let refusal = record.refusal.clone();
     move |record| {
-        let [span_count, detail_count, test_count, note_count, warning_count] = lengths;
         record.spans.truncate(span_count);
         record.details.truncate(detail_count);
         record.load_tests.truncate(test_count);
         record.notes.truncate(note_count);
         record.warnings.truncate(warning_count);
-        (record.read_count, record.left_out, record.refusal) = state.clone();
+        record.read_count = read_count;
+        record.left_out.clone_from(&left_out);
+        record.refusal.clone_from(&refusal);
     }
 }
 

@@ -1,20 +1,64 @@
 //! Finds API keys, tokens and passwords in a text.
 
 use std::ops::Range;
-use std::sync::LazyLock;
 
 /// The starts of keys that no name shares.
-const PREFIXES: &str = "sk- sk_live_ sk_test_ rk_live_ rk_test_ pk_live_ whsec_ ghp_ gho_ ghu_ ghs_ ghr_ github_pat_ \
-    glpat- xoxa- xoxb- xoxp- xoxr- xoxs- xapp- ya29. gsk_ nvapi- lsv2_ tvly- dop_v1_ shpat_ pcsk_ hvs. dckr_pat_ AIza";
+const PREFIXES: &[&str] = &[
+    "sk-",
+    "sk_live_",
+    "sk_test_",
+    "rk_live_",
+    "rk_test_",
+    "pk_live_",
+    "whsec_",
+    "ghp_",
+    "gho_",
+    "ghu_",
+    "ghs_",
+    "ghr_",
+    "github_pat_",
+    "glpat-",
+    "xoxa-",
+    "xoxb-",
+    "xoxp-",
+    "xoxr-",
+    "xoxs-",
+    "xapp-",
+    "ya29.",
+    "gsk_",
+    "nvapi-",
+    "lsv2_",
+    "tvly-",
+    "dop_v1_",
+    "shpat_",
+    "pcsk_",
+    "hvs.",
+    "dckr_pat_",
+    "AIza",
+];
 /// The starts of keys that names have too, as in `hf_hub_download`.
-const SHARED_PREFIXES: &str =
-    "AKIA ASIA eyJ SG. hf_ sk_ r8_ fw_ ls__ npm_ pypi- xai- pplx- csk- key- api- pat- dapi";
+const SHARED_PREFIXES: &[&str] = &[
+    "AKIA", "ASIA", "eyJ", "SG.", "hf_", "sk_", "r8_", "fw_", "ls__", "npm_", "pypi-", "xai-", "pplx-",
+    "csk-", "key-", "api-", "pat-", "dapi",
+];
 /// The endings of a label whose value is a credential.
-static LABELS: LazyLock<Vec<&str>> = LazyLock::new(|| {
-    let labels = "password passwd pwd passphrase secret apikey api_key api-key secret_key access_key private_key \
-        _token -token authorization cookie";
-    labels.split(' ').collect()
-});
+const LABELS: &[&str] = &[
+    "password",
+    "passwd",
+    "pwd",
+    "passphrase",
+    "secret",
+    "apikey",
+    "api_key",
+    "api-key",
+    "secret_key",
+    "access_key",
+    "private_key",
+    "_token",
+    "-token",
+    "authorization",
+    "cookie",
+];
 /// The endings of a label whose value may also be a plain word, as in `token refresh`.
 const SHARED_LABELS: [&str; 8] =
     ["token", "key", "auth", "pass", "credential", "credentials", "sig", "signature"];
@@ -22,6 +66,30 @@ const SHARED_LABELS: [&str; 8] =
 const SCHEMES: [&str; 3] = ["bearer", "basic", "token"];
 /// The longest user and password in a URL.
 const USER_BYTES_MAX: usize = 256;
+/// After a shared prefix, this many letters and digits are a key.
+const OPAQUE_LENGTH_MIN: usize = 20;
+/// So are this many, unless all are lowercase letters.
+const MIXED_LENGTH_MIN: usize = 12;
+/// The prefix of a key is harmless if at most this many bytes follow it.
+const HARMLESS_LENGTH_MAX: usize = 2;
+/// The longest gap between a label and its value.
+const GAP_BYTES_MAX: usize = 8;
+/// The shortest value that is a credential because it is no word.
+const VALUE_BYTES_MIN: usize = 6;
+/// A text has mixed case if at least one in this many characters is of each case.
+const CASE_DIVISOR: usize = 5;
+/// A shorter run of letters and digits is never random.
+const RANDOM_LENGTH_MIN: usize = 16;
+/// A run with a digit is random if it is longer than this. One without needs at least this length.
+const LONG_RUN_LENGTH: usize = 20;
+/// A shorter run with a digit is random if it has this many changes; see [`change_count`].
+const CHANGE_COUNT_MIN: usize = 5;
+/// A random run of letters has a change in at least one in this many characters.
+const RUN_CHANGE_DIVISOR: usize = 5;
+/// The shortest token that is random as a whole, with its punctuation.
+const RANDOM_TOKEN_LENGTH_MIN: usize = 24;
+/// Such a token has a change in at least one in this many characters.
+const TOKEN_CHANGE_DIVISOR: usize = 4;
 
 /// The position of the first credential in a name. In a name, any random string counts as one.
 pub(super) fn first_in_name(name: &str) -> Option<usize> {
@@ -45,7 +113,7 @@ pub(super) fn stated(text: &str) -> impl Iterator<Item = Range<usize>> {
 
 /// Whether `label` names a credential, as `db.password` does.
 pub(super) fn is_label(label: &str) -> bool {
-    ends_with_any(label, &LABELS)
+    ends_with_any(label, LABELS)
 }
 
 /// The parts between whitespace, punctuation and the escape sequences of JSON.
@@ -71,13 +139,15 @@ fn tokens(text: &str) -> impl Iterator<Item = Range<usize>> {
 fn has_prefix(token: &str) -> bool {
     let is_key = |part: &str| {
         let is_opaque = |rest: &str| {
-            let run = rest.as_bytes().iter().take(24).take_while(|byte| byte.is_ascii_alphanumeric());
-            let (length, lowercase_count) = run
-                .fold((0, 0), |(all, lower), byte| (all + 1, lower + usize::from(byte.is_ascii_lowercase())));
-            length >= 20 || length >= 12 && lowercase_count < length
+            let run = rest.bytes().take(OPAQUE_LENGTH_MIN).take_while(u8::is_ascii_alphanumeric);
+            let length = run.clone().count();
+            let is_lowercase = run.clone().all(|byte| byte.is_ascii_lowercase());
+            length >= OPAQUE_LENGTH_MIN || length >= MIXED_LENGTH_MIN && !is_lowercase
         };
-        PREFIXES.split(' ').any(|prefix| part.strip_prefix(prefix).is_some_and(|rest| rest.len() > 2))
-            || SHARED_PREFIXES.split(' ').any(|prefix| part.strip_prefix(prefix).is_some_and(is_opaque))
+        PREFIXES
+            .iter()
+            .any(|prefix| part.strip_prefix(prefix).is_some_and(|rest| rest.len() > HARMLESS_LENGTH_MAX))
+            || SHARED_PREFIXES.iter().any(|prefix| part.strip_prefix(prefix).is_some_and(is_opaque))
     };
     // Plain words, which are most of a text, are no keys.
     if token.bytes().all(|byte| byte.is_ascii_lowercase()) {
@@ -92,13 +162,13 @@ fn has_prefix(token: &str) -> bool {
 fn is_labeled(label: &str, gap: &str, value: &str) -> bool {
     let is_assigned = gap.contains([':', '=']);
     let is_literal = is_assigned && gap.contains('"') && !gap.ends_with(['"', '\'']);
-    if gap.len() > 8 || gap.contains([',', '{', '&', ';']) || is_literal {
+    if gap.len() > GAP_BYTES_MAX || gap.contains([',', '{', '&', ';']) || is_literal {
         return false;
     }
     if SCHEMES.iter().any(|scheme| value.eq_ignore_ascii_case(scheme)) {
         return false;
     }
-    let is_opaque = || value.len() >= 6 && !is_word(value);
+    let is_opaque = || value.len() >= VALUE_BYTES_MIN && !is_word(value);
     match label {
         _ if label.eq_ignore_ascii_case("bearer") => !["token", "tokens", "auth"].contains(&value),
         _ if label.eq_ignore_ascii_case("basic") => is_opaque(),
@@ -141,17 +211,24 @@ fn is_revision(text: &str) -> bool {
 fn is_random(token: &str) -> bool {
     let is_mixed = |text: &str| {
         let count = |is_of_case: fn(&u8) -> bool| text.bytes().filter(is_of_case).count();
-        5 * count(u8::is_ascii_uppercase).min(count(u8::is_ascii_lowercase)) >= text.len()
+        CASE_DIVISOR * count(u8::is_ascii_uppercase).min(count(u8::is_ascii_lowercase)) >= text.len()
     };
-    let is_random_run = |run: &str| match run.len() {
-        ..16 => false,
-        length if run.contains(|one: char| one.is_ascii_digit()) => length > 20 || change_count(run) >= 5,
-        length => length >= 20 && is_mixed(run) && 5 * change_count(run) >= length,
+    let is_random_run = |run: &str| {
+        let length = run.len();
+        if length < RANDOM_LENGTH_MIN {
+            false
+        } else if run.contains(|one: char| one.is_ascii_digit()) {
+            length > LONG_RUN_LENGTH || change_count(run) >= CHANGE_COUNT_MIN
+        } else {
+            length >= LONG_RUN_LENGTH && is_mixed(run) && RUN_CHANGE_DIVISOR * change_count(run) >= length
+        }
     };
     let is_encoded = ["%3d", "%40", "%20"].iter().any(|code| token.to_lowercase().contains(code));
     is_encoded
         || token.split(|one: char| !one.is_ascii_alphanumeric()).any(is_random_run)
-        || token.len() >= 24 && is_mixed(token) && 4 * change_count(token) >= token.len()
+        || token.len() >= RANDOM_TOKEN_LENGTH_MIN
+            && is_mixed(token)
+            && TOKEN_CHANGE_DIVISOR * change_count(token) >= token.len()
 }
 
 /// How often a capital follows a lowercase letter, or a digit and a letter meet.

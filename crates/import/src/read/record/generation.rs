@@ -65,9 +65,10 @@ impl KnownServer {
 impl Lengths {
     /// Returns `None` unless there is an input and an output.
     pub(crate) fn new(input: Option<f64>, cached: Option<f64>, output: Option<f64>) -> Option<Lengths> {
-        let [input, output] =
-            [input, output].map(|tokens| tokens.filter(|tokens| (1.0..=TOKENS_MAX).contains(tokens)));
-        Some(Lengths { input: input?, cached: cached.unwrap_or(0.0).clamp(0.0, input?), output: output? })
+        let is_valid = |tokens: &f64| (1.0..=TOKENS_MAX).contains(tokens);
+        let input = input.filter(is_valid)?;
+        let output = output.filter(is_valid)?;
+        Some(Lengths { input, cached: cached.unwrap_or(0.0).clamp(0.0, input), output })
     }
 }
 

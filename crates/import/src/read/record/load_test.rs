@@ -17,6 +17,26 @@ pub(crate) const FAILURE_RATIO_MIN: f64 = 0.01;
 pub(crate) const LOAD_MAX: f64 = 1e6;
 /// A generator has kept its rate if it has reached at least this fraction of it.
 pub(crate) const KEPT_RATIO: f64 = 0.8;
+/// A list of failures belongs to a test if their counts differ by less than this fraction.
+const FAILURE_DIFFERENCE_RATIO: f64 = 0.1;
+/// The slowest response is taken to last at least this many mean response times.
+const SLOWEST_FACTOR_MIN: f64 = 2.0;
+/// A user who never pauses is idle for at most this many of the slowest responses.
+const IDLE_FACTOR_MAX: f64 = 2.0;
+/// Two files of one resolution are of one test if their mean times agree within this fraction.
+const COPY_MEAN_RATIO: f64 = 1e-6;
+/// Their rates must agree within this fraction.
+const COPY_RATE_RATIO: f64 = 0.1;
+/// Files of different resolutions are of one test if their counts and mean times agree within this fraction.
+const TOTALS_RATIO: f64 = 0.05;
+/// Their rates must agree within this fraction.
+const RATE_RATIO: f64 = 0.25;
+/// The largest fraction of the requests that the unwritten rows of a history may have.
+const MISSING_RATIO_MAX: f64 = 0.5;
+/// A derived concurrency may exceed the number of users by this much.
+const USER_SLACK: f64 = 0.05;
+/// The slowest request is taken to last this many times the highest known quantile.
+const TAIL_FACTOR: f64 = 1.2;
 
 /// One run of a load generator.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -104,7 +124,9 @@ impl LoadTest {
     /// Takes the fraction of rejections from the list with as many failures as the test.
     pub(crate) fn explain_failures(&mut self, lists: &[Failures]) {
         let distance = |list: &&Failures| (list.count - self.whole.failed_count as f64).abs();
-        let Some(list) = lowest(lists, distance).filter(|list| distance(list) < 0.1 * list.count) else {
+        let Some(list) =
+            lowest(lists, distance).filter(|list| distance(list) < FAILURE_DIFFERENCE_RATIO * list.count)
+        else {
             return;
         };
         for load in std::iter::once(&mut self.whole).chain(&mut self.stages) {
@@ -179,9 +201,14 @@ impl LoadTest {
     fn check_think_time(&mut self) {
         let load = &self.whole;
         let users = f64::from(self.whole.user_count());
-        let slowest_s =
-            load.answers.quantiles_s.last().map_or(0.0, |last| last.1).max(2.0 * load.answers.mean_s);
-        let has_paused = load.pressure() < KEPT_RATIO * users && load.idle_s() > 2.0 * users * slowest_s;
+        let slowest_s = load
+            .answers
+            .quantiles_s
+            .last()
+            .map_or(0.0, |last| last.1)
+            .max(SLOWEST_FACTOR_MIN * load.answers.mean_s);
+        let has_paused =
+            load.pressure() < KEPT_RATIO * users && load.idle_s() > IDLE_FACTOR_MAX * users * slowest_s;
         if self.timed_think_s == Some(0.0) && has_paused {
             self.timed_think_s = None;
             self.guesses.push("the users of a test were often idle, which is read as think time");
@@ -240,17 +267,19 @@ impl LoadTest {
                 return own.request_hz == others.request_hz && self.derived_think_s == other.derived_think_s;
             }
             return own.request_count() == others.request_count()
-                && is_near(own.mean_s(), others.mean_s(), 1e-6)
-                && is_near(own.request_hz, others.request_hz, 0.1);
+                && is_near(own.mean_s(), others.mean_s(), COPY_MEAN_RATIO)
+                && is_near(own.request_hz, others.request_hz, COPY_RATE_RATIO);
         }
         let (coarse, fine) = if self.resolution < other.resolution { (self, other) } else { (other, self) };
         let count = coarse.whole.request_count() as f64;
         let last = fine.loads().last().filter(|_| fine.resolution == Resolution::Seconds);
         let unwritten_count = UNWRITTEN_S_MAX * last.map_or(0.0, |last| last.request_hz);
         let missing_count = count - fine.whole.request_count() as f64;
-        (-0.05 * count..=(0.05 * count).max(unwritten_count).min(0.5 * count)).contains(&missing_count)
-            && is_near(own.mean_s(), others.mean_s(), 0.05 + missing_count.max(0.0) / count)
-            && is_near(own.request_hz, others.request_hz, 0.25)
+        let slack_count = TOTALS_RATIO * count;
+        let missing_count_max = slack_count.max(unwritten_count).min(MISSING_RATIO_MAX * count);
+        (-slack_count..=missing_count_max).contains(&missing_count)
+            && is_near(own.mean_s(), others.mean_s(), TOTALS_RATIO + missing_count.max(0.0) / count)
+            && is_near(own.request_hz, others.request_hz, RATE_RATIO)
     }
 }
 
@@ -300,7 +329,8 @@ impl Load {
     /// The reported users, or else the fewest that can send the requests.
     pub(crate) fn user_count(&self) -> u32 {
         let MeasuredLoad { concurrency, is_concurrency_told, .. } = self.answers;
-        (if is_concurrency_told { concurrency.round() } else { (concurrency - 0.05).ceil() } as u32).max(1)
+        let users = if is_concurrency_told { concurrency.round() } else { (concurrency - USER_SLACK).ceil() };
+        (users as u32).max(1)
     }
 
     /// Limits the values of a damaged file to what a scenario accepts.
@@ -322,12 +352,13 @@ impl Load {
 /// Returns `count` ascending values that follow the ascending quantiles, or none without quantiles.
 pub(crate) fn interpolated(quantiles_s: &[(f64, f64)], count: usize) -> Vec<f64> {
     let (Some(first), Some(last)) = (quantiles_s.first(), quantiles_s.last()) else { return Vec::new() };
-    let points = [&[(0.0, first.1 * first.0.min(0.5))], quantiles_s, &[(1.0, last.1 * 1.2)]].concat();
+    let points = [&[(0.0, first.1 * first.0.min(0.5))], quantiles_s, &[(1.0, last.1 * TAIL_FACTOR)]].concat();
     let at = |ratio: f64| {
         let above = points.iter().position(|(other, _)| *other >= ratio).unwrap_or(points.len() - 1).max(1);
         let (from, from_s) = points[above - 1];
         let (to, to_s) = points[above];
-        from_s + (to_s - from_s) * if to > from { (ratio - from) / (to - from) } else { 0.0 }
+        let weight = if to > from { (ratio - from) / (to - from) } else { 0.0 };
+        from_s + (to_s - from_s) * weight
     };
     (0..count).map(|index| at((index as f64 + 0.5) / count as f64)).collect()
 }

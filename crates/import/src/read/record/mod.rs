@@ -27,9 +27,9 @@ pub(crate) use self::overlap::remove_repeated_jobs;
 use self::repetition::Inputs;
 pub(crate) use self::repetition::Problem;
 pub use self::skipped::LeftOut;
-pub(crate) use self::skipped::UNREADABLE;
-pub(crate) use self::subagents::Link;
+pub(crate) use self::skipped::{UNREADABLE_DURATIONS, UNREADABLE_TIMES};
 use self::subagents::Subagents;
+pub(crate) use self::subagents::{Link, Response};
 pub(crate) use self::unlike_tests::remove_unlike_tests;
 
 /// The type of activity that a span represents.
@@ -340,8 +340,10 @@ impl Record {
     /// Moves the spans of some traces to others. `targets` has the new trace and its session, by the old trace.
     pub(crate) fn move_traces(&mut self, targets: &BTreeMap<u64, (u64, u64)>) {
         for span in &mut self.spans {
-            (span.trace, span.session) =
-                targets.get(&span.trace).copied().unwrap_or((span.trace, span.session));
+            if let Some(&(trace, session)) = targets.get(&span.trace) {
+                span.trace = trace;
+                span.session = session;
+            }
         }
         for detail in &mut self.details {
             detail.trace = targets.get(&detail.trace).map_or(detail.trace, |(trace, _)| *trace);

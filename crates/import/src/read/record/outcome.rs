@@ -6,14 +6,38 @@ use serde_json::Value;
 use crate::read::fields::{field, plain_text};
 
 /// The fields and columns that may state an outcome. Those from `error` on are empty for a success.
-pub(crate) const OUTCOME_FIELDS: &str = "status status_code http_status http_code response_code code outcome success \
-    event error error_code error_type error_message";
+pub(crate) const OUTCOME_FIELDS: &[&str] = &[
+    "status",
+    "status_code",
+    "http_status",
+    "http_code",
+    "response_code",
+    "code",
+    "outcome",
+    "success",
+    "event",
+    "error",
+    "error_code",
+    "error_type",
+    "error_message",
+];
 /// The values of an error's field that mean that there was none.
 const NO_ERROR: [&str; 10] = ["", "0", "false", "no", "none", "null", "n/a", "-", "{}", "[]"];
 /// The statuses after which an error is that of an earlier attempt.
 pub(crate) const SUCCEEDED: [&str; 5] = ["success", "succeeded", "ok", "done", "200"];
-const FAILED: &str =
-    "failure failed up_for_retry error timed_out timeout node_fail out_of_memory false fehler fehlgeschlagen";
+const FAILED: &[&str] = &[
+    "failure",
+    "failed",
+    "up_for_retry",
+    "error",
+    "timed_out",
+    "timeout",
+    "node_fail",
+    "out_of_memory",
+    "false",
+    "fehler",
+    "fehlgeschlagen",
+];
 /// The words for a lack of capacity, in addition to those for a rate limit.
 const REJECTED: [&str; 8] =
     ["503", "529", "rejected", "throttled", "throttlingexception", "overloaded", "unavailable", "exhausted"];
@@ -59,7 +83,7 @@ impl Outcome {
         if status.is_empty() || SUCCEEDED.contains(&status) {
             return Outcome::Done;
         }
-        let is_failure = FAILED.split(' ').any(|word| word.eq_ignore_ascii_case(status));
+        let is_failure = FAILED.iter().any(|word| word.eq_ignore_ascii_case(status));
         match status.parse::<f64>() {
             Ok(code) if (400.0..600.0).contains(&code) => Outcome::from_http(&code.to_string(), None),
             Err(_) if is_failure => Outcome::from_error(status),
@@ -79,7 +103,7 @@ impl Outcome {
                 _ => Outcome::from_status(&text),
             })
         };
-        OUTCOME_FIELDS.split(' ').filter_map(outcome).max().unwrap_or_default()
+        OUTCOME_FIELDS.iter().copied().filter_map(outcome).max().unwrap_or_default()
     }
 }
 

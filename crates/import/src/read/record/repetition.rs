@@ -71,7 +71,7 @@ impl Inputs {
             let unknown = Input { position: (work.start_ns, 0), problem: None };
             (self.0.get(trace).copied().unwrap_or(unknown), work.avoidable())
         };
-        let mut inputs: Vec<(Input, [f64; 2])> = works.iter().map(of_trace).collect();
+        let mut inputs: Vec<(Input, Avoidable)> = works.iter().map(of_trace).collect();
         inputs.sort_by_key(|(input, _)| input.position);
         let first = inputs.len().saturating_sub(COMPARED_COUNT_MAX);
         let mut identical = Vec::new();
@@ -88,20 +88,21 @@ impl Inputs {
                 similar += 1;
             }
         }
-        let relative = |index: usize| {
-            let of_all: Sample = inputs[first..].iter().map(|(_, avoidable)| avoidable[index]).collect();
-            let of_identical: Sample = identical.iter().map(|avoidable| avoidable[index]).collect();
-            let is_defined = !identical.is_empty() && of_all.mean_s() > 0.0;
-            is_defined
-                .then(|| Number::new((100.0 * of_identical.mean_s() / of_all.mean_s()).round() / 100.0))?
+        let relative = |amount: fn(&Avoidable) -> f64| {
+            let of_all: Sample = inputs[first..].iter().map(|(_, avoidable)| amount(avoidable)).collect();
+            let of_identical: Sample = identical.iter().map(amount).collect();
+            if identical.is_empty() || of_all.mean_s() <= 0.0 {
+                return None;
+            }
+            Number::new((100.0 * of_identical.mean_s() / of_all.mean_s()).round() / 100.0)
         };
         Some(RepetitionFile {
             requests: NonZeroU32::new((inputs.len() - first) as u32)?,
             identical: identical.len() as u32,
             similar,
             similarity: None,
-            relative_calls: relative(0),
-            relative_tokens: relative(1),
+            relative_calls: relative(|avoidable| avoidable.call_count),
+            relative_tokens: relative(|avoidable| avoidable.tokens),
         })
     }
 }
@@ -117,11 +118,18 @@ struct Work {
     first: Option<(i64, u32)>,
 }
 
+/// The work of a request that a reuse avoids.
+#[derive(Clone, Copy)]
+struct Avoidable {
+    call_count: f64,
+    tokens: f64,
+}
+
 impl Work {
     /// The calls and the tokens that a reuse avoids. It makes one call, with the first prompt.
-    fn avoidable(&self) -> [f64; 2] {
+    fn avoidable(&self) -> Avoidable {
         let first_tokens = self.first.map_or(0.0, |(_, input)| input.into());
-        [self.call_count.saturating_sub(1).into(), self.tokens - first_tokens]
+        Avoidable { call_count: self.call_count.saturating_sub(1).into(), tokens: self.tokens - first_tokens }
     }
 }
 
@@ -145,7 +153,8 @@ impl Problem {
     pub(crate) fn from_text(text: &str) -> Option<Problem> {
         let text = Some(text.trim()).filter(|text| text.contains(char::is_alphanumeric))?;
         let ends = (text.len() > 2 * END_BYTES).then(|| {
-            let [head, tail] = [END_BYTES, text.len() - END_BYTES].map(|at| text.floor_char_boundary(at));
+            let head = text.floor_char_boundary(END_BYTES);
+            let tail = text.floor_char_boundary(text.len() - END_BYTES);
             format!("{} {}", &text[..head], &text[tail..])
         });
         Some(Problem(id_of(text), Signature::of_context(ends.as_deref().unwrap_or(text))))

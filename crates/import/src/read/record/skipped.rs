@@ -3,7 +3,8 @@
 use super::{Record, Span};
 
 /// The prefixes of the notes about unreadable timestamps and durations.
-pub(crate) const UNREADABLE: [&str; 2] = ["times such as", "durations such as"];
+pub(crate) const UNREADABLE_TIMES: &str = "times such as";
+pub(crate) const UNREADABLE_DURATIONS: &str = "durations such as";
 /// The input is rejected if the invalid entries number at least this many, and more than this many per used entry.
 const LOST_MIN: u64 = 20;
 
@@ -101,7 +102,8 @@ impl Record {
 
     /// Returns the formats and [`Record::counts`], followed by the notes about unreadable times.
     pub(crate) fn counts_with_times(&self) -> String {
-        let is_about_times = |note: &&String| UNREADABLE.iter().any(|prefix| note.starts_with(prefix));
+        let is_about_times =
+            |note: &&String| note.starts_with(UNREADABLE_TIMES) || note.starts_with(UNREADABLE_DURATIONS);
         let times = self.notes.iter().filter(is_about_times);
         times.fold(format!("{}: {}", self.formats.join(", "), self.counts()), |text, note| {
             format!("{text}; {note}")

@@ -22,6 +22,14 @@ pub(crate) struct Link {
     pub(crate) id: u64,
 }
 
+/// A response of a model to a subagent, with the trace and the span that have it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Response {
+    pub(crate) id: u64,
+    pub(crate) trace: u64,
+    pub(crate) span: u64,
+}
+
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Subagents {
     /// The calls of agents, and the turns in which a subagent may have started without a recorded call.
@@ -30,7 +38,7 @@ pub(crate) struct Subagents {
     pub(crate) turns: Vec<Link>,
     /// The responses of leads, and those of subagents with their traces and spans, if responses have unique IDs.
     pub(crate) lead_responses: BTreeSet<u64>,
-    pub(crate) responses: Vec<(u64, u64, u64)>,
+    pub(crate) responses: Vec<Response>,
     /// The turns that were read from the copies in their caller's transcript.
     pub(crate) inline_traces: BTreeSet<u64>,
 }
@@ -39,7 +47,8 @@ impl Subagents {
     pub(crate) fn join(mut self, record: &mut Record) {
         self.remove_copies(record);
         let count = self.calls.len();
-        if let missing_count @ 1.. = count.saturating_sub(self.turns.len()) {
+        let missing_count = count.saturating_sub(self.turns.len());
+        if missing_count > 0 {
             record.warn(format!(
                 "{missing_count} of {count} subagents have no transcript, so their model calls are missing; import the \
                  whole directory"
@@ -82,16 +91,16 @@ impl Subagents {
 
     /// Removes the calls that a subagent has inherited from the lead, the turns that have no others, and inline copies.
     fn remove_copies(&mut self, record: &mut Record) {
-        let (copies, own): (Vec<_>, Vec<_>) =
-            self.responses.iter().copied().partition(|(response, ..)| self.lead_responses.contains(response));
-        let (inline, originals): (Vec<_>, Vec<_>) =
-            own.iter().copied().partition(|(_, trace, _)| self.inline_traces.contains(trace));
-        let originals: BTreeSet<u64> = originals.into_iter().map(|(response, ..)| response).collect();
-        let inline = inline.into_iter().filter(|(response, ..)| originals.contains(response));
-        let own: BTreeSet<u64> = own.into_iter().map(|(_, trace, _)| trace).collect();
+        let (copies, own): (Vec<&Response>, Vec<&Response>) =
+            self.responses.iter().partition(|one| self.lead_responses.contains(&one.id));
+        let (inline, originals): (Vec<&Response>, Vec<&Response>) =
+            own.iter().partition(|one| self.inline_traces.contains(&one.trace));
+        let originals: BTreeSet<u64> = originals.into_iter().map(|one| one.id).collect();
+        let inline = inline.into_iter().filter(|one| originals.contains(&one.id));
+        let own: BTreeSet<u64> = own.into_iter().map(|one| one.trace).collect();
         let mut copied: BTreeSet<u64> =
-            copies.iter().map(|(_, trace, id)| if own.contains(trace) { *id } else { *trace }).collect();
-        copied.extend(inline.map(|(_, trace, _)| trace));
+            copies.iter().map(|one| if own.contains(&one.trace) { one.span } else { one.trace }).collect();
+        copied.extend(inline.map(|one| one.trace));
         record.skip_spans(LeftOut::Twice, &mut |span| {
             [span.id, span.trace].iter().any(|id| copied.contains(id))
         });
@@ -105,16 +114,19 @@ impl Subagents {
         let latest = (turn.family, turn.start_ns.saturating_add(SLACK_NS));
         let is_open =
             |one: &Link| one.end_ns.saturating_add(SLACK_NS) >= turn.start_ns && one.trace != turn.trace;
-        let [calls, mut callers] = [&self.calls, &self.callers].map(|all| {
-            let earlier =
-                all[..all.partition_point(|one| (one.family, one.start_ns) <= latest)].iter().copied();
-            let recent = earlier.rev().take(CANDIDATE_COUNT_MAX);
-            recent.take_while(|one| one.family == turn.family).filter(is_open)
-        });
+        let candidates = |all: &[Link]| -> Vec<Link> {
+            let earlier = &all[..all.partition_point(|one| (one.family, one.start_ns) <= latest)];
+            let recent = earlier.iter().copied().rev().take(CANDIDATE_COUNT_MAX);
+            recent.take_while(|one| one.family == turn.family).filter(is_open).collect()
+        };
         let offset_ns = |call: &Link| {
             call.start_ns.abs_diff(turn.start_ns).saturating_add(call.end_ns.abs_diff(turn.end_ns))
         };
-        let calls = calls.filter(|call| call.agent == 0 || [0, call.agent].contains(&turn.agent));
-        calls.min_by_key(|call| (call.agent == 0, offset_ns(call))).or_else(|| callers.next())
+        let calls = candidates(&self.calls)
+            .into_iter()
+            .filter(|call| call.agent == 0 || [0, call.agent].contains(&turn.agent));
+        calls
+            .min_by_key(|call| (call.agent == 0, offset_ns(call)))
+            .or_else(|| candidates(&self.callers).first().copied())
     }
 }

@@ -5,6 +5,18 @@ use crate::common::highest;
 
 /// Two tests of one system at one load differ by at most this fraction, plus their sampling error.
 const DIFFERENCE_RATIO_MAX: f64 = 0.15;
+/// The relative sampling error of a mean is this divided by the root of its count.
+const ERROR_FACTOR: f64 = 1.5;
+/// Think times below this fraction of the response time count as equal.
+const SHORT_THINK_RATIO: f64 = 0.2;
+/// Other think times are the same within this fraction.
+const THINK_RATIO: f64 = 0.2;
+/// Offered rates are the same within this fraction.
+const RATE_RATIO: f64 = 0.02;
+/// Open tests are equally long if their requests agree within this fraction.
+const COUNT_RATIO: f64 = 0.2;
+/// Token counts are the same within this fraction.
+const TOKEN_RATIO: f64 = 0.1;
 
 /// Removes the bursts among tests with a rate, and the faster tests if tests at one load disagree.
 pub(crate) fn remove_unlike_tests(record: &mut Record) {
@@ -20,7 +32,7 @@ pub(crate) fn remove_unlike_tests(record: &mut Record) {
         let alike = tests.iter().filter(|other| has_same_load(test, other)).map(|other| &other.whole.answers);
         let own = &test.whole.answers;
         let slowest = highest(alike, |answers| answers.mean_s)?;
-        let error_ratio = 1.5 / (own.count.min(slowest.count) as f64).sqrt();
+        let error_ratio = ERROR_FACTOR / (own.count.min(slowest.count) as f64).sqrt();
         let disagrees = !is_near(own.mean_s, slowest.mean_s, DIFFERENCE_RATIO_MAX + error_ratio);
         (own.mean_s < slowest.mean_s).then_some((disagrees, slowest.mean_s / own.mean_s))
     };
@@ -40,30 +52,33 @@ pub(crate) fn remove_unlike_tests(record: &mut Record) {
 fn has_same_load(one: &LoadTest, other: &LoadTest) -> bool {
     let is_steady =
         |test: &LoadTest| test.stages.is_empty() && test.whole.failure_ratio() < FAILURE_RATIO_MIN;
-    let [lengths, others] =
-        [one, other].map(|test| test.generation.as_ref().map(|own| own.lengths).unwrap_or_default());
-    let tokens =
-        [(lengths.input, others.input), (lengths.cached, others.cached), (lengths.output, others.output)];
-    let [users, other_users] = [one, other]
-        .map(|test| Some(test.whole.user_count()).filter(|_| test.whole.answers.is_concurrency_told));
-    let [think_s, other_think_s] =
-        [one, other].map(|test| test.whole.idle_s() / test.whole.request_count() as f64);
+    let lengths_of = |test: &LoadTest| test.generation.as_ref().map(|own| own.lengths).unwrap_or_default();
+    let lengths = lengths_of(one);
+    let others = lengths_of(other);
+    let users_of = |test: &LoadTest| test.whole.answers.is_concurrency_told.then(|| test.whole.user_count());
+    let users = users_of(one);
+    let other_users = users_of(other);
+    let think_of = |test: &LoadTest| test.whole.idle_s() / test.whole.request_count() as f64;
+    let think_s = think_of(one);
+    let other_think_s = think_of(other);
     let is_same = match (one.pacing, other.pacing) {
         (Pacing::Closed, Pacing::Closed) => {
-            let slack_s = 0.2 * one.whole.mean_s().min(other.whole.mean_s());
+            let slack_s = SHORT_THINK_RATIO * one.whole.mean_s().min(other.whole.mean_s());
             users.is_some()
                 && users == other_users
-                && (is_near(think_s, other_think_s, 0.2) || think_s.max(other_think_s) < slack_s)
+                && (is_near(think_s, other_think_s, THINK_RATIO) || think_s.max(other_think_s) < slack_s)
         }
         // Under overload, the response time grows with the length of the test.
         (Pacing::Open(_), Pacing::Open(_)) => {
             one.offered_hz > 0.0
-                && is_near(one.offered_hz, other.offered_hz, 0.02)
-                && is_near(one.whole.request_count() as f64, other.whole.request_count() as f64, 0.2)
+                && is_near(one.offered_hz, other.offered_hz, RATE_RATIO)
+                && is_near(one.whole.request_count() as f64, other.whole.request_count() as f64, COUNT_RATIO)
                 && (one.generation.is_none() || users == other_users)
         }
         _ => false,
     };
-    let has_same_tokens = tokens.iter().all(|(own, other)| is_near(*own, *other, 0.1));
+    let has_same_tokens = is_near(lengths.input, others.input, TOKEN_RATIO)
+        && is_near(lengths.cached, others.cached, TOKEN_RATIO)
+        && is_near(lengths.output, others.output, TOKEN_RATIO);
     is_same && has_same_tokens && is_steady(one) && is_steady(other)
 }

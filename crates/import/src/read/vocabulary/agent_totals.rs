@@ -1,15 +1,21 @@
 //! Gives the tokens that only the span of an agent states to the model calls inside it, and adds calls if it has none.
 
+use ceiling_core::internal::ByToken;
 use std::cmp::Reverse;
 
 use ceiling_core::random::mixed;
 
 use crate::read::record::{DEPTH_MAX, Detail, Record, Span, SpanKind};
 
+/// The calls inside an agent account for its total if they have this percentage of its tokens.
+const COVERED_PCT_MIN: u64 = 80;
+/// A gap between tools is no call if it is shorter than the longest divided by this.
+const OVERHEAD_DIVISOR: i64 = 20;
+
 /// A span with the further fields that it has as a model call.
 type Call = (Span, Detail);
-/// The uncached input, the output, and the input that was read from a cache and written to one.
-type Counts = [u32; 4];
+/// Token counts. As in a [`Span`], `input` includes the tokens that were written to a cache.
+type Counts = ByToken<u32>;
 
 const ADDED: &str =
     "some agents state tokens but record no model calls, so their time outside tools counts as calls";
@@ -65,7 +71,7 @@ fn complete_trace(
     let mut below: Vec<(Counts, Vec<usize>)> = vec![Default::default(); spans.len()];
     let credit = |below: &mut [(Counts, Vec<usize>)], at: usize, counts: Counts| {
         for outer in above(at) {
-            below[outer].0 = std::array::from_fn(|kind| below[outer].0[kind].saturating_add(counts[kind]));
+            below[outer].0 = below[outer].0.zip(counts, u32::saturating_add);
             below[outer].1.push(at);
         }
     };
@@ -80,12 +86,14 @@ fn complete_trace(
     for (at, total) in totals {
         let own = spans[at];
         let stated = counts(total);
-        let sum = |counts: &Counts| counts[..3].iter().map(|count| u64::from(*count)).sum::<u64>();
-        if 5 * sum(&below[at].0) >= 4 * sum(&stated) || above(at).any(|at| spans[at].kind == SpanKind::Model)
-        {
+        let sum = |counts: &Counts| {
+            u64::from(counts.input) + u64::from(counts.output) + u64::from(counts.cache_read)
+        };
+        let is_covered = 100 * sum(&below[at].0) >= COVERED_PCT_MIN * sum(&stated);
+        if is_covered || above(at).any(|at| spans[at].kind == SpanKind::Model) {
             continue;
         }
-        let rest: Counts = std::array::from_fn(|kind| stated[kind].saturating_sub(below[at].0[kind]));
+        let rest: Counts = stated.zip(below[at].0, u32::saturating_sub);
         let inner = below[at].1.iter().filter(|at| spans[**at].kind == SpanKind::Model);
         let blank = inner.filter(|at| std::mem::take(&mut is_blank[**at]));
         let mut takers: Vec<Call> = blank.map(|at| (spans[*at], record.detail(&spans[*at]))).collect();
@@ -105,7 +113,9 @@ fn complete_trace(
         let count = takers.len() as u32;
         for (position, (mut call, mut detail)) in (0..).zip(takers) {
             let part = rest.map(|tokens| tokens / count + u32::from(position < tokens % count));
-            [call.tokens.0, call.tokens.1, detail.cache_read_tokens, detail.cache_write_tokens] = part;
+            call.tokens = (part.input, part.output);
+            detail.cache_read_tokens = part.cache_read;
+            detail.cache_write_tokens = part.cache_write;
             added.push((call, detail));
         }
         credit(&mut below, at, rest);
@@ -113,7 +123,12 @@ fn complete_trace(
 }
 
 fn counts((span, detail): &Call) -> Counts {
-    [span.tokens.0, span.tokens.1, detail.cache_read_tokens, detail.cache_write_tokens]
+    Counts {
+        input: span.tokens.0,
+        cache_write: detail.cache_write_tokens,
+        cache_read: detail.cache_read_tokens,
+        output: span.tokens.1,
+    }
 }
 
 /// A call for each period in which `agent` runs no tool. Its other children, such as HTTP requests, move into the calls.
@@ -131,7 +146,7 @@ fn calls_between_tools(agent: &Span, (call, detail): &Call, trace: &mut [Span]) 
     }
     // A much shorter gap is the overhead between two tools.
     let longest_ns = gaps.iter().map(|(start_ns, end_ns)| end_ns - start_ns).max().unwrap_or(0);
-    gaps.retain(|(start_ns, end_ns)| end_ns - start_ns >= longest_ns / 20);
+    gaps.retain(|(start_ns, end_ns)| end_ns - start_ns >= longest_ns / OVERHEAD_DIVISOR);
     let cost = detail.cost / gaps.len() as f32;
     let call = |(position, (start_ns, end_ns))| {
         let id = mixed(agent.id, position).max(1);

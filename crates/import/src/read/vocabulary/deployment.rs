@@ -14,8 +14,14 @@ const HOSTS: [(&str, &str); 7] = [
     ("aiplatform.", "vertex"),
 ];
 /// The parts of a name that identify an open model, or that of a provider without a preset.
-const OTHER_MODELS: &str =
-    "llama qwen mistral mixtral deepseek gemma glm kimi minimax grok gpt-oss phi- nemotron";
+const OTHER_MODELS: &[&str] = &[
+    "llama", "qwen", "mistral", "mixtral", "deepseek", "gemma", "glm", "kimi", "minimax", "grok", "gpt-oss",
+    "phi-", "nemotron",
+];
+/// From this value, a `sampleRate` is that of audio.
+const AUDIO_RATE_MIN: f64 = 8e3;
+/// A lower sampling rate is ignored as invalid.
+const SAMPLED_RATIO_MIN: f64 = 1e-9;
 
 /// The preset of the provider that has served a call. A client library names its own maker for any compatible server.
 pub(super) fn preset(facts: &Facts<'_>) -> Option<&'static str> {
@@ -23,17 +29,25 @@ pub(super) fn preset(facts: &Facts<'_>) -> Option<&'static str> {
     let host = HOSTS.iter().find(|(part, _)| address.is_some_and(|address| address.contains(part)));
     let provider = host.map(|(_, provider)| *provider).or(facts.text(Field::Provider))?.to_lowercase();
     let model = facts.text(Field::Model).unwrap_or_default().to_lowercase();
-    let is = |words: &str| words.split(' ').any(|word| provider.contains(word));
-    let is_model = |words: &str| words.split(' ').any(|word| model.contains(word));
-    match () {
-        () if is("vertex") || is_model("@") => None,
-        () if is("bedrock aws") || is_model("anthropic.claude") => Some("bedrock"),
-        () if is_model(OTHER_MODELS) => None,
-        () if is("azure az.ai") => (!is_model("claude")).then_some("azure_openai"),
-        () if is("anthropic") => Some("anthropic"),
-        () if is("gemini google gcp.gen_ai") => (!is_model("claude")).then_some("gemini"),
-        () if address.is_some() && host.is_none() || is_model("claude gemini /") => None,
-        () => provider.starts_with("openai").then_some("openai"),
+    let is = |words: &[&str]| words.iter().any(|word| provider.contains(word));
+    let is_model = |words: &[&str]| words.iter().any(|word| model.contains(word));
+    let is_unknown_host = address.is_some() && host.is_none();
+    if is(&["vertex"]) || is_model(&["@"]) {
+        None
+    } else if is(&["bedrock", "aws"]) || is_model(&["anthropic.claude"]) {
+        Some("bedrock")
+    } else if is_model(OTHER_MODELS) {
+        None
+    } else if is(&["azure", "az.ai"]) {
+        (!is_model(&["claude"])).then_some("azure_openai")
+    } else if is(&["anthropic"]) {
+        Some("anthropic")
+    } else if is(&["gemini", "google", "gcp.gen_ai"]) {
+        (!is_model(&["claude"])).then_some("gemini")
+    } else if is_unknown_host || is_model(&["claude", "gemini", "/"]) {
+        None
+    } else {
+        provider.starts_with("openai").then_some("openai")
     }
 }
 
@@ -45,9 +59,8 @@ pub(super) fn weight(facts: &Facts<'_>, record: &mut Record) -> f32 {
         .or_else(|| facts.number(Field::SampledRatio))
         .or_else(|| facts.number(Field::SamplerArgument).filter(|_| is_random))
         .or_else(|| Some(facts.number(Field::SampledPercent)? / 100.0))
-        // From 8,000, a `sampleRate` is that of audio.
-        .or_else(|| Some(1.0 / facts.number(Field::SampledOneIn).filter(|count| *count < 8e3)?))
-        .filter(|ratio| (1e-9..=1.0).contains(ratio));
+        .or_else(|| Some(1.0 / facts.number(Field::SampledOneIn).filter(|count| *count < AUDIO_RATE_MIN)?))
+        .filter(|ratio| (SAMPLED_RATIO_MIN..=1.0).contains(ratio));
     let is_explained =
         |name: &str| name == "const" || name.ends_with("always_on") || is_random && ratio.is_some();
     record.has_unstated_sampling |= !sampler.is_none_or(is_explained);
@@ -83,11 +96,24 @@ pub(super) fn framework_of_span(name: &str) -> Option<(&'static str, bool)> {
 
 /// Whether a request with this route or name comes from a health check or a scraper of metrics.
 pub(super) fn is_health_check(route: &str, facts: &Facts<'_>) -> bool {
-    const PATHS: &str = "health healthz healthcheck health_check health-check live livez liveness ready readyz \
-        readiness ping metrics";
+    const PATHS: &[&str] = &[
+        "health",
+        "healthz",
+        "healthcheck",
+        "health_check",
+        "health-check",
+        "live",
+        "livez",
+        "liveness",
+        "ready",
+        "readyz",
+        "readiness",
+        "ping",
+        "metrics",
+    ];
     const CLIENTS: [&str; 5] = ["kube-probe", "HealthCheck", "Health Check", "GoogleHC", "Prometheus"];
     let last = route.split('?').next().and_then(|path| path.trim_end_matches('/').rsplit_once('/'));
-    last.is_some_and(|(_, last)| PATHS.split(' ').any(|path| path == last.trim_start_matches('_')))
+    last.is_some_and(|(_, last)| PATHS.contains(&last.trim_start_matches('_')))
         || facts.text(Field::UserAgent).is_some_and(|client| CLIENTS.iter().any(|name| client.contains(name)))
 }
 

@@ -10,15 +10,25 @@ use crate::read::record::{DEPTH_MAX, Detail, Name, Names, Record, Span, SpanKind
 
 /// A report is compared with this many that start after it.
 const NEIGHBOR_COUNT: usize = 64;
-/// The two reports of a call start and end within this time of each other, and a tenth of the duration.
+/// The two reports of a call start and end within this time of each other, plus the duration ÷ `SLACK_DIVISOR`.
 const SLACK_NS: i64 = 100_000_000;
+const SLACK_DIVISOR: i64 = 10;
 /// With fewer distinct token counts, as from a mock, equal counts do not show that two spans report one call.
 const USAGE_COUNT_MIN: usize = 10;
+/// One report encloses the other, apart from this much error in their timestamps.
+const ENCLOSURE_SLACK_NS: i64 = 2_000_000;
 
 /// The instrumentation that has reported a call: its scope, and the name that it gives to the span.
 type Reporter = (u32, Name);
 
 type Call<'r> = (&'r Span, Detail);
+
+/// The number of reports of one instrumentation, and of those that repeat another.
+#[derive(Default)]
+struct Reports {
+    count: usize,
+    repeated_count: usize,
+}
 
 pub(super) fn join(record: &mut Record) {
     let calls = || record.spans.iter().filter(|span| span.kind == SpanKind::Model);
@@ -55,7 +65,9 @@ pub(super) fn join(record: &mut Record) {
             continue;
         }
         parents.insert((second.trace, second.id), first.id);
-        traces.extend((first.trace != second.trace).then_some((second.trace, (first.trace, first.session))));
+        if first.trace != second.trace {
+            traces.insert(second.trace, (first.trace, first.session));
+        }
     }
     for span in &mut record.spans {
         span.parent = parents.get(&(span.trace, span.id)).copied().unwrap_or(span.parent);
@@ -66,8 +78,8 @@ pub(super) fn join(record: &mut Record) {
 /// The indices of each report that repeats another, after those of the other.
 fn pairs(calls: &[Call<'_>], names: &Names) -> Vec<(usize, usize)> {
     let reporter = |index: usize| -> Reporter { (calls[index].1.scope, calls[index].0.name) };
-    let mut counts: BTreeMap<Reporter, (usize, usize)> = BTreeMap::new();
-    (0..calls.len()).for_each(|index| counts.entry(reporter(index)).or_default().0 += 1);
+    let mut counts: BTreeMap<Reporter, Reports> = BTreeMap::new();
+    (0..calls.len()).for_each(|index| counts.entry(reporter(index)).or_default().count += 1);
     let usages: BTreeSet<_> = calls.iter().map(|(span, _)| span.tokens).collect();
     let has_varied_usage = usages.len() >= USAGE_COUNT_MIN;
     // A third report follows the second, so each has at most one before it and one after it.
@@ -92,16 +104,20 @@ fn pairs(calls: &[Call<'_>], names: &Names) -> Vec<(usize, usize)> {
             Some((distance(&calls[first], &calls[second], names, has_varied_usage)?, first, second))
         };
         if let Some((_, first, second)) = ordered.filter(is_free).filter_map(scored).min() {
-            (is_first[first], before[second]) = (true, Some(first));
+            is_first[first] = true;
+            before[second] = Some(first);
         }
     }
     let mut pairs: Vec<(usize, usize)> =
         (0..calls.len()).filter_map(|second| Some((before[second]?, second))).collect();
-    pairs.iter().for_each(|(_, second)| counts.entry(reporter(*second)).or_default().1 += 1);
+    pairs.iter().for_each(|(_, second)| counts.entry(reporter(*second)).or_default().repeated_count += 1);
     let failed = (0..calls.len()).filter(|index| calls[*index].0.has_failed && before[*index].is_none());
-    failed.for_each(|index| counts.entry(reporter(index)).or_default().0 -= 1);
+    failed.for_each(|index| counts.entry(reporter(index)).or_default().count -= 1);
     // Two calls may be alike by chance, but not most calls of one instrumentation.
-    pairs.retain(|(_, second)| 2 * counts[&reporter(*second)].1 > counts[&reporter(*second)].0);
+    pairs.retain(|(_, second)| {
+        let reports = &counts[&reporter(*second)];
+        2 * reports.repeated_count > reports.count
+    });
     pairs
 }
 
@@ -123,18 +139,24 @@ fn distance(
     let all_tokens = |span: &Span, detail: &Detail| {
         (span.tokens.0.saturating_add(detail.cache_read_tokens), span.tokens.1)
     };
-    let tokens = [all_tokens(first, own), all_tokens(second, other)];
+    let first_tokens = all_tokens(first, own);
+    let second_tokens = all_tokens(second, other);
+    let lacks_tokens = first_tokens == (0, 0) || second_tokens == (0, 0);
+    let has_same_tokens =
+        first_tokens == second_tokens || has_other_scope && lacks_tokens && !second.has_failed;
     // One report may name the model with its vendor or its date.
-    let models = [own.model, other.model].map(|model| names.text(model));
-    let are_alike = (tokens[0] == tokens[1]
-        || has_other_scope && tokens.contains(&(0, 0)) && !second.has_failed)
-        && (models[0].contains(models[1]) || models[1].contains(models[0]));
-    let offsets_ns = [(second.start_ns - first.start_ns).abs(), (second.end_ns - first.end_ns).abs()];
-    let lengths_ns = [first.end_ns - first.start_ns, second.end_ns - second.start_ns];
-    let is_near = offsets_ns.map(|offset_ns| offset_ns <= SLACK_NS + lengths_ns[0] / 10);
+    let first_model = names.text(own.model);
+    let second_model = names.text(other.model);
+    let has_same_model = first_model.contains(second_model) || second_model.contains(first_model);
+    let start_offset_ns = (second.start_ns - first.start_ns).abs();
+    let end_offset_ns = (second.end_ns - first.end_ns).abs();
+    let first_ns = first.end_ns - first.start_ns;
+    let second_ns = second.end_ns - second.start_ns;
+    let slack_ns = SLACK_NS + first_ns / SLACK_DIVISOR;
     // The first report may also cover earlier attempts.
-    let is_last_attempt = is_beside && has_other_scope && !tokens.contains(&(0, 0));
-    let total_ns = offsets_ns[0].saturating_add(offsets_ns[1]);
-    let one_encloses = total_ns <= (lengths_ns[0] - lengths_ns[1]).abs() + 2_000_000;
-    (are_alike && one_encloses && is_near[1] && (is_near[0] || is_last_attempt)).then_some(total_ns)
+    let is_last_attempt = is_beside && has_other_scope && !lacks_tokens;
+    let is_near = end_offset_ns <= slack_ns && (start_offset_ns <= slack_ns || is_last_attempt);
+    let total_ns = start_offset_ns.saturating_add(end_offset_ns);
+    let one_encloses = total_ns <= (first_ns - second_ns).abs() + ENCLOSURE_SLACK_NS;
+    (has_same_tokens && has_same_model && one_encloses && is_near).then_some(total_ns)
 }

@@ -3,8 +3,9 @@
 use serde_json::Value;
 
 use super::attributes::{Attributes, unquoted};
-use super::names::{self, EXCEPTION_TYPE, Field, Meaning, USAGE, kind_of};
+use super::names::{self, EXCEPTION_TYPE, Field, Meaning, kind_of};
 use super::tokens::{Stated, Tokens};
+use super::usage_names::USAGE;
 use crate::read::fields::{decoded, plain_text};
 use crate::read::record::{SpanKind, id_of, is_rate_limit};
 
@@ -128,9 +129,11 @@ impl<'v> Facts<'v> {
 
     pub(super) fn tokens(&self) -> Tokens {
         let count = |field| self.number(field).map(|count| u64::from(count as u32));
-        let [cache_read, cache_write, output, reasoning, total] =
-            [Field::CacheRead, Field::CacheWrite, Field::Output, Field::Reasoning, Field::Total]
-                .map(|field| count(field).unwrap_or(0));
+        let cache_read = count(Field::CacheRead).unwrap_or(0);
+        let cache_write = count(Field::CacheWrite).unwrap_or(0);
+        let output = count(Field::Output).unwrap_or(0);
+        let reasoning = count(Field::Reasoning).unwrap_or(0);
+        let total = count(Field::Total).unwrap_or(0);
         let parts = Stated { cache_read, cache_write, output, reasoning, ..Stated::default() };
         let uncached = count(Field::Uncached).or_else(|| count(Field::Input).filter(|_| self.omits_cache()));
         if let Some(uncached) = uncached {

@@ -2,8 +2,6 @@
 //!
 //! System prompts, earlier turns and the keys of JSON are excluded, because they would make all requests look similar.
 
-use std::sync::LazyLock;
-
 use serde_json::{Map, Value};
 
 use super::attributes::Attributes;
@@ -26,8 +24,28 @@ const NUMBERED: [(&str, &str); 2] = [("llm.input_messages", ".message"), ("gen_a
 /// What instrumentations write in place of a hidden input.
 const PLACEHOLDERS: [&str; 4] = ["__REDACTED__", "[REDACTED]", "<redacted>", "null"];
 /// The keys whose values are not the problem: those that describe a message, say who asks, or hold the context.
-const IGNORED_KEYS: &str = "role type timestamp metadata config tags lc request_id run_id trace_id thread_id \
-    session_id conversation_id user_id instructions system system_prompt tools history chat_history";
+const IGNORED_KEYS: &[&str] = &[
+    "role",
+    "type",
+    "timestamp",
+    "metadata",
+    "config",
+    "tags",
+    "lc",
+    "request_id",
+    "run_id",
+    "trace_id",
+    "thread_id",
+    "session_id",
+    "conversation_id",
+    "user_id",
+    "instructions",
+    "system",
+    "system_prompt",
+    "tools",
+    "history",
+    "chat_history",
+];
 /// The starts of structured text. If it is not valid JSON, it is truncated or a Python literal.
 const STRUCTURED: [&str; 6] = ["{\"", "{'", "[{", "[[", "[\"", "['"];
 
@@ -58,7 +76,10 @@ fn numbered(attributes: &Attributes<'_>) -> Option<String> {
         let roles = (0..).map_while(|index| Some((index, part(index, "role")?)));
         value_text(&*part(roles.filter(|(_, role)| is_user(role)).last()?.0, "content")?)
     };
-    attributes.has_prefix(&NUMBERED.map(|(prefix, _)| prefix)).then(|| NUMBERED.iter().find_map(of_user))?
+    if !attributes.has_prefix(&NUMBERED.map(|(prefix, _)| prefix)) {
+        return None;
+    }
+    NUMBERED.iter().find_map(of_user)
 }
 
 fn is_user(role: &Value) -> bool {
@@ -86,8 +107,7 @@ fn is_tool_result(content: &Value) -> bool {
 }
 
 fn contents(map: &Map<String, Value>) -> impl DoubleEndedIterator<Item = &Value> {
-    static IGNORED: LazyLock<Vec<&str>> = LazyLock::new(|| IGNORED_KEYS.split(' ').collect());
-    map.iter().filter(|(key, _)| !IGNORED.contains(&key.as_str())).map(|(_, value)| value)
+    map.iter().filter(|(key, _)| !IGNORED_KEYS.contains(&key.as_str())).map(|(_, value)| value)
 }
 
 fn append_text(value: &Value, text: &mut String) {

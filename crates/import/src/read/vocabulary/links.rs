@@ -21,7 +21,9 @@ pub(super) fn join(links: &[(SpanKey, SpanKey)], record: &mut Record) {
     let traces: BTreeMap<u64, (u64, u64)> = senders.keys().filter_map(top).collect();
     for span in record.spans.iter_mut().filter(|span| traces.contains_key(&span.trace)) {
         let (root, sender) = senders[&span.trace];
-        span.parent = if span.id == root { sender.id } else { span.parent };
+        if span.id == root {
+            span.parent = sender.id;
+        }
     }
     record.move_traces(&traces);
 }

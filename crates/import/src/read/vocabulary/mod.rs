@@ -16,6 +16,7 @@ mod source_span;
 mod strays;
 mod tokens;
 mod transcript;
+mod usage_names;
 
 pub(crate) use self::attributes::Attributes;
 pub(crate) use self::facts::Facts;

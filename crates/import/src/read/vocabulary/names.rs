@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use super::usage_names::{USAGE_NAMES, USAGE_PREFIXES};
 use crate::read::record::SpanKind;
 
 /// A property of a span that attributes may state. The token counts come last, from `Input` on.
@@ -73,96 +74,169 @@ pub(super) const HOST: [&str; 4] = ["service.instance.id", "k8s.pod.name", "host
 pub(super) const PROBE_CLIENTS: &str = "ceiling.probe.clients";
 pub(super) const EXCEPTION_TYPE: &str = "exception.type";
 
-/// The names of each field, separated by whitespace, in one or more rows. An earlier name has priority.
-const NAMES: &[(Field, &str)] = &[
-    (Field::Kind, "langsmith.span.kind gen_ai.operation.name openinference.span.kind mlflow.spanType"),
-    (Field::Kind, "traceloop.span.kind llm.request.type langfuse.observation.type ai.operationId span.type"),
-    (Field::Agent, "gen_ai.agent.name agent.name graph.node.id agent_name"),
-    (Field::Instance, "gen_ai.agent.id"),
-    (Field::Node, "langgraph_node"),
-    (Field::Entity, "traceloop.entity.name"),
-    (Field::Model, "gen_ai.request.model gen_ai.response.model llm.model_name ls_model_name"),
-    (Field::Model, "mlflow.llm.model ai.model.id langfuse.observation.model.name embedding.model_name"),
-    (Field::Tool, "gen_ai.tool.name tool.name ai.toolCall.name tool_name"),
-    (Field::Peer, "peer.service db.system.name db.system messaging.system rpc.service"),
-    (Field::Session, "gen_ai.conversation.id session.id exgentic.session.id langfuse.session.id"),
-    (Field::Session, "mlflow.trace.session session_id sessionId thread_id conversation_id"),
-    (Field::User, "user.id enduser.id langfuse.user.id mlflow.trace.user user_id userId ls_user_id"),
-    (Field::Cost, "operation.cost llm.cost.total gen_ai.usage.cost langfuse.observation.cost_details.total"),
-    (Field::Cost, "mlflow.llm.cost.total_cost"),
-    (Field::Step, "ceiling.step"),
-    (Field::WaitSeconds, "ceiling.wait_s"),
-    (Field::Signature, SIGNATURE_ATTRIBUTE),
-    (Field::Provider, "llm.provider gen_ai.provider.name ls_provider ai.model.provider gen_ai.system"),
-    (Field::Provider, "llm.system mlflow.llm.provider"),
-    (Field::Address, "server.address gen_ai.openai.api_base"),
-    (Field::MaxTokens, "gen_ai.request.max_tokens gen_ai.request.max_completion_tokens"),
-    (Field::MaxTokens, "gen_ai.request.max_output_tokens ls_max_tokens ai.settings.maxOutputTokens"),
-    (Field::MaxTokens, "ai.settings.maxTokens llm.invocation_parameters.max_completion_tokens"),
-    (Field::MaxTokens, "llm.invocation_parameters.max_tokens llm.invocation_parameters.max_output_tokens"),
-    (Field::MaxTokens, "llm.invocation_parameters.maxTokens llm.invocation_parameters.maxOutputTokens"),
-    (Field::MaxTokens, "langfuse.observation.model.parameters.max_tokens max_tokens"),
-    (Field::MaxTokens, "langfuse.observation.model.parameters.max_completion_tokens max_completion_tokens"),
-    (Field::MaxTokens, "max_output_tokens"),
-    (Field::Messaging, "messaging.operation.type messaging.operation"),
-    (Field::Route, "http.route url.path http.target"),
-    (Field::UserAgent, "user_agent.original http.user_agent"),
-    (Field::TraceState, "w3c.tracestate"),
-    (Field::Sampler, "tailsampling.policy tailsampling.composite_policy sampler.type otel.traces.sampler"),
-    (Field::SamplerArgument, "sampler.param otel.traces.sampler.arg"),
-    (Field::SampledRatio, "sampling.probability sentry.sample_rate _dd.rule_psr _dd.agent_psr _sample_rate"),
-    (Field::SampledPercent, "_MS.sampleRate"),
-    (Field::SampledOneIn, "SampleRate"),
-    (Field::Uncached, "ai.response.providerMetadata.anthropic.usage.input_tokens"),
-    (Field::CacheRead, "ai.response.providerMetadata.anthropic.usage.cache_read_input_tokens"),
-    (Field::CacheWrite, "ai.response.providerMetadata.anthropic.usage.cache_creation_input_tokens"),
-    (Field::CacheWrite, "ai.response.providerMetadata.anthropic.cacheCreationInputTokens"),
-    (Field::CacheWrite, "ai.response.providerMetadata.bedrock.usage.cacheWriteInputTokens"),
-    (Field::Error, "error.type"),
-    (Field::Status, "http.response.status_code http.status_code status_code success otel.status_code"),
-    (Field::Status, "langfuse.observation.level"),
+/// The names of each field. An earlier name has priority.
+const NAMES: &[(Field, &[&str])] = &[
+    (
+        Field::Kind,
+        &[
+            "langsmith.span.kind",
+            "gen_ai.operation.name",
+            "openinference.span.kind",
+            "mlflow.spanType",
+            "traceloop.span.kind",
+            "llm.request.type",
+            "langfuse.observation.type",
+            "ai.operationId",
+            "span.type",
+        ],
+    ),
+    (Field::Agent, &["gen_ai.agent.name", "agent.name", "graph.node.id", "agent_name"]),
+    (Field::Instance, &["gen_ai.agent.id"]),
+    (Field::Node, &["langgraph_node"]),
+    (Field::Entity, &["traceloop.entity.name"]),
+    (
+        Field::Model,
+        &[
+            "gen_ai.request.model",
+            "gen_ai.response.model",
+            "llm.model_name",
+            "ls_model_name",
+            "mlflow.llm.model",
+            "ai.model.id",
+            "langfuse.observation.model.name",
+            "embedding.model_name",
+        ],
+    ),
+    (Field::Tool, &["gen_ai.tool.name", "tool.name", "ai.toolCall.name", "tool_name"]),
+    (Field::Peer, &["peer.service", "db.system.name", "db.system", "messaging.system", "rpc.service"]),
+    (
+        Field::Session,
+        &[
+            "gen_ai.conversation.id",
+            "session.id",
+            "exgentic.session.id",
+            "langfuse.session.id",
+            "mlflow.trace.session",
+            "session_id",
+            "sessionId",
+            "thread_id",
+            "conversation_id",
+        ],
+    ),
+    (
+        Field::User,
+        &[
+            "user.id",
+            "enduser.id",
+            "langfuse.user.id",
+            "mlflow.trace.user",
+            "user_id",
+            "userId",
+            "ls_user_id",
+        ],
+    ),
+    (
+        Field::Cost,
+        &[
+            "operation.cost",
+            "llm.cost.total",
+            "gen_ai.usage.cost",
+            "langfuse.observation.cost_details.total",
+            "mlflow.llm.cost.total_cost",
+        ],
+    ),
+    (Field::Step, &["ceiling.step"]),
+    (Field::WaitSeconds, &["ceiling.wait_s"]),
+    (Field::Signature, &[SIGNATURE_ATTRIBUTE]),
+    (
+        Field::Provider,
+        &[
+            "llm.provider",
+            "gen_ai.provider.name",
+            "ls_provider",
+            "ai.model.provider",
+            "gen_ai.system",
+            "llm.system",
+            "mlflow.llm.provider",
+        ],
+    ),
+    (Field::Address, &["server.address", "gen_ai.openai.api_base"]),
+    (
+        Field::MaxTokens,
+        &[
+            "gen_ai.request.max_tokens",
+            "gen_ai.request.max_completion_tokens",
+            "gen_ai.request.max_output_tokens",
+            "ls_max_tokens",
+            "ai.settings.maxOutputTokens",
+            "ai.settings.maxTokens",
+            "llm.invocation_parameters.max_completion_tokens",
+            "llm.invocation_parameters.max_tokens",
+            "llm.invocation_parameters.max_output_tokens",
+            "llm.invocation_parameters.maxTokens",
+            "llm.invocation_parameters.maxOutputTokens",
+            "langfuse.observation.model.parameters.max_tokens",
+            "max_tokens",
+            "langfuse.observation.model.parameters.max_completion_tokens",
+            "max_completion_tokens",
+            "max_output_tokens",
+        ],
+    ),
+    (Field::Messaging, &["messaging.operation.type", "messaging.operation"]),
+    (Field::Route, &["http.route", "url.path", "http.target"]),
+    (Field::UserAgent, &["user_agent.original", "http.user_agent"]),
+    (Field::TraceState, &["w3c.tracestate"]),
+    (
+        Field::Sampler,
+        &["tailsampling.policy", "tailsampling.composite_policy", "sampler.type", "otel.traces.sampler"],
+    ),
+    (Field::SamplerArgument, &["sampler.param", "otel.traces.sampler.arg"]),
+    (
+        Field::SampledRatio,
+        &["sampling.probability", "sentry.sample_rate", "_dd.rule_psr", "_dd.agent_psr", "_sample_rate"],
+    ),
+    (Field::SampledPercent, &["_MS.sampleRate"]),
+    (Field::SampledOneIn, &["SampleRate"]),
+    (Field::Uncached, &["ai.response.providerMetadata.anthropic.usage.input_tokens"]),
+    (Field::CacheRead, &["ai.response.providerMetadata.anthropic.usage.cache_read_input_tokens"]),
+    (
+        Field::CacheWrite,
+        &[
+            "ai.response.providerMetadata.anthropic.usage.cache_creation_input_tokens",
+            "ai.response.providerMetadata.anthropic.cacheCreationInputTokens",
+            "ai.response.providerMetadata.bedrock.usage.cacheWriteInputTokens",
+        ],
+    ),
+    (Field::Error, &["error.type"]),
+    (
+        Field::Status,
+        &[
+            "http.response.status_code",
+            "http.status_code",
+            "status_code",
+            "success",
+            "otel.status_code",
+            "langfuse.observation.level",
+        ],
+    ),
 ];
 /// The prefixes under which tools store the attributes of other tools, and the user's own.
-const PREFIXES: &str = "metadata. attributes. metadata.attributes. traceloop.association.properties. \
-    langsmith.metadata. langfuse.observation.metadata. ai.telemetry.metadata.";
-
-/// The keys of a usage object.
-const USAGE_NAMES: &[(Field, &str)] = &[
-    (Field::Uncached, "inputTokenDetails.noCacheTokens"),
-    (Field::NewInput, "input"),
-    (Field::Input, "input_tokens prompt_tokens prompt inputTokens promptTokens"),
-    (Field::CacheRead, "cache_read.input_tokens cache_read_input_tokens cache_read_tokens"),
-    (Field::CacheRead, "prompt_details.cache_read cached_tokens cached_input_tokens input_cached_tokens"),
-    (Field::CacheRead, "input_cache_read input_tokens.cached prompt_tokens_details.cached_tokens"),
-    (Field::CacheRead, "input_tokens_details.cached_tokens input_token_details.cache_read"),
-    (Field::CacheRead, "prompt_token_details.cache_read inputTokenDetails.cacheReadTokens"),
-    (Field::CacheRead, "details.cache_read_tokens details.cache_read_input_tokens cachedInputTokens"),
-    (Field::CacheWrite, "cache_creation.input_tokens cache_write.input_tokens cache_creation_input_tokens"),
-    (Field::CacheWrite, "cache_write_input_tokens cache_creation_tokens cache_write_tokens"),
-    (Field::CacheWrite, "prompt_details.cache_write input_cache_creation"),
-    (Field::CacheWrite, "prompt_tokens_details.cache_write_tokens"),
-    (Field::CacheWrite, "prompt_tokens_details.cache_creation_tokens input_token_details.cache_creation"),
-    (Field::CacheWrite, "prompt_token_details.cache_creation input_token_details.ephemeral_5m_input_tokens"),
-    (Field::CacheWrite, "inputTokenDetails.cacheWriteTokens details.cache_write_tokens"),
-    (Field::CacheWrite, "details.cache_creation_input_tokens"),
-    (Field::Output, "output_tokens completion_tokens completion output outputTokens completionTokens"),
-    (Field::Reasoning, "reasoning.output_tokens reasoning_tokens reasoningTokens output_reasoning_tokens"),
-    (Field::Reasoning, "output_reasoning reasoning_output_tokens completion_details.reasoning"),
-    (Field::Reasoning, "completion_tokens_details.reasoning_tokens output_tokens_details.reasoning_tokens"),
-    (Field::Reasoning, "output_token_details.reasoning"),
-    (Field::Total, "total_tokens total totalTokens"),
+const PREFIXES: &[&str] = &[
+    "metadata.",
+    "attributes.",
+    "metadata.attributes.",
+    "traceloop.association.properties.",
+    "langsmith.metadata.",
+    "langfuse.observation.metadata.",
+    "ai.telemetry.metadata.",
 ];
-/// The attributes that are usage objects. [`USAGE`] is for those outside the attributes.
-const USAGE_PREFIXES: &str = "gen_ai.usage. llm.token_count. llm.usage. mlflow.chat.tokenUsage. ai.usage. \
-    langfuse.observation.usage_details. usage_metadata. usage.";
-pub(super) const USAGE: &str = "usage.";
 
 /// The field of each name, and its rank. The lowest rank has priority.
 static FIELDS: LazyLock<BTreeMap<String, (Field, u16)>> = LazyLock::new(|| {
     let words =
-        |(field, names): (Field, &'static str)| names.split_whitespace().map(move |name| (field, name));
-    let prefixed = |prefixes: &'static str, names: Vec<(Field, &str)>| -> Vec<(Field, String)> {
-        let prefixes = std::iter::once("").chain(prefixes.split_whitespace());
+        |(field, names): (Field, &'static [&'static str])| names.iter().map(move |name| (field, *name));
+    let prefixed = |prefixes: &[&str], names: Vec<(Field, &str)>| -> Vec<(Field, String)> {
+        let prefixes = std::iter::once("").chain(prefixes.iter().copied());
         prefixes
             .flat_map(|prefix| names.iter().map(move |(field, name)| (*field, format!("{prefix}{name}"))))
             .collect()
@@ -170,7 +244,7 @@ static FIELDS: LazyLock<BTreeMap<String, (Field, u16)>> = LazyLock::new(|| {
     let mut usage = prefixed(USAGE_PREFIXES, USAGE_NAMES.iter().copied().flat_map(words).collect());
     // Without a prefix, `input` and `prompt` are texts.
     usage.retain(|(_, name)| name.contains('.') || name.ends_with("_tokens"));
-    usage.sort_by_key(|(_, name)| !USAGE_PREFIXES.split_whitespace().any(|prefix| name.starts_with(prefix)));
+    usage.sort_by_key(|(_, name)| !USAGE_PREFIXES.iter().any(|prefix| name.starts_with(prefix)));
     let others = prefixed(PREFIXES, NAMES.iter().copied().flat_map(words).collect());
     let ranked = usage.into_iter().chain(others).zip(0..);
     ranked.map(|((field, name), rank)| (name.to_lowercase(), (field, rank))).collect()

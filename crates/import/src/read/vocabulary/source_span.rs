@@ -61,7 +61,9 @@ impl Origin {
             let most = record.probe_clients.entry(record.file_count).or_default();
             *most = u32::max(*most, count);
         }
-        let [host, scope] = [&host, scope].map(|text| (id_of(text) >> 16) as u32);
+        let hash = |text: &str| (id_of(text) >> 16) as u32;
+        let host = hash(&host);
+        let scope = hash(scope);
         Origin { service: record.names.of(service), host, scope, weight: 0.0 }
     }
 
@@ -96,7 +98,10 @@ impl SourceSpan<'_> {
         if kind != SpanKind::Tool {
             record.inputs.offer(self.trace, (start_ns, end_ns), &|| self.problem());
         }
-        record.users.extend(Some((self.trace, facts.id(Field::User))).filter(|(_, user)| *user != 0));
+        let user = facts.id(Field::User);
+        if user != 0 {
+            record.users.insert(self.trace, user);
+        }
         let (span, mut detail) = self.compact(kind, start_ns, end_ns, record);
         let framework = deployment::framework_of_span(&self.name);
         record.frameworks.extend(framework.map(|(name, _)| name));
@@ -104,7 +109,9 @@ impl SourceSpan<'_> {
         detail.is_queued = self.is_transport("5", "consumer")
             || framework.is_some_and(|(_, is_worker)| is_worker)
             || facts.text(Field::Messaging) == Some("process");
-        if let ([link], true) = (&self.links[..], detail.is_queued) {
+        if detail.is_queued
+            && let [link] = &self.links[..]
+        {
             record.pending.links.push(((self.trace, self.id), *link));
         }
         if self.parent == 0 {
@@ -112,7 +119,9 @@ impl SourceSpan<'_> {
             if deployment::is_health_check(route.unwrap_or(&self.name), facts) {
                 record.pending.health_checks.insert(self.trace);
             }
-            record.pending.routes.extend(route.map(|route| (self.trace, id_of(route))));
+            if let Some(route) = route {
+                record.pending.routes.insert(self.trace, id_of(route));
+            }
         }
         if kind != SpanKind::Model && facts.has_tokens() {
             let (call, detail) = self.compact(SpanKind::Model, start_ns, end_ns, record);
@@ -125,8 +134,8 @@ impl SourceSpan<'_> {
     fn compact(&self, kind: SpanKind, start_ns: i64, end_ns: i64, record: &mut Record) -> (Span, Detail) {
         let facts = &self.facts;
         let is_call = kind == SpanKind::Model;
-        let (tokens, model) =
-            if is_call { (facts.tokens(), facts.text(Field::Model)) } else { Default::default() };
+        let tokens = if is_call { facts.tokens() } else { super::tokens::Tokens::default() };
+        let model = facts.text(Field::Model).filter(|_| is_call);
         let operation =
             OPERATIONS.into_iter().find(|prefix| self.name.starts_with(prefix)).unwrap_or(&self.name);
         let mut name_of = |text: Option<&str>| text.map_or(Name::NONE, |text| record.names.of(text));
@@ -160,7 +169,7 @@ impl SourceSpan<'_> {
             host: self.origin.host,
             scope: if is_call { self.origin.scope } else { 0 },
             is_client: self.is_transport("3", "client"),
-            preset: is_call.then(|| deployment::preset(facts)).flatten(),
+            preset: if is_call { deployment::preset(facts) } else { None },
             max_tokens: facts.number(Field::MaxTokens).filter(|_| is_call).unwrap_or(0.0) as u32,
             is_rate_limited: facts.has_failed() && facts.names_rate_limit,
             awaits_tools: is_call && self.name.ends_with(".doStream"),

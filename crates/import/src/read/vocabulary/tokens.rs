@@ -42,10 +42,13 @@ impl Stated {
         let mut pairs = inputs.into_iter().flat_map(|input| outputs.map(|output| (input, output)));
         let (input, output) =
             pairs.find(|(input, output)| input + output == self.total).unwrap_or((inputs[0], outputs[0]));
-        let [input, cache_write, cache_read, output] =
-            [input - cache_read, self.cache_write, cache_read, output]
-                .map(|count| count.min(u32::MAX.into()) as u32);
-        Tokens { input, cache_write, cache_read, output }
+        let bounded = |count: u64| count.min(u32::MAX.into()) as u32;
+        Tokens {
+            input: bounded(input - cache_read),
+            cache_write: bounded(self.cache_write),
+            cache_read: bounded(cache_read),
+            output: bounded(output),
+        }
     }
 }
 

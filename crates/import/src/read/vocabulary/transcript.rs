@@ -10,7 +10,8 @@ use ceiling_core::random::mixed;
 use serde_json::Value;
 
 use super::{Facts, Field, SourceSpan, input_text};
-use crate::read::record::{LeftOut, Link, Problem, Record, id_of};
+
+use crate::read::record::{LeftOut, Link, Problem, Record, Response, id_of};
 
 /// The most tools of one response whose start is corrected.
 const TOOL_COUNT_MAX: usize = 100;
@@ -144,7 +145,9 @@ impl Transcript {
     }
 
     pub(crate) fn fail(&mut self, ns: i64, error: &str, record: &mut Record) {
-        self.answer(ns, ns as u64, record).into_iter().for_each(|call| call.set(Field::Error, Some(error)));
+        if let Some(call) = self.answer(ns, ns as u64, record) {
+            call.set(Field::Error, Some(error));
+        }
     }
 
     /// The facts of the latest model call of the turn.
@@ -161,7 +164,9 @@ impl Transcript {
         facts.set(if is_agent { Field::Agent } else { Field::Tool }, Some(name));
         let index = turn.push(ns, None, facts);
         turn.tools.insert(id.to_owned(), index);
-        turn.agents.extend(is_agent.then_some((index, 0)));
+        if is_agent {
+            turn.agents.insert(index, 0);
+        }
     }
 
     /// The result of the tool call or the task `id`. A later result of the same call, as from a background task, extends
@@ -194,20 +199,28 @@ impl Transcript {
         let mut facts = Facts::with_kind(if self.caller.is_some() { "turn" } else { "workflow" });
         facts.set(Field::Agent, Some(if self.caller.is_some() { "subagent" } else { "lead" }));
         facts.set(Field::Session, Some(&self.session));
-        let start = Some(start_ns);
-        let end = Some(end_ns);
         let count = record.spans.len();
-        SourceSpan { trace, id: trace, start_ns: start, end_ns: end, facts, ..SourceSpan::default() }
-            .add_to(record);
+        SourceSpan {
+            trace,
+            id: trace,
+            start_ns: Some(start_ns),
+            end_ns: Some(end_ns),
+            facts,
+            ..SourceSpan::default()
+        }
+        .add_to(record);
         if record.spans.len() == count {
             return;
         }
-        match (self.caller, std::mem::replace(&mut self.has_answered, true)) {
-            (Some((family, agent)), _) => record.subagents.turns.push(Link { family, agent, ..link }),
-            (None, true) => record.inputs.add_follow_up(trace, start_ns),
-            (None, false) => record.inputs.offer(trace, (start_ns, end_ns), &|| problem),
+        match self.caller {
+            Some((family, agent)) => record.subagents.turns.push(Link { family, agent, ..link }),
+            None if self.has_answered => record.inputs.add_follow_up(trace, start_ns),
+            None => record.inputs.offer(trace, (start_ns, end_ns), &|| problem),
         }
-        record.subagents.inline_traces.extend(self.is_inline.then_some(trace));
+        self.has_answered = true;
+        if self.is_inline {
+            record.subagents.inline_traces.insert(trace);
+        }
         if self.caller.is_none_or(|(family, _)| family != self.family) {
             record.subagents.callers.push(link);
         }
@@ -217,12 +230,15 @@ impl Transcript {
             SourceSpan { trace, id, parent: trace, ..span }.add_to(record);
             match responses.get(&index).filter(|_| self.has_unique_responses) {
                 Some(response) if self.caller.is_some() => {
-                    record.subagents.responses.push((*response, trace, id));
+                    record.subagents.responses.push(Response { id: *response, trace, span: id });
                 }
                 response => record.subagents.lead_responses.extend(response),
             }
-            let agent = agents.get(&index).copied().filter(|_| end_ns > 0);
-            record.subagents.calls.extend(agent.map(|agent| Link { start_ns, end_ns, agent, id, ..link }));
+            if end_ns > 0
+                && let Some(&agent) = agents.get(&index)
+            {
+                record.subagents.calls.push(Link { start_ns, end_ns, agent, id, ..link });
+            }
         }
     }
 }

@@ -9,6 +9,25 @@ use crate::common::{Sample, distinct, grouped, sorted};
 use crate::requests::recording::Recording;
 use crate::requests::workflow::Workflow;
 
+/// The fewest workflows from which arrivals are inferred.
+const WORKFLOW_COUNT_MIN: usize = 3;
+/// The percentage of the workflows of clients that may have no conversation ID.
+const UNKNOWN_PCT_MAX: usize = 5;
+/// The percentage of a client's requests that may start before the previous response.
+const OVERLAP_PCT_MAX: usize = 5;
+/// The fewest starts after the first completion that show a steady concurrency.
+const RESTART_COUNT_MIN: usize = 10;
+/// A concurrency is near the median if it differs by at most 1, plus the median divided by this.
+const LEVEL_DIVISOR: usize = 20;
+/// The concurrency is steady if it is near the median at this percentage of the starts.
+const STEADY_PCT_MIN: usize = 90;
+/// Clients restart within this fraction of the mean interarrival time.
+const RESTART_DELAY_RATIO_MAX: f64 = 0.1;
+/// The fewest arrivals per interval, on average.
+const INTERVAL_SIZE_MIN: usize = 5;
+/// The fewest groups of arrivals from which their variation is measured.
+const GROUP_COUNT_MIN: usize = 20;
+
 /// How work arrives.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Arrivals {
@@ -60,7 +79,7 @@ impl Arrivals {
         {
             return closed;
         }
-        if recordings.iter().map(Vec::len).sum::<usize>() < 3 {
+        if recordings.iter().map(Vec::len).sum::<usize>() < WORKFLOW_COUNT_MIN {
             // There are too few workflows to infer anything, so assume a single client.
             let how = "*assumed*: one client runs the workflows back to back";
             return Arrivals::Closed { client_counts: vec![1], think: Sample::from_iter([0.0]), how };
@@ -94,17 +113,16 @@ fn by_session(workflows: &[&Workflow]) -> Option<Clients> {
     let mut sessions = grouped(workflows.iter().map(|workflow| (workflow.session, *workflow)));
     let length_ns = workflows.last()?.start_ns - workflows.first()?.start_ns;
     let is_long_lived = |own: &&Vec<&Workflow>| own[own.len() - 1].start_ns - own[0].start_ns > length_ns / 2;
-    // Up to 5 % of the workflows may have no conversation ID.
     let unknown_count = sessions.remove(&0).map_or(0, |workflows| workflows.len());
     let long_lived_count = sessions.values().filter(is_long_lived).count();
-    if unknown_count * 20 > workflows.len() || long_lived_count * 2 < sessions.len() {
+    if 100 * unknown_count > UNKNOWN_PCT_MAX * workflows.len() || long_lived_count * 2 < sessions.len() {
         return None;
     }
     let pairs = sessions.values().flat_map(|workflows| workflows.windows(2));
     let thinks: Vec<i64> = pairs.map(|pair| pair[1].start_ns - pair[0].end_ns).collect();
     let overlap_count = thinks.iter().filter(|think_ns| **think_ns < 0).count();
     let think = thinks.iter().filter(|think_ns| **think_ns >= 0).map(|think_ns| *think_ns as f64 / 1e9);
-    (overlap_count * 20 <= thinks.len() && !thinks.is_empty())
+    (100 * overlap_count <= OVERLAP_PCT_MAX * thinks.len() && !thinks.is_empty())
         .then(|| Clients { count: sessions.len() as u32, think: think.collect() })
 }
 
@@ -122,19 +140,21 @@ fn by_restart(workflows: &[&Workflow]) -> Option<Clients> {
             delays.push((workflow.start_ns - ends[ended_count - 1]) as f64 / 1e9);
         }
         // A workflow of zero duration counts as ended before it counts as started.
-        levels.extend((workflow.start_ns > ends[0]).then_some(started_count.saturating_sub(ended_count)));
+        if workflow.start_ns > ends[0] {
+            levels.push(started_count.saturating_sub(ended_count));
+        }
     }
     let steady = sorted(levels.into_iter());
     let length_s = (workflows[workflows.len() - 1].start_ns - ends[0]) as f64 / 1e9;
-    if steady.len() < 10 || length_s <= 0.0 {
+    if steady.len() < RESTART_COUNT_MIN || length_s <= 0.0 {
         return None;
     }
     let level = upper_median(&steady)?;
-    let is_steady =
-        steady.iter().filter(|one| one.abs_diff(level) <= 1 + level / 20).count() * 10 >= steady.len() * 9;
+    let near_count = steady.iter().filter(|one| one.abs_diff(level) <= 1 + level / LEVEL_DIVISOR).count();
+    let is_steady = 100 * near_count >= STEADY_PCT_MIN * steady.len();
     let gap_s = length_s / steady.len() as f64;
     // With Poisson arrivals, the median delay after the latest completion would be 0.69 mean interarrival times.
-    (is_steady && delays.quantile(0.5) < 0.1 * gap_s)
+    (is_steady && delays.quantile(0.5) < RESTART_DELAY_RATIO_MAX * gap_s)
         .then_some(Clients { count: level.max(1) as u32, think: delays })
 }
 
@@ -160,7 +180,7 @@ fn open(recordings: &[Vec<&Workflow>]) -> Arrivals {
             last_ns = workflows.iter().map(|workflow| workflow.end_ns).max().unwrap_or(last_ns);
         }
         let length_ns = (last_ns - first_ns).max(1);
-        let interval_count = INTERVAL_COUNT.min(workflows.len() / 5).max(1);
+        let interval_count = INTERVAL_COUNT.min(workflows.len() / INTERVAL_SIZE_MIN).max(1);
         let mut counts = vec![0_u32; interval_count];
         for workflow in &workflows[1..] {
             let interval =
@@ -196,6 +216,7 @@ fn gap_cv(recordings: &[Vec<&Workflow>], elapsed_s: impl Fn(i64, i64) -> f64) ->
     let mean_s = gaps(1).mean().map_or(0.0, |mean| mean.mean);
     let ticks_s = tick_ns.map_or(0.0, |tick_ns| TICKS * tick_ns as f64 / 1e9);
     let work_count: usize = recordings.iter().map(Vec::len).sum();
-    let group_size = (ticks_s / mean_s.max(1e-9)).ceil().clamp(1.0, (work_count / 20).max(1) as f64);
+    let group_size =
+        (ticks_s / mean_s.max(1e-9)).ceil().clamp(1.0, (work_count / GROUP_COUNT_MIN).max(1) as f64);
     gaps(group_size as usize).cv() * group_size.sqrt()
 }

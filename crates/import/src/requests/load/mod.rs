@@ -60,7 +60,9 @@ impl Load {
         let scaled = |value: f64| peak.weight * value;
         self.has_sessions = false;
         self.profile = self.profile.take().map(|profile| profile.scaled(peak.weight));
-        self.schedule.iter_mut().for_each(|one| one.job_count = scaled(one.job_count as f64) as usize);
+        if let Some(schedule) = &mut self.schedule {
+            schedule.job_count = scaled(schedule.job_count as f64) as usize;
+        }
         match &mut self.arrivals {
             Arrivals::Open { rate_hz, busiest_hz, .. } => {
                 rate_hz.mean = scaled(rate_hz.mean);

@@ -27,6 +27,8 @@ const PHASE_PENALTY: f64 = 4.0;
 const PEAK_RATIO_MIN: f64 = 1.2;
 /// A shorter period is preferred if it achieves this fraction of the best likelihood gain.
 const EXPLAINED_MIN: f64 = 0.85;
+/// A bin is at least this many requests wide. A shorter peak is a burst, not a load to size for.
+const BIN_REQUESTS_MIN: f64 = 5.0;
 
 /// A time interval with a constant arrival rate.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -91,10 +93,10 @@ impl Profile {
         let starts = starts_ns(recording);
         let first_ns = *starts.first()?;
         let last_ns = *starts.last()?;
-        // A bin should be at least five requests wide. A shorter peak is a burst, not a load to size for.
         let works_s = recording.workflows.iter().map(|one| (one.end_ns - one.began_ns) as f64 / 1e9);
         let work_s = works_s.sum::<f64>() / recording.workflows.len() as f64;
-        let least_ns = ((5e9 * work_s) as i64).min(HOUR_NS).max((last_ns - first_ns) / BINS_MAX);
+        let least_ns =
+            ((BIN_REQUESTS_MIN * 1e9 * work_s) as i64).min(HOUR_NS).max((last_ns - first_ns) / BINS_MAX);
         let widths_ns = [MINUTE_NS, 5 * MINUTE_NS, 15 * MINUTE_NS, HOUR_NS, 6 * HOUR_NS, DAY_NS];
         let width_ns = widths_ns.into_iter().find(|width_ns| *width_ns >= least_ns).unwrap_or(least_ns);
         let mut bins = bins(&starts, width_ns);
@@ -199,7 +201,11 @@ impl Profile {
     /// Each phase with the seconds from the start of the first to its own.
     pub(crate) fn offsets_s(&self) -> impl Iterator<Item = (&Phase, f64)> {
         let phases = self.phases.iter();
-        phases.scan(0.0, |end_s, phase| Some((phase, std::mem::replace(end_s, *end_s + phase.seconds()))))
+        phases.scan(0.0, |end_s, phase| {
+            let offset_s = *end_s;
+            *end_s += phase.seconds();
+            Some((phase, offset_s))
+        })
     }
 
     /// Returns the duration in seconds and the rate of each phase, for one period that starts at `at_ns`.
@@ -218,7 +224,9 @@ impl Profile {
     /// Each phase with its seconds that have passed at `at_ns`, in the current cycle.
     fn elapsed_s(&self, at_ns: i64) -> impl Iterator<Item = (&Phase, f64)> {
         self.phases.iter().scan(self.since_start_s(at_ns).rem_euclid(self.seconds()), |into_s, phase| {
-            Some((phase, std::mem::replace(into_s, *into_s - phase.seconds()).clamp(0.0, phase.seconds())))
+            let past_s = into_s.clamp(0.0, phase.seconds());
+            *into_s -= phase.seconds();
+            Some((phase, past_s))
         })
     }
 
@@ -274,21 +282,29 @@ fn dispersion<'s>(starts_ns: impl Iterator<Item = &'s i64>, width_ns: i64) -> f6
     (differences.values().map(|difference| difference * difference).sum::<f64>() / count).max(1.0)
 }
 
+/// A partition of some bins into phases.
+struct Partition {
+    score: f64,
+    /// The first bin of its last phase, and that phase.
+    first: usize,
+    phase: Phase,
+}
+
 /// Merges adjacent bins into the phases that maximize the log-likelihood minus `penalty` per phase.
 fn partition(bins: &[Phase], penalty: f64) -> Vec<Phase> {
-    // For each prefix of the bins: the best score, the first bin of its last phase, and that phase.
-    let mut best: Vec<(f64, usize, Phase)> = Vec::with_capacity(bins.len());
+    // The best partition of each prefix of the bins.
+    let mut best: Vec<Partition> = Vec::with_capacity(bins.len());
     for last in 0..bins.len() {
         let mut phase = bins[last];
         let candidates = (0..=last).rev().map(|first| {
             if first < last {
                 phase = bins[first].joined(phase);
             }
-            let before = first.checked_sub(1).map_or(0.0, |before| best[before].0);
-            (before + phase.log_likelihood() - penalty, first, phase)
+            let before = first.checked_sub(1).map_or(0.0, |before| best[before].score);
+            Partition { score: before + phase.log_likelihood() - penalty, first, phase }
         });
-        best.extend(highest(candidates, |candidate| candidate.0));
+        best.extend(highest(candidates, |candidate| candidate.score));
     }
-    let backwards = std::iter::successors(best.last(), |(_, first, _)| best.get(first.checked_sub(1)?));
-    Vec::from_iter(backwards).into_iter().rev().map(|(.., phase)| *phase).collect()
+    let backwards = std::iter::successors(best.last(), |one| best.get(one.first.checked_sub(1)?));
+    Vec::from_iter(backwards).into_iter().rev().map(|one| one.phase).collect()
 }

@@ -17,6 +17,10 @@ const BATCH_SIZE_MIN: usize = 20;
 
 /// The jobs of a batch must arrive within this fraction of the time that the batch takes to finish.
 const BATCH_ARRIVAL_RATIO: f64 = 0.25;
+/// The percentage of the bursts that must follow a schedule.
+const REGULAR_PCT_MIN: usize = 90;
+/// The percentage of the jobs that must arrive in batches.
+const BATCHED_PCT_MIN: usize = 90;
 
 /// A burst of `job_count` jobs every `every_s` seconds.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -40,7 +44,7 @@ impl Schedule {
         Estimate { mean: self.job_count as f64 / self.every_s, half_width: None, count: self.burst_count }
     }
 
-    /// Returns the schedule that at least 90 % of the bursts follow.
+    /// Returns the schedule that nearly all of the bursts follow.
     fn detect(recording: &Recording) -> Option<Schedule> {
         let starts_s: Vec<f64> = recording.settled().map(|workflow| workflow.start_ns as f64 / 1e9).collect();
         let gap_s = (starts_s.last()? - starts_s[0]) / starts_s.len() as f64;
@@ -53,12 +57,13 @@ impl Schedule {
             let deviation_s = (next[0] - burst[0] - every_s).abs().max(burst[burst.len() - 1] - burst[0]);
             burst.len() == job_count && deviation_s <= TOLERANCE_RATIO * every_s
         };
-        let is_followed = bursts.windows(2).filter(is_regular).count() * 10 >= (bursts.len() - 1) * 9;
+        let is_followed =
+            100 * bursts.windows(2).filter(is_regular).count() >= REGULAR_PCT_MIN * (bursts.len() - 1);
         let schedule = Schedule { job_count, every_s, burst_count: bursts.len(), batch_sizes: None };
         (bursts.len() >= BURST_COUNT_MIN && is_followed && job_count > 1).then_some(schedule)
     }
 
-    /// Approximates irregular batches by their mean size and interval. This applies if at least 90 % of the jobs of a
+    /// Approximates irregular batches by their mean size and interval. This applies if nearly all of the jobs of a
     /// single log arrive in batches that follow no exact schedule. A batch arrives much faster than it is processed,
     /// and finishes before the next batch arrives.
     fn detect_batches(Recording { workflows, from_ns, .. }: &Recording) -> Option<Schedule> {
@@ -68,7 +73,7 @@ impl Schedule {
         let sizes = || batches.iter().map(|batch| batch.len());
         let are_apart = batches.windows(2).all(|pair| end_ns(pair[0]) <= pair[1][0].start_ns);
         let burst_count = batches.len();
-        if burst_count < 2 || !are_apart || sizes().sum::<usize>() * 10 < workflows.len() * 9 {
+        if burst_count < 2 || !are_apart || 100 * sizes().sum::<usize>() < BATCHED_PCT_MIN * workflows.len() {
             return None;
         }
         let period_s = (batches[burst_count - 1][0].start_ns - batches[0][0].start_ns) as f64 / 1e9;
