@@ -1,5 +1,6 @@
 //! Assembles the generated parts into a scenario.
 
+use ceiling_model::internal::LearningDescription;
 use proptest::prelude::*;
 
 use super::parts::{
@@ -54,12 +55,13 @@ pub enum Extent {
 impl DrawnScenario {
     fn surroundings(&self, duration_s: u32) -> Surroundings {
         let learning = self.topology.learning(self.subject.is_some());
+        let description = learning.and_then(|learning| LearningDescription::named(learning.plane.name));
         Surroundings {
             duration_s,
             agent_count: self.agent_count,
             has_provider: self.provider.is_some(),
             has_gate: self.workflow.as_ref().is_some_and(Workflow::has_gate),
-            has_store: learning.is_some_and(|learning| learning.plane.name == "shared_store"),
+            has_store: description.is_some_and(|description| !description.station_labels.is_empty()),
         }
     }
 

@@ -1,6 +1,7 @@
 //! The simulated system: agents and their messages, coordination and learning planes, workloads, and the event loop.
 
 pub mod coordination;
+mod key_roles;
 pub mod learning;
 pub mod swarm;
 pub mod workload;
@@ -10,7 +11,11 @@ pub mod workload;
 pub mod internal {
     pub use ceiling_serving::{Router, Usage};
 
-    pub use crate::learning::search_cost::{VECTOR_GROWTH_RATIO, VECTOR_QUERY};
+    pub use crate::coordination::description::{
+        CoordinationDescription, CoordinationEffects, CoordinationMemory, DuplicateJobs,
+    };
+    pub use crate::key_roles::KeyRoles;
+    pub use crate::learning::description::{LearningDescription, LearningEffects, LearningMemory};
     pub use crate::swarm::behavior::actions::{
         Action, Bodies, Body, CallAction, Compaction, Fork, LOCAL_CPU, Spawn, SubagentStep, ToolAction,
     };

@@ -46,7 +46,7 @@ pub(crate) fn of_size(resource: &ResourceLoad, key: &str) -> String {
     let sort = resource.sort().replace('_', " ");
     match key.rsplit('.').next().unwrap_or(key) {
         "agents" => "agents".to_owned(),
-        "cores" | "root_cores" if sort == resource.name => format!("cores of the {sort}"),
+        name if name.ends_with("cores") && sort == resource.name => format!("cores of the {sort}"),
         "cores" => format!("cores per {sort}"),
         "units" => format!("units of {}", resource.name),
         "max_in_progress" => "requests in progress".to_owned(),

@@ -75,12 +75,14 @@ impl Setting {
             }
         };
         let parameters = loaded.file.parameters(runner.topology);
-        // The root of a hierarchy may have its own number of cores.
-        let is_of_root = |parameter: &&Parameter| parameter.label.ends_with("root_cores");
-        let parameter = parameters
-            .iter()
-            .filter(is_match)
-            .min_by_key(|one| is_of_root(one) != (resource.name == "root"))?;
+        // A coordinator may have its own number of cores.
+        let own_cores = loaded.file.topology[runner.topology].coordination.description().own_cores;
+        let is_for_others = |parameter: &&Parameter| {
+            own_cores
+                .iter()
+                .any(|(station, key)| parameter.label.ends_with(key) != (resource.name == *station))
+        };
+        let parameter = parameters.iter().filter(is_match).min_by_key(is_for_others)?;
         let (label, value) = (Spelling::standard_path(&parameter.label), parameter.text.parse::<f64>().ok()?);
         let key = match (parameter.path.starts_with("topology"), &loaded.scenario.topologies[..]) {
             (false, _) => label,

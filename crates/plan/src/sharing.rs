@@ -7,7 +7,6 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::Number;
 use ceiling_model::internal::ReplayOp;
-use ceiling_model::learning::LearningPlane;
 use ceiling_scenario::internal::RepetitionFile;
 use ceiling_study::session::StudyError;
 use serde::Serialize;
@@ -202,8 +201,7 @@ impl Sharing {
         }
         let (repetition, relative_work) =
             (counts.as_ref().map(Repetition::of), counts.as_ref().map_or(Ok([1.0; 2]), relative_work));
-        let shares_already =
-            !matches!(loaded.scenario.topologies[runner.topology].learning, LearningPlane::None(_));
+        let shares_already = !loaded.scenario.topologies[runner.topology].learning.description().is_baseline;
         let obstacle = repetition.and_then(|one| why_not_simulated(one.identical_ratio, shares_already));
         let mut all = Vec::new();
         let (exact, similar) = STRATEGIES.split_at(if fit.is_some() { 1 } else { STRATEGIES.len() });

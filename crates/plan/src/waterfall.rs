@@ -1,7 +1,7 @@
 //! Traces a typical and a slow request, for the page.
 
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
-use ceiling_model::internal::{LOCAL_CPU, PROVIDER};
+use ceiling_model::internal::{LOCAL_CPU, LearningDescription, PROVIDER};
 use ceiling_model::swarm::{CompletedTask, Fate, Part, TraceEntry};
 use ceiling_numbers::upper_quantile;
 use ceiling_scenario::Model;
@@ -110,11 +110,18 @@ fn row_name(scenario: &Model, trace: &Trace, entry: &TraceEntry) -> String {
         Some(name) if name.starts_with("mind ") => return step.unwrap_or("agent").to_owned(),
         Some(name) if name.starts_with("gate ") => return step.unwrap_or("person").to_owned(),
         Some(name) if name.starts_with("inbox ") => "agent CPU",
-        Some("shared_store") => "shared store",
-        Some(name) => name.strip_prefix("tool ").or(name.strip_prefix("model ")).unwrap_or(name),
+        Some(name) => {
+            store_label(name).or(name.strip_prefix("tool ")).or(name.strip_prefix("model ")).unwrap_or(name)
+        }
         None => component_label(entry.part),
     };
     step.map_or_else(|| place.to_owned(), |step| format!("{step}: {place}"))
+}
+
+/// The label of `station`, if it belongs to a learning strategy.
+fn store_label(station: &str) -> Option<&'static str> {
+    let mut labels = LearningDescription::ALL.iter().flat_map(|strategy| strategy.station_labels);
+    labels.find(|(name, _)| *name == station).map(|(_, label)| *label)
 }
 
 fn only_model_of_provider(scenario: &Model) -> Option<&str> {

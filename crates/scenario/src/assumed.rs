@@ -2,18 +2,13 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_model::internal::KeyRoles;
 use ceiling_model::internal::{Action, Bodies, Models, PROVIDER};
 use ceiling_model::workload::ArrivalPlan;
 
 use super::document::Document;
 use super::file::workload::SOLVE_MEAN;
 use super::{Loaded, Parameter};
-
-/// The keys that set the capacity or the message count of a coordinator or store.
-const CAPACITY_KEYS: [&str; 7] = ["cores", "shards", "fan_out", "levels", "quota", "partitions", "interval"];
-
-/// The keys that set the CPU time per message of a coordinator or store.
-const DEMAND_KEYS: [&str; 4] = ["result", "request", "look_up", "base"];
 
 /// A service demand below this fraction of the CPU time per task is too small to report.
 const DEMAND_RATIO_MIN: f64 = 0.05;
@@ -40,30 +35,35 @@ pub(super) fn defaults(
     cpu_s: f64,
 ) -> Vec<DefaultValue> {
     let parameters = loaded.file.parameters(topology);
+    let chosen = &loaded.file.topology[topology];
+    let (coordination, learning) = (chosen.coordination.description(), chosen.learning.description());
     let is_message_cost = |parameter: &Parameter| matches!(&*parameter.label, "agent.send" | "agent.handle");
-    let is_in = |parameter: &Parameter, table: &str| {
+    let is_large = |parameter: &Parameter| {
+        parameter.text.parse().is_ok_and(|demand: SimDuration| demand.as_s() >= DEMAND_RATIO_MIN * cpu_s)
+    };
+    let is_in = |parameter: &Parameter, table: &str, keys: &KeyRoles| {
         let key = parameter.label.rsplit('.').next().unwrap_or_default();
         let is_own = parameter.label.starts_with(table);
-        let is_demand = is_message_cost(parameter) || (is_own && DEMAND_KEYS.contains(&key));
-        let is_large = |demand: SimDuration| demand.as_s() >= DEMAND_RATIO_MIN * cpu_s;
-        (is_own && CAPACITY_KEYS.contains(&key)) || (is_demand && parameter.text.parse().is_ok_and(is_large))
+        let is_demand = is_message_cost(parameter) || (is_own && keys.demands.contains(&key));
+        (is_own && keys.capacities.contains(&key)) || (is_demand && is_large(parameter))
     };
     let is_relevant = |parameter: &&Parameter| match bottleneck.kind {
         ResourceKind::Coordinator => {
-            is_in(parameter, "coordination.") || is_in(parameter, "learning.hub_memory.")
+            is_in(parameter, "coordination.", &coordination.keys)
+                || (learning.cpu_spent_at == ResourceKind::Coordinator
+                    && is_in(parameter, "learning.", &learning.keys))
         }
-        ResourceKind::Store => is_in(parameter, "learning."),
-        ResourceKind::Inbox if bottleneck.is_host() => {
-            is_message_cost(parameter) && is_in(parameter, "agent.")
-        }
+        ResourceKind::Store => is_in(parameter, "learning.", &learning.keys),
+        ResourceKind::Inbox if bottleneck.is_host() => is_message_cost(parameter) && is_large(parameter),
         ResourceKind::Inbox => is_message_cost(parameter),
         ResourceKind::Held => parameter.label == format!("resource.{}.units", bottleneck.name),
         _ => false,
     };
     let has_preset = loaded.file.result_of(topology).is_some_and(|result| result.preset.is_some());
+    let set_by_preset = loaded.file.hub_label(topology, "cores").filter(|_| has_preset);
     let unset = parameters.iter().filter(is_relevant);
     let unset = unset.filter(|parameter| {
-        !(document.has(&parameter.path) || (has_preset && parameter.label.ends_with("hub.cores")))
+        !document.has(&parameter.path) && Some(&parameter.label) != set_by_preset.as_ref()
     });
     let default = |parameter: &Parameter| {
         let table = if parameter.path.starts_with("topology") { "topology." } else { "" };

@@ -54,12 +54,7 @@ pub(crate) enum NotSet {
 
 /// The settings of the hubs of a strategy, if it has any.
 pub(crate) fn hub_of(coordination: &mut CoordinationChoice) -> Option<&mut HubParameters> {
-    match coordination {
-        CoordinationChoice::Hub(hub) => Some(hub),
-        CoordinationChoice::ShardedHub(shards) => Some(&mut shards.hub),
-        CoordinationChoice::Hierarchy(tree) => Some(&mut tree.hub),
-        _ => None,
-    }
+    coordination.hub().map(|(_, hub)| hub)
 }
 
 impl ScenarioFile {
@@ -92,6 +87,15 @@ impl ScenarioFile {
         hub_of(&mut self.topology[index].coordination.clone()).cloned()
     }
 
+    /// The path of `key` in the hubs' table of the topology at `index`, as in [`crate::Parameter::label`].
+    pub(crate) fn hub_label(&self, index: usize, key: &str) -> Option<String> {
+        self.topology[index]
+            .coordination
+            .clone()
+            .hub()
+            .map(|(table, _)| format!("coordination.{table}.{key}"))
+    }
+
     /// The mean CPU seconds that a hub of the topology at `index` spends on a result, unless they stand in a file.
     pub fn hub_result_s(&self, index: usize) -> Option<f64> {
         let (hub, mut no_files) = (self.hub_of(index).filter(|hub| hub.supervisor.is_none())?, NoFiles);
@@ -106,8 +110,9 @@ impl Loaded {
     /// scenario replaces that time.
     pub fn measured_hub(&self, index: usize) -> Option<(&'static HubPreset, u32)> {
         let curves = self.scenario.curves_of(&self.scenario.topologies[index]);
+        let of_hub = self.file.hub_label(index, "result").map(|label| format!("topology.{label}"));
         let is_replaced =
-            curves.iter().any(|curve| curve.key == RESULT_KEY || curve.key.ends_with("hub.result"));
+            curves.iter().any(|curve| curve.key == RESULT_KEY || Some(&curve.key) == of_hub.as_ref());
         self.file
             .result_of(index)
             .filter(|_| self.file.does_stated_work(index) && !is_replaced)?

@@ -4,11 +4,8 @@
 
 use ceiling_core::quantities::Number;
 use ceiling_core::random::Distribution;
-use ceiling_model::coordination::{CoordinationChoice, Fetch};
-use ceiling_model::internal::{VECTOR_GROWTH_RATIO, VECTOR_QUERY};
-use ceiling_model::learning::{LearningChoice, OutcomeRoutingParameters, Route};
 
-use super::cpu::{RESULT_KEY, hub_of};
+use super::cpu::RESULT_KEY;
 use super::document::Findings;
 use super::file::ScenarioFile;
 use super::file::body::BodyFile;
@@ -19,27 +16,7 @@ use super::file::workflow::{StepFile, WorkflowFile};
 
 /// Moves each conflicting default in `file` to the nearest valid value.
 pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
-    for (index, topology) in file.topology.iter_mut().enumerate() {
-        let is_default = |key: &str| !findings.is_written(&format!("topology[{index}].coordination.{key}"));
-        match &mut topology.coordination {
-            CoordinationChoice::WorkQueue(queue) => {
-                if let Fetch::Poll(poll) = &mut queue.fetch {
-                    if is_default("work_queue.fetch.poll.longest") {
-                        poll.longest = poll.longest.max(poll.interval);
-                    } else if is_default("work_queue.fetch.poll.interval") && !poll.longest.is_zero() {
-                        poll.interval = poll.interval.min(poll.longest);
-                    }
-                }
-            }
-            CoordinationChoice::Hierarchy(tree) if is_default("hierarchy.low_water") => {
-                tree.low_water = tree.low_water.min(tree.quota.get() - 1);
-            }
-            CoordinationChoice::Hierarchy(tree) if is_default("hierarchy.quota") => {
-                tree.quota = tree.quota.max(std::num::NonZeroU32::MIN.saturating_add(tree.low_water));
-            }
-            _ => (),
-        }
-    }
+    adjust_strategies(file, findings);
     if let Some(problems) = &mut file.workload.problems {
         let is_default = |key: &str| !findings.is_written(&format!("workload.problems.{key}"));
         if is_default("families") {
@@ -69,6 +46,19 @@ pub(super) fn adjust(file: &mut ScenarioFile, findings: &Findings) {
     }
 }
 
+/// Lets each strategy adjust the defaults in its table.
+fn adjust_strategies(file: &mut ScenarioFile, findings: &Findings) {
+    let has_queries = file.workload.queries.is_some();
+    for (index, topology) in file.topology.iter_mut().enumerate() {
+        let table = format!("topology[{index}].coordination.{}", topology.coordination.name());
+        topology.coordination.adjust_defaults(&|key| !findings.is_written(&format!("{table}.{key}")));
+        let table = format!("topology[{index}].learning.{}", topology.learning.name());
+        topology
+            .learning
+            .adjust_defaults(&|key| !findings.is_written(&format!("{table}.{key}")), has_queries);
+    }
+}
+
 /// Gives each hub the stated work for each result. A measured orchestrator is one process, which uses one core.
 fn adjust_results(file: &mut ScenarioFile, findings: &Findings) {
     let is_stated = file.workload.result.is_some();
@@ -85,13 +75,11 @@ fn adjust_results(file: &mut ScenarioFile, findings: &Findings) {
     file.workload.result.iter_mut().for_each(ResultFile::fill_from_preset);
     for (index, topology) in file.topology.iter_mut().enumerate() {
         topology.result.iter_mut().for_each(ResultFile::fill_from_preset);
-        let (plane, result) =
-            (topology.coordination.name(), topology.result.as_ref().or(file.workload.result.as_ref()));
-        let table = if plane == "hub" { plane.to_owned() } else { format!("{plane}.hub") };
+        let result = topology.result.as_ref().or(file.workload.result.as_ref());
+        let hub = topology.coordination.hub().filter(|(_, hub)| hub.supervisor.is_none());
+        let Some(((table, hub), result)) = hub.zip(result) else { continue };
         let is_default =
             |key: &str| !findings.is_written(&format!("topology[{index}].coordination.{table}.{key}"));
-        let hub = hub_of(&mut topology.coordination).filter(|hub| hub.supervisor.is_none());
-        let Some((hub, result)) = hub.zip(result) else { continue };
         if let Some(cpu) = result.cpu.as_ref().filter(|_| is_default("result")) {
             hub.result = cpu.clone();
         }
@@ -101,20 +89,8 @@ fn adjust_results(file: &mut ScenarioFile, findings: &Findings) {
     }
 }
 
-/// Queries bring their own wrong answers, so the catalog's assumed errors are off, and a search has a measured cost.
+/// Queries bring their own wrong answers, so the catalog's assumed errors are off.
 fn adjust_sharing(file: &mut ScenarioFile, findings: &Findings) {
-    for (index, topology) in file.topology.iter_mut().enumerate() {
-        let LearningChoice::OutcomeRouting(routing) = &mut topology.learning else { continue };
-        let is_default =
-            |key: &str| !findings.is_written(&format!("topology[{index}].learning.outcome_routing.{key}"));
-        if routing.route == Route::Topic && is_default("bucket_packets") {
-            routing.bucket_packets = OutcomeRoutingParameters::TOPIC_PACKETS;
-        }
-        if file.workload.queries.is_some() && is_default("look_up") {
-            routing.look_up = Distribution::Constant(VECTOR_QUERY);
-            routing.growth.get_or_insert(share(VECTOR_GROWTH_RATIO));
-        }
-    }
     let Some(queries) = &mut file.workload.queries else { return };
     *queries = queries.with_preset();
     let is_default = |key: &str| !findings.is_written(&format!("knowledge.{key}"));

@@ -2,9 +2,7 @@
 
 use std::sync::Arc;
 
-use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::internal::{Replay, ReplayOp, SubagentStep};
-use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 
@@ -70,8 +68,8 @@ impl Model {
             _ => false,
         };
         (self.counts_users() || self.agent_counts.iter().all(|count| self.assumes_agents(*count)))
-            && matches!(topology.coordination, CoordinationPlane::Independent(_))
-            && matches!(topology.learning, LearningPlane::None(_))
+            && topology.coordination.description().is_baseline
+            && topology.learning.description().is_baseline
             && self.behavior.admission.is_none()
             && self.workload.held.laws.len() == usize::from(recording.worker_pool.is_some())
             && !recording.replay.has(is_limit)
@@ -115,8 +113,8 @@ impl Model {
         if !self.counts_users() && !self.assumes_agents(agent_count) && recording.worker_pool.is_none() {
             return None;
         }
-        let has_messages = !matches!(topology.coordination, CoordinationPlane::Independent(_));
-        let subagent = recording.subagent.filter(|_| has_messages);
+        let coordination = topology.coordination.description();
+        let subagent = recording.subagent.filter(|_| !coordination.is_baseline);
         let latency_s = recording.replay.mean(|request| request.latency.as_s());
         let (agent_s, peak) = match subagent {
             Some(_) => {
@@ -129,9 +127,7 @@ impl Model {
             }
             None => (latency_s, 1.0),
         };
-        // A shard can use only its own agents.
-        let binds_early = topology.assignment != Assignment::AnyIdle
-            || matches!(topology.coordination, CoordinationPlane::ShardedHub(_));
+        let binds_early = topology.assignment != Assignment::AnyIdle || coordination.has_shards;
         // A self-hosted model may be much slower than the recorded one.
         let factor = if binds_early || self.hosted().next().is_some() {
             EARLY_BINDING_SPARE_FACTOR

@@ -4,7 +4,6 @@ use ceiling_core::internal::QueueReport;
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{Figures, KindTraffic, MetricKey, ResourceLoad};
 use ceiling_core::stations::Window;
-use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::internal::{BusyStation, Growth, Models, RunTotals};
 use ceiling_model::swarm::{FaultEffect, FaultLaw, Kind};
 
@@ -253,10 +252,10 @@ impl Measurements<'_, '_> {
             .set(MetricKey::Overtaken, overtakes.then(|| recorder.losses.overtaken_count as f64 / released));
     }
 
-    /// Sets the fetch metrics, if the topology is a work queue.
+    /// Sets the fetch metrics, if agents fetch their jobs from a queue.
     fn fetches(&self, metrics: &mut Figures) {
         use MetricKey::*;
-        if !matches!(self.request.topology.coordination, CoordinationPlane::WorkQueue(_)) {
+        if !self.request.topology.coordination.description().reports_fetches {
             return;
         }
         let fetches = &self.remains.recorder.fetches;

@@ -1,7 +1,7 @@
 //! Dispatches from the planes that a scenario selects to an event loop compiled for their types.
 
 use ceiling_model::coordination::CoordinationVisitor;
-use ceiling_model::learning::LearningPlane;
+use ceiling_model::learning;
 use ceiling_model::swarm::{Coordination, Learning};
 use ceiling_scenario::Topology;
 
@@ -29,11 +29,11 @@ pub(super) fn with_planes<V: PlanesVisitor>(topology: &Topology, visitor: V) -> 
 /// Calls `visitor` with the planes of the request's topology, using the faster plain loop if it supports all features
 /// of the run.
 pub(super) fn with_fastest_loop<V: PlanesVisitor>(request: &RunRequest<'_>, visitor: V) -> V::Outcome {
-    match &request.topology.learning {
-        LearningPlane::None(learning) if request.scenario.features().fit_plain_loop() => {
-            request.topology.coordination.accept(PlanesDispatch::<_, V, true> { learning, visitor })
-        }
-        _ => with_planes(request.topology, visitor),
+    let topology = request.topology;
+    if topology.learning.description().is_baseline && request.scenario.features().fit_plain_loop() {
+        topology.coordination.accept(PlanesDispatch::<_, V, true> { learning: &learning::None, visitor })
+    } else {
+        with_planes(topology, visitor)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Computes the metrics of agents that work together: their posts, their duplicate jobs, and the use of their time.
 
 use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_model::coordination::CoordinationPlane;
+use ceiling_model::internal::DuplicateJobs;
 
 use super::measurements::Measurements;
 
@@ -26,8 +26,8 @@ impl Measurements<'_, '_> {
 
     /// Sets the metrics of jobs that several agents have finished, if agents claim their jobs.
     pub(super) fn duplicates(&self, metrics: &mut Figures) {
-        let plane = &self.request.topology.coordination;
-        if !matches!(plane, CoordinationPlane::WorkQueue(_) | CoordinationPlane::SharedList(_)) {
+        let duplicates = self.request.topology.coordination.description().duplicate_jobs;
+        if duplicates == DuplicateJobs::Impossible {
             return;
         }
         let recorder = &self.remains.recorder;
@@ -36,9 +36,9 @@ impl Measurements<'_, '_> {
             true => recorder.ended_in_window() as f64 + duplicate_count,
             false => recorder.ended_step_count as f64,
         };
-        let is_possible = matches!(plane, CoordinationPlane::SharedList(_)) || duplicate_count > 0.0;
+        let is_reported = duplicates == DuplicateJobs::AlwaysReported || duplicate_count > 0.0;
         metrics.set(MetricKey::DoneAgain, self.per_task(duplicate_count));
-        metrics.set(MetricKey::DuplicateJobs, is_possible.then_some(duplicate_count / job_count));
+        metrics.set(MetricKey::DuplicateJobs, is_reported.then_some(duplicate_count / job_count));
     }
 
     /// Sets where the agents' time has gone, if they have finished one job.

@@ -1,14 +1,13 @@
 //! Estimates the peak memory of one run from its scenario, without running it.
 //!
 //! The constants are fitted to the peak resident memory and address space of release builds with 10,000 to 2,200,000
-//! agents. Queues that grow because the simulated system is overloaded are not included, except for standing polls.
+//! agents. Each strategy states its own. Queues that grow because the simulated system is overloaded are not included,
+//! except for standing polls.
 
 use std::collections::BTreeMap;
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::coordination::{CoordinationChoice, Watch};
-use ceiling_model::internal::{Action, Bodies, Fork};
-use ceiling_model::learning::LearningChoice;
+use ceiling_model::internal::{Action, Bodies, Fork, LearningMemory};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Loaded, Model, TopologyFile};
 
@@ -133,15 +132,9 @@ impl Run<'_> {
     /// The bytes that the coordination plane adds for each agent, each task and each unused slot of its tables.
     fn coordination_bytes(&self) -> (f64, f64, f64) {
         let is_closed = matches!(self.scenario.workload.arrivals, ArrivalPlan::Closed { .. });
-        let per_idle_agent = if is_closed { 0.0 } else { 140.0 };
-        match self.topology.coordination {
-            CoordinationChoice::Independent(_) => (0.0, 0.0, 50.0),
-            CoordinationChoice::PointToPoint(_) | CoordinationChoice::Peer(_) => (0.0, 160.0, 50.0),
-            CoordinationChoice::EventSpine(_) => (per_idle_agent, 100.0, 100.0),
-            // Each idle agent has a pending request for work.
-            CoordinationChoice::WorkQueue(_) => (240.0, 110.0, 200.0),
-            _ => (per_idle_agent, 0.0, 100.0),
-        }
+        let memory = self.topology.coordination.description().memory;
+        let idle_agent_bytes = if is_closed { 0.0 } else { memory.idle_agent_bytes };
+        (memory.agent_bytes + idle_agent_bytes, memory.task_bytes, memory.spare_slot_bytes)
     }
 
     fn workflow_bytes(&self) -> f64 {
@@ -222,32 +215,25 @@ impl Run<'_> {
     fn learning_bytes(&self) -> f64 {
         let Some(knowledge) = &self.scenario.knowledge else { return 0.0 };
         let (agents, capacity) = (f64::from(self.agent_count), knowledge.policy.capacity as f64);
-        // The number of agents that store each new outcome, the copies that large memories keep of it, and the number
-        // of messages in flight.
-        let (holders, shared_copies, messages) = match self.topology.learning {
-            LearningChoice::None(_) => (1.0, 1.0, 0.0),
-            LearningChoice::OutcomeRouting(_) => (32.0, 1.0, 12.0 * self.active_tasks()),
-            LearningChoice::Broadcast(_) => (agents, 1.0, 2.0 * agents),
-            LearningChoice::Gossip(_) => (agents, agents, 2.0 * agents),
-            _ => (3.0, 3.0, self.active_tasks()),
-        };
+        let LearningMemory { holder_count: holders, shared_copy_count, message_count } =
+            self.topology.learning.memory(agents, self.active_tasks());
         let stored = |copies: f64| (self.solved_steps() * copies).min(agents * capacity);
         let slots = stored(1.5 * holders).max(stored(holders).min(agents) * LARGE_MEMORY_SLOTS_MIN);
         let (copies, slots) =
-            if capacity < LARGE_MEMORY_SLOTS_MIN { (holders, 0.0) } else { (shared_copies, slots) };
+            if capacity < LARGE_MEMORY_SLOTS_MIN { (holders, 0.0) } else { (shared_copy_count, slots) };
         stored(copies) * BYTES_PER_OUTCOME
             + slots * BYTES_PER_MEMORY_SLOT
-            + messages.min(self.in_flight_max()) * BYTES_PER_MESSAGE
+            + message_count.min(self.in_flight_max()) * BYTES_PER_MESSAGE
     }
 
     /// Standing polls that pile up because agents cannot send and answer one round within the poll interval.
     fn queued_polls(&self) -> f64 {
-        let CoordinationChoice::PointToPoint(polling) = &self.topology.coordination else { return 0.0 };
-        if polling.watch != Watch::RoleStanding || polling.max_outstanding.is_some() || self.steps() < 2.0 {
+        let Some(interval) = self.topology.coordination.effects().unlimited_poll_interval else { return 0.0 };
+        if self.steps() < 2.0 {
             return 0.0;
         }
         let agents = f64::from(self.agent_count);
-        let polls_hz = agents / self.scenario.roles.len().max(1) as f64 / polling.poll_interval.as_s();
+        let polls_hz = agents / self.scenario.roles.len().max(1) as f64 / interval.as_s();
         let costs = &self.loaded.file.agent;
         let capacity_hz = 0.5 / (costs.send.as_s() + costs.handle.as_s());
         let queued = agents * (polls_hz - capacity_hz).max(0.0) * self.duration_s();

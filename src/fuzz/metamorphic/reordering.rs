@@ -5,7 +5,6 @@
 //! and pairs with fresh, independent seeds confirm or dismiss that difference.
 
 use ceiling_core::metrics::{Metric, RunSummary};
-use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::swarm::{FaultTarget, Role};
 use ceiling_scenario::{ScenarioFile, StepFile};
 
@@ -105,11 +104,7 @@ fn order_of_roles_matters(trial: &ModelTrial<'_>) -> bool {
         FaultTarget::Agent(_) => true,
         _ => false,
     });
-    let routes_by_agent_index = match &file.topology[0].coordination {
-        CoordinationChoice::Hierarchy(_) => true,
-        CoordinationChoice::EventSpine(spine) => spine.partitions.get() > 1,
-        _ => false,
-    };
+    let routes_by_agent_index = file.topology[0].coordination.effects().routes_by_index;
     let assigns_by_agent_index = !file.agent_class.is_empty()
         || file.knowledge.networks.is_some()
         || file.knowledge.misleading.is_some();

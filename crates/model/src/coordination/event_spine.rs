@@ -42,6 +42,7 @@
 
 mod delivering;
 mod delivery_order;
+mod description;
 mod log;
 mod parameters;
 mod publishing;

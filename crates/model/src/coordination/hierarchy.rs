@@ -42,6 +42,7 @@
 //!
 //! No hub sees every result, so this plane does not support `hub_memory`.
 
+mod description;
 mod granting;
 mod handlers;
 mod tree;

@@ -29,9 +29,13 @@
 
 use ceiling_core::random::Samplers;
 
+use super::description::{
+    CoordinationDescription, CoordinationEffects, CoordinationMemory, DescribedCoordination, DuplicateJobs,
+};
 use super::hubs::{HubParameters, Hubs, Layout, Transfer};
 use super::{Bottleneck, PlaneParameters};
 use crate::coordination::registry::ParameterError;
+use crate::key_roles::KeyRoles;
 use crate::swarm::{AgentId, Assignment, ContextFlow, Costs, Fabric, Ports, Source};
 
 /// The runtime state of a single hub.
@@ -69,6 +73,50 @@ result = { exponential = { mean = "40 ms" } }
 
     fn bottleneck(hub: &Hub, costs: &Costs, source: Source, agent_count: u32, _: u64) -> Option<Bottleneck> {
         hub.has_closed_form().then(|| hub.bottleneck_of(costs, source, vec![agent_count]))
+    }
+}
+
+impl DescribedCoordination for HubParameters {
+    const DESCRIPTION: CoordinationDescription = CoordinationDescription {
+        is_baseline: false,
+        assigns_single_tasks: false,
+        has_agent_queues: false,
+        has_shards: false,
+        can_pile_up_messages: false,
+        poll_kinds: &[],
+        reports_fetches: false,
+        duplicate_jobs: DuplicateJobs::Impossible,
+        own_cores: &[],
+        keys: KeyRoles {
+            capacities: &["cores"],
+            demands: &["result", "base"],
+            other_durations: &["base", "per_input", "per_output"],
+        },
+        memory: CoordinationMemory {
+            agent_bytes: 0.0,
+            idle_agent_bytes: 140.0,
+            task_bytes: 0.0,
+            spare_slot_bytes: 100.0,
+        },
+    };
+
+    fn effects(&self) -> CoordinationEffects {
+        CoordinationEffects {
+            is_instant: false,
+            shared_job_remedy: None,
+            routes_by_index: false,
+            unlimited_poll_interval: None,
+        }
+    }
+
+    fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool) {}
+
+    fn hub(&mut self) -> Option<(&'static str, &mut HubParameters)> {
+        Some(("hub", self))
+    }
+
+    fn is_asked_by_idle_agents(_plane: &Self::Plane) -> bool {
+        false
     }
 }
 

@@ -16,8 +16,12 @@ use ceiling_core::random::Samplers;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::description::{
+    CoordinationDescription, CoordinationEffects, CoordinationMemory, DescribedCoordination, DuplicateJobs,
+};
 use super::dispatcher::Dispatcher;
-use super::{Bottleneck, PlaneParameters};
+use super::{Bottleneck, HubParameters, PlaneParameters};
+use crate::key_roles::KeyRoles;
 use crate::swarm::{
     AgentId, Assignment, ContextFlow, Coordination, Costs, Fabric, Kind, Message, Party, Ports, Source,
     StationShape, TaskId,
@@ -54,6 +58,46 @@ impl PlaneParameters for IndependentParameters {
 
     fn bottleneck(_: &Independent, _: &Costs, _: Source, _: u32, _: u64) -> Option<Bottleneck> {
         None
+    }
+}
+
+impl DescribedCoordination for IndependentParameters {
+    const DESCRIPTION: CoordinationDescription = CoordinationDescription {
+        is_baseline: true,
+        assigns_single_tasks: true,
+        has_agent_queues: true,
+        has_shards: false,
+        can_pile_up_messages: false,
+        poll_kinds: &[],
+        reports_fetches: false,
+        duplicate_jobs: DuplicateJobs::Impossible,
+        own_cores: &[],
+        keys: KeyRoles { capacities: &[], demands: &[], other_durations: &[] },
+        memory: CoordinationMemory {
+            agent_bytes: 0.0,
+            idle_agent_bytes: 0.0,
+            task_bytes: 0.0,
+            spare_slot_bytes: 50.0,
+        },
+    };
+
+    fn effects(&self) -> CoordinationEffects {
+        CoordinationEffects {
+            is_instant: true,
+            shared_job_remedy: None,
+            routes_by_index: false,
+            unlimited_poll_interval: None,
+        }
+    }
+
+    fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool) {}
+
+    fn hub(&mut self) -> Option<(&'static str, &mut HubParameters)> {
+        None
+    }
+
+    fn is_asked_by_idle_agents(_plane: &Self::Plane) -> bool {
+        false
     }
 }
 

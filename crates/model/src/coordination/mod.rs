@@ -1,7 +1,8 @@
 //! Coordination strategies (*planes*): how agents get their next steps, and where their results go.
 //!
 //! Each plane has one module, and one line in `registry.rs`. Registering a plane adds it to the scenario schema,
-//! `ceiling list`, error messages and the conformance tests.
+//! `ceiling list`, error messages and the conformance tests. What the rest of the workspace needs to know about it,
+//! it states itself, as `description.rs` requires.
 //!
 //! # Design
 //!
@@ -14,6 +15,7 @@
 
 mod bottleneck;
 mod claims;
+pub(crate) mod description;
 mod dispatcher;
 mod event_spine;
 mod hierarchy;

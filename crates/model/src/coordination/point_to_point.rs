@@ -30,6 +30,7 @@
 //! *Not modeled*: finding partners, and storing results until they are polled.
 
 mod continuous_polling;
+mod description;
 mod parameters;
 mod waiting_steps;
 

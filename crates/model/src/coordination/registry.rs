@@ -4,6 +4,7 @@ use ceiling_core::random::Samplers;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::description::{CoordinationDescription, CoordinationEffects, DescribedCoordination};
 use super::{
     Bottleneck, EventSpine, EventSpineParameters, Hierarchy, HierarchyParameters, Hub, HubParameters,
     Independent, IndependentParameters, Peer, PeerParameters, PointToPoint, PointToPointParameters,
@@ -128,6 +129,11 @@ macro_rules! coordination_planes {
             )*
         }
 
+        impl CoordinationDescription {
+            /// The descriptions of all planes, in the order in which they are listed.
+            pub const ALL: &'static [CoordinationDescription] = &[$($parameters::DESCRIPTION),*];
+        }
+
         impl CoordinationChoice {
             /// All planes, in the order in which they are listed.
             pub const PLANES: &'static [PlaneEntry] = &[$(PlaneEntry {
@@ -170,6 +176,27 @@ macro_rules! coordination_planes {
                 match self { $(CoordinationChoice::$plane(parameters) => parameters.mistake(),)* }
             }
 
+            /// The properties of the plane that do not depend on its parameters.
+            pub fn description(&self) -> &'static CoordinationDescription {
+                match self { $(CoordinationChoice::$plane(_) => &$parameters::DESCRIPTION,)* }
+            }
+
+            /// The properties of the plane that depend on its parameters.
+            pub fn effects(&self) -> CoordinationEffects {
+                match self { $(CoordinationChoice::$plane(parameters) => parameters.effects(),)* }
+            }
+
+            /// Moves each default that conflicts with a written value to the nearest valid value. `is_default` takes a
+            /// path within the plane's table.
+            pub fn adjust_defaults(&mut self, is_default: &dyn Fn(&str) -> bool) {
+                match self { $(CoordinationChoice::$plane(parameters) => parameters.adjust_defaults(is_default),)* }
+            }
+
+            /// The settings of the plane's hubs, after the path of their table within `coordination`.
+            pub fn hub(&mut self) -> Option<(&'static str, &mut HubParameters)> {
+                match self { $(CoordinationChoice::$plane(parameters) => parameters.hub(),)* }
+            }
+
             /// Creates the plane's runtime state.
             pub fn prepare(&self, samplers: &mut Samplers<'_>) -> CoordinationPlane {
                 match self { $(
@@ -180,13 +207,14 @@ macro_rules! coordination_planes {
         }
 
         impl CoordinationPlane {
+            /// The properties of the plane that do not depend on its parameters.
+            pub fn description(&self) -> &'static CoordinationDescription {
+                match self { $(CoordinationPlane::$plane(_) => &$parameters::DESCRIPTION,)* }
+            }
+
             /// Whether idle agents poll for work.
             pub fn is_asked_by_idle_agents(&self) -> bool {
-                match self {
-                    CoordinationPlane::WorkQueue(queue) => queue.is_asked_by_idle_agents(),
-                    CoordinationPlane::SharedList(list) => list.is_asked_by_idle_agents(),
-                    _ => false,
-                }
+                match self { $(CoordinationPlane::$plane(plane) => $parameters::is_asked_by_idle_agents(plane),)* }
             }
 
             /// Whether the plane's demands or active agents depend on past work, as with a supervisor's history or

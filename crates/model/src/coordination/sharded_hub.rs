@@ -33,6 +33,7 @@
 //!
 //! No shard sees every result, so this plane does not support `hub_memory`.
 
+mod description;
 mod ring;
 
 use std::num::NonZeroU32;

@@ -13,6 +13,7 @@
 //! *Modeled costs*: only the agent's `step_cpu`. There are no messages.
 //! *Not modeled*: the server that holds the list. `work_queue` has one.
 
+mod description;
 mod open_jobs;
 
 use std::collections::VecDeque;
@@ -107,10 +108,6 @@ impl PlaneParameters for SharedListParameters {
 }
 
 impl SharedList {
-    pub(super) fn is_asked_by_idle_agents(&self) -> bool {
-        !self.pause.is_zero()
-    }
-
     /// Adds a job to the list. A human gate gets its jobs directly.
     fn offer<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         let role = fabric.role(task);

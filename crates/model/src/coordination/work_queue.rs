@@ -30,6 +30,7 @@
 //! and `done` times; the size of carried context.
 //! *Not modeled*: persisting jobs, and writing claims and leases.
 
+mod description;
 mod fetching;
 mod job_queue;
 mod parameters;
@@ -163,10 +164,6 @@ impl PlaneParameters for WorkQueueParameters {
 }
 
 impl WorkQueue {
-    pub(super) fn is_asked_by_idle_agents(&self) -> bool {
-        self.parameters.fetch != Fetch::Notified
-    }
-
     /// The queue's CPU time to handle a message.
     fn handle(&self, costs: &Costs, bytes: u32) -> SimDuration {
         costs.handling(self.parameters.handle.unwrap_or(costs.handle), bytes)

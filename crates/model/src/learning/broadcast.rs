@@ -14,14 +14,17 @@
 //! agent emits e outcomes per cycle of length Z, the inboxes saturate when (N − 1) e (handle + send) ÷ Z = 1.
 
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::ResourceKind;
 use ceiling_core::random::Samplers;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::delivery::Delivery;
+use super::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
 use super::registry::LearningParameters;
 use super::shared_payloads::SharedPayloads;
 use super::{agent_at, sending};
+use crate::key_roles::KeyRoles;
 use crate::swarm::{AgentId, Fabric, Kind, Learning, Message, Packet, Party, Ports, Problem, Tag, TaskId};
 
 /// Configuration of broadcast learning.
@@ -54,6 +57,27 @@ impl LearningParameters for BroadcastParameters {
 
     fn prepare(&self, _samplers: &mut Samplers<'_>) -> Broadcast {
         Broadcast { parameters: self.clone(), payloads: SharedPayloads::default() }
+    }
+}
+
+impl DescribedLearning for BroadcastParameters {
+    const DESCRIPTION: LearningDescription = LearningDescription {
+        is_baseline: false,
+        uses_only_local_memory: true,
+        cpu_spent_at: ResourceKind::Inbox,
+        outcome_kinds: &["packet"],
+        station_labels: &[],
+        keys: KeyRoles { capacities: &[], demands: &[], other_durations: &[] },
+    };
+
+    fn effects(&self) -> LearningEffects {
+        LearningEffects { scanned_count_max: None, quorum_error: None }
+    }
+
+    fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool, _has_queries: bool) {}
+
+    fn memory(agent_count: f64, _task_count: f64) -> LearningMemory {
+        LearningMemory { holder_count: agent_count, shared_copy_count: 1.0, message_count: 2.0 * agent_count }
     }
 }
 

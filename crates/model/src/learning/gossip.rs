@@ -27,6 +27,7 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::{SimDuration, prefetch_whole};
+use ceiling_core::metrics::ResourceKind;
 use ceiling_core::quantities::Bytes;
 use ceiling_core::random::{Address, Purpose, Samplers, choose};
 use ceiling_outcome::Outcome;
@@ -34,9 +35,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::delivery::Delivery;
+use super::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
 use super::registry::{Contradiction, LearningParameters};
 use super::shared_payloads::SharedPayloads;
 use super::{agent_at, sending};
+use crate::key_roles::KeyRoles;
 use crate::swarm::{
     AgentId, Fabric, Kind, Learning, Message, Owner, Packet, Party, Ports, Problem, Tag, TaskId, Timer,
 };
@@ -151,6 +154,31 @@ forward = { rounds = 4 }
             outboxes: Vec::new(),
             batches: SharedPayloads::default(),
             peers: Vec::new(),
+        }
+    }
+}
+
+impl DescribedLearning for GossipParameters {
+    const DESCRIPTION: LearningDescription = LearningDescription {
+        is_baseline: false,
+        uses_only_local_memory: true,
+        cpu_spent_at: ResourceKind::Inbox,
+        outcome_kinds: &["news"],
+        station_labels: &[],
+        keys: KeyRoles { capacities: &["interval"], demands: &[], other_durations: &[] },
+    };
+
+    fn effects(&self) -> LearningEffects {
+        LearningEffects { scanned_count_max: None, quorum_error: None }
+    }
+
+    fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool, _has_queries: bool) {}
+
+    fn memory(agent_count: f64, _task_count: f64) -> LearningMemory {
+        LearningMemory {
+            holder_count: agent_count,
+            shared_copy_count: agent_count,
+            message_count: 2.0 * agent_count,
         }
     }
 }

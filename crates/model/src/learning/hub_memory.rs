@@ -16,11 +16,14 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::ResourceKind;
 use ceiling_core::random::{Distribution, Samplers};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
 use super::registry::LearningParameters;
+use crate::key_roles::KeyRoles;
 use crate::swarm::{ArchiveShape, Fabric, Learning, Ports};
 
 /// Configuration of the hub's memory of outcomes.
@@ -65,6 +68,27 @@ look_up = "0.8 ms"
         let filing = samplers.make("filing", &self.filing);
         let look_up = samplers.make("look_up", &self.look_up);
         HubMemory { shape: ArchiveShape { filing, look_up, capacity: self.capacity.get() as usize } }
+    }
+}
+
+impl DescribedLearning for HubMemoryParameters {
+    const DESCRIPTION: LearningDescription = LearningDescription {
+        is_baseline: false,
+        uses_only_local_memory: false,
+        cpu_spent_at: ResourceKind::Coordinator,
+        outcome_kinds: &[],
+        station_labels: &[],
+        keys: KeyRoles { capacities: &[], demands: &["look_up"], other_durations: &[] },
+    };
+
+    fn effects(&self) -> LearningEffects {
+        LearningEffects { scanned_count_max: Some(self.capacity.get()), quorum_error: None }
+    }
+
+    fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool, _has_queries: bool) {}
+
+    fn memory(_agent_count: f64, task_count: f64) -> LearningMemory {
+        LearningMemory { holder_count: 3.0, shared_copy_count: 3.0, message_count: task_count }
     }
 }
 

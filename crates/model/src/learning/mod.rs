@@ -1,15 +1,17 @@
 //! Learning strategies (*planes*): how the outcomes of one agent reach other agents.
 //!
-//! Each plane has one module, and one line in `registry.rs`.
+//! Each plane has one module, and one line in `registry.rs`. What the rest of the workspace needs to know about it, it
+//! states itself, as `description.rs` requires.
 
 mod broadcast;
 mod delivery;
+pub(crate) mod description;
 mod gossip;
 mod hub_memory;
 mod none;
 mod outcome_routing;
 mod registry;
-pub(crate) mod search_cost;
+mod search_cost;
 mod shared_payloads;
 mod shared_store;
 

@@ -1,10 +1,13 @@
 //! No sharing: each agent keeps its outcomes in local memory. There are no messages and no costs.
 
+use ceiling_core::metrics::ResourceKind;
 use ceiling_core::random::Samplers;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::registry::LearningParameters;
+use super::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
+use super::registry::{LearningChoice, LearningParameters};
+use crate::key_roles::KeyRoles;
 use crate::swarm::Learning;
 
 /// Disables the sharing of outcomes. It has no keys.
@@ -25,6 +28,33 @@ impl LearningParameters for NoneParameters {
 
     fn prepare(&self, _samplers: &mut Samplers<'_>) -> None {
         None
+    }
+}
+
+impl DescribedLearning for NoneParameters {
+    const DESCRIPTION: LearningDescription = LearningDescription {
+        is_baseline: true,
+        uses_only_local_memory: true,
+        cpu_spent_at: ResourceKind::Inbox,
+        outcome_kinds: &[],
+        station_labels: &[],
+        keys: KeyRoles { capacities: &[], demands: &[], other_durations: &[] },
+    };
+
+    fn effects(&self) -> LearningEffects {
+        LearningEffects { scanned_count_max: Option::None, quorum_error: Option::None }
+    }
+
+    fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool, _has_queries: bool) {}
+
+    fn memory(_agent_count: f64, _task_count: f64) -> LearningMemory {
+        LearningMemory { holder_count: 1.0, shared_copy_count: 1.0, message_count: 0.0 }
+    }
+}
+
+impl Default for LearningChoice {
+    fn default() -> Self {
+        LearningChoice::None(NoneParameters::default())
     }
 }
 

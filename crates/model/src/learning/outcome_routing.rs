@@ -41,6 +41,7 @@
 
 mod bucket;
 mod chord;
+mod description;
 mod directory;
 mod evictions;
 mod holders;

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::broadcast::{Broadcast, BroadcastParameters};
+use super::description::{DescribedLearning, LearningDescription, LearningEffects, LearningMemory};
 use super::gossip::{Gossip, GossipParameters};
 use super::hub_memory::{HubMemory, HubMemoryParameters};
 use super::none::{self, NoneParameters};
@@ -97,6 +98,11 @@ macro_rules! learning_planes {
             )*
         }
 
+        impl LearningDescription {
+            /// The descriptions of all planes, in the order in which they are listed.
+            pub const ALL: &'static [LearningDescription] = &[$($parameters::DESCRIPTION),*];
+        }
+
         impl LearningChoice {
             /// All planes, in the order in which they are listed.
             pub const PLANES: &'static [LearningEntry] = &[$(LearningEntry {
@@ -132,6 +138,28 @@ macro_rules! learning_planes {
                 match self { $(LearningChoice::$variant(parameters) => parameters.contradiction(),)* }
             }
 
+            /// The properties of the plane that do not depend on its parameters.
+            pub fn description(&self) -> &'static LearningDescription {
+                match self { $(LearningChoice::$variant(_) => &$parameters::DESCRIPTION,)* }
+            }
+
+            /// The properties of the plane that depend on its parameters.
+            pub fn effects(&self) -> LearningEffects {
+                match self { $(LearningChoice::$variant(parameters) => parameters.effects(),)* }
+            }
+
+            /// Sets the defaults that depend on other values. `is_default` takes a path within the plane's table.
+            pub fn adjust_defaults(&mut self, is_default: &dyn Fn(&str) -> bool, has_queries: bool) {
+                match self { $(
+                    LearningChoice::$variant(parameters) => parameters.adjust_defaults(is_default, has_queries),
+                )* }
+            }
+
+            /// What occupies memory in a run with `agent_count` agents and `task_count` tasks in progress.
+            pub fn memory(&self, agent_count: f64, task_count: f64) -> LearningMemory {
+                match self { $(LearningChoice::$variant(_) => $parameters::memory(agent_count, task_count),)* }
+            }
+
             /// Creates the plane's runtime state.
             pub fn prepare(&self, samplers: &mut Samplers<'_>) -> LearningPlane {
                 match self { $(
@@ -141,6 +169,11 @@ macro_rules! learning_planes {
         }
 
         impl LearningPlane {
+            /// The properties of the plane that do not depend on its parameters.
+            pub fn description(&self) -> &'static LearningDescription {
+                match self { $(LearningPlane::$variant(_) => &$parameters::DESCRIPTION,)* }
+            }
+
             /// Calls `visitor` with the plane's concrete type.
             pub fn accept<V: LearningVisitor>(&self, visitor: V) -> V::Outcome {
                 match self { $(LearningPlane::$variant(plane) => visitor.visit(plane),)* }
@@ -220,10 +253,4 @@ learning_planes! {
     shared_store SharedStore SharedStore, SharedStoreParameters;
     broadcast Broadcast Broadcast, BroadcastParameters;
     gossip Gossip Gossip, GossipParameters;
-}
-
-impl Default for LearningChoice {
-    fn default() -> Self {
-        LearningChoice::None(NoneParameters::default())
-    }
 }

@@ -3,10 +3,10 @@
 use ceiling_core::kernel::SimDuration;
 
 /// The CPU time to query a vector index of the measured size (pgvector HNSW).
-pub const VECTOR_QUERY: SimDuration = SimDuration::from_us(800);
+pub(super) const VECTOR_QUERY: SimDuration = SimDuration::from_us(800);
 
 /// The fraction of that time that each doubling of the size adds.
-pub const VECTOR_GROWTH_RATIO: f64 = 0.05;
+pub(super) const VECTOR_GROWTH_RATIO: f64 = 0.05;
 
 /// log₂ of the size at which vector indexes were measured: 262,144.
 const MEASURED_SIZE_LOG2: f64 = 18.0;

@@ -25,6 +25,7 @@
 //! If each of N agents makes one insert and one query per cycle of length Z, the store saturates when N (insert +
 //! query) ÷ Z = cores, where both demands include their handling and sending.
 
+mod description;
 mod parameters;
 
 use ceiling_core::kernel::SimDuration;

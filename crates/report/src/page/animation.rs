@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
+use ceiling_model::internal::LearningDescription;
 use ceiling_model::swarm::{Fate, Kind, Occupation, ServedJob, StationId};
 use ceiling_scenario::Model;
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
@@ -24,9 +25,6 @@ const JOB_COUNT_MAX: usize = 600_000;
 
 /// More messages than this are sampled.
 const MESSAGE_COUNT_MAX: usize = 3_000;
-
-/// The messages of learning strategies that always contain an outcome.
-const OUTCOME_KINDS: [&str; 5] = ["publish", "push", "insert", "packet", "news"];
 
 const IDLE: u8 = b'0';
 const WORKING: u8 = b'1';
@@ -237,9 +235,11 @@ fn messages(trace: &Trace, jobs: &[&ServedJob], nodes: &BTreeMap<u32, Node>) -> 
     let kept_ratio = MESSAGE_COUNT_MAX as f64 / all.len().max(1) as f64;
     // Multiples of an irrational number sample evenly, whereas a stride could always hit the same kind of message.
     let is_kept = |index: usize| (index as f64 * std::f64::consts::SQRT_2).fract() < kept_ratio;
+    let has_outcome =
+        |kind: &str| LearningDescription::ALL.iter().any(|strategy| strategy.outcome_kinds.contains(&kind));
     let is_outcome = |occupation: Occupation| {
         matches!(occupation, Occupation::Handling(kind) if kind.0 >= Kind::LEARNING)
-            && OUTCOME_KINDS.contains(&trace.occupation(occupation).as_str())
+            && has_outcome(&trace.occupation(occupation))
     };
     let kept = all.into_iter().enumerate().filter(|(index, _)| is_kept(*index));
     kept.map(|(_, (at_s, from, to, occupation))| (at_s, from, to, is_outcome(occupation))).collect()

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::quantities::{Number, Positive, Rate};
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::workload::trace::{TraceError, TraceReader, TraceSummary};
 use ceiling_model::workload::{ArrivalPlan, Backlog, OpenRate, Phase, Phases, TokenLaw, TracePlan};
 
@@ -116,11 +115,8 @@ pub(super) fn check_time_advances(file: &ScenarioFile, findings: &mut Findings) 
     let is_silent = |topology: &TopologyFile| {
         let result = topology.result.as_ref().or(workload.result.as_ref());
         result.is_none_or(|result| result.cpu.as_ref() == Some(&zero))
-            && match &topology.coordination {
-                CoordinationChoice::SharedList(list) => list.pause == zero,
-                plane => plane.name() == "independent",
-            }
-            && topology.learning.name() == "none"
+            && topology.coordination.effects().is_instant
+            && topology.learning.description().is_baseline
     };
     let has_no_pause = matches!(&workload.arrivals, ArrivalsFile::Closed(closed) if closed.think == zero);
     if has_no_pause && is_instant && !has_other_times && file.topology.iter().any(is_silent) {

@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_core::random::Samplers;
-use ceiling_model::internal::HostsConfig;
-use ceiling_model::learning::LearningChoice;
+use ceiling_model::internal::{CoordinationDescription, HostsConfig, LearningDescription};
 use ceiling_model::swarm::Discipline;
 
 use super::samplers::with_samplers;
@@ -21,23 +20,6 @@ use crate::{Model, NoFiles};
 
 /// The beginnings of the keys that can be measured, other than [`RESULT_KEY`].
 const MEASURED_TABLES: [&str; 3] = ["agent.", "topology.coordination.", "topology.learning."];
-
-/// The keys of those tables that are durations, but no CPU times. So are those that end in `interval`.
-const OTHER_DURATIONS: [&str; 13] = [
-    "base",
-    "claim_gap",
-    "every",
-    "lease",
-    "longest",
-    "max_delay",
-    "oldest",
-    "per_input",
-    "per_output",
-    "replication",
-    "start",
-    "stop_after",
-    "wait",
-];
 
 pub(super) fn hosts(file: &ScenarioFile, findings: &mut Findings) -> Option<HostsConfig> {
     let hosts = file.hosts?;
@@ -95,7 +77,10 @@ pub(super) fn of_topologies(
         });
         let (mut tables, path) =
             (CpuTables::of(file, index), own_path.unwrap_or("workload.result".to_owned()));
-        let scanned_count_max = scanned_count_max(&topology.learning)
+        let scanned_count_max = topology
+            .learning
+            .effects()
+            .scanned_count_max
             .filter(|_| file.knowledge.scan.is_some_and(|scan| !scan.is_zero()));
         if file.result_of(index).is_some() || !curves.is_empty() || scanned_count_max.is_some() {
             all.push(TopologyCpu {
@@ -112,16 +97,6 @@ pub(super) fn of_topologies(
         }
     }
     all
-}
-
-/// The number of outcomes with which the memory of a strategy is full. Buckets are taken to be equally popular.
-fn scanned_count_max(learning: &LearningChoice) -> Option<u32> {
-    match learning {
-        LearningChoice::HubMemory(memory) => Some(memory.capacity.get()),
-        LearningChoice::SharedStore(store) if !store.is_cache() => Some(store.capacity.get()),
-        LearningChoice::OutcomeRouting(routing) => Some(routing.bucket_packets.saturating_mul(256)),
-        _ => None,
-    }
 }
 
 fn check_result(result: &ResultFile, path: &str, findings: &mut Findings) {
@@ -159,9 +134,9 @@ fn add_curves(
         let error = Mistake::new(format!("there is no topology `{name}`")).at(format!("{path}.topology"));
         return Err(error.help(remedy(name, &names)));
     }
-    let name = key.rsplit('.').next().unwrap_or_default();
-    let is_no_cpu = name.ends_with("interval") || OTHER_DURATIONS.contains(&name);
-    if is_no_cpu || (key != RESULT_KEY && !MEASURED_TABLES.iter().any(|table| key.starts_with(table))) {
+    if is_other_duration(key)
+        || (key != RESULT_KEY && !MEASURED_TABLES.iter().any(|table| key.starts_with(table)))
+    {
         return Err(error(format!("`{key}` cannot depend on the load"), example));
     }
     let mut is_used = false;
@@ -207,6 +182,15 @@ fn add_curves(
         is_used = true;
     }
     if is_used { Ok(()) } else { Err(error(format!("no measured topology uses `{key}`"), example)) }
+}
+
+/// Whether `key` is a duration of a strategy, but no CPU time.
+fn is_other_duration(key: &str) -> bool {
+    let name = key.rsplit('.').next().unwrap_or_default();
+    let of_coordination = CoordinationDescription::ALL.iter().map(|strategy| strategy.keys);
+    let of_learning = LearningDescription::ALL.iter().map(|strategy| strategy.keys);
+    name.ends_with("interval")
+        || of_coordination.chain(of_learning).any(|keys| keys.other_durations.contains(&name))
 }
 
 /// A measurement replaces the value of its key, so an override or a sweep of that key would have no effect.
@@ -281,12 +265,13 @@ fn points(measured: &MeasuredFile, model: &Model, path: &str) -> Result<Vec<(f64
 /// The kind of station that spends the time of `key` in the topology at `index`.
 fn spent_at(file: &ScenarioFile, model: &Model, index: usize, key: &str) -> ResourceKind {
     let is_at_coordinator = (key == RESULT_KEY && file.hub_of(index).is_some())
-        || key.starts_with("topology.learning.hub_memory.")
         || (key.starts_with("topology.coordination.")
             && model.topologies[index].coordination.coordinator_count(2) > 0);
     match () {
         () if is_at_coordinator => ResourceKind::Coordinator,
-        () if key.starts_with("topology.learning.shared_store.") => ResourceKind::Store,
+        () if key.starts_with("topology.learning.") => {
+            file.topology[index].learning.description().cpu_spent_at
+        }
         () => ResourceKind::Inbox,
     }
 }

@@ -61,9 +61,7 @@ fn check_preemption(scenario: &ScenarioFile, kind: &WorkKindFile, path: &str, fi
         (!scenario.fault.is_empty(), "fault"),
         (!scenario.record.is_empty(), "record"),
     ];
-    let has_agent_queues = |topology: &TopologyFile| {
-        ["independent", "peer", "point_to_point"].contains(&topology.coordination.name())
-    };
+    let has_agent_queues = |topology: &TopologyFile| topology.coordination.description().has_agent_queues;
     if kind.preempts && !scenario.topology.iter().any(has_agent_queues) {
         let error =
             Mistake::new("`preempts` has no effect: these topologies assign work only to idle agents");

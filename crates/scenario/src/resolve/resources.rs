@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::swarm::{Needs, ResourceLaw};
 
 use super::records::record;
@@ -98,19 +97,14 @@ fn units(resource: &ResourceFile, path: &str, findings: &mut Findings) -> u32 {
 
 /// Reports `message` for the key at `at` if several agents can get the same job.
 pub(super) fn check_exclusive_jobs(file: &ScenarioFile, at: &str, message: &str, findings: &mut Findings) {
-    let is_shared = |topology: &TopologyFile| match &topology.coordination {
-        CoordinationChoice::WorkQueue(queue) => queue.lease.is_some() || !queue.claim_gap.is_zero(),
-        CoordinationChoice::SharedList(list) => !list.claim_delay.is_zero(),
-        _ => false,
+    let remedy_of = |(index, topology): (usize, &TopologyFile)| {
+        Some((index, topology.coordination.effects().shared_job_remedy?))
     };
-    if let Some(index) = file.topology.iter().position(is_shared) {
+    if let Some((index, remedy)) = file.topology.iter().enumerate().find_map(remedy_of) {
         let error = Mistake::new(message).at(at);
         let error = error
             .also(format!("topology[{index}].coordination"), "several agents can claim the same job here");
-        findings.report(error.help(match file.topology[index].coordination {
-            CoordinationChoice::SharedList(_) => "remove this key, or remove `claim_delay` from the list",
-            _ => "remove this key, or remove `lease` and `claim_gap` from the queue",
-        }));
+        findings.report(error.help(format!("remove this key, or {remedy}")));
     }
 }
 

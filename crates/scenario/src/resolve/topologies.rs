@@ -92,7 +92,7 @@ fn assignment(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Ass
     let mut reject = |message: String, help: String| {
         findings.report(Mistake::new(message).at(format!("topology[{index}].assignment")).help(help));
     };
-    if file.workload.workflow.is_none() && topology.coordination.name() != "independent" {
+    if file.workload.workflow.is_none() && !topology.coordination.description().assigns_single_tasks {
         let message = "`assignment` has no effect: the scenario has no workflow".to_owned();
         reject(message, "remove `assignment`, or add a `[[workload.workflow.step]]`".to_owned());
     } else if !supported.contains(&written) {

@@ -1,7 +1,6 @@
 //! Validates the settings for conflicting outcomes, misleading agents, similarity functions and networks.
 
 use ceiling_core::random::Samplers;
-use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::{Definition, MisleadingLaw, NetworkLaw, NetworksLaw, SimilarityLaw, Verification};
 use ceiling_outcome::Aggregation;
 
@@ -131,10 +130,7 @@ fn check_quorum(file: &ScenarioFile, findings: &mut Findings) {
     }
     let memory = file.knowledge.memory;
     for (index, topology) in file.topology.iter().enumerate() {
-        let relies_on_memory = matches!(
-            topology.learning,
-            LearningChoice::None(_) | LearningChoice::Broadcast(_) | LearningChoice::Gossip(_)
-        );
+        let relies_on_memory = topology.learning.description().uses_only_local_memory;
         if relies_on_memory && quorum.get() > 1 && memory < quorum.get() {
             let message = format!("a quorum of {quorum} can never be reached with `memory = {memory}`");
             let error = Mistake::new(message).at("knowledge.quorum");
@@ -143,14 +139,10 @@ fn check_quorum(file: &ScenarioFile, findings: &mut Findings) {
             findings.report(error.help(format!("set `memory = {quorum}` or more")));
             break;
         }
-        let is_cache = matches!(&topology.learning, LearningChoice::SharedStore(store) if store.is_cache());
-        if is_cache && quorum.get() > 1 {
-            let error = Mistake::new(
-                "a cache stores one outcome per problem, so a quorum above 1 can never be reached",
-            );
-            let error = error.at(format!("topology[{index}].learning.shared_store"));
+        if let Some((message, help)) = topology.learning.effects().quorum_error.filter(|_| quorum.get() > 1) {
+            let error =
+                Mistake::new(message).at(format!("topology[{index}].learning.{}", topology.learning.name()));
             let error = error.also("knowledge.quorum", "the quorum");
-            let help = "set `kind = \"vector_index\"`, or use `profile = \"pgvector\"` instead of `redis`";
             findings.report(error.help(help));
         }
     }

@@ -17,7 +17,7 @@ pub fn late_binding(loaded: &Loaded, topology: usize) -> Option<usize> {
     }
     let late = || (0..scenario.topologies.len()).filter(is_late);
     let is_twin = |index: &usize| differ_only_in_assignment(&files[*index], &files[topology]);
-    let is_control = |index: &usize| files[*index].coordination.name() == "independent";
+    let is_control = |index: &usize| files[*index].coordination.description().is_baseline;
     late().find(is_twin).or_else(|| late().find(is_control))
 }
 

@@ -7,7 +7,7 @@ use ceiling_scenario::{Loaded, TopologyFile};
 /// if the scenario has no misleading agents, if `topology` does not share outcomes, or if there is no such topology.
 pub fn without_sharing(loaded: &Loaded, topology: usize) -> Option<usize> {
     loaded.file.knowledge.misleading.as_ref()?;
-    let shares = |file: &TopologyFile| file.learning != LearningChoice::default();
+    let shares = |file: &TopologyFile| !file.learning.description().is_baseline;
     let own = loaded.file.topology.get(topology).filter(|file| shares(file))?;
     let silent = TopologyFile { learning: LearningChoice::default(), ..own.clone() };
     loaded

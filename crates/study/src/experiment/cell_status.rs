@@ -4,7 +4,6 @@
 //! finished, so that neither their order nor the run cache affects the result.
 
 use ceiling_core::metrics::{RunStatus, RunSummary};
-use ceiling_model::coordination::CoordinationPlane;
 use ceiling_model::internal::Bodies;
 use ceiling_model::swarm::Source;
 use ceiling_scenario::Model;
@@ -28,7 +27,7 @@ pub(super) fn set_statuses(scenario: &Model, cell: Cell, start: Start, runs: &mu
         false => is_observed_overloaded(scenario, cell.agent_count, summaries),
     };
     // Polls and background work can pile up even if tasks do not, so with either each run keeps its status.
-    let has_polls = matches!(topology.coordination, CoordinationPlane::PointToPoint(_));
+    let has_polls = topology.coordination.description().can_pile_up_messages;
     let has_background = scenario.behavior.bodies.as_ref().is_some_and(Bodies::have_background);
     let is_runaway = scenario.is_runaway(cell.agent_count);
     for RunSummary { status, is_growing, counts, .. } in runs.iter_mut().map(|run| &mut run.summary) {

@@ -1,6 +1,6 @@
 //! Predicts capacity: the agent count at which a station would reach 100 % utilization if there were no queueing.
 
-use ceiling_model::coordination::{Bottleneck, CoordinationPlane};
+use ceiling_model::coordination::Bottleneck;
 use ceiling_model::internal::Counted;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Model, Topology};
@@ -168,7 +168,7 @@ fn saturation_of_provider(scenario: &Model, topology: &Topology) -> Option<f64> 
                     (cycle, bottlenecks[0].demand_s)
                 }
                 // The cycle time is unknown here, because no station accounts for the messages between peers.
-                None if !matches!(topology.coordination, CoordinationPlane::Independent(_)) => return None,
+                None if !topology.coordination.description().is_baseline => return None,
                 None => (Cycle::alone(scenario, topology)?, 0.0),
             };
             let slowdowns = Slowdowns::of(scenario, cycle.decide_s())?;

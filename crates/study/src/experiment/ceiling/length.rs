@@ -11,7 +11,6 @@ use std::borrow::Cow;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
 use ceiling_model::internal::Estimate;
-use ceiling_model::learning::LearningPlane;
 use ceiling_model::swarm::{FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 use ceiling_scenario::{Horizon, Model, Topology};
@@ -293,7 +292,7 @@ impl LengthChoice<'_> {
     fn has_steady_state(&self) -> bool {
         let LengthChoice { scenario, topology, .. } = *self;
         let learns_independently =
-            matches!(topology.learning, LearningPlane::None(_)) && scenario.horizon.warm_up.is_some();
+            topology.learning.description().is_baseline && scenario.horizon.warm_up.is_some();
         let has_history = scenario.workload.history.is_some() || topology.coordination.has_history();
         // The utilization of a quota that is never restored grows with the length of the run.
         let has_history = has_history || !LongQuotas::of(scenario).never_restored.is_empty();

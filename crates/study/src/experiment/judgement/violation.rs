@@ -6,7 +6,7 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_core::random::Sampler;
-use ceiling_model::internal::{Models, Route};
+use ceiling_model::internal::{CoordinationDescription, Models, Route};
 use ceiling_model::swarm::{Assignment, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_sim::internal::is_stuck;
@@ -289,10 +289,12 @@ pub(crate) fn unbounded_queues<'q>(
 ) -> impl Iterator<Item = &'q QueueLoad> {
     let has = |metric| runs.iter().any(|run| run.summary.figures.value(metric) > Some(0.0));
     let sheds = has(MetricKey::GivenUp) || has(MetricKey::Fallbacks);
+    let is_poll =
+        |kind| CoordinationDescription::ALL.iter().any(|strategy| strategy.poll_kinds.contains(&kind));
     let polls = runs
         .iter()
         .flat_map(|run| &run.summary.traffic)
-        .any(|one| matches!(one.kind, "empty" | "poll") && one.messages_per_task > Some(0.0));
+        .any(|one| is_poll(one.kind) && one.messages_per_task > Some(0.0));
     let (is_open, is_throttled) = (has(MetricKey::OfferedLoad), has(MetricKey::ProviderRefusals));
     queues.iter().filter(move |queue| match queue.resource.kind {
         ResourceKind::ProviderTokens | ResourceKind::ProviderRequests => !is_throttled || (is_open && !sheds),

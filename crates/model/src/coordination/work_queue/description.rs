@@ -1,0 +1,71 @@
+//! What `work_queue` states about itself.
+
+use super::{Fetch, WorkQueueParameters};
+use crate::coordination::HubParameters;
+use crate::coordination::description::{
+    CoordinationDescription, CoordinationEffects, CoordinationMemory, DescribedCoordination, DuplicateJobs,
+};
+use crate::key_roles::KeyRoles;
+
+impl DescribedCoordination for WorkQueueParameters {
+    const DESCRIPTION: CoordinationDescription = CoordinationDescription {
+        is_baseline: false,
+        assigns_single_tasks: false,
+        has_agent_queues: false,
+        has_shards: false,
+        can_pile_up_messages: false,
+        poll_kinds: &["empty"],
+        reports_fetches: true,
+        duplicate_jobs: DuplicateJobs::ReportedIfAny,
+        own_cores: &[],
+        keys: KeyRoles {
+            capacities: &["cores", "interval"],
+            demands: &[],
+            other_durations: &[
+                "claim_gap",
+                "every",
+                "lease",
+                "longest",
+                "max_delay",
+                "oldest",
+                "start",
+                "stop_after",
+                "wait",
+            ],
+        },
+        // Each idle agent has a pending request for work.
+        memory: CoordinationMemory {
+            agent_bytes: 240.0,
+            idle_agent_bytes: 0.0,
+            task_bytes: 110.0,
+            spare_slot_bytes: 200.0,
+        },
+    };
+
+    fn effects(&self) -> CoordinationEffects {
+        let shares_jobs = self.lease.is_some() || !self.claim_gap.is_zero();
+        CoordinationEffects {
+            is_instant: false,
+            shared_job_remedy: shares_jobs.then_some("remove `lease` and `claim_gap` from the queue"),
+            routes_by_index: false,
+            unlimited_poll_interval: None,
+        }
+    }
+
+    fn adjust_defaults(&mut self, is_default: &dyn Fn(&str) -> bool) {
+        let Fetch::Poll(poll) = &mut self.fetch else { return };
+        if is_default("fetch.poll.longest") {
+            poll.longest = poll.longest.max(poll.interval);
+        } else if is_default("fetch.poll.interval") && !poll.longest.is_zero() {
+            poll.interval = poll.interval.min(poll.longest);
+        }
+    }
+
+    fn hub(&mut self) -> Option<(&'static str, &mut HubParameters)> {
+        None
+    }
+
+    fn is_asked_by_idle_agents(plane: &Self::Plane) -> bool {
+        plane.parameters.fetch != Fetch::Notified
+    }
+}
