@@ -81,9 +81,10 @@ impl ScenarioFile {
             !found.path.ends_with(".server.measured_calls") && !found.path.starts_with("workload.queries.")
         });
         // A measured time replaces the value of its key, and a hub has a copy of the stated work for each result.
+        let copy = self.hub_label(topology, "result").filter(|_| self.does_stated_work(topology));
         collector.found.retain(|found| {
-            let is_copy = found.label.split('.').skip_while(|step| *step != "hub").nth(1) == Some("result")
-                && self.does_stated_work(topology);
+            let within_copy = copy.as_ref().and_then(|copy| found.label.strip_prefix(copy));
+            let is_copy = within_copy.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'));
             !found.path.starts_with("measured") && !self.is_measured(topology, &found.label) && !is_copy
         });
         if self.recording.is_some() {
