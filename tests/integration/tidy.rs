@@ -2,6 +2,7 @@
 
 mod layers;
 mod paths;
+mod strategies;
 
 use std::fs;
 use std::path::{Path, PathBuf};
