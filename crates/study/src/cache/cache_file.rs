@@ -1,11 +1,12 @@
 //! Reads and appends to one cache file. Only the process that created a file appends to it.
 
-use std::fs::{File, OpenOptions, TryLockError};
+use std::fs::File;
 use std::io::{BufReader, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use super::format::{HEADER_BYTES, Next, Program, extent, next, record};
+use super::lock;
 use crate::experiment::Key;
 
 /// The position of a record's payload in its file.
@@ -70,7 +71,7 @@ pub(super) fn payload(mut file: &File, location: PayloadLocation) -> io::Result<
 /// Removes the cache file at `path` unless a writer holds its lock, and returns whether it did. On a file system
 /// without locks, the file is never removed.
 pub(super) fn remove_unused(path: &Path) -> io::Result<bool> {
-    let is_unused = File::open(path)?.try_lock().is_ok();
+    let is_unused = lock::is_free(path)?;
     if is_unused {
         fs::remove_file(path)?;
     }
@@ -88,12 +89,10 @@ pub(super) struct CacheFile {
 impl CacheFile {
     /// Creates a cache file with only a header. Returns `None` if `path` already exists.
     pub(super) fn make(path: &Path, program: &Program) -> io::Result<Option<Self>> {
-        let mut file = match OpenOptions::new().write(true).create_new(true).open(path) {
+        let mut file = match lock::create_locked(path) {
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Ok(None),
             opened => opened?,
         };
-        // The lock only prevents other processes from removing the file, so failing to get it is harmless.
-        let (Ok(()) | Err(TryLockError::WouldBlock | TryLockError::Error(_))) = file.try_lock();
         let header = program.header();
         file.write_all(&header)?;
         Ok(Some(CacheFile { file, path: path.to_owned(), bytes: header.len() as u64 }))

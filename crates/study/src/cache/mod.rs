@@ -12,6 +12,7 @@
 mod cache_file;
 mod format;
 mod legacy;
+mod lock;
 mod origin;
 mod store;
 mod store_error;
