@@ -77,9 +77,9 @@ class Imported:
             name, content = timeline
             text = text.replace(f'"{_TIMELINE}"', json.dumps(name, ensure_ascii=False))
             target.with_name(name).write_bytes(content)
-        target.write_text(text, encoding="utf-8")
+        target.write_text(text, encoding="utf-8", newline="\n")
         if times := self._imported.times():
-            table.write_text(times, encoding="utf-8")
+            table.write_text(times, encoding="utf-8", newline="\n")
         return target
 
     def __str__(self) -> str:

@@ -209,4 +209,4 @@ def _existing(path: str | PathLike[str]) -> Path:
 def _write(target: Path, text: str, *, force: bool) -> None:
     if target.exists() and not force:
         raise FileExistsError(f"{target} already exists; choose another name, or pass `force=True`")
-    target.write_text(text, encoding="utf-8")
+    target.write_text(text, encoding="utf-8", newline="\n")

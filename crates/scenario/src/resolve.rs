@@ -144,9 +144,20 @@ fn check_name(file: &ScenarioFile, findings: &mut Findings) {
         || matches!(name.as_str(), "." | "..")
     {
         reject(format!("{name:?} is not a valid directory name"));
+    } else if cfg!(windows) && is_forbidden_on_windows(name) {
+        reject(format!("{name:?} is not a valid directory name on Windows"));
     } else if name.len() > NAME_BYTES_MAX {
         reject(format!("the scenario name is longer than {NAME_BYTES_MAX} bytes"));
     }
+}
+
+/// Whether `name` has a character that Windows reserves, or names a device there.
+fn is_forbidden_on_windows(name: &str) -> bool {
+    let stem = name.split('.').next().unwrap_or(name).trim_end().to_ascii_uppercase();
+    let is_numbered_port =
+        matches!(stem.as_bytes(), [b'C', b'O', b'M', b'1'..=b'9'] | [b'L', b'P', b'T', b'1'..=b'9']);
+    let is_device = is_numbered_port || ["AUX", "CON", "NUL", "PRN"].contains(&stem.as_str());
+    is_device || name.contains(['<', '>', ':', '"', '|', '?', '*'])
 }
 
 /// Validates the agent counts and returns them in ascending order.
@@ -277,5 +288,16 @@ fn check_cores(scenario: &Model, findings: &mut Findings) {
         for (plane, cores) in planes {
             check(cores, format!("topology[{index}].{plane}"));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn windows_forbids_devices_and_reserved_characters_as_names() {
+        assert_eq!(["a: first try", "why?", "nul", "Aux.2", "com1"].map(is_forbidden_on_windows), [true; 5]);
+        assert_eq!(["hub_ceiling", "console", "com10", "a.aux"].map(is_forbidden_on_windows), [false; 4]);
     }
 }

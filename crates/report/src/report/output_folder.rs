@@ -84,6 +84,9 @@ impl OutputError {
                 "a directory has the name of a result file; move it, or choose another path with \
                      `--out DIR`"
             }
+            io::ErrorKind::ResourceBusy => {
+                "close the program that has a result file open, or choose another directory with `--out DIR`"
+            }
             _ => "choose another directory with `--out DIR`",
         }
     }
@@ -134,8 +137,9 @@ impl OutputFolder {
     /// Stages all files first, so that replacing them takes only a few renames. The manifest is renamed last, and
     /// readers can use its hashes to check that the files belong together.
     fn replace(&self, files: &[OutputFile]) -> Result<(), OutputError> {
-        if files.iter().any(|file| self.path.join(&file.name).is_dir()) {
-            return Err(self.error("cannot replace the results", io::ErrorKind::IsADirectory.into()));
+        for file in files {
+            check_replaceable(&self.path.join(&file.name))
+                .map_err(|source| self.error("cannot replace the results", source))?;
         }
         let staging = tempfile::Builder::new().prefix(STAGING_PREFIX).tempdir_in(&self.path);
         let staging = staging.map_err(|source| self.error("cannot write to the directory", source))?;
@@ -185,6 +189,20 @@ impl OutputFolder {
     fn error(&self, action: &'static str, source: io::Error) -> OutputError {
         OutputError { path: self.path.clone(), action, source }
     }
+}
+
+/// Fails if a rename to `path` would fail, so that no file is replaced then.
+fn check_replaceable(path: &Path) -> io::Result<()> {
+    /// The error of Windows for a file that another program, such as a spreadsheet, holds open.
+    const SHARING_VIOLATION: i32 = 32;
+    if path.is_dir() {
+        return Err(io::ErrorKind::IsADirectory.into());
+    }
+    let open_error = || File::options().write(true).open(path).err()?.raw_os_error();
+    if cfg!(windows) && open_error() == Some(SHARING_VIOLATION) {
+        return Err(io::ErrorKind::ResourceBusy.into());
+    }
+    Ok(())
 }
 
 /// The time from the last change to `folder` or any file in it until `newest` was modified.
@@ -348,6 +366,20 @@ mod tests {
                 .help()
                 .contains("a directory has the name of a result file")
         );
+        assert_eq!(fs::read_to_string(parent.path().join("runs.csv")).expect("the path exists"), "old");
+    }
+
+    #[cfg(windows)]
+    #[test]
+    fn a_file_that_another_program_holds_fails_before_anything_is_replaced() {
+        use std::os::windows::fs::OpenOptionsExt;
+        let parent = tempfile::tempdir().expect("a temporary directory");
+        let folder = OutputFolder::new(parent.path());
+        folder.write(&[file("runs.csv", "old"), file("summary.csv", "old")]).expect("the write succeeds");
+        let held = File::options().read(true).share_mode(0).open(parent.path().join("summary.csv"));
+        let _held = held.expect("the path exists");
+        let error = folder.write(&[file("runs.csv", "new"), file("summary.csv", "new")]);
+        assert!(error.expect_err("the open file blocks the write").help().contains("close the program"));
         assert_eq!(fs::read_to_string(parent.path().join("runs.csv")).expect("the path exists"), "old");
     }
 

@@ -32,7 +32,8 @@ pub fn sensitivity_pictures(
     for sensitivity in sensitivities {
         let Some(chart) = chart(study, sensitivity) else { continue };
         let mut name = file_name(&study.loaded.scenario.topologies[sensitivity.topology].name);
-        if files.iter().any(|file| file.name == format!("{name}.svg")) {
+        // The file systems of macOS and Windows ignore case.
+        if files.iter().any(|file| file.name.to_lowercase() == format!("{name}.svg").to_lowercase()) {
             name = format!("{name}_{}", sensitivity.topology);
         }
         files.extend(rendered(&name, chart)?);
