@@ -14,6 +14,7 @@ use crate::cli::files::input::{Input, load_text, overrides_from, read, relative_
 use crate::cli::files::run_cache;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::machine::memory::Capacity;
+use crate::cli::machine::system::with_forward_slashes;
 use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, whole};
 use crate::cli::terminal::exit::{Failure, Outcome};
@@ -91,9 +92,7 @@ pub(in crate::cli) fn cell(options: &CellOptions) -> Outcome {
     let origin = Origin {
         plan: plan_hash(&input, &options.topology, options.decisions),
         scenario: options.plan.file_name().unwrap_or_default().to_string_lossy().into_owned(),
-        folder: relative_path(&folder_of(&options.out.join("segment"))?, &folder)
-            .to_string_lossy()
-            .into_owned(),
+        folder: with_forward_slashes(&relative_path(&folder_of(&options.out.join("segment"))?, &folder)),
         text,
         changes: changes.into_iter().map(|(flag, change)| (flag.to_owned(), change)).collect(),
         topologies: options.topology.clone(),

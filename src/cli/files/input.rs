@@ -7,6 +7,7 @@ use ceiling_scenario::document::{Mistakes, Sources};
 use ceiling_study::session::Study;
 
 use crate::cli::machine::memory::check_sweep;
+use crate::cli::machine::system::with_forward_slashes;
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::eprint;
@@ -141,7 +142,7 @@ fn overrides_with(
         let path = std::path::absolute(trace)
             .map_err(|error| Failure::input_output(format!("{}: {error}", trace.display())))?;
         let path = trace_named(&path);
-        overrides.push((SET, format!("workload.arrivals.trace.file={:?}", path.to_string_lossy())));
+        overrides.push((SET, format!("workload.arrivals.trace.file={:?}", with_forward_slashes(&path))));
     }
     overrides.extend(changes.set.iter().map(|text| (SET, text.clone())));
     Ok(overrides)

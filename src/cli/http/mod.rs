@@ -3,6 +3,8 @@
 //! It uses no server library, because a client that stalls in the middle of a request must time out. The small blocking
 //! library `tiny_http` has no timeouts, and allocates the declared length of a body that it discards.
 
+#[cfg(unix)]
+mod body;
 mod connections;
 mod listener;
 mod request;
@@ -10,5 +12,7 @@ mod response;
 
 pub(super) use self::connections::serve;
 pub(super) use self::listener::listen;
-pub(super) use self::request::{BODY_BYTES_MAX, Head, ReadError, Rejection};
+pub(super) use self::request::{Head, ReadError};
 pub(super) use self::response::Response;
+#[cfg(unix)]
+pub(super) use self::{body::BODY_BYTES_MAX, request::Rejection};

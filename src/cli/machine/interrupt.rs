@@ -7,8 +7,8 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use ceiling_study::cache::RunStore;
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag::register_conditional_shutdown;
-use signal_hook::iterator::Signals;
 
+use super::system::next_signal;
 use crate::cli::terminal::exit::{Failure, RESUMABLE};
 use crate::cli::terminal::output::eprint;
 use crate::cli::terminal::progress::Progress;
@@ -56,12 +56,12 @@ impl Interrupt {
     /// Starts handling signals.
     pub(in crate::cli) fn listen() -> Result<Self, Failure> {
         let state = Arc::new(Mutex::new(State::default()));
-        let mut signals = Signals::new([SIGINT, SIGTERM])
+        let wait_for_signal = next_signal()
             .map_err(|error| Failure::input_output(format!("cannot listen for signals: {error}")))?;
         stop_exiting_silently();
         let shared = Arc::clone(&state);
         std::thread::spawn(move || {
-            if let Some(signal) = signals.forever().next() {
+            if let Some(signal) = wait_for_signal() {
                 // `while_writing` holds the lock until all files are written.
                 let state = shared.lock().unwrap_or_else(PoisonError::into_inner);
                 state.report();

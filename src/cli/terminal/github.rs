@@ -8,6 +8,7 @@ use ceiling_tables::internal::reason;
 
 use super::exit::{Failure, Outcome};
 use super::output::eprint;
+use crate::cli::machine::system::with_forward_slashes;
 
 /// GitHub's size limit for a step summary. A longer summary is not shown.
 const SUMMARY_BYTES_MAX: usize = 1024 * 1024;
@@ -41,7 +42,7 @@ pub(in crate::cli) fn from_root(path: &Path) -> String {
     let absolute = std::path::absolute(path).ok();
     let relative =
         root.zip(absolute).and_then(|(root, absolute)| Some(absolute.strip_prefix(root).ok()?.to_owned()));
-    relative.as_deref().unwrap_or(path).display().to_string()
+    with_forward_slashes(relative.as_deref().unwrap_or(path))
 }
 
 /// An environment variable that is set and not empty.

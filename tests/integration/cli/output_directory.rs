@@ -2,11 +2,10 @@
 //! results.
 
 use std::fs;
-use std::process::Command;
 
 use insta::assert_snapshot;
 
-use super::{CommandOutput, GOOD, Sandbox};
+use super::{GOOD, Sandbox};
 
 const OLD: &str = "the results of before\n";
 
@@ -116,7 +115,8 @@ fn init_fails_if_the_parent_directory_is_missing() {
 
 /// Mounts a tmpfs with `options`, puts previous results on it, runs the shell command `remount`, and runs the scenario
 /// with its output there. Appends a listing of the tmpfs and the contents of `runs.csv` to stderr.
-fn run_on_tmpfs(options: &str, remount: &str) -> CommandOutput {
+#[cfg(target_os = "linux")]
+fn run_on_tmpfs(options: &str, remount: &str) -> super::CommandOutput {
     let sandbox = Sandbox::with(GOOD);
     fs::create_dir(sandbox.path("disk")).expect("the sandbox is writable");
     let script = format!(
@@ -128,7 +128,7 @@ fn run_on_tmpfs(options: &str, remount: &str) -> CommandOutput {
         {{ echo; ls -A disk disk/results; cat disk/results/runs.csv; }} >&2
         exit $code"
     );
-    let mut command = Command::new("unshare");
+    let mut command = std::process::Command::new("unshare");
     command.args(["--mount", "sh", "-c", &script, "sh", env!("CARGO_BIN_EXE_ceiling")]);
     let output = sandbox.isolate(command).output().expect("unshare is installed");
     let output = sandbox.capture(&output);
@@ -238,10 +238,11 @@ fn find_preserves_the_manifest_of_a_run_in_the_same_directory() {
     assert_eq!(compare(), before_find);
 }
 
+#[cfg(target_os = "linux")]
 #[test]
 fn a_run_that_exceeds_the_memory_limit_is_rejected() {
     let sandbox = Sandbox::with(GOOD);
-    let mut capped = sandbox.isolate(Command::new("sh"));
+    let mut capped = sandbox.isolate(std::process::Command::new("sh"));
     capped.args([
         "-c",
         "ulimit -v 300000 && exec \"$0\" run scenario.toml --agents 1000000",

@@ -3,7 +3,6 @@
 //! Each variant of a file must give the same events as the plain file, or be rejected with a reason.
 
 use std::io::Write;
-use std::process::Stdio;
 
 use ceiling_core::metrics::MetricKey;
 
@@ -220,6 +219,7 @@ fn a_run_without_arrivals_is_reported() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_piped_trace_gives_the_same_results_as_a_file() {
+    use std::process::Stdio;
     let sandbox = Sandbox::with(replay("csv"));
     sandbox.write("trace.csv", CSV_TRACE);
     let arguments = ["run", "scenario.toml", "--quiet", "--format", "csv", "--fresh"];

@@ -17,6 +17,7 @@ use std::sync::Arc;
 
 use ceiling_numbers::{counted, significant};
 
+use self::options::ProbeTarget;
 pub(in crate::cli) use self::options::{EXAMPLE, ProbeOptions};
 use self::request::Request;
 use self::run::Run;
@@ -96,4 +97,13 @@ fn conclude(options: &ProbeOptions, steps: &Steps, tally: &Tally, watcher: &Watc
     let (out, target) = (shell_quote::path(&options.out), options.target.argument());
     eprint(format!("next: ceiling plan {recordings} {out} {target}").trim_end());
     Ok(())
+}
+
+impl ProbeTarget {
+    /// The same target as an argument of `plan`.
+    fn argument(&self) -> String {
+        let scale = self.scale.map(|factor| format!("--scale {factor}"));
+        let users = self.users.map(|count| format!("--users {count}"));
+        scale.or(users).or(self.rate.map(|hz| format!("--rate {hz}"))).unwrap_or_default()
+    }
 }

@@ -97,15 +97,6 @@ pub(super) struct ProbeTarget {
     pub(super) rate: Option<f64>,
 }
 
-impl ProbeTarget {
-    /// The same target as an argument of `plan`.
-    pub(super) fn argument(&self) -> String {
-        let scale = self.scale.map(|factor| format!("--scale {factor}"));
-        let users = self.users.map(|count| format!("--users {count}"));
-        scale.or(users).or(self.rate.map(|hz| format!("--rate {hz}"))).unwrap_or_default()
-    }
-}
-
 fn seconds(text: &str) -> Result<f64, String> {
     let with_unit = || {
         let duration = text.parse::<SimDuration>();

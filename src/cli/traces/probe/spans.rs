@@ -6,6 +6,7 @@ use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::time::UNIX_EPOCH;
 
 use ceiling_import::internal::PROBE_SERVICE;
 use opentelemetry_proto::tonic::common::v1::any_value::Value as Typed;
@@ -16,7 +17,7 @@ use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, Spa
 
 use super::provider::paid_host;
 use super::request::Answer;
-use crate::cli::machine::clock::{unix_ns, wall_ns};
+use crate::cli::machine::clock::wall_ns;
 use crate::cli::traces::record::{Application, Observer, attribute};
 
 /// The attribute of each resource that marks a probe, and has its number of clients so far.
@@ -141,4 +142,14 @@ pub(super) fn own_resource(spans: Vec<Span>) -> ResourceSpans {
         scope_spans: vec![ScopeSpans { spans, ..ScopeSpans::default() }],
         ..ResourceSpans::default()
     }
+}
+
+/// Converts a time of [`wall_ns`] to nanoseconds since 1970.
+fn unix_ns(at_ns: u64) -> u64 {
+    static OFFSET_NS: OnceLock<u64> = OnceLock::new();
+    let offset_ns = || {
+        let now_ns = UNIX_EPOCH.elapsed().map_or(0, |elapsed| elapsed.as_nanos() as u64);
+        now_ns.saturating_sub(wall_ns())
+    };
+    OFFSET_NS.get_or_init(offset_ns) + at_ns
 }

@@ -6,6 +6,7 @@ mod application;
 mod batch;
 mod budget;
 mod credentials;
+mod options;
 mod otlp;
 mod receiver;
 mod redaction;
@@ -16,13 +17,13 @@ mod trace_file;
 
 use std::ffi::OsString;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
 use ceiling_numbers::{counted, counted_as};
-use clap::Args;
 
 pub(in crate::cli) use self::application::{Application, Environment, Interrupts, inherited_environment};
+pub(in crate::cli) use self::options::{EXAMPLE, RecordOptions};
 pub(in crate::cli) use self::receiver::{Observer, Receiver};
 pub(in crate::cli) use self::redaction::{Privacy, attribute};
 use self::status::Status;
@@ -35,38 +36,6 @@ use crate::cli::terminal::shell_quote;
 /// The default port of OTLP/HTTP.
 pub(in crate::cli) const OTLP_PORT: u16 = 4318;
 const POLL_INTERVAL: Duration = Duration::from_millis(25);
-
-pub(in crate::cli) const EXAMPLE: &str = "Example:\n  ceiling record --out traces.jsonl.gz -- python app.py\n\
-    Runs app.py, and writes its spans without prompts and answers. Request bodies above\n\
-    64 MiB are rejected. See docs/how-to/record-traces.md for each agent framework.\n\n\
-    Next:\n  ceiling plan traces.jsonl.gz --scale 10\n\
-    Says whether the application holds at ten times the recorded load.";
-
-/// Options of `record`.
-#[derive(Args, Debug)]
-pub(in crate::cli) struct RecordOptions {
-    /// Write the spans to FILE as OTLP JSON lines, with gzip if the name ends in .gz.
-    #[arg(long, value_name = "FILE", default_value = "traces.jsonl.gz")]
-    out: PathBuf,
-    /// Overwrite FILE if it exists, once the first span arrives.
-    #[arg(long)]
-    force: bool,
-    /// Port to listen on at 127.0.0.1. 0 picks a free port. [default: a free port, or 4318 without a command]
-    #[arg(long, value_name = "PORT")]
-    port: Option<u16>,
-    /// Write a signature in place of each input, so that `ceiling plan` can measure repetition.
-    #[arg(long)]
-    signatures: bool,
-    /// Write the spans with prompts, answers and all other text. Only credentials are hashed.
-    #[arg(long, conflicts_with = "signatures")]
-    keep_text: bool,
-    /// Print only warnings and errors.
-    #[arg(long, short)]
-    quiet: bool,
-    /// The application and its arguments. [default: listen until Ctrl-C]
-    #[arg(trailing_var_arg = true, value_name = "COMMAND")]
-    command: Vec<OsString>,
-}
 
 impl RecordOptions {
     fn privacy(&self) -> Privacy {
