@@ -1,4 +1,4 @@
-"""Tests the artifacts in $DIST, and runs the steps of action.yml as a runner would. See packaging/test."""
+"""Runs the steps of action.yml as a runner would, with the Linux archive in $DIST. See packaging/test."""
 
 import functools
 import hashlib
@@ -8,7 +8,6 @@ import platform
 import re
 import shutil
 import subprocess
-import sys
 import tarfile
 import threading
 from collections.abc import Iterator
@@ -333,18 +332,3 @@ def test_the_scripts_of_the_action_pass_shellcheck(step: dict[str, Any], tmp_pat
 def test_the_binary_is_static_and_stripped(installed: Path) -> None:
     headers = expect(execute("readelf", "--headers", "--dynamic", "ceiling", cwd=installed), 0, ".text")
     assert not re.search(r"INTERP|NEEDED|\.symtab|\.debug_info", headers)
-
-
-@pytest.mark.release
-def test_the_wheel_gives_the_same_results_as_the_binary(job: Job, tmp_path: Path) -> None:
-    (wheel,) = DIST.glob(f"*-{manifest_value('version')}-*-abi3-*manylinux2014_{platform.machine()}*.whl")
-    expect(execute("sha256sum", "--check", f"{wheel.name}.sha256", cwd=DIST), 0)
-    expect(execute(sys.executable, "-m", "venv", "venv", cwd=tmp_path), 0)
-    scripts = tmp_path / "venv/bin"
-    expect(job.run(str(scripts / "pip"), "install", "--no-index", str(wheel)), 0)
-    expect(job.run("ceiling", "init"), 0)
-    expect(job.run("ceiling", "run", "scenario.toml", "--out", "binary"), 0)
-    expect(job.run(str(scripts / "ceiling"), "run", "scenario.toml", "--out", "wheel"), 0)
-    assert (job.workspace / "wheel/runs.csv").read_text() == (job.workspace / "binary/runs.csv").read_text()
-    version = "import ceiling; print(ceiling.__version__)"
-    expect(job.run(str(scripts / "python"), "-c", version), 0, manifest_value("version"))

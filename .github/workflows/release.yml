@@ -10,11 +10,17 @@ permissions:
 jobs:
   build:
     strategy:
+      fail-fast: false
       matrix:
         include:
-          - { runner: ubuntu-24.04, processor: x86_64 }
-          - { runner: ubuntu-24.04-arm, processor: aarch64 }
+          - { runner: ubuntu-24.04, target: x86_64-unknown-linux-gnu }
+          - { runner: ubuntu-24.04-arm, target: aarch64-unknown-linux-gnu }
+          - { runner: macos-15, target: aarch64-apple-darwin }
+          - { runner: windows-2025, target: x86_64-pc-windows-msvc }
     runs-on: ${{ matrix.runner }}
+    defaults:
+      run:
+        shell: bash
     env:
       RUSTUP_TOOLCHAIN: "1.95"
     steps:
@@ -28,19 +34,23 @@ jobs:
             echo "::error::the tag $GITHUB_REF_NAME is not the version in Cargo.toml"
             exit 1
           fi
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.13"
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       - run: packaging/build archive
       - run: packaging/build wheel
       - run: packaging/test target/dist
       - name: Try the action on a real runner
+        if: runner.os == 'Linux'
         uses: ./
         with:
-          archive: target/dist/coordination-ceiling-${{ matrix.processor }}-unknown-linux-gnu.tgz
+          archive: target/dist/coordination-ceiling-${{ matrix.target }}.tgz
           scenario: scenarios/hub_ceiling.toml
           base: ${{ github.sha }}
       - uses: actions/upload-artifact@v7
         with:
-          name: ${{ matrix.processor }}
+          name: ${{ matrix.target }}
           path: target/dist
           if-no-files-found: error
 
