@@ -53,18 +53,19 @@ macro_rules! scenario {
             }
 
             fn try_from_current(model: &Model) -> Result<Scenario, TooNew> {
-                // The pattern names every field, so a new one cannot be dropped unnoticed.
+                // The patterns name every field, so a new one cannot be dropped unnoticed.
                 let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, recording, origin: _ } = model;
-                if !behavior.is_empty() || recording.is_some() {
+                let Behavior { models, bodies, sessions, admission, reuse, hosts, conflict_retries, burst_jitter } = behavior;
+                if models.is_some() || bodies.is_some() || sessions.is_some() || admission.is_some() || recording.is_some() {
                     return Err(TooNew("models, bodies, recordings, sessions or admission control".to_owned()));
                 }
-                if behavior.reuse != Default::default() {
+                if *reuse != Default::default() {
                     return Err(TooNew("`workload.queries`, `knowledge.outcome_tokens` or `knowledge.scan`".to_owned()));
                 }
-                if !behavior.conflict_retries.is_empty() || !behavior.burst_jitter.is_zero() {
+                if !conflict_retries.is_empty() || !burst_jitter.is_zero() {
                     return Err(TooNew("`record.retry` or the `jitter` of bursts".to_owned()));
                 }
-                if behavior.hosts.is_some() || !cpu.is_empty() {
+                if hosts.is_some() || !cpu.is_empty() {
                     return Err(TooNew("`workload.result`, `hosts` or `measured`".to_owned()));
                 }
                 Ok(Scenario {
