@@ -12,8 +12,8 @@ use crate::readme::{links, pages};
 
 const RESULTS_BYTES_MAX: u64 = 8_000_000;
 
-/// Runs git in the repository, and returns the paths that it prints.
-fn git<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+/// Runs git in the repository, and returns the lines that it prints.
+pub(crate) fn git<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let output =
         Command::new("git").args(arguments).current_dir(in_repository("")).output().expect("git starts");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));

@@ -10,6 +10,7 @@ mod docs;
 mod encodings_and_spellings;
 mod findings;
 mod import;
+mod install_commands;
 mod licenses;
 mod oracles;
 mod own_plane;
