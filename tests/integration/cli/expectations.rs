@@ -90,6 +90,14 @@ fn a_false_claim_is_printed_with_its_source_and_does_not_fail_the_run() {
 }
 
 #[test]
+fn the_summary_counts_expectations_but_not_claims() {
+    let claim = FAILS.replace("[[expect]]", "[[claim]]\nsource = \"somebody\"");
+    let output = Sandbox::with(format!("{GOOD}{HOLDS}{claim}")).ceiling(&["run", "scenario.toml", "--quiet"]);
+    let summary = "\n1 of 1 expectation holds. `--verbose` shows the tests of claims.\n";
+    assert!(output.data().contains(summary), "{}", output.stdout);
+}
+
+#[test]
 fn an_undecided_expectation_passes_and_suggests_more_replicates() {
     let sandbox = Sandbox::with(format!("{GOOD}{FAILS}"));
     let output = sandbox.ceiling(&["run", "scenario.toml", "--replicates", "1", "--verbose"]);

@@ -31,6 +31,9 @@ This page tests published claims about multi-agent systems against the simulator
 Each measurement is a mean ± the half-width of its 95 % confidence interval. A claim holds (✓) if the whole interval
 meets the condition, does not hold (✗) if the whole interval violates it, and is undecided (?) otherwise. If a claim
 covers several agent counts or settings, the table shows the worst case and lists any settings at which the claim holds.
+
+**Do not count the marks.** A row is one test, and the same statement can hold in one test and fail in another. A verdict
+applies only to the settings of its scenario, which may give the compared topologies unequal cores or unequal work.
 ";
 const FINDINGS_HEADING: &str = "\n## Further findings\n\nThe same scenarios check these as expectations.\n";
 
@@ -38,18 +41,13 @@ const FINDINGS_HEADING: &str = "\n## Further findings\n\nThe same scenarios chec
 /// `None` if there are no claims.
 pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
     let mut by_source: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    let (mut findings, mut counts) = (Vec::new(), [0; 3]);
+    let mut findings = Vec::new();
     for TestedScenario { command, topologies, judged } in scenarios {
         let claims = judged.iter().filter(|judged| judged.statement.kind == StatementKind::Claim);
         let mut rows: BTreeMap<&str, String> = BTreeMap::new();
         for claim in claims {
             let source = claim.statement.source.as_deref().unwrap_or_default();
             *rows.entry(source).or_default() += &row(claim, topologies);
-            counts[match claim.judgement.verdict {
-                Verdict::Holds => 0,
-                Verdict::DoesNotHold => 1,
-                _ => 2,
-            }] += 1;
         }
         for (source, rows) in rows {
             by_source.entry(source).or_default().push(table(command, &rows));
@@ -66,9 +64,7 @@ pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
     if by_source.is_empty() {
         return None;
     }
-    let [held, failed, undecided] = counts;
-    let totals = format!("Confirmed (✓): {held} · Refuted (✗): {failed} · Undecided (?): {undecided}");
-    let mut text = format!("{CLAIMS_TITLE}{INTRODUCTION}\n{totals}\n");
+    let mut text = format!("{CLAIMS_TITLE}{INTRODUCTION}");
     for (source, tables) in by_source {
         text += &format!("\n## {}\n{}", escaped(source), tables.concat());
     }
@@ -152,7 +148,7 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
         let command = "ceiling run s.toml".to_owned();
         let text = claims_markdown(&[TestedScenario { command, topologies: vec!["hub"], judged }])
             .expect("there is a claim");
-        assert!(text.contains("\nConfirmed (✓): 0 · Refuted (✗): 1 · Undecided (?): 0\n"), "{text}");
+        assert!(text.starts_with(&format!("{CLAIMS_TITLE}{INTRODUCTION}\n## ")), "no totals: {text}");
         let claimed = "## Somebody\n\n```sh\nceiling run s.toml\n```\n";
         assert!(text.contains(claimed), "{text}");
         let row = "| ✗ | a\\|b &lt;i&gt; | hub: hub CPU &gt; 80 % | 4.00 ± 0.10 % (10 agents) |  |\n";

@@ -56,6 +56,7 @@ pub fn overview(study: &SweepStudy<'_>) -> String {
 }
 
 /// A line for each requirement of the command line and each expectation that does not hold, and the number of the rest.
+/// Claims are not counted, because several of them may test one statement.
 fn checks(study: &SweepStudy<'_>) -> String {
     let (judged, rate_unit) = (study.judged(), study.rate_unit());
     let is_listed = |one: &&Judged<'_>| {
@@ -65,16 +66,21 @@ fn checks(study: &SweepStudy<'_>) -> String {
     let line = |one: &Judged<'_>| {
         format!("{} {}\n", VerdictFields::of(one, rate_unit).mark, one.sentence(rate_unit))
     };
-    let count = |kind: StatementKind, noun: &str| {
+    let verdicts_on = |kind: StatementKind| -> Vec<Verdict> {
         let all =
             judged.iter().filter(|one| one.statement.kind == kind && !one.statement.is_from_command_line());
-        let all: Vec<Verdict> =
-            all.map(|one| one.judgement.verdict).filter(|one| *one != Verdict::NotRun).collect();
-        let holding_count = all.iter().filter(|one| **one == Verdict::Holds).count();
-        let verb = if holding_count == 1 { "holds" } else { "hold" };
-        (!all.is_empty()).then(|| format!("{holding_count} of {} {verb}.", counted(all.len(), noun)))
+        all.map(|one| one.judgement.verdict).filter(|one| *one != Verdict::NotRun).collect()
     };
-    let counts = [count(StatementKind::Expectation, "expectation"), count(StatementKind::Claim, "claim")];
-    let counts = counts.into_iter().flatten().collect::<Vec<String>>().join(" ");
-    judged.iter().filter(is_listed).map(line).chain((!counts.is_empty()).then(|| counts + "\n")).collect()
+    let mut sentences = Vec::new();
+    let expected = verdicts_on(StatementKind::Expectation);
+    if !expected.is_empty() {
+        let holding_count = expected.iter().filter(|one| **one == Verdict::Holds).count();
+        let verb = if holding_count == 1 { "holds" } else { "hold" };
+        sentences.push(format!("{holding_count} of {} {verb}.", counted(expected.len(), "expectation")));
+    }
+    if !verdicts_on(StatementKind::Claim).is_empty() {
+        sentences.push("`--verbose` shows the tests of claims.".to_owned());
+    }
+    let summary = (!sentences.is_empty()).then(|| sentences.join(" ") + "\n");
+    judged.iter().filter(is_listed).map(line).chain(summary).collect()
 }
