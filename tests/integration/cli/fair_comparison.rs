@@ -43,6 +43,30 @@ fn a_comparison_says_if_nobody_does_the_work_of_the_hub() {
 }
 
 #[test]
+fn topologies_are_not_ranked_if_unequal_cores_limit_one() {
+    // One core processes 10 results per second, and 200 agents produce 20.
+    let work = ["workload.result.cpu=100ms", "topology.hub.coordination.hub.cores=1"];
+    let run = |settings: &[&str]| answer(&["run"], &[&work, settings].concat());
+    for (settings, cores) in [
+        (&[][..], "1 in `hub`; 200 in `bus`."),
+        (&["hosts={ count = 2, cores = 4 }", "agents=[20, 200]"], "1 in `hub`; 8 in `bus`."),
+    ] {
+        let unequal = run(settings);
+        assert_says(
+            &unequal,
+            "No ranking, because the cores that process results are unequal with 200 agents",
+        );
+        assert_says(&unequal, cores);
+        assert!(!unequal.contains("times as"), "{unequal}");
+    }
+    // The cores are equal, or limit neither topology.
+    for settings in [["hosts.cores=1", "agents=[20, 200]"], ["hosts.cores=8", "agents=[20]"]] {
+        let ranked = run(&settings);
+        assert!(ranked.contains("times as") && !ranked.contains("No ranking"), "{ranked}");
+    }
+}
+
+#[test]
 fn a_measured_hub_is_one_process_and_is_named_with_its_date() {
     let hub = answer(&["run"], &["workload.result={ preset = 'langgraph_postgres', history = 200 }"]);
     assert_says(&hub, "hub: does not support 200 agents");

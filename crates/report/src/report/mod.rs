@@ -68,6 +68,7 @@ pub(crate) mod table;
 mod trace;
 #[cfg(feature = "charts")]
 mod turnover;
+mod unequal_cores;
 mod verdicts;
 
 pub use annotation::{Annotation, Severity};

@@ -17,6 +17,7 @@ use crate::report::Study;
 use crate::report::headline_chart::limits;
 use crate::report::overview::peak_cpu;
 use crate::report::sharing_notes::agents_at_end_of_data;
+use crate::report::unequal_cores::UnequalCores;
 
 /// With more topologies than this, ceilings beyond the axis get no arrows.
 const ARROW_COUNT_MAX: usize = 4;
@@ -68,7 +69,7 @@ pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
     Some(Chart::lines(Heading::new(title, subtitle(study, &findings), source), lines).with_size(size))
 }
 
-/// Lists the ceilings and the limits that define them.
+/// Lists the ceilings, any unequal cores behind them, and the limits that define them.
 fn subtitle(study: &Study<'_>, findings: &[Finding]) -> String {
     let stated: Vec<&Finding> = findings.iter().collect();
     let limits = study.loaded.scenario.ceiling.limits.iter();
@@ -82,7 +83,9 @@ fn subtitle(study: &Study<'_>, findings: &[Finding]) -> String {
     let groups = groups(&stated, summary)
         .into_iter()
         .map(|same| format!("{}: {}", names(&same, usize::MAX), summary(same[0])));
-    let parts = groups.chain([format!("requirement: {limits}")]).chain(sources(study));
+    let cores = UnequalCores::of(study)
+        .map(|cores| format!("unequal cores for results {}", cores.text(|names| names.join(", "))));
+    let parts = groups.chain(cores).chain([format!("requirement: {limits}")]).chain(sources(study));
     parts.collect::<Vec<_>>().join("  ·  ")
 }
 

@@ -10,12 +10,18 @@ use ceiling_wording::phrases::{agents, in_own_noun};
 
 use super::backlog::end_of_backlog;
 use crate::report::Study;
+use crate::report::unequal_cores::UnequalCores;
 
 /// The sentence compares the best topology with at most this many others.
 const OTHER_COUNT_MAX: usize = 3;
 
-/// Returns `None` if fewer than two topologies can be compared.
+/// Returns `None` if fewer than two topologies can be compared. If a ranking would only reflect their cores, the sentence
+/// states the cores instead.
 pub(super) fn ranking_sentence(study: &Study<'_>) -> Option<String> {
+    if let Some(cores) = UnequalCores::of(study) {
+        let cores = cores.text(|names| listed(names, "and"));
+        return Some(format!("No ranking, because the cores that process results are unequal {cores}."));
+    }
     let scenario = &study.loaded.scenario;
     let of_ceilings =
         (scenario.agent_counts.len() > 1 && scenario.grows_with_agents()).then(|| by_ceiling(study));
