@@ -49,8 +49,20 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     assert!(sandbox.path("out/ceiling.png").is_file());
     if sized(false, true) {
         let long = sandbox.ceiling(&[&run[..], &["--verbose"]].concat()).stdout;
-        assert!(long.contains("\nclaims\n") && long.lines().count() > 36, "{long}");
+        assert!(long.contains("\nexpectations\n") && long.lines().count() > 36, "{long}");
+        assert!(short.contains("No ranking") && chart.contains("unequal cores"), "{short}");
     }
+}
+
+/// The scenario's header and the gallery state this result.
+#[test]
+fn agents_without_a_hub_have_the_same_ceiling_on_one_core() {
+    let run = ["run", "scenario.toml", "--quiet", "--topology", "no sharing", "--agents", "200,250"];
+    let output =
+        comparison().ceiling(&[&run[..], &["--set", "hosts.count=1", "--set", "hosts.cores=1"]].concat());
+    let ceiling = output.data().strip_prefix("no sharing: supports ").and_then(|rest| rest.split(' ').next());
+    let ceiling: Option<u32> = ceiling.and_then(|count| count.parse().ok());
+    assert!(ceiling.is_some_and(|count| (215..=225).contains(&count)), "{}", output.stdout);
 }
 
 #[test]
