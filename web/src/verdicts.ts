@@ -57,6 +57,8 @@ export function verdicts(study: Study, metrics: Metric[]): HTMLElement | undefin
   const shown = all.filter(isShown).slice(0, OPEN_COUNT_MAX);
   const others = all.filter((item) => !shown.includes(item));
   const holdCount = others.filter((item) => item.matches(".holds")).length;
-  const summary = h("summary", {}, `${others.length} ${shown.length > 0 ? "more" : "in all"}, of which ${holdCount} hold`);
+  // Claims get no score, because several of them may test one statement.
+  const score = study.verdicts.some((row) => row["kind"] === "claim") ? "" : `, of which ${holdCount} hold`;
+  const summary = h("summary", {}, `${others.length} ${shown.length > 0 ? "more" : "in all"}${score}`);
   return section("Requirements", shown.length > 0 && list(shown), others.length > 0 && h("details", {}, summary, list(others)));
 }
