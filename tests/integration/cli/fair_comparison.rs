@@ -43,26 +43,27 @@ fn a_comparison_says_if_nobody_does_the_work_of_the_hub() {
 }
 
 #[test]
-fn topologies_are_not_ranked_if_unequal_cores_limit_one() {
+fn unequal_cores_that_limit_a_topology_are_stated_and_give_no_ratio_to_the_largest_count() {
     // One core processes 10 results per second, and 200 agents produce 20.
     let work = ["workload.result.cpu=100ms", "topology.hub.coordination.hub.cores=1"];
     let run = |settings: &[&str]| answer(&["run"], &[&work, settings].concat());
-    for (settings, cores) in [
-        (&[][..], "1 in `hub`; 200 in `bus`."),
-        (&["hosts={ count = 2, cores = 4 }", "agents=[20, 200]"], "1 in `hub`; 8 in `bus`."),
-    ] {
-        let unequal = run(settings);
-        assert_says(
-            &unequal,
-            "No ranking, because the cores that process results are unequal with 200 agents",
-        );
-        assert_says(&unequal, cores);
-        assert!(!unequal.contains("times as"), "{unequal}");
-    }
+    let one_count = run(&[]);
+    assert_says(
+        &one_count,
+        "times as fast as `hub`. The cores that process results are unequal with 200 agents",
+    );
+    assert_says(&one_count, "1 in `hub`; 200 in `bus`.");
+    let no_ceiling = run(&["hosts={ count = 2, cores = 64 }", "agents=[20, 200]"]);
+    assert_says(
+        &no_ceiling,
+        "No ranking, because the cores that process results are unequal with 200 agents",
+    );
+    assert_says(&no_ceiling, "1 in `hub`; 128 in `bus`.");
+    assert!(!no_ceiling.contains("times as"), "{no_ceiling}");
     // The cores are equal, or limit neither topology.
     for settings in [["hosts.cores=1", "agents=[20, 200]"], ["hosts.cores=8", "agents=[20]"]] {
         let ranked = run(&settings);
-        assert!(ranked.contains("times as") && !ranked.contains("No ranking"), "{ranked}");
+        assert!(ranked.contains("times as") && !ranked.contains("are unequal with"), "{ranked}");
     }
 }
 

@@ -15,17 +15,22 @@ use crate::report::unequal_cores::UnequalCores;
 /// The sentence compares the best topology with at most this many others.
 const OTHER_COUNT_MAX: usize = 3;
 
-/// Returns `None` if fewer than two topologies can be compared. If a ranking would only reflect their cores, the sentence
-/// states the cores instead.
+/// Returns `None` if fewer than two topologies can be compared. If unequal cores limit a topology, the text states them. It then
+/// ranks only what was measured: the latencies at one agent count, or ceilings that were all found.
 pub(super) fn ranking_sentence(study: &Study<'_>) -> Option<String> {
-    if let Some(cores) = UnequalCores::of(study) {
-        let cores = cores.text(|names| listed(names, "and"));
-        return Some(format!("No ranking, because the cores that process results are unequal {cores}."));
-    }
     let scenario = &study.loaded.scenario;
-    let of_ceilings =
-        (scenario.agent_counts.len() > 1 && scenario.grows_with_agents()).then(|| by_ceiling(study));
-    Some(in_own_noun(scenario, of_ceilings.flatten().or_else(|| by_latency(study))?))
+    let is_by_ceiling = scenario.agent_counts.len() > 1 && scenario.grows_with_agents();
+    let ranking = is_by_ceiling.then(|| by_ceiling(study)).flatten().or_else(|| by_latency(study));
+    let ranking = ranking.map(|sentence| in_own_noun(scenario, sentence));
+    let Some(cores) = UnequalCores::of(study) else { return ranking };
+    let cores = cores.text(|names| listed(names, "and"));
+    let has_ceiling =
+        |topology| study.supported_sizes(topology).found.is_some_and(|found| found.estimate.is_some());
+    let is_measured = !is_by_ceiling || study.topologies().into_iter().all(has_ceiling);
+    Some(match ranking.filter(|_| is_measured) {
+        Some(ranking) => format!("{ranking} The cores that process results are unequal {cores}."),
+        None => format!("No ranking, because the cores that process results are unequal {cores}."),
+    })
 }
 
 fn name(study: &Study<'_>, topology: usize) -> String {
