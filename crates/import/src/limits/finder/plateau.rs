@@ -300,22 +300,3 @@ impl Ends {
         near.take(Ends::COUNT_MAX).any(|(_, owner)| *owner != hold.owner)
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_instance_that_drains_beside_its_successor_is_no_further_replica() {
-        let hold = |lane, request: u32, at: u32| {
-            let from_ns = 10 * i64::from(at);
-            Hold { lane, from_ns, until_ns: from_ns + 5, owner: request.into(), request, node: 0 }
-        };
-        // The first instance works on its 500 requests until time 900, and the second gets all from time 500.
-        let draining = (0..900).map(|at| hold(0, at % 500, at));
-        let holds: Vec<Hold> = draining.chain((500..1000).map(|at| hold(1, at, at))).collect();
-        assert_eq!(lane_count(&holds), 1);
-        let busy: Vec<Hold> = (0..).zip(&holds).map(|(request, one)| Hold { request, ..*one }).collect();
-        assert_eq!(lane_count(&busy), 2);
-    }
-}

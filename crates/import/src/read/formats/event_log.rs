@@ -56,7 +56,7 @@ mod tests {
         let mut log = EventLog::default();
         let at = |ns: i64| Instant { ns, later_ns: ns };
         let mut began = |worker: &str, kind: &str, ns: i64| {
-            log.ended(["run", worker, kind], at(ns)).map(|(began, _)| began.ns)
+            log.ended("run", worker, kind, at(ns)).map(|(began, _)| began.ns)
         };
         assert_eq!(began("", "round_start", 5), None);
         assert_eq!(
@@ -70,7 +70,7 @@ mod tests {
     fn a_start_event_with_a_worker_applies_only_to_that_worker() {
         let mut log = EventLog::default();
         let mut began = |worker: &str, kind: &str, ns: i64| {
-            log.ended(["", worker, kind], Instant::exact(ns)).map(|(began, _)| began.ns)
+            log.ended("", worker, kind, Instant::exact(ns)).map(|(began, _)| began.ns)
         };
         assert_eq!([began("a", "start", 0), began("b", "start", 5)], [None, None]);
         assert_eq!([began("a", "done", 10), began("b", "done", 12)], [Some(0), Some(5)]);
@@ -80,7 +80,7 @@ mod tests {
     fn without_start_events_a_job_starts_at_the_previous_event() {
         let mut log = EventLog::default();
         let at = |ns: i64| Instant { ns, later_ns: ns };
-        assert_eq!(log.ended(["", "a", "done"], at(5)), None);
-        assert_eq!(log.ended(["", "a", "done"], at(9)).map(|(began, _)| began.ns), Some(5));
+        assert_eq!(log.ended("", "a", "done", at(5)), None);
+        assert_eq!(log.ended("", "a", "done", at(9)).map(|(began, _)| began.ns), Some(5));
     }
 }
