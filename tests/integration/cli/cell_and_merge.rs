@@ -7,8 +7,7 @@ use std::process::{Child, Command, Stdio};
 
 use insta::assert_snapshot;
 
-use super::run_cache::read_results;
-use super::{GOOD, Sandbox, repo_path};
+use super::{GOOD, Sandbox, read_results, repo_path};
 
 /// Returns a scenario with eight cells: 2 topologies × 2 agent counts × 2 swept values.
 fn eight_cell_scenario() -> String {

@@ -169,6 +169,13 @@ impl Sandbox {
     }
 }
 
+/// Reads all files in a results directory except `timing.csv`, which depends on the machine.
+fn read_results(sandbox: &Sandbox, directory: &str) -> BTreeMap<String, Vec<u8>> {
+    let mut files = sandbox.contents(directory);
+    assert!(files.remove("timing.csv").is_some(), "{directory} has no results");
+    files
+}
+
 fn names_in(directory: &Path) -> Vec<String> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     let mut names: Vec<String> =

@@ -1,8 +1,7 @@
 //! Tests `--precision`, which adds replicates until the confidence intervals are narrow enough. The results must not
 //! depend on scheduling.
 
-use super::run_cache::read_results;
-use super::{GOOD, Sandbox};
+use super::{GOOD, Sandbox, read_results};
 
 /// Returns the number of replicates of each cell, identified by topology and agent count.
 fn replicate_counts(sandbox: &Sandbox, directory: &str) -> Vec<(String, usize)> {

@@ -1,21 +1,13 @@
 //! Tests the run cache. Finished runs are not repeated, and cached results are identical to fresh ones.
 #![cfg(unix)]
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::process::Stdio;
 use std::time::Duration;
 
 use ceiling_testing::{every, record_numbers, sized, two_forms};
 
-use super::{GOOD, Sandbox};
-
-/// Reads all files in a results directory except `timing.csv`, which depends on the machine.
-pub(super) fn read_results(sandbox: &Sandbox, directory: &str) -> BTreeMap<String, Vec<u8>> {
-    let mut files = sandbox.contents(directory);
-    assert!(files.remove("timing.csv").is_some(), "{directory} has no results");
-    files
-}
+use super::{GOOD, Sandbox, read_results};
 
 /// Runs the scenario, and returns its stderr without progress lines and the warning about replaced results.
 fn run_notes(sandbox: &Sandbox, arguments: &[&str]) -> String {
