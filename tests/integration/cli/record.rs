@@ -4,7 +4,6 @@ pub(super) mod client;
 mod privacy;
 mod protocol;
 
-use std::fs;
 use std::io::Write;
 use std::net::TcpListener;
 use std::process::Command;
@@ -212,7 +211,7 @@ fn force_leaves_the_old_file_if_the_first_write_fails() {
 #[ignore = "needs unshare, mount, and the right to create namespaces"]
 fn a_full_disk_loses_no_span_if_the_client_retries_with_namespaces() {
     let sandbox = Sandbox::with("");
-    fs::create_dir(sandbox.path("disk")).expect("the sandbox is writable");
+    std::fs::create_dir(sandbox.path("disk")).expect("the sandbox is writable");
     let script = "mount -t tmpfs -o size=512k tmpfs disk && head -c 480k /dev/zero > disk/ballast &&
         \"$0\" record --out disk/traces.jsonl -- sh -c 'read line; rm disk/ballast; echo freed >&2; read line; true' &&
         cp disk/traces.jsonl .";

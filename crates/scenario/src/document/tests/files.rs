@@ -1,7 +1,7 @@
 //! Tests of errors for files that are missing, unreadable, empty or too large.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use insta::assert_snapshot;
 use tempfile::TempDir;
@@ -112,7 +112,7 @@ fn an_oversized_file_is_rejected() {
 fn a_permission_error_is_reported() {
     use std::os::unix::fs::PermissionsExt;
     let dir = tempfile::tempdir().expect("a directory for the test");
-    let path: PathBuf = dir.path().join("secret.toml");
+    let path = dir.path().join("secret.toml");
     fs::write(&path, "x = 1").expect("a file for the test");
     fs::set_permissions(&path, fs::Permissions::from_mode(0o000)).expect("permissions for the test");
     let is_superuser = fs::read(&path).is_ok();
