@@ -90,9 +90,9 @@ pub mod quantities {
 
 pub mod random {
     pub use ceiling_core::random::{
-        Address, Block, ColumnReader, Distribution, DistributionError, Measure, NoTables, PreparedTables,
-        Purpose, Sampler, Samplers, UNIFORM_MAX, UNIFORM_MIN, below, choose, flips, mixed, normal_cdf,
-        normal_quantile, uniform,
+        Address, Block, ChaCha8Rng, ColumnReader, Distribution, DistributionError, Measure, NoTables,
+        PreparedTables, Purpose, Sampler, Samplers, UNIFORM_MAX, UNIFORM_MIN, below, choose, flips, mixed,
+        normal_cdf, normal_quantile, uniform,
     };
 
     pub mod distribution {

@@ -2,12 +2,14 @@
 //! still work.
 //!
 //! `tests/released` holds small scenarios, command lines with their recorded results, and programs written against the
-//! released library. Those of 0.1.0 are at its top, and a later release has a directory for what it added, with the data
-//! that it wrote in `stored`. Add files there as needed, but never change one to make a test pass.
+//! released library, among them its examples. Those of 0.1.0 are at its top, and a later release has a directory for what
+//! it added, with the data that it wrote in `stored`. Add files there as needed, but never change one to make a test pass.
 
 mod commands;
 mod conversions;
+mod examples;
 mod expectations;
+mod re_exports;
 mod reachable;
 
 #[path = "../released/programs/before_release.rs"]
