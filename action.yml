@@ -49,10 +49,12 @@ runs:
         if [ -z "$ARCHIVE" ]; then
           [ -n "$ACTION_REPOSITORY" ] || fail "a local copy of this action has no release; set the input 'archive'" 2
           tag=$ACTION_REF
-          # A commit or a branch uses the release of the version in its manifest.
+          # A commit or a branch uses the release of the version in its manifest. Only a released commit has such a version.
           if [[ ! $tag =~ ^v[0-9]+\.[0-9]+\.[0-9]+ ]]; then
             tag=v$(sed -n 's/^version = "\(.*\)"$/\1/p' "$GITHUB_ACTION_PATH/Cargo.toml")
           fi
+          [[ $tag != *-dev ]] ||
+            fail "version ${tag#v} of this action is between releases, and has no binary; use a release tag, or set the input 'archive'" 2
           ARCHIVE=$GITHUB_SERVER_URL/$ACTION_REPOSITORY/releases/download/$tag/coordination-ceiling-$(uname -m)-unknown-linux-gnu.tgz
         fi
 

@@ -164,18 +164,49 @@ def server(tmp_path: Path) -> Iterator[str]:
         server.shutdown()
 
 
+def use_action(job: Job, server: str, *, ref: str, version: str) -> None:
+    """Make `job` use the action at `ref`, whose manifest has `version`."""
+    directory = job.workspace.with_name("action")
+    directory.mkdir()
+    (directory / "Cargo.toml").write_text(MANIFEST.replace(manifest_value("version"), version))
+    job.environment |= {"GITHUB_SERVER_URL": server, "GITHUB_ACTION_PATH": str(directory)}
+    job.context = {"github.action_repository": "owner/name", "github.action_ref": ref}
+
+
 @pytest.mark.parametrize(
-    ("ref", "tag"), [("v7.8.9", "v7.8.9"), ("a" * 40, f"v{manifest_value('version')}")], ids=["tag", "commit"]
+    ("ref", "version"), [("v7.8.9", "7.8.0"), ("a" * 40, "7.8.9")], ids=["tag", "commit"]
 )
 def test_the_action_installs_its_own_release(
-    bare_job: Job, server: str, small_archive: Path, tmp_path: Path, *, ref: str, tag: str
+    bare_job: Job, server: str, small_archive: Path, tmp_path: Path, *, ref: str, version: str
 ) -> None:
-    bare_job.environment["GITHUB_SERVER_URL"] = server
-    bare_job.context = {"github.action_repository": "owner/name", "github.action_ref": ref}
+    use_action(bare_job, server, ref=ref, version=version)
     expect(bare_job.step(INSTALL), 74, "use a released version")
-    shutil.copytree(small_archive.parent, tmp_path / "owner/name/releases/download" / tag)
+    shutil.copytree(small_archive.parent, tmp_path / "owner/name/releases/download/v7.8.9")
     expect(bare_job.step(INSTALL), 0)
     expect(bare_job.run("ceiling"), 0)
+
+
+@pytest.mark.parametrize("ref", ["main", "a" * 40], ids=["branch", "commit"])
+def test_between_releases_the_action_needs_an_archive(
+    bare_job: Job, server: str, small_archive: Path, tmp_path: Path, ref: str
+) -> None:
+    use_action(bare_job, server, ref=ref, version="7.9.0-dev")
+    for tag in ["v7.8.9", "v7.9.0"]:
+        shutil.copytree(small_archive.parent, tmp_path / "owner/name/releases/download" / tag)
+    expect(bare_job.step(INSTALL), 2, "version 7.9.0-dev of this action is between releases")
+    assert not bare_job.added_path.read_text()
+    expect(bare_job.step(INSTALL, archive=str(small_archive)), 0)
+
+
+def test_the_action_keeps_the_inputs_and_outputs_of_each_release() -> None:
+    releases = [yaml.safe_load(path.read_text()) for path in ROOT.glob("tests/released/*/action.yml")]
+    assert releases
+    for released in releases:
+        assert released.get("outputs", {}).keys() <= ACTION.get("outputs", {}).keys()
+        for name, declared in released["inputs"].items():
+            assert ACTION["inputs"][name].get("default") == declared.get("default"), name
+        for name, declared in ACTION["inputs"].items():
+            assert not declared.get("required") or released["inputs"].get(name, {}).get("required"), name
 
 
 def test_an_archive_is_installed_only_with_the_right_checksum(

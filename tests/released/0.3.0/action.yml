@@ -1,0 +1,145 @@
+name: Coordination Ceiling
+description: Simulate a scenario, and fail if it regresses or misses a requirement. Runs on Linux, without a compiler.
+
+inputs:
+  scenario:
+    description: The scenario file.
+    required: true
+  baseline:
+    description: A directory with earlier results to compare with. Excludes `base`.
+  base:
+    description: A branch, tag or commit of `origin`, whose version of the scenario is simulated as the baseline.
+  max-increase:
+    description: The regression threshold, such as 3%. The default is that of `ceiling compare`.
+  require:
+    description: Requirements, one on each line, such as `hub ceiling >= 200`.
+  replicates:
+    description: The number of runs of each cell. Overrides the scenario.
+  out:
+    description: The directory for results. Each scenario gets a subdirectory, named after its file.
+    default: ceiling-results
+  junit:
+    description: A directory for the JUnit reports `run.xml` and `compare.xml`.
+  archive:
+    description: The path or URL of a release archive. The default is the release of this action's version.
+  sha256:
+    description: The SHA-256 hash of the archive. The default is read from the archive's path or URL with `.sha256` appended.
+
+# Scripts read inputs only from the environment. An expression in a script would let an input run as code.
+runs:
+  using: composite
+  steps:
+    - name: Install ceiling
+      shell: bash
+      env:
+        ARCHIVE: ${{ inputs.archive }}
+        SHA256: ${{ inputs.sha256 }}
+        ACTION_REPOSITORY: ${{ github.action_repository }}
+        ACTION_REF: ${{ github.action_ref }}
+      run: |
+        fail() { echo "::error::$1" && exit "$2"; }
+        fetch() {
+          case $1 in
+            https://* | http://*) curl --fail --silent --show-error --location --globoff --retry 3 --output "$2" "$1" ;;
+            *) cp -- "$1" "$2" ;;
+          esac
+        }
+
+        [ "$RUNNER_OS" = Linux ] || fail "this action needs a Linux runner" 2
+        if [ -z "$ARCHIVE" ]; then
+          [ -n "$ACTION_REPOSITORY" ] || fail "a local copy of this action has no release; set the input 'archive'" 2
+          tag=$ACTION_REF
+          # A commit or a branch uses the release of the version in its manifest.
+          if [[ ! $tag =~ ^v[0-9]+\.[0-9]+\.[0-9]+ ]]; then
+            tag=v$(sed -n 's/^version = "\(.*\)"$/\1/p' "$GITHUB_ACTION_PATH/Cargo.toml")
+          fi
+          ARCHIVE=$GITHUB_SERVER_URL/$ACTION_REPOSITORY/releases/download/$tag/coordination-ceiling-$(uname -m)-unknown-linux-gnu.tgz
+        fi
+
+        directory=$(mktemp -d "$RUNNER_TEMP/ceiling.XXXXXX")
+        fetch "$ARCHIVE" "$directory/archive" ||
+          fail "cannot get ${ARCHIVE@Q}; use a released version of this action, or check the input 'archive'" 74
+        if [ -z "$SHA256" ]; then
+          fetch "$ARCHIVE.sha256" "$directory/sha256" || fail "${ARCHIVE@Q} has no checksum file; set the input 'sha256'" 74
+          SHA256=$(head -c 64 "$directory/sha256")
+        fi
+        actual=$(sha256sum <"$directory/archive" | head -c 64)
+        [ "$actual" = "${SHA256,,}" ] || fail "${ARCHIVE@Q} has the SHA-256 hash $actual, but ${SHA256@Q} is expected" 65
+
+        mkdir "$directory/bin"
+        tar --extract --gzip --file "$directory/archive" --directory "$directory/bin" --strip-components 1
+        "$directory/bin/ceiling" --version
+        echo "$directory/bin" >>"$GITHUB_PATH"
+
+    - name: Run and compare
+      shell: bash
+      env:
+        SCENARIO: ${{ inputs.scenario }}
+        BASELINE: ${{ inputs.baseline }}
+        BASE: ${{ inputs.base }}
+        MAX_INCREASE: ${{ inputs.max-increase }}
+        REQUIRE: ${{ inputs.require }}
+        REPLICATES: ${{ inputs.replicates }}
+        OUT: ${{ inputs.out }}
+        JUNIT: ${{ inputs.junit }}
+      run: |
+        fail() { echo "::error::$1" && exit "$2"; }
+
+        [ -f "$SCENARIO" ] || fail "the scenario ${SCENARIO@Q} is not a file; check out the repository first, and check the input 'scenario'" 2
+        [ -z "$BASELINE" ] || [ -z "$BASE" ] || fail "the inputs 'baseline' and 'base' exclude each other; remove one" 2
+        if [ -n "$BASE" ] && { [[ $BASE == [-+]* ]] || ! git check-ref-format --allow-onelevel "$BASE"; }; then
+          fail "the input 'base' must be a branch, tag or commit, not ${BASE@Q}" 2
+        fi
+        name=$(basename -- "$SCENARIO" .toml)
+        results=${OUT:-ceiling-results}/$name
+        if [ -n "$BASELINE" ]; then
+          # `compare` would report the baseline's other scenarios as missing.
+          [ ! -d "$BASELINE/$name" ] || BASELINE=$BASELINE/$name
+          [[ $(realpath -m -- "$results")/ != "$(realpath -m -- "$BASELINE")"/* ]] ||
+            fail "the new results would overwrite the baseline; change the input 'out'" 2
+        fi
+
+        both=() run=() compare=()
+        [ -z "$REPLICATES" ] || both+=("--replicates=$REPLICATES")
+        [ -z "$MAX_INCREASE" ] || compare+=("--max-increase=$MAX_INCREASE")
+        while read -r requirement; do
+          [ -z "$requirement" ] || run+=("--require=$requirement")
+        done <<<"$REQUIRE"
+        if [ -n "$JUNIT" ]; then
+          mkdir -p -- "$JUNIT"
+          run+=("--junit=$JUNIT/run.xml")
+          compare+=("--junit=$JUNIT/compare.xml")
+        fi
+
+        # A failed requirement (99) leaves complete results, so it fails the step only after the comparison.
+        status=0
+        ceiling run "--out=$results" "${both[@]}" "${run[@]}" -- "$SCENARIO" || status=$?
+        [ "$status" = 0 ] || [ "$status" = 99 ] || exit "$status"
+
+        if [ -n "$BASE" ]; then
+          git=(git -C "$(dirname -- "$SCENARIO")")
+          # `--depth` would cut off the history of a full clone.
+          depth=()
+          [ "$("${git[@]}" rev-parse --is-shallow-repository)" = false ] || depth=(--depth=1)
+          "${git[@]}" fetch --quiet --no-tags "${depth[@]}" origin "$BASE" ||
+            fail "cannot fetch ${BASE@Q} from origin; check the input 'base', and keep the credentials of the checkout" 97
+
+          # The whole tree is checked out, because a scenario can refer to other files.
+          directory=$(mktemp -d "$RUNNER_TEMP/ceiling.XXXXXX")
+          "${git[@]}" worktree add --quiet --detach "$directory/tree" FETCH_HEAD
+          trap '"${git[@]}" worktree remove --force "$directory/tree"' EXIT
+          original=$directory/tree/$("${git[@]}" rev-parse --show-prefix)$(basename -- "$SCENARIO")
+          if [ -f "$original" ]; then
+            BASELINE=$directory/$name
+            # The base branch is not under test: it may fail its expectations, and it stays out of the summary.
+            env -u GITHUB_STEP_SUMMARY ceiling run --quiet "--out=$BASELINE" "${both[@]}" -- "$original" >/dev/null 2>"$directory/log" || {
+              code=$?
+              [ "$code" = 99 ] || { cat "$directory/log" && fail "the scenario of ${BASE@Q} does not run" "$code"; }
+            }
+          else
+            echo "::warning::not compared: ${BASE@Q} has no ${SCENARIO@Q}"
+          fi
+        fi
+
+        [ -z "$BASELINE" ] || ceiling compare "--scenario=$SCENARIO" "${compare[@]}" -- "$BASELINE" "$results"
+        exit "$status"
