@@ -1,20 +1,46 @@
 """Programs written against the released Python modules still work."""
 
 import runpy
+import subprocess
+import sys
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 
 RELEASED = Path(__file__).parents[2] / "tests/released"
-PROGRAMS = {"0.1.0": "programs/python_module.py", "0.2.0": "0.2.0/python_module.py"}
+PROGRAMS = {
+    "0.1.0": "programs/python_module.py",
+    "0.2.0": "0.2.0/python_module.py",
+    "0.3.0": "0.3.0/python_module.py",
+}
 CHECKS = [
     pytest.param(check, id=f"{version}-{check.__name__}")
     for version, program in PROGRAMS.items()
     for check in runpy.run_path(str(RELEASED / program))["CHECKS"]
 ]
+# The unedited examples, and a part of their output. A later release has only those that call the module differently.
+EXAMPLES = {
+    "python/examples/autogen_agents.py": "Peers have found out: answer: invoice 4711",
+    "python/examples/langgraph_agents.py": "agent 2: 58 after 1 steps",
+    "python/examples/meanings.py": "{'table': 'ledger'}",
+    "python/notebooks/first_ceiling.py": "orchestrator",
+    "python/notebooks/own_traces.py": ": needs ",
+    "python/notebooks/sweep_plot.py": "",
+    "0.3.0/python/examples/meanings.py": "{'table': 'ledger'}",
+}
 
 
 @pytest.mark.parametrize("check", CHECKS)
 def test_the_released_module_still_works(check: Callable[[Path], None], tmp_path: Path) -> None:
     check(tmp_path)
+
+
+@pytest.mark.parametrize("example", EXAMPLES)
+def test_a_released_example_still_runs(example: str, tmp_path: Path) -> None:
+    args = [sys.executable, str(RELEASED / example)]
+    run = subprocess.run(args, cwd=tmp_path, capture_output=True, text=True, check=False)
+    if example.endswith("meanings.py") and "huggingface_hub.errors" in run.stderr:
+        pytest.skip("the model cannot be downloaded here")
+    assert run.returncode == 0, run.stderr
+    assert EXAMPLES[example] in run.stdout

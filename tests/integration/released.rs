@@ -11,6 +11,7 @@ mod examples;
 mod expectations;
 mod re_exports;
 mod reachable;
+mod routers;
 
 #[path = "../released/programs/before_release.rs"]
 mod before_release;
@@ -42,6 +43,10 @@ mod surface;
 #[path = "../released/0.2.0/surface.rs"]
 #[rustfmt::skip]
 mod surface_0_2_0;
+// Names the documented API of 9e41e0d2.
+#[path = "../released/0.3.0/surface.rs"]
+#[rustfmt::skip]
+mod surface_0_3_0;
 
 #[test]
 fn a_released_program_can_run_experiments() {

@@ -63,6 +63,27 @@ sections! {
     ]
 }
 
+sections! {
+    v0_3_0, "tests/released/0.3.0", [
+        every_flag_exists,
+        scenario_keys_are_read,
+        run_checks_requirements,
+        run_reports_sharing,
+        run_reports_a_backlog,
+        find_gives_answers,
+        plan_gives_answers,
+        import_takes_statements,
+        import_offers_pairs_to_judge,
+        probe_writes_spans,
+        a_stored_probe_gives_its_limit,
+        a_stored_timeline_takes_later_limits,
+        a_stored_plan_is_repeated,
+        stored_judgements_are_read,
+        stored_queries_are_simulated,
+        stored_results_are_compared,
+    ]
+}
+
 fn repeat(release: &str, section: &str) {
     let sandbox = tempfile::tempdir().expect("a temporary directory");
     let (directory, source) = (sandbox.path(), in_repository(release));

@@ -5,7 +5,7 @@
 //! | `exit 0`, `exit 0\|70` | the exit code is one of these |
 //! | `files DIR: a,b` | the directory has these files |
 //! | `columns FILE: a,b` | the table starts with these columns |
-//! | `fields FILE: a.{b,c}[].d` | the JSON has each path, with braces as in a shell. `a.b=text` also checks a string |
+//! | `fields FILE: a.{b,c}[].d` | the JSON has each path, with braces as in a shell. `a.b=text` also checks a string or a number |
 //! | `contains FILE: a,b`, `lacks FILE: a,b` | the file has all of these texts, or none |
 //! | `FILE: a,b` | the table has these columns in this order, or the JSON has these keys at any depth |
 //!
@@ -86,7 +86,7 @@ fn expand(pattern: &str) -> Vec<String> {
 #[derive(Default)]
 struct Json {
     keys: BTreeSet<String>,
-    /// The path of each value, such as `a.b[].c`, and also `a.b[].c=text` for a string.
+    /// The path of each value, such as `a.b[].c`, and also `a.b[].c=text` for a string or a number.
     paths: BTreeSet<String>,
 }
 
@@ -111,6 +111,10 @@ impl Json {
             }
             Value::Array(values) => values.iter().for_each(|value| self.add(&format!("{path}[]"), value)),
             Value::String(text) => self.paths.extend([format!("{path}={text}")]),
+            // 4 and 4.0 are the same number.
+            Value::Number(number) => {
+                self.paths.extend(number.as_f64().map(|number| format!("{path}={number}")));
+            }
             _ => (),
         }
     }
@@ -128,6 +132,7 @@ fn additions_are_allowed_but_removals_and_moves_are_not() {
         ("fields", "{a[].b,a[].c=yes,d}", json, None),
         ("fields", "a[].{b,d}", json, Some("a[].d")),
         ("fields", "a[].c=no", json, Some("a[].c=no")),
+        ("fields", "a[].b={1,2}", json, Some("a[].b=2")),
         ("contains", "yes,no", json, Some("no")),
         ("lacks", "no,yes", json, Some("yes")),
         ("files", "Cargo.toml,missing", "", Some("missing")),
