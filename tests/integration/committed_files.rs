@@ -10,7 +10,7 @@ use ceiling_testing::in_repository;
 
 use crate::readme::{links, pages};
 
-const RESULTS_BYTES_MAX: u64 = 8_000_000;
+const RESULTS_BYTES_MAX: u64 = 4_000_000;
 
 /// Runs git in the repository, and returns the lines that it prints.
 pub(crate) fn git<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Vec<String> {
@@ -28,6 +28,27 @@ fn results_stay_within_their_size_limit_with_tools() {
     assert!((1..=RESULTS_BYTES_MAX).contains(&bytes), "results/ has {bytes} committed bytes");
     let forced = git(["ls-files", "--cached", "--ignored", "--exclude-standard", "results"]);
     assert!(forced.is_empty(), "these files need an exception in .gitignore: {forced:?}");
+}
+
+/// A chart is committed only if a page links to it.
+#[test]
+#[ignore = "needs git"]
+fn only_directories_with_a_chart_keep_their_runs_with_tools() {
+    let committed = git(["ls-files", "results"]);
+    let pages: Vec<String> =
+        pages().iter().map(|page| fs::read_to_string(page).expect("the page can be read")).collect();
+    let is_shown = |chart: &str| {
+        let name = chart.trim_start_matches("results/");
+        pages.iter().any(|page| links(page).iter().any(|link| link.ends_with(name)))
+    };
+    for directory in committed.iter().filter_map(|name| name.strip_suffix("manifest.json")) {
+        let names: Vec<&String> = committed.iter().filter(|name| name.starts_with(directory)).collect();
+        let has = |file: &str| names.iter().any(|name| name[directory.len()..] == *file);
+        let has_chart = names.iter().any(|name| name.ends_with(".svg") && is_shown(name));
+        assert!(has_chart || !(has("runs.csv") || has("evaluations.csv")), "{directory} keeps its runs");
+        let tables = ["runs.csv", "run_hashes.csv", "ceilings.csv", "coverage.csv"];
+        assert!(tables.into_iter().any(has), "{directory} needs a run_hashes.csv");
+    }
 }
 
 #[test]

@@ -1,4 +1,6 @@
 //! Evaluates the expectations and claims of the shipped scenarios against the committed results.
+//!
+//! The verdicts are those of `verdicts.csv`. Where the runs are committed too, they are judged again.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -75,9 +77,18 @@ fn run(fields: &BTreeMap<&str, &str>) -> RunResult {
     }
 }
 
-/// Returns the committed results of a scenario for each sweep combination, or `None` if there are none.
+/// Returns a table of a scenario's results, if it exists and has the manifest's hash. An ignored table may be left over
+/// from an earlier commit.
+fn current_table(name: &str, table: &str) -> Option<Vec<u8>> {
+    let read = |file: &str| fs::read(in_repository(&format!("results/{name}/{file}"))).ok();
+    let manifest: serde_json::Value = serde_json::from_slice(&read("manifest.json")?).expect("it is JSON");
+    read(table).filter(|bytes| manifest["files_blake3"][table] == blake3::hash(bytes).to_hex().as_str())
+}
+
+/// Returns the runs of a scenario for each sweep combination, or `None` if they are not committed.
 fn results(name: &str, loaded: &LoadedSweep) -> Option<Vec<Vec<CellResult>>> {
-    let mut reader = csv::Reader::from_path(in_repository(&format!("results/{name}/runs.csv"))).ok()?;
+    let runs = current_table(name, "runs.csv")?;
+    let mut reader = csv::Reader::from_reader(runs.as_slice());
     let header = reader.headers().expect("the CSV has a header").clone();
     let matches_combination = |combination: &usize, fields: &BTreeMap<&str, &str>| {
         let mut values = loaded.axes().iter().zip(loaded.values(*combination));
@@ -103,18 +114,14 @@ fn results(name: &str, loaded: &LoadedSweep) -> Option<Vec<Vec<CellResult>>> {
     Some(results)
 }
 
-/// Returns the committed verdict of each check, by its description. Checks that need a search cannot be recomputed from
-/// `runs.csv`.
-fn recorded(name: &str) -> BTreeMap<String, String> {
-    let path = in_repository(&format!("results/{name}/verdicts.csv"));
-    let mut reader = csv::Reader::from_path(path).expect("verdicts are committed");
-    let header = reader.headers().expect("the CSV has a header").clone();
-    let records = reader.records().map(|record| record.expect("the row is valid CSV"));
-    let pairs = records.map(|record| {
-        let fields: BTreeMap<&str, &str> = header.iter().zip(record.iter()).collect();
-        (fields["says"].to_owned(), fields["verdict"].to_owned())
-    });
-    pairs.collect()
+/// Returns the committed verdict of each check, or `None` if the scenario has no results.
+fn recorded<'a>(name: &str, loaded: &'a LoadedSweep) -> Option<Vec<Judged<'a>>> {
+    if !in_repository(&format!("results/{name}/manifest.json")).exists() {
+        return None;
+    }
+    let verdicts = current_table(name, "verdicts.csv").unwrap_or_else(|| panic!("{name} has no verdicts"));
+    let judged = Judged::recorded(&loaded.base().statements, &verdicts);
+    Some(judged.unwrap_or_else(|| panic!("the verdicts of {name} are those of other checks")))
 }
 
 /// The verdict on one check, with a one-line description for failure messages.
@@ -142,13 +149,11 @@ fn evaluation(name: &str, judged: &Judged<'_>) -> Evaluation {
 fn evaluate_all() -> Vec<Evaluation> {
     let evaluate_scenario = |name: String| {
         let loaded = load(&name);
-        let Some(results) = results(&name, &loaded) else { return Vec::new() };
-        let study = SweepStudy { loaded: &loaded, results: &results, searched: None };
-        let judged = study.judged();
+        let judged = recorded(&name, &loaded).unwrap_or_default();
         let (searched, read): (Vec<_>, Vec<_>) =
             judged.iter().partition(|judged| judged.statement.measure.is_searched());
-        for Judged { statement, .. } in searched {
-            assert_eq!(recorded(&name).get(&statement.says).map(String::as_str), Some("holds"), "{name}");
+        for Judged { statement, judgement, .. } in searched {
+            assert_eq!(judgement.verdict, Verdict::Holds, "{name}: {}", statement.says);
         }
         read.into_iter().map(|judged| evaluation(&name, judged)).collect::<Vec<Evaluation>>()
     };
@@ -162,6 +167,26 @@ fn every_shipped_scenario_has_an_expectation() {
     };
     let unchecked: Vec<String> = names().into_iter().filter(|name| !expects(name)).collect();
     assert_eq!(unchecked, [""; 0]);
+}
+
+/// Checks that need a search cannot be recomputed from `runs.csv`.
+#[test]
+fn the_committed_runs_give_the_committed_verdicts() {
+    let mut count = 0;
+    for name in names() {
+        let loaded = load(&name);
+        let Some(results) = results(&name, &loaded) else { continue };
+        let study = SweepStudy { loaded: &loaded, results: &results, searched: None };
+        let recorded = recorded(&name, &loaded).expect("runs have a manifest");
+        for (new, old) in study.judged().iter().zip(&recorded) {
+            if !new.statement.measure.is_searched() {
+                let says = &new.statement.says;
+                assert_eq!(new.judgement.verdict.name(), old.judgement.verdict.name(), "{name}: {says}");
+                count += 1;
+            }
+        }
+    }
+    assert!(count > 20, "only {count} checks were judged again");
 }
 
 #[test]

@@ -7,6 +7,7 @@ use ceiling_study::experiment::SweepPlan;
 use ceiling_study::session::{FindRequest, RunSettings};
 
 use super::regenerate::{files, is_compared};
+use super::run_hashes::{self, RUN_HASHES};
 use super::saved::{Kind, SavedResults};
 use super::table::{Row, Table};
 use crate::cli::files::input::Input;
@@ -48,7 +49,19 @@ pub(super) fn check(
     single: impl FnOnce() -> Result<Input, Failure>,
     progress: &Progress,
 ) -> Result<Checked, Failure> {
-    let before = Table::read(&saved.folder.join(saved.kind.table()))?;
+    let path = saved.folder.join(saved.kind.table());
+    let is_hashed = saved.has_run_hashes() && !path.exists();
+    let name = if is_hashed { RUN_HASHES } else { saved.kind.table() };
+    let before = if is_hashed { run_hashes::read(saved) } else { Some(Table::read(&path)?) };
+    let before = before.filter(|before| is_hashed || has_current_hashes(saved, before));
+    let Some(before) = before else {
+        let folder = saved.folder.display();
+        let difference = match saved.stale(input) {
+            Some(stale) => format!("{folder}/{stale}"),
+            None => format!("{folder}/{RUN_HASHES}: the file is corrupt, or comes from another run"),
+        };
+        return Ok(Checked { row_count: 0, all_count: 0, difference: Some(difference) });
+    };
     let all_count = before.rows().len();
     let events: Vec<u64> = before.rows().map(|row| events(saved.kind, row)).collect();
     if let Some(stale) = saved.stale(input) {
@@ -59,6 +72,8 @@ pub(super) fn check(
         (all_count, compare_all_files(saved, input, progress)?)
     } else {
         let rows = match saved.kind {
+            Kind::Runs if is_hashed => runs(input, &single()?, &events, progress)?
+                .and_then(|(new, indices)| Some((run_hashes::of(&new)?, indices))),
             Kind::Runs => runs(input, &single()?, &events, progress)?,
             Kind::Ceilings => ceilings(input, &before, progress)?,
             Kind::Coverage => coverage(input, &before, progress)?,
@@ -66,15 +81,18 @@ pub(super) fn check(
         match rows {
             Some((new, indices)) => {
                 let difference = rows_differ(&new, &before, &indices);
-                (indices.len(), difference.map(|difference| format!("{}: {difference}", saved.kind.table())))
+                (indices.len(), difference.map(|difference| format!("{name}: {difference}")))
             }
-            None => {
-                (0, Some(format!("{}: the scenario produces a different set of rows", saved.kind.table())))
-            }
+            None => (0, Some(format!("{name}: the scenario produces a different set of rows"))),
         }
     };
     let difference = difference.map(|difference| format!("{}/{difference}", saved.folder.display()));
     Ok(Checked { row_count, all_count, difference })
+}
+
+/// Whether the saved hashes are those of `runs`, if there are any. They may be all that the repository commits.
+fn has_current_hashes(saved: &SavedResults, runs: &Table) -> bool {
+    !saved.has_run_hashes() || run_hashes::read(saved) == run_hashes::of(runs)
 }
 
 fn events(kind: Kind, row: Row<'_>) -> u64 {

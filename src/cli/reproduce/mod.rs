@@ -2,6 +2,7 @@
 
 mod check;
 mod regenerate;
+mod run_hashes;
 mod saved;
 mod table;
 
@@ -207,12 +208,16 @@ fn unreadable(path: &Path, error: &std::io::Error) -> Failure {
 fn report_check(checked: &[Checked], stale: Option<PathBuf>) -> Outcome {
     let (rows, all) =
         checked.iter().fold((0, 0), |(rows, all), saved| (rows + saved.row_count, all + saved.all_count));
-    if all == 0 {
+    let difference = checked.iter().find_map(|saved| saved.difference.clone());
+    if all > 0 {
+        let percent = 100.0 * rows as f64 / all as f64;
+        print(&format!(
+            "compared {rows} of {all} rows ({percent:.0} %), including runs of every topology\n"
+        ))?;
+    } else if difference.is_none() {
         return Err(Failure::input_output("there were no rows to compare"));
     }
-    let percent = 100.0 * rows as f64 / all as f64;
-    print(&format!("compared {rows} of {all} rows ({percent:.0} %), including runs of every topology\n"))?;
-    match checked.iter().find_map(|saved| saved.difference.clone()) {
+    match difference {
         Some(difference) => Err(Failure::not_reproduced(difference)
             .help("if the change is intended, run `ceiling reproduce` and review the differences")),
         None => stale.map_or(Ok(()), |path| Err(out_of_date(&path))),

@@ -1,4 +1,4 @@
-//! Regenerates the files of a result directory, including the printed table if the directory has a copy of it.
+//! Regenerates the files of a result directory, including the printed table and the hashes of the runs if it has them.
 
 use ceiling_report::internal::overview;
 use ceiling_report::outputs;
@@ -6,6 +6,7 @@ use ceiling_report::report::{CeilingStudy, OutputFile, SweepStudy, ceiling_table
 use ceiling_study::experiment::RunCache;
 use ceiling_study::session::{FindRequest, RunSettings};
 
+use super::run_hashes::{self, RUN_HASHES};
 use super::saved::{Kind, SavedResults};
 use crate::cli::files::input::Input;
 use crate::cli::machine::clock::memory_bytes_max;
@@ -62,6 +63,11 @@ pub(super) fn files(
     };
     if saved.folder.join(TABLE).exists() {
         files.push(OutputFile { name: TABLE.to_owned(), bytes: table.into_bytes() });
+    }
+    if saved.has_run_hashes() {
+        let runs = files.iter().find(|file| file.name == saved.kind.table());
+        let text = runs.and_then(|runs| run_hashes::file(&runs.bytes)).expect("`run` writes a table of runs");
+        files.push(OutputFile { name: RUN_HASHES.to_owned(), bytes: text.into_bytes() });
     }
     Ok(files)
 }

@@ -8,6 +8,7 @@ use ceiling_report::internal::{file_hashes, is_hash_of, with_version};
 use ceiling_report::report::OutputFile;
 use serde_json::Value;
 
+use super::run_hashes::RUN_HASHES;
 use super::{VERDICTS, unreadable};
 use crate::cli::files::input::Input;
 use crate::cli::terminal::exit::Failure;
@@ -33,6 +34,11 @@ impl SavedResults {
         file_hashes(&self.manifest).find(|(name, _)| *name == file).map(|(_, hash)| hash)
     }
 
+    /// Whether the directory keeps the hashes of its runs.
+    pub(super) fn has_run_hashes(&self) -> bool {
+        self.kind == Kind::Runs && self.folder.join(RUN_HASHES).exists()
+    }
+
     /// Gives regenerated files the version number of these results, so that only their contents can differ.
     pub(super) fn with_own_version(&self, files: Vec<OutputFile>) -> Vec<OutputFile> {
         match self.manifest["version"].as_str() {
@@ -53,18 +59,21 @@ impl SavedResults {
 
     /// Describes the first file that does not match the manifest, or the manifest itself if the scenario has changed.
     ///
-    /// Only the main table and the verdicts must exist. A repository may keep just the hashes of the other files.
+    /// Only the verdicts must exist, and the main table or the hashes of its runs. A repository may keep just the
+    /// manifest's hashes of the other files.
     pub(super) fn stale(&self, input: &Input) -> Option<String> {
         if self.manifest["resolved_scenario"] != input.base().as_toml() {
             return Some(
                 "manifest.json: the scenario has changed since these results were written".to_owned(),
             );
         }
+        let is_required =
+            |name: &str| name == VERDICTS || (name == self.kind.table() && !self.has_run_hashes());
         file_hashes(&self.manifest).find_map(|(name, hash)| {
             match fs::read_to_string(self.folder.join(name)) {
                 Ok(text) if is_hash_of(hash, &text) => None,
                 Err(error) if error.kind() == ErrorKind::NotFound => {
-                    [self.kind.table(), VERDICTS].contains(&name).then(|| format!("{name} is missing"))
+                    is_required(name).then(|| format!("{name} is missing"))
                 }
                 _ => Some(format!("{name}: the file is corrupt, or comes from another run")),
             }

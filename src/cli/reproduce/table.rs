@@ -8,6 +8,7 @@ use super::unreadable;
 use crate::cli::terminal::exit::Failure;
 
 /// A table of results.
+#[derive(PartialEq)]
 pub(super) struct Table {
     header: StringRecord,
     records: Vec<StringRecord>,
@@ -45,6 +46,11 @@ impl<'a> Row<'a> {
     pub(super) fn field(self, column: &str) -> &'a str {
         let index = self.header.iter().position(|name| name == column);
         index.and_then(|index| self.record.get(index)).unwrap_or_default()
+    }
+
+    /// Each column with its value.
+    pub(super) fn fields(self) -> impl Iterator<Item = (&'a str, &'a str)> {
+        self.header.iter().zip(self.record)
     }
 
     /// Describes the first column in which the two rows differ.

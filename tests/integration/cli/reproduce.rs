@@ -44,6 +44,36 @@ fn check_accepts_intact_results_and_names_a_modified_file() {
     assert!(output.stderr.contains(difference), "{}", output.stderr);
 }
 
+#[test]
+fn the_hashes_of_the_runs_stand_in_for_the_runs() {
+    let sandbox = with_results();
+    let check = ["reproduce", "results/small", "--check", "--quiet"];
+    let assert_differs = |difference: &str| {
+        let output = sandbox.ceiling(&check);
+        assert_eq!(output.code, Some(70), "{}", output.stderr);
+        assert!(output.stderr.contains(difference), "{}", output.stderr);
+    };
+    let path = "results/small/run_hashes.csv";
+    sandbox.write(path, "");
+    assert_differs("run_hashes.csv: the file is corrupt, or comes from another run");
+    sandbox.ceiling(&["reproduce", "results/small", "--quiet"]).data();
+    fs::remove_file(sandbox.path("results/small/runs.csv")).expect("the file was written");
+    assert!(sandbox.ceiling(&check).data().starts_with("compared 4 of 4 rows"));
+
+    // With many events in its last run, the result counts as large, and only its first replicates are repeated.
+    let hashes = fs::read_to_string(sandbox.path(path)).expect("the file was written");
+    let (others, last) = hashes.trim_end().rsplit_once('\n').expect("there are several rows");
+    let large = format!("{others}\n99999999{last}\n");
+    sandbox.write(path, &large);
+    let sampled = sandbox.ceiling(&check);
+    assert!(!sampled.data().starts_with("compared 4 of"), "{}", sampled.data());
+    let (heading, rows) = large.split_once("row_hash\n").expect("the table has a header");
+    sandbox.write(path, format!("{heading}row_hash\n{}", rows.replace(',', ",0")));
+    assert_differs("row_hash is ");
+    sandbox.write(path, hashes.replacen("BLAKE3 hash ", "BLAKE3 hash 0", 1));
+    assert_differs("run_hashes.csv: the file is corrupt, or comes from another run");
+}
+
 /// The results get the version number of another release, as if it had written them.
 #[test]
 fn another_version_number_alone_is_no_difference() {

@@ -1,7 +1,8 @@
 //! The rows of a `summary.csv` that the findings cite, in `results/cited/<scenario>.csv`.
 //!
-//! The first line of such an excerpt has the hash of the whole summary. An excerpt is always checked against the manifest
-//! and `runs.csv`, and also against the summary if that exists.
+//! The first line of such an excerpt has the hash of the whole summary. An excerpt is always checked against the manifest,
+//! and also against the summary and `runs.csv` if they exist. Its last line has the hash of its rows, which is written only
+//! from a current summary, so an edited row is noticed without them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -13,6 +14,7 @@ use csv::StringRecord;
 use super::{TableSpec, table};
 
 const HEADING: &str = "# Rows of summary.csv with the BLAKE3 hash ";
+const FOOTER: &str = "# These rows have the BLAKE3 hash ";
 
 struct Csv {
     header: StringRecord,
@@ -44,10 +46,15 @@ fn result_file(scenario: &str, name: &str) -> Option<String> {
     fs::read_to_string(in_repository(&format!("results/{scenario}/{name}"))).ok()
 }
 
-/// The excerpt without its first line.
+fn with_footer(rows: &str) -> String {
+    format!("{rows}{FOOTER}{}\n", blake3::hash(rows.as_bytes()).to_hex())
+}
+
+/// The excerpt without its first and its last line.
 pub(super) fn read(scenario: &str) -> String {
     let text = fs::read_to_string(path(scenario)).expect("the excerpt exists");
-    text.split_once('\n').expect("the excerpt has rows").1.to_owned()
+    let (_, rest) = text.split_once('\n').expect("the excerpt has rows");
+    rest.split_once(FOOTER).expect("the excerpt has a footer").0.to_owned()
 }
 
 /// Asserts that the excerpt has the current results for `tables`. With `is_update` it is written first.
@@ -60,22 +67,32 @@ pub(super) fn check(scenario: &str, tables: &[TableSpec], is_update: bool) {
     let hash = manifest["files_blake3"]["summary.csv"].as_str().expect("the summary has a hash");
     // The heading also lists the cited values, so a table cannot cite a row that the excerpt lacks.
     let heading = format!("{HEADING}{hash}, for {}\n", citations(tables));
-    // An ignored summary may be left over from an earlier commit.
-    let summary = result_file(scenario, "summary.csv");
-    if let Some(summary) = summary.filter(|text| blake3::hash(text.as_bytes()).to_hex().as_str() == hash) {
+    // An ignored table may be left over from an earlier commit.
+    let current = |name: &str| {
+        let text = result_file(scenario, name)?;
+        (manifest["files_blake3"][name] == blake3::hash(text.as_bytes()).to_hex().as_str()).then_some(text)
+    };
+    if let Some(summary) = current("summary.csv") {
         let rows = cited_rows(&Csv::parse(&summary), tables);
         if is_update {
             fs::create_dir_all(in_repository("results/cited")).expect("the directory can be created");
-            fs::write(path(scenario), format!("{heading}{rows}")).expect("the excerpt can be written");
+            fs::write(path(scenario), format!("{heading}{}", with_footer(&rows)))
+                .expect("the excerpt can be written");
         }
         let excerpt = fs::read_to_string(path(scenario)).unwrap_or_default();
-        assert!(excerpt.ends_with(&rows), "the excerpt of {scenario} differs from its summary: {remedy}");
+        assert!(
+            excerpt.ends_with(&with_footer(&rows)),
+            "the excerpt of {scenario} differs from its summary: {remedy}"
+        );
         tables.iter().for_each(|spec| assert_eq!(table(spec, &rows), table(spec, &summary)));
     }
     let excerpt = fs::read_to_string(path(scenario)).unwrap_or_default();
     assert!(excerpt.starts_with(&heading), "the excerpt of {scenario} is out of date: {remedy}");
-    let runs = result_file(scenario, "runs.csv").expect("runs are committed");
-    assert_means(scenario, &Csv::parse(&read(scenario)), &Csv::parse(&runs));
+    let rows = read(scenario);
+    assert!(excerpt.ends_with(&with_footer(&rows)), "the excerpt of {scenario} was edited: {remedy}");
+    if let Some(runs) = current("runs.csv") {
+        assert_means(scenario, &Csv::parse(&rows), &Csv::parse(&runs));
+    }
 }
 
 fn citations(tables: &[TableSpec]) -> String {
