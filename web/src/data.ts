@@ -21,6 +21,8 @@ export interface Manifest {
   overrides?: string;
   /** The unit of the rates in the answer, such as `/h`. Unset means per second. */
   rate_unit?: string;
+  /** The ceilings that `ceiling run` searched for. */
+  ceilings?: { topology: string; ceiling: number | null; half_width: number | null }[];
   [key: string]: unknown;
 }
 

@@ -1,17 +1,17 @@
 /** The scenario editor, which runs and searches a scenario in the embedded simulator. */
 
+import type { Agreement } from "./agreement/agreement";
 import { type Contents, packedText, type Results } from "./data";
 import { button, h, saveAs, section } from "./dom";
 import { count, quoted } from "./notation";
 import { type Parameter, parameterSlider } from "./parameters";
-import { Simulator, STOPPED } from "./simulator";
+import { NO_FILES, Simulator, STOPPED } from "./simulator";
 import { keepingInPlace, withAnswer } from "./slider";
 
 /** The limits of the quick runs that follow a slider change. */
 const QUICK = { agentsMax: 1000, sizeCount: 5, replicates: 2 };
 
-/** The error that the simulator reports if a scenario reads a file. */
-const NO_FILES = "operation not supported on this platform";
+const OUTDATED = "The simulator in this page is older than the command, which may accept this scenario.";
 
 interface Simulated {
   results: Results;
@@ -43,14 +43,15 @@ export class Live {
   private readonly stopButton = button("Stop", () => this.simulator.stop(), { hidden: true });
   private readonly changes = new Map<string, string>();
   private contents: Contents | undefined;
+  private isOutdated = false;
   private typing = 0;
   private turn = 0;
 
-  constructor(private readonly show: (results: Results, command: string) => void) {
+  constructor(private readonly agreement: Agreement, private readonly show: (results: Results, command: string) => void) {
     const file = h("input", { type: "file", class: "file", "aria-label": "Open a scenario file", change: () => void this.open(file) });
     this.element = section(
       "Try it",
-      h("p", {}, "The simulator runs in your browser and sends no data anywhere. Its results are identical to those of the command line."),
+      h("p", {}, "The simulator runs in your browser and sends no data anywhere."),
       this.tuning,
       h("label", { for: "scenario-text" }, "Scenario"),
       this.text,
@@ -75,6 +76,10 @@ export class Live {
     await this.check();
   }
 
+  get hasErrors(): boolean {
+    return !this.errors.hidden;
+  }
+
   setAnswer(sentences: string[]): void {
     this.answer.replaceChildren(...sentences.map((sentence) => h("p", {}, sentence)));
   }
@@ -93,6 +98,7 @@ export class Live {
   /** Validates the scenario, and shows its errors or its sliders. */
   private async check(): Promise<void> {
     const text = this.text.value;
+    this.isOutdated = await this.agreement.isOutdated();
     const contents = await this.simulator.ask({ ask: "check", text });
     if (this.showErrors(contents.mistakes)) return;
     this.contents = contents as unknown as Contents;
@@ -131,6 +137,13 @@ export class Live {
     const answer = await (earlier ? this.simulator.ask(question) : this.simulator.askNow(question));
     if (turn !== this.turn) return undefined;
     this.stopButton.hidden = true;
+    if (!answer.mistakes) {
+      this.setStatus("comparing the simulator with the stored results …");
+      const isPermitted = await this.agreement.permits();
+      if (turn !== this.turn) return undefined;
+      this.setStatus("");
+      if (!isPermitted) return undefined;
+    }
     const hasFailed = answer.mistakes !== undefined && !earlier;
     const outcome = hasFailed ? "failed: see the errors below" : `done in ${count((performance.now() - began) / 1000)} s`;
     this.setStatus(answer.mistakes === STOPPED ? "stopped" : outcome);
@@ -151,6 +164,7 @@ export class Live {
     this.errors.hidden = !message;
     const readsFile = message?.includes(NO_FILES);
     this.errors.textContent = readsFile ? "This scenario reads a file, which is not possible in the browser. Run it with `ceiling run`, or use the page of `ceiling plan`, which includes recorded requests." : (message ?? "");
+    if (message && !readsFile && this.isOutdated) this.errors.append(`\n\n${OUTDATED}`);
     return message !== undefined;
   }
 

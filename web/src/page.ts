@@ -1,5 +1,7 @@
 /** The entry point of the page, which shows the answer, the supporting charts and the scenario editor. */
 
+import { Agreement, type Subject } from "./agreement/agreement";
+import { checkResults, contradicts } from "./agreement/evidence";
 import { Animation } from "./animation/section";
 import { answers, briefAnswer } from "./answer";
 import { ceilings, isOfKnob } from "./ceilings";
@@ -19,6 +21,10 @@ import { verdicts } from "./verdicts";
 /** The interval at which the page polls `ceiling watch`. */
 const POLL_INTERVAL_MS = 500;
 
+const PLAYGROUND_TITLE = "How many agents can this architecture support?";
+
+const REMEDY = "The sliders, the editor and the animation are therefore off. Use the command to try other values.";
+
 /** The overview chart. It is embedded as an image, so the SVG cannot run scripts. */
 function figure({ figure: svg }: Results): HTMLElement[] {
   const alt = "Latency, CPU utilization and other metrics by number of agents, with the ceiling of each topology";
@@ -32,18 +38,26 @@ function overrides({ manifest }: Results): HTMLElement[] {
 }
 
 class Page {
-  private readonly animation = new Animation();
+  private readonly agreement: Agreement;
+  private readonly animation: Animation;
   private readonly head = h("header");
   private readonly shown = h("div");
-  private readonly live = new Live((results, command) => this.show(results, command, true));
+  private readonly live: Live;
+  private readonly subjects = new WeakMap<Results, Subject>();
   private readonly view: View = { hidden: new Set(), hasLogValues: false };
   private slice: Slice = { held: new Map() };
   private scenario = "";
   /** The index of the stored results that were shown last. */
   private stored = 0;
+  /** The latest results of the command, with which those of the simulator must agree. */
+  private reference: Results | undefined;
+  private showsReference = false;
 
   constructor(private readonly data: PageData, root: HTMLElement) {
-    root.append(this.head, this.shown, this.live.element);
+    this.agreement = new Agreement(data.version, (isOn) => this.switchSimulator(isOn));
+    this.animation = new Animation(this.agreement);
+    this.live = new Live(this.agreement, (results, command) => this.showSimulated(results, command));
+    root.append(this.head, this.agreement.element, this.shown, this.live.element);
   }
 
   async begin(): Promise<void> {
@@ -51,19 +65,56 @@ class Page {
     const packed = /^#scenario=([\w-]+)$/.exec(location.hash)?.[1];
     const linked = packed && (await unpackedText(packed).catch(() => undefined));
     const [first] = this.data.results;
+    this.compareWith(first);
     if (linked) {
-      this.title("How many agents can this architecture support?", ["Running the linked scenario …"]);
-      await this.load(linked);
-      await this.live.tryOut();
+      await this.tryOut(linked, "Running the linked scenario …");
     } else if (first) {
       this.show(first, "", false);
       await this.load(first.manifest.resolved_scenario ?? "");
-    } else {
-      this.title("How many agents can this architecture support?", ["Running an example …"]);
+    } else if (this.data.watches) {
+      this.title(PLAYGROUND_TITLE, ["Running an example …"]);
       await this.load(this.data.scenario);
-      if (!this.data.watches) await this.live.tryOut();
+    } else {
+      await this.tryOut(this.data.scenario, "Running an example …");
     }
     if (this.data.watches) await this.watch();
+  }
+
+  private async tryOut(text: string, status: string): Promise<void> {
+    this.title(PLAYGROUND_TITLE, [status]);
+    await this.load(text);
+    await this.live.tryOut();
+    if (this.live.hasErrors && !this.shown.hasChildNodes()) this.title(PLAYGROUND_TITLE, ["The scenario did not run: see the errors below."]);
+  }
+
+  private compareWith(results: Results | undefined): void {
+    this.reference = results;
+    if (!results) {
+      const name = "the command that wrote it";
+      return this.agreement.compareWith({ name, version: this.data.version, remedy: REMEDY, check: async () => "unrelated" });
+    }
+    const subject = this.subjects.get(results) ?? {
+      name: "the stored results",
+      version: results.manifest.version ?? this.data.version,
+      remedy: REMEDY,
+      check: (simulator) => checkResults(simulator, results),
+    };
+    this.subjects.set(results, subject);
+    this.agreement.compareWith(subject);
+  }
+
+  private switchSimulator(isOn: boolean): void {
+    this.live.element.hidden = !isOn;
+    this.animation.setOn(isOn);
+    if (isOn || !this.reference || this.showsReference) return;
+    this.show(this.reference, "", false);
+    this.agreement.element.scrollIntoView({ block: "center" });
+  }
+
+  private showSimulated(results: Results, command: string): void {
+    if (!this.reference || !contradicts(results, this.reference)) return this.show(results, command, true);
+    this.showsReference = false;
+    this.agreement.contradict();
   }
 
   private async load(text: string): Promise<void> {
@@ -82,6 +133,8 @@ class Page {
 
   /** Shows results, which are stored in the file, simulated in the page, or sent by `ceiling watch`. */
   private show(results: Results, command: string, isLive: boolean): void {
+    if (!isLive) this.compareWith(results);
+    this.showsReference = !isLive;
     const study = new Study(results, this.slice);
     const { parts } = this.data;
     const metrics = withRateUnit(this.data.metrics, results.manifest.rate_unit);
@@ -186,5 +239,5 @@ const packed = await unpacked("data");
 const root = document.getElementById("page");
 const data = JSON.parse(new TextDecoder().decode(packed)) as PageData;
 root?.after(h("footer", {}, `Coordination Ceiling ${data.version}`));
-if (root && data.plan) showPlan(root, data.plan);
+if (root && data.plan) showPlan(root, data.plan, data.version);
 else if (root) await new Page(data, root).begin();

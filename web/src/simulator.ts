@@ -36,6 +36,9 @@ function work(): void {
 /** The error with which canceled requests resolve. */
 export const STOPPED = "stopped";
 
+/** The error that the simulator reports if a scenario reads a file. */
+export const NO_FILES = "operation not supported on this platform";
+
 /** The WebAssembly code, which all workers share. */
 let unpackedCode: Promise<ArrayBuffer> | undefined;
 

@@ -1,5 +1,6 @@
 /** Animates the start of a run for two topologies side by side, at a number of agents that the user chooses. */
 
+import type { Agreement } from "../agreement/agreement";
 import type { Contents } from "../data";
 import { h, legend, section } from "../dom";
 import { count } from "../notation";
@@ -48,7 +49,7 @@ export class Animation {
   private isStale = false;
   private isBusy = false;
 
-  constructor() {
+  constructor(private readonly agreement: Agreement) {
     const keys = legend([
       [`var(${COLORS.working})`, "working"],
       [`var(${COLORS.idle})`, "idle or blocked"],
@@ -74,6 +75,12 @@ export class Animation {
     if (text === this.text) return;
     this.text = text;
     this.invalidate();
+  }
+
+  /** Hides the section, or shows it again with a new run. */
+  setOn(isOn: boolean): void {
+    if (isOn && this.element.hidden) this.invalidate();
+    this.element.hidden = !isOn;
   }
 
   private invalidate(): void {
@@ -132,6 +139,7 @@ export class Animation {
       if (this.isStale) return;
       recordings.push(answer.mistakes ?? (answer as unknown as Recording));
     }
+    if (!(await this.agreement.permits()) || this.isStale) return;
     const valid = recordings.filter((recording) => typeof recording !== "string");
     const queueMax = Math.max(this.agentCount, ...valid.flatMap((recording) => longestQueue(recording).waiting));
     recordings.forEach((recording, index) => this.sides[index]?.show(recording, queueMax));

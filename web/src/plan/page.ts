@@ -56,13 +56,14 @@ function headroom({ plan, limit_labels, utilization_max, headroom: words }: Plan
   return worded(words, groups.length > 0 && utilizationBars(groups, utilization_max));
 }
 
-export function showPlan(root: HTMLElement, stored: PlanView): void {
-  const [above, below] = [h("div"), h("div")];
+export function showPlan(root: HTMLElement, stored: PlanView, version: string): void {
+  const [top, above, below] = [h("div"), h("div"), h("div")];
   const show = (view: PlanView = stored) => {
     const isStored = view === stored;
     const note = !isStored && h("p", { class: "note" }, "This plan was simulated in your browser, with the settings of the sliders.");
     const fill = (part: HTMLElement, ...children: Child[]) => part.replaceChildren(h("div", {}, ...children));
-    fill(above, note, verdict(view), isStored && worded(view.changes), loads(view), requirements(view), checks(view), ...curves(view), headroom(view));
+    fill(top, note, verdict(view));
+    fill(above, isStored && worded(view.changes), loads(view), requirements(view), checks(view), ...curves(view), headroom(view));
     fill(
       below,
       worded(view.comparison),
@@ -73,10 +74,9 @@ export function showPlan(root: HTMLElement, stored: PlanView): void {
       worded(view.assumptions),
     );
   };
-  const sliders = stored.question
-    ? new Sliders(stored, stored.question, show).element
-    : h("p", { class: "quiet" }, "This page has no sliders, because it does not include the request log that the scenario replays.");
-  root.append(h("h1", {}, document.title), above, sliders, below);
+  const sliders = stored.question && new Sliders(stored, stored.question, version, show);
+  const noSliders = h("p", { class: "quiet" }, "This page has no sliders, because it does not include the request log that the scenario replays.");
+  root.append(h("h1", {}, document.title), top, sliders?.agreement.element ?? "", above, sliders?.element ?? noSliders, below);
   show();
   // The charts have the colors of the theme in which they were drawn.
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => location.reload());

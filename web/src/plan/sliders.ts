@@ -1,5 +1,7 @@
 /** Sliders for the load and the limits, which repeat the plan in the embedded simulator. */
 
+import { Agreement } from "../agreement/agreement";
+import { checkPlan } from "../agreement/evidence";
 import { button, h, section } from "../dom";
 import { count, quoted } from "../notation";
 import { Simulator, STOPPED } from "../simulator";
@@ -43,6 +45,7 @@ function limitRanges({ plan: { limits, at_today: performance, today, target }, l
 
 export class Sliders {
   readonly element: HTMLElement;
+  readonly agreement: Agreement;
   private readonly simulator = new Simulator();
   private readonly fields = h("fieldset", { class: "sliders" });
   private readonly status = h("p", { role: "status" });
@@ -52,14 +55,28 @@ export class Sliders {
   private target: number;
   private turn = 0;
 
-  /** `show` gets each new plan, or nothing to return to the stored one. */
-  constructor(private readonly stored: PlanView, private readonly question: Question, private readonly show: (view?: PlanView) => void) {
+  /** `version` made the stored plan. `show` gets each new plan, or nothing to return to the stored one. */
+  constructor(private readonly stored: PlanView, private readonly question: Question, version: string, private readonly show: (view?: PlanView) => void) {
     this.plan = stored.plan;
     this.target = this.plan.target;
     const intro = "Move a slider, and the simulator repeats the plan in your browser, with fewer runs. Nothing is sent anywhere.";
     const reset = button("Back to the stored plan", () => this.reset());
     this.element = section("Try other loads and limits", h("p", {}, intro), withAnswer(this.fields, this.status), this.flags, h("div", { class: "controls" }, reset));
     this.fill();
+    this.agreement = new Agreement(version, (isOn) => isOn || this.switchOff());
+    this.agreement.compareWith({
+      name: "the stored plan",
+      version,
+      remedy: "The sliders are therefore off. Use the command to try other loads and limits.",
+      check: (simulator) => checkPlan(simulator, stored, question),
+    });
+  }
+
+  private switchOff(): void {
+    const wasUsed = this.turn > 0;
+    this.reset();
+    this.element.hidden = true;
+    if (wasUsed) this.agreement.element.scrollIntoView({ block: "center" });
   }
 
   private fill(): void {
@@ -98,6 +115,8 @@ export class Sliders {
     const plan = { ...this.question.plan, target: { [kind]: this.target } };
     const answer = await this.simulator.askNow({ ...this.question, set: [...this.question.set, ...set], plan });
     if (turn !== this.turn || answer.mistakes === STOPPED) return;
+    this.status.textContent = "Comparing the simulator with the stored plan …";
+    if (!(await this.agreement.permits()) || turn !== this.turn) return;
     const view = answer as unknown as PlanView;
     this.status.textContent = answer.mistakes ?? view.plan.answer;
     const flags = [`--${kind} ${this.target}`, ...set.map((change) => `--set ${quoted(change)}`)];

@@ -4,7 +4,8 @@
 //! [`answer`] is its entry point.
 //!
 //! Stored and new results are the same tables, which a test compares byte by byte. The assets are committed, so
-//! installing needs neither npm nor a WebAssembly toolchain. `web/build` rebuilds them.
+//! installing needs neither npm nor a WebAssembly toolchain. `web/build` rebuilds them. The committed simulator is that
+//! of the last release, so the page compares it with its results before it uses it (`web/src/agreement`).
 
 mod animation;
 #[cfg(feature = "files")]
