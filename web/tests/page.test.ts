@@ -1,53 +1,14 @@
 /** Browser tests: the page opens from disk, draws its charts, and is accessible. */
 
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { createRequire } from "node:module";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { after, afterEach, test } from "node:test";
-import { type Browser, chromium, type Page } from "playwright-core";
-import { ceiling, failingPlan, page, ROOT, write } from "./program";
-
-const axe = readFileSync(createRequire(join(ROOT, "web/")).resolve("axe-core/axe.min.js"), "utf8");
-const quiet = ["gpu", "quic", "background-networking", "component-update", "sync"].map((what) => `--disable-${what}`);
-const browser: Browser = await chromium.launch({
-  executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
-  args: ["--no-sandbox", "--no-first-run", ...quiet],
-});
-after(() => browser.close());
-afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
+import { test } from "node:test";
+import type { Page } from "playwright-core";
+import { opened, violations } from "./browser";
+import { ceiling, directory, failingPlan, page, ROOT, write } from "./program";
 
 const results = (name: string) => join(ROOT, "results", name);
-
-interface Settings {
-  width?: number;
-  colorScheme?: "dark" | "light";
-  reducedMotion?: "reduce" | "no-preference";
-}
-
-/** Opens a page. Any console error, dialog or network request fails the test. */
-async function opened(address: string, settings: Settings = {}): Promise<Page> {
-  const { width = 1400, colorScheme = "light", reducedMotion = "reduce" } = settings;
-  const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme, reducedMotion });
-  const shown = await context.newPage();
-  const fail = (what: string) => assert.fail(`${address}: ${what}`);
-  shown.on("console", (message) => message.type() === "error" && fail(message.text()));
-  shown.on("pageerror", (error) => fail(error.message));
-  shown.on("dialog", (dialog) => fail(dialog.message()));
-  shown.on("request", (request) => /^(http|ws)/.test(request.url()) && fail(request.url()));
-  await shown.goto(address);
-  await shown.locator("h1").waitFor();
-  await shown.locator(".sliders:not([hidden])").waitFor({ timeout: 120_000 });
-  return shown;
-}
-
-async function violations(shown: Page): Promise<string[]> {
-  await shown.evaluate(`${axe}; undefined`);
-  return shown.evaluate(async () => {
-    const { axe } = globalThis as unknown as { axe: { run(): Promise<{ violations: { id: string; nodes: { html: string }[] }[] }> } };
-    return (await axe.run()).violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
-  });
-}
 
 /** The answer next to the sliders, which must be on the screen. */
 async function answerInView(shown: Page): Promise<string> {
@@ -177,7 +138,8 @@ test("a backlog is judged by its deadline, not by agent utilization", async () =
 
 test("the hub's queue is empty below the ceiling and grows above it, while the peers have none", async () => {
   const one = headline();
-  assert.ok(statSync(new URL(one)).size < 4e6);
+  ceiling("report", "headline", "--out", "as_written.html");
+  assert.ok(statSync(join(directory, "as_written.html")).size < 4e6);
   const shown = await opened(one, { reducedMotion: "no-preference" });
   await animate(shown);
   assert.deepEqual(await shown.locator(".side option:checked").allTextContents(), ["central hub", "outcome routing"]);

@@ -1,9 +1,10 @@
-/** Checks that the embedded simulator and the CLI give identical results. */
+/** Checks that the simulator, built from the current sources, and the CLI give identical results. */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { csvParse } from "d3-dsv";
 import { ceiling, read, ROOT, simulator, write } from "./program";
 
 const ask = await simulator();
@@ -13,7 +14,7 @@ function randomInteger(low: number, high: number): number {
   return low + Math.floor(Math.random() * (high - low + 1));
 }
 
-/** Runs both and compares their summaries. Expectations are removed, because they need the scenario's own agent counts. */
+/** Runs both and compares their summaries and digests. Expectations are removed, because they need the scenario's own agent counts. */
 function compare(file: string, set: string[]): void {
   const [text = ""] = readFileSync(join(ROOT, "scenarios", file), "utf8").split("[[expect]]");
   write("scenario.toml", text);
@@ -22,6 +23,7 @@ function compare(file: string, set: string[]): void {
   assert.equal(answer["mistakes"], undefined, `${file} with ${set}`);
   const { tables } = answer["results"] as { tables: Record<string, string> };
   assert.equal(tables["summary.csv"], read("native/summary.csv"), `${file} with ${set}`);
+  assert.deepEqual(answer["digests"], csvParse(read("native/runs.csv")).map((run) => run["digest"]), `${file} with ${set}`);
 }
 
 test("scenarios give the same results as in the CLI", () => {
