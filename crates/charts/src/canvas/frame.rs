@@ -15,6 +15,9 @@ const SOURCE_PX: f64 = 11.5;
 
 const MARGIN_PX: f64 = 30.0;
 const LINE_HEIGHT: f64 = 1.3;
+/// Takes the place of the program's version while the source line is shortened. Another value would move the cuts in
+/// saved charts.
+const VERSION_STAND_IN: &str = "0.2.0";
 
 /// Returns a scene that contains the heading and source line, and the content area that remains between them.
 pub(crate) fn new_canvas(heading: &Heading, size: Size) -> (Scene, Area) {
@@ -32,10 +35,39 @@ pub(crate) fn new_canvas(heading: &Heading, size: Size) -> (Scene, Area) {
         scene.text(Text::new(line, Position::new(area.left, area.top), SUBTITLE_PX, SUBTITLE));
     }
     if !heading.source.is_empty() {
-        let line = shorten(&heading.source, SOURCE_PX, Weight::Regular, area.width());
+        let line = source_line(&heading.source, env!("CARGO_PKG_VERSION"), area.width());
         scene.text(Text::new(line, Position::new(area.left, area.bottom), SOURCE_PX, SOURCE));
         area.bottom -= SOURCE_PX + 12.0;
     }
     area.top += 20.0;
     (scene, area)
+}
+
+/// Shortens the source line at the same characters for every `version` of the program, because `ceiling reproduce`
+/// compares the charts of two versions by exchanging their numbers. A longer version extends into the margin.
+fn source_line(source: &str, version: &str, width_px: f64) -> String {
+    let shortened = |text: &str| shorten(text, SOURCE_PX, Weight::Regular, width_px);
+    if !source.contains(version) {
+        return shortened(source);
+    }
+    shortened(&source.replacen(version, VERSION_STAND_IN, 1)).replacen(VERSION_STAND_IN, version, 1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::canvas::typography::width_px;
+
+    #[test]
+    fn the_version_does_not_move_the_cut_of_a_long_source_line() {
+        let line = |version: &str| {
+            let source = format!("coordination-ceiling {version} · {}", "a long name ".repeat(20));
+            source_line(&source, version, 600.0)
+        };
+        assert!(line("0.2.0").contains('…'));
+        for version in ["0.1.0", "0.4.0-dev", "0.10.0"] {
+            assert_eq!(line(version), line("0.2.0").replace("0.2.0", version));
+            assert!(width_px(&line(version), SOURCE_PX, Weight::Regular) < 600.0 + MARGIN_PX, "{version}");
+        }
+    }
 }
