@@ -12,6 +12,7 @@ mod expectations;
 mod re_exports;
 mod reachable;
 mod routers;
+mod version;
 
 #[path = "../released/programs/before_release.rs"]
 mod before_release;
