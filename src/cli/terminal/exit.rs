@@ -101,13 +101,13 @@ impl Failure {
     }
 
     /// The command that `ceiling record` ran has failed with `code`, and has reported that itself.
-    #[cfg(unix)]
+    #[cfg(all(unix, feature = "traces"))]
     pub(in crate::cli) fn of_command(code: u8) -> Self {
         Self::invalid("").rendered().with_code(code)
     }
 
     /// Replaces the exit code with that of another program.
-    #[cfg(unix)]
+    #[cfg(all(unix, feature = "traces"))]
     pub(in crate::cli) fn with_code(self, code: u8) -> Self {
         Failure { code, ..self }
     }
