@@ -3,7 +3,7 @@
     python benches/router/vectors.py
 
 Both get the same queries, and take turns every 50 queries. The scan is one product of a `float32` matrix with the
-query. With `CEILING_DATA`, the benchmark also uses real embeddings: see "Public data" in docs/validation.md.
+query. With `CEILING_DATA`, the benchmark also uses real embeddings: see "Public data" in tests/README.md.
 """
 
 import lzma

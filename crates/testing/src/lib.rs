@@ -26,7 +26,7 @@ pub fn in_repository(path: &str) -> PathBuf {
 /// # Panics
 /// Panics if `CEILING_DATA` is not set, or if its directory does not have the data.
 pub fn public_data(path: &str) -> String {
-    let help = "see \"Public data\" in docs/validation.md";
+    let help = "see \"Public data\" in tests/README.md";
     let Ok(directory) = env::var(DATA_VARIABLE) else {
         panic!("this test needs {path}: set {DATA_VARIABLE} to the directory that has it; {help}");
     };
