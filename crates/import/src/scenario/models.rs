@@ -8,6 +8,9 @@ use crate::requests::load::Arrivals;
 use crate::requests::{Label, WorkKind};
 use crate::system::Part;
 
+/// A shorter duration rounds to 0 ns.
+const DURATION_S_MIN: f64 = 0.5e-9;
+
 /// The largest random addition to a retry delay, as a fraction of it.
 const JITTER_RATIO: f64 = 0.5;
 /// With a shorter think time, a user resubmits at once.
@@ -155,7 +158,7 @@ impl Writer<'_> {
             ("prefill_per_1k_tokens", 1e3 * timing.prefill_s, source(server.fit.determines_prefill)),
             ("delay", timing.delay_s, "fitted"),
         ] {
-            write(self, key, if seconds < 0.5e-9 { 0.0 } else { seconds }, "s", how);
+            write(self, key, if seconds < DURATION_S_MIN { 0.0 } else { seconds }, "s", how);
         }
         self.line(format!("measured_calls = {}", server.measured_calls()));
         self.flag("prefill_is_guessed", !server.fit.determines_prefill);

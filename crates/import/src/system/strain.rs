@@ -8,6 +8,9 @@ use crate::limits::{Limit, thresholds};
 use crate::requests::load::Load;
 use crate::requests::{Recording, Requests, Workflow, Workload};
 
+/// The parts of a recording whose latencies are compared. Each needs the requests for a median.
+const QUARTER_COUNT: usize = 4;
+
 /// A recording is compared with the peak if that has this many times its rate.
 const LOAD_FACTOR_MIN: f64 = 1.5;
 /// A fall in the demand must exceed this many half-widths of its 95 % interval.
@@ -66,8 +69,9 @@ fn demand(requests: &Requests, recording: &Recording, limit: &Limit) -> Option<E
 fn has_growing_latency(Recording { workflows, .. }: &Recording) -> bool {
     let median_ns =
         |quarter: &[Workflow]| quantile_of(quarter.iter().map(|one| one.latency_ns() as f64), 0.5);
-    let medians: Vec<f64> = workflows.chunks(workflows.len().div_ceil(4)).map(median_ns).collect();
-    workflows.len() >= 4 * REQUEST_COUNT_MIN
+    let medians: Vec<f64> =
+        workflows.chunks(workflows.len().div_ceil(QUARTER_COUNT)).map(median_ns).collect();
+    workflows.len() >= QUARTER_COUNT * REQUEST_COUNT_MIN
         && medians.is_sorted()
         && medians[medians.len() - 1] >= thresholds::GROWTH_FACTOR.get() * medians[0]
 }

@@ -15,6 +15,9 @@ use crate::limits::{Evidence, Limit, Subject, Supply, thresholds};
 
 use crate::requests::{Label, Node, Outcome, Requests};
 
+/// A correlation of successive gaps needs this multiple of the spans that other findings need.
+const CORRELATION_SPAN_FACTOR: usize = 2;
+
 /// Shorter gaps are not tested for a plateau, and for a queue.
 const PLATEAU_GAP_NS_MIN: i64 = 300_000;
 const QUEUE_GAP_NS_MIN: i64 = 2_000_000;
@@ -59,7 +62,7 @@ pub(crate) fn is_lagging(requests: &Requests, nodes: &[u32]) -> bool {
     let gaps_ns: Vec<i64> = nodes.iter().map(|node| waits::before_ns(requests, *node)).collect();
     let recorded_ns: f64 = requests.select(&nodes).map(|node| node.recorded_ns() as f64).sum();
     let products = || normal_scores(&gaps_ns).windows(2).map(|pair| pair[0] * pair[1]).sum::<f64>();
-    nodes.len() >= 2 * thresholds::SPAN_COUNT_MIN.count()
+    nodes.len() >= CORRELATION_SPAN_FACTOR * thresholds::SPAN_COUNT_MIN.count()
         && gaps_ns.iter().map(|ns| *ns as f64).sum::<f64>() >= thresholds::LAG_RATIO_MIN.get() * recorded_ns
         && products() >= thresholds::LAG_CORRELATION_MIN.get() * nodes.len() as f64
 }

@@ -16,6 +16,9 @@ use super::query_syntax::{Syntax, no_column, no_embedding, syntax};
 use crate::error::ImportError;
 use crate::read::formats::ReadOptions;
 
+/// A number with a decimal comma reads as a list of this many values.
+const NUMBER_PART_COUNT_MAX: usize = 2;
+
 /// The start of a file with queries that is checked for another format.
 const PROBE_BYTES: u64 = 1 << 20;
 /// The first cell of a spreadsheet's row of totals, folded.
@@ -208,7 +211,9 @@ impl QueryRows {
 /// Whether the current row starts with a word such as "total", and has no list of numbers in one cell.
 fn is_total(table: &Table, fields: &Fields) -> bool {
     let first = (0..table.names().len()).map(|index| table.field(index)).find(|cell| !cell.is_empty());
-    let is_list = |index: &usize| parse_embedding(table.field(*index)).is_ok_and(|values| values.len() > 2);
+    let is_list = |index: &usize| {
+        parse_embedding(table.field(*index)).is_ok_and(|values| values.len() > NUMBER_PART_COUNT_MAX)
+    };
     TOTAL_NAMES.contains(&folded(first.unwrap_or_default()).trim_end_matches(':'))
         && !fields.embedding.iter().any(is_list)
 }

@@ -11,6 +11,9 @@ use ceiling_numbers::upper_median;
 use crate::common::ascending;
 use crate::read::record::{LeftOut, Name, PROBE_SERVICE, Record, Span, SpanKind};
 
+/// The names of requests contain IDs if there are more than this many, and most requests have their own.
+const PLAIN_NAME_COUNT_MAX: usize = 2;
+
 /// A trace without work is no request if the median request with work takes this many times as long.
 const DURATION_FACTOR: f64 = 100.0;
 
@@ -32,7 +35,7 @@ pub(super) fn remove(health_checks: &BTreeSet<u64>, routes: &BTreeMap<u64, u64>,
     let entries: BTreeSet<Name> =
         roots().filter(|root| kept.contains(&root.trace)).map(|root| root.name).collect();
     // If the names of requests contain IDs, only a name that repeats is evidence.
-    let have_ids = entries.len() > 2.max(kept.len() / 2);
+    let have_ids = entries.len() > PLAIN_NAME_COUNT_MAX.max(kept.len() / 2);
     let mut counts: BTreeMap<Name, usize> = BTreeMap::new();
     roots().for_each(|root| *counts.entry(root.name).or_default() += 1);
     let working = roots().filter(|root| kept.contains(&root.trace));
