@@ -1,6 +1,6 @@
 /** The answer lines that the command printed. The page computes no verdicts of its own. */
 
-import type { Metric } from "./data";
+import type { Metric, Results } from "./data";
 import { count, formatValue } from "./notation";
 import { caveat, type Cell, type Study } from "./study";
 
@@ -39,6 +39,14 @@ export function answers(study: Study, metrics: Metric[]): string[] {
   if (printed) return printed.split("\n");
   const metric = metrics.find(({ name }) => name === (study.subject ?? "task_latency_s_mean"));
   return metric ? study.series.map((series) => endValues(study, series, metric)).filter((sentence) => sentence !== "") : [];
+}
+
+/** Removes the line that ranks the topologies. An older simulator may rank them without a caveat that the command now gives. */
+export function withoutRanking(results: Results): Results {
+  const lines = results.manifest.answer?.split("\n");
+  if (!lines) return results;
+  const answer = lines.filter((line) => !/ times as (many|fast) /.test(line) || /^[^`]+: /.test(line)).join("\n");
+  return { ...results, manifest: { ...results.manifest, answer } };
 }
 
 /** The first sentence of the answer for a topology, without its name. It is empty unless there is exactly one answer. */

@@ -1,6 +1,7 @@
 /** The scenario editor, which runs and searches a scenario in the embedded simulator. */
 
 import type { Agreement } from "./agreement/agreement";
+import { withoutRanking } from "./answer";
 import { type Contents, packedText, type Results } from "./data";
 import { button, h, saveAs, section } from "./dom";
 import { count, quoted } from "./notation";
@@ -148,7 +149,8 @@ export class Live {
     const outcome = hasFailed ? "failed: see the errors below" : `done in ${count((performance.now() - began) / 1000)} s`;
     this.setStatus(answer.mistakes === STOPPED ? "stopped" : outcome);
     if (answer.mistakes === STOPPED || (answer.mistakes && earlier) || this.showErrors(answer.mistakes)) return undefined;
-    const own = answer["results"] as Results;
+    const computed = answer["results"] as Results;
+    const own = this.isOutdated ? withoutRanking(computed) : computed;
     const results = earlier ? { ...earlier.results, tables: { ...earlier.results.tables, ...own.tables } } : own;
     const line = `ceiling ${ask} ${this.contents?.name ?? "scenario"}.toml${set.map((change) => ` --set ${quoted(change)}`).join("")}`;
     const command = earlier ? `${earlier.command}; ${line}` : line;
