@@ -102,6 +102,11 @@ fn open_error(error: &std::io::Error, message: String) -> PyErr {
     }
 }
 
+/// The settings of a run that a cluster computes in portions.
+fn remote_settings(topologies: Vec<String>, logs_decisions: bool) -> RunSettings {
+    RunSettings { topologies, logs_decisions, precision: None, skips_searches: false }
+}
+
 impl Study {
     fn read(
         path: PathBuf,
@@ -306,7 +311,7 @@ impl Study {
     ) -> PyResult<Vec<PortionParts>> {
         let study = &self.0;
         let missing = py.detach(|| -> Result<Vec<PortionParts>, CallError> {
-            let settings = RunSettings { topologies, logs_decisions: decisions, ..RunSettings::default() };
+            let settings = remote_settings(topologies, decisions);
             let session = study.session().with_cache(Some(&cache.get().0));
             let plan = session.plan(&settings)?;
             let parts = |one: &Portion| {
@@ -328,7 +333,7 @@ impl Study {
     ) -> PyResult<Vec<Vec<Record<'py>>>> {
         let study = &self.0;
         let entries = py.detach(|| -> Result<_, CallError> {
-            let settings = RunSettings { topologies, logs_decisions: decisions, ..RunSettings::default() };
+            let settings = remote_settings(topologies, decisions);
             let session = study.session().with_jobs(1).with_clock(wall_ns);
             let plan = session.plan(&settings)?;
             let for_one = |(cell, first, end): (usize, u32, u32)| {

@@ -64,7 +64,8 @@ pub(in crate::cli) fn cell(options: &CellOptions) -> Outcome {
     let settings = RunSettings {
         topologies: options.topology.clone(),
         logs_decisions: options.decisions,
-        ..RunSettings::default()
+        precision: None,
+        skips_searches: false,
     };
     let plan = input.session().plan(&settings)?;
     let index = usize::try_from(options.index).unwrap_or(usize::MAX);

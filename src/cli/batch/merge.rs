@@ -101,7 +101,8 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
     let settings = RunSettings {
         topologies: origin.topologies.clone(),
         logs_decisions: origin.logs_decisions,
-        ..RunSettings::default()
+        precision: None,
+        skips_searches: false,
     };
     let plan = input.session().plan(&settings)?;
     check_complete(&current, &plan, options)?;
