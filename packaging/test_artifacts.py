@@ -66,10 +66,15 @@ def workspace(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(scope="session")
 def ceiling(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Unpack the binary from where `cargo binstall` looks for it."""
-    name, directory = f"coordination-ceiling-{TARGET}", tmp_path_factory.mktemp("archive")
+    name = f"coordination-ceiling-{TARGET}"
+    binary = tmp_path_factory.mktemp("archive") / f"ceiling{EXTENSION}"
     with tarfile.open(verified(DIST / f"{name}.tgz")) as archive:
-        archive.extractall(directory, filter="data")
-    return directory / name / f"ceiling{EXTENSION}"
+        member = archive.getmember(f"{name}/{binary.name}")
+        contents = archive.extractfile(member)
+        assert contents is not None
+        binary.write_bytes(contents.read())
+    binary.chmod(member.mode)
+    return binary
 
 
 def test_a_run_reports_its_peak_memory(ceiling: Path) -> None:

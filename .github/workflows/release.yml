@@ -34,6 +34,15 @@ jobs:
             echo "::error::the tag $GITHUB_REF_NAME is not the version in Cargo.toml"
             exit 1
           fi
+          if [[ $GITHUB_REF_NAME == *-dev ]]; then
+            echo "::error::$GITHUB_REF_NAME is a version between releases"
+            exit 1
+          fi
+          gzip --decompress --stdout crates/report/src/page/assets/simulator.wasm.gz >"$RUNNER_TEMP/simulator.wasm"
+          if ! grep -qaF "${GITHUB_REF_NAME#v}" "$RUNNER_TEMP/simulator.wasm"; then
+            echo "::error::the page's simulator is older than this release; run 'web/build --simulator'"
+            exit 1
+          fi
       - uses: actions/setup-python@v6
         with:
           python-version: "3.13"

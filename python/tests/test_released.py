@@ -20,6 +20,7 @@ CHECKS = [
     for check in runpy.run_path(str(RELEASED / program))["CHECKS"]
 ]
 # The unedited examples, and a part of their output. A later release has only those that call the module differently.
+# `sweep_plot.py` prints nothing, so only its exit code is checked.
 EXAMPLES = {
     "python/examples/autogen_agents.py": "Peers have found out: answer: invoice 4711",
     "python/examples/langgraph_agents.py": "agent 2: 58 after 1 steps",
