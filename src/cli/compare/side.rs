@@ -8,6 +8,7 @@ use ceiling_report::internal::{SavedCeilings, saved_ceilings};
 use ceiling_report::report::{ResultsError, recorded_studies};
 use ceiling_study::analysis::RecordedStudy;
 
+use crate::cli::reproduce::RUN_HASHES;
 use crate::cli::terminal::exit::Failure;
 use crate::cli::terminal::shell_quote;
 
@@ -78,7 +79,12 @@ pub(super) fn pairs<T>(base: Vec<(String, T)>, new: Vec<(String, T)>) -> Vec<(St
 }
 
 fn unreadable(error: &ResultsError, folder: &Path) -> Failure {
-    let help = format!("pass the directory that `ceiling run … --out {}` writes", shell_quote::path(folder));
+    let path = shell_quote::path(folder);
+    let help = if folder.join(RUN_HASHES).exists() {
+        format!("this directory has only the hashes of its runs; `ceiling reproduce {path}` writes the runs")
+    } else {
+        format!("pass the directory that `ceiling run … --out {path}` writes")
+    };
     match error {
         ResultsError::Missing { .. } | ResultsError::Unreadable { .. } => {
             Failure::input_output(error).help(help)

@@ -31,6 +31,7 @@ use crate::cli::terminal::output::{eprint, print};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::terminal::shell_quote;
 use check::Checked;
+pub(super) use run_hashes::RUN_HASHES;
 use saved::{Kind, SavedResults, find_saved};
 
 /// Options of `reproduce`.

@@ -8,7 +8,7 @@ use std::fs;
 use super::saved::SavedResults;
 use super::table::{Row, Table};
 
-pub(super) const RUN_HASHES: &str = "run_hashes.csv";
+pub(in crate::cli) const RUN_HASHES: &str = "run_hashes.csv";
 
 const HEADING: &str = "# Rows of runs.csv with the BLAKE3 hash ";
 

@@ -59,6 +59,8 @@ fn the_hashes_of_the_runs_stand_in_for_the_runs() {
     sandbox.ceiling(&["reproduce", "results/small", "--quiet"]).data();
     fs::remove_file(sandbox.path("results/small/runs.csv")).expect("the file was written");
     assert!(sandbox.ceiling(&check).data().starts_with("compared 4 of 4 rows"));
+    let compared = sandbox.ceiling(&["compare", "results/small", "results/small"]);
+    assert!(compared.stderr.contains("`ceiling reproduce results/small` writes"), "{}", compared.stderr);
 
     // With many events in its last run, the result counts as large, and only its first replicates are repeated.
     let hashes = fs::read_to_string(sandbox.path(path)).expect("the file was written");
