@@ -68,6 +68,37 @@ fn unequal_cores_that_limit_a_topology_are_stated_and_give_no_ratio_to_the_large
 }
 
 #[test]
+fn the_stated_cores_are_those_that_work_at_the_compared_loads() {
+    let run = |agents: &str, more: &str, first: &str, second: &str| {
+        let scenario = format!(
+            r#"
+            agents = {agents}
+            replicates = 1
+            duration = "30 s"
+            warm_up = "10 s"
+            workload.task.solve = {{ exponential = {{ mean = "1 s" }} }}
+            workload.arrivals.closed.think = "0 s"
+            workload.result.cpu = "500 ms"
+            {more}
+            topology = [{{ name = "a", coordination.{first} }}, {{ name = "b", coordination.{second} }}]
+            "#
+        );
+        let output = Sandbox::with(scenario).ceiling(&["run", "scenario.toml", "--quiet"]);
+        output.data().split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    // Only the four leaves of the tree process results.
+    let tree = "hierarchy = { fan_out = 4, levels = 2, hub.cores = 1 }";
+    assert!(!run("[4, 40]", "", "hub.cores = 4", tree).contains("are unequal"));
+    assert_says(&run("[4, 40]", "", "hub.cores = 5", tree), "4 in `b`; 5 in `a`.");
+    // Both ceilings lie beyond the agent counts.
+    assert_says(&run("[2, 4]", "", "hub.cores = 4", "hub.cores = 16"), "4 in `a`; 16 in `b`.");
+    // The agents have three hosts at the largest count, but one at their ceiling.
+    let growing =
+        run("[2, 40]", "hosts = { agents_each = 15, cores = 4 }", "hub.cores = 12", "independent = {}");
+    assert_says(&growing, "unequal at the supported loads: 4 in `b`; 12 in `a`.");
+}
+
+#[test]
 fn a_measured_hub_is_one_process_and_is_named_with_its_date() {
     let hub = answer(&["run"], &["workload.result={ preset = 'langgraph_postgres', history = 200 }"]);
     assert_says(&hub, "hub: does not support 200 agents");

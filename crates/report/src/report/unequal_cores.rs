@@ -5,8 +5,10 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::ResourceKind;
-use ceiling_scenario::Loaded;
-use ceiling_study::internal::{QueueLoad, Support};
+use ceiling_model::swarm::Source;
+use ceiling_scenario::{Loaded, Model};
+use ceiling_study::experiment::FoundCeiling;
+use ceiling_study::internal::{QueueLoad, Support, queue_loads};
 use ceiling_wording::phrases::{agents, in_own_noun, integer};
 
 use super::Study;
@@ -17,8 +19,8 @@ const LIMITING_UTILIZATION_MIN: f64 = 0.1;
 /// The cores that may process results in the topologies whose work for each result is stated.
 pub(super) struct UnequalCores<'a> {
     loaded: &'a Loaded,
-    /// The largest simulated count. Hosts and shards can grow with the agents.
-    agent_count: u32,
+    /// The largest simulated count, unless a topology has other cores at its ceiling, because its hosts grow with the agents.
+    agent_count: Option<u32>,
     /// The names of the topologies, by their number of cores.
     names_by_cores: BTreeMap<u32, Vec<&'a str>>,
 }
@@ -27,13 +29,29 @@ impl<'a> UnequalCores<'a> {
     /// Returns `None` if the cores are equal, or limit no topology.
     pub(super) fn of(study: &'a Study<'_>) -> Option<Self> {
         let loaded = study.loaded;
-        let agent_count = *loaded.scenario.agent_counts.last()?;
+        let largest = *loaded.scenario.agent_counts.last()?;
+        let mut agent_count = Some(largest);
         let mut names_by_cores: BTreeMap<u32, Vec<&str>> = BTreeMap::new();
         let mut is_limiting = false;
         for topology in study.topologies() {
-            let Some(cores) = cores_for_results(loaded, topology, agent_count) else { continue };
+            let sizes = study.supported_sizes(topology);
+            // One agent count is compared by latency, and several by their ceilings.
+            let found = sizes.found.filter(|_| loaded.scenario.agent_counts.len() > 1);
+            let ceiling = found.and_then(|found| found.estimate).map(|ceiling| (ceiling.mean as u32).max(1));
+            let Some(cores) = cores_for_results(loaded, topology, ceiling.unwrap_or(largest)) else {
+                continue;
+            };
+            if cores_for_results(loaded, topology, largest) != Some(cores) {
+                agent_count = None;
+            }
             names_by_cores.entry(cores).or_default().push(&loaded.scenario.topologies[topology].name);
-            is_limiting |= is_limited_by_cores(study, topology);
+            let unsupported = sizes.all.iter().filter(|size| size.judgement.support() != Support::Supported);
+            let at_ceiling = found.filter(|_| ceiling.is_some()).and_then(FoundCeiling::nearest_evaluation);
+            let queues_at_ceiling = at_ceiling.map_or_else(Vec::new, |nearest| queue_loads(&nearest.runs));
+            is_limiting |= unsupported
+                .filter_map(|size| size.judgement.bottleneck.as_ref())
+                .chain(QueueLoad::fullest(&queues_at_ceiling))
+                .any(|bottleneck| processes_results(loaded, topology, bottleneck));
         }
         (is_limiting && names_by_cores.len() > 1).then_some(Self { loaded, agent_count, names_by_cores })
     }
@@ -43,12 +61,16 @@ impl<'a> UnequalCores<'a> {
         let groups = self.names_by_cores.iter();
         let groups: Vec<String> =
             groups.map(|(cores, names)| format!("{} in {}", integer(*cores), list(names))).collect();
-        let load = in_own_noun(&self.loaded.scenario, agents(self.agent_count));
-        format!("with {load}: {}", groups.join("; "))
+        let load = match self.agent_count {
+            Some(count) => format!("with {}", in_own_noun(&self.loaded.scenario, agents(count))),
+            None => "at the supported loads".to_owned(),
+        };
+        format!("{load}: {}", groups.join("; "))
     }
 }
 
-/// The cores of the hubs, or else those of the agents. `None` if no work is stated, or the hub is a language model.
+/// The cores of the hubs, or else those of the agents. `None` if no work is stated, the hub is a language model, or the hubs
+/// cannot be counted.
 fn cores_for_results(loaded: &Loaded, topology: usize, agent_count: u32) -> Option<u32> {
     loaded.file.result_of(topology)?;
     let hosts = loaded.scenario.behavior.hosts;
@@ -60,23 +82,29 @@ fn cores_for_results(loaded: &Loaded, topology: usize, agent_count: u32) -> Opti
     if hub.supervisor.is_some() {
         return None;
     }
-    let hub_count = loaded.scenario.topologies[topology].coordination.coordinator_count(agent_count) as u32;
+    let hub_count = working_hub_count(&loaded.scenario, topology, agent_count)?;
     Some(match hosts.filter(|hosts| hosts.runs_servers) {
         Some(hosts) => hub.cores.get().min(hosts.cores).saturating_mul(hub_count).min(of_all_hosts),
         None => hub.cores.get().saturating_mul(hub_count),
     })
 }
 
-/// Whether the cores that process results are the bottleneck at a load that the topology does not support.
-fn is_limited_by_cores(study: &Study<'_>, topology: usize) -> bool {
-    let has_hub = study.loaded.file.hub_of(topology).is_some();
-    let is_limiting = |load: &QueueLoad| {
-        let kind = load.resource.kind;
-        let processes_results = kind == ResourceKind::Inbox || (has_hub && kind == ResourceKind::Coordinator);
-        processes_results && load.resource.busy_ratio >= LIMITING_UTILIZATION_MIN
-    };
-    study.supported_sizes(topology).all.iter().any(|size| {
-        size.judgement.support() != Support::Supported
-            && size.judgement.bottleneck.as_ref().is_some_and(is_limiting)
-    })
+/// The hubs that get the results of agents. The upper levels of a tree get none, and neither does a shard without agents.
+fn working_hub_count(scenario: &Model, topology: usize, agent_count: u32) -> Option<u32> {
+    let topology = &scenario.topologies[topology];
+    let source = Source::Closed { client_count: agent_count };
+    let stations =
+        topology.coordination.stations(&scenario.costs_of(topology), source, agent_count, scenario.seed);
+    if let Some(nearest_to_agents) = stations.first() {
+        return Some(nearest_to_agents.agent_counts.iter().filter(|count| **count > 0).count() as u32);
+    }
+    let count = topology.coordination.coordinator_count(agent_count) as u32;
+    (count == 1 || topology.coordination.description().has_shards).then(|| count.min(agent_count))
+}
+
+/// Whether a bottleneck of a topology is its cores for results.
+fn processes_results(loaded: &Loaded, topology: usize, bottleneck: &QueueLoad) -> bool {
+    let kind = bottleneck.resource.kind;
+    let is_hub = kind == ResourceKind::Coordinator && loaded.file.hub_of(topology).is_some();
+    (is_hub || kind == ResourceKind::Inbox) && bottleneck.resource.busy_ratio >= LIMITING_UTILIZATION_MIN
 }
