@@ -23,8 +23,8 @@ use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
 use crate::cli::terminal::output::{eprint, print, write_to};
 
-/// The charts that show a whole answer. A run names the first that it has drawn.
-const MAIN_CHARTS: [&str; 2] = ["ceiling.svg", "answer.svg"];
+/// The chart that compares the topologies. A run that has drawn it ends by naming it.
+const OVERVIEW_CHART: &str = "ceiling.svg";
 
 /// The source, destination and print options of a scenario's results.
 pub(in crate::cli) struct Target<'a> {
@@ -73,15 +73,16 @@ pub(in crate::cli) fn write_results(
             eprint(format_args!("{note}"));
         }
         note_missing_glyphs(&input.loaded);
-        let see = page.as_ref().map(|page| format!("; the page is {}", page.display())).unwrap_or_default();
+        let mut see =
+            page.as_ref().map(|page| format!("; the page is {}", page.display())).unwrap_or_default();
+        if files.iter().any(|file| file.name == OVERVIEW_CHART) {
+            see += &format!("; the chart is {}", folder.path().join(OVERVIEW_CHART).display());
+        }
         eprint(format_args!(
             "wrote {} files to {}{see}",
             files.len() + usize::from(page.is_ok()),
             folder.path().display()
         ));
-        if let Some(chart) = MAIN_CHARTS.iter().find(|name| files.iter().any(|file| file.name == **name)) {
-            eprint(format_args!("the chart is {}", folder.path().join(chart).display()));
-        }
     }
     match page {
         Ok(page) if *opens_page => show(&page)?,

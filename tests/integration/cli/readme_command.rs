@@ -74,7 +74,8 @@ fn the_overview_chart_has_only_the_panels_that_apply() {
         topology = [{ name = "hub", coordination.hub = {} }, { name = "alone", coordination.independent = {} }]
         "#,
     );
-    sandbox.ceiling(&["run", "scenario.toml", "--out", "two"]);
+    let notes = sandbox.ceiling(&["run", "scenario.toml", "--out", "two"]).stderr;
+    assert!(notes.replace('\\', "/").ends_with("; the chart is two/ceiling.svg\n"), "{notes}");
     let chart = read_file(&sandbox, "two/ceiling.svg");
     assert!(chart.contains("Latency") && !chart.contains("Redundant work"));
     sandbox.ceiling(&["run", "scenario.toml", "--out", "one", "--topology", "hub"]);
