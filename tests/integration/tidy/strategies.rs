@@ -19,7 +19,7 @@ const SHARED_TYPE: &str = "HubParameters";
 const ORDINARY_WORDS: [&str; 2] = ["hub", "none"];
 
 /// The paths that may name a strategy, each with the reason.
-const EXEMPT: [(&str, &str); 8] = [
+const EXEMPT: [(&str, &str); 9] = [
     ("src/released/", "frozen copies"),
     ("src/fuzz/parts/", "generates the keys of each strategy"),
     ("src/fuzz/extras/catalogue.rs", "generates the keys of each strategy"),
@@ -28,6 +28,7 @@ const EXEMPT: [(&str, &str); 8] = [
     ("crates/scenario/src/document/spelling.rs", "the spellings of version 0.1.0"),
     ("crates/scenario/src/document/hints.rs", "suggests a table for a misplaced key"),
     ("crates/report/src/report/samples.rs", "sample results for tests"),
+    ("crates/import/src/read/vocabulary/names.rs", "span attributes, such as `peer.service`"),
 ];
 
 #[test]
