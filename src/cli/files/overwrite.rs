@@ -35,6 +35,7 @@ pub(in crate::cli) enum FileType {
     Junit,
     Perfetto,
     Spans,
+    #[cfg_attr(not(feature = "traces"), expect(dead_code, reason = "only an import writes one"))]
     ImportSummary,
     Manifest,
 }
