@@ -1,9 +1,9 @@
 //! Finds the first event at which two runs diverge.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::swarm::{Coordination, Event, Learning};
+use ceiling_model::swarm::Event;
 
-use super::planes::{PlanesVisitor, with_planes};
+use super::planes::{Planes, with_planes};
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 
@@ -27,47 +27,26 @@ pub fn first_difference(
     one: &RunRequest<'_>,
     other: &RunRequest<'_>,
 ) -> Result<Option<Difference>, RunError> {
-    with_planes(one.topology, Pair { one, other })
+    with_planes(one.topology, |planes| difference(one, other, planes))
 }
 
-struct Pair<'r, 'a> {
-    one: &'r RunRequest<'a>,
-    other: &'r RunRequest<'a>,
-}
-
-impl PlanesVisitor for Pair<'_, '_> {
-    type Outcome = Result<Option<Difference>, RunError>;
-
-    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
-        self,
-        coordination: &C,
-        learning: &L,
-    ) -> Self::Outcome {
-        let (one_settings, other_settings) = (self.one.settings(), self.other.settings());
-        let silent = StandardRecorder::for_pilot;
-        let mut one = self.one.begin::<C, L, _, IS_PLAIN>(
-            coordination,
-            learning,
-            silent(one_settings.window),
-            one_settings,
-        )?;
-        let mut other = self.other.begin::<C, L, _, IS_PLAIN>(
-            coordination,
-            learning,
-            silent(other_settings.window),
-            other_settings,
-        )?;
-        for event_number in 0.. {
-            let events = (one.step(), other.step());
-            if events.0 != events.1 {
-                return Ok(Some(Difference { event_number, one: events.0, other: events.1 }));
-            }
-            if events.0.is_none() || one.is_over_budget() {
-                break;
-            }
+fn difference(
+    one: &RunRequest<'_>,
+    other: &RunRequest<'_>,
+    planes: &dyn Planes,
+) -> Result<Option<Difference>, RunError> {
+    let mut one = planes.begin(one, StandardRecorder::for_pilot(one.window()), one.settings())?;
+    let mut other = planes.begin(other, StandardRecorder::for_pilot(other.window()), other.settings())?;
+    for event_number in 0.. {
+        let events = (one.step(), other.step());
+        if events.0 != events.1 {
+            return Ok(Some(Difference { event_number, one: events.0, other: events.1 }));
         }
-        Ok(None)
+        if events.0.is_none() || one.is_over_budget() {
+            break;
+        }
     }
+    Ok(None)
 }
 
 impl std::fmt::Display for Difference {

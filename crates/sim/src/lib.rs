@@ -4,13 +4,15 @@
 //!
 //! - **The event loop is generic over the coordination plane**, and compiled twice (`planes.rs`). The *plain* loop
 //!   omits workflows, problems, faults and resources, and a test checks that both give the same events. To keep builds
-//!   short, the full loop selects the learning plane at run time, and all runs share one recorder. Static, enum and
-//!   `dyn` dispatch measured within 15 % of each other, and boxed payloads cost 1.6 times as much.
+//!   short, the full loop selects the learning plane at run time, all runs share one recorder, and the code around the
+//!   loop knows no plane's type. Static, enum and `dyn` dispatch measured within 15 % of each other, and boxed payloads
+//!   cost 1.6 times as much.
 //! - **Events do not allocate** once a run is warm, which a counting allocator tests. The exception is latency storage
 //!   for more than 16 kinds and phases.
 //! - **A pilot run detects the warm-up**, so that the real run measures an exact window.
 
 mod agent_time;
+mod any_run;
 mod availability;
 mod backlog_record;
 mod counters;

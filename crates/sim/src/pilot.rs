@@ -2,9 +2,9 @@
 
 use ceiling_core::metrics::LatencyBatches;
 use ceiling_model::internal::End;
-use ceiling_model::swarm::{Coordination, Learning, RunSettings};
+use ceiling_model::swarm::RunSettings;
 
-use super::planes::{PlanesVisitor, with_fastest_loop};
+use super::planes::{Planes, with_fastest_loop};
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 
@@ -22,26 +22,13 @@ pub fn run_pilot(request: &RunRequest<'_>) -> Result<LatencyBatches, RunError> {
 /// # Errors
 /// Returns an error if the workload cannot be read.
 pub fn pilot_with_end(request: &RunRequest<'_>) -> Result<(LatencyBatches, bool), RunError> {
-    request.as_run(|request| with_fastest_loop(request, Start { request }))
+    request.as_run(|request| with_fastest_loop(request, |planes| pilot(request, planes)))
 }
 
-struct Start<'r, 'a> {
-    request: &'r RunRequest<'a>,
-}
-
-impl PlanesVisitor for Start<'_, '_> {
-    type Outcome = Result<(LatencyBatches, bool), RunError>;
-
-    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
-        self,
-        coordination: &C,
-        learning: &L,
-    ) -> Self::Outcome {
-        let settings = self.request.settings();
-        let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
-        let recorder = StandardRecorder::for_pilot(settings.window);
-        let mut run = self.request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
-        let is_over_budget = run.finish()? == End::OverBudget;
-        Ok((run.into_recorder().pilot.unwrap_or_default(), is_over_budget))
-    }
+fn pilot(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<(LatencyBatches, bool), RunError> {
+    let settings = request.settings();
+    let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
+    let mut run = planes.begin(request, StandardRecorder::for_pilot(settings.window), settings)?;
+    let is_over_budget = run.finish()? == End::OverBudget;
+    Ok((run.recorder().pilot.take().unwrap_or_default(), is_over_budget))
 }

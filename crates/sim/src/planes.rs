@@ -2,52 +2,94 @@
 
 use ceiling_model::coordination::CoordinationVisitor;
 use ceiling_model::learning;
-use ceiling_model::swarm::{Coordination, Learning};
+use ceiling_model::swarm::{Coordination, Learning, RunSettings, StationShape, WorkloadError};
 use ceiling_scenario::Topology;
 
+use super::any_run::AnyRun;
+use super::recorder::StandardRecorder;
 use super::request::RunRequest;
 
-/// An operation that is generic over the coordination plane and the learning plane of a topology.
-pub(super) trait PlanesVisitor {
-    /// The result of the operation.
-    type Outcome;
-    /// Runs the operation. `IS_PLAIN` selects the [plain](ceiling_model::swarm::Ports::IS_PLAIN) event loop instead of
-    /// the full-featured one.
-    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
-        self,
-        coordination: &C,
-        learning: &L,
-    ) -> Self::Outcome;
+/// The two planes of a run, without their types. Code that uses them through this trait is compiled once.
+pub(super) trait Planes {
+    /// The stations of the coordination plane.
+    fn coordinators(&self, agent_count: u32) -> Vec<StationShape>;
+
+    /// The names of the messages of the coordination plane, and of the learning plane.
+    fn kinds(&self) -> (&'static [&'static str], &'static [&'static str]);
+
+    /// The number of pairs of agents between which outcomes can pass.
+    fn synthesis_paths(&self, agent_count: u32) -> u64;
+
+    /// Builds a run in its initial state.
+    fn begin<'a>(
+        &'a self,
+        request: &RunRequest<'a>,
+        recorder: StandardRecorder,
+        settings: RunSettings,
+    ) -> Result<Box<dyn AnyRun + 'a>, WorkloadError>;
 }
 
-/// Calls `visitor` with the planes of `topology`, using the full-featured event loop. The loop is compiled once per
-/// coordination plane, and dispatches on the learning plane at run time.
-pub(super) fn with_planes<V: PlanesVisitor>(topology: &Topology, visitor: V) -> V::Outcome {
-    topology.coordination.accept(PlanesDispatch::<_, V, false> { learning: &topology.learning, visitor })
+/// Two planes with their types. `IS_PLAIN` selects the [plain](ceiling_model::swarm::Ports::IS_PLAIN) event loop instead
+/// of the full-featured one.
+pub(super) struct TypedPlanes<'p, C, L, const IS_PLAIN: bool> {
+    pub(super) coordination: &'p C,
+    pub(super) learning: &'p L,
 }
 
-/// Calls `visitor` with the planes of the request's topology, using the faster plain loop if it supports all features
-/// of the run.
-pub(super) fn with_fastest_loop<V: PlanesVisitor>(request: &RunRequest<'_>, visitor: V) -> V::Outcome {
-    let topology = request.topology;
-    if topology.learning.description().is_baseline && request.scenario.features().fit_plain_loop() {
-        topology.coordination.accept(PlanesDispatch::<_, V, true> { learning: &learning::None, visitor })
-    } else {
-        with_planes(topology, visitor)
+impl<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool> Planes
+    for TypedPlanes<'_, C, L, IS_PLAIN>
+{
+    fn coordinators(&self, agent_count: u32) -> Vec<StationShape> {
+        self.coordination.coordinators(agent_count)
+    }
+
+    fn kinds(&self) -> (&'static [&'static str], &'static [&'static str]) {
+        (C::KINDS, self.learning.kinds())
+    }
+
+    fn synthesis_paths(&self, agent_count: u32) -> u64 {
+        self.learning.synthesis_paths(agent_count)
+    }
+
+    fn begin<'a>(
+        &'a self,
+        request: &RunRequest<'a>,
+        recorder: StandardRecorder,
+        settings: RunSettings,
+    ) -> Result<Box<dyn AnyRun + 'a>, WorkloadError> {
+        let run = request.begin::<_, _, _, IS_PLAIN>(self.coordination, self.learning, recorder, settings)?;
+        Ok(Box::new(run))
     }
 }
 
-struct PlanesDispatch<'a, L, V, const IS_PLAIN: bool> {
-    learning: &'a L,
-    visitor: V,
+/// Calls `simulate` with the planes of `topology`, using the full-featured event loop. The loop is compiled once per
+/// coordination plane, and dispatches on the learning plane at run time.
+pub(super) fn with_planes<T>(topology: &Topology, simulate: impl FnOnce(&dyn Planes) -> T) -> T {
+    topology.coordination.accept(PlanesDispatch::<_, _, false> { learning: &topology.learning, simulate })
 }
 
-impl<L: Learning + Clone, V: PlanesVisitor, const IS_PLAIN: bool> CoordinationVisitor
-    for PlanesDispatch<'_, L, V, IS_PLAIN>
-{
-    type Outcome = V::Outcome;
+/// Calls `simulate` with the planes of the request's topology, using the faster plain loop if it supports all features
+/// of the run.
+pub(super) fn with_fastest_loop<T>(request: &RunRequest<'_>, simulate: impl FnOnce(&dyn Planes) -> T) -> T {
+    let topology = request.topology;
+    if topology.learning.description().is_baseline && request.scenario.features().fit_plain_loop() {
+        topology.coordination.accept(PlanesDispatch::<_, _, true> { learning: &learning::None, simulate })
+    } else {
+        with_planes(topology, simulate)
+    }
+}
 
-    fn visit<C: Coordination + Clone>(self, coordination: &C) -> V::Outcome {
-        self.visitor.visit::<C, L, IS_PLAIN>(coordination, self.learning)
+struct PlanesDispatch<'a, L, F, const IS_PLAIN: bool> {
+    learning: &'a L,
+    simulate: F,
+}
+
+impl<L: Learning + Clone, T, F: FnOnce(&dyn Planes) -> T, const IS_PLAIN: bool> CoordinationVisitor
+    for PlanesDispatch<'_, L, F, IS_PLAIN>
+{
+    type Outcome = T;
+
+    fn visit<C: Coordination + Clone>(self, coordination: &C) -> T {
+        (self.simulate)(&TypedPlanes::<_, _, IS_PLAIN> { coordination, learning: self.learning })
     }
 }

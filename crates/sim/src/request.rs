@@ -6,7 +6,7 @@ use ceiling_core::stations::Window;
 use ceiling_model::internal::Run;
 use ceiling_model::swarm::{
     AgentClass, BooksError, Coordination, Fabric, FabricParts, Gate, Learning, Ports, Recorder, Role,
-    RunSettings, WorkloadError,
+    RunSettings, StationShape, WorkloadError,
 };
 use ceiling_model::workload::Generator;
 use ceiling_scenario::{Model, Topology};
@@ -118,6 +118,20 @@ impl<'a> RunRequest<'a> {
         recorder: R,
         settings: RunSettings,
     ) -> Result<Run<C, L, RunPorts<'a, IS_PLAIN, R>>, WorkloadError> {
+        let coordinators = coordination.coordinators(self.agent_count);
+        let fabric = self.fabric(coordinators, learning.stores(self.agent_count), recorder, settings)?;
+        Ok(Run::new(coordination.clone(), learning.clone(), fabric))
+    }
+
+    /// Builds the part of a run that does not depend on the types of its planes.
+    #[inline(never)]
+    fn fabric<R: Recorder, const IS_PLAIN: bool>(
+        &self,
+        coordinators: Vec<StationShape>,
+        stores: Vec<StationShape>,
+        recorder: R,
+        settings: RunSettings,
+    ) -> Result<Fabric<RunPorts<'a, IS_PLAIN, R>>, WorkloadError> {
         let gates = &self.scenario.workload.gates;
         let mut teams = Role::divide(&self.scenario.roles, self.agent_count);
         teams.extend(Gate::teams(gates, self.agent_count));
@@ -125,8 +139,8 @@ impl<'a> RunRequest<'a> {
         let parts = FabricParts {
             agent_count: self.agent_count,
             speeds: AgentClass::deal(&self.scenario.classes, self.agent_count),
-            coordinators: coordination.coordinators(self.agent_count),
-            stores: learning.stores(self.agent_count),
+            coordinators,
+            stores,
             transport: self.topology.transport.clone(),
             costs: self.scenario.costs_of(self.topology),
             blueprint: self.scenario.workload.blueprint.clone(),
@@ -146,7 +160,6 @@ impl<'a> RunRequest<'a> {
                 .with_queries(behavior.reuse.queries.map(|queries| queries.mix)),
             recorder,
         };
-        let fabric = Fabric::with_behavior(parts, self.scenario.step_model.clone(), behavior, settings);
-        Ok(Run::new(coordination.clone(), learning.clone(), fabric))
+        Ok(Fabric::with_behavior(parts, self.scenario.step_model.clone(), behavior, settings))
     }
 }

@@ -12,7 +12,7 @@ use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
 use super::measurements::Measurements;
 use super::period_latencies::PeriodLatencies;
-use super::planes::{PlanesVisitor, with_fastest_loop};
+use super::planes::{Planes, TypedPlanes, with_fastest_loop};
 use super::record_updates::RecordUpdates;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
@@ -28,7 +28,7 @@ const GROWTH_RATIO_MAX: f64 = 0.05;
 /// # Errors
 /// Returns an error if a conservation check fails or the workload cannot be read.
 pub fn run(request: &RunRequest<'_>) -> Result<RunSummary, RunError> {
-    request.as_run(|request| with_fastest_loop(request, Start { request }))
+    request.as_run(|request| with_fastest_loop(request, |planes| summary(request, planes)))
 }
 
 /// Runs a request with custom planes instead of the topology's own. The topology's transport, assignment and context
@@ -41,87 +41,70 @@ pub fn run_planes<C: Coordination + Clone, L: Learning + Clone>(
     coordination: &C,
     learning: &L,
 ) -> Result<RunSummary, RunError> {
-    request.as_run(|request| Start { request }.visit::<C, L, false>(coordination, learning))
+    request.as_run(|request| summary(request, &TypedPlanes::<_, _, false> { coordination, learning }))
 }
 
-struct Start<'r, 'a> {
-    request: &'r RunRequest<'a>,
-}
-
-impl PlanesVisitor for Start<'_, '_> {
-    type Outcome = Result<RunSummary, RunError>;
-
-    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
-        self,
-        coordination: &C,
-        learning: &L,
-    ) -> Self::Outcome {
-        let request = self.request;
-        if request.scenario.lasts_until_done() {
-            return summary_until_done::<C, L, IS_PLAIN>(request, coordination, learning);
-        }
-        let settings = request.settings();
-        let shapes = coordination.coordinators(request.agent_count);
-        let cores_count = shapes.iter().map(|shape| shape.cores).sum();
-        let recorder = standard_recorder(request, shapes.len());
-        let mut run = request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
-        if needs_meter(request.scenario, shapes.len()) {
-            let workload = &request.scenario.workload;
-            let axis = run.start_meter(&workload.phases, request.topology.assignment != Assignment::AnyIdle);
-            run.recorder().periods = PeriodLatencies::new(axis, &workload.phases, workload.start_within);
-        }
-        let has_problems = request.scenario.knowledge.is_some();
-        let paths_potential = has_problems.then(|| learning.synthesis_paths(request.agent_count));
-        if paths_potential.is_some_and(|count| count > 0) {
-            run.extend_until(request.spreads_until());
-        }
-        let end = run.finish()?;
-        let (digest, ended_at) = (run.digest(), run.now());
-        let mut remains = run.close()?;
-        let completions = remains.recorder.completions.take();
-        let decisions = remains.recorder.learning.as_mut().and_then(|learning| learning.decisions.take());
-        let timeline = remains.recorder.timeline.take();
-        let timeline = timeline.map(|timeline| timeline.bins(ended_at, cores_count, request.agent_count));
-        let mut measurements = Measurements {
-            request,
-            ended_at,
-            window: settings.window,
-            kinds: (C::KINDS, learning.kinds()),
-            paths_potential,
-            remains,
-        };
-        let (mut figures, status) = metrics_and_status(end, &mut measurements);
-        if let Some(completions) = completions.filter(|_| status != RunStatus::Unstable) {
-            let baseline = without_faults::<C, L, IS_PLAIN>(request, coordination, learning)?;
-            completions.compare(&baseline, &mut figures);
-        }
-        Ok(RunSummary {
-            status,
-            is_growing: status == RunStatus::NoSteadyState,
-            figures,
-            traffic: if status == RunStatus::Unstable { Vec::new() } else { measurements.traffic() },
-            hottest_station: measurements.hottest().name.clone(),
-            counts: measurements.remains.counts,
-            warm_up_s: settings.window.opens_at().as_s(),
-            digest,
-            spread: measurements.remains.recorder.learning.as_ref().map(LearningRecorder::spread),
-            decisions: decisions.unwrap_or_default(),
-            timeline: timeline.unwrap_or_default(),
-            groups: if status == RunStatus::Unstable { Vec::new() } else { measurements.groups() },
-        })
+fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {
+    if request.scenario.lasts_until_done() {
+        return summary_until_done(request, planes);
     }
+    let settings = request.settings();
+    let shapes = planes.coordinators(request.agent_count);
+    let cores_count = shapes.iter().map(|shape| shape.cores).sum();
+    let recorder = standard_recorder(request, shapes.len());
+    let mut run = planes.begin(request, recorder, settings)?;
+    if needs_meter(request.scenario, shapes.len()) {
+        let workload = &request.scenario.workload;
+        let axis = run.start_meter(&workload.phases, request.topology.assignment != Assignment::AnyIdle);
+        run.recorder().periods = PeriodLatencies::new(axis, &workload.phases, workload.start_within);
+    }
+    let has_problems = request.scenario.knowledge.is_some();
+    let paths_potential = has_problems.then(|| planes.synthesis_paths(request.agent_count));
+    if paths_potential.is_some_and(|count| count > 0) {
+        run.extend_until(request.spreads_until());
+    }
+    let end = run.finish()?;
+    let (digest, ended_at) = (run.digest(), run.now());
+    let mut remains = run.close()?;
+    let completions = remains.recorder.completions.take();
+    let decisions = remains.recorder.learning.as_mut().and_then(|learning| learning.decisions.take());
+    let timeline = remains.recorder.timeline.take();
+    let timeline = timeline.map(|timeline| timeline.bins(ended_at, cores_count, request.agent_count));
+    let mut measurements = Measurements {
+        request,
+        ended_at,
+        window: settings.window,
+        kinds: planes.kinds(),
+        paths_potential,
+        remains,
+    };
+    let (mut figures, status) = metrics_and_status(end, &mut measurements);
+    if let Some(completions) = completions.filter(|_| status != RunStatus::Unstable) {
+        let baseline = without_faults(request, planes)?;
+        completions.compare(&baseline, &mut figures);
+    }
+    Ok(RunSummary {
+        status,
+        is_growing: status == RunStatus::NoSteadyState,
+        figures,
+        traffic: if status == RunStatus::Unstable { Vec::new() } else { measurements.traffic() },
+        hottest_station: measurements.hottest().name.clone(),
+        counts: measurements.remains.counts,
+        warm_up_s: settings.window.opens_at().as_s(),
+        digest,
+        spread: measurements.remains.recorder.learning.as_ref().map(LearningRecorder::spread),
+        decisions: decisions.unwrap_or_default(),
+        timeline: timeline.unwrap_or_default(),
+        groups: if status == RunStatus::Unstable { Vec::new() } else { measurements.groups() },
+    })
 }
 
 /// Runs a scenario that lasts until its backlog is done.
-fn summary_until_done<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
-    request: &RunRequest<'_>,
-    coordination: &C,
-    learning: &L,
-) -> Result<RunSummary, RunError> {
-    let (scenario, unfinished) = until_done::<C, L, IS_PLAIN>(request, coordination, learning)?;
+fn summary_until_done(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {
+    let (scenario, unfinished) = until_done(request, planes)?;
     // The runs of a cell differ in length, so their timelines could not be combined.
     let request = RunRequest { scenario: &scenario, timeline_bin_count: 0, ..*request };
-    let summary = Start { request: &request }.visit::<C, L, IS_PLAIN>(coordination, learning)?;
+    let summary = summary(&request, planes)?;
     Ok(match unfinished {
         None => summary,
         Some(Unfinished::OverBudget(budget)) => {
@@ -143,20 +126,16 @@ fn needs_meter(scenario: &Model, coordinator_count: usize) -> bool {
 }
 
 /// Repeats the run without faults, and returns its completion times.
-fn without_faults<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
-    request: &RunRequest<'_>,
-    coordination: &C,
-    learning: &L,
-) -> Result<Completions, RunError> {
+fn without_faults(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<Completions, RunError> {
     let scenario = request.scenario.changed(|model| model.faults.clear());
     let request = RunRequest { scenario: &scenario, ..*request };
     let settings = request.settings();
     let settings = RunSettings { drain_until: settings.window.closes_at(), ..settings };
     let mut recorder = StandardRecorder::new(settings.window, 0, false);
     recorder.completions = Some(Completions::new(settings.window));
-    let mut run = request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
+    let mut run = planes.begin(&request, recorder, settings)?;
     run.finish()?;
-    let completions = run.into_recorder().completions;
+    let completions = run.recorder().completions.take();
     Ok(completions.expect("the recorder was set up to count completions"))
 }
 

@@ -7,11 +7,10 @@ use std::collections::BTreeMap;
 use ceiling_core::kernel::SimTime;
 use ceiling_model::internal::{TraceLog, TraceOrder, TracedIncident};
 use ceiling_model::swarm::{
-    CompletedTask, Coordination, Kind, Learning, Occupation, ServedJob, StationId, TaskAddress, TraceEntry,
-    TracedDecision,
+    CompletedTask, Kind, Occupation, ServedJob, StationId, TaskAddress, TraceEntry, TracedDecision,
 };
 
-use super::planes::{PlanesVisitor, with_planes};
+use super::planes::{Planes, with_planes};
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 use super::until_done::until_done;
@@ -81,63 +80,50 @@ impl Trace {
 /// # Errors
 /// Returns an error if the workload cannot be read.
 pub fn trace(request: &TraceRequest<'_>) -> Result<Option<Trace>, RunError> {
-    request
-        .run
-        .as_run(|run| with_planes(run.topology, Tracing { request: &TraceRequest { run: *run, ..*request } }))
+    request.run.as_run(|run| {
+        with_planes(run.topology, |planes| trace_with(&TraceRequest { run: *run, ..*request }, planes))
+    })
 }
 
-struct Tracing<'r, 'a> {
-    request: &'r TraceRequest<'a>,
-}
-
-impl PlanesVisitor for Tracing<'_, '_> {
-    type Outcome = Result<Option<Trace>, RunError>;
-
-    fn visit<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
-        self,
-        coordination: &C,
-        learning: &L,
-    ) -> Self::Outcome {
-        let TraceRequest { run: request, task, finds_lost, from, until, job_count_max } = *self.request;
-        if request.scenario.lasts_until_done() {
-            let (scenario, _) = until_done::<C, L, IS_PLAIN>(&request, coordination, learning)?;
-            let run = RunRequest { scenario: &scenario, ..request };
-            return Tracing { request: &TraceRequest { run, ..*self.request } }
-                .visit::<C, L, IS_PLAIN>(coordination, learning);
-        }
-        let logged = |order: TraceOrder, ends_at: SimTime| {
-            let mut settings = request.settings();
-            settings.drain_until = settings.drain_until.min(ends_at);
-            let recorder = StandardRecorder::for_pilot(settings.window);
-            let mut run = request.begin::<C, L, _, IS_PLAIN>(coordination, learning, recorder, settings)?;
-            run.start_trace(order);
-            run.finish()?;
-            let log = run.take_trace().expect("tracing was started above");
-            let stations = names(&log, |station| run.station_name(station));
-            Ok::<_, RunError>((log, stations))
-        };
-        let empty_span = (SimTime::MAX, SimTime::MAX);
-        let order = TraceOrder { followed: task, finds_lost, span: empty_span, job_count_max: 0 };
-        let found = logged(order, SimTime::MAX)?.0.completed;
-        let Some(found) = found else { return Ok(None) };
-        let span = (from.unwrap_or(found.released_at), until.unwrap_or(found.completed_at));
-        // Jobs are logged when they end, which may be after the span.
-        let ends_at = if job_count_max == 0 { span.1.max(found.completed_at) } else { SimTime::MAX };
-        let (log, stations) =
-            logged(TraceOrder { followed: Some(found.task), finds_lost, span, job_count_max }, ends_at)?;
-        Ok(log.completed.map(|task| Trace {
-            task,
-            entries: log.entries,
-            incidents: log.incidents,
-            decisions: log.decisions,
-            tasks: log.tasks,
-            jobs: log.jobs,
-            left_out_count: log.left_out_count,
-            span,
-            kinds: kinds(C::KINDS, learning.kinds()),
-            stations,
-        }))
+fn trace_with(traced: &TraceRequest<'_>, planes: &dyn Planes) -> Result<Option<Trace>, RunError> {
+    let TraceRequest { run: request, task, finds_lost, from, until, job_count_max } = *traced;
+    if request.scenario.lasts_until_done() {
+        let (scenario, _) = until_done(&request, planes)?;
+        let run = RunRequest { scenario: &scenario, ..request };
+        return trace_with(&TraceRequest { run, ..*traced }, planes);
     }
+    let logged = |order: TraceOrder, ends_at: SimTime| {
+        let mut settings = request.settings();
+        settings.drain_until = settings.drain_until.min(ends_at);
+        let recorder = StandardRecorder::for_pilot(settings.window);
+        let mut run = planes.begin(&request, recorder, settings)?;
+        run.start_trace(order);
+        run.finish()?;
+        let log = run.take_trace().expect("tracing was started above");
+        let stations = names(&log, |station| run.station_name(station));
+        Ok::<_, RunError>((log, stations))
+    };
+    let empty_span = (SimTime::MAX, SimTime::MAX);
+    let order = TraceOrder { followed: task, finds_lost, span: empty_span, job_count_max: 0 };
+    let found = logged(order, SimTime::MAX)?.0.completed;
+    let Some(found) = found else { return Ok(None) };
+    let span = (from.unwrap_or(found.released_at), until.unwrap_or(found.completed_at));
+    // Jobs are logged when they end, which may be after the span.
+    let ends_at = if job_count_max == 0 { span.1.max(found.completed_at) } else { SimTime::MAX };
+    let (log, stations) =
+        logged(TraceOrder { followed: Some(found.task), finds_lost, span, job_count_max }, ends_at)?;
+    Ok(log.completed.map(|task| Trace {
+        task,
+        entries: log.entries,
+        incidents: log.incidents,
+        decisions: log.decisions,
+        tasks: log.tasks,
+        jobs: log.jobs,
+        left_out_count: log.left_out_count,
+        span,
+        kinds: kinds(planes),
+        stations,
+    }))
 }
 
 /// Returns the names of the stations that appear in a trace log.
@@ -154,10 +140,8 @@ fn names(log: &TraceLog, name: impl Fn(StationId) -> String) -> BTreeMap<u32, St
 }
 
 /// Returns the message names, indexed by kind.
-fn kinds(
-    coordination_kinds: &[&'static str],
-    learning_kinds: &[&'static str],
-) -> [&'static str; Kind::COUNT] {
+fn kinds(planes: &dyn Planes) -> [&'static str; Kind::COUNT] {
+    let (coordination_kinds, learning_kinds) = planes.kinds();
     let mut kinds = [""; Kind::COUNT];
     let context_kinds = Kind::OF_CONTEXT.iter().map(|(name, kind)| (usize::from(kind.0), *name));
     let coordination_kinds = coordination_kinds.iter().copied().enumerate();

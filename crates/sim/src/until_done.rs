@@ -4,9 +4,10 @@ use ceiling_core::internal::{Deadlock, Exhausted};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{RunCounts, RunStatus, RunSummary};
 use ceiling_model::internal::End;
-use ceiling_model::swarm::{Budget, Coordination, Learning};
+use ceiling_model::swarm::Budget;
 use ceiling_scenario::Model;
 
+use super::planes::Planes;
 use super::recorder::StandardRecorder;
 use super::request::{RunError, RunRequest};
 
@@ -21,18 +22,12 @@ pub(super) enum Unfinished {
 /// does not finish.
 ///
 /// If the work does not finish, the copy has an event budget of zero, so that its run is reported as unstable.
-pub(super) fn until_done<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool>(
+pub(super) fn until_done(
     request: &RunRequest<'_>,
-    coordination: &C,
-    learning: &L,
+    planes: &dyn Planes,
 ) -> Result<(Model, Option<Unfinished>), RunError> {
     let settings = request.settings();
-    let mut run = request.begin::<C, L, _, IS_PLAIN>(
-        coordination,
-        learning,
-        StandardRecorder::for_pilot(settings.window),
-        settings,
-    )?;
+    let mut run = planes.begin(request, StandardRecorder::for_pilot(settings.window), settings)?;
     let end = run.finish_all()?;
     let mut scenario = request.scenario.clone();
     let (duration, events) = match end {

@@ -56,22 +56,11 @@ pub enum End {
 impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Schedules the first events and starts the planes.
     pub fn new(mut coordination: C, mut learning: L, mut fabric: Fabric<P>) -> Self {
-        assert!(
-            !P::IS_PLAIN || fabric.features.fit_plain_loop(),
-            "this run uses a feature that the plain event loop does not support"
-        );
-        let Fabric { engine, arrivals, faults, .. } = &mut fabric;
-        let window = engine.settings.window;
-        engine.calendar.schedule(window.opens_at(), Event::WindowOpened);
-        engine.calendar.schedule(window.closes_at(), Event::WindowClosed);
-        arrivals.start(engine);
-        if let Some(faults) = faults.get_mut() {
-            faults.schedule_all(engine);
-        }
+        schedule_first_events(&mut fabric);
         // The learning plane starts first, because a coordinator has to know whether it has an archive.
         learning.start(&mut fabric);
         coordination.start(&mut fabric);
-        let earliest_end = window.closes_at();
+        let earliest_end = fabric.engine.settings.window.closes_at();
         Run {
             coordination,
             learning,
@@ -278,5 +267,22 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     fn unless_workload_failed(&self, end: End) -> Result<End, WorkloadError> {
         self.fabric.arrivals.error().cloned().map_or(Ok(end), Err)
+    }
+}
+
+/// Schedules the events that do not depend on the planes. It is compiled once for all of them.
+#[inline(never)]
+fn schedule_first_events<P: Ports>(fabric: &mut Fabric<P>) {
+    assert!(
+        !P::IS_PLAIN || fabric.features.fit_plain_loop(),
+        "this run uses a feature that the plain event loop does not support"
+    );
+    let Fabric { engine, arrivals, faults, .. } = fabric;
+    let window = engine.settings.window;
+    engine.calendar.schedule(window.opens_at(), Event::WindowOpened);
+    engine.calendar.schedule(window.closes_at(), Event::WindowClosed);
+    arrivals.start(engine);
+    if let Some(faults) = faults.get_mut() {
+        faults.schedule_all(engine);
     }
 }

@@ -1,0 +1,79 @@
+//! A run without the types of its planes, so that only the event loop is compiled for each plane.
+
+use ceiling_core::kernel::SimTime;
+use ceiling_model::internal::{End, Run, RunTotals, TimeAxis, TraceLog, TraceOrder};
+use ceiling_model::swarm::{BooksError, Coordination, Event, Learning, Ports, StationId, WorkloadError};
+use ceiling_model::workload::Phases;
+
+use super::recorder::StandardRecorder;
+
+/// The methods of [`Run`] that this crate calls.
+pub(super) trait AnyRun {
+    fn start_trace(&mut self, order: TraceOrder);
+    fn start_meter(&mut self, phases: &Phases, binds_early: bool) -> TimeAxis;
+    fn extend_until(&mut self, instant: SimTime);
+    fn finish(&mut self) -> Result<End, WorkloadError>;
+    fn finish_all(&mut self) -> Result<End, WorkloadError>;
+    fn step(&mut self) -> Option<(SimTime, Event)>;
+    fn is_over_budget(&self) -> bool;
+    fn now(&self) -> SimTime;
+    fn digest(&self) -> u64;
+    fn station_name(&self, station: StationId) -> String;
+    fn recorder(&mut self) -> &mut StandardRecorder;
+    fn take_trace(&mut self) -> Option<TraceLog>;
+    fn close(self: Box<Self>) -> Result<RunTotals<StandardRecorder>, BooksError>;
+}
+
+impl<C: Coordination, L: Learning, P: Ports<Recorder = StandardRecorder>> AnyRun for Run<C, L, P> {
+    fn start_trace(&mut self, order: TraceOrder) {
+        Run::start_trace(self, order);
+    }
+
+    fn start_meter(&mut self, phases: &Phases, binds_early: bool) -> TimeAxis {
+        Run::start_meter(self, phases, binds_early)
+    }
+
+    fn extend_until(&mut self, instant: SimTime) {
+        Run::extend_until(self, instant);
+    }
+
+    fn finish(&mut self) -> Result<End, WorkloadError> {
+        Run::finish(self)
+    }
+
+    fn finish_all(&mut self) -> Result<End, WorkloadError> {
+        Run::finish_all(self)
+    }
+
+    fn step(&mut self) -> Option<(SimTime, Event)> {
+        Run::step(self)
+    }
+
+    fn is_over_budget(&self) -> bool {
+        Run::is_over_budget(self)
+    }
+
+    fn now(&self) -> SimTime {
+        Run::now(self)
+    }
+
+    fn digest(&self) -> u64 {
+        Run::digest(self)
+    }
+
+    fn station_name(&self, station: StationId) -> String {
+        Run::station_name(self, station)
+    }
+
+    fn recorder(&mut self) -> &mut StandardRecorder {
+        Run::recorder(self)
+    }
+
+    fn take_trace(&mut self) -> Option<TraceLog> {
+        Run::take_trace(self)
+    }
+
+    fn close(self: Box<Self>) -> Result<RunTotals<StandardRecorder>, BooksError> {
+        Run::close(*self)
+    }
+}
