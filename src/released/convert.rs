@@ -232,7 +232,7 @@ macro_rules! released_table {
             type Current = current::$name;
 
             fn to_current(&self) -> current::$name {
-                let mut current: current::$name = toml::from_str($smallest).expect("the table is valid");
+                let mut current: current::$name = ceiling_scenario::document::decode_constant($smallest);
                 $(current.$same.clone_from(&self.$same);)*
                 $(current.$other = self.$other.to_current();)*
                 current
@@ -253,8 +253,8 @@ macro_rules! released_table {
 /// Names the first key of `whole` that differs in `kept`. The warnings in `origin` affect no run, and the imports that
 /// version 0.1.0 could load have them, so they are dropped.
 pub(super) fn lost_key(whole: &impl Serialize, kept: &impl Serialize) -> Option<TooNew> {
-    let [whole, kept] =
-        [toml::Table::try_from(whole), toml::Table::try_from(kept)].map(Result::unwrap_or_default);
+    let [whole, kept] = [toml::to_string(whole), toml::to_string(kept)]
+        .map(|text| text.ok().and_then(|text| text.parse::<toml::Table>().ok()).unwrap_or_default());
     match whole.iter().find(|(key, value)| *key != "origin" && kept.get(*key) != Some(value)) {
         Some((key, _)) => Some(TooNew(format!("the key `{key}`"))),
         None => (!whole.contains_key("origin")).then(|| TooNew("a newer key".to_owned())),

@@ -121,7 +121,7 @@ fn make_task_a_step(file: &mut ScenarioFile) {
         holds: std::mem::take(&mut task.holds),
         holds_for: std::mem::take(&mut task.holds_for),
         updates: task.updates.take(),
-        ..toml::from_str("name = 'request'").expect("a step needs only a name")
+        ..crate::document::decode_constant("name = 'request'")
     };
     file.workload.workflow = Some(WorkflowFile { step: vec![step], ..WorkflowFile::default() });
 }

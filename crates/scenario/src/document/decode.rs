@@ -34,6 +34,15 @@ pub fn decode<T: DeserializeOwned>(sources: Sources) -> Draft<T> {
     Document::read(sources).decode()
 }
 
+/// Decodes a text that is part of the program. `toml::from_str` would compile a second reader for every table in `T`.
+///
+/// # Panics
+/// If the text is not a valid `T`.
+#[doc(hidden)]
+pub fn decode_constant<T: DeserializeOwned>(text: &'static str) -> T {
+    decode(Sources::from_text("constant", text)).into_value().expect("the text is valid")
+}
+
 impl<T> Draft<T> {
     pub(super) fn new(value: Option<T>, findings: Findings) -> Self {
         Self { value, findings }

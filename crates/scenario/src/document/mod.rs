@@ -47,7 +47,7 @@ mod tree;
 mod variant;
 mod whitespace;
 
-pub use decode::{Draft, decode};
+pub use decode::{Draft, decode, decode_constant};
 pub use document::Document;
 pub use error::{Mistake, Mistakes, Place};
 pub use findings::Findings;
