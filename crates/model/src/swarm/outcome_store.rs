@@ -1,6 +1,6 @@
 //! A large store of outcomes that finds those of similar problems, as a vector index does.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use ceiling_outcome::{LruCache, Outcome, OutcomeIndex, Ranking};
 
@@ -25,9 +25,9 @@ enum Index {
 struct QueryIndex {
     /// By number.
     packets: LruCache<Packet>,
-    /// The position and the number of each packet that is not known to have expired. The bits of positive numbers sort
-    /// as the numbers do.
-    line: BTreeSet<(u64, u64)>,
+    /// A copy of each packet that is not known to have expired, by its position and number, so that a search reads
+    /// neighboring memory. The bits of positive numbers sort as the numbers do.
+    line: BTreeMap<(u64, u64), Packet>,
     /// A reusable buffer for the expired entries that a search passes.
     expired: Vec<(u64, u64)>,
 }
@@ -39,7 +39,7 @@ impl OutcomeStore {
             None => Index::Signatures(Box::default()),
             Some(_) => Index::Queries(QueryIndex {
                 packets: LruCache::new(),
-                line: BTreeSet::new(),
+                line: BTreeMap::new(),
                 expired: Vec::new(),
             }),
         };
@@ -83,6 +83,9 @@ impl QueryIndex {
     fn insert(&mut self, packet: Packet, capacity: usize) -> Filed {
         if let Some(known) = self.packets.get_mut(packet.number()) {
             *known = known.recording(known.record().merged(packet.record()));
+            if let Some(copy) = self.line.get_mut(&entry(known)) {
+                *copy = *known;
+            }
             return Filed::default();
         }
         let evicted = if self.packets.len() >= capacity { self.packets.remove_oldest() } else { None };
@@ -90,23 +93,25 @@ impl QueryIndex {
             self.line.remove(&entry(evicted));
         }
         self.packets.put(packet.number(), packet);
-        self.line.insert(entry(&packet));
+        self.line.insert(entry(&packet), packet);
         Filed::of(&packet, evicted.as_ref())
     }
 
     /// Considers the nearest `top_k` live outcomes on each side of the query.
     fn rank(&mut self, matcher: &Matcher, problem: Problem, now_ns: u64, ranking: &mut Ranking<Packet>) {
-        let QueryIndex { packets, line, expired } = self;
+        let QueryIndex { line, expired, .. } = self;
         let radius = matcher.radius().unwrap_or_default();
-        let is_near = |(bits, _): &&(u64, u64)| (f64::from_bits(*bits) - problem.position()).abs() <= radius;
+        let is_near =
+            |(_, packet): &(_, &Packet)| (packet.problem().position() - problem.position()).abs() <= radius;
         // Returns whether the entry is live.
-        let mut consider = |entry: &&(u64, u64)| {
-            let packet = packets.get(entry.1).filter(|packet| matcher.policy.is_alive(*packet, now_ns));
-            match packet {
-                Some(packet) => matcher.consider(ranking, packet, problem, now_ns),
-                None => expired.push(**entry),
+        let mut consider = |(entry, packet): &(&(u64, u64), &Packet)| {
+            let is_alive = matcher.policy.is_alive(*packet, now_ns);
+            if is_alive {
+                matcher.consider(ranking, packet, problem, now_ns);
+            } else {
+                expired.push(**entry);
             }
-            packet.is_some()
+            is_alive
         };
         let last = matcher.policy.top_k.saturating_sub(1);
         line.range(..(problem.id, 0)).rev().take_while(is_near).filter(&mut consider).nth(last);

@@ -56,11 +56,14 @@ struct Cores(BinaryHeap<Reverse<SimTime>>);
 impl Cores {
     /// Appends work to the first of `count` cores that is free. Returns when it starts.
     fn append(&mut self, count: u32, now: SimTime, demand: SimDuration) -> SimTime {
-        let is_needed =
-            self.0.len() == count as usize || self.0.peek().is_some_and(|free_at| free_at.0 <= now);
-        let begins_at = is_needed.then(|| self.0.pop()).flatten().map_or(now, |free_at| free_at.0.max(now));
-        self.0.push(Reverse(begins_at + demand));
-        begins_at
+        let are_all_used = self.0.len() == count as usize;
+        if let Some(mut first) = self.0.peek_mut().filter(|free_at| are_all_used || free_at.0 <= now) {
+            let begins_at = first.0.max(now);
+            *first = Reverse(begins_at + demand);
+            return begins_at;
+        }
+        self.0.push(Reverse(now + demand));
+        now
     }
 }
 
