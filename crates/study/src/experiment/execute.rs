@@ -7,13 +7,13 @@ use std::ops::Range;
 use ceiling_core::kernel::{SimTime, TieOrder};
 use ceiling_scenario::Model;
 use ceiling_sim::RunError;
-use rayon::prelude::*;
 
 use super::cell_status::set_statuses;
 use super::pool::in_pool;
 use super::run_cache::CacheKeys;
-use super::start::{Start, starts};
-use super::work::{Failed, Work, in_parallel};
+use super::schedule::{Wanted, execute_work};
+use super::start::Start;
+use super::work::{Failed, Work};
 use super::{Cell, CellResult, Keeping, Piece, Plan, RunResult};
 
 /// Reads the wall clock, in nanoseconds since an arbitrary origin. The caller supplies it, because only the CLI may
@@ -140,12 +140,8 @@ pub(super) fn execute_unassessed(
     let cache_keys = execution.keeping.map(|keeping| CacheKeys::of_resolved(plan, keeping.files));
     let plans = [(plan.clone(), cache_keys)];
     let work = Work::of(&plans, Timelines::LargestOnly);
-    let wanted = vec![replicates; work.len()];
-    let done = in_pool(execution.job_count, || {
-        let starts = starts(&work, execution)?;
-        let runs = execute_work(&work, &starts, &wanted, execution)?;
-        Ok(starts.into_iter().zip(runs).collect::<Vec<_>>())
-    })?;
+    let wanted = vec![Wanted::from(replicates); work.len()];
+    let done = in_pool(execution.job_count, || execute_work(&work, &wanted, execution, None))?;
     done.map_err(|(_, error): Failed| error)
 }
 
@@ -157,31 +153,7 @@ pub(super) fn execute_unassessed(
 pub fn measuring_starts(plan: &Plan<'_>, execution: &Execution<'_>) -> Result<Vec<SimTime>, ExperimentError> {
     let plans = [(plan.clone(), None)];
     let work = Work::of(&plans, Timelines::Disabled);
-    let starts = in_pool(execution.job_count, || starts(&work, execution))?.map_err(|(_, error)| error)?;
-    Ok(starts.into_iter().map(|start| start.opens_at).collect())
-}
-
-/// Runs the `wanted` replicates of each cell. The caller must announce them to the observer.
-///
-/// # Errors
-/// If runs fail, returns the first error.
-pub(super) fn execute_work(
-    work: &[Work<'_>],
-    starts: &[Start],
-    wanted: &[Range<u32>],
-    execution: &Execution<'_>,
-) -> Result<Vec<Vec<RunResult>>, Failed> {
-    let cell_units =
-        |(index, replicates): (usize, &Range<u32>)| replicates.clone().map(move |one| (index, one));
-    let units: Vec<(usize, u32)> = wanted.iter().enumerate().flat_map(cell_units).collect();
-    let cached =
-        |(index, replicate): &(usize, u32)| work[*index].cached_run(execution, *replicate, starts[*index]);
-    let cached: Vec<Option<RunResult>> = units.par_iter().map(cached).collect();
-    let missing = units.iter().zip(&cached).filter_map(|(unit, run)| run.is_none().then_some(*unit));
-    let execute = |index: usize, replicate| -> Result<RunResult, RunError> {
-        work[index].run(execution, replicate, starts[index])
-    };
-    let mut done = in_parallel(work, missing.collect(), execution, execute)?.into_iter();
-    let mut runs = cached.into_iter().filter_map(|cached| cached.or_else(|| done.next()));
-    Ok(wanted.iter().map(|replicates| runs.by_ref().take(replicates.len()).collect()).collect())
+    let no_runs = vec![Wanted::from(0..0); work.len()];
+    let cells = in_pool(execution.job_count, || execute_work(&work, &no_runs, execution, None))?;
+    Ok(cells.map_err(|(_, error)| error)?.into_iter().map(|(start, _)| start.opens_at).collect())
 }

@@ -45,16 +45,28 @@ pub fn execute_sweep(
     execution: &Execution<'_>,
     precision: Option<&Precision>,
 ) -> Result<Vec<Vec<CellResult>>, SweepError> {
+    execute_sweep_with(loaded, plan, execution, precision, None)
+}
+
+/// Receives the results of the small cells of each combination.
+pub(crate) type OnPreliminary<'a> = &'a (dyn Fn(Vec<Vec<CellResult>>) + Sync);
+
+/// Like [`execute_sweep`]. If the sweep is one block, `on_preliminary` gets the small cells while the others run.
+pub(crate) fn execute_sweep_with(
+    loaded: &LoadedSweep,
+    plan: &SweepPlan,
+    execution: &Execution<'_>,
+    precision: Option<&Precision>,
+    on_preliminary: Option<OnPreliminary<'_>>,
+) -> Result<Vec<Vec<CellResult>>, SweepError> {
+    let on_preliminary = on_preliminary.filter(|_| plan.combination_count() <= BLOCK);
     execution.observer.on_started(&pieces(loaded, plan));
     on_threads(execution, || {
         let mut results = Vec::with_capacity(plan.combination_count());
         for first in (0..plan.combination_count()).step_by(BLOCK) {
             let block = first..(first + BLOCK).min(plan.combination_count());
-            let planned: Vec<_> = block.clone().map(|index| (index, plan.cells_of(index))).collect();
-            let mut cells = execute_block(loaded, plan, &planned, execution, precision)?.into_iter();
-            results.extend(
-                block.map(|index| cells.by_ref().take(plan.cells_of(index).len()).collect::<Vec<_>>()),
-            );
+            let planned: Vec<_> = block.map(|index| (index, plan.cells_of(index))).collect();
+            results.extend(execute_block(loaded, plan, &planned, execution, precision, on_preliminary)?);
         }
         Ok(results)
     })
@@ -78,8 +90,8 @@ pub fn execute_cell(
     let planned = [(combination, index..index + 1)];
     let scenario = &loaded.shared(combination).scenario;
     execution.observer.on_started(&Plan { scenario, cells: vec![cell] }.pieces(0..scenario.replicate_count));
-    let cells = on_threads(execution, || execute_block(loaded, plan, &planned, execution, None))?;
-    Ok(cells.into_iter().next())
+    let cells = on_threads(execution, || execute_block(loaded, plan, &planned, execution, None, None))?;
+    Ok(cells.into_iter().flatten().next())
 }
 
 /// Runs `work` in the execution's thread pool.
@@ -98,7 +110,8 @@ fn execute_block(
     planned: &[(usize, Range<usize>)],
     execution: &Execution<'_>,
     precision: Option<&Precision>,
-) -> Result<Vec<CellResult>, SweepError> {
+    on_preliminary: Option<OnPreliminary<'_>>,
+) -> Result<Vec<Vec<CellResult>>, SweepError> {
     let variants: Vec<(Arc<Loaded>, Option<CacheKeys>)> =
         planned.par_iter().map(|(index, _)| variant(loaded, *index, execution)).collect();
     let plans = planned.iter().zip(&variants).map(|((_, cells), (variant, cache_keys))| {
@@ -113,15 +126,27 @@ fn execute_block(
     });
     let plans: Vec<(Plan<'_>, Option<CacheKeys>)> = plans.collect();
     let work = Work::of(&plans, timelines(plan));
-    let done = execute_to_precision(&work, execution, precision);
-    let mut done =
-        done.map_err(|(index, error)| SweepError { combination: Some(planned[index].0), error })?.into_iter();
-    let compared = plans.iter().zip(planned).flat_map(|((plan, _), (_, wanted))| {
-        let mut cells: Vec<CellResult> = done.by_ref().take(plan.cells.len()).collect();
-        set_speedups(plan.scenario, &mut cells);
-        cells.into_iter().take(wanted.len())
-    });
-    Ok(compared.collect())
+    let by_combination = |cells: &mut dyn Iterator<Item = Option<CellResult>>| -> Vec<Vec<CellResult>> {
+        let compared = |((plan, _), (_, wanted)): (&(Plan<'_>, _), &(usize, Range<usize>))| {
+            let mut own: Vec<CellResult> = (&mut *cells).take(wanted.len()).flatten().collect();
+            let own_count = own.len();
+            own.extend((&mut *cells).take(plan.cells.len() - wanted.len()).flatten());
+            set_speedups(plan.scenario, &mut own);
+            own.truncate(own_count);
+            own
+        };
+        plans.iter().zip(planned).map(compared).collect()
+    };
+    let on_small_results = on_preliminary
+        .map(|receive| move |cells: Vec<Option<CellResult>>| receive(by_combination(&mut cells.into_iter())));
+    let done = execute_to_precision(
+        &work,
+        execution,
+        precision,
+        on_small_results.as_ref().map(|receive| receive as _),
+    );
+    let done = done.map_err(|(index, error)| SweepError { combination: Some(planned[index].0), error })?;
+    Ok(by_combination(&mut done.into_iter().map(Some)))
 }
 
 /// Returns the scenario for a combination, and its cache keys if there is a run cache.

@@ -36,6 +36,7 @@ mod precise;
 pub(crate) mod queues;
 pub(crate) mod results;
 mod run_cache;
+mod schedule;
 mod searched;
 mod sensitivity;
 pub(crate) mod session_start;
@@ -57,6 +58,7 @@ pub use evidence::Evidence;
 pub use execute::{
     Clock, Execution, ExperimentError, Observer, Unobserved, execute, execute_replicates, measuring_starts,
 };
+pub(crate) use execute_sweep::{OnPreliminary, execute_sweep_with};
 pub use execute_sweep::{SweepError, TIMELINE_COMBINATIONS_MAX, execute_cell, execute_sweep};
 pub(crate) use failed_work::FailedWork;
 pub use memory_cache::MemoryCache;

@@ -4,9 +4,10 @@ use std::ops::Range;
 
 use ceiling_scenario::LoadedSweep;
 
-use super::execute::{Execution, Unobserved, execute_work};
+use super::execute::{Execution, Unobserved};
 use super::execute_sweep::{on_threads, timelines, variant};
-use super::start::{known, starts};
+use super::schedule::execute_work;
+use super::start::known;
 use super::work::Work;
 use super::{Plan, SweepCell, SweepError, SweepPlan};
 
@@ -64,9 +65,7 @@ pub fn execute_portion(
     let plans = [(Plan { scenario: &variant.scenario, cells: vec![cell] }, cache_keys)];
     let work = Work::of(&plans, timelines(plan));
     on_threads(execution, || {
-        let wanted = std::slice::from_ref(&portion.replicates);
-        let done =
-            starts(&work, execution).and_then(|starts| execute_work(&work, &starts, wanted, execution));
+        let done = execute_work(&work, &[portion.replicates.clone().into()], execution, None);
         let failed = |(_, error)| SweepError { combination: Some(combination), error };
         done.map(drop).map_err(failed)
     })

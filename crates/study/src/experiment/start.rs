@@ -4,12 +4,13 @@ use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{LatencyBatches, RunStatus, RunSummary, Truncation, truncation_by_mser5};
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_scenario::Model;
+use ceiling_sim::RunError;
 use ceiling_sim::internal::pilot_with_end;
 use serde::{Deserialize, Serialize};
 
 use super::execute::Execution;
 use super::memory::within_memory;
-use super::work::{Failed, Work, in_parallel};
+use super::work::Work;
 
 /// The start of a cell's measurement window, and whether the cell reaches a steady state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,7 +32,7 @@ impl Start {
 
     /// Detects the warm-up from a cell's pilot runs with MSER-5. If it would discard more than half of the run, the
     /// cell has no steady state. A phase or a fault changes the latencies too, but is no part of the warm-up.
-    fn found(work: &Work<'_>, latencies: Vec<LatencyBatches>) -> Start {
+    pub(super) fn found(work: &Work<'_>, latencies: Vec<LatencyBatches>) -> Start {
         let closes_at = work.scenario.closes_at(work.cell.agent_count);
         let half = SimTime::from_ns(closes_at.as_ns() / 2);
         let start = match truncation_by_mser5(latencies) {
@@ -59,31 +60,19 @@ fn latest_start(scenario: &Model, closes_at: SimTime) -> Option<SimTime> {
     faults.chain(last_peak).filter(|at| *at < closes_at).min()
 }
 
-/// Returns the start of each cell, executing pilot runs where needed.
-pub(super) fn starts(work: &[Work<'_>], execution: &Execution<'_>) -> Result<Vec<Start>, Failed> {
-    let known: Vec<Option<Start>> = work.iter().map(|work| known(work, execution)).collect();
-    let unknown = (0..work.len()).filter(|index| known[*index].is_none());
-    let pieces = unknown.flat_map(|index| (0..work[index].scenario.replicate_count).map(move |r| (index, r)));
-    let pilots = in_parallel(work, pieces.collect(), execution, |index, replicate| {
-        execution.observer.on_piece_started(work[index].cell.piece(true));
-        let began_ns = (execution.clock)();
-        let request = work[index].request(execution, replicate, SimTime::ZERO);
-        let ((latencies, _), _) =
-            within_memory(&request, execution.job_count, pilot_with_end, |pilot| pilot.1)?;
-        let wall_ns = (execution.clock)() - began_ns;
-        execution.observer.on_piece_done(work[index].cell.piece(true), wall_ns, 0);
-        Ok(latencies)
-    })?;
-    let mut pilots = pilots.into_iter();
-    let start = |(work, known): (&Work<'_>, Option<Start>)| {
-        known.unwrap_or_else(|| {
-            let latencies = pilots.by_ref().take(work.scenario.replicate_count as usize).collect();
-            let start = Start::found(work, latencies);
-            work.cache_start(execution, start);
-            start
-        })
-    };
-    Ok(work.iter().zip(known).map(start).collect())
+/// Executes one pilot run of a cell, and returns its latencies.
+pub(super) fn pilot(
+    work: &Work<'_>,
+    execution: &Execution<'_>,
+    replicate: u32,
+) -> Result<LatencyBatches, RunError> {
+    execution.observer.on_piece_started(work.cell.piece(true));
+    let began_ns = (execution.clock)();
+    let request = work.request(execution, replicate, SimTime::ZERO);
+    let ((latencies, _), _) = within_memory(&request, execution.job_count, pilot_with_end, |pilot| pilot.1)?;
+    let wall_ns = (execution.clock)() - began_ns;
+    execution.observer.on_piece_done(work.cell.piece(true), wall_ns, 0);
+    Ok(latencies)
 }
 
 /// Returns a cell's start if the scenario sets the warm-up, or if the run cache has it.

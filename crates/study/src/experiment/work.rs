@@ -1,11 +1,10 @@
-//! Flattens the cells of one or more plans into a work list, and executes their runs in parallel.
+//! Flattens the cells of one or more plans into a work list, and executes or looks up a single run.
 
 use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{QueueKind, SimTime};
 use ceiling_core::metrics::{Figures, RunSummary};
 use ceiling_scenario::Model;
 use ceiling_sim::{RunError, RunRequest, run};
-use rayon::prelude::*;
 
 use super::execute::{Execution, Timelines};
 use super::memory::within_memory;
@@ -125,37 +124,9 @@ impl<'a> Work<'a> {
         Some(self.cache_keys?.start_key(topology, agent_count, replicate_count, execution.tie_order))
     }
 
-    fn failed(&self, replicate: u32, error: RunError) -> Failed {
+    pub(super) fn failed(&self, replicate: u32, error: RunError) -> Failed {
         let Cell { topology, agent_count } = self.cell;
         let topology = self.scenario.topologies[topology].name.clone();
         (self.plan, ExperimentError::Run { topology, agent_count, replicate, error })
     }
-}
-
-/// Executes work units, given as (cell index, replicate), and returns their results in the same order. Large swarms
-/// start first, so that one long run does not leave the other threads idle at the end.
-pub(super) fn in_parallel<T: Send>(
-    work: &[Work<'_>],
-    units: Vec<(usize, u32)>,
-    execution: &Execution<'_>,
-    execute: impl Fn(usize, u32) -> Result<T, RunError> + Sync,
-) -> Result<Vec<T>, Failed> {
-    let mut order: Vec<usize> = (0..units.len()).collect();
-    order.sort_by_key(|position| std::cmp::Reverse(work[units[*position].0].cell.agent_count));
-    if execution.is_reversed {
-        order.reverse();
-    }
-    // One queue for all threads, so that the largest runs start first.
-    let done = order
-        .into_iter()
-        .par_bridge()
-        .map(|position| (position, execute(units[position].0, units[position].1)));
-    let mut done: Vec<_> = done.collect();
-    done.sort_by_key(|(position, _)| *position);
-    let outcomes = done.into_iter().zip(units);
-    outcomes
-        .map(|((_, outcome), (index, replicate))| {
-            outcome.map_err(|error| work[index].failed(replicate, error))
-        })
-        .collect()
 }

@@ -2,7 +2,7 @@
 
 use ceiling_core::kernel::TieOrder;
 
-use super::Study;
+use super::{Runs, Study};
 use crate::experiment::{Clock, Execution, Keeping, Observer, RunCache, Unobserved};
 
 /// A study, with the means to run it. None of them affects the results.
@@ -11,6 +11,7 @@ pub struct Session<'a> {
     pub(super) study: &'a Study,
     pub(super) watcher: &'a dyn Watcher,
     pub(super) execution: Execution<'a>,
+    pub(super) on_preliminary: Option<&'a (dyn Fn(&Runs) + Sync)>,
 }
 
 /// Receives the progress of a session: its runs, and the searches that they belong to.
@@ -24,6 +25,8 @@ impl Watcher for Unobserved {}
 /// A step of a session that takes many runs.
 #[derive(Clone, Copy, Debug)]
 pub enum Stage<'a> {
+    /// The cells of a scenario are done, and the searches that follow from them start.
+    FollowUpStarted,
     /// The search for a ceiling starts.
     SearchStarted {
         /// The name of the topology.
@@ -54,7 +57,7 @@ pub enum Stage<'a> {
 impl Study {
     /// A session on all cores, without a cache, a clock or a watcher.
     pub fn session(&self) -> Session<'_> {
-        Session { study: self, watcher: &Unobserved, execution: execution() }
+        Session { study: self, watcher: &Unobserved, execution: execution(), on_preliminary: None }
     }
 }
 
@@ -86,6 +89,13 @@ impl<'a> Session<'a> {
         self.watcher = watcher;
         self.execution.observer = watcher;
         self
+    }
+
+    /// Passes results to `receive` while a run of the scenario goes on: those of its small cells, and all cells if
+    /// searches follow.
+    #[must_use]
+    pub fn with_preliminary(self, receive: Option<&'a (dyn Fn(&Runs) + Sync)>) -> Self {
+        Session { on_preliminary: receive, ..self }
     }
 
     /// Replaces all settings of the runs, also those that only a check of the simulator changes, such as their order.

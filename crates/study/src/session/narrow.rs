@@ -4,6 +4,7 @@ use ceiling_core::metrics::MetricKey;
 
 use super::{Searched, Study};
 use crate::experiment::ceiling::check::differs_from_search;
+use crate::experiment::pool::search_each;
 use crate::experiment::{CellResult, Execution, ExperimentError, FoundCeiling, find_ceiling};
 use crate::internal::{Caveat, SizeJudgement, Support, SupportedSizes, is_of_speedup};
 
@@ -30,7 +31,7 @@ impl Study {
         results: &[Vec<CellResult>],
         execution: &Execution<'_>,
     ) -> Result<Vec<(usize, FoundCeiling)>, ExperimentError> {
-        let (base, mut found) = (self.base(), Vec::new());
+        let (base, mut searches) = (self.base(), Vec::new());
         let only_finishes =
             base.scenario.workload.backlog.is_some() && base.scenario.ceiling.is_of_busy_shares();
         if !self.loaded.axes().is_empty()
@@ -38,7 +39,7 @@ impl Study {
             || only_finishes
             || base.scenario.ceiling.limits.iter().any(is_of_speedup)
         {
-            return Ok(found);
+            return Ok(Vec::new());
         }
         for cells in results[0].chunk_by(|one, other| one.cell.topology == other.cell.topology) {
             let (sizes, mut loaded) = (SupportedSizes::of(&base.scenario, cells), base.clone());
@@ -55,13 +56,15 @@ impl Study {
             question.agent_count_max = question.agent_count_max.min(agent_count_max);
             question.event_count_max = question.event_count_max.min(event_count_max);
             loaded.scenario.agent_counts = vec![start.min(question.agent_count_max)];
-            let topology = cells[0].cell.topology;
-            found.push((
-                topology,
-                self.search_with(find_ceiling, &loaded, topology, &Searched::Agents, execution)?.found,
-            ));
+            searches.push((cells[0].cell.topology, loaded));
         }
-        Ok(found)
+        search_each(execution, searches.len(), |index| {
+            let (topology, loaded) = &searches[index];
+            Ok((
+                *topology,
+                self.search_with(find_ceiling, loaded, *topology, &Searched::Agents, execution)?.found,
+            ))
+        })
     }
 }
 

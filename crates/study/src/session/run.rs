@@ -1,10 +1,12 @@
 //! The steps of a run of a scenario, whole or in portions for other machines.
 
-use super::{Session, StudyError};
+use std::sync::Once;
+
+use super::{Session, Stage, StudyError};
 use crate::analysis::Precision;
 use crate::experiment::{
-    CellResult, Execution, Key, MemoryCache, Observer, Piece, PlanError, Portion, Searched, SweepPlan,
-    execute_cell, execute_portion, execute_sweep, missing_portions,
+    CellResult, Execution, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion, Searched,
+    SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
 };
 
 /// What to run of a scenario, and what to record.
@@ -67,7 +69,10 @@ impl<'a> Session<'a> {
         plan: &SweepPlan,
         settings: &RunSettings,
     ) -> Result<Vec<Vec<CellResult>>, StudyError> {
-        execute_sweep(&self.study.loaded, plan, &self.execution_for(settings), settings.precision.as_ref())
+        let on_small_cells = |cells| self.report_preliminary(cells);
+        let on_small_cells = self.on_preliminary.map(|_| &on_small_cells as OnPreliminary<'_>);
+        let (execution, precision) = (self.execution_for(settings), settings.precision.as_ref());
+        execute_sweep_with(&self.study.loaded, plan, &execution, precision, on_small_cells)
             .map_err(StudyError::Run)
     }
 
@@ -111,20 +116,42 @@ impl<'a> Session<'a> {
 
     /// Runs the searches that expectations and claims refer to, and narrows the ceilings that `cells` bracket.
     fn search_after(&self, plan: &SweepPlan, cells: &[Vec<CellResult>]) -> Result<Searched, StudyError> {
-        let uncounted = CancelOnly(self.execution.observer);
+        let on_first_run = || {
+            self.watcher.on_stage(Stage::FollowUpStarted);
+            if self.on_preliminary.is_some() {
+                self.report_preliminary(cells.to_vec());
+            }
+        };
+        let uncounted = FollowUp {
+            observer: self.execution.observer,
+            on_first_run: &on_first_run,
+            first_run: Once::new(),
+        };
         let execution = Execution { observer: &uncounted, keeping: None, ..self.execution };
         let mut searched =
             Searched::for_statements(&self.study.loaded, plan, &execution).map_err(StudyError::Run)?;
         searched.ceilings = self.study.narrow(cells, &execution).map_err(StudyError::Search)?;
         Ok(searched)
     }
+
+    fn report_preliminary(&self, cells: Vec<Vec<CellResult>>) {
+        // The conditions of a sweep can leave a combination without small cells.
+        if let Some(receive) = self.on_preliminary.filter(|_| !cells.iter().any(Vec::is_empty)) {
+            receive(&Runs { cells, searched: None, precision: None });
+        }
+    }
 }
 
-/// Lets an observer cancel runs, without counting them as progress.
-struct CancelOnly<'a>(&'a dyn Observer);
+/// Observes the searches that follow the cells. It lets `observer` cancel their runs, but not count them as progress.
+struct FollowUp<'a> {
+    observer: &'a dyn Observer,
+    on_first_run: &'a (dyn Fn() + Sync),
+    first_run: Once,
+}
 
-impl Observer for CancelOnly<'_> {
+impl Observer for FollowUp<'_> {
     fn on_piece_started(&self, piece: Piece) {
-        self.0.on_piece_started(piece);
+        self.observer.on_piece_started(piece);
+        self.first_run.call_once(self.on_first_run);
     }
 }

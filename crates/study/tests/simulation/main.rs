@@ -11,6 +11,7 @@ mod learning;
 mod models;
 mod oracles;
 mod replay;
+mod schedule;
 mod sweep;
 mod systems;
 mod workflows;
