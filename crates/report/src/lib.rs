@@ -23,4 +23,5 @@ pub mod internal {
     pub use crate::report::recorded::is_hash_of;
     pub use crate::report::remedies::{against_deadlock, deadlock_of_run};
     pub use crate::report::result_folder::{FolderScan, scan_result_folders};
+    pub use crate::report::run_answer::preliminary::preliminary_answers;
 }

@@ -10,7 +10,8 @@ pub(super) mod results;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ceiling_report::report::{CellList, OutputFolder};
+use ceiling_report::internal::preliminary_answers;
+use ceiling_report::report::{CellList, OutputFolder, SweepStudy};
 use ceiling_study::experiment::MemoryCache;
 use ceiling_study::session::Runs;
 
@@ -124,9 +125,12 @@ fn run_one(
     let job_count = Capacity::for_plan(input, &plan)?.job_count(options.jobs, is_quiet);
     let progress = Arc::new(Progress::new(is_quiet, job_count));
     interrupt.set_work(&progress, folder.path());
-    let runs = progress.session(input).with_cache(finished_runs).run(&settings);
-    let runs = runs.map_err(|error| failed_in(&input.loaded, error))?;
+    let show =
+        |runs: &Runs| progress.show_answer(&preliminary_answers(&SweepStudy::new(&input.loaded, runs)));
+    let session = progress.session(input).with_cache(finished_runs);
+    let runs = session.with_preliminary(progress.can_show_answer().then_some(&show)).run(&settings);
     progress.finish();
+    let runs = runs.map_err(|error| failed_in(&input.loaded, error))?;
     let is_silent = is_quiet || options.dask.is_some();
     if let (Some(path), cached_count @ 1.., false) = (cache.path(), progress.cached_count(), is_silent) {
         let run_count: usize = runs.cells.iter().flatten().map(|cell| cell.runs.len()).sum();

@@ -93,7 +93,7 @@ fn after_invisible(mut line: &str) -> &str {
 
 /// Neutralizes terminal control sequences, which file and topology names may contain. Replaces control characters with
 /// visible symbols, except for line endings, tabs and, if `may_have_colors`, color codes.
-fn sanitized(text: &str, may_have_colors: bool) -> Cow<'_, str> {
+pub(super) fn sanitized(text: &str, may_have_colors: bool) -> Cow<'_, str> {
     let is_control = |character: char| character.is_control() && !matches!(character, '\n' | '\t');
     if !text.contains(is_control) {
         return Cow::Borrowed(text);

@@ -1,92 +1,62 @@
-//! Shows progress: a bar on a terminal, and otherwise a line for every 10 % of the runs.
+//! Shows progress: a bar on a terminal, and otherwise lines.
 
 use std::io::IsTerminal;
 use std::num::NonZeroUsize;
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::thread::{self, ThreadId};
-use std::time::Duration;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use ceiling_study::experiment::{Observer, Piece};
 use ceiling_study::session::{Session, Stage, Study, Watcher};
-use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
+use super::bar::Bar;
 use super::output::eprint;
-use super::time_left::TimeLeft;
+use super::tally::{SharedTally, Tally};
 use crate::cli::machine::clock::{default_job_count, wall_ns};
 
-const TEMPLATE: &str = "{spinner} {pos}/{len} runs  {wide_bar}  {msg}";
-
-const NS_PER_S: u64 = 1_000_000_000;
-const LINE_PERIOD_NS: u64 = 15 * NS_PER_S;
+/// Without a terminal, a run that ends this long after the last line prints another.
+const LINE_PERIOD_NS: u64 = 15_000_000_000;
 
 /// Shows the progress of runs on stderr.
 pub(in crate::cli) struct Progress {
     output: Output,
     job_count: usize,
-    total: AtomicUsize,
-    done: AtomicUsize,
-    kept: AtomicUsize,
-    events: AtomicU64,
-    started_ns: u64,
-    time_left: Mutex<TimeLeft>,
-    reported_tenths: Mutex<usize>,
-    /// The latest search of each thread. The one that has advanced most recently is last.
-    searches: Mutex<Vec<Search>>,
-}
-
-struct Search {
-    thread: ThreadId,
-    name: String,
-    /// The bracket so far, as text.
-    bracket: String,
+    tally: Arc<SharedTally>,
 }
 
 enum Output {
-    Bar(ProgressBar),
-    Lines,
-    /// One line per `LINE_PERIOD_NS`. Holds the index of the last period that was reported.
-    TimedLines(AtomicU64),
+    Bar(Bar),
+    Lines(Mutex<Lines>),
     Silent,
+}
+
+/// When the last line was printed.
+struct Lines {
+    printed_ns: u64,
+    /// The tenths of the runs that were done. `None` if their total is unknown, so that only the time counts.
+    tenths: Option<usize>,
 }
 
 impl Progress {
     /// Progress of a search. The total number of runs is unknown, so without a terminal the current bracket is printed
     /// at fixed intervals.
     pub(in crate::cli) fn of_search(is_quiet: bool, jobs: Option<NonZeroUsize>) -> Self {
-        let mut progress = Progress::new(is_quiet, jobs.map_or_else(default_job_count, NonZeroUsize::get));
-        if matches!(progress.output, Output::Lines) {
-            progress.output = Output::TimedLines(AtomicU64::new(0));
-        }
-        progress
+        Progress::with_tenths(is_quiet, jobs.map_or_else(default_job_count, NonZeroUsize::get), None)
     }
 
-    /// Progress of work on `job_count` threads: a bar if stderr is a terminal, otherwise lines.
+    /// Progress of work on `job_count` threads: a bar if stderr is a terminal, otherwise a line for each tenth of the runs.
     pub(in crate::cli) fn new(is_quiet: bool, job_count: usize) -> Self {
+        Progress::with_tenths(is_quiet, job_count, Some(0))
+    }
+
+    fn with_tenths(is_quiet: bool, job_count: usize, tenths: Option<usize>) -> Self {
+        let tally = Arc::new(SharedTally::new(job_count));
         let output = if is_quiet {
             Output::Silent
         } else if std::io::stderr().is_terminal() {
-            let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::stderr());
-            let style =
-                ProgressStyle::with_template(TEMPLATE).unwrap_or_else(|_| ProgressStyle::default_bar());
-            bar.set_style(style);
-            bar.enable_steady_tick(Duration::from_millis(200));
-            Output::Bar(bar)
+            Output::Bar(Bar::start(&tally))
         } else {
-            Output::Lines
+            Output::Lines(Mutex::new(Lines { printed_ns: 0, tenths }))
         };
-        Progress {
-            output,
-            job_count,
-            total: AtomicUsize::new(0),
-            done: AtomicUsize::new(0),
-            kept: AtomicUsize::new(0),
-            events: AtomicU64::new(0),
-            started_ns: wall_ns(),
-            time_left: Mutex::new(TimeLeft::new(job_count)),
-            reported_tenths: Mutex::new(0),
-            searches: Mutex::default(),
-        }
+        Progress { output, job_count, tally }
     }
 
     /// A session of `study` on the threads of this progress, which reports to it.
@@ -96,72 +66,55 @@ impl Progress {
 
     /// Starts a search. The total number of runs is unknown, so no remaining time is shown.
     pub(in crate::cli) fn begin_search(&self, name: &str) {
-        if let Ok(mut searches) = self.searches.lock() {
-            let thread = thread::current().id();
-            searches.retain(|search| search.thread != thread);
-            searches.push(Search { thread, name: name.to_owned(), bracket: String::new() });
+        self.tally.lock().begin_search(name);
+    }
+
+    /// Whether the output can show an answer that it later removes.
+    pub(in crate::cli) fn can_show_answer(&self) -> bool {
+        matches!(self.output, Output::Bar(_))
+    }
+
+    /// Shows a preliminary answer until the work is finished, or until the next one.
+    pub(in crate::cli) fn show_answer(&self, answer: &str) {
+        if let Output::Bar(bar) = &self.output {
+            bar.show_answer(answer);
         }
     }
 
     /// The number of finished runs and of all runs.
     pub(in crate::cli) fn counts(&self) -> (usize, usize) {
-        (self.done.load(Ordering::Relaxed), self.total.load(Ordering::Relaxed))
+        let tally = self.tally.lock();
+        (tally.done_count, tally.total_count)
     }
 
     /// Whether a search is running. If so, the total counts only the runs that have been scheduled so far.
     pub(in crate::cli) fn is_searching(&self) -> bool {
-        self.searches.lock().is_ok_and(|searches| !searches.is_empty())
+        self.tally.lock().is_searching()
     }
 
     /// The number of runs that came from the run cache.
     pub(in crate::cli) fn cached_count(&self) -> usize {
-        self.kept.load(Ordering::Relaxed)
+        self.tally.lock().cached_count
     }
 
-    /// Removes the bar.
+    /// Removes the bar and the preliminary answer.
     pub(in crate::cli) fn finish(&self) {
         if let Output::Bar(bar) = &self.output {
-            bar.finish_and_clear();
-        }
-    }
-
-    fn elapsed_ns(&self) -> u64 {
-        wall_ns() - self.started_ns
-    }
-
-    /// Formats the events per second, followed by the search's bracket or the remaining time.
-    fn pace(&self) -> String {
-        let elapsed_ns = self.elapsed_ns();
-        let events_hz = self.events.load(Ordering::Relaxed) as f64 / (elapsed_ns as f64 / 1e9).max(1e-9);
-        let speed = format!("{:.1} M events/s", events_hz / 1e6);
-        if let Ok(searches) = self.searches.lock()
-            && let Some(Search { name, bracket, .. }) = searches.last()
-        {
-            return format!("{speed}, {name}{bracket}");
-        }
-        let left_ns = self.time_left.lock().ok().and_then(|time_left| time_left.estimate_ns(elapsed_ns));
-        match left_ns.map(|left_ns| left_ns.div_ceil(NS_PER_S)) {
-            None | Some(0) => speed,
-            Some(left_s) => format!("{speed}, about {} left", HumanDuration(Duration::from_secs(left_s))),
-        }
-    }
-
-    /// Prints a line when another tenth of the work is done.
-    fn report_tenth(&self, done: usize) {
-        let total = self.total.load(Ordering::Relaxed).max(1);
-        let tenths = 10 * done / total;
-        let Ok(mut reported) = self.reported_tenths.lock() else { return };
-        if tenths > *reported {
-            *reported = tenths;
-            eprint(format_args!("{done} of {total} runs done, {}", self.pace()));
+            bar.finish();
         }
     }
 }
 
+/// The number of whole tenths of the runs that are done.
+fn tenths(tally: &Tally) -> usize {
+    10 * tally.done_count / tally.total_count.max(1)
+}
+
 impl Watcher for Progress {
     fn on_stage(&self, stage: Stage<'_>) {
-        let prints_lines = matches!(self.output, Output::Lines | Output::TimedLines(_));
+        let prints_lines = matches!(self.output, Output::Lines(_));
         match stage {
+            Stage::FollowUpStarted => self.tally.lock().begin_follow_up(),
             Stage::SearchStarted { topology, number, count } => {
                 self.begin_search(topology);
                 if prints_lines {
@@ -187,62 +140,35 @@ impl Watcher for Progress {
 
 impl Observer for Progress {
     fn on_started(&self, pieces: &[Piece]) {
-        let piece_count = pieces.len();
-        if let Ok(mut time_left) = self.time_left.lock() {
-            time_left.plan(pieces);
-        }
-        let total = self.total.fetch_add(piece_count, Ordering::Relaxed) + piece_count;
-        if let Ok(mut reported) = self.reported_tenths.lock() {
-            *reported = 10 * self.done.load(Ordering::Relaxed) / total.max(1);
-        }
-        if let Output::Bar(bar) = &self.output {
-            bar.set_length(total as u64);
+        let mut tally = self.tally.lock();
+        tally.plan(pieces);
+        if let Output::Lines(lines) = &self.output {
+            let mut lines = lines.lock().unwrap_or_else(PoisonError::into_inner);
+            lines.tenths = lines.tenths.map(|_| tenths(&tally));
         }
     }
 
+    fn on_piece_started(&self, piece: Piece) {
+        self.tally.lock().note_started(piece);
+    }
+
     fn on_piece_done(&self, piece: Piece, wall_ns: u64, event_count: u64) {
-        if let Ok(mut time_left) = self.time_left.lock() {
-            time_left.note_done(piece, wall_ns);
-        }
-        self.events.fetch_add(event_count, Ordering::Relaxed);
-        let done = self.done.fetch_add(1, Ordering::Relaxed) + 1;
-        match &self.output {
-            Output::Silent => (),
-            Output::Lines => self.report_tenth(done),
-            Output::TimedLines(last) => {
-                let period = self.elapsed_ns() / LINE_PERIOD_NS;
-                if last.fetch_max(period, Ordering::Relaxed) < period {
-                    eprint(format_args!("{done} runs done, {}", self.pace()));
-                }
-            }
-            Output::Bar(bar) => {
-                bar.set_message(self.pace());
-                bar.inc(1);
-            }
+        let mut tally = self.tally.lock();
+        tally.note_done(piece, wall_ns, event_count);
+        let Output::Lines(lines) = &self.output else { return };
+        let mut lines = lines.lock().unwrap_or_else(PoisonError::into_inner);
+        let now = Lines { printed_ns: tally.elapsed_ns(), tenths: lines.tenths.map(|_| tenths(&tally)) };
+        if now.tenths > lines.tenths || now.printed_ns >= lines.printed_ns + LINE_PERIOD_NS {
+            *lines = now;
+            eprint(tally.status().text);
         }
     }
 
     fn on_bracketed(&self, holds_at: Option<f64>, breaks_at: Option<f64>) {
-        let holds = holds_at.map(|value| format!(": holds at {value}"));
-        let breaks =
-            breaks_at.map(|value| format!("{} breaks at {value}", if holds.is_some() { "," } else { ":" }));
-        let Ok(mut searches) = self.searches.lock() else { return };
-        // The threads of `coverage` report on the search that another thread has begun.
-        let own = searches.iter().position(|search| search.thread == thread::current().id());
-        if let Some(index) = own.or(searches.len().checked_sub(1)) {
-            searches[index].bracket = [holds, breaks].into_iter().flatten().collect();
-            searches[index..].rotate_left(1);
-        }
+        self.tally.lock().note_bracket(holds_at, breaks_at);
     }
 
     fn on_piece_kept(&self, piece: Piece) {
-        if let Ok(mut time_left) = self.time_left.lock() {
-            time_left.forget(piece);
-        }
-        self.kept.fetch_add(usize::from(!piece.is_pilot), Ordering::Relaxed);
-        let total = self.total.fetch_sub(1, Ordering::Relaxed) - 1;
-        if let Output::Bar(bar) = &self.output {
-            bar.set_length(total as u64);
-        }
+        self.tally.lock().note_cached(piece);
     }
 }

@@ -44,7 +44,7 @@ pub(crate) mod remedies;
 mod replicates;
 mod resource_types;
 pub(crate) mod result_folder;
-mod run_answer;
+pub(crate) mod run_answer;
 #[cfg(test)]
 mod samples;
 mod sensitivity;

@@ -7,6 +7,7 @@ mod backlog;
 mod headline;
 mod notes;
 pub(super) mod one_job;
+pub(crate) mod preliminary;
 mod ranking;
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
@@ -169,7 +170,7 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
             None => subject,
         });
         let first_combination = || {
-            let answer = supported(swept, &sizes)?;
+            let answer = supported(swept, &sizes, false)?;
             Some(Answer { text: format!("at {}: {}", swept.loaded.short_words(0), answer.text), ..answer })
         };
         return subject
@@ -193,11 +194,12 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
         None => answer,
     };
     let of_metric = subject.and_then(|subject| headline::ends(swept, topology, &subject));
-    of_metric.map(with_ceiling).or_else(|| supported(swept, &sizes))
+    of_metric.map(with_ceiling).or_else(|| supported(swept, &sizes, false))
 }
 
 /// States how many agents are supported or needed, with caveats and the defaults that the result depends on.
-fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Answer> {
+/// `awaits_larger` says that larger agent counts are still being simulated.
+fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>, awaits_larger: bool) -> Option<Answer> {
     let loaded = swept.loaded.base();
     let (grows, supported, reported) = (sizes.grows, sizes.last(), sizes.reported()?);
     let clause = |size: &SizeJudgement<'_>| verdict(&size.judgement, size.agent_count(), grows);
@@ -209,6 +211,9 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Answe
         _ if replacing.is_some() => narrowed(replacing?),
         Some(above) if grows => ceiling(sizes, reported, above),
         Some(below) => format!("{}; {}.", clause(reported), clause(below)),
+        None if grows && supported.is_some() && awaits_larger => {
+            format!("supports at least {} ({}).", agents(reported.agent_count()), reason(&reported.judgement))
+        }
         None if grows && supported.is_some() && sizes.all.len() > 1 => {
             format!(
                 "supports {}, the largest count simulated ({}).",

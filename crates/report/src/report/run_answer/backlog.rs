@@ -57,7 +57,8 @@ pub(super) fn time_of_backlog(
     Some(Answer::about(format!("{text}.{}", other_bottleneck(last)), described.into_iter().flatten()))
 }
 
-fn outcome(study: &Study<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> String {
+/// States when the backlog is finished with one agent count.
+pub(super) fn outcome(study: &Study<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> String {
     let (cell, count) = (size.cell, size.agent_count());
     let Some(after) = cell.estimate_of(end).map(|time| value(end, time.mean, RateUnit::PerSecond)) else {
         return verdict(&size.judgement, count, false);
