@@ -52,7 +52,10 @@ fn the_reference_shows_the_actual_error_messages() {
 #[test]
 fn documented_commands_refer_to_existing_files() {
     let readme = text("README.md");
-    for command in ["\ncargo run -- run scenarios/coordination_ceiling.toml ", "\ncargo test "] {
+    for command in [
+        "\ncargo run --no-default-features -F drawing -- run scenarios/coordination_ceiling.toml ",
+        "\ncargo test ",
+    ] {
         assert!(readme.contains(command), "{command}");
     }
     for path in [

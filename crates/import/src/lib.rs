@@ -24,7 +24,7 @@
 
 #[cfg(feature = "pipeline")]
 mod backtest;
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 mod chart;
 #[cfg(feature = "pipeline")]
 mod common;
@@ -50,7 +50,7 @@ mod system;
 #[cfg(feature = "pipeline")]
 mod timeline;
 
-#[cfg(feature = "charts")]
+#[cfg(feature = "drawing")]
 pub use self::chart::backtest_picture;
 #[cfg(feature = "pipeline")]
 pub use self::{
