@@ -160,7 +160,7 @@ impl Observer for Progress {
         let now = Lines { printed_ns: tally.elapsed_ns(), tenths: lines.tenths.map(|_| tenths(&tally)) };
         if now.tenths > lines.tenths || now.printed_ns >= lines.printed_ns + LINE_PERIOD_NS {
             *lines = now;
-            eprint(tally.status().text);
+            eprint(format_args!("{}, {}", tally.status().text, tally.speed()));
         }
     }
 

@@ -21,9 +21,7 @@ pub(super) struct Tally {
     pub(super) done_count: usize,
     /// The runs that came from the run cache. They are not part of the total.
     pub(super) cached_count: usize,
-    /// The events of the finished runs, and the time until the last of them has ended.
     event_count: u64,
-    counted_ns: u64,
     /// Whether searches follow the runs. Their own runs are not counted.
     is_following_up: bool,
     started_ns: u64,
@@ -34,7 +32,7 @@ pub(super) struct Tally {
 
 /// How far a command is.
 pub(super) struct Status {
-    /// The finished runs, the search's bracket or the remaining time, and the events per second.
+    /// The finished runs, followed by the search's bracket or the remaining time.
     pub(super) text: String,
     /// The fraction of the expected work that is done. The work of a search is unknown.
     pub(super) done_ratio: Option<f64>,
@@ -55,7 +53,6 @@ impl SharedTally {
             done_count: 0,
             cached_count: 0,
             event_count: 0,
-            counted_ns: 0,
             is_following_up: false,
             started_ns: wall_ns(),
             time_left: TimeLeft::new(job_count),
@@ -87,7 +84,6 @@ impl Tally {
     pub(super) fn note_done(&mut self, piece: Piece, wall_ns: u64, event_count: u64) {
         self.time_left.note_done(piece, wall_ns, event_count);
         self.event_count += event_count;
-        self.counted_ns = self.elapsed_ns();
         self.done_count += 1;
     }
 
@@ -123,18 +119,19 @@ impl Tally {
         wall_ns() - self.started_ns
     }
 
+    /// The events per second of the finished runs.
+    pub(super) fn speed(&self) -> String {
+        let events_hz = self.event_count as f64 / (self.elapsed_ns() as f64 / 1e9).max(1e-9);
+        format!("{:.1} M events/s", events_hz / 1e6)
+    }
+
     pub(super) fn status(&self) -> Status {
         let Tally { done_count, total_count, .. } = self;
         if self.is_following_up {
             return Status { text: "the runs are done; searching for ceilings".to_owned(), done_ratio: None };
         }
-        let events_hz = self.event_count as f64 / (self.counted_ns as f64 / 1e9).max(1e-9);
-        let speed = format!("{:.1} M events/s", events_hz / 1e6);
         if let Some(Search { name, bracket, .. }) = self.searches.last() {
-            return Status {
-                text: format!("{done_count} runs done, {name}{bracket}, {speed}"),
-                done_ratio: None,
-            };
+            return Status { text: format!("{done_count} runs done, {name}{bracket}"), done_ratio: None };
         }
         let Forecast { done_ratio, left_ns } = self.time_left.forecast(self.elapsed_ns());
         let left = match left_ns.map(|left_ns| left_ns.div_ceil(NS_PER_S)) {
@@ -142,7 +139,7 @@ impl Tally {
             Some(left_s) => format!(", the rest in about {}", HumanDuration(Duration::from_secs(left_s))),
         };
         Status {
-            text: format!("{done_count} of {total_count} runs done{left}, {speed}"),
+            text: format!("{done_count} of {total_count} runs done{left}"),
             done_ratio: Some(done_ratio),
         }
     }
