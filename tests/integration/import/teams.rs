@@ -8,11 +8,10 @@ use std::fmt::Write;
 use std::io::Read;
 
 use ceiling_core::metrics::MetricKey::TaskLatencyMean;
+use ceiling_core::random::normal_quantile;
 use ceiling_testing::in_repository;
-use coordination_ceiling::import::{Import, Imported};
 use flate2::read::MultiGzDecoder;
 
-use super::Files;
 use crate::sweep::Sweep;
 
 const EVENTS: &str = "traces/llm_teams_events.csv.gz";
@@ -24,8 +23,8 @@ type Team = (String, String, u32);
 /// Totals over all runs of a team configuration.
 #[derive(Clone, Debug, Default)]
 struct Runs {
-    /// The events of all runs, as CSV.
-    events: String,
+    /// For each round of all runs, the duration of each agent's turn.
+    turns_s: Vec<Vec<f64>>,
     count: f64,
     wall_s: f64,
     rounds: f64,
@@ -52,32 +51,65 @@ fn teams() -> BTreeMap<Team, Runs> {
         runs.rounds += number(9);
         team_of.insert(fields[0].to_owned(), team);
     }
+    let mut round_start_s = 0.0;
     for row in decompressed(EVENTS).lines().skip(1) {
-        let (run, _) = row.split_once(',').expect("a row has fields");
-        let Some(runs) = team_of.get(run).and_then(|team| teams.get_mut(team)) else { continue };
-        if runs.events.is_empty() {
-            runs.events = "run,type,t,round,agent,file,returncode,seconds\n".to_owned();
+        let fields: Vec<&str> = row.split(',').collect();
+        let Some(runs) = team_of.get(fields[0]).and_then(|team| teams.get_mut(team)) else { continue };
+        let time_s = || fields[2].parse::<f64>().expect("a time");
+        match fields[1] {
+            "round_start" => {
+                round_start_s = time_s();
+                runs.turns_s.push(Vec::new());
+            }
+            "agent_reply" => {
+                runs.turns_s.last_mut().expect("a round has started").push(time_s() - round_start_s)
+            }
+            _ => (),
         }
-        writeln!(runs.events, "{row}").expect("writing to a string cannot fail");
     }
     teams
 }
 
-fn imported(runs: &Runs) -> Imported {
-    let columns = [("ended", "t"), ("worker", "agent"), ("parent", "run"), ("kind", "type")];
-    let import = columns.iter().fold(Import::default(), |import, (column, name)| {
-        import.with_column(column, name).expect("a column")
-    });
-    Files::of(&[("events.csv", runs.events.as_bytes())]).imported(import)
+impl Runs {
+    fn sorted_turns_s(&self) -> Vec<f64> {
+        let mut turns_s = self.turns_s.concat();
+        turns_s.sort_by(f64::total_cmp);
+        turns_s
+    }
+
+    fn mean_turn_s(&self) -> f64 {
+        mean(&self.turns_s.concat())
+    }
+
+    /// A round is as long as its slowest turn.
+    fn mean_round_s(&self) -> f64 {
+        let slowest_s = |turns_s: &Vec<f64>| turns_s.iter().copied().fold(0.0, f64::max);
+        mean(&self.turns_s.iter().map(slowest_s).collect::<Vec<_>>())
+    }
+
+    /// The correlation of the two turns of a round. It is that of their normal scores, which is how a scenario applies it.
+    fn correlation(&self) -> f64 {
+        let sorted_s = self.sorted_turns_s();
+        let score = |turn_s: f64| {
+            let below = sorted_s.partition_point(|other_s| *other_s < turn_s);
+            let up_to = sorted_s.partition_point(|other_s| *other_s <= turn_s);
+            normal_quantile((below + up_to) as f64 / 2.0 / sorted_s.len() as f64)
+        };
+        let products: Vec<f64> = self.turns_s.iter().map(|pair| score(pair[0]) * score(pair[1])).collect();
+        let squares: Vec<f64> = sorted_s.iter().map(|turn_s| score(*turn_s) * score(*turn_s)).collect();
+        (mean(&products) / mean(&squares)).max(0.0)
+    }
 }
 
-/// Simulates the mean duration of a round of `size` agents, in seconds, using the turn durations imported in `known`.
-fn round_s(known: &Imported, size: u32) -> f64 {
-    let (_, turns) = known.system.times().next().expect("turns were timed");
-    let values: Vec<String> = (0..500)
-        .map(|index| format!("\"{:.3} s\"", turns.quantile((f64::from(index) + 0.5) / 500.0)))
-        .collect();
-    let correlation = known.system.correlation.expect("rounds have two turns").mean;
+fn mean(values: &[f64]) -> f64 {
+    values.iter().sum::<f64>() / values.len() as f64
+}
+
+/// Simulates the mean duration of a round of `size` agents, in seconds, using the turns of the teams of two in `known`.
+fn round_s(known: &Runs, size: u32) -> f64 {
+    let values: Vec<String> =
+        known.sorted_turns_s().iter().map(|turn_s| format!("\"{turn_s:.3} s\"")).collect();
+    let correlation = known.correlation();
     let mut text = format!(
         "agents = [{size}]\nreplicates = 4\nduration = \"200000 s\"\nwarm_up = \"100 s\"\n\
          workload.arrivals.closed.agents_per_client = {size}\nworkload.correlation.workflow = {correlation}\n"
@@ -98,22 +130,14 @@ fn table() -> String {
     );
     for ((model, mode, size), runs) in teams.iter().filter(|((_, _, size), _)| *size > 2) {
         let of = |size: u32| &teams[&(model.clone(), mode.clone(), size)];
-        let known = imported(of(2));
-        let measured = imported(runs);
-        let turn_s = |imported: &Imported| {
-            let (_, turns) = imported.system.times().next().expect("turns were timed");
-            turns.mean().expect("there are turns").mean
-        };
         let size_s = f64::from(*size);
-        // A round is as long as its slowest turn.
-        let measured_s = measured.system.round_s().expect("rounds were timed");
-        let forecast_s = round_s(&known, *size);
+        let (measured_s, forecast_s) = (runs.mean_round_s(), round_s(of(2), *size));
         let rounds = f64::midpoint(of(1).rounds / of(1).count, of(2).rounds / of(2).count);
         writeln!(
             table,
             "{model},{mode},{size},{measured_s:.2},{forecast_s:.2},{:.3},{:.3},{:.1},{:.1},{:.0},{:.0}",
-            measured_s / turn_s(&measured),
-            forecast_s / turn_s(&known),
+            measured_s / runs.mean_turn_s(),
+            forecast_s / of(2).mean_turn_s(),
             size_s * runs.rounds / runs.count,
             size_s * rounds,
             runs.wall_s / runs.count,
