@@ -62,7 +62,7 @@ fn teams() -> BTreeMap<Team, Runs> {
                 runs.turns_s.push(Vec::new());
             }
             "agent_reply" => {
-                runs.turns_s.last_mut().expect("a round has started").push(time_s() - round_start_s)
+                runs.turns_s.last_mut().expect("a round has started").push(time_s() - round_start_s);
             }
             _ => (),
         }
