@@ -66,10 +66,10 @@ fn ctrl_c_preserves_the_previous_results_and_reports_progress() {
 #[test]
 fn sigterm_before_the_first_run_finishes_leaves_no_files() {
     let sandbox = Sandbox::with(GOOD);
-    let run = [&["run", "scenario.toml", "--out", "out"], LONG, &["--agents", "1000000"]].concat();
+    let run = ["run", "scenario.toml", "--out", "out", "--agents", "1000000", "--set", "duration=1000 s"];
     let child = sandbox.command(&run).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
     let child = child.expect("the program starts");
-    // Once the cache directory exists, the first run takes several seconds.
+    // Once the cache directory exists, the first run takes several seconds. A smaller agent count would run first.
     while !sandbox.path("out.cells").exists() {
         std::thread::sleep(Duration::from_millis(10));
     }
