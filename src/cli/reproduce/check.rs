@@ -31,6 +31,17 @@ pub(super) struct Checked {
 }
 
 impl Checked {
+    /// Adds to a difference that another version of the simulator wrote the results, if one did.
+    pub(super) fn with_version_of(mut self, saved: &SavedResults) -> Checked {
+        if let (Some(difference), Some(version)) = (&mut self.difference, saved.other_version()) {
+            let own = env!("CARGO_PKG_VERSION");
+            *difference += &format!(
+                "; the simulator's version differs: the results state {version:?}, and this is {own}"
+            );
+        }
+        self
+    }
+
     /// Describes the outcome in one line.
     pub(super) fn summary(&self) -> String {
         let Checked { row_count, all_count, difference } = self;

@@ -87,7 +87,7 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
                 read(saved, options, 1)
                     .map(|input| input.expect("the trace was found when the scenario was first loaded"))
             };
-            let found = check::check(saved, input, single, &progress)?;
+            let found = check::check(saved, input, single, &progress)?.with_version_of(saved);
             progress.finish();
             if !options.quiet {
                 eprint(format_args!("{}: {}", saved.folder.display(), found.summary()));

@@ -39,6 +39,11 @@ impl SavedResults {
         self.kind == Kind::Runs && self.folder.join(RUN_HASHES).exists()
     }
 
+    /// The version of the simulator that wrote these results, unless it is this one.
+    pub(super) fn other_version(&self) -> Option<&str> {
+        self.manifest["version"].as_str().filter(|version| *version != env!("CARGO_PKG_VERSION"))
+    }
+
     /// Gives regenerated files the version number of these results, so that only their contents can differ.
     pub(super) fn with_own_version(&self, files: Vec<OutputFile>) -> Vec<OutputFile> {
         match self.manifest["version"].as_str() {

@@ -97,6 +97,9 @@ fn another_version_number_alone_is_no_difference() {
     assert!(read("latency.svg").contains("ceiling 0.0.9"));
     // Changed results are those of this version.
     sandbox.write("scenarios/small.toml", format!("{GOOD}{CLAIM}").replace("seed = 1", "seed = 2"));
+    let check = sandbox.ceiling(&["reproduce", "results/small", "--check", "--quiet"]);
+    let note = format!("the simulator's version differs: the results state \"0.0.9\", and this is {own}");
+    assert!(check.code == Some(70) && check.stderr.contains(&note), "{check:?}");
     sandbox.ceiling(&["reproduce", "results/small", "--quiet"]).data();
     assert!(read("manifest.json").contains(own) && read("latency.svg").contains(own));
 }
