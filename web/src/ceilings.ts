@@ -27,7 +27,8 @@ export function ceilings(study: Study): HTMLElement | undefined {
     const round = isNeeded(row) ? Math.ceil : Math.floor;
     const shown = searched === "agents" && value(row) >= 100 ? round(value(row)) : value(row);
     if (row["ceiling"]) return formatCeiling(shown, Number(row["half_width"]));
-    return row["holds_at"] ? `≥ ${count(value(row))}` : "none";
+    const mark = row["projected_from"] ? "\n(projected)" : "";
+    return row["holds_at"] ? `≥ ${count(value(row))}${mark}` : "none";
   };
   const widths = rows.flatMap((row, index) => {
     const half = Number(row["half_width"]);

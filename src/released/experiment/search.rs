@@ -60,6 +60,7 @@ released_struct! {
     fn whole() -> Option<u64>;
     fn verdict_on(agent_count: u32) -> SizeVerdict;
     fn capacity() -> Option<f64>;
+    fn projected_from() -> Option<f64>;
     fn values_without_start() -> Vec<f64>;
     fn throughputs() -> Vec<(f64, f64)>;
     fn law() -> Option<ScalabilityLaw>;

@@ -168,7 +168,7 @@ impl FoundCeiling {
         let ceiling = Bounds {
             value: estimate.map(|estimate| estimate.mean),
             half_width: estimate.and_then(|estimate| estimate.half_width),
-            holds_at: self.holds_at.filter(|_| self.violation().is_none()),
+            holds_at: self.projected_from().or(self.holds_at).filter(|_| self.violation().is_none()),
             breaks_at: self.breaks_at,
         };
         Answer { verdict, load, ceiling, is_need: self.is_need, capacity: self.capacity(), judgement }

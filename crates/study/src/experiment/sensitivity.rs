@@ -3,6 +3,7 @@
 use ceiling_scenario::{CeilingQuestion, Model, Parameter, Variation};
 
 use super::ceiling::find_ceiling_beside;
+use super::pool::{search_each, thread_count};
 use super::{Execution, ExperimentError, FoundBeside, FoundCeiling, find_ceiling};
 
 /// The ceiling of a topology, and its ceilings under parameter variations.
@@ -28,6 +29,9 @@ pub struct Tried {
 /// The event budget of a search that begins at a known ceiling, as a multiple of the events of the first search.
 const VARIATION_BUDGET_FACTOR: u64 = 6;
 
+/// The variations of at least this many parameters are searched in parallel.
+const PARALLEL_PARAMETER_COUNT_MIN: usize = 8;
+
 /// Finds the ceiling of a topology with each parameter slightly lowered and raised, using the same seeds. `read`
 /// returns the scenario for a variation, or `None` if it is invalid.
 ///
@@ -48,17 +52,20 @@ pub fn sensitivity(
     let mut base = find_ceiling(scenario, topology, &scenario.ceiling, execution)?;
     let event_count_max = base.event_count.saturating_mul(VARIATION_BUDGET_FACTOR);
     let question = &CeilingQuestion { event_count_max, ..scenario.ceiling.clone() };
+    let parameters: Vec<Parameter> = parameters.into_iter().filter(|_| base.estimate.is_some()).collect();
     let mut tried = Vec::new();
-    for parameter in parameters.into_iter().filter(|_| base.estimate.is_some()) {
-        let mut found = Vec::new();
-        for variation in parameter.variations.clone() {
-            let result = match read(&variation) {
-                Some(varied) => Some(find_ceiling_beside(&varied, topology, question, &base, execution)?),
-                None => None,
-            };
-            found.push((variation, result));
-        }
-        tried.push(Tried { parameter, found });
+    // Each scenario may hold a recording, so only a few are loaded at a time.
+    for parameters in parameters.chunks(thread_count(execution).max(PARALLEL_PARAMETER_COUNT_MIN)) {
+        let varied: Vec<Option<Model>> =
+            parameters.iter().flat_map(|one| &one.variations).map(&mut read).collect();
+        let find = |varied: &Model| find_ceiling_beside(varied, topology, question, &base, execution);
+        let mut found =
+            search_each(execution, varied.len(), |index| varied[index].as_ref().map(find).transpose())?
+                .into_iter();
+        tried.extend(parameters.iter().map(|parameter| Tried {
+            parameter: parameter.clone(),
+            found: parameter.variations.iter().cloned().zip(&mut found).collect(),
+        }));
     }
     base.add_measurement_error(scenario);
     Ok(Sensitivity { topology, base, tried })

@@ -17,10 +17,10 @@ use ceiling_wording::phrases::{
 use ceiling_wording::sharing::threshold_warning;
 
 use super::deadlock::remedy;
+use super::notes::{cpu_notes, projection};
 use super::{CeilingStudy, exact, hosted, in_agents, replayed};
 use crate::report::caveats::{assumptions, exhausted_quota};
 use crate::report::cost_note::cost_line;
-use crate::report::cpu_notes::{Side, cores_note, measured_hubs, unequal_work};
 
 /// Agents that are not a bottleneck are mentioned if their utilization reaches this value.
 const UTILIZATION_MIN: f64 = 0.8;
@@ -38,20 +38,6 @@ pub(super) fn answers(study: &CeilingStudy<'_>) -> String {
         answer(study, row) + &in_own_noun(&study.loaded.scenario, cost(study, &row.found).unwrap_or_default())
     });
     lines.chain(cpu_notes(study)).map(|line| line + "\n").collect()
-}
-
-/// The notes on CPU, from the runs that are nearest to each answer.
-fn cpu_notes(study: &CeilingStudy<'_>) -> impl Iterator<Item = String> {
-    let topologies: Vec<usize> = study.ceilings.iter().map(|row| row.topology).collect();
-    let nearest = study
-        .ceilings
-        .iter()
-        .filter_map(|row| Some((row.topology, &row.found.nearest_evaluation()?.runs[..])));
-    let sides: Vec<Side<'_>> = nearest.collect();
-    measured_hubs(study.loaded, &topologies)
-        .into_iter()
-        .chain(cores_note(study.loaded, "near each topology's answer", &sides))
-        .chain(unequal_work(study.loaded, "", &sides))
 }
 
 /// An indented line with the cost at the simulated value that is nearest to the answer, if the scenario has named
@@ -197,10 +183,15 @@ fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
             format!("supports {} agents. {cause}", ceiling_estimate(in_agents(found, estimate)))
         }
         (None, Some(holds_at), None) if found.ending == Ending::BudgetSpent => {
-            format!("supports at least {}.", agents(holds_at))
+            format!("supports at least {}{}.", agents(holds_at), projection(found))
         }
         (None, Some(holds_at), None) => {
-            format!("{} up to the search limit of {}.", all_holds(study), agents(holds_at))
+            format!(
+                "{} up to the search limit of {}{}.",
+                all_holds(study),
+                agents(holds_at),
+                projection(found)
+            )
         }
         (None, Some(holds_at), Some(breaks_at)) => {
             format!("supports {}, but not {}. {cause}", agents(holds_at), integer(breaks_at))

@@ -4,6 +4,7 @@ mod answer;
 mod coverage;
 mod deadlock;
 mod hosted;
+mod notes;
 #[cfg(feature = "charts")]
 mod pictures;
 mod records;

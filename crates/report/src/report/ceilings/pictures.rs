@@ -10,6 +10,7 @@ use super::super::charts::{
     Series, Stroke, Unit,
 };
 use super::super::pictures::{heading_of_search, rendered, with_question_as_title};
+use super::notes::projection;
 use super::{CeilingStudy, exact};
 use crate::report::cpu_notes::busy_cores;
 use crate::report::rate_unit::convert_panel;
@@ -110,11 +111,13 @@ fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
             let bar = IntervalBar::to(estimate.mean, colour).with_note(note);
             bar.with_interval(estimate.mean - half, estimate.mean + half).with_marks(study.closed_form(row))
         }
-        (None, Ending::HoldsThroughout, Some(up_to)) => {
-            IntervalBar::beyond(up_to, colour).with_note(format!("at least {}", exact(up_to)))
-        }
-        (None, Ending::BudgetSpent, Some(up_to)) => IntervalBar::beyond(up_to, colour)
-            .with_note(format!("at least {} (event budget exhausted)", exact(up_to))),
+        (None, Ending::HoldsThroughout, Some(up_to)) => IntervalBar::beyond(up_to, colour)
+            .with_note(format!("at least {}{}", exact(up_to), projection(found))),
+        (None, Ending::BudgetSpent, Some(up_to)) => IntervalBar::beyond(up_to, colour).with_note(format!(
+            "at least {}{}, event budget exhausted",
+            exact(up_to),
+            projection(found)
+        )),
         (None, Ending::NeverHolds, _) => IntervalBar::absent("requirements never met", colour),
         (None, ..) => IntervalBar::absent("no estimate", colour),
     }

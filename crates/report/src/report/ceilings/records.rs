@@ -36,9 +36,12 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
             row.found.per_replicate.len() as u64
         })
         .text("ending", "How the search ended.", |row| ending(row))
-        .number("holds_at", "", "The value closest to the ceiling at which all limits were met.", |row| {
-            row.found.holds_at
-        })
+        .number(
+            "holds_at",
+            "",
+            "The value closest to the ceiling at which all limits were met. See `projected_from`.",
+            |row| row.found.holds_at,
+        )
         .number("breaks_at", "", "The value closest to the ceiling at which a limit was violated.", |row| {
             row.found.breaks_at
         })
@@ -55,7 +58,7 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
         )
         .number("closed_form", "", "The ceiling predicted by theory.", |row| study.closed_form(row))
         .number("knee", "", "The capacity predicted by theory.", |row| study.predicted_capacity(row));
-    with_scalability_columns(study, rows)
+    let rows = with_scalability_columns(study, rows)
         .count("events", "Events simulated.", |row| row.found.event_count)
         .number(
             "capacity",
@@ -77,8 +80,17 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
         .text("answer", "The answer that `ceiling find` prints.", |row| answer(study, row))
         .text("violation", "Why the work fails at the reported value. Empty if it succeeds.", |row| {
             violation(&row.found)
-        })
-        .finish()
+        });
+    with_projection_column(study, rows).finish()
+}
+
+/// Adds the column `projected_from`, if a row has a value for it.
+fn with_projection_column<'a>(study: &CeilingStudy<'_>, rows: Rows<&'a CeilingRow>) -> Rows<&'a CeilingRow> {
+    if study.ceilings.iter().all(|row| row.found.projected_from().is_none()) {
+        return rows;
+    }
+    let meaning = "The largest simulated value, if `holds_at` is projected from it.";
+    rows.number("projected_from", "", meaning, |row| row.found.projected_from())
 }
 
 fn ending(row: &CeilingRow) -> &'static str {

@@ -108,11 +108,13 @@ fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         return format!("{}{unit}", study.format_estimate(found, estimate));
     }
     let at = |value: Option<f64>| value.map_or_else(dash, |value| format!("{}{unit}", exact(value)));
+    let mark = if found.projected_from().is_some() { " (projected)" } else { "" };
+    let at_least = || format!("at least {}{mark}", at(found.holds_at));
     match (found.ending, &study.searched) {
         (Ending::BudgetSpent, _) if found.holds_at.or(found.breaks_at).is_none() => "undecided".to_owned(),
         (Ending::HoldsThroughout, Searched::Need(_, (min, _))) => format!("{min}{unit} is enough"),
         (Ending::HoldsThroughout, _) if found.is_need => format!("at most {}", at(found.holds_at)),
-        (Ending::HoldsThroughout, _) => format!("at least {}", at(found.holds_at)),
+        (Ending::HoldsThroughout, _) => at_least(),
         (Ending::NeverHolds, Searched::Agents) if !found.is_need => {
             format!("below {}", at(found.breaks_at))
         }
@@ -121,9 +123,7 @@ fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         (Ending::BudgetSpent | Ending::OutOfRange | Ending::NoCurve, _) if found.breaks_at.is_some() => {
             format!("between {} and {}", at(found.holds_at), at(found.breaks_at))
         }
-        (Ending::BudgetSpent | Ending::OutOfRange | Ending::NoCurve, _) => {
-            format!("at least {}", at(found.holds_at))
-        }
+        (Ending::BudgetSpent | Ending::OutOfRange | Ending::NoCurve, _) => at_least(),
     }
 }
 

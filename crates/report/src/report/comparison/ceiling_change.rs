@@ -140,6 +140,7 @@ impl SavedCeiling {
     /// The ceiling, or what bounds it.
     fn text(&self) -> String {
         let (good, bad) = if self.is_needed { ("or fewer", "more than") } else { ("or more", "fewer than") };
+        let good = if self.is_projected { "or more (projected)" } else { good };
         match (self.ceiling, self.holds_at, self.breaks_at) {
             (Some(ceiling), ..) if matches!(&*self.unit, "agents" | "users") && ceiling >= 10.0 => {
                 number(if self.is_needed { ceiling.ceil() } else { ceiling.floor() })

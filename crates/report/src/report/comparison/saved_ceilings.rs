@@ -34,6 +34,9 @@ pub(crate) struct SavedCeiling {
     pub(super) half_width: Option<f64>,
     pub(super) holds_at: Option<f64>,
     pub(super) breaks_at: Option<f64>,
+    /// Whether `holds_at` was not simulated.
+    #[serde(skip)]
+    pub(super) is_projected: bool,
     /// The ceiling of each replicate.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) crossings: Vec<f64>,
@@ -72,6 +75,7 @@ impl SweepStudy<'_> {
                     sizes.map(|size| f64::from(size.agent_count())).collect()
                 };
                 all.push(SavedCeiling {
+                    is_projected: false,
                     combination: self.loaded.words(index),
                     topology: study.loaded.scenario.topologies[topology].name.clone(),
                     unit: study.size_noun().to_owned(),
@@ -208,6 +212,7 @@ fn of_search(folder: &Path, manifest: &Value) -> Result<Vec<SavedCeiling>, Resul
             half_width: number("half_width"),
             holds_at: number("holds_at"),
             breaks_at: number("breaks_at"),
+            is_projected: number("projected_from").is_some(),
             crossings: own.filter_map(|crossing| crossing.get("ceiling")?.parse().ok()).collect(),
             ..SavedCeiling::default()
         }

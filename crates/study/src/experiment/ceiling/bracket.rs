@@ -17,11 +17,11 @@ const WIDTH_RATIO: f64 = 0.1;
 const STEP_MARGIN: f64 = 1.15;
 
 /// The largest factor by which one step changes the value.
-const STEP_MAX: f64 = 16.0;
+pub(super) const STEP_MAX: f64 = 16.0;
 
 /// The largest factor for a step to the end of the range, which is taken if the load there is expected to be far below
 /// the limit.
-const LAST_STEP_MAX: f64 = 4.0 * STEP_MAX;
+pub(super) const LAST_STEP_MAX: f64 = 4.0 * STEP_MAX;
 
 /// A mean score this many standard errors from zero is unlikely to change sign with more replicates. This is the
 /// one-sided 99.9 % quantile of Student's t for `BRIEF_REPLICATES`.
@@ -39,6 +39,10 @@ pub(super) enum Bracket {
     Holds { up_to: f64, is_budget_spent: bool },
     /// No resource has any load, so none can saturate up to `up_to`. That value was not simulated.
     Unused { up_to: f64 },
+    /// The runs up to `from` put every limit far beyond `up_to`. That value was not simulated.
+    Projected { from: f64, up_to: f64 },
+    /// All criteria hold at `holds`, and the utilization law puts a limit near `guess`.
+    Predicted { holds: f64, guess: f64 },
     /// A criterion is violated at every value tried, down to `from`.
     Breaks { from: f64, is_budget_spent: bool },
 }
@@ -87,6 +91,18 @@ pub(super) fn bracket_by_load(
     start: f64,
     is_need: bool,
 ) -> Result<Bracket, Halt> {
+    step_by_load(objective, range, start, is_need, |_, _, _, _| None)
+}
+
+/// Like [`bracket_by_load`], but ends early if `shortcut` gives a bracket for a value and its load, which is far below the
+/// limits.
+pub(super) fn step_by_load(
+    objective: &mut dyn Objective,
+    range: Range,
+    start: f64,
+    is_need: bool,
+    shortcut: fn(&dyn Objective, Range, f64, f64) -> Option<Bracket>,
+) -> Result<Bracket, Halt> {
     let (mut holds, mut breaks) = (None, None);
     let (mut value, mut far_load) = (range.nearest(start), None);
     loop {
@@ -109,6 +125,10 @@ pub(super) fn bracket_by_load(
         }
         if is_need && is_broken && measurement.has_non_agent_bottleneck {
             return Ok(Bracket::Breaks { from: value, is_budget_spent: false });
+        }
+        let far = measurement.load.filter(|_| !is_broken && measurement.is_far() && objective.is_linear());
+        if let Some(bracket) = far.and_then(|load| shortcut(objective, range, value, load)) {
+            return Ok(bracket);
         }
         let step = match measurement.load {
             // Jump to the end of the range, because a separate small final step would cost as much as this one.

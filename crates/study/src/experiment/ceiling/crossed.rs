@@ -14,18 +14,20 @@ pub(super) struct Crossed {
     /// The error of the mean from discretization or from an estimated slope, which the variance between
     /// replicates does not capture.
     pub(super) resolution: f64,
+    /// For a single replicate: the half-width of its interval, if smaller runs have shown it.
+    pub(super) noise: Option<f64>,
 }
 
 impl Crossed {
     /// Creates the result for a violated criterion whose crossing could not be measured.
     pub(super) fn without_values(limit: Option<usize>) -> Crossed {
-        Crossed { limit, per_replicate: Vec::new(), is_censored: false, resolution: 0.0 }
+        Crossed { limit, per_replicate: Vec::new(), is_censored: false, resolution: 0.0, noise: None }
     }
 
     /// Where the crossing is, with an interval that is widened by the resolution.
     pub(super) fn estimate(&self) -> Option<Estimate> {
         let estimate = Estimate::of(&self.per_replicate)?;
-        let half_width = estimate.half_width.map(|half_width| half_width + self.resolution);
+        let half_width = estimate.half_width.or(self.noise).map(|half_width| half_width + self.resolution);
         Some(Estimate { half_width, ..estimate })
     }
 

@@ -8,6 +8,7 @@ use ceiling_scenario::Model;
 use super::arrivals::WindowArrivals;
 use super::check::Check;
 use super::length::{LONG_EVENT_COUNT, Length, Volume};
+use super::paired::Anchor;
 use super::peak::Peak;
 use crate::experiment::RunResult;
 use crate::experiment::deadlock::DeadlockedRuns;
@@ -32,6 +33,10 @@ pub struct Evaluation {
     pub(super) check: Option<Box<Check>>,
     /// The peak of the throughput. Only the first evaluation of a search has it.
     pub(super) peak: Option<Box<Peak>>,
+    /// Set if this is the anchor of the search's crossing.
+    pub(super) anchor: Option<Box<Anchor>>,
+    /// Whether the search has projected these runs to a larger value.
+    pub(super) is_projected_from: bool,
 }
 
 impl Evaluation {
@@ -45,6 +50,8 @@ impl Evaluation {
             surpluses: Vec::new(),
             check: None,
             peak: None,
+            anchor: None,
+            is_projected_from: false,
         }
     }
 

@@ -107,11 +107,16 @@ impl<'a> Evaluations<'a> {
     }
 
     /// See [`Evaluation::surpluses`]. The runs must have been executed.
-    pub(super) fn surpluses(&mut self, value: f64, replicate_count: u32) -> Option<Vec<f64>> {
+    pub(super) fn surpluses(
+        &mut self,
+        value: f64,
+        replicate_count: u32,
+        is_worth_it: fn(&Evaluation) -> bool,
+    ) -> Option<Vec<f64>> {
         let agent_count = self.known_size(value)?;
         let one = self.done.iter_mut().find(|one| one.value == value && one.agent_count == agent_count)?;
         // Loading a scenario is slow, so short runs return first.
-        let (scenario, _) = one.is_long().then(|| self.variable.at(value))??;
+        let (scenario, _) = is_worth_it(one).then(|| self.variable.at(value))??;
         one.surpluses(&scenario, replicate_count as usize)
     }
 
@@ -168,7 +173,14 @@ impl<'a> Evaluations<'a> {
         all
     }
 
-    fn measured(&self) -> impl Iterator<Item = &Evaluation> {
+    /// The number of runs that have been executed at a value, without probes.
+    pub(super) fn run_count(&self, value: f64) -> u32 {
+        let is_match =
+            |one: &&Evaluation| one.value == value && Some(one.agent_count) == self.known_size(value);
+        self.done.iter().find(is_match).map_or(0, |one| one.runs.len() as u32)
+    }
+
+    pub(super) fn measured(&self) -> impl Iterator<Item = &Evaluation> {
         self.done.iter().chain(&self.probes)
     }
 

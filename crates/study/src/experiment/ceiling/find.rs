@@ -8,6 +8,7 @@ use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
 
 use super::super::{Cell, Execution, ExperimentError, fullest_resource};
 use super::bracket::{bracket_at_ends, bracket_from_above};
+use super::check::differs_from_search;
 use super::crossed::Crossed;
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
@@ -15,9 +16,11 @@ use super::failure_limit::with_failure_limit;
 use super::found::{Criterion, Ending, FoundCeiling};
 use super::length::BIAS_MAX;
 use super::objective::Criteria;
+use super::paired::Anchor;
 use super::peak::PeakSearch;
+use super::refine::Crossing;
 use super::remedy::{Remedy, RemedySearch};
-use super::search::{LARGE_REPLICATES, Search};
+use super::search::{LARGE_REPLICATES, Search, fewest_width_ratio};
 use super::variable::{Range, Size, Variable};
 use crate::analysis::{Estimate, closed_form_ceiling};
 use crate::experiment::judgement::Violation;
@@ -36,11 +39,12 @@ pub fn find_ceiling(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    find(scenario, topology, question, execution, FitsScalabilityLaw(false))
+    find(scenario, topology, question, execution, Purpose::Comparison)
 }
 
-/// Searches like [`find_ceiling`], and also measures smaller and larger agent counts to fit the Universal Scalability
-/// Law.
+/// Searches like [`find_ceiling`], but for an answer of its own instead of a comparison. It measures enough agent counts to
+/// fit the Universal Scalability Law. A large ceiling may rest on one replicate, and the absence of a distant one on a
+/// [projection](FoundCeiling::projected_from).
 ///
 /// # Errors
 /// Returns an error if a run fails.
@@ -50,12 +54,17 @@ pub fn find_ceiling_and_law(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    find(scenario, topology, question, execution, FitsScalabilityLaw(true))
+    find(scenario, topology, question, execution, Purpose::Answer)
 }
 
-/// Whether to measure extra agent counts for the scalability law.
-#[derive(Clone, Copy)]
-struct FitsScalabilityLaw(bool);
+/// What a search is for.
+#[derive(Clone, Copy, PartialEq)]
+enum Purpose {
+    /// Other searches or verdicts build on its runs.
+    Comparison,
+    /// It is the answer of `ceiling find`.
+    Answer,
+}
 
 /// Searches over the agent count and, if the scenario deadlocks, for the changes that avoid it.
 fn find(
@@ -63,7 +72,7 @@ fn find(
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
-    fits_law: FitsScalabilityLaw,
+    purpose: Purpose,
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = sizes(scenario, question);
     let (searched, start) = (scenario.as_searched(question), scenario.agent_counts[0].into());
@@ -71,7 +80,7 @@ fn find(
     let find_in = |range| {
         peak.then(range, |range| {
             with_failure_limit(scenario, question, |question| {
-                find_in(scenario, topology, question, range, execution, fits_law)
+                find_in(scenario, topology, question, range, execution, purpose)
             })
         })
     };
@@ -120,7 +129,7 @@ fn find_in(
     question: &CeilingQuestion,
     range: Range,
     execution: &Execution<'_>,
-    FitsScalabilityLaw(fits_law): FitsScalabilityLaw,
+    purpose: Purpose,
 ) -> Result<FoundCeiling, ExperimentError> {
     let (original, scenario) = (scenario, &*scenario.as_searched(question));
     let variable = Size::of(scenario);
@@ -129,12 +138,14 @@ fn find_in(
     // Once a budget is spent, closed-loop clients fail and resubmit at once, which takes very many events.
     let stays_below = !is_need && !LongQuotas::of(scenario).never_restored.is_empty();
     let start = if stays_below { range.min } else { first_count(scenario, range) };
+    let is_answer = purpose == Purpose::Answer && !is_need && !stays_below;
     let mut found = search(&variable, topology, question, range, execution, |search| {
         let ending = match theory.filter(|_| !is_need) {
             Some(expected) => search.bracket_near(range.nearest(expected), is_need),
+            None if is_answer && !differs_from_search(original) => search.bracket_by_prediction(start),
             None => search.bracket_by_load(start, is_need),
         };
-        if fits_law && !is_need && !stays_below {
+        if is_answer {
             search.measure_around();
         }
         ending
@@ -155,7 +166,8 @@ fn find_in(
         })?;
         found.too_many = Some(Box::new(too_many));
     }
-    let reported = found.whole().map(|whole| (whole as f64).max(range.min)).or(found.holds_at);
+    let reported = found.whole().map(|whole| (whole as f64).max(range.min));
+    let reported = reported.or(found.projected_from()).or(found.holds_at);
     found.checked(reported, topology, question, execution, &|size| Some((original.clone(), size as u32)))
 }
 
@@ -264,9 +276,17 @@ pub(super) fn search(
     };
     let mut search = Search::new(&mut criteria, range, question.precision);
     let mut ending = search.ended(begin)?;
-    let Search { mut crossed, holds_at, mut breaks_at, .. } = search;
+    let Search { mut crossed, holds_at, mut breaks_at, crossing, projected_from, .. } = search;
+    let is_result =
+        |crossing: &Crossing| crossed.as_ref().is_some_and(|one| one.per_replicate == crossing.per_replicate);
+    let mut anchor = crossing.filter(is_result).and_then(|crossing| Anchor::of(&mut criteria, &crossing));
     let event_count = criteria.evaluations.event_count.get();
-    let evaluations = criteria.evaluations.into_all();
+    let mut evaluations = criteria.evaluations.into_all();
+    // The runs with the fewest agents, to which an efficiency refers, sort before the other runs at their value.
+    for one in evaluations.iter_mut().rev() {
+        one.anchor = anchor.take_if(|anchor| anchor.value == one.value).map(Box::new);
+        one.is_projected_from = Some(one.value) == projected_from;
+    }
     // Runs that exceed their budget show nothing about the limits.
     let is_exhausted = |one: &Evaluation| Some(one.value) == breaks_at && one.exhausted().is_some();
     if crossed.as_ref().and_then(Crossed::estimate).is_none() && evaluations.iter().any(is_exhausted) {
@@ -296,17 +316,12 @@ pub(super) fn search(
     })
 }
 
-/// The fewest replicates can agree by chance, so their interval has at least this fraction of the requested width.
-const FEWEST_WIDTH_RATIO: f64 = 0.75;
-/// Large runs meet a coarser precision without luck, so the fraction is at most that of this one.
-const FEWEST_PRECISION_MAX: f64 = 0.02;
-
 /// Widens the interval of a utilization-based ceiling to at least the initialization bias, which all replicates may
 /// have in common.
 fn with_bias(estimate: Estimate, question: &CeilingQuestion) -> Estimate {
     let ratio = if question.is_of_busy_shares() { BIAS_MAX.min(question.precision) } else { 0.0 };
     let ratio = if estimate.count == LARGE_REPLICATES as usize {
-        ratio.max(FEWEST_WIDTH_RATIO * question.precision.min(FEWEST_PRECISION_MAX))
+        ratio.max(fewest_width_ratio(question.precision))
     } else {
         ratio
     };

@@ -87,7 +87,8 @@ pub struct FoundCeiling {
     pub too_many: Option<Box<FoundCeiling>>,
     /// How the search ended.
     pub ending: Ending,
-    /// The value nearest to the ceiling at which all criteria held.
+    /// The value nearest to the ceiling at which all criteria held, or to which they were
+    /// [projected](FoundCeiling::projected_from).
     pub holds_at: Option<f64>,
     /// The value nearest to the ceiling at which a criterion was violated.
     pub breaks_at: Option<f64>,
@@ -160,7 +161,9 @@ impl FoundCeiling {
                 true => broken,
                 false => SizeVerdict::Holds,
             },
-            (None, Some(holds_at), _) if !is_beyond(holds_at) => SizeVerdict::Holds,
+            (None, Some(holds_at), _) if !is_beyond(self.projected_from().unwrap_or(holds_at)) => {
+                SizeVerdict::Holds
+            }
             (None, _, Some(breaks_at)) if size == breaks_at || is_beyond(breaks_at) => broken,
             _ => SizeVerdict::NotTried,
         };
@@ -258,14 +261,19 @@ impl FoundCeiling {
     }
 
     /// Sums the searched value and `term(value, bottleneck utilization, throughput)` over the runs of the selected
-    /// evaluations. Skips evaluations with a single run, and returns `None` if no runs remain.
+    /// evaluations. Skips evaluations with a single run unless the ceiling rests on one, and returns `None` if no runs remain.
     fn totals(
         &self,
         is_selected: impl Fn(&Evaluation) -> bool,
         term: impl Fn(f64, f64, f64) -> f64,
     ) -> Option<(f64, f64)> {
         let name = self.station.as_deref()?;
-        let selected = self.evaluations.iter().filter(|one| one.runs.len() > 1 && is_selected(one));
+        let is_precise = |one: &Evaluation| {
+            let is_confirmation =
+                || self.nearest_evaluation().is_some_and(|nearest| nearest.value == one.value);
+            one.runs.len() > 1 || (self.per_replicate.len() == 1 && is_confirmation())
+        };
+        let selected = self.evaluations.iter().filter(|one| is_precise(one) && is_selected(one));
         let mut totals = (0.0, 0.0);
         for one in selected {
             let queues = queue_loads(&one.runs);

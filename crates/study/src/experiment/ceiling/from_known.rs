@@ -24,6 +24,8 @@ pub enum FoundBeside {
 
 /// The number of replicates that are compared with the original runs before a new search starts.
 const COMPARED_REPLICATES: u32 = 2;
+/// One replicate is enough if it has this many events.
+const COMPARED_EVENT_COUNT: u64 = 100_000;
 
 /// Searches for the ceiling of a topology, starting from the `known` ceiling of another scenario. It uses runs of the
 /// same length, and adds replicates until the change is measured precisely.
@@ -37,7 +39,8 @@ pub fn find_ceiling_beside(
     known: &FoundCeiling,
     execution: &Execution<'_>,
 ) -> Result<FoundBeside, ExperimentError> {
-    let Some(nearest) = nearest(known) else {
+    // A ceiling from one replicate has nothing to pair.
+    let Some(nearest) = nearest(known).filter(|_| known.per_replicate.len() != 1) else {
         return Ok(FoundBeside::Again(Box::new(find_ceiling(scenario, topology, question, execution)?)));
     };
     let (written, scenario) = (scenario, &*scenario.as_searched(question));
@@ -51,6 +54,11 @@ pub fn find_ceiling_beside(
     let references = &known.per_replicate;
     let mut found = search(&variable, topology, question, range, execution, |search| {
         search.references.clone_from(references);
+        if let Some(anchor) = &nearest.anchor
+            && let Some(ending) = search.follow(anchor)?
+        {
+            return Ok(ending);
+        }
         search.bracket_near(range.nearest(nearest.value), !scenario.grows_with_agents())
     })?;
     if matches!(found.broke_first, Some(Criterion::Limit(_))) && found.per_replicate.len() < references.len()
@@ -70,7 +78,8 @@ fn is_unmoved(
 ) -> Result<bool, ExperimentError> {
     let scenario = nearest.length.applied(Cow::Borrowed(scenario));
     let cell = Cell { topology, agent_count: nearest.agent_count };
-    for (replicate, before) in (0..COMPARED_REPLICATES).zip(&nearest.runs) {
+    let count = if nearest.first().counts.events < COMPARED_EVENT_COUNT { COMPARED_REPLICATES } else { 1 };
+    for (replicate, before) in (0..count).zip(&nearest.runs) {
         let runs = runs_of_cell(&scenario, cell, replicate..replicate + 1, execution)?;
         if !is_same(&runs[0], before, question) {
             return Ok(false);
@@ -88,8 +97,8 @@ fn moved(references: &[f64], crossings: &[f64]) -> Option<Estimate> {
     Some(Estimate { mean: factor * known.mean, half_width: Some(half_width), ..change })
 }
 
-/// Returns the evaluation nearest to the ceiling that has enough runs for the comparison. The size of a KV cache may
-/// affect no event there, so after a collapse it is the evaluation beyond the peak.
+/// Returns the anchor, or else the evaluation nearest to the ceiling that has enough runs for the comparison. The size of
+/// a KV cache may affect no event there, so after a collapse it is the evaluation beyond the peak.
 fn nearest(known: &FoundCeiling) -> Option<&Evaluation> {
     let ceiling = known.peak().map_or(known.estimate?.mean, |peak| peak.beyond.value);
     let is_enough = |one: &&Evaluation| {
@@ -97,7 +106,8 @@ fn nearest(known: &FoundCeiling) -> Option<&Evaluation> {
     };
     let distance = |one: &&Evaluation| (one.value - ceiling).abs();
     let sizes = known.evaluations.iter().filter(is_enough);
-    sizes.min_by(|one, other| distance(one).total_cmp(&distance(other)))
+    let anchored = sizes.clone().find(|one| one.anchor.is_some() && known.peak().is_none());
+    anchored.or_else(|| sizes.min_by(|one, other| distance(one).total_cmp(&distance(other))))
 }
 
 /// Returns `true` if two runs have the same events, the same status and the same value for every limited metric.
@@ -144,6 +154,29 @@ mod tests {
         let (_, found) = search_after_change("topology.near.coordination.hub.cores=4");
         let FoundBeside::Again(found) = found else { panic!("it moves") };
         assert!(found.estimate.is_some_and(|one| one.mean > 100.0), "{:?}", found.estimate);
+    }
+
+    /// The ceiling of a hub with constant demands is inversely proportional to them, and proportional to its cores.
+    #[test]
+    fn a_change_is_measured_with_fewer_runs_than_the_ceiling() {
+        let scenario = |cores: u32, result_ms: u32| {
+            hubs(&[&format!(
+                "topology.near.coordination.hub={{ cores = {cores}, result = '{result_ms} ms' }}"
+            )])
+        };
+        let known = scenario(1, 20);
+        let base = find_ceiling(&known, 0, &known.ceiling, &SINGLE_THREADED).expect("it runs");
+        for (varied, exact) in [(scenario(1, 22), 1.0 / 1.1 - 1.0), (scenario(2, 20), 1.0_f64)] {
+            let found = find_ceiling_beside(&varied, 0, &varied.ceiling, &base, &SINGLE_THREADED);
+            let Ok(FoundBeside::Again(found)) = found else { panic!("it moves") };
+            let change = relative_change(&found.per_replicate, &base.per_replicate).expect("they are paired");
+            // Queueing lengthens a cycle by up to 1 %.
+            let tolerance = change.half_width.expect("there are several replicates") + 0.005 * exact.abs();
+            assert!((change.mean - exact).abs() <= tolerance, "{change:?}");
+            let run_count =
+                |one: &FoundCeiling| one.evaluations.iter().map(|one| one.runs.len()).sum::<usize>();
+            assert!(run_count(&found) < run_count(&base), "{} runs", run_count(&found));
+        }
     }
 
     #[test]

@@ -5,7 +5,8 @@
 //! first guess ──▶ bracket the crossing ──▶ fit three values around it ──▶ add replicates until precise
 //! ```
 //!
-//! Queueing theory only provides the first guess. The result is based entirely on simulation.
+//! Queueing theory only provides the first guess. A crossing is always simulated, though a large one perhaps
+//! only once. Only the absence of a distant one may be projected.
 
 mod arrivals;
 mod bracket;
@@ -21,12 +22,16 @@ mod find;
 mod fixtures;
 mod found;
 mod from_known;
+mod law_counts;
 mod length;
 mod look_ahead;
 mod objective;
 mod observed;
+mod paired;
 pub(crate) mod peak;
+mod predicted;
 mod probe;
+mod projection;
 pub(crate) mod recorded;
 mod refine;
 pub(crate) mod remedy;

@@ -5,6 +5,7 @@ use ceiling_scenario::{Limit, Limited};
 
 use super::super::queues::{IDLE_RATIO, queue_loads};
 use super::super::{RunResult, fullest_resource};
+use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
 use super::length::{RunSize, is_saturated};
 use super::observed::{
@@ -68,6 +69,11 @@ pub(super) trait Objective {
     /// Returns the scores of the first `replicate_count` replicates at a value, running any that are missing.
     fn evaluate(&mut self, value: f64, replicate_count: u32) -> Result<Measurement, Halt>;
 
+    /// Like [`Objective::evaluate`], but removes the chance variation of the arrivals even from short runs.
+    fn evaluate_controlled(&mut self, value: f64, replicate_count: u32) -> Result<Measurement, Halt> {
+        self.evaluate(value, replicate_count)
+    }
+
     /// Announces the numbers of replicates that will be evaluated next at several values, and a value at which more are
     /// likely. It changes only the speed.
     fn look_ahead(&mut self, _wanted: &[(f64, u32)], _spare: Option<f64>) {}
@@ -88,9 +94,24 @@ pub(super) trait Objective {
         RunSize::Small
     }
 
+    /// The events of the first run at the measured value that is nearest to `value`.
+    fn run_event_count(&self, _value: f64) -> f64 {
+        0.0
+    }
+
     /// Caps `value` at the largest value whose run is expected to stay within the per-run budget.
     fn within_run_budget(&self, value: f64) -> f64 {
         value
+    }
+
+    /// A high estimate of the load at `target`, from the runs up to `value`.
+    fn projected_load(&self, _value: f64, _target: f64) -> Option<f64> {
+        None
+    }
+
+    /// See [`Evaluations::central_workflow_count`].
+    fn central_workflow_count(&self, _value: f64) -> Option<f64> {
+        None
     }
 
     /// Returns `true` if the budget allows `run_count` more runs at a measured value.
@@ -155,10 +176,11 @@ pub(super) struct Criteria<'a> {
 
 impl Objective for Criteria<'_> {
     fn evaluate(&mut self, value: f64, replicate_count: u32) -> Result<Measurement, Halt> {
-        let runs = self.evaluations.runs(value, replicate_count)?.to_vec();
-        let is_controlled = self.is_linear() && !runs.iter().any(|run| is_saturated(&run.summary));
-        let surpluses = is_controlled.then(|| self.evaluations.surpluses(value, replicate_count)).flatten();
-        self.measurement(value, &runs, &surpluses.unwrap_or_default())
+        self.measure(value, replicate_count, Evaluation::is_long)
+    }
+
+    fn evaluate_controlled(&mut self, value: f64, replicate_count: u32) -> Result<Measurement, Halt> {
+        self.measure(value, replicate_count, |_| true)
     }
 
     fn look_ahead(&mut self, wanted: &[(f64, u32)], spare: Option<f64>) {
@@ -195,8 +217,24 @@ impl Objective for Criteria<'_> {
         if self.is_linear() { self.evaluations.run_size(value) } else { RunSize::Small }
     }
 
+    fn run_event_count(&self, value: f64) -> f64 {
+        let distance = |one: &&Evaluation| (one.value - value).abs();
+        let nearest =
+            self.evaluations.done.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)));
+        nearest.map_or(0.0, |one| one.first().counts.events as f64)
+    }
+
     fn within_run_budget(&self, value: f64) -> f64 {
         self.evaluations.within_run_budget(value)
+    }
+
+    fn projected_load(&self, value: f64, target: f64) -> Option<f64> {
+        let level = self.limits.iter().filter_map(utilization_threshold).reduce(f64::min)?;
+        Some(self.evaluations.projected_utilization(value, target)? / level)
+    }
+
+    fn central_workflow_count(&self, value: f64) -> Option<f64> {
+        self.evaluations.central_workflow_count(value)
     }
 
     fn affords(&self, value: f64, run_count: f64) -> bool {
@@ -240,6 +278,20 @@ impl Objective for Criteria<'_> {
 }
 
 impl Criteria<'_> {
+    /// Scores the runs at a value. Utilizations are controlled for the arrivals if `is_worth_it` accepts the runs.
+    fn measure(
+        &mut self,
+        value: f64,
+        replicate_count: u32,
+        is_worth_it: fn(&Evaluation) -> bool,
+    ) -> Result<Measurement, Halt> {
+        let runs = self.evaluations.runs(value, replicate_count)?.to_vec();
+        let is_controlled = self.is_linear() && !runs.iter().any(|run| is_saturated(&run.summary));
+        let surpluses =
+            is_controlled.then(|| self.evaluations.surpluses(value, replicate_count, is_worth_it)).flatten();
+        self.measurement(value, &runs, &surpluses.unwrap_or_default())
+    }
+
     fn broken_by(&self, measurement: &Measurement) -> Broken {
         let is_broken = |(index, scores): (usize, &Option<Vec<f64>>)| {
             let mean = mean(scores.as_ref()?);

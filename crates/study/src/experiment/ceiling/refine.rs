@@ -162,10 +162,10 @@ pub(super) fn locate_by_proportion(
 }
 
 /// The relative difference of the two slopes up to which three values count as lying on a line.
-const BEND_RATIO_MAX: f64 = 0.1;
+pub(super) const BEND_RATIO_MAX: f64 = 0.1;
 
 /// Within this relative distance between a crossing and its anchor, an error in the slope is negligible.
-const ANCHOR_RATIO_MAX: f64 = 0.03;
+pub(super) const ANCHOR_RATIO_MAX: f64 = 0.03;
 
 /// A design value is reused as the anchor if it is within this relative distance of the first crossing.
 const NEAR_RATIO_MAX: f64 = 0.018;

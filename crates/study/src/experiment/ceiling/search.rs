@@ -3,7 +3,7 @@
 use super::super::ExperimentError;
 use super::bracket::{
     BRIEF_REPLICATES, Bracket, Ends, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_narrow,
-    narrow,
+    narrow, step_by_load,
 };
 use super::crossed::Crossed;
 use super::evaluations::Halt;
@@ -11,23 +11,17 @@ use super::found::Ending;
 use super::length::RunSize;
 use super::objective::Objective;
 use super::observed::mean;
+use super::projection::shortcut;
 use super::refine::{Crossing, locate, locate_by_anchor, locate_by_proportion, measure};
 use super::stability::{self, StabilityCrossings};
 use super::variable::Range;
 use crate::analysis::{Estimate, relative_change};
 
 /// The number of replicates added at a time. It is fixed, so that results do not depend on the thread count.
-const BLOCK_REPLICATES: u32 = 10;
+pub(super) const BLOCK_REPLICATES: u32 = 10;
 
 /// The number of large runs added at a time.
 pub(super) const LARGE_REPLICATES: u32 = 3;
-
-/// The extra agent counts measured for the scalability law, as multiples of the crossing, and their replicates.
-const AROUND: &[(f64, u32)] = &[(0.125, 2), (0.25, 2), (0.5, 2), (2.0, 2), (4.0, 2)];
-const AROUND_LARGE: &[(f64, u32)] = &[(0.125, 2), (0.25, 1), (2.0, 1)];
-
-/// A value at which the slope was measured replaces an extra agent count within this relative distance of it.
-const SAME_VALUE_RATIO: f64 = 0.2;
 
 /// The relative width to which the boundary of deadlocks is bracketed, unless the values are whole.
 const DEADLOCK_WIDTH_RATIO: f64 = 0.1;
@@ -35,15 +29,27 @@ const DEADLOCK_WIDTH_RATIO: f64 = 0.1;
 /// A search for a finer precision measures the slope at the crossing, and not at smaller values.
 const PROPORTIONAL_PRECISION_MIN: f64 = 0.01;
 
+/// The fewest replicates can agree by chance, so their interval has at least this fraction of the requested width.
+const FEWEST_WIDTH_RATIO: f64 = 0.75;
+/// Large runs meet a coarser precision without luck, so the fraction is at most that of this one.
+const FEWEST_PRECISION_MAX: f64 = 0.02;
+
+/// The smallest half-width of a crossing that rests on the fewest runs, as a fraction of the crossing.
+pub(super) fn fewest_width_ratio(precision: f64) -> f64 {
+    FEWEST_WIDTH_RATIO * precision.min(FEWEST_PRECISION_MAX)
+}
+
 /// The state of a search in progress.
 pub(super) struct Search<'g> {
-    objective: &'g mut dyn Objective,
-    range: Range,
-    precision: f64,
+    pub(super) objective: &'g mut dyn Objective,
+    pub(super) range: Range,
+    pub(super) precision: f64,
     /// The crossings of the same replicates in another scenario. If set, only the change from them has to be precise.
     pub(super) references: Vec<f64>,
-    /// The values at which [`locate_by_proportion`] has measured the slope of the current result.
-    slope_values: Vec<f64>,
+    /// The measurements behind the current result, if it has a curve.
+    pub(super) crossing: Option<Crossing>,
+    /// The largest simulated value, if `holds_at` is projected from it.
+    pub(super) projected_from: Option<f64>,
     /// The current result.
     pub(super) crossed: Option<Crossed>,
     /// The value nearest to the crossing at which all criteria hold.
@@ -59,7 +65,8 @@ impl<'g> Search<'g> {
             range,
             precision,
             references: Vec::new(),
-            slope_values: Vec::new(),
+            crossing: None,
+            projected_from: None,
             crossed: None,
             holds_at: None,
             breaks_at: None,
@@ -87,27 +94,6 @@ impl<'g> Search<'g> {
         strategy(self.objective, self.range, BLOCK_REPLICATES)
     }
 
-    /// Measures values below and above the crossing for the scalability law. A failure here does not affect the search
-    /// result.
-    pub(super) fn measure_around(&mut self) {
-        let Some(estimate) = self.crossed.as_ref().and_then(Crossed::estimate) else { return };
-        let is_large = self.objective.run_size(self.range.nearest(estimate.mean)) == RunSize::Large;
-        let replicates_at = |(factor, replicate_count): &(f64, u32)| {
-            let value = self.range.nearest(factor * estimate.mean);
-            let known =
-                self.slope_values.iter().find(|known| (*known / value - 1.0).abs() <= SAME_VALUE_RATIO);
-            (value < self.range.max).then_some((*known.unwrap_or(&value), *replicate_count))
-        };
-        let wanted: Vec<(f64, u32)> =
-            if is_large { AROUND_LARGE } else { AROUND }.iter().filter_map(replicates_at).collect();
-        self.objective.look_ahead(&wanted, None);
-        for (value, replicate_count) in wanted {
-            if self.objective.evaluate(value, replicate_count).is_err() {
-                break;
-            }
-        }
-    }
-
     /// Searches upward from the smallest value.
     pub(super) fn bracket_by_doubling(&mut self) -> Result<Ending, Halt> {
         let bracket = bracket_by_doubling(self.objective, self.range)?;
@@ -117,6 +103,15 @@ impl<'g> Search<'g> {
     /// Searches from any value, by steps that the load predicts.
     pub(super) fn bracket_by_load(&mut self, start: f64, is_need: bool) -> Result<Ending, Halt> {
         let bracket = bracket_by_load(self.objective, self.range, start, is_need)?;
+        self.refine(&bracket)
+    }
+
+    /// Like [`Search::bracket_by_load`] for a ceiling, but replaces large runs with predictions where it can.
+    pub(super) fn bracket_by_prediction(&mut self, start: f64) -> Result<Ending, Halt> {
+        if self.precision < PROPORTIONAL_PRECISION_MIN {
+            return self.bracket_by_load(start, false);
+        }
+        let bracket = step_by_load(self.objective, self.range, start, false, shortcut)?;
         self.refine(&bracket)
     }
 
@@ -138,6 +133,14 @@ impl<'g> Search<'g> {
                     self.objective.evaluate(up_to, if is_large { 2 } else { BRIEF_REPLICATES })?;
                 }
                 Ok(if is_budget_spent { Ending::BudgetSpent } else { Ending::HoldsThroughout })
+            }
+            Bracket::Projected { from, up_to } => {
+                (self.holds_at, self.projected_from) = (Some(up_to), Some(from));
+                Ok(if up_to < self.range.max { Ending::BudgetSpent } else { Ending::HoldsThroughout })
+            }
+            Bracket::Predicted { holds, guess } => {
+                self.holds_at = Some(holds);
+                self.predict_and_confirm(guess)
             }
             Bracket::Unused { up_to } => {
                 self.holds_at = Some(up_to);
@@ -320,7 +323,7 @@ impl<'g> Search<'g> {
                 self.crossed = Some(Crossed::without_values(None));
                 return Ok(Ending::NoCurve);
             };
-            self.crossed = Some(Crossed { limit: None, per_replicate, is_censored: false, resolution });
+            self.crossed = Some(Crossed { per_replicate, resolution, ..Crossed::without_values(None) });
             if let Some(ending) = self.current_ending() {
                 return Ok(ending);
             }
@@ -329,8 +332,8 @@ impl<'g> Search<'g> {
 
     fn note(&mut self, crossing: Crossing) {
         let resolution = crossing.slope_error();
-        let Crossing { limit, per_replicate, is_censored, design, is_proportional, .. } = crossing;
-        self.slope_values = if is_proportional { design.to_vec() } else { Vec::new() };
+        let Crossing { limit, per_replicate, is_censored, design, .. } = crossing.clone();
+        self.crossing = Some(crossing);
         // A single run may have put an end of the bracket on the wrong side.
         let found = mean(&per_replicate);
         let (lower, upper) = match self.holds_at < self.breaks_at {
@@ -343,7 +346,8 @@ impl<'g> Search<'g> {
         if *upper < Some(found) {
             *upper = design.into_iter().find(|value| *value >= found).or(*upper);
         }
-        self.crossed = Some(Crossed { limit: Some(limit), per_replicate, is_censored, resolution });
+        self.crossed =
+            Some(Crossed { limit: Some(limit), per_replicate, is_censored, resolution, noise: None });
     }
 
     fn current_ending(&self) -> Option<Ending> {
