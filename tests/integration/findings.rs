@@ -33,7 +33,7 @@ const HEADINGS: [(&str, &str); 25] = [
     ("propagation_s_p90", "p90 propagation time"),
     ("state_bytes_mean", "mean memory"),
     ("synthesis_paths_potential_count", "possible paths"),
-    ("synthesis_paths_realised_count", "paths used"),
+    ("synthesis_paths_in_window_count", "paths used"),
     ("wait_due_to_binding_s_mean", "mean wait due to early binding"),
     ("body.task.do[1].max_parallel", "subagents at once"),
     ("knowledge.aggregate", "rule"),

@@ -31,9 +31,11 @@ pub mod internal {
     pub use crate::swarm::behavior::{
         AdmissionConfig, Behavior, HostsConfig, Queries, ReuseConfig, SessionConfig,
     };
+    pub use crate::swarm::fabric::event_loop::drain::WorkAtClose;
     pub use crate::swarm::fabric::event_loop::totals::RunTotals;
     pub use crate::swarm::fabric::event_loop::{End, Run};
     pub use crate::swarm::features::{Configuration, Feature, Features};
+    pub use crate::swarm::first_expiries::FirstExpiries;
     pub use crate::swarm::runtime::accounting::poll_spans::Growth;
     pub use crate::swarm::runtime::accounting::trace::{Incident, TracedIncident};
     pub use crate::swarm::runtime::accounting::trace_log::{TraceLog, TraceOrder};
@@ -48,6 +50,7 @@ pub mod internal {
     pub use crate::swarm::runtime::meter::{Meter, MeteredQueue};
     pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;
     pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
+    pub use crate::swarm::topics::Topics;
     pub use crate::swarm::work_event::WorkEvent;
     pub use crate::workload::recorded::{
         Lanes, NameUse, OPTIONAL_COLUMNS, RECORDED_COLUMNS, RecordedRequests, RowKind,

@@ -95,6 +95,18 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
     /// Offers `ranking` every outcome that applies to `signature` and could enter the top `policy.top_k`. Outcomes
     /// already in the ranking compete with the new ones.
     pub fn rank(&self, signature: Signature, now_ns: u64, policy: &Policy, ranking: &mut Ranking<P>) {
+        self.rank_alive(signature, policy, ranking, |packet| policy.is_alive(packet, now_ns));
+    }
+
+    /// Like [`OutcomeIndex::rank`], but `is_alive` decides which outcomes have not expired.
+    #[doc(hidden)]
+    pub fn rank_alive(
+        &self,
+        signature: Signature,
+        policy: &Policy,
+        ranking: &mut Ranking<P>,
+        is_alive: impl Fn(&P) -> bool,
+    ) {
         let Some(mut distance_max) = policy.distance_max().filter(|_| policy.top_k > 0) else { return };
         let mut factors = [-1.0; _];
         for distance in 0..=distance_max {
@@ -106,7 +118,7 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
             slope: policy.similarity_weight as f32 / Signature::BITS as f32,
         };
         let mut search =
-            Search { index: self, signature, factors: &scoring.factors, now_ns, policy, ranking };
+            Search { index: self, signature, factors: &scoring.factors, is_alive, policy, ranking };
         if let Some(group) = self.group_by_signature.get(signature.bits()) {
             search.rank_group(group as usize, signature);
         }
@@ -251,17 +263,17 @@ impl<P: Outcome + Clone> OutcomeIndex<P> {
 }
 
 /// One query in progress.
-struct Search<'a, P> {
+struct Search<'a, P, F> {
     index: &'a OutcomeIndex<P>,
     signature: Signature,
     /// By distance: the factor that turns a merit into a score.
     factors: &'a [f64],
-    now_ns: u64,
+    is_alive: F,
     policy: &'a Policy,
     ranking: &'a mut Ranking<P>,
 }
 
-impl<P: Outcome + Clone> Search<'_, P> {
+impl<P: Outcome + Clone, F: Fn(&P) -> bool> Search<'_, P, F> {
     /// The lowest score that can still enter the ranking.
     fn floor(&self) -> f64 {
         self.ranking.iter().nth(self.policy.top_k - 1).map_or(0.0, |(score, _)| score)
@@ -285,7 +297,7 @@ impl<P: Outcome + Clone> Search<'_, P> {
                 continue;
             }
             let packet = self.index.packets.at(member.slot);
-            if self.policy.is_alive(packet, self.now_ns) {
+            if (self.is_alive)(packet) {
                 self.ranking.offer(score, packet, top_k);
             }
             rest = &rest[1..];
@@ -294,7 +306,7 @@ impl<P: Outcome + Clone> Search<'_, P> {
     }
 }
 
-impl<P: Outcome + Clone> Finder for Search<'_, P> {
+impl<P: Outcome + Clone, F: Fn(&P) -> bool> Finder for Search<'_, P, F> {
     fn expect(&self, entries: &[(f64, Entry)]) {
         let OutcomeIndex { groups, packets, .. } = self.index;
         let entries = &entries[..entries.len().min(self.policy.top_k)];

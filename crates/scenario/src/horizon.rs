@@ -31,6 +31,22 @@ impl Model {
         self.horizon.duration.is_none() && !matches!(self.workload.arrivals, ArrivalPlan::Trace(_))
     }
 
+    /// Returns `true` if clients start at random points of their conversations. A run without a warm-up shows a cold start.
+    pub fn staggers_clients(&self) -> bool {
+        matches!(self.workload.arrivals, ArrivalPlan::Closed { .. })
+            && self.horizon.warm_up != Some(SimDuration::ZERO)
+    }
+
+    /// Returns `true` if the first session of each client ends at a random turn, because their contexts would otherwise
+    /// grow in step.
+    pub fn staggers_sessions(&self) -> bool {
+        let mut sessions = self.behavior.sessions.iter();
+        let mut bodies = self.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
+        self.staggers_clients()
+            && sessions.any(|sessions| sessions.recorded.is_none() && sessions.has_equal_lengths())
+            && bodies.any(|body| body.continues_session)
+    }
+
     /// Returns `true` if a backlog is the only work.
     pub fn is_one_job(&self) -> bool {
         self.workload.backlog.is_some() && self.workload.arrivals.rate_hz(1) == Some(0.0)

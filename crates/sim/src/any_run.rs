@@ -1,7 +1,7 @@
 //! A run without the types of its planes, so that only the event loop is compiled for each plane.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::internal::{End, Run, RunTotals, TimeAxis, TraceLog, TraceOrder};
+use ceiling_model::internal::{End, Run, RunTotals, TimeAxis, TraceLog, TraceOrder, WorkAtClose};
 use ceiling_model::swarm::{BooksError, Coordination, Event, Learning, Ports, StationId, WorkloadError};
 use ceiling_model::workload::Phases;
 
@@ -12,6 +12,7 @@ pub(super) trait AnyRun {
     fn start_trace(&mut self, order: TraceOrder);
     fn start_meter(&mut self, phases: &Phases, binds_early: bool) -> TimeAxis;
     fn extend_until(&mut self, instant: SimTime);
+    fn allow_drain_without_load(&mut self, needs_load: fn(&StandardRecorder, WorkAtClose) -> bool);
     fn finish(&mut self) -> Result<End, WorkloadError>;
     fn finish_all(&mut self) -> Result<End, WorkloadError>;
     fn step(&mut self) -> Option<(SimTime, Event)>;
@@ -35,6 +36,10 @@ impl<C: Coordination, L: Learning, P: Ports<Recorder = StandardRecorder>> AnyRun
 
     fn extend_until(&mut self, instant: SimTime) {
         Run::extend_until(self, instant);
+    }
+
+    fn allow_drain_without_load(&mut self, needs_load: fn(&StandardRecorder, WorkAtClose) -> bool) {
+        Run::allow_drain_without_load(self, needs_load);
     }
 
     fn finish(&mut self) -> Result<End, WorkloadError> {

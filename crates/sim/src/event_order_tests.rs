@@ -54,6 +54,7 @@ fn run_and_observe(text: &str, tie_order: TieOrder) -> OrderLog {
     let run = request.begin::<_, _, _, false>(
         log,
         &request.topology.learning,
+        true,
         OrderLog::default(),
         request.settings(),
     );

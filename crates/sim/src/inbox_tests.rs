@@ -29,7 +29,8 @@ topology = [
 fn totals<C: Coordination + Clone>(request: &RunRequest<'_>, coordination: &C, is_traced: bool) -> String {
     let settings = request.settings();
     let recorder = StandardRecorder::for_pilot(settings.window);
-    let run = request.begin::<_, _, _, false>(coordination, &request.topology.learning, recorder, settings);
+    let run =
+        request.begin::<_, _, _, false>(coordination, &request.topology.learning, true, recorder, settings);
     let mut run = run.expect("the work can be read");
     if is_traced {
         let span = (SimTime::MAX, SimTime::MAX);

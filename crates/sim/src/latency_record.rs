@@ -71,6 +71,11 @@ impl LatencyRecord {
         }
     }
 
+    /// The sum of one component over the recorded latencies.
+    pub(super) fn total_ns(&self, part: Part) -> u128 {
+        self.parts_ns[part as usize]
+    }
+
     /// Sets the throughput and latency metrics.
     pub(super) fn set_metrics(&mut self, window: Window, has_deadline: bool, metrics: &mut Figures) {
         use MetricKey::*;

@@ -2,8 +2,8 @@
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{
-    DecisionRecord, ErrorTrails, Figures, Manner, Mastery, MetricKey, Novelty, OutcomeSpread, PairCounter,
-    PathCount, Propagation, SolvedProblems,
+    DecisionRecord, ErrorTrails, Figures, Manner, Mastery, MetricKey, Novelty, OutcomeSpread, PathCount,
+    Propagation, SolvedProblems,
 };
 use ceiling_core::stations::Window;
 use ceiling_model::internal::{Answered, ReuseConfig};
@@ -11,22 +11,23 @@ use ceiling_model::swarm::{AgentId, Decision, Packet, Task};
 use ceiling_outcome::Outcome;
 
 use super::agent_time::Waste;
+use super::drain::Followed;
 use super::election_record::ElectionRecord;
+use super::paths::Paths;
 
 /// Records how agents solve problems and share the outcomes.
 pub(super) struct LearningRecorder {
     window: Window,
-    /// The time after which deliveries and reuses of outcomes no longer count toward propagation.
-    spreads_until: SimTime,
+    followed: Followed,
     agent_count: u32,
     reuse: ReuseConfig,
     solved_problems: SolvedProblems,
     tally: Tally,
     propagation: Propagation,
     /// The agent pairs in which one agent has reused an outcome of the other.
-    paths: PairCounter,
-    /// Those of the measurement window, which are counted only for generated queries.
-    paths_in_window: Option<PairCounter>,
+    paths: Paths,
+    /// Those of the measurement window.
+    paths_in_window: Paths,
     path_counts: Vec<PathCount>,
     completed_count: u64,
     /// Tracks how wrong outcomes spread, if the scenario has misleading agents.
@@ -68,17 +69,17 @@ struct Tally {
 }
 
 impl LearningRecorder {
-    pub(super) fn new(window: Window, spreads_until: SimTime, agent_count: u32, reuse: ReuseConfig) -> Self {
+    pub(super) fn new(window: Window, followed: Followed, agent_count: u32, reuse: ReuseConfig) -> Self {
         LearningRecorder {
             window,
-            spreads_until,
+            followed,
             agent_count,
             reuse,
             solved_problems: SolvedProblems::new(agent_count),
             tally: Tally::default(),
             propagation: Propagation::new(),
-            paths: PairCounter::with_room(agent_count as usize),
-            paths_in_window: reuse.queries.map(|_| PairCounter::with_room(agent_count as usize)),
+            paths: Paths::new(agent_count),
+            paths_in_window: Paths::new(agent_count),
             // A `u64` count can double at most 64 times, so this never reallocates during the run.
             path_counts: Vec::with_capacity(64),
             completed_count: 0,
@@ -108,11 +109,11 @@ impl LearningRecorder {
         }
         if let Some(packet) = decision.reused.filter(|_| !decision.has_failed)
             && packet.originator() != agent
-            && now < self.spreads_until
+            && now < self.followed.until
         {
             self.paths.insert(agent.0, packet.originator().0);
-            if let Some(paths) = self.paths_in_window.as_mut().filter(|_| self.window.contains(now)) {
-                paths.insert(agent.0, packet.originator().0);
+            if is_measured {
+                self.paths_in_window.insert(agent.0, packet.originator().0);
             }
         }
         if is_measured {
@@ -167,25 +168,26 @@ impl LearningRecorder {
     }
 
     pub(super) fn on_completed(&mut self, now: SimTime) {
-        if now >= self.spreads_until {
+        if now >= self.followed.until {
             return;
         }
         self.completed_count += 1;
         let agent_count = u64::from(self.agent_count);
         let tasks_per_agent = self.completed_count / agent_count;
         if self.completed_count == tasks_per_agent * agent_count && tasks_per_agent.is_power_of_two() {
-            self.path_counts.push(PathCount { tasks_per_agent, realised: self.paths.count() });
+            self.path_counts.push(PathCount { tasks_per_agent, realised: self.paths.counter().count() });
         }
     }
 
     pub(super) fn on_emitted(&mut self, now: SimTime, interested_count: u32) {
-        if self.window.contains(now) {
+        if self.followed.published.contains(now) {
             self.propagation.count_interested(interested_count);
         }
     }
 
     pub(super) fn on_usable(&mut self, now: SimTime, agent: AgentId, packet: &Packet, is_interested: bool) {
-        if is_interested && now < self.spreads_until && self.window.contains(packet.emitted_at()) {
+        if is_interested && now < self.followed.until && self.followed.published.contains(packet.emitted_at())
+        {
             let delay_ns = now.as_ns() - packet.emitted_at_ns();
             self.propagation.record(packet.number(), agent.0, delay_ns);
         }
@@ -231,9 +233,9 @@ impl LearningRecorder {
         }
         metrics.set(Copies, per_task(tally.copies));
         metrics.set(RoutingHops, tally.hops as f64 / tally.routed as f64);
-        metrics.set(PathsRealised, self.paths.count() as f64);
-        metrics.set(PathsInWindow, self.paths_in_window.as_ref().map(|paths| paths.count() as f64));
-        metrics.set(PathsRealisedError, self.paths.error_ratio());
+        metrics.set(PathsRealised, self.paths.counter().count() as f64);
+        metrics.set(PathsInWindow, self.paths_in_window.counter().count() as f64);
+        metrics.set(PathsRealisedError, self.paths.counter().error_ratio());
         let delays = &mut self.propagation.delays;
         metrics.set(PropagationMean, delays.mean_s());
         metrics.set_distribution(PropagationP50, delays);

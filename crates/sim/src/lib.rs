@@ -17,6 +17,7 @@ mod availability;
 mod backlog_record;
 mod counters;
 mod difference;
+mod drain;
 mod election_record;
 #[cfg(test)]
 mod event_order_tests;
@@ -27,6 +28,7 @@ mod latency_record;
 mod learning_recorder;
 mod measurements;
 mod model_metrics;
+mod paths;
 mod period_latencies;
 mod pilot;
 mod planes;

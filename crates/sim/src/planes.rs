@@ -20,6 +20,9 @@ pub(super) trait Planes {
     /// The number of pairs of agents between which outcomes can pass.
     fn synthesis_paths(&self, agent_count: u32) -> u64;
 
+    /// Whether the planes are the topology's own, and not a user's.
+    fn is_built_in(&self) -> bool;
+
     /// Builds a run in its initial state.
     fn begin<'a>(
         &'a self,
@@ -34,6 +37,7 @@ pub(super) trait Planes {
 pub(super) struct TypedPlanes<'p, C, L, const IS_PLAIN: bool> {
     pub(super) coordination: &'p C,
     pub(super) learning: &'p L,
+    pub(super) is_built_in: bool,
 }
 
 impl<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool> Planes
@@ -51,13 +55,23 @@ impl<C: Coordination + Clone, L: Learning + Clone, const IS_PLAIN: bool> Planes
         self.learning.synthesis_paths(agent_count)
     }
 
+    fn is_built_in(&self) -> bool {
+        self.is_built_in
+    }
+
     fn begin<'a>(
         &'a self,
         request: &RunRequest<'a>,
         recorder: StandardRecorder,
         settings: RunSettings,
     ) -> Result<Box<dyn AnyRun + 'a>, WorkloadError> {
-        let run = request.begin::<_, _, _, IS_PLAIN>(self.coordination, self.learning, recorder, settings)?;
+        let run = request.begin::<_, _, _, IS_PLAIN>(
+            self.coordination,
+            self.learning,
+            self.is_built_in,
+            recorder,
+            settings,
+        )?;
         Ok(Box::new(run))
     }
 }
@@ -90,6 +104,10 @@ impl<L: Learning + Clone, T, F: FnOnce(&dyn Planes) -> T, const IS_PLAIN: bool> 
     type Outcome = T;
 
     fn visit<C: Coordination + Clone>(self, coordination: &C) -> T {
-        (self.simulate)(&TypedPlanes::<_, _, IS_PLAIN> { coordination, learning: self.learning })
+        (self.simulate)(&TypedPlanes::<_, _, IS_PLAIN> {
+            coordination,
+            learning: self.learning,
+            is_built_in: true,
+        })
     }
 }

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::random::{Address, Purpose};
 use ceiling_core::stations::Window;
-use ceiling_model::internal::Run;
+use ceiling_model::internal::{Behavior, FirstExpiries, Run, Topics};
 use ceiling_model::swarm::{
     AgentClass, BooksError, Coordination, Fabric, FabricParts, Gate, Learning, Ports, Recorder, Role,
     RunSettings, StationShape, WorkloadError,
@@ -100,26 +100,48 @@ impl<'a> RunRequest<'a> {
         self.settings().window
     }
 
-    /// Returns the time until which the spread of outcomes is measured.
-    ///
-    /// This is the end of the window plus the scenario's drain time, if any, capped at one window length. It does not
-    /// depend on the slowest task, so all agent counts and topologies are compared over the same period.
-    pub(super) fn spreads_until(&self) -> SimTime {
-        let window = self.window();
-        let drain = self.scenario.horizon.drain.unwrap_or(SimDuration::ZERO);
-        window.closes_at() + drain.min(window.length())
+    /// The lifetime of an outcome, if it has a limit.
+    pub(super) fn outcome_lifetime(&self) -> Option<SimDuration> {
+        self.scenario.knowledge.as_ref()?.policy.time_to_live_ns.map(SimDuration::from_ns)
     }
 
-    /// Builds the run in its initial state.
+    /// Whether agents choose among definitions of similarity, or among networks.
+    pub(super) fn has_views(&self) -> bool {
+        self.scenario.knowledge.as_ref().is_some_and(|one| one.similarity.is_some() || one.networks.is_some())
+    }
+
+    /// The scenario's behavior, with a staggered start for whatever would otherwise stay in step.
+    fn staggered_behavior(&self, topics: Topics) -> Behavior {
+        let mut behavior = self.scenario.behavior.clone();
+        if let Some(sessions) = &mut behavior.sessions {
+            sessions.is_staggered = self.scenario.staggers_sessions();
+        }
+        if let Some(lifetime) = self.outcome_lifetime() {
+            let step = SimDuration::from_s(self.scenario.workload.step_s_max().min(self.opens_at.as_s()));
+            behavior.reuse.first_expiries =
+                FirstExpiries::new(lifetime, step, self.opens_at, topics, self.seed());
+        }
+        behavior
+    }
+
+    /// Builds the run in its initial state. `is_built_in` says whether the planes are the topology's own.
     pub(super) fn begin<C: Coordination + Clone, L: Learning + Clone, R: Recorder, const IS_PLAIN: bool>(
         &self,
         coordination: &C,
         learning: &L,
+        is_built_in: bool,
         recorder: R,
         settings: RunSettings,
     ) -> Result<Run<C, L, RunPorts<'a, IS_PLAIN, R>>, WorkloadError> {
         let coordinators = coordination.coordinators(self.agent_count);
-        let fabric = self.fabric(coordinators, learning.stores(self.agent_count), recorder, settings)?;
+        let reads_signatures = !is_built_in || learning.reads_signatures();
+        let fabric = self.fabric(
+            coordinators,
+            learning.stores(self.agent_count),
+            reads_signatures,
+            recorder,
+            settings,
+        )?;
         Ok(Run::new(coordination.clone(), learning.clone(), fabric))
     }
 
@@ -129,13 +151,21 @@ impl<'a> RunRequest<'a> {
         &self,
         coordinators: Vec<StationShape>,
         stores: Vec<StationShape>,
+        reads_signatures: bool,
         recorder: R,
         settings: RunSettings,
     ) -> Result<Fabric<RunPorts<'a, IS_PLAIN, R>>, WorkloadError> {
         let gates = &self.scenario.workload.gates;
         let mut teams = Role::divide(&self.scenario.roles, self.agent_count);
         teams.extend(Gate::teams(gates, self.agent_count));
-        let behavior = self.scenario.behavior.clone();
+        let behavior = &self.scenario.behavior;
+        let has_signatures = reads_signatures || self.logs_decisions || self.has_views();
+        let workload = Generator::new(&self.scenario.workload, settings.seed, self.agent_count)?
+            .with_sessions(behavior.session_turns_mean())
+            .with_burst_jitter(behavior.burst_jitter)
+            .with_queries(behavior.reuse.queries.map(|queries| queries.mix), has_signatures)
+            .with_staggered_histories(self.scenario.staggers_clients());
+        let behavior = self.staggered_behavior(workload.topics());
         let parts = FabricParts {
             agent_count: self.agent_count,
             speeds: AgentClass::deal(&self.scenario.classes, self.agent_count),
@@ -154,10 +184,7 @@ impl<'a> RunRequest<'a> {
             records: self.scenario.workload.records.clone(),
             faults: self.scenario.faults.clone(),
             kinds: self.scenario.workload.kinds.0.iter().map(|kind| (kind.priority, kind.preempts)).collect(),
-            workload: Generator::new(&self.scenario.workload, settings.seed, self.agent_count)?
-                .with_sessions(behavior.session_turns_mean())
-                .with_burst_jitter(behavior.burst_jitter)
-                .with_queries(behavior.reuse.queries.map(|queries| queries.mix)),
+            workload,
             recorder,
         };
         Ok(Fabric::with_behavior(parts, self.scenario.step_model.clone(), behavior, settings))

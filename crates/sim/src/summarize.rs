@@ -8,6 +8,7 @@ use ceiling_scenario::Model;
 
 use super::availability::Completions;
 use super::backlog_record::BacklogRecord;
+use super::drain::needs_load;
 use super::latency_record::LatencyRecord;
 use super::learning_recorder::LearningRecorder;
 use super::measurements::Measurements;
@@ -41,7 +42,9 @@ pub fn run_planes<C: Coordination + Clone, L: Learning + Clone>(
     coordination: &C,
     learning: &L,
 ) -> Result<RunSummary, RunError> {
-    request.as_run(|request| summary(request, &TypedPlanes::<_, _, false> { coordination, learning }))
+    request.as_run(|request| {
+        summary(request, &TypedPlanes::<_, _, false> { coordination, learning, is_built_in: false })
+    })
 }
 
 fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {
@@ -60,8 +63,11 @@ fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, 
     }
     let has_problems = request.scenario.knowledge.is_some();
     let paths_potential = has_problems.then(|| planes.synthesis_paths(request.agent_count));
-    if paths_potential.is_some_and(|count| count > 0) {
-        run.extend_until(request.spreads_until());
+    let followed_until = request.followed().until;
+    if paths_potential.is_some_and(|count| count > 0) && followed_until > settings.window.closes_at() {
+        run.extend_until(followed_until);
+    } else if planes.is_built_in() && request.may_drain_without_load() {
+        run.allow_drain_without_load(needs_load);
     }
     let end = run.finish()?;
     let (digest, ended_at) = (run.digest(), run.now());
@@ -148,7 +154,7 @@ fn standard_recorder(request: &RunRequest<'_>, coordinator_count: usize) -> Stan
     if let Some(knowledge) = &request.scenario.knowledge {
         let mut learning = LearningRecorder::new(
             window,
-            request.spreads_until(),
+            request.followed(),
             request.agent_count,
             request.scenario.behavior.reuse,
         );

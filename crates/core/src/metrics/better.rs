@@ -23,6 +23,8 @@ const NEITHER: &[MetricKey] = &[
     MetricKey::Copies,
     MetricKey::RoutingHops,
     MetricKey::PathsPotential,
+    // It grows with the warm-up and the drain.
+    MetricKey::PathsRealised,
     MetricKey::PathsRealisedError,
     MetricKey::RoundIcc,
     MetricKey::FirstSimilarity,
@@ -43,7 +45,6 @@ const HIGHER: &[MetricKey] = &[
     MetricKey::Reuse,
     MetricKey::RightPerMind,
     MetricKey::Coverage,
-    MetricKey::PathsRealised,
     MetricKey::PathsInWindow,
     MetricKey::ProblemsMastered,
     MetricKey::CacheHits,

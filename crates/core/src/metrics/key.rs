@@ -127,11 +127,11 @@ metrics! {
         PropagationP50 "propagation_s_p50" "s" "Median propagation time.";
         PropagationP90 "propagation_s_p90" "s" "90th percentile of propagation time.";
         PropagationP99 "propagation_s_p99" "s" "99th percentile of propagation time.";
-        Coverage "coverage_ratio" "1" "Fraction of the interested agents that an outcome published in the window reaches, among the first 256 agents and excluding its publisher. Measured at the end of the scenario's drain (at most one window length after the window), or at the end of the window if no drain is set.";
+        Coverage "coverage_ratio" "1" "Fraction of the interested agents that an outcome published in the window reaches, among the first 256 agents and excluding its publisher. Measured after any stated drain, of at most one window length. If outcomes are short-lived, only those that expire in the window may count.";
         Copies "copies_per_task" "1" "Duplicate deliveries of outcome packets per completed task.";
         RoutingHops "routing_hops_mean" "1" "Mean number of routing hops of a message to its rendezvous agent; 0 if the sender is that agent.";
         PathsPotential "synthesis_paths_potential_count" "1" "Pairs of agents in which one can receive the other's outcomes, directly or indirectly.";
-        PathsRealised "synthesis_paths_realised_count" "1" "Pairs of agents in which one has reused an outcome of the other, from the start of the run until coverage is measured.";
+        PathsRealised "synthesis_paths_realised_count" "1" "Like synthesis_paths_in_window_count, but from the start of the warm-up until coverage is measured.";
         PathsRealisedError "synthesis_paths_realised_error_ratio" "1" "Relative standard error of synthesis_paths_realised_count. It is 0 up to 4 million pairs, where the count is exact.";
         RoundIcc "round_icc_ratio" "1" "Measured intraclass correlation of the step durations within a round.";
         OfferedLoad "offered_load_ratio" "1" "For open arrivals: workflows that arrive ÷ workflows that end in the window, times the bottleneck's utilization. Above 1, the system is overloaded.";
@@ -218,7 +218,7 @@ metrics! {
         AvoidableWork "avoidable_work_ratio" "1" "Fraction of all steps that are solved from scratch although an agent had found their answer or was finding it. Expired outcomes do not count. Empty if the answers of the queries are unknown.";
         WrongByReuse "wrong_by_reuse_ratio" "1" "Fraction of answers that a reuse makes wrong, and that solving from scratch would have got right. Empty if the answers of the queries are unknown.";
         EvictedMatches "evicted_matches_ratio" "1" "With outcome routing: a lower bound on the fraction of steps that find no outcome because a full bucket has evicted one that matches. Empty if there is none.";
-        PathsInWindow "synthesis_paths_in_window_count" "1" "With generated queries: pairs of agents in which one reused an outcome of the other during the measurement window.";
+        PathsInWindow "synthesis_paths_in_window_count" "1" "Pairs of agents in which one reused an outcome of the other in the window. Tables and charts show this count.";
         Speedup "speedup" "1" "For a backlog without arrivals: the time that one agent needs (or the fewest that fill all roles) ÷ the time with this many agents. The values of the runs are scaled so that their mean is the ratio of the mean times. Empty if work fails.";
         RelativeCost "relative_cost" "1" "For a backlog without arrivals: its cost ÷ that with one agent, like speedup. Without prices it compares tokens, and without tokens work_time_s.";
         TotalCost "total_cost" "currency" "For a backlog without arrivals: the cost of all billed tokens.";

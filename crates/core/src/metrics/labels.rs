@@ -27,7 +27,7 @@ const HEADERS: [(&str, MetricKey); 26] = [
     ("wrong", MetricKey::WrongAnswers),
     ("cpu/task", MetricKey::CoordinationCpu),
     ("cost/task", MetricKey::Cost),
-    ("paths", MetricKey::PathsRealised),
+    ("paths", MetricKey::PathsInWindow),
     ("wait at gate", MetricKey::GateWaitMean),
     ("backlog done", MetricKey::BacklogDoneMax),
     ("half done", MetricKey::BacklogDoneP50),

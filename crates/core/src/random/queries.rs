@@ -101,17 +101,29 @@ impl QueryGenerator {
     /// The number of the correct answer to the query at `position`; `None` if the answers are unknown.
     pub fn answer(&self, position: f64) -> Option<u64> {
         let (answers, text) = (self.mix.answers?, floor(position));
-        let deviate = match self.uniform(IS_STRAY_TAG, text) < answers.stray {
+        let deviate = match self.is_stray(position) {
             true => self.normal(STRAY_ANSWER_TAG, text),
             false => self.normal(ANSWER_TAG, floor(position / self.stretch)),
         };
         Some((answers.median * libm::exp(deviate)) as u64)
     }
 
+    /// Whether two queries have the answer of the same stretch. This is quicker than comparing their answers.
+    #[doc(hidden)]
+    pub fn has_same_stretch(&self, one: f64, other: f64) -> bool {
+        floor(one / self.stretch) == floor(other / self.stretch)
+            && !self.is_stray(one)
+            && !self.is_stray(other)
+    }
+
     /// The routing bits of the query at `position`. Two queries at an angle a differ in about a ÷ 180 of them.
     pub fn signature(&self, position: f64) -> u64 {
         let flip = |(key, width): &(u64, f64)| 1 << (mixed(*key, floor(position / width).to_bits()) & 63);
         self.flips.iter().map(flip).fold(0, |bits, flip: u64| bits ^ flip)
+    }
+
+    fn is_stray(&self, position: f64) -> bool {
+        self.mix.answers.is_some_and(|answers| self.uniform(IS_STRAY_TAG, floor(position)) < answers.stray)
     }
 
     fn uniform(&self, tag: usize, of: f64) -> f64 {

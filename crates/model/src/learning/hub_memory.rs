@@ -103,4 +103,8 @@ impl Learning for HubMemory {
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
     }
+
+    fn reads_signatures(&self) -> bool {
+        false
+    }
 }

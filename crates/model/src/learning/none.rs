@@ -60,4 +60,8 @@ impl Default for LearningChoice {
 
 impl Learning for None {
     const KINDS: &'static [&'static str] = &[];
+
+    fn reads_signatures(&self) -> bool {
+        false
+    }
 }

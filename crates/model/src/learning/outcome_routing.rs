@@ -369,4 +369,8 @@ impl Learning for OutcomeRouting {
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
     }
+
+    fn reads_signatures(&self) -> bool {
+        self.parameters.route != Route::Topic || self.pushes()
+    }
 }

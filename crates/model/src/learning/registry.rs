@@ -235,6 +235,10 @@ macro_rules! learning_planes {
                 match self { $(LearningPlane::$variant(plane) => plane.on_lost(message, fabric),)* }
             }
 
+            fn reads_signatures(&self) -> bool {
+                match self { $(LearningPlane::$variant(plane) => plane.reads_signatures(),)* }
+            }
+
             fn synthesis_paths(&self, agent_count: u32) -> u64 {
                 match self { $(LearningPlane::$variant(plane) => plane.synthesis_paths(agent_count),)* }
             }

@@ -174,7 +174,7 @@ impl SharedStore {
             Contents::VectorIndex(index) => {
                 index.rank(problem, now_ns, ranking);
                 if is_lru {
-                    ranking.iter().for_each(|(_, packet)| index.touch(packet));
+                    index.touch(ranking);
                 }
             }
         })
@@ -330,5 +330,9 @@ impl Learning for SharedStore {
     /// Every agent can receive the outcomes of every other agent through the store.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
+    }
+
+    fn reads_signatures(&self) -> bool {
+        false
     }
 }

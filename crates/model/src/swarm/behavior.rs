@@ -22,6 +22,7 @@ use self::models::Models;
 use self::posts::{InboxConfig, WhenFull};
 use self::replay::Replay;
 use self::routes::RetryPolicy;
+use super::first_expiries::FirstExpiries;
 
 /// The optional configuration of models, bodies, sessions and admission control.
 #[derive(Clone, Debug, Default)]
@@ -73,6 +74,8 @@ pub struct ReuseConfig {
     pub outcome_tokens: u32,
     /// The CPU time of a search for each outcome that is stored where it searches.
     pub scan: SimDuration,
+    /// The early expiries of the warm-up. Each run sets its own.
+    pub first_expiries: FirstExpiries,
 }
 
 /// A population of queries, and what is known about it.
@@ -107,6 +110,24 @@ pub struct SessionConfig {
     pub think: Sampler,
     /// Recorded sessions, which are drawn whole. `turns` and `think` then only describe their means.
     pub recorded: Option<Arc<Replay>>,
+    /// Whether the first session of each client ends at a random turn. Each run sets this for itself.
+    pub is_staggered: bool,
+}
+
+/// Closed-loop clients stay in step if less than this fraction of the requests is beyond the mean number of turns.
+const IN_STEP_TAIL_RATIO_MAX: f64 = 0.15;
+
+impl SessionConfig {
+    /// The fraction of the requests that are beyond the mean number of turns. It is 1/e for long geometric sessions.
+    pub fn tail_ratio(&self) -> f64 {
+        let mean = self.turns.mean();
+        (1.0 - self.turns.clone().clamped(1, libm::round(mean) as u32).mean() / mean).max(0.0)
+    }
+
+    /// Whether the sessions are so equally long that closed-loop clients which start together stay in step.
+    pub fn has_equal_lengths(&self) -> bool {
+        self.turns.mean() > 1.0 && self.tail_ratio() < IN_STEP_TAIL_RATIO_MAX
+    }
 }
 
 /// The limits on the requests that enter the system.

@@ -1,7 +1,7 @@
 //! The optional parts of the model that a scenario uses.
 //!
-//! [`Features`] determines which event loop runs, and whether the closed-form predictions apply. A new feature needs a
-//! variant of [`Feature`], and the compiler then requires an answer to both questions.
+//! [`Features`] determines which event loop runs, whether the drain needs load, and whether the closed-form predictions
+//! apply. A new feature needs a variant of [`Feature`], and the compiler then requires an answer to each question.
 
 use super::behavior::models::Models;
 use super::{Blueprint, FaultLaw, Gate, HeldResources, KnowledgeLaw, RecordLaw};
@@ -53,6 +53,18 @@ impl Feature {
             Backlog | History | MeasuredCosts => true,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Knowledge
             | Provider | CallFailures | Faults | Phases | Behavior | Hosts => false,
+        }
+    }
+
+    /// Whether later work can change the latency of earlier work other than by making it wait in a queue: by joining its
+    /// batch, racing it for a record, using up a quota, or occupying the agent that its next step would get. A feature that
+    /// is not known to be harmless counts too.
+    fn needs_load_in_drain(self) -> bool {
+        use Feature::*;
+        match self {
+            Knowledge | History | Hosts | MeasuredCosts => false,
+            Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Provider
+            | CallFailures | Faults | Backlog | Phases | Behavior => true,
         }
     }
 
@@ -122,6 +134,11 @@ impl Features {
     /// Whether the [plain](super::Ports::IS_PLAIN) event loop can simulate all the features.
     pub fn fit_plain_loop(&self) -> bool {
         self.0.iter().all(|feature| feature.fits_plain_loop())
+    }
+
+    /// Whether workflows must keep arriving after the window at any utilization.
+    pub fn is_load_needed_in_drain(&self) -> bool {
+        self.0.iter().any(|feature| feature.needs_load_in_drain())
     }
 
     /// Whether the closed forms of queueing theory may apply.

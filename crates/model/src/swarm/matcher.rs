@@ -3,6 +3,7 @@
 use ceiling_core::internal::QueryMix;
 use ceiling_outcome::{Outcome, Policy, Ranking};
 
+use super::first_expiries::FirstExpiries;
 use super::{Packet, Problem};
 
 /// A policy, and the measure of similarity to which its threshold refers.
@@ -10,6 +11,7 @@ use super::{Packet, Problem};
 pub(crate) struct Matcher {
     pub(crate) policy: Policy,
     line: Option<Line>,
+    first_expiries: FirstExpiries,
 }
 
 /// The line on which generated queries lie.
@@ -29,7 +31,26 @@ impl Matcher {
         Matcher {
             policy,
             line: mix.map(|mix| Line { mix, radius: mix.radius_at_cosine(policy.similarity_min) }),
+            first_expiries: FirstExpiries::default(),
         }
+    }
+
+    /// The same matcher, with early expiries in the warm-up.
+    pub(crate) fn with_first_expiries(self, first_expiries: FirstExpiries) -> Self {
+        Matcher { first_expiries, ..self }
+    }
+
+    /// Whether `packet` has not expired.
+    #[inline(always)]
+    pub(crate) fn is_alive(&self, packet: &Packet, now_ns: u64) -> bool {
+        self.policy.is_alive(packet, now_ns)
+            && self.first_expiries.of(packet).is_none_or(|at_ns| now_ns < at_ns)
+    }
+
+    /// The first instant at which `packet` is not [alive](Matcher::is_alive).
+    pub(crate) fn expires_at_ns(&self, packet: &Packet) -> u64 {
+        let late_ns = packet.emitted_at_ns().saturating_add(self.policy.time_to_live_ns.unwrap_or(u64::MAX));
+        self.first_expiries.of(packet).map_or(late_ns, |early_ns| early_ns.min(late_ns))
     }
 
     /// The same matcher, for a store of `capacity` outcomes.
@@ -47,14 +68,22 @@ impl Matcher {
     #[inline(always)]
     pub(crate) fn score(&self, packet: &Packet, problem: Problem, now_ns: u64) -> Option<f64> {
         match &self.line {
-            None => self.policy.score(packet, problem.signature, now_ns),
+            None => {
+                self.policy.score(packet, problem.signature, now_ns).filter(|_| self.is_alive(packet, now_ns))
+            }
             Some(line) => self.score_query(line, packet, problem, now_ns),
         }
     }
 
     fn score_query(&self, line: &Line, packet: &Packet, problem: Problem, now_ns: u64) -> Option<f64> {
         let distance = (packet.problem().position() - problem.position()).abs();
-        (distance <= line.radius && self.policy.is_alive(packet, now_ns)).then(|| {
+        (distance <= line.radius && self.is_alive(packet, now_ns)).then(|| self.score_at(packet, distance))
+    }
+
+    /// The score of a live `packet` for a query at this `distance`, which is within the radius.
+    #[inline(always)]
+    pub(super) fn score_at(&self, packet: &Packet, distance: f64) -> f64 {
+        self.line.as_ref().map_or(0.0, |line| {
             let factor = self.policy.similarity_factor(self.weighted_cosine(line, distance));
             packet.merit() * factor * (1.0 - TIE_BREAK_RATIO * distance / (line.radius + 1.0))
         })

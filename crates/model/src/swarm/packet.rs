@@ -1,7 +1,6 @@
 //! The simulator's compact representation of an outcome packet.
 //!
-//! A real packet is encoded once, when it is published, to get the length that the network is charged for. After that
-//! the simulator only copies this 40-byte descriptor.
+//! The network is charged for the length of a real packet's encoding, but the simulator only copies this 40-byte descriptor.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_outcome::{Outcome, Record, Signature};

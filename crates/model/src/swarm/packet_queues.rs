@@ -20,6 +20,9 @@ use super::{Packet, Problem};
 /// The largest number of packets that a search prefetches before it reads them.
 const BATCH_LEN: usize = 2 * BLOCK_LEN;
 
+/// A search of a ring with a larger capacity skips the packets that have expired.
+const SHORT_CAPACITY_MAX: u32 = 256;
+
 /// Queues with the same capacity, numbered from zero.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PacketQueues {
@@ -27,6 +30,8 @@ pub(crate) struct PacketQueues {
     routers: Vec<OutcomeRouter<Packet>>,
     /// The queues, for any other capacity.
     rings: Vec<Ring>,
+    /// By ring: a number of its oldest packets that have expired. Empty unless the rings are long and packets expire.
+    expired_counts: Vec<u32>,
     table: PacketTable,
     capacity: u32,
     /// The maximum number of bits in which a packet's signature may differ from that of a problem to which it applies.
@@ -73,6 +78,9 @@ impl PacketQueues {
             true => self.routers.resize_with(self.routers.len() + count, OutcomeRouter::new),
             false => self.rings.resize_with(self.rings.len() + count, Ring::default),
         }
+        if self.capacity > SHORT_CAPACITY_MAX && self.matcher.policy.time_to_live_ns.is_some() {
+            self.expired_counts.resize(self.rings.len(), 0);
+        }
     }
 
     pub(crate) fn is_empty(&self, queue: usize) -> bool {
@@ -103,13 +111,41 @@ impl PacketQueues {
         );
     }
 
-    /// Visits all packets of a queue that are similar enough to apply to a problem, and perhaps others, in any order.
+    /// Visits all live packets of a queue that are similar enough to apply to a problem, and perhaps others, in any order.
     #[inline(always)]
     pub(crate) fn for_each_near(&self, queue: usize, problem: Problem, visit: impl FnMut(&Packet)) {
+        self.for_each_within(queue, problem, self.matcher.radius(), visit);
+    }
+
+    /// Like [`PacketQueues::for_each_near`], but may skip the packets of other problems.
+    #[inline(always)]
+    pub(crate) fn for_each_identical(&self, queue: usize, problem: Problem, visit: impl FnMut(&Packet)) {
+        self.for_each_within(queue, problem, self.matcher.radius().map(|_| 0.0), visit);
+    }
+
+    #[inline(always)]
+    fn for_each_within(
+        &self,
+        queue: usize,
+        problem: Problem,
+        radius: Option<f64>,
+        visit: impl FnMut(&Packet),
+    ) {
         let Some(ring) = self.rings.get(queue) else { return self.routers[queue].packets().for_each(visit) };
-        match self.matcher.radius() {
-            None => search(ring, &self.table, NearBits::new(problem.signature, self.distance_max), visit),
-            Some(radius) => search(ring, &self.table, NearPositions::new(problem.position(), radius), visit),
+        let (table, skipped_count) = (&self.table, self.expired_counts.get(queue).copied().unwrap_or(0));
+        match radius {
+            None => {
+                search(
+                    ring,
+                    skipped_count,
+                    table,
+                    NearBits::new(problem.signature, self.distance_max),
+                    visit,
+                );
+            }
+            Some(radius) => {
+                search(ring, skipped_count, table, NearPositions::new(problem.position(), radius), visit);
+            }
         }
     }
 
@@ -135,6 +171,11 @@ impl PacketQueues {
                     folded(problem.signature)
                 };
                 let evicted = self.rings[queue].push(id, packet, fingerprint, self.capacity);
+                if let Some(count) = self.expired_counts.get_mut(queue) {
+                    let known_count = count.saturating_sub(evicted.is_some().into());
+                    let is_alive = |id| self.matcher.is_alive(self.table.get(id), packet.emitted_at_ns());
+                    *count = self.rings[queue].count_until(known_count, is_alive);
+                }
                 Stored::New { evicted_bytes: evicted.map_or(0, |id| self.table.bytes(id)) }
             }
         }
@@ -143,6 +184,7 @@ impl PacketQueues {
     /// Empties a queue. Returns the length of its packets in bytes.
     pub(crate) fn clear(&mut self, queue: usize) -> u32 {
         let bytes = self.packets(queue).map(Packet::bytes).sum();
+        self.expired_counts.get_mut(queue).into_iter().for_each(|count| *count = 0);
         match self.rings.get_mut(queue) {
             Some(ring) => *ring = Ring::default(),
             None => self.routers[queue] = OutcomeRouter::new(),
@@ -152,6 +194,9 @@ impl PacketQueues {
 
     /// Exchanges the contents of two queues.
     pub(crate) fn swap(&mut self, one: usize, other: usize) {
+        if !self.expired_counts.is_empty() {
+            self.expired_counts.swap(one, other);
+        }
         if self.rings.is_empty() { self.routers.swap(one, other) } else { self.rings.swap(one, other) }
     }
 
@@ -215,25 +260,37 @@ impl PacketQueues {
     }
 }
 
-/// Visits the packets of a ring that may match. They are read in batches, so that their cache misses overlap.
+/// Visits the packets of a ring that may match, but perhaps not its `skipped_count` oldest. They are read in batches, so that
+/// their cache misses overlap.
 #[multiversion(targets("x86_64+avx2+popcnt"))]
-fn search<N: Near, F: FnMut(&Packet)>(ring: &Ring, table: &PacketTable, near: N, mut visit: F) {
+fn search<N: Near, F: FnMut(&Packet)>(
+    ring: &Ring,
+    skipped_count: u32,
+    table: &PacketTable,
+    near: N,
+    mut visit: F,
+) {
     let (mut batch, mut count) = ([PacketId::default(); BATCH_LEN], 0);
     let (blocks, last_slots) = ring.used_blocks();
-    for (index, block) in blocks.iter().enumerate() {
-        let is_last = index + 1 == blocks.len();
-        let mut slots = near.slots(&block.fingerprints) & if is_last { last_slots } else { u32::MAX };
-        while slots != 0 {
-            let id = block.ids[slots.trailing_zeros() as usize];
-            prefetch_whole(table.get(id));
-            batch[count % BATCH_LEN] = id;
-            (count, slots) = (count + 1, slots & (slots - 1));
-        }
-        if is_last || count + BLOCK_LEN > BATCH_LEN {
-            for id in &batch[..std::mem::take(&mut count)] {
-                visit(table.get(*id));
+    for indices in ring.blocks_after(skipped_count) {
+        for index in indices {
+            let (block, is_last) = (&blocks[index], index + 1 == blocks.len());
+            let mut slots = near.slots(&block.fingerprints) & if is_last { last_slots } else { u32::MAX };
+            while slots != 0 {
+                let id = block.ids[slots.trailing_zeros() as usize];
+                prefetch_whole(table.get(id));
+                batch[count % BATCH_LEN] = id;
+                (count, slots) = (count + 1, slots & (slots - 1));
+            }
+            if count + BLOCK_LEN > BATCH_LEN {
+                for id in &batch[..std::mem::take(&mut count)] {
+                    visit(table.get(*id));
+                }
             }
         }
+    }
+    for id in &batch[..count] {
+        visit(table.get(*id));
     }
 }
 
@@ -271,8 +328,11 @@ mod tests {
 
     #[test]
     fn each_queue_behaves_like_a_router_and_the_table_stays_small() {
-        for capacity in [0, 5, 32, 33, 100] {
-            let policy = Policy { capacity, ..Policy::default() };
+        let short_lived = [(300, Some(40)), (300, Some(400)), (320, Some(1_000))];
+        for (capacity, time_to_live_ns) in
+            [0, 5, 32, 33, 100].map(|capacity| (capacity, None)).into_iter().chain(short_lived)
+        {
+            let policy = Policy { capacity, time_to_live_ns, ..Policy::default() };
             let mut queues = PacketQueues::new(3, &Matcher::new(policy, None));
             let mut routers = vec![OutcomeRouter::default(); 3];
             for round in 0..20_000 {
@@ -284,14 +344,14 @@ mod tests {
                     "capacity {capacity}, round {round}"
                 );
 
-                let applies = |known: &&Packet| policy.score(*known, packet.signature(), 0).is_some();
+                let applies = |known: &&Packet| policy.score(*known, packet.signature(), round / 2).is_some();
                 let mut near_count = 0;
                 queues.for_each_near(queue, packet.problem(), |known| {
                     near_count += usize::from(applies(&known));
                 });
                 assert_eq!(near_count, routers[queue].packets().filter(applies).count());
             }
-            assert!(queues.table.slot_count() < 2_000, "{}", queues.table.slot_count());
+            assert!(queues.table.slot_count() < 2_000.max(10 * capacity), "{}", queues.table.slot_count());
             assert_eq!(queues.clear(1), routers[1].packets().map(Packet::bytes).sum::<u32>());
             assert!(queues.is_empty(1));
         }

@@ -162,6 +162,12 @@ pub trait Learning {
         0
     }
 
+    /// Whether the plane reads the signatures of generated queries.
+    #[doc(hidden)]
+    fn reads_signatures(&self) -> bool {
+        true
+    }
+
     /// Called when a timer from [`Fabric::set_timer`] expires.
     fn on_timer_fired<P: Ports>(&mut self, _timer: Timer, _fabric: &mut Fabric<P>) {}
 }

@@ -13,6 +13,7 @@ use ceiling_outcome::Signature;
 
 use super::Interests;
 use crate::swarm::Problem;
+use crate::swarm::topics::{self, ENTRY_BITS};
 
 /// A scenario's catalog of problems. The problems themselves also depend on the run's seed.
 #[derive(Clone, Debug)]
@@ -47,8 +48,7 @@ pub enum Pace {
 }
 
 /// The maximum number of entries. A problem ID has 24 bits for the entry.
-pub const ENTRIES_MAX: u32 = 1 << 24;
-const ENTRY_BITS: u32 = 24;
+pub const ENTRIES_MAX: u32 = 1 << ENTRY_BITS;
 
 /// The random draws of a task that determine its problem.
 #[derive(Clone, Copy, Debug)]
@@ -89,7 +89,7 @@ impl Catalogue {
 
     /// The family of a problem, if it has one.
     pub(super) fn family(&self, problem: Problem) -> Option<u32> {
-        (!problem.resembles_none()).then(|| (problem.id as u32 & (ENTRIES_MAX - 1)) % self.family_count)
+        (!problem.resembles_none()).then(|| topics::family(problem, self.family_count))
     }
 
     /// A number that the problems with the same answer share: those of a family, if they are similar enough on average

@@ -3,6 +3,7 @@
 //! A client's k-th task, and the w-th open-loop arrival, depend only on the seed and these numbers. Every topology
 //! therefore gets the same work (common random numbers).
 
+mod histories;
 mod problems;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
@@ -13,6 +14,7 @@ use super::queries::Queries;
 use super::task_distributions::draw;
 use super::trace::{Spread, TraceRow};
 use super::{ArrivalPlan, Pace, Reading, Round, TaskLaw, TracePlan, WorkloadPlan};
+use crate::swarm::topics::Topics;
 use crate::swarm::{AgentId, Arrival, ClosedTask, Problem, Source, Task, Work, Workload, WorkloadError};
 
 /// The tasks of one run.
@@ -34,6 +36,9 @@ pub struct Generator<'a> {
     /// The longest random delay of an arrival in a burst, and the fraction of it that the last arrival had.
     burst_jitter: (SimDuration, f64),
     queries: Option<Queries>,
+    topics: Topics,
+    /// Whether each client starts at a random turn of a history that repeats.
+    staggers_histories: bool,
 }
 
 impl<'a> Generator<'a> {
@@ -58,8 +63,13 @@ impl<'a> Generator<'a> {
             session_turns_mean: 1.0,
             burst_jitter: (SimDuration::ZERO, 0.0),
             queries: None,
+            topics: Topics::default(),
+            staggers_histories: false,
         };
-        Ok(Generator { interested_counts: generator.count_interested(), ..generator })
+        let topics = generator
+            .catalogue_of_problems()
+            .map_or(Topics::Signatures, |one| Topics::Families(one.family_count));
+        Ok(Generator { interested_counts: generator.count_interested(), topics, ..generator })
     }
 
     /// Spaces the open arrivals for sessions of `turns_mean` requests, so that the requests have the scenario's rate.
@@ -233,7 +243,8 @@ impl Workload for Generator<'_> {
         let (entity, index) = (client.into(), number.into());
         let block = Address { seed: self.seed, purpose: Purpose::Task, entity, index }.block();
         let problem = self.client_problem(&block, client, number);
-        let read_tokens = self.plan.history.map_or(0, |history| history.tokens(number));
+        let read_tokens =
+            self.plan.history.map_or(0, |history| history.tokens(self.turn(history, client, number)));
         let work = Work { problem, ..self.work(&block, number, read_tokens) };
         ClosedTask { think: think.duration(block.draw(draw::GAP)), work }
     }
@@ -328,9 +339,7 @@ impl Workload for Generator<'_> {
 
     #[inline]
     fn topic(&self, problem: Problem) -> u64 {
-        let family = || self.catalogue_of_problems()?.family(problem).map(u64::from);
-        let of_query = self.queries.as_ref().map(|queries| queries.topic(problem));
-        of_query.or_else(family).unwrap_or(problem.signature.bits())
+        self.topics.of(problem)
     }
 
     fn answer_number(&self, task: &Task, similarity_min: f64) -> Option<u64> {

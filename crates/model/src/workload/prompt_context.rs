@@ -33,13 +33,22 @@ impl History {
         (self.length(turn) * self.uncached_ratio + 0.5) as u32
     }
 
+    /// The number of turns after which the length repeats, if it does.
+    pub(super) fn period(&self) -> Option<u32> {
+        self.turn_count.or_else(|| Some(self.turns_between_compactions(self.tokens_max?)))
+    }
+
+    fn turns_between_compactions(&self, tokens_max: f64) -> u32 {
+        (((tokens_max - self.compacted_tokens) / self.tokens_per_turn) as u32).saturating_add(1)
+    }
+
     /// The length of the history at the start of `turn`, in tokens. Turns count from 0.
     fn length(&self, turn: u32) -> f64 {
         let grown = f64::from(turn) * self.tokens_per_turn;
         let Some(tokens_max) = self.tokens_max.filter(|tokens_max| grown > *tokens_max) else { return grown };
-        // The first turn after a compaction, and the number of turns between compactions.
+        // The first turn after a compaction.
         let first = (tokens_max / self.tokens_per_turn) as u32 + 1;
-        let period = ((tokens_max - self.compacted_tokens) / self.tokens_per_turn) as u32 + 1;
+        let period = self.turns_between_compactions(tokens_max);
         self.compacted_tokens + f64::from((turn - first) % period) * self.tokens_per_turn
     }
 }

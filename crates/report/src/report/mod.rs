@@ -33,6 +33,7 @@ mod output_folder;
 pub(crate) mod overview;
 #[cfg(feature = "charts")]
 mod panel_bars;
+mod paths;
 #[cfg(feature = "charts")]
 pub(crate) mod pictures;
 mod ranking;

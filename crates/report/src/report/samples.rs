@@ -223,6 +223,7 @@ fn learn(topology: usize, run: Run, summary: &mut RunSummary) {
         (MetricKey::Reuse, if is_sharing { 0.98 } else { 0.2 }),
         (MetricKey::PathsPotential, if is_sharing { pairs } else { 0.0 }),
         (MetricKey::PathsRealised, if is_sharing { pairs / 2.0 } else { 0.0 }),
+        (MetricKey::PathsInWindow, if is_sharing { pairs / 4.0 } else { 0.0 }),
         (MetricKey::PathsRealisedError, 0.0),
     ] {
         summary.figures.set(metric, value);

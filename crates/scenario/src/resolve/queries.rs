@@ -49,7 +49,12 @@ pub(super) fn reuse(
             .at("knowledge.outcome_tokens");
         findings.report(error.help("set `input` and `output` in `[workload.tokens]`"));
     }
-    ReuseConfig { queries, outcome_tokens, scan: file.knowledge.scan.unwrap_or_default() }
+    ReuseConfig {
+        queries,
+        outcome_tokens,
+        scan: file.knowledge.scan.unwrap_or_default(),
+        ..ReuseConfig::default()
+    }
 }
 
 fn queries(file: &QueriesFile, findings: &mut Findings) -> Option<Queries> {

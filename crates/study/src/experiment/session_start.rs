@@ -2,7 +2,8 @@
 //!
 //! All sessions of a run begin at their first turn. With open arrivals there are too few requests at first, because the
 //! later turns of older sessions are missing. If the context grows over a session, early calls also use too few tokens.
-//! Closed-loop clients with a fixed number of turns stay in step, so that their token use is a sawtooth.
+//! Unless a run staggers them, closed-loop clients with a fixed number of turns stay in step, so that their token use is a
+//! sawtooth.
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_model::workload::ArrivalPlan;
@@ -13,9 +14,6 @@ const MISSING_RATIO_MAX: f64 = 0.002;
 
 /// The minimum warm-up and window, in session durations.
 const SESSION_COUNT_MIN: f64 = 1.5;
-
-/// Closed-loop clients stay in step if less than this fraction of the requests is beyond the mean number of turns.
-const IN_STEP_TAIL_RATIO_MAX: f64 = 0.15;
 
 /// The typical error of an integral over a sawtooth, in periods. It is half of the largest error.
 const SAWTOOTH_SESSION_COUNT: f64 = 0.125;
@@ -53,9 +51,8 @@ impl SessionStart {
         if turns <= 1.0 || duration_s <= 0.0 || (is_closed && !has_context) {
             return None;
         }
-        let early_turns = sessions.turns.clone().clamped(1, libm::round(turns) as u32).mean();
-        let tail_ratio = (1.0 - early_turns / turns).max(0.0);
-        let is_in_step = is_closed && tail_ratio < IN_STEP_TAIL_RATIO_MAX;
+        let tail_ratio = sessions.tail_ratio();
+        let is_in_step = is_closed && sessions.has_equal_lengths() && !scenario.staggers_sessions();
         Some(SessionStart { duration_s, tail_ratio, has_context, is_in_step })
     }
 

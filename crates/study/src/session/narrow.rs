@@ -20,6 +20,11 @@ const BEYOND_FACTOR: u64 = 10;
 /// Below this utilization, no resource saturates within that multiple.
 const IDLE_UTILIZATION: f64 = 0.05;
 
+/// A search that stays below this utilization finds no ceiling.
+const BUSY_UTILIZATION: f64 = 0.5;
+/// Such a search is only of use if it reaches this multiple of the largest count.
+const USEFUL_FACTOR: f64 = 1.25;
+
 /// A search also needs the events for this many runs at the count that it reaches.
 const RUN_COUNT_MIN: u64 = 8;
 
@@ -98,7 +103,8 @@ fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, 
     } else {
         affordable.min(BEYOND_FACTOR * count)
     };
-    (is_within || max > count)
+    let may_find = peak.is_none_or(|peak| peak * max as f64 >= BUSY_UTILIZATION * count as f64);
+    (is_within || (max > count && (may_find || max as f64 >= USEFUL_FACTOR * count as f64)))
         .then(|| (reported.agent_count(), u32::try_from(max).unwrap_or(u32::MAX), budget))
 }
 

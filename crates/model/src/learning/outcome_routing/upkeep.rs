@@ -78,26 +78,32 @@ impl OutcomeRouting {
     pub(super) fn start_leases<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         for agent in (0..fabric.agent_count()).map(AgentId) {
             if fabric.interest(agent, 0).is_some() {
-                self.renew(agent, fabric);
+                // Agents that renewed in step would send all their subscriptions in one burst.
+                let first = fabric.phase(self.renewal_interval(), agent.0);
+                self.renew(agent, first, fabric);
             }
         }
     }
 
-    fn renew<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+    fn renewal_interval(&self) -> SimDuration {
+        self.parameters.lease.scaled(1.0 / RENEWALS_PER_LEASE)
+    }
+
+    /// Subscribes `agent` to its interests, now and again `after` a time.
+    fn renew<P: Ports>(&mut self, agent: AgentId, after: SimDuration, fabric: &mut Fabric<P>) {
         for index in 0.. {
             let Some(center) = fabric.interest(agent, index) else { break };
             let address = self.address_of(center, || fabric.interest_topic(agent, index));
             self.subscribe(agent, center, address, fabric);
         }
-        let after = self.parameters.lease.scaled(1.0 / RENEWALS_PER_LEASE);
-        if !after.is_zero() {
+        if !self.renewal_interval().is_zero() {
             fabric.set_timer(after, timer(LEASE, agent.0));
         }
     }
 
     pub(super) fn on_upkeep_due<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
         match timer.purpose {
-            LEASE => self.renew(AgentId(timer.entity), fabric),
+            LEASE => self.renew(AgentId(timer.entity), self.renewal_interval(), fabric),
             CHURN => {
                 self.depart(fabric);
                 self.schedule_departure(fabric);

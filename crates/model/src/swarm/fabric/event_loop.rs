@@ -4,6 +4,7 @@
 
 mod digest;
 mod dispatch;
+pub(crate) mod drain;
 mod inbox;
 mod prefetch;
 mod stall;
@@ -12,6 +13,7 @@ pub(crate) mod totals;
 
 use ceiling_core::kernel::{Digest, SimTime};
 
+use self::drain::NeedsLoad;
 use self::inbox::InboxEvent;
 use self::stall::StallDetector;
 use self::totals::RunTotals;
@@ -40,6 +42,10 @@ pub struct Run<C, L, P: Ports> {
     last_event: Event,
     /// The number of steps that agents have finished.
     finished_step_count: u64,
+    /// Set while the run has yet to decide whether its drain needs arrivals.
+    needs_load: Option<NeedsLoad<P::Recorder>>,
+    /// Whether new workflows arrive.
+    has_arrivals: bool,
 }
 
 /// Why a run has ended.
@@ -69,6 +75,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             earliest_end,
             last_event: Event::WindowOpened,
             finished_step_count: 0,
+            needs_load: None,
+            has_arrivals: true,
         }
     }
 
@@ -90,6 +98,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             if self.is_over_budget() {
                 break End::OverBudget;
             }
+            self.begin_drain();
         };
         self.unless_workload_failed(end)
     }

@@ -128,7 +128,7 @@ impl<P: Ports> Fabric<P> {
         if engine.has_steps() && !engine.sessions.is_some() {
             let mut sessions = Sessions::new(None);
             for (id, task) in engine.tasks.entries() {
-                sessions.begin(&mut engine.conversations, id, task.work.key, task.released_at);
+                sessions.begin(&mut engine.conversations, id, task);
             }
             engine.sessions = Optional::new(Some(sessions));
         }

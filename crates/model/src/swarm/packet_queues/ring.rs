@@ -1,5 +1,7 @@
 //! A ring buffer of references to packets, with a fingerprint of each packet for searches.
 
+use std::ops::Range;
+
 use ceiling_core::kernel::{SimTime, prefetch_read, prefetch_whole};
 use wide::i16x8;
 
@@ -107,6 +109,23 @@ impl Ring {
     #[inline(always)]
     pub(super) fn used_blocks(&self) -> (&[Block], u32) {
         (&self.blocks[..self.len().div_ceil(BLOCK_LEN)], u32::MAX >> (self.len().wrapping_neg() % BLOCK_LEN))
+    }
+
+    /// The number of packets before the oldest that `is_wanted`. The `known_count` oldest are not tested.
+    pub(super) fn count_until(&self, known_count: u32, is_wanted: impl Fn(PacketId) -> bool) -> u32 {
+        let slot = |age: u32| (self.next as usize + age as usize) % self.len();
+        (known_count..self.len).find(|age| is_wanted(self.id(slot(*age)))).unwrap_or(self.len)
+    }
+
+    /// The indices of the blocks with all packets except the `skipped_count` oldest. No block occurs twice.
+    #[inline(always)]
+    pub(super) fn blocks_after(&self, skipped_count: u32) -> [Range<usize>; 2] {
+        let (first, next) = (self.next as usize + skipped_count as usize, self.next as usize);
+        let newest_end = next.div_ceil(BLOCK_LEN);
+        match first.checked_sub(self.len()) {
+            Some(wrapped) => [wrapped / BLOCK_LEN..newest_end, 0..0],
+            None => [0..newest_end, (first / BLOCK_LEN).max(newest_end)..self.len().div_ceil(BLOCK_LEN)],
+        }
     }
 
     /// All packets, in no particular order.

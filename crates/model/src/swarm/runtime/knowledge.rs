@@ -20,7 +20,7 @@ use ceiling_outcome::{Aggregation, Outcome, Ranking};
 use self::archive::Archive;
 use self::found_answers::FoundAnswers;
 use self::memory::Memories;
-use self::packets::Scratch;
+use self::packets::PacketLengths;
 use self::views::Views;
 use super::engine::Engine;
 use super::execution::work_time::WorkTime;
@@ -93,7 +93,7 @@ pub(in crate::swarm) struct Knowledge {
     offers: Pool<Ranking<Packet>>,
     /// The outcome that each running task is trying to reuse.
     trials: Pool<Trial>,
-    scratch: Scratch,
+    lengths: PacketLengths,
 }
 
 /// An attempt to reuse an outcome.
@@ -115,7 +115,8 @@ impl Knowledge {
         seed: u64,
     ) -> Self {
         let misleading = config.misleading.as_ref().filter(|config| config.agent_ratio > 0.0);
-        let matcher = Matcher::new(config.policy, reuse.queries.map(|queries| queries.mix));
+        let matcher = Matcher::new(config.policy, reuse.queries.map(|queries| queries.mix))
+            .with_first_expiries(reuse.first_expiries);
         Knowledge {
             matcher,
             memories: Memories::new(agent_count, &matcher, config.aggregation),
@@ -130,7 +131,7 @@ impl Knowledge {
             candidate_answers: Vec::with_capacity(config.policy.top_k.min(64)),
             offers: Pool::default(),
             trials: Pool::default(),
-            scratch: Scratch::new(config.summary_bytes),
+            lengths: PacketLengths::new(config.summary_bytes, config.policy.time_to_live_ns),
             config,
         }
     }
@@ -165,10 +166,11 @@ impl Knowledge {
                 && is_useful(packet)
         };
         let mut count = 0;
-        self.memories.queues().prefetch_signatures(agent.index());
-        self.memories
-            .queues()
-            .for_each_near(agent.index(), problem, |packet| count += usize::from(is_known(packet)));
+        let queues = self.memories.queues();
+        queues.prefetch_signatures(agent.index());
+        // The outcomes that a lookup finds will be stored.
+        queues.prefetch_hashes(agent.index());
+        queues.for_each_identical(agent.index(), problem, |packet| count += usize::from(is_known(packet)));
         count >= *quorum
     }
 
@@ -251,7 +253,7 @@ impl Knowledge {
         let ranking = &mut self.offers[task.offers as usize];
         // Offered outcomes may have expired while the task was queued.
         let is_believed = |packet: &Packet| !(deceives && packet.originator() == agent);
-        ranking.retain(|packet| config.policy.is_alive(packet, now.as_ns()) && is_believed(packet));
+        ranking.retain(|packet| self.matcher.is_alive(packet, now.as_ns()) && is_believed(packet));
         self.memories.queues().rank(agent.index(), problem, now, ranking);
         self.candidate_answers.clear();
         // Without a vote, the answers are not compared.

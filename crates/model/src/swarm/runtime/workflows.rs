@@ -297,8 +297,7 @@ fn join_session<P: Ports>(engine: &mut Engine<P>, task: TaskId, session: Option<
         sessions.set(task, session);
         return 0;
     }
-    let first = engine.tasks.get(task);
-    sessions.begin(&mut engine.conversations, task, first.work.key, first.released_at)
+    sessions.begin(&mut engine.conversations, task, engine.tasks.get(task))
 }
 
 /// Measures the admitted requests up to now. Call this before their number changes.

@@ -5,6 +5,7 @@ use ceiling_core::metrics::Propagation;
 use ceiling_core::random::{Block, below};
 
 use super::Generator;
+use crate::swarm::topics::Topics;
 use crate::swarm::{AgentId, Problem, Task};
 use crate::workload::catalogue::ProblemDraws;
 use crate::workload::queries::Queries;
@@ -12,11 +13,18 @@ use crate::workload::task_distributions::draw;
 use crate::workload::{ArrivalPlan, Catalogue, Pace};
 
 impl Generator<'_> {
-    /// Draws the problems from `mix`, if there is one.
+    /// Draws the problems from `mix`, if there is one. Unless `has_signatures` is set, their signatures are zero.
     #[doc(hidden)]
     #[must_use]
-    pub fn with_queries(self, mix: Option<QueryMix>) -> Self {
-        Generator { queries: mix.map(|mix| Queries::new(mix, self.seed)), ..self }
+    pub fn with_queries(self, mix: Option<QueryMix>, has_signatures: bool) -> Self {
+        let queries = mix.map(|mix| Queries::new(mix, self.seed, has_signatures));
+        Generator { queries, topics: mix.map_or(self.topics, Topics::of_queries), ..self }
+    }
+
+    /// What makes a topic in this run.
+    #[doc(hidden)]
+    pub fn topics(&self) -> Topics {
+        self.topics
     }
 
     /// The catalog, unless a trace names the problems instead.

@@ -9,6 +9,7 @@ use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notation::{Notation, count};
 
 use super::WIDTH;
+use crate::report::paths::Windows;
 use crate::report::table::wrong_by_reuse_note;
 use crate::report::{Study, SweepStudy};
 
@@ -28,6 +29,7 @@ pub(super) struct Table {
 type Column = (&'static str, MetricKey);
 
 const WRONG: Column = ("wrong", MetricKey::WrongByReuse);
+const PATHS: Column = ("paths", MetricKey::PathsInWindow);
 
 /// Returns `None` if even one row for each topology and swept value would be too many.
 pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
@@ -35,6 +37,8 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
     let line_count = first.topologies().len() * swept.results.len();
     let shown = shown_sizes(&first, ROW_COUNT_MAX.checked_div(line_count).filter(|count| *count > 0)?);
     let mut columns = columns(swept, rate_unit);
+    let mut windows = Windows::default();
+    swept.visit(|_, study| windows.add(study));
     loop {
         let names = swept.loaded.axes().iter().map(|axis| cut(&axis.label())).chain(["topology".to_owned()]);
         let headings =
@@ -51,7 +55,9 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
         if text.lines().all(|line| width(line) <= WIDTH) {
             let has_reuse = columns.contains(&WRONG);
             let legend = if has_reuse { legend(&first) } else { String::new() };
-            return Some(Table { text: text + &legend, has_reuse });
+            let paths =
+                if columns.contains(&PATHS) { wrapped(&windows.note(), WIDTH) } else { String::new() };
+            return Some(Table { text: text + &legend + &paths, has_reuse });
         }
         columns.pop()?;
     }
@@ -93,7 +99,7 @@ fn columns(swept: &SweepStudy<'_>, rate_unit: RateUnit) -> Vec<Column> {
         all.extend([("reuse", MetricKey::Reuse), ("avoidable", MetricKey::AvoidableWork), WRONG]);
         // Queries are rarely identical.
         all.extend((!has_queries).then_some(("simultaneous", MetricKey::ConcurrentDuplicates)));
-        all.push(("paths", MetricKey::PathsRealised));
+        all.push(PATHS);
     } else {
         all.extend([("p99", MetricKey::TaskLatencyP99), (rate_unit.tasks_label(), MetricKey::Throughput)]);
     }
@@ -141,8 +147,8 @@ fn field(
         MetricKey::Throughput => Notation::BareRate(rate_unit).number(mean, 3),
         MetricKey::CostPerRequest | MetricKey::TotalCost => price(mean),
         MetricKey::Speedup | MetricKey::RelativeCost | MetricKey::Turns => Notation::Plain.number(mean, 3),
-        MetricKey::PathsRealised if mean < 1e3 => format!("{mean:.0}"),
-        MetricKey::PathsRealised => count(mean),
+        MetricKey::PathsInWindow if mean < 1e3 => format!("{mean:.0}"),
+        MetricKey::PathsInWindow => count(mean),
         _ if metric.unit() == "s" => format!(
             "{}{}",
             if is_lower_bound(size.cell) { "≥ " } else { "" },

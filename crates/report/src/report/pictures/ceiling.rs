@@ -16,6 +16,7 @@ use super::supported::Finding;
 use crate::report::Study;
 use crate::report::headline_chart::limits;
 use crate::report::overview::peak_cpu;
+use crate::report::paths::in_window;
 use crate::report::sharing_notes::agents_at_end_of_data;
 use crate::report::unequal_cores::UnequalCores;
 
@@ -207,11 +208,11 @@ fn redundant_work(study: &Study<'_>) -> Panel {
 
 /// Plots the realized paths of each topology, and the largest potential of any topology.
 fn synthesis_paths(study: &Study<'_>) -> Panel {
-    let mut series = topology_series(study, MetricKey::PathsRealised);
+    let mut series = topology_series(study, MetricKey::PathsInWindow);
     series.extend(largest(study, MetricKey::PathsPotential, "potential"));
     let axis =
         Axis::log("pairs of agents that shared an outcome (realized) or could have (potential)", Unit::Count);
-    Panel::new("Synthesis paths", axis).with_series(series)
+    Panel::new(format!("Synthesis paths {}", in_window(study)), axis).with_series(series)
 }
 
 /// A dotted line for the topology with the largest values of `metric`, unless all are zero.

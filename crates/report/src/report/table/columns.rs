@@ -1,5 +1,6 @@
 //! The columns of the main results table.
 
+use ceiling_core::metrics::EXACT_PAIRS_MAX;
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{RateUnit, price};
 use ceiling_study::experiment::CellResult;
@@ -77,8 +78,7 @@ const CPU: Column = Column::new("CPU/task", |study, cell| {
     estimate(study, cell, MetricKey::CoordinationCpu, Notation::Seconds)
 })
 .noted("CPU/task: CPU time at all stations, excluding step execution");
-const PATHS: Column =
-    Column::new("paths", paths).noted("paths: pairs of agents in which one reused an outcome of the other");
+pub(super) const PATHS: Column = Column::new("paths", paths);
 const WRONG: Column =
     Column::new("wrong", |study, cell| estimate(study, cell, MetricKey::WrongAnswers, Notation::Percent));
 const WRONG_OF_OTHERS: Column = Column::new("others wrong", |study, cell| {
@@ -193,11 +193,10 @@ fn caught_up(study: &Study<'_>, cell: &CellResult) -> Option<String> {
     }
 }
 
-/// The realized paths, with a tilde if the count is estimated.
+/// The paths in the window, with a tilde if the count is estimated.
 fn paths(_: &Study<'_>, cell: &CellResult) -> Option<String> {
-    let is_estimated = mean(cell, MetricKey::PathsRealisedError).is_some_and(|error| error > 0.0);
-    let paths = count(mean(cell, MetricKey::PathsRealised)?);
-    Some(if is_estimated { format!("~{paths}") } else { paths })
+    let mean = mean(cell, MetricKey::PathsInWindow)?;
+    Some(if mean > EXACT_PAIRS_MAX as f64 { format!("~{}", count(mean)) } else { count(mean) })
 }
 
 /// Input plus output tokens.

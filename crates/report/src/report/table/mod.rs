@@ -132,8 +132,12 @@ fn footnotes(study: &Study<'_>, columns: &[Column]) -> String {
         .then_some("deadlock: no results, because waiting work holds the agents or units that it needs");
     let status_notes = statuses.iter().filter(|(status, _)| occurs(*status)).map(|(_, note)| *note);
     let column_notes = columns.iter().filter_map(|column| column.note);
-    let text: String =
-        column_notes.chain(status_notes).chain(deadlock_note).map(|note| format!("{note}\n")).collect();
+    let has_paths = columns.iter().any(|column| column.heading == columns::PATHS.heading);
+    let mut windows = super::paths::Windows::default();
+    windows.add(study);
+    let line = |note: &str| format!("{note}\n");
+    let column_lines = column_notes.map(line).chain(has_paths.then(|| windows.note()));
+    let text: String = column_lines.chain(status_notes.chain(deadlock_note).map(line)).collect();
     if text.is_empty() { text } else { format!("\n{text}") }
 }
 

@@ -150,6 +150,7 @@ pub(super) fn sessions(
             turns: DrawnCount::geometric(request_count / session_count, 1),
             think: context.sampler("recording", "file", &Distribution::Constant(mean)),
             recorded: Some(Arc::clone(replay)),
+            is_staggered: false,
         }
     })
 }

@@ -15,7 +15,7 @@ fn queries_rarely_allocate_after_warm_up() {
     for learning in first_or_all(["shared_store = { capacity = 200 }", &topic]) {
         let overrides = [&format!("topology.learning={{ {learning} }}")[..], "agents=[100]"];
         let (late_count, event_count) = late_allocations(loaded(&text, &overrides), &overrides);
-        // A store of queries is a B-tree, which allocates when it splits a node.
+        // A store of queries allocates when one of its lists grows.
         assert!(late_count * 100 < event_count, "{learning}: {late_count} in {event_count}");
     }
 }

@@ -57,6 +57,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                     self.conclude(job);
                 }
             }
+            Event::OpenReleased if !self.has_arrivals => (),
             Event::OpenReleased => {
                 if let Some(task) = arrivals.take(engine) {
                     self.release(task);
@@ -127,7 +128,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Passes a new workflow to the coordination plane, once it has the resources that it holds for its whole duration.
     fn release(&mut self, task: TaskId) {
         let Fabric { engine, executor, .. } = &mut self.fabric;
-        if engine.tasks.get(task).is_released || workflows::release(engine, executor, task) {
+        if engine.tasks.get(task).is_released
+            || (self.has_arrivals && workflows::release(engine, executor, task))
+        {
             self.coordination.on_released(task, &mut self.fabric);
         }
     }

@@ -34,7 +34,7 @@ const OVERTAKEN_MAX: SimDuration = SimDuration::from_ms(1_000);
 #[derive(Clone, Debug)]
 pub(in crate::swarm) struct Hosts {
     config: HostsConfig,
-    count: usize,
+    count: u32,
     /// The hosts up to the last that has had work.
     used: Vec<Host>,
 }
@@ -51,25 +51,38 @@ struct Host {
 
 /// For each core that has had work: when it is free again.
 #[derive(Clone, Debug, Default)]
-struct Cores(BinaryHeap<Reverse<SimTime>>);
+struct Cores {
+    /// The core that got the latest job. Most jobs are short, so it is often free for the next.
+    latest: SimTime,
+    others: BinaryHeap<Reverse<SimTime>>,
+}
 
 impl Cores {
     /// Appends work to the first of `count` cores that is free. Returns when it starts.
+    #[inline]
     fn append(&mut self, count: u32, now: SimTime, demand: SimDuration) -> SimTime {
-        let are_all_used = self.0.len() == count as usize;
-        if let Some(mut first) = self.0.peek_mut().filter(|free_at| are_all_used || free_at.0 <= now) {
-            let begins_at = first.0.max(now);
-            *first = Reverse(begins_at + demand);
-            return begins_at;
+        if self.latest > now {
+            self.switch(count, now);
         }
-        self.0.push(Reverse(now + demand));
-        now
+        let begins_at = self.latest.max(now);
+        self.latest = begins_at + demand;
+        begins_at
+    }
+
+    /// Makes the core that is free first the latest.
+    fn switch(&mut self, count: u32, now: SimTime) {
+        let has_unused = self.others.len() + 1 < count as usize;
+        if has_unused && self.others.peek().is_none_or(|first| first.0 > now) {
+            self.others.push(Reverse(std::mem::replace(&mut self.latest, now)));
+        } else if let Some(mut first) = self.others.peek_mut().filter(|first| first.0 < self.latest) {
+            std::mem::swap(&mut first.0, &mut self.latest);
+        }
     }
 }
 
 impl Hosts {
     pub(in crate::swarm) fn new(config: HostsConfig, agent_count: u32) -> Hosts {
-        Hosts { config, count: config.count(agent_count) as usize, used: Vec::new() }
+        Hosts { config, count: config.count(agent_count), used: Vec::new() }
     }
 
     /// Reserves a core for the agent or server with this `number`. Returns when its work starts.
@@ -81,7 +94,7 @@ impl Hosts {
         demand: SimDuration,
         window: Window,
     ) -> SimTime {
-        let index = number % self.count;
+        let index = (number as u32 % self.count) as usize;
         if self.used.len() <= index {
             self.used.resize(index + 1, Host::default());
         }

@@ -35,11 +35,11 @@ impl Knowledge {
 
     /// Offers the packets that a search has ranked for the problem of `task`, unless they have expired since.
     pub(in crate::swarm) fn offer_all(&mut self, task: &mut Task, found: &Ranking<Packet>, now: SimTime) {
-        let policy = self.config.policy;
-        let mut alive = found.iter().filter(|(_, packet)| policy.is_alive(*packet, now.as_ns())).peekable();
-        if alive.peek().is_some() {
-            let offers = self.offers_mut(task);
-            alive.for_each(|(score, packet)| _ = offers.offer(score, packet, policy.top_k));
+        let top_k = self.config.policy.top_k;
+        for (score, packet) in found.iter() {
+            if self.matcher.is_alive(packet, now.as_ns()) {
+                self.offers_mut(task).offer(score, packet, top_k);
+            }
         }
     }
 

@@ -1,11 +1,12 @@
 //! Sessions: consecutive requests that share a conversation and a home agent.
 
 use ceiling_core::internal::{Pool, Stream};
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::random::{below, mixed};
 
-use crate::swarm::TaskId;
 use crate::swarm::behavior::SessionConfig;
 use crate::swarm::state::conversations::{ConversationId, Conversations};
+use crate::swarm::{Task, TaskId};
 
 /// The sessions of a run.
 pub(in crate::swarm) struct Sessions {
@@ -45,17 +46,20 @@ impl Sessions {
         Sessions { config, table: Pool::default(), of_tasks: Vec::new(), last_serial: 0 }
     }
 
-    /// Starts a session whose first request is `task`, with the random key `key`. Returns the number of later requests.
+    /// Starts a session with the request `first` in the slot `task`. Returns the number of later requests.
     pub(in crate::swarm) fn begin(
         &mut self,
         conversations: &mut Conversations,
         task: TaskId,
-        key: u64,
-        arrived_at: SimTime,
+        first: &Task,
     ) -> u32 {
+        let (key, arrived_at) = (first.work.key, first.released_at);
         let draw = Stream::SESSION_TURNS.draw(key);
         let requests = match &self.config {
             Some(SessionConfig { recorded: Some(replay), .. }) => replay.draw_session(draw, arrived_at),
+            Some(config) if config.is_staggered && first.number() == 0 => {
+                0..1 + below(mixed(draw, 0), config.turns.draw(draw).into()) as u32
+            }
             Some(config) => 0..config.turns.draw(draw),
             None => 0..1,
         };
