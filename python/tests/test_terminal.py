@@ -38,7 +38,8 @@ def test_a_preliminary_answer_appears_early_and_is_removed(tmp_path: Path) -> No
     ) as process:
         os.close(device)
         screen = b""
-        while b"runs done" not in screen.partition(b"Preliminary")[2]:
+        # The count below the answer can lag by one tick of the bar.
+        while b"80 of 120 runs done" not in screen.partition(b"Preliminary")[2]:
             screen += os.read(terminal, 4096)
         process.send_signal(signal.SIGTERM)
         with contextlib.suppress(OSError):
@@ -51,7 +52,6 @@ def test_a_preliminary_answer_appears_early_and_is_removed(tmp_path: Path) -> No
     assert b"supports at least 100 agents" in screen
     assert b"\x1b[2J" not in screen
     # Two thirds of the runs are done, but a thousandth of the work.
-    assert b"80 of 120 runs done" in screen
     assert b" 67 %" not in screen
     assert b"Preliminary" not in screen.rpartition(CLEAR_LINE)[2]
     assert b"interrupted after 80 of 120 runs" in screen.rpartition(CLEAR_LINE)[2]
