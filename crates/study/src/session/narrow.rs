@@ -47,7 +47,7 @@ impl Study {
             return Ok(Vec::new());
         }
         for cells in results[0].chunk_by(|one, other| one.cell.topology == other.cell.topology) {
-            let (sizes, mut loaded) = (SupportedSizes::of(&base.scenario, cells), base.clone());
+            let sizes = SupportedSizes::of(&base.scenario, cells);
             let Some((start, agent_count_max, event_count_max)) = range(&sizes, cells) else { continue };
             // Such a ceiling counts only if a run of the scenario's full length confirms it, and the events must cover both.
             if differs_from_search(&base.scenario.without_distant_limits(start))
@@ -57,17 +57,19 @@ impl Study {
             {
                 continue;
             }
+            searches.push((cells[0].cell.topology, start, agent_count_max, event_count_max));
+        }
+        search_each(execution, searches.len(), |index| {
+            let (topology, start, agent_count_max, event_count_max) = searches[index];
+            // A copy holds all topologies, so only the running searches may have one.
+            let mut loaded = base.clone();
             let question = &mut loaded.scenario.ceiling;
             question.agent_count_max = question.agent_count_max.min(agent_count_max);
             question.event_count_max = question.event_count_max.min(event_count_max);
             loaded.scenario.agent_counts = vec![start.min(question.agent_count_max)];
-            searches.push((cells[0].cell.topology, loaded));
-        }
-        search_each(execution, searches.len(), |index| {
-            let (topology, loaded) = &searches[index];
             Ok((
-                *topology,
-                self.search_with(find_ceiling, loaded, *topology, &Searched::Agents, execution)?.found,
+                topology,
+                self.search_with(find_ceiling, &loaded, topology, &Searched::Agents, execution)?.found,
             ))
         })
     }
