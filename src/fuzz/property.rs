@@ -249,6 +249,7 @@ fn utilization_is_in_range(trial: &ModelTrial<'_>) -> Result<(), String> {
     let is_offered = |load: &ResourceLoad| {
         refills.contains(&load.kind)
             || load.name == ResourceLoad::ADMISSION
+            || load.is_database() && trial.summary.figures.cpu().has_async_database
             || has_models && load.kind == ResourceKind::ProviderCalls
     };
     let loads = trial.summary.figures.resources().iter().filter(|load| !is_offered(load));

@@ -23,7 +23,8 @@ function agents(cell: Cell): string {
 export function answers(study: Study, metrics: Metric[]): string[] {
   const { answer: printed } = study.results.manifest;
   if (study.ceilings.length > 0) {
-    return study.ceilings.map((row) => {
+    const needs = printed?.split("\n").filter((line) => line.includes(" has no limit, and needs ")) ?? [];
+    const ofCeilings = study.ceilings.map((row) => {
       // If a search ends where the runs end, their answer also has the utilization at that load.
       const isWithinRuns = !row["ceiling"] && !row["breaks_at"] && row["searched"] === "agents"
         && Number(row["holds_at"]) === Math.max(...study.cells.map((cell) => cell.agents));
@@ -35,6 +36,7 @@ export function answers(study: Study, metrics: Metric[]): string[] {
         ? `${name}: ${count(value)} ${row["unit"] || row["searched"]}. Limited by "${row["broke_first"]}".`
         : `${name}: meets all requirements up to ${count(Number(row["holds_at"]))}.`;
     });
+    return [...ofCeilings, ...needs];
   }
   if (printed) return printed.split("\n");
   const metric = metrics.find(({ name }) => name === (study.subject ?? "task_latency_s_mean"));
@@ -45,7 +47,7 @@ export function answers(study: Study, metrics: Metric[]): string[] {
 export function withoutRanking(results: Results): Results {
   const lines = results.manifest.answer?.split("\n");
   if (!lines) return results;
-  const answer = lines.filter((line) => !/ times as (many|fast) /.test(line) || /^[^`]+: /.test(line)).join("\n");
+  const answer = lines.filter((line) => !/ (times|about) as (many|fast) /.test(line) || /^[^`]+: /.test(line)).join("\n");
   return { ...results, manifest: { ...results.manifest, answer } };
 }
 

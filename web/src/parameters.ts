@@ -23,6 +23,7 @@ const DISTRIBUTION = /\.(?:constant|exponential|lognormal|gamma|normal|uniform|w
 /** The labels of paths. The first match applies. */
 const LABELS: [RegExp, string][] = [
   [/^(workload\.)?result\.cpu$/, "CPU time per result"],
+  [/^(workload\.)?result\.database_cpu$/, "database CPU time per result"],
   [/^workload\.task\.solve$/, "task duration"],
   [/^workload\.(?:workflow\.step|kind)\.(.+)\.solve$/, "duration of $1"],
   [/^workload\.arrivals\..*think$/, "think time"],

@@ -27,6 +27,7 @@ pub mod internal {
     pub use crate::swarm::behavior::posts::{Delivery, InboxConfig, Post, Receivers, WhenFull};
     pub use crate::swarm::behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
     pub use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
+    pub use crate::swarm::behavior::results::{DatabaseConfig, ResultConfig, ResultGrowth};
     pub use crate::swarm::behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
     pub use crate::swarm::behavior::{
         AdmissionConfig, Behavior, HostsConfig, Queries, ReuseConfig, SessionConfig,
@@ -48,6 +49,7 @@ pub mod internal {
     pub use crate::swarm::runtime::meter::layout::Metered;
     pub use crate::swarm::runtime::meter::time_axis::{Cumulative, TimeAxis};
     pub use crate::swarm::runtime::meter::{Meter, MeteredQueue};
+    pub use crate::swarm::runtime::results::{ResultTotals, WRITE};
     pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;
     pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
     pub use crate::swarm::topics::Topics;

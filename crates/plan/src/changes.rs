@@ -203,7 +203,7 @@ pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
     let next = rows.iter().filter(|row| !is_raised(row)).find_map(|row| {
         let load = row.saturates_at.filter(|load| load.value <= NEXT_FACTOR_MAX * survey.target)?.value;
         let factor = times(ceiling_numbers::rounded(load / survey.today, 2));
-        Some(format!("The next limit, {}, is reached at {factor} today's load.", row.label))
+        Some(format!("The next limit, {}, saturates at {factor} today's load.", row.label))
     });
     let change = trial.change(what, raises.variant(), reaches_target)?;
     let remark =

@@ -23,6 +23,8 @@ const ERROR_RATIO_MIN: f64 = 0.01;
 /// Closed-loop clients never saturate the compute of a self-hosted model, because larger batches slow them down. Its
 /// capacity is extrapolated from the load with this utilization.
 const BATCHED_RATIO: f64 = 0.8;
+/// Clients have slowed down if a resource has spare capacity at this multiple of the load that should saturate it.
+const SLOWED_FACTOR_MIN: f64 = 1.25;
 
 /// The utilization of a resource as a function of the throughput.
 #[derive(Clone, Debug)]
@@ -62,10 +64,23 @@ impl Demand {
         Demand { resource, throughput_hz, slope_s, saturation, is_batched: false }
     }
 
-    /// The demand of closed-loop clients on a self-hosted model. They slow down long before it saturates, so their pace at
-    /// a light load says nothing about its capacity.
-    pub(crate) fn of_clients(resource: &ResourceLoad, reference: &Point, hz_per_load: f64) -> Demand {
-        let is_batched = resource.name.ends_with(ResourceLoad::COMPUTE);
+    /// The demand of closed-loop clients. They slow down long before a self-hosted model saturates, and so they do in front
+    /// of several equal queues. Their pace at a light load then says nothing about the capacity.
+    pub(crate) fn of_clients(
+        resource: &ResourceLoad,
+        light: &Point,
+        reference: &Point,
+        hz_per_load: f64,
+    ) -> Demand {
+        let is_batched = if resource.hosting_server().is_some() && resource.busy_ratio > 0.0 {
+            resource.name.ends_with(ResourceLoad::COMPUTE)
+        } else {
+            let linear = Demand::of(resource, light, reference, hz_per_load);
+            if linear.saturation.is_none_or(|load| reference.load <= SLOWED_FACTOR_MIN * load.value) {
+                return linear;
+            }
+            true
+        };
         let ratio = match is_batched {
             true => BATCHED_RATIO * odds(resource.busy_ratio.min(0.999)) / odds(BATCHED_RATIO),
             false => resource.busy_ratio,
@@ -73,6 +88,12 @@ impl Demand {
         let load = reference.load / ratio;
         let capacity = Interval::around(load, load * error_ratio(resource, reference));
         Demand { is_batched, ..Demand::with_capacity(resource, capacity, hz_per_load) }
+    }
+
+    /// The throughput at which the utilization reaches `level`, unless it does not grow.
+    pub(crate) fn throughput_at(&self, level: f64) -> Option<f64> {
+        self.saturation?;
+        Some(self.throughput_hz + (level - self.resource.busy_ratio) / self.slope_s).filter(|hz| *hz > 0.0)
     }
 
     pub(crate) fn at(&self, throughput_hz: f64) -> f64 {

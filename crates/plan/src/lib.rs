@@ -13,6 +13,7 @@ mod headroom;
 mod html;
 mod load;
 mod names;
+mod outlook;
 mod performance;
 mod point;
 mod query_fit;
@@ -110,6 +111,9 @@ pub struct CapacityPlan {
     /// The failures, losses and guesses in the input, as clauses.
     #[serde(skip)]
     input_lines: Vec<String>,
+    /// The sentences on the next limit, and on the resources without a limit.
+    #[serde(skip)]
+    outlook_lines: Vec<String>,
     /// The plain name of the bottleneck.
     #[serde(skip)]
     bottleneck_label: Option<String>,
@@ -161,11 +165,13 @@ impl CapacityPlan {
             change.remark = change.remark.as_deref().map(|remark| names::plain(&survey, remark));
         }
         let evidence = Evidence::new(&survey, &answer);
-        let text = names::plain(&survey, &verdict::text(&survey, &answer, &evidence));
+        let plain = |line: String| {
+            ceiling_wording::phrases::in_own_noun(runner.scenario(), names::plain(&survey, &line))
+        };
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
         Ok(CapacityPlan {
             verdict: answer.verdict.into(),
-            answer: ceiling_wording::phrases::in_own_noun(runner.scenario(), text),
+            answer: plain(verdict::text(&survey, &answer, &evidence)),
             scenario: runner.scenario().name.clone(),
             topology: runner.scenario().topologies[runner.topology].name.clone(),
             unit: runner.axis.unit,
@@ -201,6 +207,7 @@ impl CapacityPlan {
             waterfalls: waterfall::typical_and_slow(&survey),
             request: request.clone(),
             input_lines: unknowns::of_input(&survey),
+            outlook_lines: answer.outlook.iter().flat_map(outlook::sentences).map(plain).collect(),
             evidence,
             limits,
             at_today,

@@ -48,6 +48,7 @@ pub(crate) fn of_size(resource: &ResourceLoad, key: &str) -> String {
         "agents" => "agents".to_owned(),
         name if name.ends_with("cores") && sort == resource.name => format!("cores of the {sort}"),
         "cores" => format!("cores per {sort}"),
+        "partitions" => "partitions".to_owned(),
         "units" => format!("units of {}", resource.name),
         "max_in_progress" => "requests in progress".to_owned(),
         "max_sessions" => "sessions at once".to_owned(),

@@ -140,8 +140,8 @@ impl CapacityPlan {
             true => Some("A utilization above 100 % is what the load would need."),
             false => None,
         };
-        let sentences =
-            remark.into_iter().map(str::to_owned).chain(self.evidence.token_rule.clone()).collect();
+        let sentences = remark.into_iter().map(str::to_owned).chain(self.outlook_lines.clone());
+        let sentences = sentences.chain(self.evidence.token_rule.clone()).collect();
         Section::new("Limits, by headroom", &header, self.limits.iter().map(row).collect(), sentences)
     }
 

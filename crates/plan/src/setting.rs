@@ -52,6 +52,7 @@ impl Setting {
                         })
                     })
                 }
+                ResourceKind::Held if resource.is_of_consumers() => label.ends_with(".partitions"),
                 ResourceKind::Held => {
                     label
                         == format!(
@@ -69,6 +70,7 @@ impl Setting {
                     label == "admission.max_in_progress" || label == "admission.max_sessions"
                 }
                 ResourceKind::Coordinator => is_cores("coordination."),
+                ResourceKind::Store if resource.is_database() => label == "database.cores",
                 ResourceKind::Store => is_cores("learning."),
                 ResourceKind::Inbox => resource.is_host() && label == "hosts.cores",
                 ResourceKind::AgentsBroughtAlong => false,

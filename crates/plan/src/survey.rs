@@ -9,12 +9,13 @@ use ceiling_wording::phrases;
 
 use crate::PlanRequest;
 use crate::headroom::Demand;
+use crate::outlook;
 use crate::performance::{Interval, Performance};
 use crate::point::Point;
 use crate::runner::{Pace, Runner, Variant};
 
 /// Up to this utilization, requests hardly wait.
-const LIGHT_RATIO: f64 = 0.35;
+pub(crate) const LIGHT_RATIO: f64 = 0.35;
 /// The load is lowered at most this often to find a light one.
 const LOWERING_COUNT_MAX: usize = 6;
 /// Demands are measured at the highest load with at most this utilization, and at most this fraction of failures.
@@ -158,7 +159,8 @@ impl<'a> Survey<'a> {
         let axis = &self.runner.axis;
         let answer = self.found.answer_at(self.target / axis.of_searched(1.0), judgement);
         // The runs of the curve measure the capacity more precisely than those of the search.
-        Answer { capacity: self.capacity().map(|load| load.value), ..answer.scaled(axis.of_searched(1.0)) }
+        let capacity = self.capacity().map(|load| load.value);
+        Answer { capacity, outlook: outlook::at_target(self), ..answer.scaled(axis.of_searched(1.0)) }
     }
 
     /// The doubt that only the report of an import has. The imports of version 0.2.0 do not write it into the scenario.
@@ -236,12 +238,7 @@ impl<'a> Survey<'a> {
         self.reference = self.points.iter().rposition(is_usable).unwrap_or(first_steady);
         let (light, reference) = (&self.points[first_steady], &self.points[self.reference]);
         if self.runner.is_closed() {
-            // All light loads together measure the cycle of a client more precisely than one.
-            let light = self
-                .points
-                .iter()
-                .filter(|point| is_usable(point) && point.peak_utilization() <= LIGHT_RATIO);
-            let paces: Vec<f64> = light.map(|point| point.throughput_hz / point.load).collect();
+            let paces = outlook::paces(self.points.iter().filter(|point| is_usable(point)), reference);
             if !paces.is_empty() {
                 self.pace.hz_per_load = paces.iter().sum::<f64>() / paces.len() as f64;
             }
@@ -250,14 +247,19 @@ impl<'a> Survey<'a> {
         let matters = |resource: &&ResourceLoad| {
             resource.kind != ResourceKind::Inbox || resource.busy_ratio >= reference.peak_utilization() / 2.0
         };
-        let demand = |resource: &ResourceLoad| {
-            let is_hosted = resource.hosting_server().is_some() && resource.busy_ratio > 0.0;
-            match is_hosted && self.runner.is_closed() {
-                true => Demand::of_clients(resource, reference, self.pace.hz_per_load),
-                false => Demand::of(resource, light, reference, self.pace.hz_per_load),
-            }
-        };
+        let demand_of = if self.runner.is_closed() { Demand::of_clients } else { Demand::of };
+        let demand = |resource: &ResourceLoad| demand_of(resource, light, reference, self.pace.hz_per_load);
         let mut demands: Vec<Demand> = reference.resources.iter().filter(matters).map(demand).collect();
+        // Some queues form only at a higher load, such as that of consumers with more clients than partitions.
+        for point in self.points[self.reference..].iter().filter(|point| point.is_steady()) {
+            for resource in point.resources.iter().filter(|one| one.busy_ratio > REFERENCE_RATIO_MAX) {
+                if reference.queue(resource).is_none()
+                    && demands.iter().all(|one| one.resource.sort() != resource.sort())
+                {
+                    demands.push(Demand::of(resource, light, point, self.pace.hz_per_load));
+                }
+            }
+        }
         let saturation = |demand: &Demand| demand.saturation.map_or(f64::MAX, |load| load.value);
         demands.sort_by(|one, other| saturation(one).total_cmp(&saturation(other)));
         if let Some((peak, load)) = self.found.peak().zip(self.peak()) {

@@ -53,6 +53,7 @@ pub(super) fn defaults(
                 || (learning.cpu_spent_at == ResourceKind::Coordinator
                     && is_in(parameter, "learning.", &learning.keys))
         }
+        ResourceKind::Store if bottleneck.is_database() => false,
         ResourceKind::Store => is_in(parameter, "learning.", &learning.keys),
         ResourceKind::Inbox if bottleneck.is_host() => is_message_cost(parameter) && is_large(parameter),
         ResourceKind::Inbox => is_message_cost(parameter),

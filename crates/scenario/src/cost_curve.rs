@@ -51,7 +51,8 @@ impl CostCurve {
 
     /// Whether this time adds to the utilization of `resource`.
     pub(crate) fn affects(&self, resource: &ResourceLoad, runs_servers_on_hosts: bool) -> bool {
-        self.spent_at == resource.kind || (resource.is_host() && runs_servers_on_hosts)
+        (self.spent_at == resource.kind && !resource.is_database())
+            || (resource.is_host() && runs_servers_on_hosts)
     }
 }
 

@@ -6,6 +6,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::random::Samplers;
 use ceiling_model::coordination::{CoordinationChoice, HubParameters};
+use ceiling_model::internal::{DatabaseConfig, ResultConfig};
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Costs;
 use serde::{Deserialize, Serialize};
@@ -25,10 +26,14 @@ pub(crate) const RESULT_KEY: &str = "workload.result.cpu";
 pub struct TopologyCpu {
     /// The name of the topology.
     pub(crate) topology: String,
-    /// The work for each result that an agent does, because there is no hub.
-    pub(crate) agent_result: SimDuration,
-    /// The work of a database for each result.
+    /// The mean of the stated work for each result, unless a hub replaces it.
+    pub result: Option<SimDuration>,
+    /// Whether a hub does that work. Otherwise the agents do.
+    pub is_at_hub: bool,
+    /// The mean work of a database for each result, without its growth.
     pub database: SimDuration,
+    /// The database, if it has a limit, and the growth of the work.
+    pub results: ResultConfig,
     /// With an exact search: the number of outcomes up to which searches get slower.
     pub scanned_count_max: Option<u32>,
     /// The times that depend on the load, and the tables that they change.
@@ -69,6 +74,11 @@ impl ScenarioFile {
         stated.is_some_and(|cpu| {
             self.hub_of(index).is_none_or(|hub| hub.supervisor.is_none() && hub.result == *cpu)
         })
+    }
+
+    /// Whether the stated work of a database applies to the topology at `index`.
+    pub(crate) fn uses_database(&self, index: usize) -> bool {
+        self.topology[index].database.is_some() || self.does_stated_work(index)
     }
 
     /// Whether a measurement replaces the value at `label`, a path as in [`crate::Parameter::label`], in the topology at `index`.
@@ -155,18 +165,20 @@ impl CpuTables {
         }))
     }
 
-    /// The mean work for each result that an agent does.
-    pub(crate) fn agent_result(&mut self, samplers: &mut Samplers<'_>) -> SimDuration {
-        let mean_s = self.result.cpu.as_ref().map_or(0.0, |cpu| samplers.make("cpu", cpu).mean());
-        SimDuration::from_s(if hub_of(&mut self.coordination).is_none() { mean_s } else { 0.0 })
+    /// The mean of the stated work for each result.
+    pub(crate) fn result_mean(&self, samplers: &mut Samplers<'_>) -> SimDuration {
+        SimDuration::from_s(self.result.cpu.as_ref().map_or(0.0, |cpu| samplers.make("cpu", cpu).mean()))
     }
 
-    /// Builds the strategies of `topology` again, and returns the costs of its agents.
-    pub(crate) fn prepare(mut self, topology: &mut Topology, samplers: &mut Samplers<'_>) -> Costs {
+    /// Builds the strategies of `topology` again. Returns the costs of its agents, and the mean of the work for each result.
+    pub(crate) fn prepare(
+        self,
+        topology: &mut Topology,
+        samplers: &mut Samplers<'_>,
+    ) -> (Costs, SimDuration) {
         topology.coordination = self.coordination.prepare(samplers);
         topology.learning = self.learning.prepare(samplers);
-        let costs = self.agent.costs();
-        Costs { step_cpu: costs.step_cpu + self.agent_result(samplers), ..costs }
+        (self.agent.costs(), self.result_mean(samplers))
     }
 }
 
@@ -180,8 +192,20 @@ impl Model {
     /// The CPU costs of the agents in `topology`, including the work for each result if they do it.
     #[doc(hidden)]
     pub fn costs_of(&self, topology: &Topology) -> Costs {
-        let result = self.cpu_of(topology).map_or(SimDuration::ZERO, |cpu| cpu.agent_result);
-        Costs { step_cpu: self.costs.step_cpu + result, ..self.costs }
+        let result = self.cpu_of(topology).filter(|cpu| !cpu.is_at_hub).and_then(|cpu| cpu.result);
+        Costs { step_cpu: self.costs.step_cpu + result.unwrap_or_default(), ..self.costs }
+    }
+
+    /// The database of `topology`, if it has a limit.
+    #[doc(hidden)]
+    pub fn database_of(&self, topology: &Topology) -> Option<&DatabaseConfig> {
+        self.cpu_of(topology)?.results.database.as_ref()
+    }
+
+    /// Whether the work for a result grows with its conversation in any topology.
+    #[doc(hidden)]
+    pub fn has_growing_results(&self) -> bool {
+        self.cpu.iter().any(|cpu| !cpu.results.growth.is_zero())
     }
 
     /// The load at `agent_count` agents, in the unit of `curve`.
@@ -231,8 +255,8 @@ impl Model {
             tables.with(&curve.key, mean).and_then(Result::ok).expect("validation has set this key")
         });
         let mut topology = topology.clone();
-        let costs = tables.prepare(&mut topology, &mut Samplers::of_table("", &mut NoFiles));
-        let cpu = vec![TopologyCpu { agent_result: SimDuration::ZERO, measured: None, ..cpu.clone() }];
+        let (costs, result) = tables.prepare(&mut topology, &mut Samplers::of_table("", &mut NoFiles));
+        let cpu = vec![TopologyCpu { result: cpu.result.map(|_| result), measured: None, ..cpu.clone() }];
         Some((Model { costs, cpu, ..self.clone() }, topology))
     }
 }

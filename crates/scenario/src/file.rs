@@ -273,6 +273,9 @@ pub struct TopologyFile {
     /// The work for each result in this topology, to compare orchestrators. Default: `workload.result`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub result: Option<ResultFile>,
+    /// The database that saves each result. Default: it has no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub database: Option<cpu::DatabaseFile>,
     /// How a step is assigned to one of the agents in its role. The default depends on the coordination strategy. With
     /// `[admission]` and without sessions, it is `any_idle` if the strategy supports that.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -44,7 +44,7 @@ impl Model {
         let mut bodies = self.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
         self.staggers_clients()
             && sessions.any(|sessions| sessions.recorded.is_none() && sessions.has_equal_lengths())
-            && bodies.any(|body| body.continues_session)
+            && (bodies.any(|body| body.continues_session) || self.has_growing_results())
     }
 
     /// Returns `true` if a backlog is the only work.

@@ -16,8 +16,6 @@ const HISTORY: NonZeroU32 = NonZeroU32::MIN.saturating_add(49);
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct HubPresets {
-    /// When they were measured.
-    pub date: String,
     /// How they were measured.
     pub method: String,
     /// The values of `result.preset`.
@@ -34,6 +32,10 @@ pub struct HubPreset {
     pub label: String,
     /// The versions that were measured.
     pub source: String,
+    /// When it was measured.
+    pub date: String,
+    /// The model calls that one measured result contains.
+    pub calls: u32,
     /// What the values do not say.
     pub note: String,
     /// The measured numbers of messages, in ascending order.
@@ -61,13 +63,26 @@ impl HubPreset {
         self.at(&self.cpu_ms, history)
     }
 
-    /// Interpolates `values_ms` linearly. Beyond the longest history, the last segment continues.
+    /// The CPU time of its database for one result, if it has a database.
+    pub fn database_at(&self, history: u32) -> Option<SimDuration> {
+        (!self.database_ms.is_empty()).then(|| self.at(&self.database_ms, history))
+    }
+
+    /// Whether `history` lies within the measurements.
+    pub fn covers(&self, history: u32) -> bool {
+        self.history.first() <= Some(&history) && Some(&history) <= self.history.last()
+    }
+
+    /// Interpolates `values_ms` linearly. Beyond the longest history, the last segment continues. A single value holds everywhere.
     fn at(&self, values_ms: &[f64], history: u32) -> SimDuration {
+        let from_ms = |ms: f64| SimDuration::from_us(libm::round(1e3 * ms) as u64);
+        if let [only_ms] = values_ms {
+            return from_ms(*only_ms);
+        }
         let upper = self.history.partition_point(|count| *count < history).clamp(1, values_ms.len() - 1);
         let [from, to] = [upper - 1, upper].map(|index| f64::from(self.history[index]));
         let fraction = (f64::from(history) - from) / (to - from);
-        let ms = values_ms[upper - 1] + fraction * (values_ms[upper] - values_ms[upper - 1]);
-        SimDuration::from_us(libm::round(1e3 * ms) as u64)
+        from_ms(values_ms[upper - 1] + fraction * (values_ms[upper] - values_ms[upper - 1]))
     }
 }
 
@@ -82,8 +97,8 @@ impl ResultFile {
         let Some(preset) = self.named_preset() else { return };
         let history = self.history.get_or_insert(HISTORY).get();
         let measured = Distribution::Constant(preset.cpu_at(history));
-        if *self.cpu.get_or_insert(measured.clone()) == measured && !preset.database_ms.is_empty() {
-            self.database_cpu.get_or_insert(preset.at(&preset.database_ms, history));
+        if *self.cpu.get_or_insert(measured.clone()) == measured && self.database_cpu.is_none() {
+            self.database_cpu = preset.database_at(history).map(Distribution::Constant);
         }
     }
 
@@ -92,7 +107,7 @@ impl ResultFile {
         let mut preset = ResultFile { cpu: None, database_cpu: None, ..self.clone() };
         preset.fill_from_preset();
         if self.cpu.take_if(|cpu| Some(&*cpu) == preset.cpu.as_ref()).is_some() {
-            self.database_cpu.take_if(|cpu| Some(*cpu) == preset.database_cpu);
+            self.database_cpu.take_if(|cpu| Some(&*cpu) == preset.database_cpu.as_ref());
         }
     }
 
@@ -108,8 +123,32 @@ impl ResultFile {
 mod tests {
     use super::*;
 
+    fn with_calls(count: u32) -> Vec<&'static HubPreset> {
+        HubPresets::all().hub.iter().filter(|preset| preset.calls == count).collect()
+    }
+
     #[test]
-    fn every_value_is_the_mean_of_its_measurements() {
+    fn every_value_of_one_agent_is_the_median_of_its_measurements() {
+        let rows = include_str!("../../../tests/data/measurements/checkpoints.csv").lines();
+        let rows: Vec<Vec<&str>> = rows.map(|line| line.split(',').collect()).collect();
+        let (presets, savers) = (with_calls(1), ["none,async", "postgres,async", "postgres,exit"]);
+        assert_eq!(presets.len(), savers.len());
+        for (preset, saver) in presets.into_iter().zip(savers) {
+            for (column, values_ms) in [(13, &preset.cpu_ms), (14, &preset.database_ms)] {
+                for (history, value_ms) in preset.history.iter().zip(values_ms) {
+                    let system = format!("agent,{saver},english,pglz,{history}");
+                    let own = rows.iter().filter(|row| row[..6].join(",") == system && row[8] == "1");
+                    let mut measured: Vec<f64> = own.map(|row| row[column].parse().unwrap()).collect();
+                    measured.sort_by(f64::total_cmp);
+                    let median_ms = measured[measured.len() / 2];
+                    assert!((value_ms / median_ms - 1.0).abs() < 0.005, "{system}: {median_ms}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn every_value_of_a_supervisor_is_the_mean_of_its_measurements() {
         let rows = include_str!("../../../tests/data/measurements/hubs.csv")
             .lines()
             .map(|line| line.split(',').collect());
@@ -121,8 +160,9 @@ mod tests {
             "langgraph,postgres,openai",
             "temporal,dev_server,fake",
         ];
-        assert_eq!(HubPresets::all().hub.len(), systems.len());
-        for (preset, system) in HubPresets::all().hub.iter().zip(systems) {
+        let presets = with_calls(2);
+        assert_eq!(presets.len(), systems.len());
+        for (preset, system) in presets.into_iter().zip(systems) {
             for (column, values_ms) in [(7, &preset.cpu_ms), (8, &preset.database_ms)] {
                 for (history, value_ms) in preset.history.iter().zip(values_ms) {
                     let own =

@@ -91,6 +91,7 @@ pub use varied_key::{VariedKey, number_and_unit};
 pub mod internal {
     pub use crate::assumed::DefaultValue;
     pub use crate::cost_curve::CostCurve;
+    pub use crate::cpu::TopologyCpu;
     pub use crate::document::spelling::Spelling;
     pub use crate::file::body::{ActionFile, BodyFile, CompactFile};
     pub use crate::file::cpu::{HostsFile, MeasuredFile, ResultFile};

@@ -92,7 +92,7 @@ impl Model {
     #[doc(hidden)]
     pub fn features(&self) -> Features {
         let workload = &self.workload;
-        Features::of(Configuration {
+        let features = Features::of(Configuration {
             blueprint: &workload.blueprint,
             gates: &workload.gates,
             kind_count: workload.kinds.0.len(),
@@ -105,9 +105,9 @@ impl Model {
         .with(Feature::Backlog, workload.backlog.is_some())
         .with(Feature::Phases, !workload.phases.is_empty())
         .with(Feature::History, workload.history.is_some())
-        .with(Feature::Behavior, !self.behavior.is_empty())
-        .with(Feature::Hosts, self.behavior.hosts.is_some())
-        .with(Feature::MeasuredCosts, self.cpu.iter().any(|cpu| cpu.measured.is_some()))
+        .with_behavior(&self.behavior)
+        .with(Feature::MeasuredCosts, self.cpu.iter().any(|cpu| cpu.measured.is_some()));
+        self.cpu.iter().fold(features, |features, cpu| features.with_results(&cpu.results))
     }
 
     /// Returns `true` if the load is constant and all work runs exactly once, as closed-form queueing results assume.

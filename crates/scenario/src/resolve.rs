@@ -14,6 +14,7 @@ mod queries;
 mod reads;
 mod records;
 mod resources;
+mod results;
 mod rework;
 mod roles;
 mod samplers;
@@ -108,14 +109,15 @@ pub(super) fn resolve(
         ceiling,
         topologies,
     };
-    check_cores(&model, findings);
     check_trace_length(&model, findings);
     check_clients(&model, findings);
     model.cpu = cpu::of_topologies(file, &model, findings, files);
+    check_cores(&model, findings);
     let hosts = cpu::hosts(file, findings);
     (model.behavior, model.recording) = behavior?;
     (model.behavior.reuse, model.behavior.hosts) = (reuse, hosts);
     model.behavior.conflict_retries = records::retries(file, findings);
+    model.behavior.unit_waits_max = resources::waits_max(file);
     model.behavior.burst_jitter = arrivals::burst_jitter(file, findings);
     // Only `duration` ends a backlog whose posts never do.
     if findings.is_empty()
@@ -288,6 +290,8 @@ fn check_cores(scenario: &Model, findings: &mut Findings) {
         for (plane, cores) in planes {
             check(cores, format!("topology[{index}].{plane}"));
         }
+        let database = scenario.cpu_of(topology).and_then(|cpu| cpu.results.database.as_ref());
+        check(database.map_or(0, |one| one.cores.ceil() as u32), format!("topology[{index}].database.cores"));
     }
 }
 

@@ -11,6 +11,7 @@
 //!   for more than 16 kinds and phases.
 //! - **A pilot run detects the warm-up**, so that the real run measures an exact window.
 
+mod agent_loads;
 mod agent_time;
 mod any_run;
 mod availability;
@@ -26,6 +27,7 @@ mod hosting_metrics;
 mod inbox_tests;
 mod latency_record;
 mod learning_recorder;
+mod ledger;
 mod measurements;
 mod model_metrics;
 mod paths;

@@ -32,6 +32,7 @@ impl Measurements<'_, '_> {
         self.latencies(&mut metrics);
         self.coordinators(&mut metrics);
         self.stations(&mut metrics);
+        self.cpu(&mut metrics);
         self.models(&mut metrics);
         self.hosted_models(&mut metrics);
         self.bodies(&mut metrics);
@@ -154,15 +155,10 @@ impl Measurements<'_, '_> {
 
     fn stations(&self, metrics: &mut Figures) {
         use MetricKey::*;
-        let scenario = self.request.scenario;
         let stations = &self.remains.stations;
-        let busy_s =
-            |busy_ns: &mut dyn Iterator<Item = u64>| busy_ns.map(u128::from).sum::<u128>() as f64 / 1e9;
         let agent_count = f64::from(self.request.agent_count);
-        let inboxes_s = busy_s(&mut stations.inbox_busy_ns.iter().copied());
+        let inboxes_s = stations.inbox_busy_ns.iter().copied().map(u128::from).sum::<u128>() as f64 / 1e9;
         let model_slots_s = stations.model_slots_busy_ns as f64 / 1e9;
-        let plane_accounts = stations.coordinators.iter().chain(&stations.stores);
-        let coordination_s = inboxes_s + busy_s(&mut plane_accounts.map(|account| account.busy_ns));
         let mut inboxes_ns = stations.inbox_busy_ns.clone();
         inboxes_ns.sort_unstable();
         let busiest_ns = inboxes_ns.last().copied().unwrap_or(0);
@@ -180,29 +176,8 @@ impl Measurements<'_, '_> {
         let of_workers = self.held().find(ResourceLoad::is_of_agents).map(|load| load.busy_ratio);
         metrics
             .set(AgentsBusy, of_workers.or(Some(agents_ratio).filter(|_| !self.request.has_spare_agents())));
-        metrics.set(CoordinationCpu, self.per_task(coordination_s));
-        // A model slot uses no CPU while it waits for the provider.
-        let servers_s = busy_s(&mut stations.model_servers.iter().map(|account| account.busy_ns));
-        let processing_s = if stations.model_servers.is_empty() { model_slots_s } else { servers_s };
-        let local_s = self.remains.bodies.map_or(0.0, |bodies| bodies.cpu_ns as f64 / 1e9);
-        let database_s = scenario.cpu_of(self.request.topology).map_or(0.0, |cpu| cpu.database.as_s());
-        metrics.set(
-            ClusterCpu,
-            self.per_task(
-                coordination_s
-                    + local_s
-                    + scenario.mind_cpu_ratio * processing_s
-                    + database_s * self.result_count(),
-            ),
-        );
         metrics.set(StateBytesMean, self.remains.state_bytes.mean(self.window));
         metrics.set(StateBytesMax, self.remains.state_bytes.max() as f64);
-    }
-
-    /// The number of results in the window: one for each step.
-    fn result_count(&self) -> f64 {
-        let recorder = &self.remains.recorder;
-        recorder.step_count.max(recorder.whole.completed_in_window) as f64
     }
 
     /// Sets the metrics for the kinds of failure that the scenario enables.
@@ -220,8 +195,8 @@ impl Measurements<'_, '_> {
         metrics.set(Rejected, admission.map(|admission| admission.rejected_count as f64 / released));
         let kills = scenario.workload.held.laws.iter().any(|config| config.kills);
         metrics.set(AdmissionWaitMean, admission.and_then(|admission| admission.session_wait_s));
-        let gives_up = scenario.behavior.abandons_writes() || scenario.behavior.cancels_senders();
-        if kills || gives_up || admission.is_some() || models.is_some_and(Models::can_abandon) {
+        let can_abandon = scenario.behavior.can_abandon();
+        if kills || can_abandon || admission.is_some() || models.is_some_and(Models::can_abandon) {
             metrics.set(GivenUp, recorder.losses.given_up_count as f64 / released);
         }
         if !scenario.faults.is_empty() {

@@ -7,9 +7,10 @@ use ceiling_model::swarm::{FaultSchedule, FaultTarget};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Model, Persistence};
 
+use super::agent_loads::{agents_name, consumers_name};
 use super::measurements::Measurements;
 use super::period_latencies::period;
-use super::resources::{SERIAL_PART, agents_name, gate_name, record_name};
+use super::resources::{SERIAL_PART, gate_name, record_name};
 use super::slowdown::Slowdown;
 
 /// A peak is assumed to reach every queue within this multiple of a workflow's duration.
@@ -77,7 +78,8 @@ impl Measurements<'_, '_> {
         match of {
             Metered::Agents { .. } if self.request.has_spare_agents() => false,
             Metered::Agents { role, .. } => {
-                scenario.roles.get(role).is_some_and(|role| resource.name == agents_name(scenario, role))
+                let names = |role| [agents_name(scenario, role), consumers_name(scenario, role)];
+                scenario.roles.get(role).is_some_and(|role| names(role).contains(&resource.name))
             }
             Metered::Inboxes => resource.kind == ResourceKind::Inbox && !resource.is_host(),
             Metered::Hosts => resource.is_host(),
@@ -117,7 +119,9 @@ impl Measurements<'_, '_> {
             (0..axis.states().len()).map(|state| axis.cumulative(profile, state).total()).sum::<f64>()
         };
         let (window_ns, work_ns) = (self.window.length().as_ns() as f64, total(&queue.work));
-        let is_counted = has_countable_units(queue);
+        let has_partitions =
+            matches!(queue.of, Metered::Agents { .. }) && self.remains.partition_count.is_some();
+        let is_counted = has_countable_units(queue) && !has_partitions;
         // Otherwise the resource defines its own utilization, and the meter only shows how that varies over time.
         let capacity = if is_counted { queue.unit_count } else { work_ns / window_ns / resource.busy_ratio };
         let up_units = |downtime_ns: f64, time_ns: f64| match is_counted {

@@ -110,9 +110,12 @@ impl<'a> RunRequest<'a> {
         self.scenario.knowledge.as_ref().is_some_and(|one| one.similarity.is_some() || one.networks.is_some())
     }
 
-    /// The scenario's behavior, with a staggered start for whatever would otherwise stay in step.
+    /// The behavior in this topology, with a staggered start for whatever would otherwise stay in step.
     fn staggered_behavior(&self, topics: Topics) -> Behavior {
         let mut behavior = self.scenario.behavior.clone();
+        if let Some(cpu) = self.scenario.cpu_of(self.topology) {
+            behavior.results.clone_from(&cpu.results);
+        }
         if let Some(sessions) = &mut behavior.sessions {
             sessions.is_staggered = self.scenario.staggers_sessions();
         }

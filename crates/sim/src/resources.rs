@@ -3,8 +3,7 @@
 use ceiling_core::internal::Renewal;
 use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::internal::{CallTotals, Counted, StationOwner};
-use ceiling_model::swarm::{Assignment, FaultTarget, Gate, Headcount, RecordLaw, Role, Source};
-use ceiling_scenario::Model;
+use ceiling_model::swarm::{FaultTarget, Gate, RecordLaw, Source};
 
 use super::counters::GateVisits;
 use super::measurements::Measurements;
@@ -26,7 +25,8 @@ impl Measurements<'_, '_> {
             })
         };
         let planes = stations(StationOwner::Coordination, ResourceKind::Coordinator)
-            .chain(stations(StationOwner::Learning, ResourceKind::Store));
+            .chain(stations(StationOwner::Learning, ResourceKind::Store))
+            .chain(stations(StationOwner::Database, ResourceKind::Store).map(|load| self.database(&load)));
         let others = stations(StationOwner::Agent, ResourceKind::Inbox)
             .chain(self.agents())
             .chain(self.gates())
@@ -43,6 +43,20 @@ impl Measurements<'_, '_> {
             .collect()
     }
 
+    /// The load that is offered to the database, given its `fullest` instance. Divided databases get equal shares, so
+    /// without faults, their mean is the load of each. That of the fullest would be too high by chance.
+    fn database(&self, fullest: &ResourceLoad) -> ResourceLoad {
+        let (scenario, instances) = (self.request.scenario, &self.remains.stations.databases);
+        let is_divided = scenario.database_of(self.request.topology).is_some_and(|one| one.count > Some(1));
+        let (name, served_ratio) = if is_divided && scenario.faults.is_empty() {
+            let sum: f64 = instances.iter().map(|account| account.utilisation(self.window)).sum();
+            (fullest.sort().to_owned(), sum / instances.len() as f64)
+        } else {
+            (fullest.name.clone(), fullest.busy_ratio)
+        };
+        ResourceLoad { name, busy_ratio: served_ratio * self.database_overload(), ..*fullest }
+    }
+
     /// Rescales a utilization to the time during which the resource is up, because downtime is not spare capacity.
     fn while_up(&self, load: ResourceLoad) -> ResourceLoad {
         use ResourceKind::{Agents, Coordinator, Store};
@@ -50,12 +64,13 @@ impl Measurements<'_, '_> {
         let up_ratio = scenario.up_ratio(|target| match (target, load.kind) {
             (FaultTarget::Agents(fraction), Agents) => *fraction,
             (FaultTarget::Agent(_), Agents) => 1.0 / f64::from(self.request.agent_count),
-            (FaultTarget::Coordinator(name), Coordinator) if !target.is_model() => {
+            (FaultTarget::Coordinator(name), Coordinator) if !target.is_model() && !target.is_database() => {
                 name.as_ref().is_none_or(|name| name.starts_with(load.sort())).into()
             }
             (FaultTarget::Gate(index), ResourceKind::Gate) => {
                 (load.name == gate_name(&scenario.workload.gates[*index as usize])).into()
             }
+            (_, Store) if load.is_database() => target.is_database().into(),
             (FaultTarget::Store, Store) => 1.0,
             _ => 0.0,
         });
@@ -67,48 +82,6 @@ impl Measurements<'_, '_> {
         let are_covered =
             |target: &FaultTarget| servers.iter().all(|server| target.covers_server(server)).into();
         rescaled(load, self.request.scenario.up_ratio(are_covered))
-    }
-
-    /// Returns the utilization of the agents of each role, or nothing if each client has a dedicated agent and so never
-    /// queues.
-    ///
-    /// With early binding, work waits for its assigned agent, so the slowest agents of a role saturate first and their
-    /// utilization is reported.
-    fn agents(&self) -> Vec<ResourceLoad> {
-        let scenario = self.request.scenario;
-        let (is_closed, has_dedicated_agents) =
-            match scenario.workload.arrivals.source(self.request.agent_count) {
-                Source::Closed { client_count } => (true, client_count <= self.request.agent_count),
-                Source::Open => (false, false),
-            };
-        if (has_dedicated_agents && scenario.workload.blueprint.is_a_task_alone())
-            || self.request.has_spare_agents()
-        {
-            return Vec::new();
-        }
-        let kind = |role: &Role| match role.headcount {
-            Headcount::Share(_) if is_closed => ResourceKind::AgentsBroughtAlong,
-            _ => ResourceKind::Agents,
-        };
-        let is_bound_early = self.request.topology.assignment != Assignment::AnyIdle;
-        let available_ns = |agent_count: u32| f64::from(agent_count) * self.window.length().as_ns() as f64;
-        let role_load = |(number, role): (usize, &Role)| {
-            let agent_groups =
-                self.remains.stations.agent_groups.iter().filter(move |crew| crew.role == number);
-            let busy_ratio = match is_bound_early {
-                true => agent_groups
-                    .map(|crew| crew.busy_ns as f64 / available_ns(crew.agent_count))
-                    .fold(0.0, f64::max),
-                false => {
-                    let (busy_ns, agent_count) = agent_groups.fold((0, 0), |(busy_ns, agent_count), crew| {
-                        (busy_ns + crew.busy_ns, agent_count + crew.agent_count)
-                    });
-                    busy_ns as f64 / available_ns(agent_count.max(1))
-                }
-            };
-            ResourceLoad { kind: kind(role), name: agents_name(scenario, role), busy_ratio, wait_s: None }
-        };
-        scenario.roles.iter().enumerate().map(role_load).collect()
     }
 
     fn gates(&self) -> impl Iterator<Item = ResourceLoad> {
@@ -150,15 +123,18 @@ impl Measurements<'_, '_> {
         })
     }
 
-    /// Returns the load of the shared records with conflict detection. Each acts like a lock, because only one
-    /// concurrent update can succeed.
+    /// Returns the load of the shared records that are ordered or have conflict detection. Each acts like a lock, because
+    /// only one update at a time can succeed.
     fn contested_records(&self) -> impl Iterator<Item = ResourceLoad> {
         let kinds = self.request.scenario.workload.records.iter().zip(&self.remains.updating_ns);
-        kinds.filter(|(config, _)| config.notices_conflicts).map(|(config, updating_ns)| ResourceLoad {
-            kind: ResourceKind::Held,
-            name: record_name(config),
-            busy_ratio: *updating_ns as f64 / f64::from(config.count) / self.window.length().as_ns() as f64,
-            wait_s: None,
+        kinds.filter_map(|(config, updating_ns)| {
+            let record_ns = (*updating_ns)? as f64 / f64::from(config.count);
+            Some(ResourceLoad {
+                kind: ResourceKind::Held,
+                name: record_name(config),
+                busy_ratio: record_ns / self.window.length().as_ns() as f64,
+                wait_s: None,
+            })
         })
     }
 
@@ -261,10 +237,6 @@ impl Measurements<'_, '_> {
 
 fn rescaled(load: ResourceLoad, up_ratio: f64) -> ResourceLoad {
     ResourceLoad { busy_ratio: (load.busy_ratio / up_ratio).min(1.0).max(load.busy_ratio), ..load }
-}
-
-pub(super) fn agents_name(scenario: &Model, role: &Role) -> String {
-    if scenario.roles.len() == 1 { "agents".to_owned() } else { format!("agents ({})", role.name) }
 }
 
 pub(super) fn record_name(config: &RecordLaw) -> String {

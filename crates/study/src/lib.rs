@@ -26,6 +26,8 @@ pub mod internal {
     pub use crate::experiment::judgement::*;
     pub use crate::experiment::long_quotas::LongQuotas;
     pub use crate::experiment::machine::{address_space_bytes_max, peak_memory_bytes, physical_memory_bytes};
+    pub use crate::experiment::outlook::{NextLimit, Outlook, Unlimited, allowed_utilization};
+    pub use crate::experiment::plateau::Plateau;
     pub use crate::experiment::pool::search_each;
     pub use crate::experiment::queues::{QueueLoad, covers, queue_loads, utilizations, worst_period};
     pub use crate::experiment::session_start::SessionStart;

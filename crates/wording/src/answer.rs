@@ -1,10 +1,13 @@
 //! The JSON form of an answer, which is the same for every command.
 
 use ceiling_core::internal::Period;
-use ceiling_study::internal::{Answer, Judgement, LimitCheck, QueueLoad, Standing, Support};
+use ceiling_study::internal::{
+    Answer, Judgement, LimitCheck, NextLimit, Outlook, QueueLoad, Standing, Support, Unlimited,
+};
 use serde::Serialize;
 
 use crate::caveats::sentence;
+use crate::outlook::plateau;
 use crate::phrases::{self, limit_label, reason, violations};
 
 /// An [`Answer`] with its texts.
@@ -23,6 +26,30 @@ pub struct AnswerRecord {
     bottleneck: Option<QueueRecord>,
     checks: Vec<CheckRecord>,
     caveats: Vec<CaveatRecord>,
+    throughput_hz: Option<f64>,
+    next_limits: Vec<NextLimitRecord>,
+    unlimited: Vec<NeedRecord>,
+    cpu_fractions: Vec<FractionRecord>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct NextLimitRecord {
+    queue: String,
+    throughput_hz: f64,
+    agents: Option<f64>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct NeedRecord {
+    resource: &'static str,
+    cores: f64,
+    key: &'static str,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct FractionRecord {
+    key: String,
+    ratio: f64,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -59,6 +86,21 @@ impl AnswerRecord {
             period: period(load.period.as_ref()),
             utilization: load.resource.busy_ratio,
         };
+        let outlook = answer.outlook.as_ref();
+        let of_limit = |next: NextLimit| NextLimitRecord {
+            queue: phrases::resource(&next.resource),
+            throughput_hz: next.throughput_hz,
+            agents: next.agent_count,
+        };
+        let of_need = |(resource, cores): (Unlimited, f64)| NeedRecord {
+            resource: resource.name(),
+            cores,
+            key: resource.key(),
+        };
+        let cpu_fractions = outlook.into_iter().flat_map(|one| one.cpu_fractions.clone());
+        let of_plateau = outlook
+            .and_then(|one| one.plateau)
+            .map(|one| CaveatRecord { kind: "unknown_cause", text: plateau(one) });
         AnswerRecord {
             topology: topology.to_owned(),
             verdict: name(answer.verdict),
@@ -74,7 +116,12 @@ impl AnswerRecord {
             checks: judgement.map_or_else(Vec::new, checks),
             caveats: caveats
                 .map(|caveat| CaveatRecord { kind: caveat.name(), text: sentence(caveat) })
+                .chain(of_plateau)
                 .collect(),
+            throughput_hz: outlook.map(|one| one.throughput_hz),
+            next_limits: outlook.into_iter().flat_map(Outlook::next_limits).map(of_limit).collect(),
+            unlimited: outlook.into_iter().flat_map(Outlook::needs).map(of_need).collect(),
+            cpu_fractions: cpu_fractions.map(|(key, ratio)| FractionRecord { key, ratio }).collect(),
         }
     }
 }

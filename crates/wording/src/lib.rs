@@ -9,6 +9,7 @@ pub mod forecast;
 pub mod hosting;
 pub mod metrics;
 pub mod notation;
+pub mod outlook;
 pub mod phrases;
 pub mod replay;
 pub mod sharing;

@@ -18,6 +18,9 @@ pub const ASSUMED_RETRIES: &str =
 /// See [`ASSUMED_RETRIES`].
 pub const STATE_RETRIES: &str = "state your client's attempts, as in `--set provider.retry.max_attempts=3`";
 
+/// The utilization from which a lock or a pool is named beside work that has failed.
+const FULL_POOL_RATIO: f64 = 0.9;
+
 /// Formats a number of agents: `1 agent`, `100,000 agents`.
 pub fn agents(count: impl Into<f64>) -> String {
     counted(count.into(), "agent")
@@ -239,8 +242,15 @@ pub fn reason(judgement: &Judgement) -> String {
         return doubt(Doubt::MayBeHigher);
     }
     if let Some(first) = judgement.violations.first() {
-        let cause =
-            peak.filter(|_| matches!(first, Violation::NoSteadyState)).map(|peak| format!(" ({peak})"));
+        let is_full_pool = |load: &QueueLoad| {
+            load.resource.kind == ResourceKind::Held && load.resource.busy_ratio >= FULL_POOL_RATIO
+        };
+        let is_caused = match first {
+            Violation::NoSteadyState => true,
+            Violation::Failed(_) => judgement.bottleneck.as_ref().is_some_and(is_full_pool),
+            _ => false,
+        };
+        let cause = peak.filter(|_| is_caused).map(|peak| format!(" ({peak})"));
         return violations(&judgement.violations) + &cause.unwrap_or_default();
     }
     let borderline = judgement.first(Standing::Borderline);
@@ -305,8 +315,9 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::CollapseUnknown => "the known limits hold, but it is unknown where the throughput of a self-hosted model collapses".to_owned(),
         Doubt::AssumedRetries => format!("{ASSUMED_RETRIES}; {STATE_RETRIES}"),
         Doubt::Failed(check) => format!("the known limits hold, but {}", crate::forecast::failure(check)),
-Doubt::MayBeHigher => "the scenario violates a requirement, but the real limit may be higher".to_owned(),
-Doubt::YoungSessions => {
+        Doubt::MayBeHigher => "the scenario violates a requirement, but the real limit may be higher".to_owned(),
+        Doubt::DatabaseBeyondHosts => "the database needs more cores than the hosts have, although they run everything".to_owned(),
+        Doubt::YoungSessions => {
             "the sessions do not reach their steady load within the warm-up; increase `duration` and `warm_up`".to_owned()
         }
         Doubt::NoPrices => {
@@ -321,9 +332,11 @@ Doubt::YoungSessions => {
 pub fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> String {
     let (size, reason) = (agents(agent_count), reason(judgement));
     let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
-    // More agents would not relieve a coordinator that is overloaded.
-    let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|load| {
-        load.resource.kind == ResourceKind::Coordinator && load.resource.busy_ratio >= 1.0
+    // More agents would relieve neither a coordinator that is overloaded, nor a database or a log's partitions.
+    let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|QueueLoad { resource, .. }| {
+        (resource.kind == ResourceKind::Coordinator && resource.busy_ratio >= 1.0)
+            || resource.is_database()
+            || resource.is_of_consumers()
     });
     match (judgement.support(), judgement.doubt) {
         (Support::Supported, _) if grows => format!("supports {size} ({reason})"),

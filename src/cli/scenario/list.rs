@@ -226,22 +226,21 @@ fn presets() -> String {
     text.extend(provider.iter().map(preset_text));
     text += "\nClient presets: client = \"NAME\" in a [[model]] or [[route]]\n";
     text.extend(client.iter().map(preset_text));
-    let HubPresets { date, method, hub } = HubPresets::all();
+    let HubPresets { method, hub } = HubPresets::all();
     let _ = writeln!(
         text,
         "\nMeasured hubs: preset = \"NAME\" in [workload.result]\n\n  {}",
         method.replace(". ", ".\n  ")
     );
-    text.extend(hub.iter().map(|preset| hub_text(preset, date)));
+    text.extend(hub.iter().map(hub_text));
     text
 }
 
 /// The CPU time of a measured hub by the length of the history, and where it comes from.
 fn hub_text(
-    HubPreset { name, source, note, history, cpu_ms, database_ms, .. }: &HubPreset,
-    date: &str,
+    HubPreset { name, source, date, calls, note, history, cpu_ms, database_ms, .. }: &HubPreset,
 ) -> String {
-    let mut text = format!("\n  {name}:\n");
+    let mut text = format!("\n  {name}:\n    model calls in a result: {calls}\n");
     for (index, (count, cpu_ms)) in history.iter().zip(cpu_ms).enumerate() {
         let database =
             database_ms.get(index).map(|ms| format!(", database_cpu = \"{ms} ms\"")).unwrap_or_default();

@@ -118,6 +118,7 @@ pub(super) const EXTRAS: &[Extra] = &[
     ]),
     extra("resource", "", &[r#"memory = "8 GiB""#, r#"memory_per_agent = "$(1..8) GiB""#]),
     extra("resource", "!closed !workflow.holds -asks_again", &["kills = true"]),
+    extra("resource", "!workflow.holds !kills", &[r#"max_wait = "$(50..4000) ms""#]),
     extra("record", "", &[r#"on_conflict = "$(overwrite|retry)""#]),
     extra("record", "-on_conflict", &[concat!(
         r#"retry = { $(|max_attempts = $(1..5), )wait = "$(0..900) ms", factor = $(1..3)"#,
@@ -184,13 +185,24 @@ pub(super) const EXTRAS: &[Extra] = &[
     // Where CPU time is spent.
     extra("workload", "", &[concat!(
         r#"result = { $(cpu = $(time 5), database_cpu = "$(0..9) ms"|"#,
-        r#"preset = "$(autogen|openai_agents|langgraph|langgraph_postgres|temporal)", history = $(1..90)) }"#,
+        r#"preset = "$(autogen|openai_agents|langgraph|langgraph_postgres|langgraph_agent|langgraph_agent_postgres|temporal)", history = $(1..90)) }"#,
     )]),
     extra("topology", "1/3", &[
         r#"result = { $(cpu = $(time 5), database_cpu = "$(0..9) ms"|preset = "autogen", history = $(1..900)) }"#,
     ]),
     extra("", "!agent.mind_cpu_ratio", &["hosts = { cores = $(1..4)$(|, count = $(1..3)|, agents_each = $(2..9)) }"]),
     extra("hosts", "!serial !supervisor !discipline", &[r#"runs = "$(agents|everything|everything)""#]),
+    extra("topology", "", &[
+        r#"result = { cpu = $(time 5), database_cpu = $(time 20) }"#,
+        r#"database = { cores = $(0.3|1|2.5)$(|, count = $(1..3)), durability = "$(sync|sync|async)" }"#,
+    ]),
+    extra("database", "hosts -count", &["per_host = true"]),
+    extra("topology.result", ".database_cpu workflow", &[
+        r#"cpu_growth = "$(0..900) us""#, r#"database_cpu_growth = "$(0..900) us""#,
+    ]),
+    extra("", "database", &[
+        r#"fault += { of = "database", at = "$(0..9) s", lasts = $(time 1000)$(|, keeps_work = true|, speed = 0.5) }"#,
+    ]),
     extra("", "closed !backlog !measured", &[concat!(
         r#"measured += { key = "$(agent.handle|workload.result.cpu)", topology = "drawn", agents = [$(1..5), $(6..40)], "#,
         r#"cpu = ["$(900..2000) us", "$(800..1000) us"], beyond = "$(cautious|optimistic)" }"#,

@@ -133,8 +133,13 @@ fn of_plan(study: &Study) -> Result<Value, Failed> {
     Ok(json!(CapacityPlan::of(study, &request, &alone(), &|_| ())?.record()))
 }
 
+/// The answer about the scenario's load. A plateau is left out, because a search finds it among other loads.
 fn record(answer: &Answer) -> Value {
-    json!(AnswerRecord::of("system", answer))
+    let mut record = json!(AnswerRecord::of("system", answer));
+    if let Some(caveats) = record["caveats"].as_array_mut() {
+        caveats.retain(|caveat| caveat["kind"] != "unknown_cause");
+    }
+    record
 }
 
 fn changed(study: &Study, settings: impl IntoIterator<Item = String>) -> Result<Study, Failed> {

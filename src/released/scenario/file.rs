@@ -20,9 +20,9 @@ released_table! {
         name: Option<String>, question: String, seed: u64, replicates: NonZeroU32, agents: Vec<NonZeroU32>,
         duration: Option<SimDuration>, warm_up: WarmUp, drain: Option<SimDuration>, budget: BudgetFile,
         agent: AgentFile, role: Vec<RoleFile>, agent_class: Vec<AgentClassFile>, provider: Option<ProviderFile>,
-        resource: Vec<ResourceFile>, fault: Vec<FaultFile>, ceiling: Option<CeilingFile>,
+        fault: Vec<FaultFile>, ceiling: Option<CeilingFile>,
         expect: Vec<StatementFile>, claim: Vec<StatementFile>; workload: WorkloadFile, knowledge: KnowledgeFile,
-        record: Vec<RecordFile>, sweep: Option<SweepFile>, topology: Vec<TopologyFile>
+        resource: Vec<ResourceFile>, record: Vec<RecordFile>, sweep: Option<SweepFile>, topology: Vec<TopologyFile>
     }
 }
 
@@ -108,6 +108,14 @@ released_table! {
     #[derive(Clone, Debug, PartialEq)]
     RecordFile = "name = ''" {
         name: String, count: NonZeroU32, newest_only: bool; on_conflict: OnConflict
+    }
+}
+
+released_table! {
+    #[derive(Clone, Debug, PartialEq)]
+    ResourceFile = "name = ''" {
+        name: String, units: NonZeroU32, memory: Option<Bytes>, memory_per_agent: Option<Bytes>, kills: bool,
+        asks_again: Option<Distribution<SimDuration>>;
     }
 }
 

@@ -11,15 +11,15 @@ pub use ceiling_scenario::{
     DefinitionFile, EmitFile, EpochFile, FaultFile, FilesIn, GammaFile, GateFile, HistoryFile, Horizon,
     LevelFile, MeetsFile, MisleadingFile, NetworkFile, NetworksFile, NoFiles, PaceFile, Parameter,
     Persistence, PhaseFile, PoissonFile, PricesFile, ProviderFile, RangeFile, RangeScale, ReadsFile,
-    Relation, ResourceFile, RetryFile, ReworkFile, RoleFile, ScenarioFiles, SimilarityFile, SizeRange, Sizes,
-    StatedSizes, StatementFile, StatementKind, Subject, SweptKeys, SweptValue, TablesRead, TaskFile,
-    TokensFile, TopologyLines, TraceFile, TraceOpener, TransportFile, VARIATION_RATIO, Variation, VerifyFile,
-    WarmUp, WorkKindFile, number_and_unit,
+    Relation, RetryFile, ReworkFile, RoleFile, ScenarioFiles, SimilarityFile, SizeRange, Sizes, StatedSizes,
+    StatementFile, StatementKind, Subject, SweptKeys, SweptValue, TablesRead, TaskFile, TokensFile,
+    TopologyLines, TraceFile, TraceOpener, TransportFile, VARIATION_RATIO, Variation, VerifyFile, WarmUp,
+    WorkKindFile, number_and_unit,
 };
 pub use checks::{CeilingQuestion, Limit, Limited, Measure, Statement, SweepMap};
 pub use file::{
-    ArrivalsFile, BurstsFile, KnowledgeFile, OnConflict, ProblemsFile, RecordFile, ScenarioFile, StepFile,
-    SweepFile, SweepMapFile, TopologyFile, VariedKey, WorkflowFile, WorkloadFile,
+    ArrivalsFile, BurstsFile, KnowledgeFile, OnConflict, ProblemsFile, RecordFile, ResourceFile,
+    ScenarioFile, StepFile, SweepFile, SweepMapFile, TopologyFile, VariedKey, WorkflowFile, WorkloadFile,
 };
 pub use loaded::{Loaded, LoadedSweep};
 pub use model::{Scenario, Topology};

@@ -55,17 +55,19 @@ macro_rules! scenario {
             fn try_from_current(model: &Model) -> Result<Scenario, TooNew> {
                 // The patterns name every field, so a new one cannot be dropped unnoticed.
                 let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, recording, origin: _ } = model;
-                let Behavior { models, bodies, sessions, admission, reuse, hosts, conflict_retries, burst_jitter } = behavior;
+                let Behavior {
+                    models, bodies, sessions, admission, reuse, hosts, conflict_retries, burst_jitter, unit_waits_max, results
+                } = behavior;
                 if models.is_some() || bodies.is_some() || sessions.is_some() || admission.is_some() || recording.is_some() {
                     return Err(TooNew("models, bodies, recordings, sessions or admission control".to_owned()));
                 }
                 if *reuse != Default::default() {
                     return Err(TooNew("`workload.queries`, `knowledge.outcome_tokens` or `knowledge.scan`".to_owned()));
                 }
-                if !conflict_retries.is_empty() || !burst_jitter.is_zero() {
-                    return Err(TooNew("`record.retry` or the `jitter` of bursts".to_owned()));
+                if !conflict_retries.is_empty() || !burst_jitter.is_zero() || !unit_waits_max.is_empty() {
+                    return Err(TooNew("`record.retry`, `resource.max_wait` or the `jitter` of bursts".to_owned()));
                 }
-                if hosts.is_some() || !cpu.is_empty() {
+                if hosts.is_some() || !cpu.is_empty() || !results.is_empty() {
                     return Err(TooNew("`workload.result`, `hosts` or `measured`".to_owned()));
                 }
                 Ok(Scenario {

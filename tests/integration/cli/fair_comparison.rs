@@ -63,7 +63,11 @@ fn unequal_cores_that_limit_a_topology_are_stated_and_give_no_ratio_to_the_large
     // The cores are equal, or limit neither topology.
     for settings in [["hosts.cores=1", "agents=[20, 200]"], ["hosts.cores=8", "agents=[20]"]] {
         let ranked = run(&settings);
-        assert!(ranked.contains("times as") && !ranked.contains("are unequal with"), "{ranked}");
+        assert!(
+            (ranked.contains("times as") || ranked.contains("about as many"))
+                && !ranked.contains("are unequal with"),
+            "{ranked}"
+        );
     }
 }
 
@@ -104,7 +108,7 @@ fn a_measured_hub_is_one_process_and_is_named_with_its_date() {
     assert_says(&hub, "hub: does not support 200 agents");
     assert_says(
         &hub,
-        "56 ms of CPU (and 100 ms in a database): LangGraph with Postgres, 200 messages, measured on 2026-12-27.",
+        "56 ms of CPU (and 100 ms in a database): LangGraph with Postgres, 200 messages, measured 2026-12-27.",
     );
     assert!(!hub.contains("default values"), "{hub}");
     assert_says(

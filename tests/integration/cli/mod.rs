@@ -50,6 +50,7 @@ mod readme_command;
 #[cfg(unix)]
 mod record;
 mod reproduce;
+mod resources;
 mod run;
 mod run_cache;
 mod servers;

@@ -28,7 +28,10 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     let run = [&["run", "scenario.toml", "--out", "out", "--quiet"], cells].concat();
     let short = sandbox.ceiling(&run).stdout;
     assert!(short.lines().count() <= 36 && short.lines().all(|line| line.chars().count() <= 100), "{short}");
-    assert!(short.starts_with("central hub: supports 221 ± 2 agents. Bottleneck: hub CPU"), "{short}");
+    assert!(
+        short.starts_with("central hub: supports 221 ± 2 agents, or 22.6 tasks/s. Bottleneck: hub CPU"),
+        "{short}"
+    );
     let readme = fs::read_to_string(in_repository("README.md")).expect("README.md exists");
     assert!(
         short.lines().take(2).all(|verdict| readme.contains(verdict)),

@@ -88,7 +88,7 @@ metrics! {
         HubTimeMean "hub_time_s_mean" "s" "Mean response time (queueing plus service) at the most utilized coordinator.";
         HubLevelMean "hub_level_mean" "1" "Time-averaged number of jobs at the most utilized coordinator.";
         HottestStation "hottest_station_ratio" "1" "Highest utilization of any station, including inboxes and the provider, but not model slots or human gates.";
-        BusiestResource "busiest_resource_ratio" "1" "Highest utilization of any resource: stations, the agents of a role that work queues for, people at a gate, locks and pools, records with conflict detection, and the provider's concurrency, token and request limits. Recurring outages reduce a resource's capacity by its long-run downtime.";
+        BusiestResource "busiest_resource_ratio" "1" "Highest utilization of any resource: stations, the agents of a role that work queues for, people at a gate, locks and pools, ordered records and those with conflict detection, and the provider's concurrency, token and request limits. Recurring outages reduce a resource's capacity by its long-run downtime.";
         InboxBusyP50 "inbox_busy_ratio_p50" "1" "Median inbox utilization across agents.";
         InboxBusyP99 "inbox_busy_ratio_p99" "1" "99th percentile of inbox utilization across agents.";
         InboxBusyMax "inbox_busy_ratio_max" "1" "Highest inbox utilization of any agent.";
@@ -96,8 +96,8 @@ metrics! {
         AgentsBusy "agents_busy_ratio" "1" "Fraction of agent time spent executing steps, including the time that model calls queue or back off.";
         GateBusy "gate_busy_ratio" "1" "Utilization of the people at the most utilized human gate.";
         GateWaitMean "gate_wait_s_mean" "s" "Mean queueing time per visit at the human gate with the longest wait.";
-        CoordinationCpu "coordination_cpu_s_per_task" "s" "Core-seconds per completed task at all stations, excluding model slots and the provider.";
-        ClusterCpu "cluster_cpu_s_per_task" "s" "Coordination CPU plus mind_cpu_ratio × step execution time, per completed task.";
+        CoordinationCpu "coordination_cpu_s_per_task" "s" "Core-seconds per completed task at all stations, excluding model slots, the provider and the database.";
+        ClusterCpu "cluster_cpu_s_per_task" "s" "Core-seconds per completed task in total: coordination CPU, the `cpu` of bodies, the database, and mind_cpu_ratio × step execution time.";
         ProviderBusy "provider_busy_ratio" "1" "Time-averaged number of calls in service at the provider ÷ its concurrency limit.";
         ProviderTokens "provider_tokens_ratio" "1" "Tokens consumed ÷ tokens that the provider's quota refills in the window. Above 1 while the burst allowance drains.";
         ProviderWaitMean "provider_wait_s_mean" "s" "Mean queueing time at the provider of the calls answered in the window, excluding backoff after rejections.";

@@ -15,6 +15,7 @@ mod hyper_log_log;
 mod intraclass;
 mod key;
 mod labels;
+pub(crate) mod ledger;
 mod level;
 mod mastery;
 pub(crate) mod model_use;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 pub enum ResourceKind {
     /// A station that coordinates: a hub, a shard, a partition of a log.
     Coordinator,
-    /// A shared store of outcomes.
+    /// A shared store of outcomes, or the database of a topology.
     Store,
     /// The inbox of an agent, or a host that agents share.
     Inbox,
@@ -72,6 +72,26 @@ impl ResourceLoad {
     #[doc(hidden)]
     pub fn is_host(&self) -> bool {
         self.kind == ResourceKind::Inbox && self.sort() == Self::HOST
+    }
+
+    /// The name of a topology's database, without its number. Its kind is [`ResourceKind::Store`].
+    #[doc(hidden)]
+    pub const DATABASE: &'static str = "database";
+
+    /// Whether the resource is the database of a topology.
+    #[doc(hidden)]
+    pub fn is_database(&self) -> bool {
+        self.kind == ResourceKind::Store && self.sort() == Self::DATABASE
+    }
+
+    /// The end of the name of the agents that a log's partitions can feed. Their kind is [`ResourceKind::Held`].
+    #[doc(hidden)]
+    pub const CONSUMERS: &'static str = " (one per partition)";
+
+    /// Whether the resource is the agents that a log's partitions can feed.
+    #[doc(hidden)]
+    pub fn is_of_consumers(&self) -> bool {
+        self.kind == ResourceKind::Held && self.name.ends_with(Self::CONSUMERS)
     }
 
     const SERVER_SUFFIX: &'static str = " (calls)";

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Deserializer, Serialize, de};
 
+use super::ledger::CpuLedger;
 use super::model_use::{Deadlock, ExhaustedQuota, ModelUse};
 use super::queue_use::{Exhausted, QueueReport};
 use super::{Metric, MetricKey, Observations, ResourceLoad};
@@ -12,6 +13,8 @@ pub struct Figures {
     #[serde(deserialize_with = "checked_values")]
     values: Vec<Option<f64>>,
     resources: Vec<ResourceLoad>,
+    #[serde(default)]
+    cpu: CpuLedger,
     models: Vec<ModelUse>,
     exhausted_quotas: Vec<ExhaustedQuota>,
     deadlock: Option<Deadlock>,
@@ -28,6 +31,7 @@ impl Default for Figures {
         Figures {
             values,
             resources: Vec::new(),
+            cpu: CpuLedger::default(),
             models: Vec::new(),
             exhausted_quotas: Vec::new(),
             deadlock: None,
@@ -63,6 +67,18 @@ impl Figures {
     pub fn set_resources(&mut self, resources: Vec<ResourceLoad>) {
         self.set(MetricKey::BusiestResource, resources.iter().map(|load| load.busy_ratio).reduce(f64::max));
         self.resources = resources;
+    }
+
+    /// The CPU time per task, by who spends it and by its cause.
+    #[doc(hidden)]
+    pub fn cpu(&self) -> &CpuLedger {
+        &self.cpu
+    }
+
+    /// Sets the CPU time per task.
+    #[doc(hidden)]
+    pub fn set_cpu(&mut self, cpu: CpuLedger) {
+        self.cpu = cpu;
     }
 
     /// The calls, tokens and cost of each model. Empty if the run has neither named models, bodies nor prices.

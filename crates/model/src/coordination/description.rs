@@ -91,4 +91,6 @@ pub struct CoordinationEffects {
     pub routes_by_index: bool,
     /// The interval at which every agent polls all agents of a role, however many of its polls are unanswered.
     pub unlimited_poll_interval: Option<SimDuration>,
+    /// Whether each partition feeds one agent. `assignment` is then `fixed` by default, also for single tasks.
+    pub has_consumer_groups: bool,
 }

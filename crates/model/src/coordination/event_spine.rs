@@ -26,6 +26,7 @@
 //! **Early binding** (`"fixed"`, which brokers call assignment by partition). Each step of a workflow has a fixed
 //! member, which gets its events immediately. A closed-loop client's single task goes to the client's home agent, whose
 //! subscription is on partition `agent mod P`. A human gate accepts any number of events and sends no *ready*.
+//! With Kafka's profile, early binding is the default, and each partition feeds one member (`consumers.rs`).
 //!
 //! **Ordering.** A delivery carries its own number and the number of the previous delivery to the same member. The
 //! inbox holds a delivery until the previous one is handled, which counts as station wait. Inboxes therefore handle
@@ -40,6 +41,8 @@
 //! and handling (an agent sends all messages after a step in one job); the network; the size of the envelope.
 //! *Not modeled*: the replicas' disks and CPU, acknowledgments, subscribing, and group rebalancing.
 
+mod closed_form;
+mod consumers;
 mod delivering;
 mod delivery_order;
 mod description;
@@ -55,8 +58,7 @@ use self::delivery_order::Subscriptions;
 use self::log::{Binding, Events, Partition};
 pub use self::parameters::EventSpineParameters;
 use self::record_order::RecordOrder;
-use super::bottleneck::JobDemand;
-use super::dispatcher::{Dispatcher, partner};
+use super::dispatcher::Dispatcher;
 use super::{Bottleneck, PlaneParameters};
 use crate::swarm::{
     AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Owner, Party,
@@ -111,8 +113,6 @@ impl PlaneParameters for EventSpineParameters {
         }
     }
 
-    /// A single task costs two appends and two sends (to its agent and to its client). With open arrivals, it also
-    /// costs one *ready* message.
     fn bottleneck(
         spine: &EventSpine,
         costs: &Costs,
@@ -120,39 +120,8 @@ impl PlaneParameters for EventSpineParameters {
         agent_count: u32,
         _: u64,
     ) -> Option<Bottleneck> {
-        let EventSpineParameters { partitions, event_bytes, ready_bytes, final_bytes, .. } =
-            &spine.parameters;
-        let [event_bytes, final_bytes] = [*event_bytes, *final_bytes].map(Message::length);
-        let is_open = source == Source::Open;
-        let ready =
-            if is_open { spine.handle(costs, Message::length(*ready_bytes)) } else { SimDuration::ZERO };
-        let appends = spine.append(costs, event_bytes).as_s() * 2.0;
-        let sends = (spine.send(costs, event_bytes) + spine.send(costs, final_bytes)).as_s();
-        // With open arrivals, all agents form one group on one partition. With closed-loop clients, each agent has its
-        // own subscription.
-        let partition_count = partitions.get();
-        let agents_on = |partition| (agent_count + partition_count - 1 - partition) / partition_count;
-        let agent_counts =
-            if is_open { vec![agent_count] } else { (0..partition_count).map(agents_on).collect() };
-        let demand_s = appends + sends + ready.as_s();
-        let append = JobDemand::of(spine.append(costs, event_bytes));
-        let publish = |sent_bytes| append.and(spine.send(costs, sent_bytes).as_s(), 0.0);
-        let jobs = [publish(event_bytes), publish(final_bytes), JobDemand::of(ready)];
-        Some(Bottleneck {
-            cores: 1,
-            agent_counts,
-            demand_s,
-            demand_s_alone: demand_s,
-            wait_factor: JobDemand::wait_factor(&jobs),
-            background_cores_per_agent: 0.0,
-            is_on_path: true,
-            // The messages from and to the client.
-            further_bytes: vec![event_bytes, final_bytes],
-            further_s: 2.0 * spine.replication.mean(),
-            result_bytes: event_bytes,
-            instruction_bytes: event_bytes,
-            is_instructed_ahead: false,
-        })
+        // Kafka's consumers are a second queue.
+        (!spine.parameters.is_kafka()).then(|| spine.sequencer(costs, source, agent_count))
     }
 }
 
@@ -177,7 +146,7 @@ impl EventSpine {
         let key = match fabric.task(task).step() {
             Some(_) => fabric.role(task).into(),
             None if self.binds_late => 0,
-            None => fabric.home(task).0,
+            None => self.consumer(task, fabric).0,
         };
         key as usize % self.partitions.len()
     }
@@ -212,8 +181,7 @@ impl EventSpine {
             return Binding::Incomplete;
         }
         if !self.binds_late {
-            let is_step = fabric.task(task).step().is_some();
-            return Binding::To(if is_step { partner(task, fabric) } else { fabric.home(task) });
+            return Binding::To(self.consumer(task, fabric));
         }
         // An event must not overtake earlier events of its group.
         let role = fabric.role(task);
@@ -302,6 +270,12 @@ impl Coordination for EventSpine {
         self.unbound_counts = vec![0; fabric.teams().len()];
         let is_home = !fabric.has_steps() && fabric.source() != Source::Open;
         self.binds_late = fabric.assignment() == Assignment::AnyIdle && !is_home;
+        if self.has_consumer_groups(fabric) {
+            fabric.bind_to_partitions(self.parameters.partitions.get());
+        }
+        if self.parameters.orders_records {
+            fabric.order_records();
+        }
         if self.binds_late {
             self.dispatcher = Dispatcher::of(fabric);
             fabric.keep_activities();
@@ -354,9 +328,10 @@ impl Coordination for EventSpine {
     }
 
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
+        self.begin_record_transit(task, fabric);
         let bytes = self.event_bytes(task, fabric);
         let costs = *fabric.costs();
-        let mut demand = costs.step_cpu;
+        let mut demand = fabric.step_cpu(task);
         let publish = costs.sending(costs.send, bytes);
         demand += SimDuration::from_ns(publish.as_ns() * self.publication_count(task, fabric));
         if self.binds_late {

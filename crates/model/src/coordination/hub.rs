@@ -106,6 +106,7 @@ impl DescribedCoordination for HubParameters {
             shared_job_remedy: None,
             routes_by_index: false,
             unlimited_poll_interval: None,
+            has_consumer_groups: false,
         }
     }
 

@@ -353,7 +353,7 @@ impl<L: Layout> Coordination for Hubs<L> {
         let result = self.message(Party::Station(agent.inbox()), hub, task, RESULT);
         let bytes = result.bytes.saturating_add(fabric.carried_bytes(task));
         let bytes = bytes.saturating_add(fabric.context_of(task));
-        fabric.send(Message { bytes, ..result }, fabric.costs().step_cpu);
+        fabric.send(Message { bytes, ..result }, fabric.step_cpu(task));
     }
 
     fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {

@@ -87,6 +87,7 @@ impl DescribedCoordination for IndependentParameters {
             shared_job_remedy: None,
             routes_by_index: false,
             unlimited_poll_interval: None,
+            has_consumer_groups: false,
         }
     }
 
@@ -180,7 +181,7 @@ impl Coordination for Independent {
             fabric.let_go(task);
             self.free(agent, fabric);
         }
-        let step_cpu = fabric.costs().step_cpu;
+        let step_cpu = fabric.step_cpu(task);
         if step_cpu == SimDuration::ZERO {
             return self.end(task, fabric);
         }

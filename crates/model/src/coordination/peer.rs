@@ -106,6 +106,7 @@ impl DescribedCoordination for PeerParameters {
             shared_job_remedy: None,
             routes_by_index: false,
             unlimited_poll_interval: None,
+            has_consumer_groups: false,
         }
     }
 
@@ -174,7 +175,7 @@ impl Coordination for Peer {
 
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         let from = Party::Station(agent.inbox());
-        let step_cpu = fabric.costs().step_cpu;
+        let step_cpu = fabric.step_cpu(task);
         if !fabric.has_steps() || fabric.is_end(task) {
             let message = Message::new(from, StationId::CLIENT, task, self.final_bytes, FINAL);
             return fabric.send(message, step_cpu);

@@ -346,7 +346,7 @@ impl Coordination for PointToPoint {
 
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         let from = Party::Station(agent.inbox());
-        let step_cpu = fabric.costs().step_cpu;
+        let step_cpu = fabric.step_cpu(task);
         if !fabric.has_steps() || fabric.is_end(task) {
             let message = Message::new(from, StationId::CLIENT, task, self.final_bytes, FINAL);
             fabric.send(message, step_cpu);

@@ -232,7 +232,7 @@ impl Coordination for SharedList {
     fn on_decided<P: Ports>(&mut self, agent: AgentId, task: TaskId, fabric: &mut Fabric<P>) {
         self.claims.note_executed(task, fabric);
         fabric.let_go(task);
-        let step_cpu = fabric.costs().step_cpu;
+        let step_cpu = fabric.step_cpu(task);
         if let Finish::First(others) = self.claims.finish(task) {
             self.jobs.remove(task);
             fabric.take_over(task);

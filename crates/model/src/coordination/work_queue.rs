@@ -278,7 +278,7 @@ impl Coordination for WorkQueue {
         self.claims.note_executed(task, fabric);
         let bytes = Message::length(self.parameters.done_bytes).saturating_add(fabric.context_of(task));
         let done = Message::new(Party::Station(agent.inbox()), self.station, task, bytes, DONE);
-        fabric.send(done, fabric.costs().step_cpu);
+        fabric.send(done, fabric.step_cpu(task));
         if fabric.is_gate(agent) {
             return;
         }

@@ -8,6 +8,7 @@ pub(crate) mod models;
 pub(crate) mod posts;
 pub(crate) mod quotas;
 pub(crate) mod replay;
+pub(crate) mod results;
 pub(crate) mod routes;
 
 use std::sync::Arc;
@@ -21,6 +22,7 @@ use self::count::DrawnCount;
 use self::models::Models;
 use self::posts::{InboxConfig, WhenFull};
 use self::replay::Replay;
+use self::results::ResultConfig;
 use self::routes::RetryPolicy;
 use super::first_expiries::FirstExpiries;
 
@@ -43,6 +45,10 @@ pub struct Behavior {
     pub conflict_retries: Vec<Option<RetryPolicy>>,
     /// The longest random delay of an arrival in a burst.
     pub burst_jitter: SimDuration,
+    /// By lock or pool: the wait after which work is abandoned. Empty if all work waits without limit.
+    pub unit_waits_max: Vec<Option<SimDuration>>,
+    /// The database and the growth of results. Each run sets those of its topology.
+    pub results: ResultConfig,
 }
 
 /// The hosts whose cores the agents share.
@@ -160,6 +166,11 @@ impl Behavior {
     /// Whether a write can be abandoned after its last conflict.
     pub fn abandons_writes(&self) -> bool {
         self.conflict_retries.iter().flatten().any(|retry| retry.attempt_count_max.is_some())
+    }
+
+    /// Whether work can be abandoned after its last conflict, at a full inbox, or after a long wait for a lock or a pool.
+    pub fn can_abandon(&self) -> bool {
+        self.abandons_writes() || self.cancels_senders() || !self.unit_waits_max.is_empty()
     }
 
     /// The inboxes of the agents, if any body posts.

@@ -18,6 +18,7 @@ use super::runtime::execution::Executor;
 use super::runtime::faults::Faults;
 use super::runtime::messaging::Messaging;
 use super::runtime::messaging::polling::Polling;
+use super::runtime::results::Results;
 use super::runtime::workflows::Arrivals;
 use super::runtime::workflows::context::StepContext;
 use super::{Assignment, Ports, Team};
@@ -35,6 +36,7 @@ pub struct Fabric<P: Ports> {
     executor: Executor<P>,
     arrivals: Arrivals,
     context: StepContext,
+    results: Optional<P, Box<Results>>,
     faults: Optional<P, Faults>,
     teams: Vec<Team>,
     assignment: Assignment,

@@ -1,6 +1,7 @@
 //! The configuration of an injected fault: its target, effect and schedule.
 
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::random::Sampler;
 
 /// The configuration of a fault.
@@ -18,7 +19,8 @@ pub struct FaultLaw {
 #[derive(Clone, Debug, PartialEq)]
 pub enum FaultTarget {
     /// A coordinator, by its name in reports (`hub`, `shard 2`). A name without a number selects the first coordinator
-    /// of that name, and `None` selects the first of all. The name can also be that of a model's server (`model gpt`).
+    /// of that name, and `None` selects the first of all. The name can also be that of a model's server (`model gpt`) or
+    /// of a database (`database 2`).
     Coordinator(Option<String>),
     /// The first store of the learning plane.
     Store,
@@ -63,7 +65,9 @@ impl FaultTarget {
     pub fn subject(&self) -> String {
         match self {
             FaultTarget::Coordinator(None) => "the coordinator is".to_owned(),
-            FaultTarget::Coordinator(Some(name)) if self.is_model() => format!("{name} is"),
+            FaultTarget::Coordinator(Some(name)) if self.is_model() || self.is_database() => {
+                format!("{name} is")
+            }
             FaultTarget::Coordinator(Some(name)) => format!("the coordinator ({name}) is"),
             FaultTarget::Store => "the store is".to_owned(),
             FaultTarget::Provider => "the provider is".to_owned(),
@@ -78,6 +82,12 @@ impl FaultTarget {
     pub fn is_model(&self) -> bool {
         matches!(self, FaultTarget::Coordinator(Some(name)) if name.starts_with("model "))
             || *self == FaultTarget::Provider
+    }
+
+    /// Whether the target is a database.
+    #[doc(hidden)]
+    pub fn is_database(&self) -> bool {
+        matches!(self, FaultTarget::Coordinator(Some(name)) if name.starts_with(ResourceLoad::DATABASE))
     }
 
     /// Whether the target includes the model server with this name in reports.

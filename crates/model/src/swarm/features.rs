@@ -3,7 +3,9 @@
 //! [`Features`] determines which event loop runs, whether the drain needs load, and whether the closed-form predictions
 //! apply. A new feature needs a variant of [`Feature`], and the compiler then requires an answer to each question.
 
+use super::behavior::Behavior;
 use super::behavior::models::Models;
+use super::behavior::results::ResultConfig;
 use super::{Blueprint, FaultLaw, Gate, HeldResources, KnowledgeLaw, RecordLaw};
 
 /// An optional part of the model.
@@ -43,6 +45,10 @@ pub enum Feature {
     Hosts,
     /// CPU times that depend on the load.
     MeasuredCosts,
+    /// A database with a limited number of cores.
+    Database,
+    /// CPU times that grow with the conversation.
+    GrowingResults,
 }
 
 impl Feature {
@@ -52,7 +58,9 @@ impl Feature {
         match self {
             Backlog | History | MeasuredCosts => true,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Knowledge
-            | Provider | CallFailures | Faults | Phases | Behavior | Hosts => false,
+            | Provider | CallFailures | Faults | Phases | Behavior | Hosts | Database | GrowingResults => {
+                false
+            }
         }
     }
 
@@ -62,9 +70,9 @@ impl Feature {
     fn needs_load_in_drain(self) -> bool {
         use Feature::*;
         match self {
-            Knowledge | History | Hosts | MeasuredCosts => false,
+            Knowledge | History | Hosts | MeasuredCosts | Database => false,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Provider
-            | CallFailures | Faults | Backlog | Phases | Behavior => true,
+            | CallFailures | Faults | Backlog | Phases | Behavior | GrowingResults => true,
         }
     }
 
@@ -75,7 +83,7 @@ impl Feature {
         match self {
             Steps | ContextChanges | Gates | Records | Knowledge | Provider => true,
             Kinds | Resources | RecordConflicts | CallFailures | Faults | Backlog | Phases | History
-            | Behavior | Hosts | MeasuredCosts => false,
+            | Behavior | Hosts | MeasuredCosts | Database | GrowingResults => false,
         }
     }
 }
@@ -123,6 +131,19 @@ impl Features {
             .with(Feature::Provider, step_model.is_some())
             .with(Feature::CallFailures, step_model.is_some_and(Models::have_failures))
             .with(Feature::Faults, !faults.is_empty())
+    }
+
+    /// Adds the features of `behavior`.
+    pub fn with_behavior(self, behavior: &Behavior) -> Features {
+        self.with(Feature::Behavior, !behavior.is_empty())
+            .with(Feature::Hosts, behavior.hosts.is_some())
+            .with_results(&behavior.results)
+    }
+
+    /// Adds the features of the work for each result in one topology.
+    pub fn with_results(self, results: &ResultConfig) -> Features {
+        self.with(Feature::Database, results.database.is_some())
+            .with(Feature::GrowingResults, !results.growth.is_zero())
     }
 
     /// Adds `feature` if `is_used`.

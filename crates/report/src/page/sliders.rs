@@ -21,9 +21,8 @@ const TRIED_COUNT_MAX: usize = 30;
 const EFFECT_MIN: f64 = 0.1;
 
 /// The ends of the keys that get no slider. The slider of `cpu` replaces the time that `history` selects. The others
-/// shape a distribution, change only the cost, or multiply the agent count.
-const SKIPPED_KEYS: [&str; 7] =
-    ["result.history", "result.database_cpu", ".cv", ".sigma", ".lower", ".upper", ".clients_per_agent"];
+/// shape a distribution, or multiply the agent count.
+const SKIPPED_KEYS: [&str; 6] = ["result.history", ".cv", ".sigma", ".lower", ".upper", ".clients_per_agent"];
 
 /// Returns the parameters with the largest effect on latency, throughput and utilization, each with its written value.
 ///

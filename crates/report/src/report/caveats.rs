@@ -1,10 +1,13 @@
 //! The sentences that follow an answer on a quota that rejects calls, and on what a search has left out.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::RateUnit;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::RunResult;
+use ceiling_study::internal::Outlook;
 use ceiling_study::internal::may_deadlock;
 use ceiling_wording::notation::Notation;
+use ceiling_wording::outlook::next_limit;
 
 /// A quota is named if it rejects calls for this fraction of the time.
 const SHED_RATIO_MIN: f64 = 0.01;
@@ -47,4 +50,11 @@ pub(super) fn assumptions(scenario: &Model) -> &'static str {
         () if scenario.of_steady_work().is_some() => " The search ignores the initial backlog.",
         () => "",
     }
+}
+
+/// An indented line on the next limit, or on a plateau without a known cause. One job has no rate to project.
+pub(super) fn next_line(scenario: &Model, outlook: Option<&Outlook>, unit: RateUnit) -> String {
+    let sentence =
+        outlook.filter(|_| scenario.workload.backlog.is_none()).and_then(|one| next_limit(one, unit));
+    sentence.map(|sentence| format!("\n  {sentence}")).unwrap_or_default()
 }

@@ -1,14 +1,15 @@
 //! The notes that say whether a comparison is fair: where its hub's CPU time comes from, how many cores each topology
 //! keeps busy, and whether all do the same coordination work.
 
+use ceiling_core::internal::Payer;
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::significant;
+use ceiling_numbers::{counted, rounded};
 use ceiling_scenario::Loaded;
-use ceiling_scenario::internal::HubPresets;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{RunResult, pooled_estimate};
 use ceiling_study::internal::Support;
 use ceiling_wording::notation::Notation;
+use ceiling_wording::outlook::{core_count, needs};
 use ceiling_wording::phrases::{agents, integer};
 
 use super::{Study, SweepStudy};
@@ -16,6 +17,9 @@ use super::{Study, SweepStudy};
 /// Coordination work differs much if it differs by this factor, and by this many seconds per task.
 const UNEQUAL_FACTOR: f64 = 2.0;
 const UNEQUAL_S: f64 = 0.000_5;
+
+/// The model calls of a step match those of a preset if they differ by at most this fraction.
+const CALLS_RATIO_MAX: f64 = 0.25;
 
 /// The most measured hubs that the answer of a sweep names.
 const HUB_COUNT_MAX: usize = 5;
@@ -27,6 +31,7 @@ impl SweepStudy<'_> {
     /// The notes on CPU. Those of a sweep describe its first combination, or the first in which the work is unequal.
     pub(super) fn cpu_notes(&self) -> Vec<String> {
         let (mut hubs, mut cores, mut unequal, mut index) = (Vec::new(), None, None, 0);
+        let mut unlimited = Vec::new();
         self.visit(|_, study| {
             let setting = if self.is_swept() {
                 format!(" (at {})", self.loaded.short_words(index))
@@ -34,7 +39,14 @@ impl SweepStudy<'_> {
                 String::new()
             };
             index += 1;
-            for note in measured_hubs(study.loaded, &study.topologies()) {
+            if index == 1 {
+                unlimited = needs_of(study, &setting);
+            }
+            let first_cells =
+                study.topologies().into_iter().filter_map(|topology| study.of_topology(topology).next());
+            let first_runs: Vec<Side<'_>> =
+                first_cells.map(|cell| (cell.cell.topology, &cell.runs[..])).collect();
+            for note in measured_hubs(study.loaded, &first_runs) {
                 hubs.extend((!hubs.contains(&note) && hubs.len() < HUB_COUNT_MAX).then_some(note));
             }
             let Some(count) = unequal.is_none().then(|| compared_count(study)).flatten() else { return };
@@ -45,8 +57,21 @@ impl SweepStudy<'_> {
             }
             unequal = unequal_work(study.loaded, &setting, &sides);
         });
-        hubs.into_iter().chain(cores).chain(unequal).collect()
+        unlimited.into_iter().chain(hubs).chain(cores).chain(unequal).collect()
     }
+}
+
+/// The sentences on the resources without a limit, at the load that the answer of each topology is about.
+fn needs_of(study: &Study<'_>, setting: &str) -> Vec<String> {
+    let named = |topology: usize| {
+        Some((
+            study.loaded.scenario.topologies[topology].name.as_str(),
+            study.supported_sizes(topology).outlook()?,
+        ))
+    };
+    let is_supported = |topology: usize| study.supported_sizes(topology).last().is_some();
+    let place = if study.topologies().into_iter().all(is_supported) { " at the supported load" } else { "" };
+    needs(&study.topologies().into_iter().filter_map(named).collect::<Vec<_>>(), &format!("{place}{setting}"))
 }
 
 /// The largest agent count that all topologies support, or else the one with the best chance. A saturated topology does
@@ -79,15 +104,6 @@ pub(super) fn busy_cores(loaded: &Loaded, (topology, runs): Side<'_>) -> Option<
     Estimate::of(&cores).filter(|_| loaded.file.hub_of(topology).is_none_or(|hub| hub.supervisor.is_none()))
 }
 
-fn core_count(count: f64) -> String {
-    match count {
-        100.0.. => integer(count.round()),
-        0.01.. => significant(count, 2),
-        _ if count > 0.0 => "<0.01".to_owned(),
-        _ => "0".to_owned(),
-    }
-}
-
 /// Lists the busy cores of the compared topologies. `place` is such as `with 100 agents`.
 pub(super) fn cores_note(loaded: &Loaded, place: &str, sides: &[Side<'_>]) -> Option<String> {
     let of_side = |side: &Side<'_>| {
@@ -107,8 +123,8 @@ pub(super) fn cores_note(loaded: &Loaded, place: &str, sides: &[Side<'_>]) -> Op
 /// Names the topologies with the most and the least coordination work per task, if they differ much.
 pub(super) fn unequal_work(loaded: &Loaded, setting: &str, sides: &[Side<'_>]) -> Option<String> {
     let work = |(topology, runs): &Side<'_>| {
-        let cpu = loaded.scenario.cpu_of(&loaded.scenario.topologies[*topology]);
-        let database_s = cpu.map_or(0.0, |cpu| cpu.database.as_s());
+        let of_runs = runs.iter().map(|run| run.summary.figures.cpu().cpu_s(&[Payer::Database]));
+        let database_s = of_runs.sum::<f64>() / runs.len() as f64;
         Some((*topology, pooled_estimate(runs, MetricKey::CoordinationCpu)?.mean + database_s))
     };
     let by_work = |one: &(usize, f64), other: &(usize, f64)| one.1.total_cmp(&other.1);
@@ -139,27 +155,47 @@ pub(super) fn unequal_work(loaded: &Loaded, setting: &str, sides: &[Side<'_>]) -
     ))
 }
 
-/// A sentence on each measured orchestrator whose work one of the `topologies` does.
-pub(super) fn measured_hubs(loaded: &Loaded, topologies: &[usize]) -> Vec<String> {
-    let of_topology = |topology: &usize| {
-        let (result, (preset, history)) =
-            (loaded.file.result_of(*topology)?, loaded.measured_hub(*topology)?);
-        let is_measured = preset.history.last() >= Some(&history);
+/// A note on each measured orchestrator whose work one of the `sides` does.
+pub(super) fn measured_hubs(loaded: &Loaded, sides: &[Side<'_>]) -> Vec<String> {
+    let of_side = |(topology, runs): &Side<'_>| {
+        let (preset, history) = loaded.measured_hub(*topology)?;
         let time = |seconds: f64| Notation::Seconds.number(seconds, 2);
-        let database = result.database_cpu.map(|cpu| format!(" (and {} in a database)", time(cpu.as_s())));
+        let database = loaded.scenario.cpu_of(&loaded.scenario.topologies[*topology])?.database;
+        let database =
+            (!database.is_zero()).then(|| format!(" (and {} in a database)", time(database.as_s())));
+        let calls = calls_per_result(runs)
+            .filter(|calls| (calls / f64::from(preset.calls) - 1.0).abs() > CALLS_RATIO_MAX);
+        let mismatch = calls.map(|calls| {
+            format!(
+                " That result has {}, but a step here makes {}.",
+                counted(preset.calls, "model call"),
+                integer(rounded(calls, 2))
+            )
+        });
         Some(format!(
-            "A result takes {} of CPU{}: {}, {} messages, {} {}.",
+            "A result takes {} of CPU{}: {}, {} messages, {} {}.{}",
             time(preset.cpu_at(history).as_s()),
             database.unwrap_or_default(),
             preset.label,
             integer(history),
-            if is_measured { "measured on" } else { "extrapolated from" },
-            HubPresets::all().date
+            if preset.covers(history) { "measured" } else { "extrapolated from" },
+            preset.date,
+            mismatch.unwrap_or_default()
         ))
     };
-    let mut notes: Vec<String> = Vec::new();
-    for note in topologies.iter().filter_map(of_topology) {
-        notes.extend((!notes.contains(&note)).then_some(note));
+    let mut notes: Vec<(String, Option<(&str, u32)>)> = Vec::new();
+    for side in sides {
+        let preset = loaded.measured_hub(side.0).map(|(preset, history)| (preset.name.as_str(), history));
+        if notes.iter().all(|(_, known)| *known != preset) {
+            notes.extend(of_side(side).map(|note| (note, preset)));
+        }
     }
-    notes
+    notes.into_iter().map(|(note, _)| note).collect()
+}
+
+/// The model calls of a step. One without a body counts as one call.
+fn calls_per_result(runs: &[RunResult]) -> Option<f64> {
+    let figures = &runs.first()?.summary.figures;
+    let result_count = Some(figures.cpu().results_per_task).filter(|count| *count > 0.0)?;
+    Some(figures.value(MetricKey::ModelCalls).map_or(1.0, |count| count / result_count))
 }

@@ -11,7 +11,7 @@ pub(crate) mod preliminary;
 mod ranking;
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
-use ceiling_numbers::percent;
+use ceiling_numbers::{RateUnit, percent};
 use ceiling_scenario::Model;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{QueueLoad, SizeJudgement, Support, SupportedSizes, Violation};
@@ -19,13 +19,14 @@ use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::caveats::sentences;
 use ceiling_wording::hosting::of_parameters;
 use ceiling_wording::notation::Notation;
+use ceiling_wording::outlook::tasks;
 use ceiling_wording::phrases::{
     agents, agents_are, bottleneck, defaults, in_own_noun, integer, reason, verdict,
 };
 use ceiling_wording::replay;
 
 use self::ranking::ranking_sentence;
-use super::caveats::exhausted_quota;
+use super::caveats::{exhausted_quota, next_line};
 use super::ceilings::narrowed;
 use super::cost_note::cost_line;
 use super::headline_metric::HeadlineMetric;
@@ -66,7 +67,9 @@ pub(super) fn answers(study: &SweepStudy<'_>, has_reuse: bool) -> String {
             if study.is_swept() { of_parameters(scenario) } else { notes_of_run(&first, topology) };
         let of_job = if study.is_swept() { String::new() } else { one_job::lines(&first, topology) };
         let binding = notes::of_binding(&first, topology).unwrap_or_default();
-        let text = format!("{answer}{of_job}{binding}{of_servers}{reuse}{cost}");
+        let outlook = first.supported_sizes(topology).outlook().filter(|_| !study.is_swept());
+        let next = next_line(scenario, outlook.as_ref(), study.rate_unit());
+        let text = format!("{answer}{next}{of_job}{binding}{of_servers}{reuse}{cost}");
         Some(format!("{name}: {}\n", in_own_noun(scenario, text)))
     };
     let notes = study
@@ -190,7 +193,9 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
         subject.filter(|subject| has_checks && loaded.file.ceiling.is_none() && !is_default(subject));
     let subject = subject.filter(|_| sizes.all.iter().any(has_throughput));
     let with_ceiling = |answer: Answer| match sizes.found {
-        Some(found) => Answer { text: format!("{} It {}", answer.text, narrowed(found)), ..answer },
+        Some(found) => {
+            Answer { text: format!("{} It {}", answer.text, narrowed(found, swept.rate_unit())), ..answer }
+        }
         None => answer,
     };
     let of_metric = subject.and_then(|subject| headline::ends(swept, topology, &subject));
@@ -200,7 +205,7 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
 /// States how many agents are supported or needed, with caveats and the defaults that the result depends on.
 /// `awaits_larger` says that larger agent counts are still being simulated.
 fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>, awaits_larger: bool) -> Option<Answer> {
-    let loaded = swept.loaded.base();
+    let (loaded, unit) = (swept.loaded.base(), swept.rate_unit());
     let (grows, supported, reported) = (sizes.grows, sizes.last(), sizes.reported()?);
     let clause = |size: &SizeJudgement<'_>| verdict(&size.judgement, size.agent_count(), grows);
     let (boundary, opposite) =
@@ -208,23 +213,24 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>, awaits_larger: 
     // With one agent count, or none that is supported, the verdict on that count comes first.
     let replacing = sizes.found.filter(|_| supported.is_some() && sizes.all.len() > 1);
     let mut text = match boundary {
-        _ if replacing.is_some() => narrowed(replacing?),
-        Some(above) if grows => ceiling(sizes, reported, above),
+        _ if replacing.is_some() => narrowed(replacing?, unit),
+        Some(above) if grows => ceiling(sizes, reported, above, unit),
         Some(below) => format!("{}; {}.", clause(reported), clause(below)),
         None if grows && supported.is_some() && awaits_larger => {
             format!("supports at least {} ({}).", agents(reported.agent_count()), reason(&reported.judgement))
         }
         None if grows && supported.is_some() && sizes.all.len() > 1 => {
             format!(
-                "supports {}, the largest count simulated ({}).",
+                "supports {}{}, the largest count simulated ({}).",
                 agents(reported.agent_count()),
+                rate(sizes, unit).map(|rate| format!(" ({rate})")).unwrap_or_default(),
                 reason(&reported.judgement)
             )
         }
         None => format!("{}.", clause(reported)),
     };
     if let Some(found) = sizes.found.filter(|_| replacing.is_none()) {
-        text += &format!(" It {}", narrowed(found));
+        text += &format!(" It {}", narrowed(found, unit));
     }
     let opposite = opposite.filter(|size| size.judgement.support() == Support::Unsupported);
     if let Some(size) = opposite {
@@ -261,16 +267,28 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>, awaits_larger: 
     Some(Answer::about(text, [Some(reported), boundary, opposite].into_iter().flatten()))
 }
 
+/// The throughput at the load that the answer reports.
+fn rate(sizes: &SupportedSizes<'_>, unit: RateUnit) -> Option<String> {
+    Some(tasks(sizes.outlook()?.throughput_hz, unit))
+}
+
 /// States the ceiling, which lies between the `largest` supported agent count and the count `above` it.
-fn ceiling(sizes: &SupportedSizes<'_>, largest: &SizeJudgement<'_>, above: &SizeJudgement<'_>) -> String {
+fn ceiling(
+    sizes: &SupportedSizes<'_>,
+    largest: &SizeJudgement<'_>,
+    above: &SizeJudgement<'_>,
+    unit: RateUnit,
+) -> String {
     let (lower, upper) = (largest.agent_count(), integer(above.agent_count()));
+    let rate = rate(sizes, unit);
     let exceeded = above.judgement.exceeded();
     let limited = exceeded
         .and_then(|check| Some((check.queue.as_ref()?, largest.judgement.check_of(&check.limit)?, check)));
     match (sizes.ceiling(), limited, above.judgement.support()) {
         (Some(ceiling), Some((load, low, high)), _) => format!(
-            "supports about {}. Bottleneck: {} ({} utilization at {}, {} at {upper}{}).",
+            "supports about {}{}. Bottleneck: {} ({} utilization at {}, {} at {upper}{}).",
             agents(ceiling),
+            rate.map(|rate| format!(", or {rate}")).unwrap_or_default(),
             bottleneck(load),
             percent(low.value.mean),
             agents(lower),
@@ -292,8 +310,9 @@ fn ceiling(sizes: &SupportedSizes<'_>, largest: &SizeJudgement<'_>, above: &Size
         }
         (_, Some((load, _, high)), _) if above.judgement.violations.is_empty() => {
             format!(
-                "supports {}, but not {upper}. Bottleneck: {} ({} utilization at {}).",
+                "supports {}{}, but not {upper}. Bottleneck: {} ({} utilization at {}).",
                 agents(lower),
+                rate.map(|rate| format!(" ({rate})")).unwrap_or_default(),
                 bottleneck(load),
                 percent(high.value.mean),
                 agents(above.agent_count())

@@ -103,15 +103,16 @@ fn put_in_each(
     value: NodeId,
     reach: Reach,
 ) -> Result<(), Mistake> {
-    let matching = matching(tree, elements, &steps[..steps.len() - 1], reach);
+    let matching = matching(tree, elements, steps, reach);
     if matching.is_empty() {
         return Err(no_matching_element(tree, id, elements, steps));
     }
     matching.into_iter().try_for_each(|element| put(tree, element, steps, value, reach))
 }
 
-/// The elements that have the tables `parents`, or in which these are to be created.
-fn matching(tree: &Tree, elements: &[NodeId], parents: &[Step], reach: Reach) -> Vec<NodeId> {
+/// The elements that have the tables that lead to the last of `steps`, or in which these are to be created.
+fn matching(tree: &Tree, elements: &[NodeId], steps: &[Step], reach: Reach) -> Vec<NodeId> {
+    let parents = &steps[..steps.len() - 1];
     let (mut having, lacking): (Vec<NodeId>, Vec<NodeId>) =
         elements.iter().partition(|element| has(tree, **element, parents));
     if reach.prefers_written && !having.is_empty() {
@@ -122,7 +123,7 @@ fn matching(tree: &Tree, elements: &[NodeId], parents: &[Step], reach: Reach) ->
     for element in lacking {
         let (depth, end) = follow(tree, element, parents);
         let is_table = matches!(tree.node(end).content, Content::Table(_));
-        match is_table.then(|| missing_table((reach.schema)(), tree, end, &parents[depth..])).flatten() {
+        match is_table.then(|| missing_table((reach.schema)(), tree, end, &steps[depth..])).flatten() {
             Some(MissingTable::Implied) => having.push(element),
             // If another element has made a different choice there, this one is probably a control.
             Some(MissingTable::Optional) if depth == depth_max => optional.push(element),

@@ -17,10 +17,10 @@ pub(super) enum MissingTable {
     Optional,
 }
 
-/// Classifies the tables that `steps` would create below the table `id`. `None` if the first is unknown, has required
-/// keys, or would be a second variant of a choice.
+/// Classifies the tables that `steps` would create below the table `id`. The last step is the key that is set. `None`
+/// if the first table is unknown, requires another key, or would be a second variant of a choice.
 pub(super) fn missing_table(root: &Value, tree: &Tree, id: NodeId, steps: &[Step]) -> Option<MissingTable> {
-    let [first, rest @ ..] = steps else { return None };
+    let [first, rest @ .., key] = steps else { return None };
     let field = resolved(root, schema_of(root, tree, id)?).get("properties")?.get(&first.text)?;
     let default = field
         .get("default")
@@ -30,7 +30,9 @@ pub(super) fn missing_table(root: &Value, tree: &Tree, id: NodeId, steps: &[Step
     }
     let table = resolved(root, field);
     let has_keys = table.get("properties").is_some() || variants(table).next().is_some();
-    (has_keys && table.get("required").is_none()).then_some(MissingTable::Optional)
+    let mut required = table["required"].as_array().into_iter().flatten();
+    let is_complete = required.all(|name| rest.is_empty() && *name == key.text);
+    (has_keys && is_complete).then_some(MissingTable::Optional)
 }
 
 fn schema_of<'s>(root: &'s Value, tree: &Tree, id: NodeId) -> Option<&'s Value> {

@@ -1,9 +1,9 @@
-//! The tables that say where CPU time is spent: `[workload.result]`, `[hosts]` and `[[measured]]`.
+//! The tables that say where CPU time is spent: `[workload.result]`, `[topology.database]`, `[hosts]` and `[[measured]]`.
 
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::quantities::Rate;
+use ceiling_core::quantities::{Positive, Rate};
 use ceiling_core::random::Distribution;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 #[schemars(rename = "Result")]
 pub struct ResultFile {
     /// A measured orchestrator, which provides the keys that are unset: `autogen`, `openai_agents`, `langgraph`,
-    /// `langgraph_postgres` or `temporal`. A hub is then one process with one core, unless it sets `cores`. Default: none.
+    /// `langgraph_postgres`, `langgraph_agent`, `langgraph_agent_postgres`, `langgraph_agent_postgres_exit` or `temporal`. A hub
+    /// is then one process with one core, unless it sets `cores`. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preset: Option<String>,
     /// The mean number of messages in a conversation, with which the CPU time of a `preset` grows. Default: 50 (assumed).
@@ -25,10 +26,47 @@ pub struct ResultFile {
     /// preset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cpu: Option<Distribution<SimDuration>>,
-    /// The CPU time per result of a database or workflow server. It counts in the busy cores, but that server is assumed
-    /// to have enough of them. Default: 0 s.
+    /// The CPU time that each earlier result of the same session or workflow adds to `cpu`, as if the whole state were
+    /// saved after each step. Default: 0 s.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub database_cpu: Option<SimDuration>,
+    pub cpu_growth: Option<SimDuration>,
+    /// The CPU time per result of a database or workflow server. Without `[topology.database]`, that server has no limit
+    /// and delays nothing, and the answer says how many cores it needs. Default: 0 s.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub database_cpu: Option<Distribution<SimDuration>>,
+    /// The CPU time that each earlier result of the same session or workflow adds to `database_cpu`. Default: 0 s.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub database_cpu_growth: Option<SimDuration>,
+}
+
+/// The database that saves each result, such as a checkpoint store. It spends the `database_cpu` of the result, serves its
+/// queue in order, and can be the bottleneck.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "Database")]
+pub struct DatabaseFile {
+    /// The cores of each instance. A fraction, such as 0.5, is a CPU quota.
+    pub cores: Positive,
+    /// The number of instances, among which the conversations are divided at random. Default: 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub count: Option<NonZeroU32>,
+    /// If true, each of the `[hosts]` has an instance for its own agents, which uses that host's cores. Default: false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub per_host: bool,
+    /// Whether a step waits until its result is saved. Default: `sync`. LangGraph's own default is `async`.
+    #[serde(default)]
+    pub durability: Durability,
+}
+
+/// Whether a step waits until its result is saved.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Durability {
+    /// The work goes on when the result is saved.
+    #[default]
+    Sync,
+    /// The work goes on at once. An overloaded database falls behind, and slows nothing down.
+    Async,
 }
 
 /// Hosts whose cores the agents share. An agent needs a core to send or handle a message, to process a result, and for
@@ -54,10 +92,10 @@ pub struct HostsFile {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum HostsRun {
-    /// Only the agents. Hubs, queues and stores have cores of their own.
+    /// Only the agents. Hubs, queues, stores and databases have cores of their own.
     #[default]
     Agents,
-    /// Also hubs, queues and stores, so all topologies have the same hardware. Each of these runs on one host, and uses
+    /// Also hubs, queues, stores and a `[topology.database]`, so all topologies have the same hardware. Each of these runs on one host, and uses
     /// at most its own `cores`.
     Everything,
 }

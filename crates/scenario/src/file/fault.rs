@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 #[schemars(rename = "Fault")]
 pub struct FaultFile {
     /// The target: `coordinator` (the first coordinator of each topology), a coordinator's name (`hub`, `shard 2`,
-    /// `partition`), `store`, `provider` (all models), `model NAME`, `gate NAME`, `agent 17`, `agents`, or `wire` (the network).
+    /// `partition`), `store`, `database` (the first, number 0), `database 1`,
+    /// `provider` (all models), `model NAME`, `gate NAME`, `agent 17`, `agents`, or `wire` (the network).
     pub of: String,
     /// With `of = "agents"`, the fraction of agents that are affected. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -34,6 +34,9 @@ pub struct ResourceFile {
     /// FIFO queue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub asks_again: Option<Distribution<SimDuration>>,
+    /// The maximum wait for a unit, as a pool's timeout. Work that has waited this long is abandoned. Default: unlimited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_wait: Option<SimDuration>,
 }
 
 fn one() -> NonZeroU32 {

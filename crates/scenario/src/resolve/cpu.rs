@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::ResourceKind;
-use ceiling_core::random::Samplers;
+use ceiling_core::random::{Sampler, Samplers};
 use ceiling_model::internal::{CoordinationDescription, HostsConfig, LearningDescription};
 use ceiling_model::swarm::Discipline;
 
+use super::results;
 use super::samplers::with_samplers;
 use crate::cost_curve::CostCurve;
 use crate::cpu::{CpuTables, NotSet, RESULT_KEY, TopologyCpu};
@@ -60,7 +62,7 @@ pub(super) fn of_topologies(
     findings: &mut Findings,
     files: &mut dyn ScenarioFiles,
 ) -> Vec<TopologyCpu> {
-    file.workload.result.iter().for_each(|result| check_result(result, "workload.result", findings));
+    file.workload.result.iter().for_each(|result| check_result(file, result, "workload.result", findings));
     let mut curves = vec![Vec::new(); file.topology.len()];
     for (index, measured) in file.measured.iter().enumerate() {
         if let Err(error) = add_curves(file, model, measured, &format!("measured[{index}]"), &mut curves) {
@@ -72,25 +74,28 @@ pub(super) fn of_topologies(
     for (index, (topology, curves)) in file.topology.iter().zip(curves).enumerate() {
         let own_path = topology.result.as_ref().map(|result| {
             let path = format!("topology[{index}].result");
-            check_result(result, &path, findings);
+            check_result(file, result, &path, findings);
             path
         });
-        let (mut tables, path) =
-            (CpuTables::of(file, index), own_path.unwrap_or("workload.result".to_owned()));
+        let (tables, path) = (CpuTables::of(file, index), own_path.unwrap_or("workload.result".to_owned()));
         let scanned_count_max = topology
             .learning
             .effects()
             .scanned_count_max
             .filter(|_| file.knowledge.scan.is_some_and(|scan| !scan.is_zero()));
+        let (result, database_cpu) = with_samplers(path, findings, files, |samplers| {
+            let database_cpu = tables.result.database_cpu.as_ref().filter(|_| file.uses_database(index));
+            (tables.result_mean(samplers), database_cpu.map(|cpu| samplers.make("database_cpu", cpu)))
+        });
+        let database = SimDuration::from_s(database_cpu.as_ref().map_or(0.0, Sampler::mean));
+        let results = results::of_topology(file, index, database_cpu, findings);
         if file.result_of(index).is_some() || !curves.is_empty() || scanned_count_max.is_some() {
             all.push(TopologyCpu {
                 topology: topology.name.clone(),
-                agent_result: with_samplers(path, findings, files, |samplers| tables.agent_result(samplers)),
-                database: tables
-                    .result
-                    .database_cpu
-                    .filter(|_| file.does_stated_work(index))
-                    .unwrap_or_default(),
+                result: Some(result).filter(|_| file.does_stated_work(index)),
+                is_at_hub: file.hub_of(index).is_some(),
+                database,
+                results,
                 scanned_count_max,
                 measured: (!curves.is_empty()).then(|| Arc::new((curves, tables))),
             });
@@ -99,7 +104,8 @@ pub(super) fn of_topologies(
     all
 }
 
-fn check_result(result: &ResultFile, path: &str, findings: &mut Findings) {
+fn check_result(file: &ScenarioFile, result: &ResultFile, path: &str, findings: &mut Findings) {
+    results::check_growth(file, result, path, findings);
     let names: Vec<&str> = HubPresets::all().hub.iter().map(|preset| preset.name.as_str()).collect();
     let error = match &result.preset {
         Some(name) if result.named_preset().is_none() => Mistake::new(format!("there is no preset `{name}`"))

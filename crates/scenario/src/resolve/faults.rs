@@ -1,6 +1,9 @@
 //! Validates the target, schedule and effect of each fault.
 
+use std::num::NonZeroU32;
+
 use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::quantities::{Positive, Share, listed};
 use ceiling_core::random::Distribution;
 use ceiling_model::coordination::CoordinationVisitor;
@@ -55,6 +58,42 @@ fn model_target(file: &ScenarioFile, name: &str) -> Result<FaultTarget, Mistake>
     }
 }
 
+/// Resolves `of = "gate NAME"`. The error has no location.
+fn gate_target(file: &ScenarioFile, name: &str) -> Result<FaultTarget, Mistake> {
+    let gates = file.workload.workflow.iter().flat_map(|workflow| &workflow.gate);
+    let names: Vec<&str> = gates.map(|gate| gate.name.as_str()).collect();
+    if let Some(index) = names.iter().position(|gate| *gate == name) {
+        return Ok(FaultTarget::Gate(index as u32));
+    }
+    let help = if names.is_empty() {
+        "add a [[workload.workflow.gate]], or remove the fault".to_owned()
+    } else {
+        remedy(name, &names)
+    };
+    Err(Mistake::new(format!("there is no gate `{name}`")).help(help))
+}
+
+/// Resolves `of = "database"` or `of = "database 2"`. The error has no location.
+fn database_target(file: &ScenarioFile, name: &str) -> Result<FaultTarget, Mistake> {
+    let host_count = file.hosts.and_then(|hosts| hosts.count);
+    let databases = file.topology.iter().filter_map(|topology| topology.database);
+    let counts = databases.map(|database| if database.per_host { host_count } else { database.count });
+    let Some(count) = counts.map(|count| count.map_or(1, NonZeroU32::get)).min() else {
+        let error = Mistake::new("no topology has a database with a limit");
+        return Err(error.help("remove the fault, or add `database.cores = 4` to a topology"));
+    };
+    let name = match name.split_once(' ').map(|(_, number)| number.parse::<u32>()) {
+        // A single instance has no number.
+        None | Some(Ok(0)) => ResourceLoad::DATABASE.to_owned(),
+        Some(Ok(number)) if number < count => format!("{} {number}", ResourceLoad::DATABASE),
+        Some(_) => {
+            let error = Mistake::new(format!("not every topology with a database has a `{name}`"));
+            return Err(error.help(format!("use `database`, or a number below {count}")));
+        }
+    };
+    Ok(FaultTarget::Coordinator(Some(name)))
+}
+
 /// Resolves the `of` key of a fault.
 fn target(
     file: &ScenarioFile,
@@ -89,6 +128,9 @@ fn target(
             "no topology has a store".to_owned(),
             "remove the fault, or add `learning.shared_store = {}` to a topology".to_owned(),
         ),
+        ("database", _) => {
+            database_target(file, &fault.of).map_err(|error| findings.report(error.at(at))).ok()
+        }
         ("provider", "") if file.provider.is_some() || !file.model.is_empty() || !file.body.is_empty() => {
             Some(FaultTarget::Provider)
         }
@@ -108,26 +150,14 @@ fn target(
                 "use `of = \"agent 0\"` for one agent, or `of = \"agents\"` for all".to_owned(),
             ),
         },
-        ("gate", name) => {
-            let gates = file.workload.workflow.iter().flat_map(|workflow| &workflow.gate);
-            let names: Vec<&str> = gates.map(|gate| gate.name.as_str()).collect();
-            let known = names.iter().position(|gate| *gate == name);
-            let help = if names.is_empty() {
-                "add a [[workload.workflow.gate]], or remove the fault".to_owned()
-            } else {
-                remedy(name, &names)
-            };
-            match known {
-                Some(index) => Some(FaultTarget::Gate(index as u32)),
-                None => reject(format!("there is no gate `{name}`"), help),
-            }
-        }
+        ("gate", name) => gate_target(file, name).map_err(|error| findings.report(error.at(at))).ok(),
         _ => {
             let names = coordinator_names(topologies);
             if names.iter().any(|name| *name == fault.of || fault.of.starts_with(&format!("{name} "))) {
                 return Some(FaultTarget::Coordinator(Some(fault.of.clone())));
             }
-            let others = ["coordinator", "agents", "agent 0", "provider", "model NAME", "store", "wire"];
+            let others =
+                ["coordinator", "agents", "agent 0", "provider", "model NAME", "store", "database", "wire"];
             let all: Vec<&str> = names.iter().copied().chain(others).collect();
             reject(format!("unknown fault target `{}`", fault.of), format!("use {}", listed(&all, "or")))
         }

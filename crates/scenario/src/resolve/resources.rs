@@ -65,6 +65,9 @@ pub(super) fn resources(
         if resource.kills {
             check_kills(file, resource, &path, findings);
         }
+        if resource.max_wait.is_some() {
+            check_max_wait(file, resource, &path, findings);
+        }
         resolved.push(ResourceLaw { name: resource.name.clone(), units, asks_again, kills: resource.kills });
     }
     check_deadlock(file, findings);
@@ -106,6 +109,32 @@ pub(super) fn check_exclusive_jobs(file: &ScenarioFile, at: &str, message: &str,
             .also(format!("topology[{index}].coordination"), "several agents can claim the same job here");
         findings.report(error.help(format!("remove this key, or {remedy}")));
     }
+}
+
+/// The maximum wait at each resource. It is empty if no resource has one.
+pub(super) fn waits_max(file: &ScenarioFile) -> Vec<Option<SimDuration>> {
+    let all: Vec<Option<SimDuration>> = file.resource.iter().map(|resource| resource.max_wait).collect();
+    if all.iter().any(Option::is_some) { all } else { Vec::new() }
+}
+
+/// Checks that `max_wait` is compatible with the rest of the scenario.
+fn check_max_wait(file: &ScenarioFile, resource: &ResourceFile, path: &str, findings: &mut Findings) {
+    let at = format!("{path}.max_wait");
+    check_exclusive_jobs(file, &at, "`max_wait` requires that each job runs on only one agent", findings);
+    let mut of_workflows = file.workload.workflow.iter().flat_map(|workflow| &workflow.holds);
+    let (message, help) = if resource.kills {
+        ("`max_wait` has no effect, because `kills` lets nothing wait", "remove one of them")
+    } else if resource.max_wait.is_some_and(SimDuration::is_zero) {
+        ("`max_wait` must be above zero", "use a duration such as \"30 s\", or set `kills = true`")
+    } else if of_workflows.any(|held| *held == resource.name) {
+        (
+            "`max_wait` cannot apply to a resource that the whole workflow holds",
+            "move the resource to the `holds` of the steps, or use `[admission]`",
+        )
+    } else {
+        return;
+    };
+    findings.report(Mistake::new(message).at(at).help(help));
 }
 
 /// Checks that `kills` is compatible with the rest of the scenario.

@@ -75,7 +75,8 @@ pub(super) fn topology(
 fn assignment(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Assignment {
     let topology = &file.topology[index];
     let supported = topology.coordination.assignments();
-    let Some(written) = topology.assignment else {
+    let has_consumer_groups = topology.coordination.effects().has_consumer_groups;
+    let Some(written) = topology.assignment.or(has_consumer_groups.then_some(Assignment::Fixed)) else {
         // Recorded requests did not wait for a particular agent, and admission control counts on any free one.
         let needs_own_agent = file.session.is_some() || file.workload.kind.iter().any(|kind| kind.preempts);
         let agent_count = file.agents.iter().map(|count| u64::from(count.get())).max().unwrap_or(1);
@@ -92,7 +93,9 @@ fn assignment(file: &ScenarioFile, index: usize, findings: &mut Findings) -> Ass
     let mut reject = |message: String, help: String| {
         findings.report(Mistake::new(message).at(format!("topology[{index}].assignment")).help(help));
     };
-    if file.workload.workflow.is_none() && !topology.coordination.description().assigns_single_tasks {
+    let assigns_single_tasks =
+        topology.coordination.description().assigns_single_tasks || has_consumer_groups;
+    if file.workload.workflow.is_none() && !assigns_single_tasks {
         let message = "`assignment` has no effect: the scenario has no workflow".to_owned();
         reject(message, "remove `assignment`, or add a `[[workload.workflow.step]]`".to_owned());
     } else if !supported.contains(&written) {

@@ -1,6 +1,7 @@
 //! The one value that every command, chart, page and the Python module render.
 
 use super::judgement::{Caveat, Doubt, Judgement, SizeJudgement, Standing, Support, SupportedSizes};
+use super::outlook::Outlook;
 use super::{FoundCeiling, SizeVerdict};
 
 /// What is known about one topology.
@@ -18,6 +19,8 @@ pub struct Answer {
     pub capacity: Option<f64>,
     /// The bottleneck, the checks and the caveats at `load`. `None` if that load was too large to simulate.
     pub judgement: Option<Judgement>,
+    /// The throughput, the next limits and the needs: at the ceiling if it is known, and otherwise at `load`.
+    pub outlook: Option<Outlook>,
 }
 
 /// What is known about a ceiling.
@@ -77,6 +80,7 @@ impl SupportedSizes<'_> {
             is_need: !self.grows,
             capacity: self.found.and_then(FoundCeiling::capacity),
             judgement: Some(reported.judgement.clone()),
+            outlook: self.outlook(),
         })
     }
 }
@@ -171,6 +175,7 @@ impl FoundCeiling {
             holds_at: self.projected_from().or(self.holds_at).filter(|_| self.violation().is_none()),
             breaks_at: self.breaks_at,
         };
-        Answer { verdict, load, ceiling, is_need: self.is_need, capacity: self.capacity(), judgement }
+        let (capacity, outlook) = (self.capacity(), self.outlook().cloned());
+        Answer { verdict, load, ceiling, is_need: self.is_need, capacity, judgement, outlook }
     }
 }

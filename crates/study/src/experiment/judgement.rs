@@ -20,6 +20,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limit, Model};
 
 use super::RunResult;
+use super::outlook::Outlook;
 use super::queues::{IDLE_RATIO, QueueLoad, queue_loads};
 use super::results::judged_estimate;
 use crate::analysis::Estimate;
@@ -77,6 +78,8 @@ pub struct Judgement {
     pub caveats: Vec<Caveat>,
     /// The five checks, if the scenario was imported.
     pub forecast: Option<ForecastChecks>,
+    /// The throughput, the next limits and the needs, if any work completes.
+    pub outlook: Option<Outlook>,
 }
 
 /// Checks the runs at one agent count against the scenario's requirements and limits.
@@ -99,9 +102,11 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
     let bottleneck =
         QueueLoad::fullest(&queues).filter(|load| load.resource.busy_ratio >= IDLE_RATIO).cloned();
     let forecast = doubt::forecast_checks(sample, bottleneck.as_ref());
-    let doubt = doubt::first(sample, &limits, &checks, &queues, forecast.as_ref());
+    let outlook = Outlook::of(sample, &queues);
+    let doubt = doubt::first(sample, &limits, &checks, &queues, forecast.as_ref())
+        .or_else(|| doubt::of_database(sample.scenario, outlook.as_ref()?, sample.agent_count));
     let caveats = caveat::all(sample, &checks, bottleneck.as_ref());
-    let mut judgement = Judgement { violations, doubt, checks, bottleneck, caveats, forecast };
+    let mut judgement = Judgement { violations, doubt, checks, bottleneck, caveats, forecast, outlook };
     if judgement.support() == Support::Unsupported && judgement.is_contested(sample) {
         judgement.doubt = Some(Doubt::MayBeHigher);
     }

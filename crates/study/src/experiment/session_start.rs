@@ -40,7 +40,9 @@ impl SessionStart {
     pub(crate) fn of(scenario: &Model, latency_s: f64) -> Option<SessionStart> {
         let sessions = scenario.behavior.sessions.as_ref().filter(|_| !scenario.lasts_until_done())?;
         let mut bodies = scenario.behavior.bodies.iter().flat_map(|bodies| &bodies.list);
-        let has_context = bodies.any(|body| body.continues_session);
+        // A staggered session starts with the results of the turns that it skips.
+        let has_young_results = scenario.has_growing_results() && !scenario.staggers_sessions();
+        let has_context = bodies.any(|body| body.continues_session) || has_young_results;
         let (think, is_closed) = match &scenario.workload.arrivals {
             ArrivalPlan::Closed { think, .. } => (think, true),
             ArrivalPlan::Open { .. } => (&sessions.think, false),

@@ -9,6 +9,7 @@ mod drain;
 mod exact;
 mod fairness;
 mod learning;
+mod ledger;
 mod models;
 mod oracles;
 mod replay;

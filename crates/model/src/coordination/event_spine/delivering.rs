@@ -55,6 +55,7 @@ impl EventSpine {
         }
         let from = Party::Station(self.partitions[self.partition(task, fabric)].station);
         let bytes = self.delivery_bytes(task, fabric);
+        self.begin_record_transit(task, fabric);
         let event = self.events.get_mut(task);
         let delivery = self.subscriptions.send(member, task, event.number);
         event.previous = delivery.previous;
@@ -114,6 +115,9 @@ impl EventSpine {
         while let Some(Delivery { task, number, .. }) = self.subscriptions.next(member) {
             fabric.note_in_order(member, number);
             fabric.end_hold(task);
+            if let Some(record) = self.ordered_record(task, fabric) {
+                self.end_record_transit(record, fabric);
+            }
             fabric.decide(task);
         }
     }

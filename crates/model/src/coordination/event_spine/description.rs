@@ -33,6 +33,7 @@ impl DescribedCoordination for EventSpineParameters {
             shared_job_remedy: None,
             routes_by_index: self.partitions.get() > 1,
             unlimited_poll_interval: None,
+            has_consumer_groups: self.is_kafka(),
         }
     }
 

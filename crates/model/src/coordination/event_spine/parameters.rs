@@ -17,7 +17,8 @@ pub struct EventSpineParameters {
     /// Number of log partitions. Each has a single-core sequencer. Default: 1.
     pub partitions: NonZeroU32,
     /// Uses the measured costs of a real server for those of `append`, `handle`, `send` and `replication` that have
-    /// their default values. Default: no profile.
+    /// their default values. With `kafka`, each partition also feeds only one agent of a role, unless `assignment` is
+    /// `any_idle`. Default: no profile.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub profile: Option<ServiceProfile>,
     /// CPU time for a sequencer to append and number an event. It replaces `handle` for events. Default: an agent
@@ -61,6 +62,10 @@ impl Default for EventSpineParameters {
 }
 
 impl EventSpineParameters {
+    pub(super) fn is_kafka(&self) -> bool {
+        self.profile == Some(ServiceProfile::Kafka)
+    }
+
     /// Returns a copy in which the profile's costs replace the defaults.
     pub(super) fn with_profile(&self) -> Self {
         let Some(profile) = self.profile else { return self.clone() };

@@ -39,6 +39,7 @@ impl DescribedCoordination for HierarchyParameters {
             shared_job_remedy: None,
             routes_by_index: true,
             unlimited_poll_interval: None,
+            has_consumer_groups: false,
         }
     }
 

@@ -114,7 +114,10 @@ impl<L: Layout> Hubs<L> {
                 let history_tokens = std::mem::replace(history, supervisor.next_history(*history));
                 supervisor.call(queue.agent_count, history_tokens, task, fabric)
             }
-            None => fabric.sample(&self.result, task, RESULT) + queue.agents_cpu,
+            None => {
+                let growth = fabric.result_growth(task, |growth| growth.hub);
+                fabric.sample(&self.result, task, RESULT) + growth + queue.agents_cpu
+            }
         }
     }
 }

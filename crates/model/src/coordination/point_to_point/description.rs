@@ -34,6 +34,7 @@ impl DescribedCoordination for PointToPointParameters {
             shared_job_remedy: None,
             routes_by_index: false,
             unlimited_poll_interval: is_unlimited.then_some(self.poll_interval),
+            has_consumer_groups: false,
         }
     }
 

@@ -37,6 +37,7 @@ impl DescribedCoordination for ShardedHubParameters {
             shared_job_remedy: None,
             routes_by_index: false,
             unlimited_poll_interval: None,
+            has_consumer_groups: false,
         }
     }
 

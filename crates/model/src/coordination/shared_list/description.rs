@@ -38,6 +38,7 @@ impl DescribedCoordination for SharedListParameters {
             shared_job_remedy: shares_jobs.then_some("remove `claim_delay` from the list"),
             routes_by_index: false,
             unlimited_poll_interval: None,
+            has_consumer_groups: false,
         }
     }
 

@@ -49,6 +49,7 @@ impl DescribedCoordination for WorkQueueParameters {
             shared_job_remedy: shares_jobs.then_some("remove `lease` and `claim_gap` from the queue"),
             routes_by_index: false,
             unlimited_poll_interval: None,
+            has_consumer_groups: false,
         }
     }
 

@@ -5,6 +5,7 @@
 mod digest;
 mod dispatch;
 pub(crate) mod drain;
+mod fault;
 mod inbox;
 mod prefetch;
 mod stall;

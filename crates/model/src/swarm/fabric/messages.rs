@@ -3,6 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 
 use super::Fabric;
+use crate::swarm::behavior::results::ResultGrowth;
 use crate::swarm::runtime::accounting::poll_spans::PollSpan;
 use crate::swarm::runtime::messaging;
 use crate::swarm::runtime::messaging::polling::Unseen;
@@ -31,6 +32,18 @@ impl<P: Ports> Fabric<P> {
     /// The CPU costs of messages at an agent's inbox.
     pub fn costs(&self) -> &Costs {
         self.messaging.costs()
+    }
+
+    /// The CPU time that an agent spends at its inbox after the step of `task`.
+    #[inline]
+    pub(crate) fn step_cpu(&self, task: TaskId) -> SimDuration {
+        self.costs().step_cpu + self.result_growth(task, |growth| growth.agent)
+    }
+
+    /// The CPU time that the earlier results of its conversation add to the result of `task`, at the place that `of` selects.
+    #[inline]
+    pub(crate) fn result_growth(&self, task: TaskId, of: fn(ResultGrowth) -> SimDuration) -> SimDuration {
+        self.results.get().map_or(SimDuration::ZERO, |results| results.growth(&self.engine, task, of))
     }
 
     /// The CPU time to handle a message of `bytes` at an agent's inbox.

@@ -4,8 +4,10 @@ use ceiling_core::kernel::Calendar;
 
 use super::Fabric;
 use crate::swarm::behavior::Behavior;
+use crate::swarm::behavior::actions::Body;
 use crate::swarm::behavior::models::Models;
-use crate::swarm::features::{Configuration, Feature, Features};
+use crate::swarm::behavior::results::ResultConfig;
+use crate::swarm::features::{Configuration, Features};
 use crate::swarm::runtime::accounting::{Counters, LatencyAccounts};
 use crate::swarm::runtime::bodies::BodyRunner;
 use crate::swarm::runtime::calls::CallClient;
@@ -20,6 +22,7 @@ use crate::swarm::runtime::messaging::Messaging;
 use crate::swarm::runtime::messaging::polling::Polling;
 use crate::swarm::runtime::resources::Resources;
 use crate::swarm::runtime::resources::records::Records;
+use crate::swarm::runtime::results::Results;
 use crate::swarm::runtime::workflows::Arrivals;
 use crate::swarm::runtime::workflows::admission::Admission;
 use crate::swarm::runtime::workflows::changes::Changes;
@@ -109,31 +112,30 @@ impl<P: Ports> Fabric<P> {
         behavior: Behavior,
         settings: RunSettings,
     ) -> Self {
-        let features = parts.features(step_model.as_ref()).with(Feature::Behavior, !behavior.is_empty());
-        let features = features.with(Feature::Hosts, behavior.hosts.is_some());
+        let features = parts.features(step_model.as_ref()).with_behavior(&behavior);
         let has_simple_inboxes = parts.faults.is_empty() && behavior.hosts.is_none();
-        let Behavior { models, bodies, sessions, admission, reuse, hosts, conflict_retries, .. } = behavior;
+        let Behavior { models, bodies, sessions, admission, reuse, hosts, results, .. } = behavior;
         let inboxes = bodies.as_ref().and_then(|bodies| Inboxes::new(bodies, parts.agent_count));
         let plain_call = if models.is_some() { PlainCall::TimedByModel } else { PlainCall::TimedByStep };
         let models = models.or(step_model);
         let conversations = Conversations::new(models.as_ref().map_or(0, cached_model_count));
         let body_list = bodies.as_ref().map_or(&[][..], |bodies| &bodies.list);
-        let has_sessions = sessions.is_some() || body_list.iter().any(|body| body.continues_session);
-        let (body_count, agent_count) = (body_list.len(), parts.agent_count as usize);
+        let has_sessions = sessions.is_some() || have_conversations(body_list, &results);
+        let (body_count, agent_count) = (body_list.len(), parts.agent_count);
         let servers = models.as_ref().map_or(&[][..], |models| &models.servers);
         let tools = bodies.as_ref().map_or(&[][..], |bodies| &bodies.tools);
-        let stations = Stations::new(&parts, servers, tools, settings.window);
-        let loses_messages = parts.faults.iter().any(|config| matches!(config.effect, FaultEffect::Loss(_)));
-        // All clients together count as one additional sender.
-        let wire = Wire::new(parts.transport, settings.seed, stations.station_count() + 1, loses_messages);
-        let messaging =
-            Messaging::new(wire, parts.costs, stations.station_count(), parts.knowledge.is_some());
+        let hosts = hosts.map(|config| Hosts::new(config, results.database.as_ref(), agent_count));
+        let stations =
+            Stations::new(&parts, &databases(&results, hosts.as_ref()), servers, tools, settings.window);
+        let messaging = messaging(&parts, &stations, settings.seed);
         let executor = Executor {
-            priorities: Optional::new(Priorities::new(&parts.kinds, parts.agent_count)),
-            records: Optional::new(Records::new(parts.records, conflict_retries, &parts.held)),
-            resources: Optional::new(Resources::new(parts.held)),
+            priorities: Optional::new(Priorities::new(&parts.kinds, agent_count)),
+            records: Optional::new(Records::new(parts.records, behavior.conflict_retries, &parts.held)),
+            resources: Optional::new(Resources::new(parts.held, behavior.unit_waits_max)),
             knowledge: Optional::new(
-                parts.knowledge.map(|config| Knowledge::new(config, reuse, agent_count, settings.seed)),
+                parts
+                    .knowledge
+                    .map(|config| Knowledge::new(config, reuse, agent_count as usize, settings.seed)),
             ),
             look_ups: Optional::new(None),
             plain_call,
@@ -141,23 +143,22 @@ impl<P: Ports> Fabric<P> {
                 CallClient::new(config, stations.model_server(0), body_count, settings.window)
             })),
             bodies: Optional::new(bodies.map(|config| {
-                let first_tool = stations.first_tool();
-                BodyRunner::new(config, first_tool, parts.assignment, &parts.teams, parts.agent_count)
+                BodyRunner::new(config, stations.first_tool(), parts.assignment, &parts.teams, agent_count)
             })),
         };
         let engine = Engine {
-            calendar: calendar(&settings, agent_count),
+            calendar: calendar(&settings, agent_count as usize),
             settings,
             pending: Pending::new(),
             workload: parts.workload,
             recorder: parts.recorder,
-            agents: Agents::new(parts.agent_count, parts.speeds),
-            tasks: Tasks::with_capacity(agent_count),
+            agents: Agents::new(agent_count, parts.speeds),
+            tasks: Tasks::with_capacity(agent_count as usize),
             latency: LatencyAccounts::new(),
             counters: Counters::new(settings.window),
-            simple_inbox_count: if has_simple_inboxes { parts.agent_count } else { 0 },
+            simple_inbox_count: if has_simple_inboxes { agent_count } else { 0 },
             locks: None,
-            hosts: Optional::new(hosts.map(|config| Box::new(Hosts::new(config, parts.agent_count)))),
+            hosts: Optional::new(hosts.map(Box::new)),
             meter: Optional::new(None),
             outages: Optional::new(Outages::new(&parts.faults, stations.member_count())),
             changes: Optional::new(Changes::new(parts.blueprint.changes_hz)),
@@ -175,12 +176,34 @@ impl<P: Ports> Fabric<P> {
             executor,
             arrivals: Arrivals::default(),
             context: StepContext::new(parts.context_flow),
+            results: Optional::new(Results::new(results).map(Box::new)),
             faults: Optional::new(Faults::new(parts.faults)),
             teams: parts.teams,
             assignment: parts.assignment,
             features,
         }
     }
+}
+
+/// Whether anything depends on the earlier steps of a session, even if each request is its own session.
+fn have_conversations(bodies: &[Body], results: &ResultConfig) -> bool {
+    !results.growth.is_zero() || bodies.iter().any(|body| body.continues_session)
+}
+
+/// The network among `stations`, with the costs of its messages.
+fn messaging<P: Ports>(parts: &FabricParts<P>, stations: &Stations, seed: u64) -> Messaging {
+    let loses_messages = parts.faults.iter().any(|config| matches!(config.effect, FaultEffect::Loss(_)));
+    // All clients together count as one additional sender.
+    let wire = Wire::new(parts.transport.clone(), seed, stations.station_count() + 1, loses_messages);
+    Messaging::new(wire, parts.costs, stations.station_count(), parts.knowledge.is_some())
+}
+
+/// The stations of the database's instances.
+fn databases(results: &ResultConfig, hosts: Option<&Hosts>) -> Vec<StationShape> {
+    results.database.as_ref().map_or_else(Vec::new, |database| {
+        let count = database.count.or(hosts.map(Hosts::count)).unwrap_or(1);
+        vec![database.shape(); count as usize]
+    })
 }
 
 /// An event queue with room for two events of each agent.

@@ -1,5 +1,6 @@
 //! The fabric's methods for agents and tasks.
 
+use ceiling_core::kernel::SimTime;
 use ceiling_core::random::below;
 
 use super::Fabric;
@@ -55,13 +56,20 @@ impl<P: Ports> Fabric<P> {
     /// requests of a session have the same.
     pub fn home(&self, task: TaskId) -> AgentId {
         AgentId(match self.task(task).client {
-            Task::NO_CLIENT => {
-                let of_session = self.engine.sessions.get().and_then(|sessions| sessions.key(task));
-                below(of_session.unwrap_or_else(|| self.engine.workflow_key(task)), self.agent_count().into())
-                    as u32
-            }
+            Task::NO_CLIENT => below(self.conversation_key(task), self.agent_count().into()) as u32,
             client => client % self.agent_count(),
         })
+    }
+
+    /// The key of the session of `task`, or else of its workflow.
+    #[inline]
+    pub(crate) fn conversation_key(&self, task: TaskId) -> u64 {
+        self.engine.conversation_key(task)
+    }
+
+    /// The time since which the event of `task` is ready to go: the end of its step if it has waited for a database, or else now.
+    pub(crate) fn ready_since(&self, task: TaskId) -> SimTime {
+        self.results.get().and_then(|results| results.waiting_since(task)).unwrap_or_else(|| self.now())
     }
 
     /// The agent to which a plane with early binding must give `task`, if it is a subagent. Any other agent may be
@@ -161,6 +169,23 @@ impl<P: Ports> Fabric<P> {
     /// Ends the workflow of `task`. Returns the next task of its client, which is submitted after the think time.
     pub fn complete(&mut self, task: TaskId) -> Option<TaskId> {
         workflows::complete(&mut self.engine, &mut self.executor, task)
+    }
+
+    /// Records that the plane lets only one step at a time update a shared record.
+    pub(crate) fn order_records(&mut self) {
+        if let Some(records) = self.executor.records.get_mut() {
+            records.set_ordered();
+        }
+    }
+
+    /// Records that an ordered `record` has been unavailable from `since` until now, although no step worked on it.
+    pub(crate) fn add_record_time(&mut self, record: usize, since: SimTime) {
+        self.executor.records.present().add_updating(&mut self.engine, record, since);
+    }
+
+    /// Records that only `partition_count` agents of each role get work.
+    pub(crate) fn bind_to_partitions(&mut self, partition_count: u32) {
+        self.engine.agents.partition_count = Some(partition_count);
     }
 
     /// The number of the shared record that the step of `task` updates, if any.

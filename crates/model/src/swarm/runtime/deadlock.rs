@@ -42,6 +42,8 @@ pub(in crate::swarm) enum Waiter {
 pub(in crate::swarm) struct WaitGraph {
     waiters: BTreeMap<Waiter, Node>,
     supplies: BTreeMap<Supply, Queue>,
+    /// The resources with a maximum wait, for which no work waits forever.
+    timed: Vec<Supply>,
 }
 
 #[derive(Debug, Default)]
@@ -80,7 +82,9 @@ pub(in crate::swarm) fn find<P: Ports>(
     if !bodies.is_some_and(BodyRunner::can_deadlock) && !resources.is_some_and(Resources::are_nested) {
         return None;
     }
-    let mut graph = WaitGraph::default();
+    let waits_max = resources.into_iter().flat_map(Resources::waits_max).enumerate();
+    let timed = waits_max.filter_map(|(index, wait_max)| wait_max.map(|_| Supply::Resource(index)));
+    let mut graph = WaitGraph { timed: timed.collect(), ..WaitGraph::default() };
     bodies.inspect(|bodies| bodies.describe_waits(engine, &mut graph));
     resources.inspect(|resources| resources.describe_waits(engine, &mut graph));
     for (id, job) in engine.stations.jobs.iter().filter(|(_, job)| job.stage == Stage::Executing) {
@@ -174,8 +178,9 @@ impl WaitGraph {
     ) {
         let job = engine.stations.jobs.get(unit);
         let is_abandoned = job.stage == Stage::AwaitingUnitRetry && engine.is_aborted(job.message.task);
-        if !job.visit.is_in_service() && !is_abandoned {
-            self.requests(waiter, supply_of(engine, unit));
+        let supply = supply_of(engine, unit);
+        if !job.visit.is_in_service() && !is_abandoned && !self.timed.contains(&supply) {
+            self.requests(waiter, supply);
         }
     }
 

@@ -101,11 +101,13 @@ pub(in crate::swarm) struct Agents {
     speeds: Vec<f64>,
     /// The idle agents that the coordination plane has set aside until their turns or faults end.
     pub(in crate::swarm) set_aside: BTreeSet<AgentId>,
+    /// The most agents of a role that get work, if a log binds them to its partitions.
+    pub(in crate::swarm) partition_count: Option<u32>,
 }
 
 impl Agents {
     pub(in crate::swarm) fn new(count: u32, speeds: Vec<f64>) -> Agents {
-        Agents { count, speeds, set_aside: BTreeSet::new() }
+        Agents { count, speeds, set_aside: BTreeSet::new(), partition_count: None }
     }
 
     #[inline]
@@ -151,6 +153,12 @@ impl<P: Ports> Engine<P> {
     #[inline]
     pub(in crate::swarm) fn is_at_gate(&self, station: StationId) -> bool {
         !P::IS_PLAIN && self.stations.is_at_gate(station)
+    }
+
+    /// Whether `agent` is on the far side of a network partition.
+    #[inline]
+    pub(in crate::swarm) fn is_partitioned(&self, agent: AgentId) -> bool {
+        self.outages.get().is_some_and(|outages| outages.is_partitioned(agent))
     }
 
     /// Whether workflows have more than one step.
@@ -199,6 +207,12 @@ impl<P: Ports> Engine<P> {
     pub(in crate::swarm) fn workflow_key(&self, task: TaskId) -> u64 {
         let task = self.tasks.get(task);
         if task.workflow.is_some() { self.workflows.key(task.workflow) } else { task.work.key }
+    }
+
+    /// The key of the session of `task`, or else of its workflow.
+    #[inline]
+    pub(in crate::swarm) fn conversation_key(&self, task: TaskId) -> u64 {
+        self.sessions.get().and_then(|sessions| sessions.key(task)).unwrap_or_else(|| self.workflow_key(task))
     }
 
     #[inline]

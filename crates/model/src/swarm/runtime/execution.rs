@@ -281,10 +281,10 @@ impl<P: Ports> Executor<P> {
 
     /// Asks again for a unit that was not free. If the work is abandoned instead, returns its execution, which ends.
     pub(in crate::swarm) fn retry_unit(&mut self, engine: &mut Engine<P>, unit: JobId) -> Option<JobId> {
-        let Message { task, to: station, .. } = engine.message(unit);
+        let task = engine.message(unit).task;
         engine.charge(task, Part::StationWait);
         let resources = self.resources.present();
-        if !resources.abandons_work(engine, station) {
+        if !resources.abandons_work(engine, unit) {
             if resources.try_unit(engine, unit) {
                 self.grant_unit(engine, unit);
             }
@@ -298,6 +298,16 @@ impl<P: Ports> Executor<P> {
             return Some(execution);
         }
         None
+    }
+
+    /// Abandons the work that has waited too long at `resource`, if any. Returns its execution if that ends.
+    pub(in crate::swarm) fn expire_wait(
+        &mut self,
+        engine: &mut Engine<P>,
+        resource: StationId,
+    ) -> Option<JobId> {
+        let unit = self.resources.present().take_overdue(engine, resource)?;
+        self.retry_unit(engine, unit)
     }
 
     /// Releases all units of the execution or workflow with this tag. Waiting work takes them at once.

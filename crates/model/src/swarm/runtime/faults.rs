@@ -195,6 +195,9 @@ impl Faults {
         match *effect {
             FaultEffect::Crash { keeps_work } if begins => {
                 stations.iter().for_each(|station| self.stops.stop(run, *station, keeps_work));
+                if let Some((hosts, agent)) = run.engine.hosts.get_mut().zip(agent).filter(|_| !keeps_work) {
+                    hosts.cancel(agent, run.engine.calendar.now(), run.engine.settings.window);
+                }
                 return (!keeps_work)
                     .then(|| agent.map_or(Crash::OfCoordinator(stations[0]), Crash::OfAgent));
             }

@@ -7,7 +7,7 @@
 //!
 //! Each receiver of a post gets a *letter*, which is an execution in its queue. A letter that an earlier turn has handled
 //! in its batch, or whose cascade is over, stays in the queue and then takes no time. Posts cost no CPU or network time,
-//! because a turn takes thousands of times as long.
+//! because a turn takes thousands of times as long. A post across a network partition is held until the partition ends.
 
 mod cascades;
 
@@ -28,8 +28,21 @@ pub(in crate::swarm) struct Inboxes {
     post_counts: Vec<u32>,
     /// By task slot.
     letters: Vec<Letter>,
+    /// The posts that a network partition keeps from their receivers.
+    pub(in crate::swarm) held: Vec<SentPost>,
     pub(in crate::swarm) cascades: Cascades,
     totals: InboxTotals,
+}
+
+/// A post on the way to one receiver.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::swarm) struct SentPost {
+    /// The receiver's turn.
+    pub(in crate::swarm) turn: TaskId,
+    pub(in crate::swarm) sender: AgentId,
+    pub(in crate::swarm) receiver: AgentId,
+    pub(in crate::swarm) body: u16,
+    pub(in crate::swarm) tokens: u32,
 }
 
 /// The posts and turns in the window of a run.
@@ -89,6 +102,7 @@ impl Inboxes {
             piles: vec![Pile::default(); indices.start * agent_count as usize],
             post_counts: vec![0; agent_count as usize],
             letters: Vec::new(),
+            held: Vec::new(),
             cascades: Cascades::new(bodies.inbox.turn_count_max),
             totals: InboxTotals::default(),
         })
@@ -110,27 +124,31 @@ impl Inboxes {
     /// Counts a message for `agent`, and returns whether its inbox takes it.
     pub(in crate::swarm) fn admits(&mut self, agent: AgentId, is_idle: bool, is_measured: bool) -> bool {
         let piles = &self.piles[agent.index() * self.piles_per_agent..][..self.piles_per_agent];
-        let is_full = |capacity| piles.iter().map(|pile| pile.count).sum::<u32>() >= capacity;
-        let is_dropped = !is_idle && self.config.capacity.is_some_and(is_full);
+        // The posts that a network partition holds will all arrive at once.
+        let is_full = |capacity| {
+            let held_count = self.held.iter().filter(|post| post.receiver == agent).count() as u32;
+            (!is_idle || held_count > 0)
+                && held_count + piles.iter().map(|pile| pile.count).sum::<u32>() >= capacity
+        };
+        let is_dropped = self.config.capacity.is_some_and(is_full);
         self.totals.message_count += u64::from(is_measured);
         self.totals.dropped_count += u64::from(is_measured && is_dropped);
         !is_dropped
     }
 
-    /// Records that a post from `sender` waits for `agent`, as the execution of `task`.
-    pub(in crate::swarm) fn add_post(
-        &mut self,
-        task: TaskId,
-        sender: AgentId,
-        to: (AgentId, u16),
-        tokens: u32,
-    ) {
-        let letter = Letter { tokens, is_post: true, ..self.letter_for(to) };
+    /// Records that a post has been sent, so that its request waits for its turn.
+    pub(in crate::swarm) fn send_post(&mut self, post: &SentPost) {
+        self.cascades.add_waiting(post.turn, post.sender);
+    }
+
+    /// Records that a post has reached its receiver.
+    pub(in crate::swarm) fn add_post(&mut self, post: &SentPost) {
+        let SentPost { turn, receiver, body, tokens, .. } = *post;
+        let letter = Letter { tokens, is_post: true, ..self.letter_for((receiver, body)) };
         let pile = &mut self.piles[letter.pile.expect("the body receives posts").0];
         (pile.count, pile.tokens) = (pile.count + 1, pile.tokens + u64::from(tokens));
-        self.post_counts[to.0.index()] += 1;
-        self.cascades.add_waiting(task, sender);
-        self.set(task, letter);
+        self.post_counts[receiver.index()] += 1;
+        self.set(turn, letter);
     }
 
     /// Records that a step is queued at an agent. `to` is that agent with the step's body, unless it is a subagent or has

@@ -5,7 +5,8 @@
 //! ```
 //!
 //! A resource is a station with one core for each unit. Work that finds no free unit queues, polls or is abandoned, and
-//! its agent is blocked meanwhile. A workflow may also hold units from before its first step until it ends.
+//! its agent is blocked meanwhile. With a maximum wait, work is abandoned after that time.
+//! A workflow may also hold units from before its first step until it ends.
 //!
 //! The wait for a unit is charged to [`Part::StationWait`], and the use of a unit to [`Part::Decide`]. The messages
 //! that acquire and release a unit are not modeled.
@@ -31,6 +32,8 @@ use crate::swarm::{
 /// caller must start its work.
 pub(in crate::swarm) struct Resources {
     configuration: HeldResources,
+    /// By resource, or empty: the wait after which work is abandoned.
+    waits_max: Vec<Option<SimDuration>>,
     holders: Pool<Holder>,
 }
 
@@ -66,8 +69,15 @@ impl Awaited {
 
 impl Resources {
     /// Returns `None` if there are no resources.
-    pub(in crate::swarm) fn new(configuration: HeldResources) -> Option<Self> {
-        (!configuration.laws.is_empty()).then(|| Resources { configuration, holders: Pool::default() })
+    pub(in crate::swarm) fn new(
+        configuration: HeldResources,
+        waits_max: Vec<Option<SimDuration>>,
+    ) -> Option<Self> {
+        (!configuration.laws.is_empty()).then(|| Resources {
+            configuration,
+            waits_max,
+            holders: Pool::default(),
+        })
     }
 
     /// Whether the step of `task` needs any resource.
@@ -170,7 +180,8 @@ impl Resources {
         let Message { to: station, task, .. } = engine.message(unit);
         let config = self.config(engine, station);
         let is_exhausted = !engine.stations.has_free_core(station);
-        if is_exhausted && config.kills {
+        let wait_left = self.wait_left(engine, unit);
+        if is_exhausted && (config.kills || wait_left.is_some_and(SimDuration::is_zero)) {
             engine.abort(task, Fate::GivenUp);
             engine.stations.jobs.get_mut(unit).stage = Stage::AwaitingUnitRetry;
             engine.retry_after(unit, SimDuration::ZERO);
@@ -179,11 +190,47 @@ impl Resources {
         if is_exhausted && let Some(interval) = &config.asks_again {
             let attempt = engine.stations.jobs.get_mut(unit).await_retry(Stage::AwaitingUnitRetry);
             let draw = mixed(Stream::RESOURCE_RETRY.draw(engine.tasks.get(task).work.key), attempt.into());
-            engine.retry_after(unit, interval.duration(draw));
+            let delay = interval.duration(draw);
+            engine.retry_after(unit, wait_left.map_or(delay, |left| delay.min(left)));
             return false;
         }
         engine.stations.jobs.get_mut(unit).stage = Stage::Holding;
-        engine.arrive(station, unit, SimDuration::ZERO)
+        let is_free = engine.arrive(station, unit, SimDuration::ZERO);
+        if let Some(left) = wait_left.filter(|_| !is_free) {
+            let timer = Message::call(TaskId::NONE, station, Tag::NONE);
+            let timer = engine.stations.jobs.insert(timer, Stage::Timer);
+            engine.retry_after(timer, left);
+        }
+        is_free
+    }
+
+    fn wait_max<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> Option<SimDuration> {
+        *self.waits_max.get(resource_index(engine, station))?
+    }
+
+    /// How much longer a request may wait, if that has a limit. Its first attempt starts the wait.
+    fn wait_left<P: Ports>(&self, engine: &mut Engine<P>, unit: JobId) -> Option<SimDuration> {
+        let (now, wait_max) = (engine.now(), self.wait_max(engine, engine.message(unit).to)?);
+        let job = engine.stations.jobs.get_mut(unit);
+        if job.attempt == 0 {
+            job.visit.arrived_at = now;
+        }
+        Some(wait_max.saturating_sub(now - job.visit.arrived_at))
+    }
+
+    /// Takes the oldest request from the queue at `station` and aborts its work, if it has waited too long.
+    pub(in crate::swarm) fn take_overdue<P: Ports>(
+        &self,
+        engine: &mut Engine<P>,
+        station: StationId,
+    ) -> Option<JobId> {
+        let unit = engine.stations.first_waiting(station)?;
+        if engine.now() - engine.stations.jobs.get(unit).visit.arrived_at < self.wait_max(engine, station)? {
+            return None;
+        }
+        engine.withdraw(station, unit);
+        engine.abort(engine.message(unit).task, Fate::GivenUp);
+        Some(engine.stations.jobs.relocate(unit))
     }
 
     /// Gives a unit to the next waiting holder.
@@ -205,9 +252,16 @@ impl Resources {
         self.begin_next_phase(engine, tag, task)
     }
 
-    /// Whether work is abandoned if it finds no free unit at `station`.
-    pub(in crate::swarm) fn abandons_work<P: Ports>(&self, engine: &Engine<P>, station: StationId) -> bool {
+    /// Whether a request that has found no free unit ends, because its work is abandoned.
+    pub(in crate::swarm) fn abandons_work<P: Ports>(&self, engine: &Engine<P>, unit: JobId) -> bool {
+        let Message { task, to: station, .. } = engine.message(unit);
         self.config(engine, station).kills
+            || (self.wait_max(engine, station).is_some() && engine.is_aborted(task))
+    }
+
+    /// By resource, or empty: the wait after which work is abandoned.
+    pub(in crate::swarm) fn waits_max(&self) -> &[Option<SimDuration>] {
+        &self.waits_max
     }
 
     /// Removes the unit that an execution has used or has failed to get. Returns that execution.

@@ -105,7 +105,7 @@ pub(in crate::swarm) fn release<P: Ports>(
         Verdict::Queued(None) => (),
         Verdict::Queued(Some(deadline)) => {
             let timer = Message::call(TaskId::NONE, StationId::CLIENT, Tag::NONE);
-            let job = engine.stations.jobs.insert(timer, Stage::AwaitingAdmission);
+            let job = engine.stations.jobs.insert(timer, Stage::Timer);
             engine.calendar.schedule(deadline, Event::Resent { job });
         }
         Verdict::Rejected => reject(engine, executor, task),

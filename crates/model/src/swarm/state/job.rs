@@ -33,8 +33,8 @@ pub(crate) enum Stage {
     AwaitingUnitRetry,
     /// A tool call or a computation in a body.
     Working,
-    /// The timer that ends a request's wait for admission.
-    AwaitingAdmission,
+    /// The timer that ends a wait for admission, or for the resource at the job's station.
+    Timer,
     /// The former slot of a job that has moved. It is freed when the event or the queue that still refers to it reaches
     /// it.
     Tombstone,
@@ -54,7 +54,7 @@ impl Stage {
         match self {
             Stage::Sending | Stage::Handling | Stage::Serving => true,
             Stage::Executing | Stage::Calling | Stage::Holding | Stage::Working => true,
-            Stage::Free | Stage::OnWire | Stage::AwaitingResend | Stage::AwaitingAdmission => false,
+            Stage::Free | Stage::OnWire | Stage::AwaitingResend | Stage::Timer => false,
             Stage::AwaitingCallRetry | Stage::AwaitingUnitRetry | Stage::Tombstone => false,
         }
     }

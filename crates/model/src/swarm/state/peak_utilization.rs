@@ -22,6 +22,8 @@ pub enum StationOwner {
     Coordination,
     /// The learning plane.
     Learning,
+    /// The database.
+    Database,
     /// A model server, if it limits the number of concurrent calls.
     Provider,
     /// An agent, or a host of agents.
@@ -33,7 +35,8 @@ impl Stations {
     /// the result. Model slots, gates and model servers with unlimited concurrency are excluded.
     pub(in crate::swarm) fn busiest(&self, account: &StationTotals) -> Vec<BusyStation> {
         let candidates = (account.coordinators.iter().map(|totals| (StationOwner::Coordination, totals)))
-            .chain(account.stores.iter().map(|totals| (StationOwner::Learning, totals)));
+            .chain(account.stores.iter().map(|totals| (StationOwner::Learning, totals)))
+            .chain(account.databases.iter().map(|totals| (StationOwner::Database, totals)));
         let mut busiest: Vec<(&'static str, BusyStation)> = Vec::new();
         for (index, (owner, totals)) in candidates.enumerate() {
             let (name, busy_ratio) = (self.base_name(index), totals.utilisation(self.window));

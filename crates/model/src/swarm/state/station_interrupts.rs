@@ -14,6 +14,13 @@ impl Stations {
         waiting.filter(|job| !jobs.visit(*job).has_left()).collect()
     }
 
+    /// The job at the head of a station's queue.
+    pub(in crate::swarm) fn first_waiting(&mut self, station: StationId) -> Option<JobId> {
+        self.remove_withdrawn(station);
+        let (ServerMut::Fifo(server), _) = self.server(station) else { return None };
+        server.first_waiting()
+    }
+
     /// The last job of the longest prefix of a station's queue in which all jobs satisfy `is_ahead`.
     pub(in crate::swarm) fn last_waiting(
         &mut self,
@@ -108,14 +115,16 @@ impl Stations {
         }
     }
 
-    /// The coordinator with this name in reports. A name without a number selects the first coordinator of that name,
-    /// and `None` selects the first of all.
+    /// The coordinator or the database with this name in reports. A name without a number selects the first of that name,
+    /// and `None` selects the first coordinator.
     pub(in crate::swarm) fn coordinator_named(&self, name: Option<&str>) -> Option<StationId> {
         let matches = |index: &usize| {
             let station = self.coordinator(*index);
             name.is_none_or(|name| self.name(station) == name || self.base_name(*index) == name)
         };
-        (0..self.coordinator_count).find(matches).map(|index| self.coordinator(index))
+        let first_database = self.coordinator_count + self.store_count;
+        let databases = (first_database..first_database + self.database_count()).filter(|_| name.is_some());
+        (0..self.coordinator_count).chain(databases).find(matches).map(|index| self.coordinator(index))
     }
 
     /// The first store, if there is one.

@@ -20,6 +20,7 @@ pub struct StationTotals {
     pub gates: Vec<StationAccount>,
     pub coordinators: Vec<StationAccount>,
     pub stores: Vec<StationAccount>,
+    pub databases: Vec<StationAccount>,
     pub model_servers: Vec<StationAccount>,
     pub resources: Vec<StationAccount>,
 }
@@ -53,6 +54,7 @@ impl Stations {
                 Some(index) if index < self.coordinator_count + self.store_count => {
                     account.stores.push(totals);
                 }
+                Some(_) if self.database_index(station).is_some() => account.databases.push(totals),
                 Some(_) if self.resource_index(station).is_some() => account.resources.push(totals),
                 Some(_) if station < self.first_tool() => account.model_servers.push(totals),
                 Some(_) => (),

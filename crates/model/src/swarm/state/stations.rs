@@ -1,5 +1,6 @@
 //! The table of all stations of a run, and the jobs at them.
 
+mod layout;
 mod names;
 
 use ceiling_core::kernel::{SimDuration, SimTime, prefetch_read};
@@ -16,7 +17,7 @@ pub(in crate::swarm) enum Server {
     Shared(ProcessorSharing),
 }
 
-/// A station that belongs to no agent or gate: a coordinator, a store, a model server, a tool or a resource.
+/// A station that belongs to no agent or gate: a coordinator, a store, a database, a model server, a tool or a resource.
 #[derive(Clone, Debug)]
 pub(in crate::swarm) struct Service {
     pub(in crate::swarm) shape: StationShape,
@@ -36,10 +37,11 @@ pub(in crate::swarm) struct Stations {
     /// 2a + 1.
     members: Vec<Station>,
     pub(super) agent_count: u32,
-    /// The coordinators, followed by the stores, the model servers, the tools and the resources.
+    /// The coordinators, followed by the stores, the databases, the model servers, the tools and the resources.
     pub(super) services: Vec<Service>,
     pub(super) coordinator_count: usize,
     pub(super) store_count: usize,
+    database_count: usize,
     pub(super) server_count: usize,
     resource_count: usize,
     /// The names of the model servers, tools and resources.
@@ -58,6 +60,7 @@ pub(in crate::swarm) struct Load {
 impl Stations {
     pub(in crate::swarm) fn new<P: Ports>(
         parts: &FabricParts<P>,
+        databases: &[StationShape],
         servers: &[ServerConfig],
         tools: &[String],
         window: Window,
@@ -83,117 +86,20 @@ impl Stations {
             Discipline::ProcessorSharing => Server::Shared(ProcessorSharing::new(shape.cores)),
         };
         let service = |shape: &StationShape| Service { shape: *shape, server: server(shape) };
+        let all = parts.coordinators.iter().chain(&parts.stores).chain(databases).chain(&shapes);
         Stations {
             members,
             agent_count,
-            services: parts.coordinators.iter().chain(&parts.stores).chain(&shapes).map(service).collect(),
+            services: all.map(service).collect(),
             coordinator_count: parts.coordinators.len(),
             store_count: parts.stores.len(),
+            database_count: databases.len(),
             server_count: servers.len(),
             resource_count: parts.held.laws.len(),
             names,
             jobs: Jobs::with_capacity(agent_station_count),
             window,
         }
-    }
-
-    /// The number of stations of all types.
-    #[inline]
-    pub(in crate::swarm) fn station_count(&self) -> usize {
-        self.members.len() + self.services.len()
-    }
-
-    /// The number of locks and pools.
-    #[inline]
-    pub(in crate::swarm) fn resource_count(&self) -> usize {
-        self.resource_count
-    }
-
-    /// The number of agents and gates.
-    #[inline]
-    pub(in crate::swarm) fn member_count(&self) -> u32 {
-        self.members.len() as u32 / 2
-    }
-
-    /// Whether a station is the inbox or the staff of a human gate.
-    #[inline]
-    pub(in crate::swarm) fn is_at_gate(&self, station: StationId) -> bool {
-        (2 * self.agent_count as usize..self.members.len()).contains(&station.index())
-    }
-
-    /// The index of the gate that a station belongs to.
-    #[inline]
-    pub(in crate::swarm) fn gate_index(&self, station: StationId) -> usize {
-        station.index() / 2 - self.agent_count as usize
-    }
-
-    #[inline]
-    pub(in crate::swarm) fn has_coordinators(&self) -> bool {
-        self.coordinator_count > 0
-    }
-
-    /// The station of the coordinator at `index`.
-    #[inline]
-    pub(in crate::swarm) fn coordinator(&self, index: usize) -> StationId {
-        StationId((self.members.len() + index) as u32)
-    }
-
-    /// The station of the store at `index`.
-    #[inline]
-    pub(in crate::swarm) fn store(&self, index: usize) -> StationId {
-        self.coordinator(self.coordinator_count + index)
-    }
-
-    /// The station of the model server at `index`. The tools follow the last server.
-    #[inline]
-    pub(in crate::swarm) fn model_server(&self, index: usize) -> StationId {
-        self.store(self.store_count + index)
-    }
-
-    /// The station of the first tool.
-    pub(in crate::swarm) fn first_tool(&self) -> StationId {
-        self.model_server(self.server_count)
-    }
-
-    /// The stations of all model servers.
-    pub(in crate::swarm) fn model_servers(&self) -> impl Iterator<Item = StationId> {
-        (0..self.server_count).map(|index| self.model_server(index))
-    }
-
-    /// The number of cores of a station, where an agent's has one.
-    #[inline]
-    pub(in crate::swarm) fn cores(&self, station: StationId) -> u32 {
-        self.service_index(station).map_or(1, |index| self.services[index].shape.cores)
-    }
-
-    /// Like [`Stations::cores`], but a gate has one for each of its people.
-    pub(in crate::swarm) fn staff(&self, station: StationId) -> u32 {
-        self.members.get(station.index()).map_or_else(|| self.cores(station), Station::cores)
-    }
-
-    /// The station of the resource at `index`.
-    #[inline]
-    pub(in crate::swarm) fn resource(&self, index: usize) -> StationId {
-        StationId((self.station_count() - self.resource_count() + index) as u32)
-    }
-
-    /// The index of the resource that `station` represents, if any.
-    #[inline]
-    pub(in crate::swarm) fn resource_index(&self, station: StationId) -> Option<usize> {
-        let index = station.index().checked_sub(self.station_count() - self.resource_count())?;
-        (index < self.resource_count()).then_some(index)
-    }
-
-    /// The index of the coordinator that `station` represents, if any.
-    #[inline]
-    pub(in crate::swarm) fn coordinator_index(&self, station: StationId) -> Option<usize> {
-        self.service_index(station).filter(|index| *index < self.coordinator_count)
-    }
-
-    /// The index of `station` in `services`, unless it belongs to an agent or a gate.
-    #[inline]
-    pub(super) fn service_index(&self, station: StationId) -> Option<usize> {
-        station.index().checked_sub(self.members.len())
     }
 
     /// The station's fixed CPU time to send a message; `None` if it is the same as at an inbox.
@@ -319,7 +225,7 @@ impl Stations {
 
     /// Frees the slots of withdrawn jobs at the head of a station's queue.
     #[cold]
-    fn remove_withdrawn(&mut self, station: StationId) {
+    pub(super) fn remove_withdrawn(&mut self, station: StationId) {
         while let (ServerMut::Fifo(server), jobs) = self.server(station)
             && let Some(job) = server.unlink_left(jobs)
         {

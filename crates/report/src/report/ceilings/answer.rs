@@ -3,23 +3,23 @@
 use std::borrow::Cow;
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::RateUnit;
 use ceiling_scenario::Limit;
 use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
-use ceiling_study::internal::{Doubt, QueueLoad, Support, Violation, is_of_cost, queue_loads};
+use ceiling_study::internal::{Doubt, Support, Violation, is_of_cost};
 use ceiling_study::session::{CeilingRow, Searched};
 use ceiling_wording::caveats::sentences;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
-use ceiling_wording::phrases;
 use ceiling_wording::phrases::{
-    agents, agents_are, deadlock, defaults, doubt, failing, in_own_noun, integer, limit_label, reason,
-    violations,
+    agents, agents_are, defaults, doubt, failing, in_own_noun, integer, limit_label, reason, violations,
 };
 use ceiling_wording::sharing::threshold_warning;
 
+use super::cause::cause;
 use super::deadlock::remedy;
-use super::notes::{cpu_notes, projection};
+use super::notes::{cpu_notes, projection, rate};
 use super::{CeilingStudy, exact, hosted, in_agents, replayed};
-use crate::report::caveats::{assumptions, exhausted_quota};
+use crate::report::caveats::{assumptions, exhausted_quota, next_line};
 use crate::report::cost_note::cost_line;
 
 /// Agents that are not a bottleneck are mentioned if their utilization reaches this value.
@@ -64,6 +64,7 @@ fn cost(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
 /// The answer for one topology.
 pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     let text = verdict(study, row)
+        + &next_line(&study.loaded.scenario, row.found.outlook(), study.rate_unit())
         + &hosted::notes(study, &row.found)
         + &replayed::notes_at_ceiling(study, &row.found);
     in_own_noun(&study.loaded.scenario, text)
@@ -179,9 +180,7 @@ fn all_holds(study: &CeilingStudy<'_>) -> &'static str {
 fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
     let cause = cause(found, " agents");
     match (found.estimate, found.holds_at, found.breaks_at) {
-        (Some(estimate), ..) => {
-            format!("supports {} agents. {cause}", ceiling_estimate(in_agents(found, estimate)))
-        }
+        (Some(_), ..) => supported_estimate(found, study.rate_unit()),
         (None, Some(holds_at), None) if found.ending == Ending::BudgetSpent => {
             format!("supports at least {}{}.", agents(holds_at), projection(found))
         }
@@ -202,15 +201,21 @@ fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
 }
 
 /// The estimate of a search with its cause, for the answer of `ceiling run`.
-pub(in crate::report) fn narrowed(found: &FoundCeiling) -> String {
-    match found.estimate.filter(|_| !found.is_need) {
-        Some(estimate) => format!(
-            "supports {} agents. {}",
-            ceiling_estimate(in_agents(found, estimate)),
-            cause(found, " agents")
-        ),
-        None => needed(&FoundCeiling { too_many: None, ..found.clone() }),
+pub(in crate::report) fn narrowed(found: &FoundCeiling, unit: RateUnit) -> String {
+    match found.is_need {
+        false => supported_estimate(found, unit),
+        true => needed(&FoundCeiling { too_many: None, ..found.clone() }),
     }
+}
+
+fn supported_estimate(found: &FoundCeiling, unit: RateUnit) -> String {
+    let estimate = found.estimate.map(|estimate| ceiling_estimate(in_agents(found, estimate)));
+    format!(
+        "supports {} agents{}. {}",
+        estimate.unwrap_or_default(),
+        rate(found, unit),
+        cause(found, " agents")
+    )
 }
 
 /// The verdict on the scenario's agent count, if it has only one, as with `--agents 200`.
@@ -324,59 +329,5 @@ fn enough(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling) -> String {
             None => "undecided.".to_owned(),
         },
         None => format!("no value of {key} in this range meets the requirements. {}", cause(found, &unit)),
-    }
-}
-
-/// The most utilized resource at the ceiling, such as `hub CPU`, with its worst period.
-pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
-    let name = found.station.clone()?;
-    let queues = found.nearest_evaluation().map_or_else(Vec::new, |nearest| queue_loads(&nearest.runs));
-    let Some(mut load) = QueueLoad::fullest(&queues).cloned() else { return Some(name) };
-    // A steady stand-in has no periods, but the runs that confirm its result do.
-    let confirmed = found.check().and_then(|check| check.judgement.bottleneck.as_ref());
-    if let Some(confirmed) = confirmed.filter(|one| one.resource.sort() == load.resource.sort()) {
-        load.period = confirmed.period.clone().or(load.period);
-    }
-    load.resource.name = name;
-    Some(phrases::bottleneck(&load))
-}
-
-/// A sentence that names the bottleneck and its capacity, or else the first limit to be violated.
-pub(super) fn cause(found: &FoundCeiling, unit: &str) -> String {
-    if let Some((deadlocked, value)) = found.deadlocked().zip(found.breaks_at) {
-        let value = if unit == " agents" { agents(value) } else { exact(value) + unit };
-        return format!("At {value}, {}.", deadlock(&deadlocked));
-    }
-    if let Some((beyond, value)) = found.check().and_then(|check| check.beyond.clone()).zip(found.breaks_at) {
-        return format!("At {}, {}.", agents(value), violations(&[beyond]));
-    }
-    let name = bottleneck(found);
-    let bottleneck = name.as_deref().unwrap_or("unknown");
-    match &found.broke_first {
-        Some(Criterion::Limit(limit)) if found.is_set_by_peak() => {
-            let level = Notation::Percent.level(limit.level.min(1.0));
-            format!("Bottleneck: {bottleneck}, at {level} of the load beyond which it collapses.")
-        }
-        Some(Criterion::Limit(limit)) if limit.limited.is_busy_share() => {
-            let is_crossing = found.estimate.is_some_and(|estimate| estimate.half_width.is_some());
-            let (above, condition) = match (is_crossing, found.is_need && found.estimate.is_some()) {
-                (true, _) => ("", ""),
-                (false, true) => ("above ", " with fewer agents"),
-                (false, false) => ("above ", ""),
-            };
-            let capacity =
-                found.capacity().map(|capacity| format!("; saturates at {}{unit}", exact(capacity)));
-            let level = Notation::Percent.level(limit.level);
-            format!(
-                "Bottleneck: {bottleneck} ({above}{level} utilization{condition}{}).",
-                capacity.unwrap_or_default()
-            )
-        }
-        Some(Criterion::Limit(limit)) => {
-            let peak = name.map(|name| format!(" Most utilized resource: {name}."));
-            format!("Limited by \"{}\".{}", limit_label(&limit.text), peak.unwrap_or_default())
-        }
-        Some(Criterion::Stability) => format!("Bottleneck: {bottleneck} (overloaded)."),
-        None => format!("Most utilized resource: {bottleneck}."),
     }
 }

@@ -1,6 +1,7 @@
 //! Reports the results of ceiling searches as answers, tables, datasets and charts.
 
 mod answer;
+mod cause;
 mod coverage;
 mod deadlock;
 mod hosted;
@@ -21,7 +22,8 @@ use ceiling_study::session::{CeilingRow, CrossoverRow, FoundCeilings, Searched};
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
 
-pub(super) use answer::{bottleneck, narrowed};
+pub(super) use answer::narrowed;
+pub(super) use cause::bottleneck;
 pub use coverage::{Coverage, Trial, coverage_csv, coverage_table};
 #[cfg(feature = "charts")]
 pub use pictures::ceiling_pictures;

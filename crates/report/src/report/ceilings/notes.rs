@@ -1,6 +1,8 @@
 //! Notes on the runs behind the answers of a search.
 
+use ceiling_numbers::RateUnit;
 use ceiling_study::experiment::FoundCeiling;
+use ceiling_wording::outlook::{needs, tasks};
 use ceiling_wording::phrases::integer;
 
 use super::CeilingStudy;
@@ -8,7 +10,10 @@ use crate::report::cpu_notes::{Side, cores_note, measured_hubs, unequal_work};
 
 /// The notes on CPU, from the runs that are nearest to each answer.
 pub(super) fn cpu_notes(study: &CeilingStudy<'_>) -> impl Iterator<Item = String> {
-    let topologies: Vec<usize> = study.ceilings.iter().map(|row| row.topology).collect();
+    let outlooks = study
+        .ceilings
+        .iter()
+        .filter_map(|row| Some((study.name(row.topology), row.found.outlook()?.clone())));
     let nearest = study
         .ceilings
         .iter()
@@ -19,8 +24,9 @@ pub(super) fn cpu_notes(study: &CeilingStudy<'_>) -> impl Iterator<Item = String
         study.ceilings.iter().all(|row| row.topology != *topology || row.found.projected_from().is_none())
     };
     let near: Vec<Side<'_>> = sides.iter().copied().filter(is_near).collect();
-    measured_hubs(study.loaded, &topologies)
+    needs(&outlooks.collect::<Vec<_>>(), "")
         .into_iter()
+        .chain(measured_hubs(study.loaded, &sides))
         .chain(cores_note(study.loaded, "near each topology's answer", &near))
         .chain(unequal_work(study.loaded, "", &sides))
 }
@@ -28,4 +34,9 @@ pub(super) fn cpu_notes(study: &CeilingStudy<'_>) -> impl Iterator<Item = String
 /// Marks a value that was not simulated.
 pub(super) fn projection(found: &FoundCeiling) -> String {
     found.projected_from().map(|from| format!(" (projected from {})", integer(from))).unwrap_or_default()
+}
+
+/// The throughput at a ceiling in agents, as a clause that follows it.
+pub(super) fn rate(found: &FoundCeiling, unit: RateUnit) -> String {
+    found.outlook().map(|outlook| format!(", or {}", tasks(outlook.throughput_hz, unit))).unwrap_or_default()
 }

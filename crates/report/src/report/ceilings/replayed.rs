@@ -5,7 +5,7 @@ use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
 use ceiling_study::session::Searched;
 use ceiling_wording::replay::{load, needs_without_limit, no_limit, notes, with_workers};
 
-use super::answer::cause;
+use super::cause::cause;
 use super::{CeilingStudy, exact};
 
 impl CeilingStudy<'_> {

@@ -9,7 +9,8 @@ use ceiling_wording::columns::aligned;
 use ceiling_wording::notation::ceiling_estimate;
 use ceiling_wording::phrases::limit_label;
 
-use super::answer::{answers, bottleneck};
+use super::answer::answers;
+use super::cause::bottleneck;
 use super::{CeilingStudy, exact};
 
 /// Formats the answer and a table row for each topology, followed by any crossovers and notes.

@@ -1,4 +1,4 @@
-//! The answer that `ceiling run` shows while runs or searches are left. It states only what they cannot overturn.
+//! The answer that `ceiling run` shows while runs or searches are left. Later runs may change it.
 
 use ceiling_wording::phrases::in_own_noun;
 use ceiling_wording::replay;

@@ -1,4 +1,4 @@
-//! One sentence that ranks the topologies of a run: by their ceilings if those differ, and otherwise by their latency.
+//! One sentence that ranks the topologies of a run: by the work that they complete at their ceilings, and otherwise by their latency.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_core::quantities::listed;
@@ -10,6 +10,7 @@ use ceiling_wording::phrases::{agents, in_own_noun};
 
 use super::backlog::end_of_backlog;
 use crate::report::Study;
+use crate::report::ranking::MARGIN_RATIO;
 use crate::report::unequal_cores::UnequalCores;
 
 /// The sentence compares the best topology with at most this many others.
@@ -45,30 +46,41 @@ fn joined(mut clauses: Vec<String>) -> Option<String> {
     Some(if omitted_count > 0 { format!("{all}, ahead of {omitted_count} more") } else { all })
 }
 
+/// Compares the throughputs at the ceilings. Agents would be the wrong measure, because faster agents reach a limit sooner.
 fn by_ceiling(study: &Study<'_>) -> Option<String> {
     let (mut bounded, mut unbounded) = (Vec::new(), Vec::new());
     for topology in study.topologies() {
         let sizes = study.supported_sizes(topology);
+        let mean = sizes.outlook()?.throughput_hz;
         match sizes.found.and_then(|found| found.estimate) {
-            Some(estimate) => bounded.push((topology, estimate)),
+            Some(ceiling) => {
+                let half_width = ceiling.half_width.map(|half_width| mean * half_width / ceiling.mean);
+                bounded.push((topology, Estimate { mean, half_width, ..ceiling }));
+            }
             // A ceiling that is only bracketed has no interval.
-            None if sizes.beyond().is_some() => return None,
-            None => unbounded.push((topology, f64::from(sizes.last()?.agent_count()))),
+            None if sizes.beyond().is_some() || sizes.last().is_none() => return None,
+            None => unbounded.push((topology, mean)),
         }
     }
     bounded.sort_by(|one, other| other.1.mean.total_cmp(&one.1.mean));
     let highest = bounded.first()?.1;
-    let (subject, best, others) = match unbounded.first() {
-        None => (format!("`{}` supports", name(study, bounded[0].0)), highest, &bounded[1..]),
-        Some((_, count)) if *count > highest.mean => {
+    let (subject, best, others) = match unbounded.iter().map(|(_, hz)| *hz).reduce(f64::min) {
+        None => {
+            (format!("At its ceiling, `{}` completes", name(study, bounded[0].0)), highest, &bounded[1..])
+        }
+        Some(least_hz) if least_hz > highest.mean => {
             let names: Vec<String> = unbounded.iter().map(|(topology, _)| name(study, *topology)).collect();
             let names: Vec<&str> = names.iter().map(String::as_str).collect();
             let subject = match names.len() {
-                1 => format!("`{}` supports", names[0]),
-                2 | 3 => format!("{} support", listed(&names, "and")),
-                count => format!("{count} topologies support"),
+                1 => format!("`{}` completes", names[0]),
+                2 | 3 => format!("{} complete", listed(&names, "and")),
+                count => format!("{count} topologies complete"),
             };
-            (subject + " at least", Estimate { mean: *count, half_width: Some(0.0), ..highest }, &bounded[..])
+            (
+                subject + " at least",
+                Estimate { mean: least_hz, half_width: Some(0.0), ..highest },
+                &bounded[..],
+            )
         }
         Some(_) => return None,
     };
@@ -77,11 +89,12 @@ fn by_ceiling(study: &Study<'_>) -> Option<String> {
         let mean = best.mean / other.mean;
         let half_width =
             relative(&best).zip(relative(other)).map(|(one, other)| mean * libm::hypot(one, other));
-        let (ratio, noun) = (
-            ceiling_estimate(Estimate { mean, half_width, ..best }),
-            if index == 0 { " agents" } else { "" },
-        );
-        format!("{ratio} times as many{noun} as `{}`", name(study, *topology))
+        let factor = match mean - 1.0 <= half_width.unwrap_or(0.0).max(MARGIN_RATIO) {
+            true if !unbounded.is_empty() => String::new(),
+            true => "about ".to_owned(),
+            false => format!("{} times ", ceiling_estimate(Estimate { mean, half_width, ..best })),
+        };
+        format!("{factor}as many{} as `{}`", if index == 0 { " tasks" } else { "" }, name(study, *topology))
     };
     Some(format!("{subject} {}.", joined(others.iter().enumerate().map(clause).collect())?))
 }

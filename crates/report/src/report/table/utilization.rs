@@ -28,8 +28,8 @@ pub(super) fn utilization(study: &Study<'_>) -> Option<String> {
         return None;
     }
     let has_gates = types.iter().any(|(kind, _)| *kind == ResourceKind::Gate);
-    let held: Vec<&str> =
-        types.iter().filter(|(kind, _)| *kind == ResourceKind::Held).map(|(_, name)| *name).collect();
+    let has_wait = |name: &&str| study.cells.iter().any(|cell| cell.wait_for(name).is_some());
+    let held: Vec<&str> = types.iter().map(|(_, name)| *name).filter(has_wait).collect();
     let has_models = study.loaded.scenario.behavior.models.is_some();
     // The limits of named models have long names, so "utilization" is then written once.
     let names = types.iter().map(|(_, name)| match has_models && *name != "agents" {

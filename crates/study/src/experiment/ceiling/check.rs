@@ -109,7 +109,7 @@ impl FoundCeiling {
         self.nearest_to(self.estimate.map(|estimate| estimate.mean).or(self.breaks_at).or(self.holds_at)?)
     }
 
-    fn nearest_to(&self, value: f64) -> Option<&Evaluation> {
+    pub(super) fn nearest_to(&self, value: f64) -> Option<&Evaluation> {
         let distance = |one: &&Evaluation| (one.value - value).abs();
         self.evaluations.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)))
     }
@@ -182,6 +182,7 @@ impl FoundCeiling {
         judgement.caveats.splice(..0, of_length);
         // If no value meets the limits, late work is only a consequence of the violated limit.
         judgement.violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
+        judgement.outlook = self.outlook_at(value, topology, question, original);
         self.evaluations[0].check = Some(Box::new(Check { value, judgement, ..Check::default() }));
         Ok(self)
     }

@@ -51,6 +51,7 @@ fn can_abandon(scenario: &Model) -> bool {
     let can_reject = admission.is_some_and(|admission| admission.can_reject());
     let can_fail = models.iter().chain(&scenario.step_model).any(Models::can_abandon)
         || scenario.workload.held.laws.iter().any(|resource| resource.kills);
-    let gives_up = scenario.behavior.abandons_writes() || scenario.behavior.cancels_senders();
-    can_reject || gives_up || (can_fail && (models.is_some() || bodies.is_some() || sessions.is_some()))
+    can_reject
+        || scenario.behavior.can_abandon()
+        || (can_fail && (models.is_some() || bodies.is_some() || sessions.is_some()))
 }

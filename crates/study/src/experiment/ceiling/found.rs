@@ -3,7 +3,7 @@
 use std::fmt;
 
 use ceiling_core::internal::Exhausted;
-use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus};
+use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_scenario::Limit;
 
 use super::super::RunResult;
@@ -11,19 +11,6 @@ use super::evaluation::Evaluation;
 use super::remedy::Remedy;
 use crate::analysis::{Estimate, ScalabilityLaw};
 use crate::experiment::FailedWork;
-use crate::experiment::queues::queue_loads;
-
-/// Up to this fraction of the ceiling, queueing is negligible.
-const LIGHT_RATIO: f64 = 0.6;
-
-/// Below this fraction of the ceiling, runs have too little work to measure utilization.
-const EMPTY_RATIO: f64 = 0.1;
-
-/// Runs within this relative distance of the ceiling represent the load at the ceiling.
-const NEAR_RATIO: f64 = 0.2;
-
-/// At or above this fraction of the required agent count, all work gets done.
-const ENOUGH_RATIO: f64 = 0.97;
 
 /// A condition that must hold up to the ceiling.
 #[derive(Clone, Debug, PartialEq)]
@@ -173,38 +160,6 @@ impl FoundCeiling {
         }
     }
 
-    /// Returns the value at which the bottleneck would reach 100 % utilization, extrapolated from the per-agent
-    /// throughput at light load.
-    ///
-    /// Returns `None` if the extrapolation puts saturation before the ceiling, or if work fails at the ceiling.
-    pub fn capacity(&self) -> Option<f64> {
-        self.saturation().filter(|_| self.failed_work().is_none())
-    }
-
-    /// Like [`FoundCeiling::capacity`], but also if work fails at the ceiling.
-    #[doc(hidden)]
-    pub fn saturation(&self) -> Option<f64> {
-        let mean = self.estimate.filter(|_| self.violation().is_none())?.mean;
-        let station = self.station.as_deref()?;
-        // Calls slow down as they fill a replica's memory or slots, so these cannot be extrapolated.
-        if station.ends_with(ResourceLoad::KV_CACHE) || station.ends_with(ResourceLoad::SLOTS) {
-            return self
-                .peak()
-                .map(|peak| peak.top.value)
-                .filter(|_| station.ends_with(ResourceLoad::KV_CACHE));
-        }
-        // Posts add more than proportional load with every agent.
-        let has_posts = |one: &Evaluation| one.first().figures.value(MetricKey::BranchingFactor).is_some();
-        if self.evaluations.iter().all(|one| one.value == f64::from(one.agent_count))
-            && self.evaluations.iter().any(has_posts)
-        {
-            return None;
-        }
-        let capacity =
-            self.capacity_at_light_load(mean).filter(|capacity| (*capacity > mean) != self.is_need);
-        capacity.filter(|capacity| self.peak().is_none_or(|peak| *capacity < peak.top.value))
-    }
-
     /// Returns the value that a search over a setting reports as sufficient. If the limits hold throughout, this is the
     /// lowest value tried.
     pub fn reported_setting(&self) -> Option<f64> {
@@ -223,69 +178,6 @@ impl FoundCeiling {
             .iter()
             .filter(|one| one.runs.iter().all(|run| run.summary.status != RunStatus::Unstable));
         FailedWork::of(&measured.min_by(|one, other| distance(one).total_cmp(&distance(other)))?.runs)
-    }
-
-    fn capacity_at_light_load(&self, mean: f64) -> Option<f64> {
-        if self.is_need {
-            // The total work is fixed, so utilization is inversely proportional to the agent count.
-            let (values, loads) =
-                self.totals(|one| one.value >= ENOUGH_RATIO * mean, |value, load, _| value * value * load)?;
-            return Some(loads / values);
-        }
-        // With few agents, a role may have a single agent that is overloaded.
-        let is_growing = |one: &Evaluation| one.runs.iter().any(|run| run.summary.is_growing);
-        let is_light = |one: &Evaluation| one.value <= LIGHT_RATIO * mean && !is_growing(one);
-        let is_near = |one: &Evaluation| {
-            (one.value - mean).abs() <= NEAR_RATIO * mean && one.runs.len() >= self.per_replicate.len()
-        };
-        if self.evaluations.iter().any(|one| one.value != f64::from(one.agent_count)) {
-            // At light load, utilization is proportional to a value that adds load. Values that reduce load cannot be
-            // extrapolated.
-            let is_load = self.breaks_at >= self.holds_at;
-            let light =
-                self.totals(|one| is_light(one) && one.value >= EMPTY_RATIO * mean, |_, load, _| load);
-            let (values, loads) =
-                light.or_else(|| self.totals(is_near, |_, load, _| load)).filter(|_| is_load)?;
-            return (loads > 0.0).then_some(values / loads);
-        }
-        let (agents, loads) = self.totals(is_near, |_, load, _| load)?;
-        let (_, throughputs) = self.totals(is_near, |_, _, throughput| throughput)?;
-        // In an open system, queueing does not reduce arrivals, so the more numerous runs near the ceiling are used
-        // instead.
-        let is_closed = |one: &Evaluation| {
-            one.runs.iter().all(|run| run.summary.figures.value(MetricKey::OfferedLoad).is_none())
-        };
-        let per_agent = self.totals(|one| is_light(one) && is_closed(one), |_, _, throughput| throughput);
-        let per_agent = per_agent.map_or(throughputs / agents, |(agents, throughputs)| throughputs / agents);
-        (loads > 0.0 && per_agent > 0.0).then(|| throughputs / loads / per_agent)
-    }
-
-    /// Sums the searched value and `term(value, bottleneck utilization, throughput)` over the runs of the selected
-    /// evaluations. Skips evaluations with a single run unless the ceiling rests on one, and returns `None` if no runs remain.
-    fn totals(
-        &self,
-        is_selected: impl Fn(&Evaluation) -> bool,
-        term: impl Fn(f64, f64, f64) -> f64,
-    ) -> Option<(f64, f64)> {
-        let name = self.station.as_deref()?;
-        let is_precise = |one: &Evaluation| {
-            let is_confirmation =
-                || self.nearest_evaluation().is_some_and(|nearest| nearest.value == one.value);
-            one.runs.len() > 1 || (self.per_replicate.len() == 1 && is_confirmation())
-        };
-        let selected = self.evaluations.iter().filter(|one| is_precise(one) && is_selected(one));
-        let mut totals = (0.0, 0.0);
-        for one in selected {
-            let queues = queue_loads(&one.runs);
-            let queue =
-                queues.iter().find(|queue| queue.resource.name == name || queue.resource.sort() == name);
-            let throughputs =
-                one.runs.iter().filter_map(|run| run.summary.figures.value(MetricKey::Throughput));
-            for (load, throughput) in queue.into_iter().flat_map(|queue| &queue.values).zip(throughputs) {
-                totals = (totals.0 + one.value, totals.1 + term(one.value, *load, throughput));
-            }
-        }
-        (totals.0 > 0.0).then_some(totals)
     }
 
     /// The budget that kept the search from a result, if the runs beyond its last value exceeded one.

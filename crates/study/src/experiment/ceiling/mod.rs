@@ -10,6 +10,7 @@
 
 mod arrivals;
 mod bracket;
+mod capacity;
 pub(crate) mod check;
 pub(crate) mod collapse;
 mod crossed;
@@ -27,6 +28,7 @@ mod length;
 mod look_ahead;
 mod objective;
 mod observed;
+mod outlook;
 mod paired;
 pub(crate) mod peak;
 mod predicted;

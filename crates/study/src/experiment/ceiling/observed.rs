@@ -67,7 +67,7 @@ pub(super) fn overloads(runs: &[RunResult], quotas: &LongQuotas) -> Option<Vec<f
 const SATURATED_RATIO: f64 = 0.98;
 const SPARE_AGENTS_RATIO: f64 = 0.7;
 
-/// Returns `true` if the run deadlocks on a resource, or if a gate, the provider, a lock, a pool or admission control
+/// Returns `true` if the run deadlocks on a resource, or if a gate, the provider, a lock, a pool, a database or admission control
 /// is saturated while the agents have spare capacity.
 pub(super) fn has_non_agent_bottleneck(run: &RunResult) -> bool {
     if let Some(deadlock) = run.summary.figures.deadlock() {
@@ -76,8 +76,9 @@ pub(super) fn has_non_agent_bottleneck(run: &RunResult) -> bool {
     let loads = run.summary.figures.resources();
     let is_external = |load: &ResourceLoad| {
         use ResourceKind::{Agents, Gate, Held, ProviderCalls, ProviderRequests, ProviderTokens};
-        matches!(load.kind, Agents | Gate | Held | ProviderCalls | ProviderRequests | ProviderTokens)
-            && !load.is_of_agents()
+        let is_of_work =
+            matches!(load.kind, Agents | Gate | Held | ProviderCalls | ProviderRequests | ProviderTokens);
+        (is_of_work && !load.is_of_agents()) || load.is_database()
     };
     let have_spare_capacity =
         loads.iter().all(|load| !load.is_of_agents() || load.busy_ratio < SPARE_AGENTS_RATIO);

@@ -74,8 +74,9 @@ impl Evaluations<'_> {
         let is_central = matches!(bottleneck.kind, ResourceKind::Coordinator | ResourceKind::Store);
         // Each replicate has its own population of queries, and its own most utilized station among several.
         let coordination = &scenario.topologies[self.topology].coordination;
-        let is_drawn =
-            coordination.coordinator_count(agent_count) > 1 || scenario.behavior.reuse.queries.is_some();
+        let is_drawn = coordination.coordinator_count(agent_count) > 1
+            || bottleneck.name != bottleneck.sort()
+            || scenario.behavior.reuse.queries.is_some();
         let count = run.figures.value(MetricKey::Throughput)? * (one.closes_s(&scenario) - run.warm_up_s);
         (is_central && !is_drawn && count > 0.0).then_some(count)
     }

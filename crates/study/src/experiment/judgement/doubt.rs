@@ -6,12 +6,13 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::internal::EvidenceCheck;
-use ceiling_scenario::{Limit, Limited};
+use ceiling_scenario::{Limit, Limited, Model};
 
 use super::violation::unbounded_queues;
 use super::{CheckedLoad, ForecastChecks, LimitCheck, Sample, is_of_cost};
 use crate::analysis::Estimate;
 use crate::experiment::RunResult;
+use crate::experiment::outlook::{Outlook, Unlimited};
 use crate::experiment::queues::{QueueLoad, SATURATED_RATIO};
 use crate::experiment::session_start::SessionStart;
 
@@ -70,6 +71,8 @@ pub enum Doubt {
     Failed(EvidenceCheck),
     /// A requirement is violated, but the real limit may be higher than the scenario's.
     MayBeHigher,
+    /// The hosts run everything, but a database without a limit needs more cores than they have.
+    DatabaseBeyondHosts,
 }
 
 impl Doubt {
@@ -85,6 +88,7 @@ impl Doubt {
                 | Doubt::AssumedRetries
                 | Doubt::Failed(_)
                 | Doubt::MayBeHigher
+                | Doubt::DatabaseBeyondHosts
         )
     }
 }
@@ -114,6 +118,13 @@ pub(super) fn first(
                 .or(sample.lacks_smallest_swarm().then_some(Doubt::NoSmallestSwarm));
         }
     })
+}
+
+pub(super) fn of_database(scenario: &Model, outlook: &Outlook, agent_count: u32) -> Option<Doubt> {
+    let hosts = scenario.behavior.hosts.filter(|hosts| hosts.runs_servers)?;
+    let (_, needed) = outlook.needs().find(|(resource, _)| *resource == Unlimited::Database)?;
+    (needed > f64::from(hosts.cores) * f64::from(hosts.count(agent_count)))
+        .then_some(Doubt::DatabaseBeyondHosts)
 }
 
 pub(super) fn forecast_checks(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Option<ForecastChecks> {

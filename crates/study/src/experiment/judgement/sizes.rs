@@ -4,6 +4,8 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
 
 use super::{Caveat, Judgement, Sample, Support, judge};
+use crate::experiment::outlook::Outlook;
+use crate::experiment::plateau::{Plateau, SATURATION_MIN};
 use crate::experiment::{CellResult, FoundCeiling};
 
 /// At or above this utilization, a resource is near saturation and its utilization no longer grows with the load.
@@ -36,6 +38,7 @@ pub struct SupportedSizes<'a> {
     pub grows: bool,
     /// The search that has narrowed the ceiling, if its result agrees with these runs.
     pub found: Option<&'a FoundCeiling>,
+    plateau: Option<Plateau>,
 }
 
 impl SizeJudgement<'_> {
@@ -65,7 +68,10 @@ impl<'a> SupportedSizes<'a> {
         let range = all.iter().position(is_supported).map(|first| {
             (first, first + all[first..].iter().take_while(|size| is_supported(size)).count() - 1)
         });
-        let mut sizes = SupportedSizes { all, range, grows: scenario.grows_with_agents(), found: None };
+        let loads: Vec<_> = all.iter().map(|size| (size.agent_count(), &size.cell.runs[..])).collect();
+        let plateau = Plateau::first(scenario, &loads);
+        let mut sizes =
+            SupportedSizes { all, range, grows: scenario.grows_with_agents(), found: None, plateau };
         sizes.qualify_ceiling();
         sizes
     }
@@ -134,6 +140,47 @@ impl<'a> SupportedSizes<'a> {
     /// The agent count that an answer is about: the last supported one, or else the one with the best chance.
     pub fn reported(&self) -> Option<&SizeJudgement<'a>> {
         self.last().or(if self.grows { self.all.first() } else { self.all.last() })
+    }
+
+    /// The projections at the ceiling or, if that is unknown, at the reported agent count.
+    pub fn outlook(&self) -> Option<Outlook> {
+        let mut outlook =
+            self.found.and_then(FoundCeiling::outlook).cloned().or_else(|| self.outlook_of_runs())?;
+        outlook.plateau = self.plateau.or(outlook.plateau);
+        Some(outlook)
+    }
+
+    fn outlook_of_runs(&self) -> Option<Outlook> {
+        let reported = self.reported()?;
+        let mut outlook = reported.judgement.outlook.clone()?;
+        let lighter = self.all.iter().rfind(|size| size.agent_count() < reported.agent_count());
+        lighter
+            .and_then(|size| size.judgement.outlook.as_ref())
+            .inspect(|lighter| outlook.follow_trend(lighter));
+        let exceeded = self.beyond().and_then(|size| size.judgement.exceeded()?.queue.as_ref());
+        exceeded.inspect(|queue| outlook.set_reached(&queue.resource));
+        if let Some(count) = self.ceiling() {
+            outlook.throughput_hz =
+                self.throughput_at(count, reported.agent_count().into(), outlook.throughput_hz);
+        }
+        Some(outlook)
+    }
+
+    /// The throughput with `count` agents, if `last_count` agents complete `last_hz`.
+    ///
+    /// Below saturation, the two neighboring runs are interpolated. A saturated run says only that the throughput is no higher.
+    fn throughput_at(&self, count: f64, last_count: f64, last_hz: f64) -> f64 {
+        let proportional_hz = last_hz * count / last_count;
+        let Some(above) = self.above() else { return proportional_hz };
+        let above_hz = above.judgement.outlook.as_ref().map(|outlook| outlook.throughput_hz);
+        let Some(above_hz) = above_hz.filter(|hz| *hz >= last_hz) else { return proportional_hz };
+        match &above.judgement.bottleneck {
+            Some(queue) if queue.resource.busy_ratio >= SATURATION_MIN => proportional_hz.min(above_hz),
+            _ => {
+                let fraction = (count - last_count) / (f64::from(above.agent_count()) - last_count);
+                last_hz + fraction * (above_hz - last_hz)
+            }
+        }
     }
 
     /// Estimates the agent count at which a utilization reaches its limit, if the neighboring counts are close enough.

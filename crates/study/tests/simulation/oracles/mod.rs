@@ -18,6 +18,7 @@ mod broadcast;
 mod chord;
 mod closed_forms;
 mod closed_hub;
+mod database;
 mod demands;
 mod early_binding;
 mod elections;

@@ -7,7 +7,7 @@ use super::{assert_agrees, assert_disagrees};
 use crate::sweep::Sweep;
 
 /// A station of a closed network: the mean demand per visit in seconds, and the number of visits.
-type Station = (f64, f64);
+pub(super) type Station = (f64, f64);
 
 /// Jain's example of a processor and two disks.
 const JAIN: [Station; 3] = [(0.125, 16.0), (0.3, 10.0), (0.2, 5.0)];
@@ -30,7 +30,7 @@ fn visit_times(stations: &[Station], think_s: f64, client_count: u32) -> Vec<f64
     times
 }
 
-fn response_s(stations: &[Station], think_s: f64, client_count: u32) -> f64 {
+pub(super) fn response_s(stations: &[Station], think_s: f64, client_count: u32) -> f64 {
     let times = visit_times(stations, think_s, client_count);
     times.iter().zip(stations).map(|(time, (_, visits))| time * visits).sum()
 }

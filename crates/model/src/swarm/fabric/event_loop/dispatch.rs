@@ -5,13 +5,14 @@ use ceiling_core::stations::JobId;
 
 use super::Run;
 use crate::swarm::runtime::engine::locks;
-use crate::swarm::runtime::faults::{self, Affected, Crash, FaultId};
+use crate::swarm::runtime::faults::FaultId;
 use crate::swarm::runtime::messaging;
+use crate::swarm::runtime::results::WRITE;
 use crate::swarm::runtime::workflows::{self, context};
 use crate::swarm::state::job::Stage;
 use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{
-    AgentId, Coordination, Event, Fabric, Fate, Learning, Message, Owner, Part, Ports, StationId, Tag, TaskId,
+    AgentId, Coordination, Event, Fabric, Learning, Message, Owner, Part, Ports, StationId, Tag, TaskId,
 };
 
 /// The number of frames that can run after one event without counting as events themselves.
@@ -175,10 +176,10 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 let call = executor.calls.present().on_retry_due(engine, job);
                 call.and_then(|call| executor.on_call_ended(engine, call))
             }
-            Stage::AwaitingAdmission => {
-                engine.stations.jobs.remove(job);
-                return workflows::expire_admission(engine, executor);
-            }
+            Stage::Timer => match engine.stations.jobs.remove(job).to {
+                StationId::CLIENT => return workflows::expire_admission(engine, executor),
+                resource => executor.expire_wait(engine, resource),
+            },
             Stage::AwaitingUnitRetry => executor.retry_unit(engine, job),
             _ => return messaging.resend(engine, job),
         };
@@ -217,29 +218,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
     }
 
-    #[inline(never)]
-    fn toggle_fault(&mut self, fault: FaultId) {
-        let Fabric { engine, messaging, executor, faults, .. } = &mut self.fabric;
-        match faults.present().toggle(&mut Affected { engine, messaging, executor }, fault) {
-            Some(Crash::OfCoordinator(station)) => {
-                for task in faults::submitted_tasks(engine) {
-                    if self.coordination.memory_of(task, &self.fabric) == Some(station) {
-                        self.fabric.engine.abort(task, Fate::Lost);
-                    }
-                }
-            }
-            Some(Crash::OfAgent(agent)) if !C::WATCHES_AGENTS => faults.present().lose_work_of(engine, agent),
-            _ => (),
-        }
-        while let Some(station) = self.fabric.faults.present().take_freed_core() {
-            self.free_core(station);
-        }
-        self.take_back(AgentId(fault.entity));
-    }
-
     /// Returns an agent to the plane that has set it aside, unless it has turns. The plane checks the rest.
     #[inline(never)]
-    fn take_back(&mut self, agent: AgentId) {
+    pub(super) fn take_back(&mut self, agent: AgentId) {
         if !self.fabric.has_turns(agent) && self.fabric.engine.agents.set_aside.remove(&agent) {
             self.coordination.on_available(agent, &mut self.fabric);
         }
@@ -255,7 +236,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     /// Frees a core, and starts the next job in the station's queue.
     #[inline(always)]
-    fn free_core(&mut self, station: StationId) {
+    pub(super) fn free_core(&mut self, station: StationId) {
         let Fabric { engine, executor, .. } = &mut self.fabric;
         if !executor.begins_look_up(engine, station)
             && let Some(next) = engine.free_core(station)
@@ -297,7 +278,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             Stage::Handling => self.end_handling(job),
             Stage::Serving => {
                 let work = messaging::remove(engine, job);
-                if work.kind.is_learning() {
+                if self.fabric.results.is_some() && work.kind == WRITE {
+                    self.end_write(work);
+                } else if work.kind.is_learning() {
                     self.learning.on_served(work, &mut self.fabric);
                 } else {
                     self.coordination.on_served(work, &mut self.fabric);
@@ -324,7 +307,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
 
     #[inline(always)]
     fn finish_execution(&mut self, job: JobId) {
-        let Fabric { engine, executor, context, .. } = &mut self.fabric;
+        let Fabric { engine, executor, context, results, .. } = &mut self.fabric;
         let Message { task, tag, .. } = engine.stations.jobs.remove(job);
         // The coordination plane may end the task, so its agent and problem are read first.
         let state = engine.tasks.get(task);
@@ -340,7 +323,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             let is_lost = !P::IS_PLAIN && engine.is_aborted(task);
             engine.note_work(task, if is_lost { WorkEvent::Discarded } else { WorkEvent::Finished });
             context.end_step(engine, task);
-            self.coordination.on_decided(agent, task, &mut self.fabric);
+            if !results.get_mut().is_some_and(|results| !is_lost && results.save(engine, agent, task)) {
+                self.coordination.on_decided(agent, task, &mut self.fabric);
+            }
         }
         if has_outcome {
             let emitted = emitted.unwrap_or_default();
@@ -353,6 +338,15 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         executor.release_units(engine, tag);
         if let Some(bodies) = executor.bodies.get_mut() {
             bodies.vacate(engine, agent);
+        }
+    }
+
+    /// Passes a result that the database has saved to the coordination plane, if that has waited for it.
+    #[inline(never)]
+    fn end_write(&mut self, write: Message) {
+        if let Some((agent, task)) = self.fabric.results.present().on_saved(&self.fabric.engine, write) {
+            self.coordination.on_decided(agent, task, &mut self.fabric);
+            self.fabric.results.present().end_wait(task);
         }
     }
 

@@ -12,6 +12,8 @@ use crate::swarm::runtime::engine::{Engine, locks};
 use crate::swarm::runtime::execution::Executor;
 use crate::swarm::runtime::inboxes::InboxTotals;
 use crate::swarm::runtime::meter::Meter;
+use crate::swarm::runtime::resources::records::Records;
+use crate::swarm::runtime::results::ResultTotals;
 use crate::swarm::runtime::workflows::admission::AdmissionTotals;
 use crate::swarm::state::agent_group::AgentGrouping;
 use crate::swarm::state::job::{Job, Stage};
@@ -57,12 +59,18 @@ pub struct RunTotals<R> {
     pub admission: Option<AdmissionTotals>,
     /// The posts and turns, if any body posts.
     pub inboxes: Option<InboxTotals>,
+    /// The writes and the growth of results, if the run has a database or such growth.
+    pub results: Option<ResultTotals>,
+    /// The CPU time of bodies that was counted, but not spent because their agents crashed.
+    pub unspent_cpu_ns: u128,
+    /// The most agents of a role that get work, if a log binds them to its partitions.
+    pub partition_count: Option<u32>,
     /// The deadlock in which the run has ended, if any.
     pub deadlock: Option<Deadlock>,
     /// The work that was offered to each queue, if that was measured.
     pub meter: Option<Meter>,
-    /// By kind of record: the duration of the updates that were written.
-    pub updating_ns: Vec<u128>,
+    /// By kind of record: the time during which an update excluded others. `None` if updates do not exclude each other.
+    pub updating_ns: Vec<Option<u128>>,
     /// The longest time for which any one hub's lock was held, if hubs have serial work.
     pub serial_ns: Option<u64>,
 }
@@ -71,7 +79,7 @@ pub(super) fn close<P: Ports>(
     fabric: Fabric<P>,
     deadlock: Option<Deadlock>,
 ) -> Result<RunTotals<P::Recorder>, BooksError> {
-    let Fabric { mut engine, messaging, polling, mut executor, teams, arrivals, .. } = fabric;
+    let Fabric { mut engine, messaging, polling, mut executor, teams, arrivals, results, .. } = fabric;
     if let Some(error) = engine.counters.take_error() {
         return Err(error);
     }
@@ -105,9 +113,12 @@ pub(super) fn close<P: Ports>(
         bodies: executor.bodies.get().map(BodyRunner::totals),
         admission: engine.admission.take().map(|admission| admission.close(now, window)),
         inboxes: engine.inboxes.get().map(|inboxes| inboxes.totals()),
+        results: results.get().map(|results| results.totals()),
+        unspent_cpu_ns: engine.hosts.get().map_or(0, |hosts| hosts.unspent_ns()),
+        partition_count: engine.agents.partition_count,
         deadlock,
         meter,
-        updating_ns: executor.records.get().map_or_else(Vec::new, |records| records.updating_ns().to_vec()),
+        updating_ns: executor.records.get().map_or_else(Vec::new, Records::updating_ns),
         serial_ns: engine.locks.and_then(|locks| locks.busy_ns_max()),
         stations,
         recorder: engine.recorder,

@@ -224,7 +224,7 @@ pub(in crate::swarm) fn log_event<P: Ports>(engine: &mut Engine<P>, event: &Even
     let current_subject = match *event {
         Event::Served { station, job } => Some(subject(station, Some(job))),
         Event::ShareServed { station, .. } => Some(subject(station, None)),
-        Event::Resent { job } if engine.stage(job) == Stage::AwaitingAdmission => None,
+        Event::Resent { job } if engine.stage(job) == Stage::Timer => None,
         Event::Arrived { job } | Event::Resent { job } => Some(subject(engine.message(job).to, Some(job))),
         _ => None,
     };

@@ -307,7 +307,7 @@ pub(super) fn use_tool<P: Ports>(
     let factor =
         engine.workload.slowdown(engine.now()) / engine.agents.speed(agent) / fault_speed.unwrap_or(1.0);
     let time = if factor == 1.0 { time } else { time.scaled(factor) };
-    let begins_at = agent.filter(|_| is_cpu).map(|agent| engine.start_on_host(agent.inbox(), time));
+    let begins_at = agent.filter(|_| is_cpu).map(|agent| engine.start_computation(agent, time));
     let wait = begins_at.map_or(SimDuration::ZERO, |begins_at| begins_at - engine.now());
     work(engine, frame, index, station, wait + time);
     time

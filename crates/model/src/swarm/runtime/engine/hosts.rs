@@ -10,9 +10,13 @@
 //! Short jobs, and those of hubs and stores, are *urgent*: they overtake the other work, and delay what comes after them. An
 //! operating system also runs a process that wakes up at once. In a single queue, messages would bunch up behind long
 //! jobs, and the agents would move in convoys.
+//!
+//! A crash returns the unused part of an agent's reservations to its host. The jobs that already wait keep their start
+//! times, and later jobs gain the time. So the host completes the right amount of work, in a slightly different order.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
+use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::ResourceLoad;
@@ -20,9 +24,10 @@ use ceiling_core::stations::{JobId, VisitTable, Window};
 
 use super::Engine;
 use crate::swarm::behavior::HostsConfig;
+use crate::swarm::behavior::results::DatabaseConfig;
 use crate::swarm::runtime::meter::layout::Metered;
 use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
-use crate::swarm::{Ports, StationId};
+use crate::swarm::{AgentId, Ports, StationId};
 
 /// A job of an agent is urgent if it is shorter than this.
 const SHORT: SimDuration = SimDuration::from_ms(1);
@@ -37,6 +42,21 @@ pub(in crate::swarm) struct Hosts {
     count: u32,
     /// The hosts up to the last that has had work.
     used: Vec<Host>,
+    /// Whether each host has a database.
+    have_databases: bool,
+    /// The CPU time per second of a database's service.
+    database_speed: f64,
+    /// By agent, in a run with faults: its reservations that may not have ended.
+    reservations: Vec<Vec<Reservation>>,
+    unspent_ns: u128,
+}
+
+/// The time on a core that a job of an agent will use.
+#[derive(Clone, Debug)]
+struct Reservation {
+    span: Range<SimTime>,
+    /// Whether the totals of the bodies already include it.
+    is_counted: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -69,6 +89,16 @@ impl Cores {
         begins_at
     }
 
+    /// Frees a core earlier by the length of `span`: the one whose work ends with it, or else the one that is free last.
+    fn shorten(&mut self, span: &Range<SimTime>) {
+        let mut ends: Vec<SimTime> = self.others.drain().map(|end| end.0).chain([self.latest]).collect();
+        ends.sort_unstable();
+        let index = ends.iter().position(|end| *end == span.end).unwrap_or(ends.len() - 1);
+        let end_ns = ends.swap_remove(index).as_ns();
+        self.latest = SimTime::from_ns(end_ns.saturating_sub((span.end - span.start).as_ns()));
+        self.others.extend(ends.into_iter().map(Reverse));
+    }
+
     /// Makes the core that is free first the latest.
     fn switch(&mut self, count: u32, now: SimTime) {
         let has_unused = self.others.len() + 1 < count as usize;
@@ -81,8 +111,50 @@ impl Cores {
 }
 
 impl Hosts {
-    pub(in crate::swarm) fn new(config: HostsConfig, agent_count: u32) -> Hosts {
-        Hosts { config, count: config.count(agent_count), used: Vec::new() }
+    pub(in crate::swarm) fn new(
+        config: HostsConfig,
+        database: Option<&DatabaseConfig>,
+        agent_count: u32,
+    ) -> Hosts {
+        Hosts {
+            config,
+            count: config.count(agent_count),
+            used: Vec::new(),
+            have_databases: database.is_some_and(|database| database.count.is_none()),
+            database_speed: database.map_or(1.0, DatabaseConfig::speed),
+            reservations: Vec::new(),
+            unspent_ns: 0,
+        }
+    }
+
+    pub(in crate::swarm) fn count(&self) -> u32 {
+        self.count
+    }
+
+    /// The CPU time that bodies have asked for in the window, and that crashes have returned.
+    pub(in crate::swarm) fn unspent_ns(&self) -> u128 {
+        self.unspent_ns
+    }
+
+    /// Remembers a reservation of the agent with this index, which a crash may cancel.
+    fn remember(&mut self, agent: usize, now: SimTime, reservation: Reservation) {
+        if self.reservations.len() <= agent {
+            self.reservations.resize(agent + 1, Vec::new());
+        }
+        self.reservations[agent].retain(|earlier| earlier.span.end > now);
+        self.reservations[agent].push(reservation);
+    }
+
+    /// Returns the unused reservations of an agent that has crashed to its host.
+    pub(in crate::swarm) fn cancel(&mut self, agent: AgentId, now: SimTime, window: Window) {
+        let all = self.reservations.get_mut(agent.index()).map(std::mem::take).unwrap_or_default();
+        for Reservation { span, is_counted } in all.into_iter().rev().filter(|one| one.span.end > now) {
+            let (host, unused) =
+                (&mut self.used[(agent.0 % self.count) as usize], span.start.max(now)..span.end);
+            host.all.shorten(&unused);
+            host.busy_ns -= u128::from(window.overlap_ns(unused.start, unused.end));
+            self.unspent_ns += if is_counted { (unused.end - unused.start).as_ns().into() } else { 0 };
+        }
     }
 
     /// Reserves a core for the agent or server with this `number`. Returns when its work starts.
@@ -110,9 +182,11 @@ impl Hosts {
         let hosts = self.used.iter().map(|host| host.busy_ns).enumerate().rev();
         let (index, busy_ns) = hosts.max_by_key(|(_, busy_ns)| *busy_ns).unwrap_or_default();
         let name = ResourceLoad::HOST;
+        let busy_ratio = busy_ns as f64 / f64::from(self.config.cores) / window.length().as_ns() as f64;
         BusyStation {
             name: if self.count == 1 { name.to_owned() } else { format!("{name} {index}") },
-            busy_ratio: busy_ns as f64 / f64::from(self.config.cores) / window.length().as_ns() as f64,
+            // The time that a crash has returned may be used on the other side of an edge of the window.
+            busy_ratio: busy_ratio.min(1.0),
             owner: StationOwner::Agent,
         }
     }
@@ -123,25 +197,44 @@ impl<P: Ports> Engine<P> {
     #[inline(always)]
     pub(in crate::swarm) fn start_on_host(&mut self, station: StationId, demand: SimDuration) -> SimTime {
         if self.hosts.is_some() && !demand.is_zero() {
-            self.reserve_core(station, demand)
+            self.reserve_core(station, demand, false)
+        } else {
+            self.now()
+        }
+    }
+
+    /// Like [`Engine::start_on_host`], for the `cpu` of a body.
+    #[inline]
+    pub(in crate::swarm) fn start_computation(&mut self, agent: AgentId, demand: SimDuration) -> SimTime {
+        if self.hosts.is_some() && !demand.is_zero() {
+            self.reserve_core(agent.inbox(), demand, self.is_measuring())
         } else {
             self.now()
         }
     }
 
     #[inline(never)]
-    fn reserve_core(&mut self, station: StationId, demand: SimDuration) -> SimTime {
+    fn reserve_core(&mut self, station: StationId, demand: SimDuration, is_counted: bool) -> SimTime {
         let (now, hosts) = (self.calendar.now(), self.hosts.present());
         let servers = self.stations.coordinator(0).index()..self.stations.model_server(0).index();
-        let (number, is_urgent) = match station.index() {
-            index if index / 2 < self.agents.count() as usize => (index / 2, demand < SHORT),
-            index if hosts.config.runs_servers && servers.contains(&index) => (index - servers.start, true),
+        let database = self.stations.database_index(station);
+        let (number, is_urgent) = match (station.index(), database) {
+            (index, _) if index / 2 < self.agents.count() as usize => (index / 2, demand < SHORT),
+            (_, Some(host)) if hosts.have_databases => (host, true),
+            (index, _) if hosts.config.runs_servers && servers.contains(&index) => {
+                (index - servers.start, true)
+            }
             _ => return now,
         };
+        let demand = if database.is_some() { demand.scaled(hosts.database_speed) } else { demand };
         if let Some(meter) = self.meter.get_mut() {
             meter.add_work(Metered::Hosts, now..now + demand);
         }
-        hosts.reserve(number, is_urgent, now, demand, self.settings.window)
+        let begins_at = hosts.reserve(number, is_urgent, now, demand, self.settings.window);
+        if !is_urgent && self.outages.is_some() {
+            hosts.remember(number, now, Reservation { span: begins_at..begins_at + demand, is_counted });
+        }
+        begins_at
     }
 
     /// Treats a job that still waits for a core of its host as if it had just started. Call this before its service is

@@ -56,6 +56,10 @@ impl Outages {
         };
     }
 
+    pub(in crate::swarm) fn is_partitioned(&self, agent: AgentId) -> bool {
+        self.partitioned.contains(&agent)
+    }
+
     /// Whether a station serves nothing now.
     #[inline]
     pub(in crate::swarm) fn is_stopped(&self, station: StationId) -> bool {

@@ -6,8 +6,9 @@ use super::Executor;
 use crate::swarm::behavior::posts::Receivers;
 use crate::swarm::runtime::bodies::Posting;
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::runtime::inboxes::SentPost;
 use crate::swarm::runtime::workflows::steps;
-use crate::swarm::{AgentId, Fate, Ports, TaskId, Team};
+use crate::swarm::{AgentId, Fate, Part, Ports, TaskId, Team};
 
 impl<P: Ports> Executor<P> {
     /// Delivers the post that `frame` has just reached. It reaches nobody if its request has ended or failed.
@@ -29,18 +30,32 @@ impl<P: Ports> Executor<P> {
             if engine.inboxes.present().admits(receiver, is_idle, is_measured) {
                 let key = mixed(posting.key, u64::from(receiver.0) << 8 | 0xff);
                 let turn = steps::open_turn(engine, posting.account, key, posting.step, receiver);
-                engine.inboxes.present().add_post(
-                    turn,
-                    posting.sender,
-                    (receiver, posting.body),
-                    posting.tokens,
-                );
-                self.queue(engine, turn);
+                let Posting { sender, body, tokens, .. } = posting;
+                let post = SentPost { turn, sender, receiver, body, tokens };
+                engine.inboxes.present().send_post(&post);
+                self.deliver_or_hold(engine, post);
             } else if engine.inboxes.present().cancels() {
                 engine.workflows.abort(origin.request, Fate::GivenUp);
                 return engine.abort(posting.account, Fate::GivenUp);
             }
         }
+    }
+
+    /// Delivers the posts that no network partition holds any longer.
+    pub(in crate::swarm) fn deliver_held_posts(&mut self, engine: &mut Engine<P>) {
+        let Some(inboxes) = engine.inboxes.get_mut() else { return };
+        for post in std::mem::take(&mut inboxes.held) {
+            engine.latency.charge_task_only(&mut engine.tasks, post.turn, engine.calendar.now(), Part::Retry);
+            self.deliver_or_hold(engine, post);
+        }
+    }
+
+    fn deliver_or_hold(&mut self, engine: &mut Engine<P>, post: SentPost) {
+        if engine.is_partitioned(post.sender) != engine.is_partitioned(post.receiver) {
+            return engine.inboxes.present().held.push(post);
+        }
+        engine.inboxes.present().add_post(&post);
+        self.queue(engine, post.turn);
     }
 
     /// Tells the inboxes of a step that is queued at `agent`, so that a batch can include it.

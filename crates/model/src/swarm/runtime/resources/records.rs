@@ -50,6 +50,8 @@ pub(in crate::swarm) struct Records {
     reads: Vec<Read>,
     /// By kind: the time in the window between read and write, of the updates that were written.
     updating_ns: Vec<u128>,
+    /// Whether the coordination plane lets only one step at a time update a record.
+    are_ordered: bool,
     /// By record: its newest workflow, while that waits. Empty if no kind cancels waiting work.
     waiting: Vec<Option<Waiting>>,
 }
@@ -100,14 +102,36 @@ impl Records {
             versions: vec![0; record_count],
             reads: Vec::new(),
             updating_ns: vec![0; configs.len()],
+            are_ordered: false,
             waiting: vec![None; waiting_count],
             configs,
             retries,
         })
     }
 
-    pub(in crate::swarm) fn updating_ns(&self) -> &[u128] {
-        &self.updating_ns
+    /// By kind: the time in the window during which an update excluded others. `None` if updates do not exclude each other.
+    pub(in crate::swarm) fn updating_ns(&self) -> Vec<Option<u128>> {
+        let kinds = self.configs.iter().zip(&self.updating_ns);
+        kinds.map(|(config, ns)| (config.notices_conflicts || self.are_ordered).then_some(*ns)).collect()
+    }
+
+    /// Records that the coordination plane lets only one step at a time update a record.
+    pub(in crate::swarm) fn set_ordered(&mut self) {
+        self.are_ordered = true;
+    }
+
+    /// Adds the time from `since` until now to that during which `record` excludes other updates.
+    pub(in crate::swarm) fn add_updating<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        record: usize,
+        since: SimTime,
+    ) {
+        let (kind, now) = (self.offsets.partition_point(|offset| *offset <= record) - 1, engine.now());
+        self.updating_ns[kind] += u128::from(engine.settings.window.overlap_ns(since, now));
+        if let Some(meter) = engine.meter.get_mut() {
+            meter.add_work(Metered::Record(kind), since..now);
+        }
     }
 
     /// The record that the step of `task` updates, if any.
@@ -137,10 +161,7 @@ impl Records {
             return false;
         }
         self.versions[record] = self.versions[record].wrapping_add(1);
-        self.updating_ns[usize::from(kind)] += u128::from(engine.settings.window.overlap_ns(read.at, now));
-        if let Some(meter) = engine.meter.get_mut() {
-            meter.add_work(Metered::Record(kind.into()), read.at..now);
-        }
+        self.add_updating(engine, record, read.at);
         engine.recorder.on_record_written(now, record, engine.tasks.get(task).released_at, has_changed);
         true
     }

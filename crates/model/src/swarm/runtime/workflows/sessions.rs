@@ -31,6 +31,10 @@ struct Session {
     is_admitted: bool,
     /// The length of the history that a supervisor keeps of the session.
     supervisor_tokens: u32,
+    /// The results of its steps so far.
+    result_count: u32,
+    /// In a staggered session: the requests that would have come before the start of the run.
+    skipped_count: u32,
 }
 
 /// A reference to a session that may have ended.
@@ -55,10 +59,14 @@ impl Sessions {
     ) -> u32 {
         let (key, arrived_at) = (first.work.key, first.released_at);
         let draw = Stream::SESSION_TURNS.draw(key);
+        let mut skipped_count = 0;
         let requests = match &self.config {
             Some(SessionConfig { recorded: Some(replay), .. }) => replay.draw_session(draw, arrived_at),
             Some(config) if config.is_staggered && first.number() == 0 => {
-                0..1 + below(mixed(draw, 0), config.turns.draw(draw).into()) as u32
+                let turn_count = config.turns.draw(draw);
+                let left_count = 1 + below(mixed(draw, 0), turn_count.into()) as u32;
+                skipped_count = turn_count.saturating_sub(left_count);
+                0..left_count
             }
             Some(config) => 0..config.turns.draw(draw),
             None => 0..1,
@@ -73,6 +81,8 @@ impl Sessions {
             request: requests.start,
             is_admitted: false,
             supervisor_tokens: 0,
+            result_count: 0,
+            skipped_count,
         });
         self.set(task, Some(SessionRef { slot, serial, key }));
         remaining_count
@@ -145,6 +155,22 @@ impl Sessions {
     pub(in crate::swarm) fn supervisor_tokens(&mut self, task: TaskId) -> Option<&mut u32> {
         let reference = self.of_tasks[task.index()].filter(|_| self.session(task).is_some())?;
         Some(&mut self.table[reference.slot as usize].supervisor_tokens)
+    }
+
+    /// Counts a result in the session of `task`, unless that has ended.
+    pub(in crate::swarm) fn count_result(&mut self, task: TaskId) {
+        if let Some(reference) = self.of_tasks[task.index()].filter(|_| self.session(task).is_some()) {
+            let count = &mut self.table[reference.slot as usize].result_count;
+            *count = count.saturating_add(1);
+        }
+    }
+
+    /// The results of the session of `task` before its latest. A skipped request counts as `step_count` results.
+    pub(in crate::swarm) fn earlier_result_count(&self, task: TaskId, step_count: u32) -> u32 {
+        self.session(task).map_or(0, |session| {
+            let skipped_count = session.skipped_count.saturating_mul(step_count);
+            session.result_count.saturating_sub(1).saturating_add(skipped_count)
+        })
     }
 
     /// The index of the recorded request that `task` replays, if its session is recorded and has not ended.

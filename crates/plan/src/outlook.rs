@@ -1,0 +1,40 @@
+//! The pace of closed-loop clients, and what it projects: the next limits and the needs at the target.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::RateUnit;
+use ceiling_study::internal::{Outlook, allowed_utilization};
+use ceiling_wording::outlook::{needs, next_limit};
+
+use crate::headroom::Demand;
+use crate::point::Point;
+use crate::survey::{LIGHT_RATIO, Survey};
+
+/// Estimates of the requests per second that one client sends if it never waits.
+pub(crate) fn paces<'a>(usable: impl Iterator<Item = &'a Point>, reference: &Point) -> Vec<f64> {
+    if reference.model.knowledge.is_none() {
+        // All light loads together measure the cycle of a client more precisely than one.
+        let light = usable.filter(|point| point.peak_utilization() <= LIGHT_RATIO);
+        return light.map(|point| point.throughput_hz / point.load).collect();
+    }
+    // With reuse, clients get faster as their number grows, so the highest usable load is nearest to the capacity.
+    let waits = [MetricKey::StationWaitMean, MetricKey::ProviderMean].map(|metric| reference.mean(metric));
+    let cycle_s = reference.load / reference.throughput_hz - waits.into_iter().flatten().sum::<f64>();
+    Vec::from_iter(Some(1.0 / cycle_s).filter(|hz| *hz > 0.0 && hz.is_finite()))
+}
+
+/// The limits after the bottleneck, and the needs of the load that the target offers.
+pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
+    let limit = |demand: &Demand| {
+        let level = allowed_utilization(survey.runner.scenario(), &demand.resource);
+        Some((demand.resource.clone(), demand.throughput_at(level)?))
+    };
+    let next = survey.demands.iter().skip(1).filter_map(limit);
+    let outlook = survey.reference().judgement.outlook.clone()?;
+    Some(outlook.with_limits(survey.target * survey.pace.hz_per_load, next))
+}
+
+/// The sentences on the next limit, and on the resources without a limit.
+pub(crate) fn sentences(outlook: &Outlook) -> Vec<String> {
+    let next = next_limit(outlook, RateUnit::for_throughputs(std::iter::once(outlook.throughput_hz)));
+    next.into_iter().chain(needs(&[("", outlook.clone())], " at the target")).collect()
+}

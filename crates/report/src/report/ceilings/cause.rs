@@ -1,0 +1,62 @@
+//! Names what sets a ceiling: its bottleneck, or the requirement that is violated first.
+
+use ceiling_study::experiment::{Criterion, FoundCeiling};
+use ceiling_study::internal::{QueueLoad, queue_loads};
+use ceiling_wording::notation::Notation;
+use ceiling_wording::phrases::{self, agents, deadlock, limit_label, violations};
+
+use super::exact;
+
+/// The most utilized resource at the ceiling, such as `hub CPU`, with its worst period.
+pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
+    let name = found.station.clone()?;
+    let queues = found.nearest_evaluation().map_or_else(Vec::new, |nearest| queue_loads(&nearest.runs));
+    let Some(mut load) = QueueLoad::fullest(&queues).cloned() else { return Some(name) };
+    // A steady stand-in has no periods, but the runs that confirm its result do.
+    let confirmed = found.check().and_then(|check| check.judgement.bottleneck.as_ref());
+    if let Some(confirmed) = confirmed.filter(|one| one.resource.sort() == load.resource.sort()) {
+        load.period = confirmed.period.clone().or(load.period);
+    }
+    load.resource.name = name;
+    Some(phrases::bottleneck(&load))
+}
+
+/// A sentence that names the bottleneck and its capacity, or else the first limit to be violated.
+pub(super) fn cause(found: &FoundCeiling, unit: &str) -> String {
+    if let Some((deadlocked, value)) = found.deadlocked().zip(found.breaks_at) {
+        let value = if unit == " agents" { agents(value) } else { exact(value) + unit };
+        return format!("At {value}, {}.", deadlock(&deadlocked));
+    }
+    if let Some((beyond, value)) = found.check().and_then(|check| check.beyond.clone()).zip(found.breaks_at) {
+        return format!("At {}, {}.", agents(value), violations(&[beyond]));
+    }
+    let name = bottleneck(found);
+    let bottleneck = name.as_deref().unwrap_or("unknown");
+    match &found.broke_first {
+        Some(Criterion::Limit(limit)) if found.is_set_by_peak() => {
+            let level = Notation::Percent.level(limit.level.min(1.0));
+            format!("Bottleneck: {bottleneck}, at {level} of the load beyond which it collapses.")
+        }
+        Some(Criterion::Limit(limit)) if limit.limited.is_busy_share() => {
+            let is_crossing = found.estimate.is_some_and(|estimate| estimate.half_width.is_some());
+            let (above, condition) = match (is_crossing, found.is_need && found.estimate.is_some()) {
+                (true, _) => ("", ""),
+                (false, true) => ("above ", " with fewer agents"),
+                (false, false) => ("above ", ""),
+            };
+            let capacity =
+                found.capacity().map(|capacity| format!("; saturates at {}{unit}", exact(capacity)));
+            let level = Notation::Percent.level(limit.level);
+            format!(
+                "Bottleneck: {bottleneck} ({above}{level} utilization{condition}{}).",
+                capacity.unwrap_or_default()
+            )
+        }
+        Some(Criterion::Limit(limit)) => {
+            let peak = name.map(|name| format!(" Most utilized resource: {name}."));
+            format!("Limited by \"{}\".{}", limit_label(&limit.text), peak.unwrap_or_default())
+        }
+        Some(Criterion::Stability) => format!("Bottleneck: {bottleneck} (overloaded)."),
+        None => format!("Most utilized resource: {bottleneck}."),
+    }
+}

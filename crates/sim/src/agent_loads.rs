@@ -1,0 +1,88 @@
+//! Computes the utilization of the agents of each role.
+
+use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_model::swarm::{Assignment, Headcount, Role, Source};
+use ceiling_scenario::Model;
+
+use super::measurements::Measurements;
+
+impl Measurements<'_, '_> {
+    /// Returns the utilization of the agents of each role for which work can wait.
+    pub(super) fn agents(&self) -> Vec<ResourceLoad> {
+        let roles = self.request.scenario.roles.iter().enumerate();
+        roles
+            .filter_map(|(index, role)| self.consumers(index, role).or_else(|| self.role(index, role)))
+            .collect()
+    }
+
+    /// The utilization of the agents that a log's partitions feed, if the role has more agents than that.
+    fn consumers(&self, index: usize, role: &Role) -> Option<ResourceLoad> {
+        let (busy_ns, agent_count) = self.role_totals(index);
+        let partition_count = self.remains.partition_count.filter(|count| *count < agent_count)?;
+        Some(ResourceLoad {
+            kind: ResourceKind::Held,
+            name: consumers_name(self.request.scenario, role),
+            // Subagents also run on the other agents.
+            busy_ratio: (busy_ns / self.available_ns(partition_count)).min(1.0),
+            wait_s: None,
+        })
+    }
+
+    /// Returns `None` if each client has a dedicated agent, and so never queues.
+    ///
+    /// With early binding, work waits for its assigned agent, so the slowest agents of a role saturate first and their
+    /// utilization is reported. The same holds for the agents with the most partitions.
+    fn role(&self, index: usize, role: &Role) -> Option<ResourceLoad> {
+        let scenario = self.request.scenario;
+        let (is_closed, has_dedicated_agents) =
+            match scenario.workload.arrivals.source(self.request.agent_count) {
+                Source::Closed { client_count } => (true, client_count <= self.request.agent_count),
+                Source::Open => (false, false),
+            };
+        if (has_dedicated_agents && scenario.workload.blueprint.is_a_task_alone())
+            || self.request.has_spare_agents()
+        {
+            return None;
+        }
+        let (busy_ns, agent_count) = self.role_totals(index);
+        let mut busy_ratio = busy_ns / self.available_ns(agent_count.max(1));
+        if self.request.topology.assignment != Assignment::AnyIdle {
+            let groups = self.remains.stations.agent_groups.iter().filter(|group| group.role == index);
+            busy_ratio = groups
+                .map(|group| group.busy_ns as f64 / self.available_ns(group.agent_count))
+                .fold(0.0, f64::max);
+        }
+        if let Some(partition_count) = self.remains.partition_count.filter(|_| !is_closed && agent_count > 0)
+        {
+            let fullest_ratio = f64::from(partition_count.div_ceil(agent_count)) / f64::from(partition_count);
+            busy_ratio = (busy_ratio * fullest_ratio * f64::from(agent_count)).min(1.0);
+        }
+        let kind = match role.headcount {
+            Headcount::Share(_) if is_closed => ResourceKind::AgentsBroughtAlong,
+            _ => ResourceKind::Agents,
+        };
+        Some(ResourceLoad { kind, name: agents_name(scenario, role), busy_ratio, wait_s: None })
+    }
+
+    /// The busy nanoseconds of the agents of the role at `index`, and their number.
+    fn role_totals(&self, index: usize) -> (f64, u32) {
+        let groups = || self.remains.stations.agent_groups.iter().filter(|group| group.role == index);
+        (
+            groups().map(|group| group.busy_ns).sum::<u128>() as f64,
+            groups().map(|group| group.agent_count).sum(),
+        )
+    }
+
+    fn available_ns(&self, agent_count: u32) -> f64 {
+        f64::from(agent_count) * self.window.length().as_ns() as f64
+    }
+}
+
+pub(super) fn agents_name(scenario: &Model, role: &Role) -> String {
+    if scenario.roles.len() == 1 { "agents".to_owned() } else { format!("agents ({})", role.name) }
+}
+
+pub(super) fn consumers_name(scenario: &Model, role: &Role) -> String {
+    let of_role = if scenario.roles.len() == 1 { String::new() } else { format!(" of {}", role.name) };
+    format!("consumers{of_role}{}", ResourceLoad::CONSUMERS)
+}
