@@ -21,7 +21,7 @@ fn printed(arguments: &[&str]) -> String {
 fn documented_tables_match_the_committed_results() {
     assert!(text("docs/explanation/ceilings.md").contains(&text("results/hub_ceiling_ceilings/table.txt")));
     let printed = text("results/coordination_ceiling/table.txt");
-    let (screen, _) = printed.split_once("No ranking").expect("the ranking follows the verdicts");
+    let (screen, _) = printed.split_once("The cores that").expect("the common notes follow the verdicts");
     assert!(text("README.md").contains(screen), "README.md must contain\n{screen}");
 }
 

@@ -142,7 +142,8 @@ def add_reviewers(scenario: Scenario, rng: random.Random, hz: float) -> None:
     roles = {"role1/name": '"writer"', "role1/share": "1", "role2/name": '"reviewer"'}
     review = f'{{ name = "b", role = "reviewer", after = ["a"], solve = {milliseconds(count / hz)} }}'
     steps = {"workload.workflow.step": f'[{{ name = "a", role = "writer" }}, {review}]'}
-    scenario.add("reviewer", "role2/count", count, roles | steps)
+    # An inbox belongs to an agent, and only those of the reviewers can be shared by many clients.
+    scenario.add("reviewer|inbox", "role2/count", count, roles | steps)
 
 
 def random_scenario(seed: int, *, is_old: bool) -> Scenario:

@@ -43,6 +43,12 @@ export function answers(study: Study, metrics: Metric[]): string[] {
   return metric ? study.series.map((series) => endValues(study, series, metric)).filter((sentence) => sentence !== "") : [];
 }
 
+/** Returns a test of whether `ceiling run` prints a line of the answer without `--verbose`. Other results show all lines. */
+export function isInBrief(study: Study): (line: string) => boolean {
+  const brief = study.ceilings.length > 0 ? undefined : study.results.manifest.brief_answer?.split("\n");
+  return (line) => brief?.includes(line) ?? true;
+}
+
 /** Removes the line that ranks the topologies. An older simulator may rank them without a caveat that the command now gives. */
 export function withoutRanking(results: Results): Results {
   const lines = results.manifest.answer?.split("\n");

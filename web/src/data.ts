@@ -17,6 +17,8 @@ export interface Manifest {
   resolved_scenario?: string;
   /** The answer of `ceiling run`, with one line per topology. Older results have none. */
   answer?: string;
+  /** The lines of `answer` that the command prints without `--verbose`. */
+  brief_answer?: string;
   /** The `--set` overrides, one per line. */
   overrides?: string;
   /** The unit of the rates in the answer, such as `/h`. Unset means per second. */

@@ -71,3 +71,8 @@ export function legend(entries: [color: string, label: string][]): HTMLElement {
   const entry = ([color, label]: [string, string]) => h("li", {}, h("span", { class: "mark", style: `background:${color}` }), label);
   return h("ul", { class: "keys" }, ...entries.map(entry));
 }
+
+/** A sentence, with the parts between backquotes as code. */
+export function sentence(text: string): (Node | string)[] {
+  return text.split("`").map((part, index) => (index % 2 === 1 ? h("code", {}, part) : part));
+}

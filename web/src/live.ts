@@ -3,7 +3,7 @@
 import type { Agreement } from "./agreement/agreement";
 import { withoutRanking } from "./answer";
 import { type Contents, packedText, type Results } from "./data";
-import { button, h, saveAs, section } from "./dom";
+import { button, h, saveAs, section, sentence } from "./dom";
 import { count, quoted } from "./notation";
 import { type Parameter, parameterSlider } from "./parameters";
 import { NO_FILES, Simulator, STOPPED } from "./simulator";
@@ -82,7 +82,7 @@ export class Live {
   }
 
   setAnswer(sentences: string[]): void {
-    this.answer.replaceChildren(...sentences.map((sentence) => h("p", {}, sentence)));
+    this.answer.replaceChildren(...sentences.map((text) => h("p", {}, ...sentence(text))));
   }
 
   /** Runs the scenario at a few small agent counts, and narrows the ceilings between them, for a quick result. */

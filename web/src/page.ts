@@ -3,11 +3,11 @@
 import { Agreement, type Subject } from "./agreement/agreement";
 import { checkResults, contradicts } from "./agreement/evidence";
 import { Animation } from "./animation/section";
-import { answers, briefAnswer } from "./answer";
+import { answers, briefAnswer, isInBrief } from "./answer";
 import { ceilings, isOfKnob } from "./ceilings";
 import { cost } from "./cost";
 import { type PageData, type Results, unpacked, unpackedText } from "./data";
-import { button, choice, h, saveAs, section } from "./dom";
+import { button, choice, h, saveAs, section, sentence } from "./dom";
 import { explore, type View } from "./explore";
 import { searchedLatency, timeline, utilization } from "./history";
 import { Live } from "./live";
@@ -122,11 +122,14 @@ class Page {
     await this.live.load(text);
   }
 
-  private title(question: string, sentences: string[], ...further: HTMLElement[]): void {
+  /** Shows the question and its answer. The `notes` stay folded. */
+  private title(question: string, sentences: string[], notes: string[] = [], ...further: HTMLElement[]): void {
     document.title = question;
     const selects = () => [...this.head.querySelectorAll("select")];
     const focused = selects().findIndex((select) => select === document.activeElement);
-    const banner = h("div", { class: "banner" }, ...sentences.map((sentence) => h("p", { class: "answer" }, sentence)));
+    const paragraph = (text: string) => h("p", { class: "answer" }, ...sentence(text));
+    const folded = notes.length > 0 ? [h("details", {}, h("summary", {}, "More notes"), ...notes.map(paragraph))] : [];
+    const banner = h("div", { class: "banner" }, ...sentences.map(paragraph), ...folded);
     this.head.replaceChildren(h("h1", {}, question), ...further, banner);
     selects()[focused]?.focus();
   }
@@ -141,7 +144,8 @@ class Page {
     const sweep = study.sweep.controls(() => this.show(results, command, isLive));
     const opening = [...this.choices(results, isLive), ...overrides(results), ...sweep];
     const sentences = answers(study, metrics);
-    this.title(results.question || results.name, sentences, ...opening);
+    const isShown = isInBrief(study);
+    this.title(results.question || results.name, sentences.filter(isShown), sentences.filter((line) => !isShown(line)), ...opening);
     this.live.setAnswer(sentences);
     const hasRuns = study.cells.length > 0;
     const found = [

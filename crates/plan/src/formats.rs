@@ -8,7 +8,7 @@ use crate::{CapacityPlan, Section, Threshold, Verdict};
 const LOADS: &str = "Load";
 const REQUIREMENTS: &str = "Requirements at the target";
 
-/// The text that `ceiling plan` prints: the verdict, what to change, and the evidence.
+/// The text that `ceiling plan --verbose` prints: the verdict, what to change, and the evidence.
 pub fn plan_text(plan: &CapacityPlan) -> String {
     let titled = |title: &str, body: &str| {
         let lines: String = body.lines().map(|line| format!("  {line}\n")).collect();

@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_core::quantities::Number;
-use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::internal::SamplingError;
 use ceiling_wording::phrases;
@@ -155,11 +154,12 @@ pub(crate) struct LimitRow {
 
 /// A row for each of the survey's demands.
 pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
+    let study = &survey.runner.study;
+    let defaults = study.loaded.defaults(study.base(), survey.runner.topology);
     let row = |demand: &Demand| {
         let setting = Setting::of(survey.runner, &demand.resource);
-        let last = |key: &str| key.rsplit('.').next().map(str::to_owned);
-        let is_size =
-            |default: &DefaultValue| setting.as_ref().is_none_or(|own| last(&own.key) == last(&default.key));
+        let is_default =
+            |own: &Setting| defaults.iter().any(|input| input.path == own.key || input.key == own.key);
         let origin = &survey.runner.scenario().origin.written;
         let is_in = |all: &BTreeMap<String, Number>, own: &Setting| {
             all.iter().any(|(key, value)| {
@@ -176,7 +176,8 @@ pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
                 Source::Measured
             }
             Some(own) if is_in(&origin.assumed, own) => Source::Assumed,
-            _ if defaults(survey, &demand.resource).iter().any(is_size) => Source::Assumed,
+            Some(own) if is_default(own) => Source::Assumed,
+            None if demand.resource.kind == ResourceKind::Inbox => Source::Assumed,
             _ => Source::Given,
         };
         LimitRow {
@@ -195,10 +196,4 @@ pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
         }
     };
     survey.demands.iter().map(row).collect()
-}
-
-/// The default values that determine the utilization of a resource.
-pub(crate) fn defaults(survey: &Survey<'_>, resource: &ResourceLoad) -> Vec<DefaultValue> {
-    let (study, cpu_s) = (&survey.runner.study, survey.reference().mean(MetricKey::CoordinationCpu));
-    study.loaded.defaults(study.base(), survey.runner.topology, resource, cpu_s.unwrap_or(0.0))
 }

@@ -4,6 +4,7 @@
 //! cost, and further runs confirm each change. This crate is internal to the workspace and may change in any release.
 
 mod alternatives;
+mod brief;
 mod changes;
 mod diagram;
 mod evidence;
@@ -38,6 +39,7 @@ use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::phrases::limit_label;
 use serde::{Deserialize, Serialize};
 
+pub use self::brief::plan_brief;
 use self::changes::Change;
 use self::diagram::Node;
 use self::evidence::Evidence;
@@ -114,6 +116,9 @@ pub struct CapacityPlan {
     /// The sentences on the next limit, and on the resources without a limit.
     #[serde(skip)]
     outlook_lines: Vec<String>,
+    /// The sentences on the ranges of the inputs.
+    #[serde(skip)]
+    basis_lines: Vec<String>,
     /// The plain name of the bottleneck.
     #[serde(skip)]
     bottleneck_label: Option<String>,
@@ -208,6 +213,7 @@ impl CapacityPlan {
             request: request.clone(),
             input_lines: unknowns::of_input(&survey),
             outlook_lines: answer.outlook.iter().flat_map(outlook::sentences).map(plain).collect(),
+            basis_lines: unknowns::of_ranges(&answer),
             evidence,
             limits,
             at_today,

@@ -4,7 +4,9 @@ use ceiling_import::summary::ImportSummary;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::counted;
 use ceiling_scenario::{Loaded, VariedKey};
+use ceiling_study::analysis::Estimate;
 use ceiling_study::session::RequestError;
+use ceiling_wording::basis::Ranged;
 use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::amount;
 use serde::{Deserialize, Serialize};
@@ -70,6 +72,21 @@ impl Unit {
             _ => integer(whole(end)),
         });
         (lower != upper).then(|| format!("{lower} to {upper}"))
+    }
+
+    /// Formats a load with the `ends` of its range. Returns `None` unless that range is wider than its interval.
+    pub(crate) fn with_range(self, load: Interval, ends: [f64; 2]) -> Option<String> {
+        let (factor, unit) = match self {
+            Unit::Rate => (rate_unit(load.value).0, format!(" requests/{}", rate_unit(load.value).1)),
+            Unit::Users => (1.0, " users".to_owned()),
+            _ => (1.0, " agents".to_owned()),
+        };
+        let estimate = Estimate {
+            mean: factor * load.value,
+            half_width: Some(factor * (load.upper - load.lower) / 2.0),
+            count: 1,
+        };
+        Some(Ranged::of(estimate, ends.map(|end| factor * end), self != Unit::Rate)?.with_unit(&unit))
     }
 
     /// The nearest load that can be simulated.

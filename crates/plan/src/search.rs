@@ -17,8 +17,21 @@ const QUICK_PRECISION: f64 = 0.04;
 const ROUGH_PRECISION: f64 = 0.08;
 
 impl Runner<'_> {
-    /// Searches as `ceiling find` does.
+    /// Searches as `ceiling find` does, and finds what the result rests on.
     pub(crate) fn search(&self) -> Result<FoundCeiling, StudyError> {
+        let mut found = self.search_ceiling()?;
+        let subject = (self.study.base(), self.topology);
+        self.study
+            .add_basis(subject, &self.searched(), &mut found, self.execution)
+            .map_err(StudyError::Search)?;
+        Ok(found)
+    }
+
+    fn searched(&self) -> Searched {
+        self.axis.key.clone().map_or(Searched::Agents, Searched::Load)
+    }
+
+    fn search_ceiling(&self) -> Result<FoundCeiling, StudyError> {
         if let Some((limit, _)) = self.unreachable_limit() {
             let broke_first = Some(Criterion::Limit(limit.clone()));
             let (ending, breaks_at) = (Ending::NeverHolds, Some(0.0));
@@ -46,8 +59,8 @@ impl Runner<'_> {
         let mut loaded = self.study.base().clone();
         let question = &mut loaded.scenario.ceiling;
         (question.event_count_max, question.precision) = (event_count_max, precision);
-        let searched = self.axis.key.clone().map_or(Searched::Agents, Searched::Load);
-        let row = self.study.search_with(find_ceiling, &loaded, self.topology, &searched, self.execution);
+        let row =
+            self.study.search_with(find_ceiling, &loaded, self.topology, &self.searched(), self.execution);
         Ok(row.map_err(StudyError::Search)?.found)
     }
 }

@@ -140,7 +140,11 @@ impl CapacityPlan {
             true => Some("A utilization above 100 % is what the load would need."),
             false => None,
         };
-        let sentences = remark.into_iter().map(str::to_owned).chain(self.outlook_lines.clone());
+        let sentences = remark
+            .into_iter()
+            .map(str::to_owned)
+            .chain(self.outlook_lines.clone())
+            .chain(self.basis_lines.clone());
         let sentences = sentences.chain(self.evidence.token_rule.clone()).collect();
         Section::new("Limits, by headroom", &header, self.limits.iter().map(row).collect(), sentences)
     }

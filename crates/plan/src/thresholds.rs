@@ -48,7 +48,8 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Vec<Threshold> 
     let is_asked =
         question.is_stability_asked && (!survey.runner.is_closed() || survey.is_overloaded(survey.target));
     let all = of_limits.chain(is_asked.then(|| stability(survey, answer))).chain(failures(answer));
-    let is_contested = answer.judgement.as_ref().is_some_and(|one| one.doubt == Some(Doubt::MayBeHigher));
+    let is_contested =
+        answer.judgement.as_ref().is_some_and(|one| one.doubt.is_some_and(Doubt::outweighs_violation));
     let holds =
         |one: &Threshold| if is_contested && one.holds == Verdict::No { Verdict::Unknown } else { one.holds };
     all.map(|one| Threshold { observed: plain(survey, &one.observed), holds: holds(&one), ..one }).collect()

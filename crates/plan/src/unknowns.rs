@@ -3,15 +3,14 @@
 use ceiling_import::summary::{Compared, INPUT, ImportSummary};
 use ceiling_numbers::counted;
 use ceiling_scenario::internal::CaveatFile;
-use ceiling_study::internal::{Answer, Doubt, Support};
-use ceiling_wording::hosting;
+use ceiling_study::internal::{Answer, Basis, Doubt, Support};
 use ceiling_wording::phrases::{ASSUMED_RETRIES, STATE_RETRIES, integer};
 use ceiling_wording::replay::unpriced_cache;
 use ceiling_wording::sharing::threshold_warning;
+use ceiling_wording::{basis, hosting};
 use serde::Serialize;
 
 use crate::evidence::Evidence;
-use crate::headroom::defaults;
 use crate::load::times;
 use crate::names::plain;
 use crate::performance::Performance;
@@ -107,7 +106,7 @@ pub(crate) fn of(
         .chain(of_job_log.map(Unknown::of_warning))
         .chain(report.and_then(missed_backtest))
         .chain(threshold_warning(scenario).map(|text| Unknown::of_warning(&text)))
-        .chain(assumed_values(survey))
+        .chain(assumed_values(answer))
         .chain(if evidence.checks.is_empty() { unreached_limits(survey) } else { evidence.decisive.clone() })
         .chain(no_prices)
         .chain(of_input.map(|clause| Unknown::new(&clause, "check whether this affects the target")))
@@ -180,11 +179,18 @@ fn missed_backtest(report: &ImportSummary) -> Option<Unknown> {
         .then(|| Unknown::new(&what, "record the system again, for longer and at a steady load"))
 }
 
-fn assumed_values(survey: &Survey<'_>) -> Option<Unknown> {
-    let defaults = defaults(survey, survey.bottleneck()?);
-    let values: Vec<String> = defaults.iter().map(|one| format!("`{}` ({})", one.key, one.value)).collect();
-    let what = format!("the bottleneck depends on default values: {}", values.join(", "));
+fn assumed_values(answer: &Answer) -> Option<Unknown> {
+    let values: Vec<String> =
+        answer.basis.defaults.iter().map(|one| format!("`{}` ({})", one.key, one.value)).collect();
+    let what = format!("the ceiling rests on the default of {}", values.join(" and "));
     (!values.is_empty()).then(|| Unknown::new(&what, "measure those values in your system, and set them"))
+}
+
+/// The sentences on the inputs that give the ceiling its range, and on constant durations that decide it.
+pub(crate) fn of_ranges(answer: &Answer) -> Vec<String> {
+    let ranges = Basis { defaults: Vec::new(), ..answer.basis.clone() };
+    let lines = basis::warnings(&ranges, Support::Unknown) + &basis::cost_and_time(&ranges, false);
+    lines.split("\n  ").skip(1).map(str::to_owned).chain(basis::sentences(&[&ranges])).collect()
 }
 
 fn unreached_limits(survey: &Survey<'_>) -> Option<Unknown> {

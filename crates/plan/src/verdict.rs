@@ -1,7 +1,7 @@
 //! Words the answer at the target.
 
 use ceiling_numbers::rough_percent;
-use ceiling_study::internal::{Answer, Doubt, Judgement, Standing, Support};
+use ceiling_study::internal::{Answer, AnswerRange, Doubt, Judgement, Standing, Support};
 use ceiling_wording::caveats::sentences;
 use ceiling_wording::hosting::collapse;
 use ceiling_wording::notation::Notation;
@@ -11,6 +11,7 @@ use ceiling_wording::{hosting, phrases};
 use serde::Serialize;
 
 use crate::evidence::Evidence;
+use crate::performance::Interval;
 use crate::survey::Survey;
 
 /// Whether the system, or one of the requirements, holds at the target.
@@ -82,7 +83,7 @@ pub(crate) fn text(survey: &Survey<'_>, answer: &Answer, evidence: &Evidence) ->
         "{heading} {reason}{}{}{}",
         bottleneck.unwrap_or_default(),
         peak.unwrap_or_default(),
-        judgement.map(|judgement| sentences(&judgement.caveats)).unwrap_or_default()
+        judgement.map(|judgement| sentences(" ", &judgement.caveats)).unwrap_or_default()
     )
 }
 
@@ -109,8 +110,10 @@ fn reason(survey: &Survey<'_>, answer: &Answer) -> String {
                 least.unwrap_or_default()
             )
         }
-        Support::Unsupported if target > ceiling.value && is_of_load => stated_ceiling(survey, ceiling.value),
-        Support::Supported if target <= ceiling.value => stated_ceiling(survey, ceiling.value),
+        Support::Unsupported if target > ceiling.value && is_of_load => {
+            stated_ceiling(survey, answer, ceiling)
+        }
+        Support::Supported if target <= ceiling.value => stated_ceiling(survey, answer, ceiling),
         Support::Unknown if !is_doubted && ceiling.lower < target && target <= ceiling.upper => {
             let range = unit.range(ceiling).unwrap_or_else(|| unit.format(ceiling.value));
             format!("the target is within the margin of error of the ceiling, {range}")
@@ -119,13 +122,22 @@ fn reason(survey: &Survey<'_>, answer: &Answer) -> String {
     }
 }
 
-fn stated_ceiling(survey: &Survey<'_>, ceiling: f64) -> String {
+fn stated_ceiling(survey: &Survey<'_>, answer: &Answer, interval: Interval) -> String {
+    let (unit, ceiling) = (survey.runner.axis.unit, interval.value);
     let is_saturated = survey.capacity().is_some_and(|capacity| capacity.upper < ceiling);
     let remark = match survey.runner.is_closed() && survey.peak().is_none() && is_saturated {
         true => ". That is above the capacity, beyond which more load only adds waiting",
         false => "",
     };
-    format!("the ceiling is {}{remark}", survey.runner.axis.unit.format(ceiling))
+    let range = answer.basis.range.as_ref().and_then(AnswerRange::ceilings);
+    let Some((ranged, [lowest, highest])) =
+        range.and_then(|ends| Some((unit.with_range(interval, ends)?, ends)))
+    else {
+        return format!("the ceiling is {}{remark}", unit.format(ceiling));
+    };
+    let is_within = lowest < survey.target && survey.target <= highest;
+    let reversal = if is_within { ". Part of that range gives the opposite verdict" } else { "" };
+    format!("the ceiling is {ranged}{reversal}{remark}")
 }
 
 fn by_runs(survey: &Survey<'_>, answer: &Answer) -> String {

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use toml::{Table, Value};
 
 use crate::cost_curve::CostCurve;
-use crate::file::cpu::{Beyond, MeasuredFile, ResultFile};
+use crate::file::cpu::{MeasuredFile, ResultFile};
 use crate::file::{AgentFile, ScenarioFile};
 use crate::hub_presets::HubPreset;
 use crate::{Loaded, Model, NoFiles, Topology};
@@ -231,16 +231,13 @@ impl Model {
         self.cpu_of(topology).and_then(|cpu| cpu.measured.as_deref()).map_or(&[], |(curves, _)| curves)
     }
 
-    /// The model in which each measured time takes the other end of its range beyond the measured loads.
+    /// The model in which each measured time takes an `end` of its range: 0 for the lower, and 1 for the upper.
     #[doc(hidden)]
-    pub fn at_other_end(&self) -> Model {
-        self.changed(|model| {
-            let all = model.cpu.iter_mut().filter_map(|cpu| cpu.measured.as_mut());
-            for curve in all.flat_map(|measured| &mut Arc::make_mut(measured).0) {
-                curve.beyond =
-                    if curve.beyond == Beyond::Cautious { Beyond::Optimistic } else { Beyond::Cautious };
-            }
-        })
+    #[must_use]
+    pub fn at_measured_end(mut self, end: usize) -> Model {
+        let all = self.cpu.iter_mut().filter_map(|cpu| cpu.measured.as_mut());
+        all.flat_map(|measured| &mut Arc::make_mut(measured).0).for_each(|curve| curve.end = Some(end));
+        self
     }
 
     /// The model and the topology with the measured CPU times at `agent_count` agents. Returns `None` if there are none.

@@ -75,6 +75,8 @@ fn adjust_results(file: &mut ScenarioFile, findings: &Findings) {
     file.workload.result.iter_mut().for_each(ResultFile::fill_from_preset);
     for (index, topology) in file.topology.iter_mut().enumerate() {
         topology.result.iter_mut().for_each(ResultFile::fill_from_preset);
+        let own = topology.result.as_mut().or(file.workload.result.as_mut());
+        own.filter(|_| topology.database.is_some()).into_iter().for_each(ResultFile::keep_preset_database);
         let result = topology.result.as_ref().or(file.workload.result.as_ref());
         let hub = topology.coordination.hub().filter(|(_, hub)| hub.supervisor.is_none());
         let Some(((table, hub), result)) = hub.zip(result) else { continue };

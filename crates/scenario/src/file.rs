@@ -8,6 +8,7 @@ pub(super) mod ceiling;
 pub(super) mod cpu;
 pub(super) mod fault;
 pub(super) mod inbox;
+pub(super) mod input_range;
 pub(super) mod kind;
 pub(super) mod knowledge;
 pub(super) mod model;
@@ -104,6 +105,9 @@ pub struct ScenarioFile {
     /// CPU times that were measured at stated loads. Default: no CPU time depends on the load.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub measured: Vec<MeasuredFile>,
+    /// Inputs that are known only within a range. Default: only presets and measured times have a range.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub range: Vec<input_range::InputRangeFile>,
     /// Roles, which divide the agents among the steps of a workflow. Default: every agent can run every step.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub role: Vec<RoleFile>,

@@ -18,6 +18,10 @@ const HISTORY: NonZeroU32 = NonZeroU32::MIN.saturating_add(49);
 pub struct HubPresets {
     /// How they were measured.
     pub method: String,
+    /// The lowest and the highest ratio of any measurement of a process to its preset. They give every preset its range.
+    pub cpu_factors: [f64; 2],
+    /// The lowest and the highest ratio of any measurement of a database to its preset.
+    pub database_factors: [f64; 2],
     /// The values of `result.preset`.
     pub hub: Vec<HubPreset>,
 }
@@ -102,6 +106,17 @@ impl ResultFile {
         }
     }
 
+    /// Gives a database that would have no work that of the preset, although `cpu` is another.
+    pub(crate) fn keep_preset_database(&mut self) {
+        let own = self
+            .named_preset()
+            .zip(self.history)
+            .and_then(|(preset, history)| preset.database_at(history.get()));
+        if self.database_cpu.is_none() && self.database_cpu_growth.is_none() {
+            self.database_cpu = own.map(Distribution::Constant);
+        }
+    }
+
     /// Unsets the keys that have the values of the preset.
     pub(crate) fn forget_preset_values(&mut self) {
         let mut preset = ResultFile { cpu: None, database_cpu: None, ..self.clone() };
@@ -109,6 +124,13 @@ impl ResultFile {
         if self.cpu.take_if(|cpu| Some(&*cpu) == preset.cpu.as_ref()).is_some() {
             self.database_cpu.take_if(|cpu| Some(&*cpu) == preset.database_cpu.as_ref());
         }
+    }
+
+    /// Whether `database_cpu` is the value of the preset.
+    #[doc(hidden)]
+    pub fn has_preset_database(&self) -> bool {
+        let own = self.measured_hub().and_then(|(preset, history)| preset.database_at(history));
+        own.is_some() && self.database_cpu == own.map(Distribution::Constant)
     }
 
     /// The orchestrator and the history from which `cpu` comes, unless the scenario has replaced that value.
@@ -176,6 +198,59 @@ mod tests {
                     );
                 }
             }
+        }
+    }
+
+    #[test]
+    fn the_factors_span_all_measurements_of_all_presets() {
+        // For each table: the presets with the start of their rows, and the columns of the history and of both times.
+        let supervisors = [
+            ("autogen", "autogen,none,openai,"),
+            ("openai_agents", "openai_agents,none,openai,"),
+            ("langgraph", "langgraph,none,openai,"),
+            ("langgraph_postgres", "langgraph,postgres,openai,"),
+            ("temporal", "temporal,dev_server,fake,"),
+        ];
+        let agents = [
+            ("langgraph_agent", "agent,none,async,english,pglz,"),
+            ("langgraph_agent_postgres", "agent,postgres,async,english,pglz,"),
+            ("langgraph_agent_postgres_exit", "agent,postgres,exit,english,pglz,"),
+        ];
+        let tables = [
+            (include_str!("../../../tests/data/measurements/hubs.csv"), &supervisors[..], [5, 7, 8]),
+            (include_str!("../../../tests/data/measurements/hubs_busier.csv"), &supervisors[..], [5, 7, 8]),
+            (include_str!("../../../tests/data/measurements/checkpoints.csv"), &agents[..], [5, 13, 14]),
+            (
+                include_str!("../../../tests/data/measurements/ladder.csv"),
+                &[("langgraph_agent_postgres", "")][..],
+                [4, 18, 19],
+            ),
+        ];
+        let (all, mut of_process, mut of_database) = (HubPresets::all(), Vec::new(), Vec::new());
+        for (table, presets, columns) in tables {
+            for (name, start) in presets {
+                let preset = all.hub.iter().find(|preset| preset.name == *name).unwrap();
+                for row in table.lines().skip(1).filter(|row| row.starts_with(start)) {
+                    let fields: Vec<&str> = row.split(',').collect();
+                    let [history, cpu_ms, database_ms] =
+                        columns.map(|column| fields[column].parse().unwrap_or(f64::NAN));
+                    if preset.covers(history as u32) && (preset.calls == 1 || fields[4] == "3") {
+                        of_process.push(cpu_ms / 1e3 / preset.cpu_at(history as u32).as_s());
+                        of_database.extend(
+                            preset.database_at(history as u32).map(|time| database_ms / 1e3 / time.as_s()),
+                        );
+                    }
+                }
+            }
+        }
+        for (ratios, [lower, higher]) in [(of_process, all.cpu_factors), (of_database, all.database_factors)]
+        {
+            let [lowest, highest] =
+                [f64::min, f64::max].map(|end| ratios.iter().copied().reduce(end).unwrap());
+            assert!(
+                (0.0..0.01).contains(&(lowest - lower)) && (0.0..0.01).contains(&(higher - highest)),
+                "{lowest} {highest}"
+            );
         }
     }
 

@@ -17,7 +17,6 @@
 //! - **Sweep combinations are loaded on demand**, so a sweep can exceed memory. All are validated before anything runs.
 //!   Cells are numbered by combination, topology and agent count.
 
-mod assumed;
 mod cascades;
 mod cost_curve;
 mod cpu;
@@ -28,6 +27,7 @@ mod file;
 mod files;
 mod horizon;
 mod hub_presets;
+mod inputs;
 mod limit;
 mod load;
 mod model;
@@ -89,7 +89,6 @@ pub use varied_key::{VariedKey, number_and_unit};
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::assumed::DefaultValue;
     pub use crate::cost_curve::CostCurve;
     pub use crate::cpu::TopologyCpu;
     pub use crate::document::spelling::Spelling;
@@ -102,6 +101,7 @@ pub mod internal {
     pub use crate::file::server::{RouterFile, ServerFile};
     pub use crate::file::session::{AdmissionFile, SessionFile};
     pub use crate::hub_presets::{HubPreset, HubPresets};
+    pub use crate::inputs::{Input, InputKind};
     pub use crate::presets::{Preset, Presets};
     pub use crate::recording::Recording;
     pub use crate::sweep::size::SweepSize;

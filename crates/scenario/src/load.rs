@@ -55,6 +55,7 @@ impl Loaded {
             file.workload.disable_default_arrivals();
             super::defaults::adjust(&mut file, findings);
             super::presets::apply(&mut file, findings);
+            super::sweep::input_ranges::mistakes(&file).into_iter().for_each(|error| findings.report(error));
             let statements = statements(&file, findings);
             let scenario = resolve(&file, default_name, findings, files)?;
             file.name = Some(scenario.name.clone());

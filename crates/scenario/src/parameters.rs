@@ -34,7 +34,8 @@ pub struct Variation {
 }
 
 /// The top-level keys that hold run settings or checks instead of model parameters.
-const NON_PARAMETER_KEYS: [&str; 13] = [
+pub(crate) const NON_PARAMETER_KEYS: [&str; 14] = [
+    "range",
     "name",
     "question",
     "seed",
@@ -61,11 +62,17 @@ impl ScenarioFile {
     /// Returns the parameters that affect a topology, in the order of the serialized scenario. Zeros are skipped,
     /// because a relative change has no effect on them.
     pub fn parameters(&self, topology: usize) -> Vec<Parameter> {
+        let mut all = self.numbers(topology);
+        all.retain(|one| self.workload.draws_problems() || !one.path.starts_with("knowledge."));
+        all
+    }
+
+    /// Like [`ScenarioFile::parameters`], with those of `[knowledge]` even if no task has a problem.
+    pub(crate) fn numbers(&self, topology: usize) -> Vec<Parameter> {
         let root = Table::try_from(self).expect("a parsed scenario serializes to TOML");
         let mut collector = Collector { found: Vec::new() };
         for (key, value) in &root {
-            let is_unused = key == "knowledge" && !self.workload.draws_problems();
-            if NON_PARAMETER_KEYS.contains(&key.as_str()) || is_unused {
+            if NON_PARAMETER_KEYS.contains(&key.as_str()) {
                 continue;
             }
             match (key.as_str(), value) {

@@ -2,6 +2,7 @@
 
 pub(super) mod axes;
 pub(super) mod filter;
+pub(crate) mod input_ranges;
 pub(super) mod keys;
 pub(super) mod load;
 pub(super) mod size;

@@ -6,6 +6,9 @@ use ceiling_scenario::Model;
 
 use super::measurements::Measurements;
 
+/// The time during which steps wait for agents replaces their working time if it is longer by this utilization.
+const HAND_OFF_RATIO_MIN: f64 = 0.01;
+
 impl Measurements<'_, '_> {
     /// Returns the utilization of the agents of each role for which work can wait.
     pub(super) fn agents(&self) -> Vec<ResourceLoad> {
@@ -57,6 +60,7 @@ impl Measurements<'_, '_> {
             let fullest_ratio = f64::from(partition_count.div_ceil(agent_count)) / f64::from(partition_count);
             busy_ratio = (busy_ratio * fullest_ratio * f64::from(agent_count)).min(1.0);
         }
+        busy_ratio = self.with_hand_offs(index, agent_count, busy_ratio);
         let kind = match role.headcount {
             Headcount::Share(_) if is_closed => ResourceKind::AgentsBroughtAlong,
             _ => ResourceKind::Agents,
@@ -64,8 +68,18 @@ impl Measurements<'_, '_> {
         Some(ResourceLoad { kind, name: agents_name(scenario, role), busy_ratio, wait_s: None })
     }
 
+    /// An agent is reserved, but does not work, while its instruction and its result are on their way. A step waits only
+    /// for reserved agents, so the time during which steps wait is a lower bound of the utilization. Under a fault, steps
+    /// also wait for agents that are down.
+    fn with_hand_offs(&self, index: usize, agent_count: u32, working_ratio: f64) -> f64 {
+        let awaited_count =
+            self.remains.awaited_counts.get(index).filter(|_| self.request.scenario.faults.is_empty());
+        let awaited_ratio = awaited_count.map_or(0.0, |count| count / f64::from(agent_count.max(1)));
+        if awaited_ratio > working_ratio + HAND_OFF_RATIO_MIN { awaited_ratio } else { working_ratio }
+    }
+
     /// The busy nanoseconds of the agents of the role at `index`, and their number.
-    fn role_totals(&self, index: usize) -> (f64, u32) {
+    pub(super) fn role_totals(&self, index: usize) -> (f64, u32) {
         let groups = || self.remains.stations.agent_groups.iter().filter(|group| group.role == index);
         (
             groups().map(|group| group.busy_ns).sum::<u128>() as f64,

@@ -30,6 +30,7 @@ mod learning_recorder;
 mod ledger;
 mod measurements;
 mod model_metrics;
+mod own_demand;
 mod paths;
 mod period_latencies;
 mod pilot;

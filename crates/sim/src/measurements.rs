@@ -47,6 +47,7 @@ impl Measurements<'_, '_> {
             queues: self.queue_uses(metrics.resources()),
             latencies: latencies.unwrap_or_default(),
             unshared: unshared_resources(self.request.scenario, self.request.agent_count),
+            own_fractions: self.own_fractions(&metrics),
         });
         self.tokens_and_cost(&mut metrics);
         self.messages(&mut metrics);

@@ -102,7 +102,7 @@ impl Measurements<'_, '_> {
             Metered::Quota(_) => {
                 self.quota(of).is_some_and(|quota| resource.name == quota.name && quota.allowed_in(1.0) > 0.0)
             }
-            Metered::Admission => resource.kind == ResourceKind::Agents && !resource.is_of_agents(),
+            Metered::Admission => resource.is_admission(),
             Metered::Serial => is_held(SERIAL_PART),
             Metered::Record(index) => is_held(&record_name(&scenario.workload.records[index])),
         }

@@ -15,6 +15,7 @@ pub mod session;
 pub mod internal {
     pub use crate::analysis::sampling::SamplingError;
     pub use crate::experiment::answer::{Answer, Bounds};
+    pub use crate::experiment::basis::{AnswerRange, Basis, DecidingDefault, Headline, RangedInput};
     pub use crate::experiment::ceiling::collapse::Level;
     pub use crate::experiment::ceiling::peak::Peak;
     pub use crate::experiment::ceiling::recorded::is_steady_replay;
@@ -31,6 +32,6 @@ pub mod internal {
     pub use crate::experiment::pool::search_each;
     pub use crate::experiment::queues::{QueueLoad, covers, queue_loads, utilizations, worst_period};
     pub use crate::experiment::session_start::SessionStart;
-    pub use crate::experiment::speedup::{CostBasis, is_of_speedup};
+    pub use crate::experiment::speedup::{CostBasis, has_unequal_agents, is_of_speedup};
     pub use crate::experiment::threads::each_on_threads;
 }

@@ -2,10 +2,12 @@
 
 use ceiling_core::internal::Period;
 use ceiling_study::internal::{
-    Answer, Judgement, LimitCheck, NextLimit, Outlook, QueueLoad, Standing, Support, Unlimited,
+    Answer, AnswerRange, Judgement, LimitCheck, NextLimit, Outlook, QueueLoad, RangedInput, Standing,
+    Support, Unlimited,
 };
 use serde::Serialize;
 
+use crate::basis::in_step;
 use crate::caveats::sentence;
 use crate::outlook::plateau;
 use crate::phrases::{self, limit_label, reason, violations};
@@ -30,6 +32,25 @@ pub struct AnswerRecord {
     next_limits: Vec<NextLimitRecord>,
     unlimited: Vec<NeedRecord>,
     cpu_fractions: Vec<FractionRecord>,
+    range: Option<RangeRecord>,
+    deciding_defaults: Vec<DefaultRecord>,
+}
+
+/// An infinite end is written as `null`.
+#[derive(Clone, Debug, Serialize)]
+struct RangeRecord {
+    inputs: Vec<String>,
+    ceiling: Option<[f64; 2]>,
+    throughput_hz: Option<[f64; 2]>,
+    cost: Option<[f64; 2]>,
+    time_s: Option<[f64; 2]>,
+    changes_verdict: bool,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct DefaultRecord {
+    key: String,
+    value: String,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -117,12 +138,45 @@ impl AnswerRecord {
             caveats: caveats
                 .map(|caveat| CaveatRecord { kind: caveat.name(), text: sentence(caveat) })
                 .chain(of_plateau)
+                .chain(
+                    answer
+                        .basis
+                        .constant
+                        .iter()
+                        .map(|key| CaveatRecord { kind: "in_step", text: in_step(key) }),
+                )
                 .collect(),
             throughput_hz: outlook.map(|one| one.throughput_hz),
             next_limits: outlook.into_iter().flat_map(Outlook::next_limits).map(of_limit).collect(),
             unlimited: outlook.into_iter().flat_map(Outlook::needs).map(of_need).collect(),
             cpu_fractions: cpu_fractions.map(|(key, ratio)| FractionRecord { key, ratio }).collect(),
+            range: answer.basis.range.as_ref().and_then(RangeRecord::of),
+            deciding_defaults: answer
+                .basis
+                .defaults
+                .iter()
+                .map(|one| DefaultRecord { key: one.key.clone(), value: one.value.clone() })
+                .collect(),
         }
+    }
+}
+
+impl RangeRecord {
+    /// Returns `None` if no input moves the answer within its range.
+    fn of(range: &AnswerRange) -> Option<RangeRecord> {
+        let key = |input: &RangedInput| match input {
+            RangedInput::Stated { key, .. } | RangedInput::Measured { key } => key.clone(),
+            RangedInput::Preset { .. } => "workload.result.preset".to_owned(),
+        };
+        Some(RangeRecord {
+            inputs: Some(range.moving_inputs().map(key).collect::<Vec<_>>())
+                .filter(|keys| !keys.is_empty())?,
+            ceiling: range.ceilings(),
+            throughput_hz: range.of(|headline| headline.throughput_hz),
+            cost: range.of(|headline| headline.cost),
+            time_s: range.of(|headline| headline.time_s),
+            changes_verdict: range.changes_verdict(),
+        })
     }
 }
 

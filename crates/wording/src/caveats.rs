@@ -3,13 +3,21 @@
 use ceiling_numbers::{RateUnit, rounded};
 use ceiling_study::internal::{BeyondMeasured, Caveat};
 
+use crate::basis::seconds;
 use crate::notation::Notation;
 use crate::phrases::{agents, duration, limit_label, overload};
 
-/// The caveats of the simulation, each after a space. Those of an import have [lines of their own](crate::replay::caveats).
-pub fn sentences(caveats: &[Caveat]) -> String {
-    let own = caveats.iter().filter(|caveat| !matches!(caveat, Caveat::Imported(_)));
-    own.flat_map(|caveat| [" ".to_owned(), sentence(caveat)]).collect()
+/// The caveats that qualify a verdict, each after `separator`. Those of an import have [lines of their own](crate::replay::caveats).
+pub fn sentences(separator: &str, caveats: &[Caveat]) -> String {
+    let own =
+        caveats.iter().filter(|caveat| !matches!(caveat, Caveat::Imported(_) | Caveat::NoDeadlockSeen(_)));
+    own.flat_map(|caveat| [separator.to_owned(), sentence(caveat)]).collect()
+}
+
+/// Indented lines on what did not happen in the runs, and so is no part of a verdict.
+pub fn details(caveats: &[Caveat]) -> String {
+    let unseen = caveats.iter().filter(|caveat| matches!(caveat, Caveat::NoDeadlockSeen(_)));
+    unseen.flat_map(|caveat| ["\n  ".to_owned(), sentence(caveat)]).collect()
 }
 
 /// States a caveat. A last sentence says what to do, if anything can be done.
@@ -54,34 +62,20 @@ pub fn sentence(caveat: &Caveat) -> String {
     }
 }
 
-/// States what the measurements of a CPU time leave open, and the range of the ceiling if the load is the ceiling.
-fn beyond_measured(beyond: &BeyondMeasured) -> String {
-    let (curve, load) = (&beyond.curve, beyond.load);
-    let named = |load: f64| match curve.is_by_rate {
-        true => RateUnit::fitting(beyond.load).format(load),
-        false => agents(load),
+/// States what the measurements of a CPU time leave open.
+fn beyond_measured(BeyondMeasured { curve, load }: &BeyondMeasured) -> String {
+    let named = |value: f64| match curve.is_by_rate {
+        true => RateUnit::fitting(*load).format(value),
+        false => agents(rounded(value, 3).round()),
     };
-    let (key, (lowest, highest)) = (&curve.key, curve.loads());
-    if lowest == highest {
-        let bound = if load > highest { "a lower" } else { "an upper" };
-        return format!(
-            "The ceiling is {bound} bound, because `{key}` was measured only at {}, and CPU per task often falls with load. \
-             Measure it at a second load.",
-            named(highest)
-        );
-    }
-    let [simulated_s, other_s] = curve.ends_s(load);
-    let [from, to] =
-        [simulated_s.min(other_s), simulated_s.max(other_s)].map(|cpu_s| Notation::Seconds.number(cpu_s, 2));
-    let near = |load: f64| named(if curve.is_by_rate { load } else { rounded(load, 3).round() });
-    let measured = format!("`{key}` was measured only from {} to {}", named(lowest), named(highest));
-    let time = if from == to { format!("about {to}") } else { format!("between {from} and {to}") };
-    let range = match beyond.other_ceiling {
-        None => "is uncertain".to_owned(),
-        Some((other, is_bound)) => {
-            let more = if is_bound { " or more" } else { "" };
-            format!("lies between {} and {}{more}", near(load.min(other)), near(load.max(other)))
-        }
+    let measured = match curve.loads() {
+        (lowest, highest) if lowest == highest => format!("at {}", named(highest)),
+        (lowest, highest) => format!("from {} to {}", named(lowest), named(highest)),
     };
-    format!("The ceiling {range}, because {measured}. By its trend, that time is {time} at {}.", near(load))
+    format!(
+        "`{}` was measured only {measured}. At {}, it may be {}.",
+        curve.key,
+        named(*load),
+        seconds(curve.range_s(*load))
+    )
 }

@@ -3,9 +3,11 @@
 //! This crate is internal to the workspace and may change in any release.
 
 pub mod answer;
+pub mod basis;
 pub mod caveats;
 pub mod columns;
 pub mod forecast;
+pub mod form;
 pub mod hosting;
 pub mod metrics;
 pub mod notation;

@@ -44,7 +44,12 @@ impl Notation {
 
     /// Formats a value with `digits` significant digits and a suitable unit.
     pub fn number(self, value: f64, digits: usize) -> String {
-        let (factor, symbol) = self.unit(value);
+        self.number_like(value, value, digits)
+    }
+
+    /// Like [`Notation::number`], in the unit that suits `reference`.
+    pub fn number_like(self, value: f64, reference: f64, digits: usize) -> String {
+        let (factor, symbol) = self.unit(reference);
         format!("{}{symbol}", significant(value * factor, digits))
     }
 

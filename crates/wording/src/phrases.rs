@@ -4,7 +4,6 @@ use ceiling_core::internal::{Deadlock, Exhausted, Period};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_numbers::{counted, percent, with_separators};
 use ceiling_scenario::Model;
-use ceiling_scenario::internal::DefaultValue;
 use ceiling_study::internal::{
     DeadlockedRuns, Doubt, FailedWork, Judgement, LimitCheck, QueueLoad, Standing, Support, Violation,
 };
@@ -238,8 +237,8 @@ fn broken(check: &LimitCheck) -> String {
 /// The reason for a verdict, as a clause.
 pub fn reason(judgement: &Judgement) -> String {
     let peak = judgement.bottleneck.as_ref().map(|load| utilization(load, load.resource.busy_ratio));
-    if judgement.doubt == Some(Doubt::MayBeHigher) {
-        return doubt(Doubt::MayBeHigher);
+    if let Some(cause) = judgement.doubt.filter(|doubt| doubt.outweighs_violation()) {
+        return doubt(cause);
     }
     if let Some(first) = judgement.violations.first() {
         let is_full_pool = |load: &QueueLoad| {
@@ -256,7 +255,17 @@ pub fn reason(judgement: &Judgement) -> String {
     let borderline = judgement.first(Standing::Borderline);
     let doubted = judgement.doubt.filter(|doubt| borderline.is_none() || !doubt.is_of_scenario());
     match (judgement.first(Standing::Broken), doubted, borderline) {
-        (Some(check), ..) => broken(check),
+        (Some(check), ..) => {
+            let (own, behind) = (check.queue.as_ref(), judgement.bottleneck.as_ref());
+            let is_in_front = own.zip(behind).is_some_and(|(own, behind)| {
+                own.resource.kind == ResourceKind::Agents && own.resource.name != behind.resource.name
+            });
+            broken(check)
+                + &peak
+                    .filter(|_| is_in_front)
+                    .map(|peak| format!(" (bottleneck: {peak})"))
+                    .unwrap_or_default()
+        }
         (None, Some(Doubt::NearSaturation), _) => {
             format!("{} ({})", doubt(Doubt::NearSaturation), peak.unwrap_or_default())
         }
@@ -315,6 +324,7 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::CollapseUnknown => "the known limits hold, but it is unknown where the throughput of a self-hosted model collapses".to_owned(),
         Doubt::AssumedRetries => format!("{ASSUMED_RETRIES}; {STATE_RETRIES}"),
         Doubt::Failed(check) => format!("the known limits hold, but {}", crate::forecast::failure(check)),
+        Doubt::BeyondMeasured => "the verdict differs within the range of a measured CPU time".to_owned(),
         Doubt::MayBeHigher => "the scenario violates a requirement, but the real limit may be higher".to_owned(),
         Doubt::DatabaseBeyondHosts => "the database needs more cores than the hosts have, although they run everything".to_owned(),
         Doubt::YoungSessions => {
@@ -355,13 +365,4 @@ pub fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> String {
 /// States that the work fails at an agent count or a setting, and why.
 pub fn failing(setting: &str, violations: &str) -> String {
     format!("the work fails with {setting}: {violations}")
-}
-
-/// A sentence that lists the defaults on which a result depends, preceded by `separator`. Empty if there are none.
-pub fn defaults(separator: &str, defaults: &[DefaultValue]) -> String {
-    if defaults.is_empty() {
-        return String::new();
-    }
-    let values: Vec<String> = defaults.iter().map(|one| format!("`{}` ({})", one.key, one.value)).collect();
-    format!("{separator}This result depends on default values. Set your own for {}.", values.join(", "))
 }

@@ -4,6 +4,7 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::counted_ungrouped;
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::basis::without_effect;
 
 use super::input::Input;
 use crate::cli::options::Changes;
@@ -19,6 +20,11 @@ pub(in crate::cli) fn note_trace_issues(input: &Input) {
         eprint(format_args!("note: the trace has no arrivals in its first {initial_gap}"));
         eprint("  = help: omit `duration` to start the run at the first row");
     }
+}
+
+/// Warns of keys that the scenario sets without an effect.
+pub(in crate::cli) fn warn_of_unused_keys(keys: impl IntoIterator<Item = impl AsRef<str>>) {
+    keys.into_iter().for_each(|key| eprint(format_args!("warning: {}", without_effect(key.as_ref()))));
 }
 
 /// Reports options that a search ignores.

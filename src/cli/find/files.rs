@@ -1,10 +1,8 @@
 //! Writes and prints the results of a search.
 
-use ceiling_report::internal::verbose_ceiling_table;
+use ceiling_report::internal::{brief_ceiling_table, verbose_ceiling_table};
 use ceiling_report::outputs;
-use ceiling_report::report::{
-    CeilingStudy, OutputFolder, ceiling_table, ceilings_csv, ceilings_json, with_combination,
-};
+use ceiling_report::report::{CeilingStudy, OutputFolder, ceilings_csv, ceilings_json, with_combination};
 
 use super::FindOptions;
 use crate::cli::files::input::Input;
@@ -25,7 +23,7 @@ pub(super) fn write_results(
     interrupt: &Interrupt,
 ) -> Outcome {
     let file_count = write_files(study, input, folder, combination, interrupt)?;
-    let table = || if options.verbose { verbose_ceiling_table(study) } else { ceiling_table(study) };
+    let table = || if options.verbose { verbose_ceiling_table(study) } else { brief_ceiling_table(study) };
     print(&match options.format {
         Format::Table if combination.is_empty() => table(),
         Format::Table => format!("{combination}\n{}\n", table()),

@@ -17,7 +17,7 @@ use clap::Args;
 
 use self::files::write_results;
 use crate::cli::files::input::{Input, load};
-use crate::cli::files::notes::{note_ignored_options, note_trace_issues};
+use crate::cli::files::notes::{note_ignored_options, note_trace_issues, warn_of_unused_keys};
 use crate::cli::files::replacement_warning::warn_of_replacement;
 use crate::cli::files::run_cache::{ResultsCache, opening};
 use crate::cli::machine::interrupt::Interrupt;
@@ -147,6 +147,7 @@ fn search(
         None => Path::new("results").join(format!("{}_{}", loaded.scenario.name, suffix(options))),
         Some(out) => out.clone(),
     });
+    warn_of_unused_keys(input.unread_keys());
     if !options.quiet {
         note_trace_issues(&input);
         note_ignored_options(&options.changes, searched == Searched::Agents);

@@ -9,11 +9,13 @@ use ceiling_report::report::{OutputFolder, SweepStudy, run_answers, summary};
 use ceiling_study::analysis::Precision;
 use ceiling_study::experiment::CellResult;
 use ceiling_study::session::Runs;
+use ceiling_wording::columns::width;
+use ceiling_wording::form::WIDTH;
 
 use super::expectations::Expectations;
 use crate::cli::files::input::Input;
 use crate::cli::files::missing_glyphs::note_missing_glyphs;
-use crate::cli::files::notes::note_empty_cells;
+use crate::cli::files::notes::{note_empty_cells, warn_of_unused_keys};
 use crate::cli::files::overwrite::FileType;
 use crate::cli::machine::clock::memory_bytes_max;
 use crate::cli::machine::interrupt::Interrupt;
@@ -61,6 +63,7 @@ pub(in crate::cli) fn write_results(
         Format::Csv => String::from_utf8_lossy(&study.dataset(&summary).to_csv()).into_owned(),
         Format::Json => study.summary_json(),
     })?;
+    warn_of_unused_keys(runs.searched.iter().flat_map(|searched| &searched.unused_keys));
     if !*is_quiet {
         if !matches!(format, Format::Table) {
             study.sharing_notes().iter().for_each(|note| eprint(format_args!("note: {note}")));
@@ -78,11 +81,13 @@ pub(in crate::cli) fn write_results(
         if files.iter().any(|file| file.name == OVERVIEW_CHART) {
             see += &format!("; the chart is {}", folder.path().join(OVERVIEW_CHART).display());
         }
-        eprint(format_args!(
+        let line = format!(
             "wrote {} files to {}{see}",
             files.len() + usize::from(page.is_ok()),
             folder.path().display()
-        ));
+        );
+        // A path must not be broken at its spaces.
+        eprint(if width(&line) > WIDTH { line.replace("; the ", ";\n    the ") } else { line });
     }
     match page {
         Ok(page) if *opens_page => show(&page)?,

@@ -9,7 +9,7 @@ use ceiling_wording::sharing::threshold_warning;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load_each};
-use crate::cli::files::notes::note_trace_issues;
+use crate::cli::files::notes::{note_trace_issues, warn_of_unused_keys};
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::output::{eprint, print};
@@ -28,6 +28,7 @@ pub(in crate::cli) struct CheckOptions {
 pub(in crate::cli) fn check(options: &CheckOptions) -> Outcome {
     load_each(&options.scenarios, &options.changes, &[], |path, input| {
         note_trace_issues(&input);
+        warn_of_unused_keys(input.unread_keys());
         threshold_warning(&input.loaded.base().scenario)
             .iter()
             .for_each(|warning| eprint(format_args!("{warning}")));

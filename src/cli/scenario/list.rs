@@ -226,7 +226,7 @@ fn presets() -> String {
     text.extend(provider.iter().map(preset_text));
     text += "\nClient presets: client = \"NAME\" in a [[model]] or [[route]]\n";
     text.extend(client.iter().map(preset_text));
-    let HubPresets { method, hub } = HubPresets::all();
+    let HubPresets { method, hub, .. } = HubPresets::all();
     let _ = writeln!(
         text,
         "\nMeasured hubs: preset = \"NAME\" in [workload.result]\n\n  {}",

@@ -207,7 +207,10 @@ pub(super) const EXTRAS: &[Extra] = &[
         r#"measured += { key = "$(agent.handle|workload.result.cpu)", topology = "drawn", agents = [$(1..5), $(6..40)], "#,
         r#"cpu = ["$(900..2000) us", "$(800..1000) us"], beyond = "$(cautious|optimistic)" }"#,
     )]),
-    extra("", "poisson.rate !backlog !measured", &[r#"measured += { key = "agent.send", rates = ["$(1..9) /s"], cpu = ["$(1..900) us"] }"#]),
+    extra("", "poisson.rate !backlog !measured", &[
+        r#"measured += { key = "agent.send", rates = ["$(1..9) /s"], cpu = ["$(1..900) us"] }"#,
+        r#"range += { key = "agent.step_cpu", from = "$(1..50) us", to = "$(60..900) us" }"#,
+    ]),
     // The network.
     extra("topology", "", &[
         r#"transport.latency = "$(0..20000) us""#, r#"transport.bandwidth = "$(1..200) MB/s""#,

@@ -18,7 +18,7 @@ fn ceiling(command: &[&str], settings: &[&str]) -> super::CommandOutput {
 
 /// The lines above the first table.
 fn answer(command: &[&str], settings: &[&str]) -> String {
-    let output = ceiling(&[command, &["--quiet"]].concat(), settings);
+    let output = ceiling(&[command, &["--quiet", "--verbose"]].concat(), settings);
     output.data().split("\n\n").next().unwrap_or_default().replace("\n    ", " ")
 }
 
@@ -50,21 +50,18 @@ fn unequal_cores_that_limit_a_topology_are_stated_and_give_no_ratio_to_the_large
     let one_count = run(&[]);
     assert_says(
         &one_count,
-        "times as fast as `hub`. The cores that process results are unequal with 200 agents",
+        "times as fast as `hub`.\nThe cores that process results are unequal with 200 agents",
     );
     assert_says(&one_count, "1 in `hub`; 200 in `bus`.");
     let no_ceiling = run(&["hosts={ count = 2, cores = 64 }", "agents=[20, 200]"]);
-    assert_says(
-        &no_ceiling,
-        "No ranking, because the cores that process results are unequal with 200 agents",
-    );
+    assert_says(&no_ceiling, "The cores that process results are unequal with 200 agents");
     assert_says(&no_ceiling, "1 in `hub`; 128 in `bus`.");
     assert!(!no_ceiling.contains("times as"), "{no_ceiling}");
     // The cores are equal, or limit neither topology.
     for settings in [["hosts.cores=1", "agents=[20, 200]"], ["hosts.cores=8", "agents=[20]"]] {
         let ranked = run(&settings);
         assert!(
-            (ranked.contains("times as") || ranked.contains("about as many"))
+            (ranked.contains("times as") || ranked.contains("about as"))
                 && !ranked.contains("are unequal with"),
             "{ranked}"
         );
@@ -110,7 +107,7 @@ fn a_measured_hub_is_one_process_and_is_named_with_its_date() {
         &hub,
         "56 ms of CPU (and 100 ms in a database): LangGraph with Postgres, 200 messages, measured 2026-12-27.",
     );
-    assert!(!hub.contains("default values"), "{hub}");
+    assert!(!hub.contains("rests on the default"), "{hub}");
     assert_says(
         &answer(&["run"], &["topology.hub.result={ preset = 'autogen', history = 900 }"]),
         "extrapolated",
@@ -125,6 +122,7 @@ fn a_shown_scenario_still_follows_its_preset() {
         "run",
         "scenario.toml",
         "--quiet",
+        "--verbose",
         "--set",
         "workload.result.history=200",
     ]);
@@ -141,19 +139,16 @@ fn hosts_can_be_the_bottleneck() {
 }
 
 #[test]
-fn a_ceiling_beyond_the_measured_loads_is_a_range_or_a_lower_bound() {
+fn a_ceiling_beyond_the_measured_loads_is_a_range() {
     let find = |loads: &str| {
         let measured = format!("measured=[{{ key = 'topology.coordination.hub.result', {loads} }}]");
         answer(&["find", "--topology", "hub"], &["topology.hub.coordination.hub.cores=1", &measured])
     };
-    // At 40 ms the ceiling is 200. Along 1 ÷ √agents, twice the work takes four times the agents.
-    assert_says(
-        &find("agents = [25, 100], cpu = ['80 ms', '40 ms']"),
-        "The ceiling lies between 201 agents and 4",
-    );
-    assert_says(&find("agents = [10], cpu = ['40 ms']"), "The ceiling is a lower bound");
+    // At 40 ms the ceiling is 200. The highest time is 40 ms × (agents ÷ 100)^0.35, which allows 167 agents.
+    assert_says(&find("agents = [25, 100], cpu = ['80 ms', '40 ms']"), "about 200 agents (170 or more)");
+    assert_says(&find("agents = [10], cpu = ['40 ms']"), "was measured only at 10 agents");
     let measured = "measured=[{ key = 'topology.coordination.hub.result', agents = [25, 100], cpu = ['80 ms', '40 ms'] }]";
-    for (users, verdict) in [("300", "Unknown"), ("500", "No")] {
+    for (users, verdict) in [("150", "Yes"), ("300", "Unknown")] {
         let plan = ceiling(
             &["plan", "--users", users, "--quiet"],
             &["topology.hub.coordination.hub.cores=1", measured],
@@ -170,7 +165,9 @@ fn a_ceiling_beyond_the_measured_loads_is_a_range_or_a_lower_bound() {
     ];
     let no = answer(&["run"], &unsupported);
     assert!(
-        no.contains("does not support") && no.contains("lower bound") && no.contains("Nobody does"),
+        no.contains("undecided for 200 agents")
+            && no.contains("measured only at")
+            && no.contains("Nobody does"),
         "{no}"
     );
     assert!(!find("agents = [25, 400], cpu = ['40 ms', '40 ms']").contains("measured"));
@@ -184,7 +181,7 @@ fn topologies_that_differ_only_in_their_measurements_do_not_share_cached_runs() 
     let measured = format!("measured=[{}, {}]", measured("hub", "100 ms"), measured("bus", "10 ms"));
     let sandbox = Sandbox::with(BUS_OR_HUB.replace("coordination.hub", "coordination.event_spine"));
     for _ in 0..2 {
-        let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--set", &measured]);
+        let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--verbose", "--set", &measured]);
         assert_says(output.data(), "2.0 in `hub`, 0.2");
     }
 }

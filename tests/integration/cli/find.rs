@@ -59,7 +59,7 @@ fn the_answer_says_whether_the_given_agent_count_is_supported() {
         [("1", " 1 agent is within the requirements."), ("500", " 500 agents are too many.")]
     {
         let output = sandbox.ceiling(&["find", "scenario.toml", "--precision", "5%", "--agents", agents]);
-        let answer = output.data().lines().next().unwrap_or_default();
+        let answer = output.data().replace("\n    ", " ");
         assert!(answer.contains(verdict), "{}", output.stdout);
         assert!(output.stderr.contains("hub: searching, topology 1 of 1"), "{}", output.stderr);
     }

@@ -30,8 +30,9 @@ const PARENTS: &str = r#"
 "#;
 
 fn find(scenario: &str, options: &[&str]) -> String {
-    let arguments = [&["find", "scenario.toml", "--quiet", "--precision", "5%"], options].concat();
-    Sandbox::with(scenario).ceiling(&arguments).data().lines().next().unwrap_or_default().to_owned()
+    let arguments =
+        [&["find", "scenario.toml", "--quiet", "--verbose", "--precision", "5%"], options].concat();
+    Sandbox::with(scenario).ceiling(&arguments).data().split("\n\n").next().unwrap_or_default().to_owned()
 }
 
 /// Asserts that the number after `prefix` is within 3 % of `expected`.
@@ -192,13 +193,16 @@ fn a_search_by_cost_stops_where_the_work_fails() {
 }
 
 #[test]
-fn an_answer_states_the_time_without_a_possible_deadlock() {
+fn only_the_full_answer_states_the_time_without_a_possible_deadlock() {
     let scenario = PARENTS.replace("hub = { result = \"1 ms\" }", "work_queue.batch = 2")
         + "workload.arrivals.poisson.rate = '1 /min'";
-    let answer = Sandbox::with(&scenario)
-        .ceiling(&["run", "scenario.toml", "--quiet", "--agents", "20"])
-        .data()
-        .to_owned();
+    let run = |more: &[&str]| {
+        Sandbox::with(&scenario)
+            .ceiling(&[&["run", "scenario.toml", "--quiet", "--agents", "20"], more].concat())
+            .stdout
+    };
+    assert!(!run(&[]).contains("deadlock"));
+    let answer = run(&["--verbose"]);
     assert!(
         answer.contains("A deadlock is possible") && answer.contains("None occurred in 25 min"),
         "{answer}"

@@ -29,7 +29,9 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     let short = sandbox.ceiling(&run).stdout;
     assert!(short.lines().count() <= 36 && short.lines().all(|line| line.chars().count() <= 100), "{short}");
     assert!(
-        short.starts_with("central hub: supports 221 ± 2 agents, or 22.6 tasks/s. Bottleneck: hub CPU"),
+        short.starts_with(
+            "central hub: supports about 220 agents (95 to 290), or 23 tasks/s. Bottleneck: hub CPU"
+        ),
         "{short}"
     );
     let readme = fs::read_to_string(in_repository("README.md")).expect("README.md exists");
@@ -43,7 +45,7 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
         "CPU",
         "Avoidable work",
         "Synthesis paths",
-        "central hub: ceiling 221 ± 2",
+        "central hub: ceiling 220 (95 to 290)",
         "LangGraph",
         last_label,
     ] {
@@ -53,19 +55,29 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     if sized(false, true) {
         let long = sandbox.ceiling(&[&run[..], &["--verbose"]].concat()).stdout;
         assert!(long.contains("\nexpectations\n") && long.lines().count() > 36, "{long}");
-        assert!(short.contains("No ranking") && chart.contains("unequal cores"), "{short}");
+        assert!(short.contains("are unequal") && chart.contains("unequal cores"), "{short}");
     }
 }
 
 /// The scenario's header and the gallery state this result.
 #[test]
 fn agents_without_a_hub_have_the_same_ceiling_on_one_core() {
-    let run = ["run", "scenario.toml", "--quiet", "--topology", "no sharing", "--agents", "200,250"];
+    let run = [
+        "run",
+        "scenario.toml",
+        "--quiet",
+        "--format",
+        "json",
+        "--topology",
+        "no sharing",
+        "--agents",
+        "200,250",
+    ];
     let output =
         comparison().ceiling(&[&run[..], &["--set", "hosts.count=1", "--set", "hosts.cores=1"]].concat());
-    let ceiling = output.data().strip_prefix("no sharing: supports ").and_then(|rest| rest.split(' ').next());
-    let ceiling: Option<u32> = ceiling.and_then(|count| count.parse().ok());
-    assert!(ceiling.is_some_and(|count| (215..=225).contains(&count)), "{}", output.stdout);
+    let document: serde_json::Value = serde_json::from_str(output.data()).expect("the output is JSON");
+    let ceiling = document["answers"][0]["ceiling"].as_f64();
+    assert!(ceiling.is_some_and(|count| (215.0..=225.0).contains(&count)), "{ceiling:?}");
 }
 
 #[test]

@@ -137,8 +137,8 @@ fn a_preset_with_two_model_calls_is_noted_for_a_step_with_one() {
     let text = |preset: &str| {
         output(WORKERS, &["run"], &["agents=[10]", &format!("workload.result={{ preset = '{preset}' }}")])
     };
-    assert_says(&text("langgraph_postgres"), "That result has 2 model calls, but a step here makes 1.");
-    assert!(!text("langgraph_agent_postgres").contains("That result has"));
+    assert_says(&text("langgraph_postgres"), "has 2 model calls, but a step here makes 1.");
+    assert!(!text("langgraph_agent_postgres").contains("but a step here"));
 }
 
 #[test]
@@ -262,17 +262,29 @@ fn posts_wait_for_the_end_of_a_network_partition() {
 
 /// The one reviewer is reserved while its result and its next instruction cross the network, but works only 10 ms of that.
 #[test]
-fn a_plateau_without_a_saturated_resource_has_no_known_cause() {
+fn an_agent_that_is_reserved_for_its_hand_offs_is_the_bottleneck() {
     let settings = [
         "agents=[50, 100]",
         "role=[{ name = 'reviewer', count = 1 }, { name = 'writer', share = 1 }]",
         "workload.workflow.step=[{ name = 'a', role = 'writer' }, { name = 'b', role = 'reviewer', after = ['a'], solve = '10 ms' }]",
         "topology.transport.latency=200ms",
     ];
+    assert_eq!(answer(WORKERS, "run", &settings)["bottleneck"]["queue"], "agents (reviewer)");
+    // Admission control fills up in front of the reviewer, and is not the cause.
+    let admitted = [&settings[..], &["admission.max_in_progress=40"]].concat();
+    assert_eq!(answer(WORKERS, "run", &admitted)["bottleneck"]["queue"], "agents (reviewer)");
+}
+
+/// The one reviewer pauses after each job, although others wait.
+#[test]
+fn a_plateau_without_a_saturated_resource_has_no_known_cause() {
+    let settings = [
+        "agents=[50, 100]",
+        "role=[{ name = 'reviewer', count = 1 }, { name = 'writer', share = 1 }]",
+        "workload.workflow.step=[{ name = 'a', role = 'writer' }, { name = 'b', role = 'reviewer', after = ['a'], solve = '10 ms' }]",
+        "topology=[{ name = 'list', coordination.shared_list.pause = '500 ms' }]",
+    ];
     assert_says(&output(WORKERS, &["run"], &settings), "the cause is unknown");
-    // Admission control fills up behind the reviewer, and is not the cause.
-    let admitted = [&settings[..], &["admission.max_in_progress=90"]].concat();
-    assert_says(&output(WORKERS, &["run"], &admitted), "the cause is unknown");
 }
 
 /// Forecasts each design of `ladder.csv` from its lightest point.

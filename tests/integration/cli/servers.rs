@@ -41,7 +41,8 @@ fn results(sandbox: &Sandbox, command: &str, table: &str, options: &[&str]) -> (
 }
 
 fn find(scenario: &str, options: &[&str]) -> (String, Row) {
-    let (answer, mut rows) = results(&sandbox(scenario), "find", "ceilings.csv", options);
+    let (answer, mut rows) =
+        results(&sandbox(scenario), "find", "ceilings.csv", &[options, &["--verbose"]].concat());
     (answer, rows.remove(0))
 }
 

@@ -34,9 +34,9 @@ fn a_threshold_at_which_unrelated_problems_match_is_warned_of() {
 }
 
 #[test]
-fn the_defaults_of_the_catalog_are_named() {
-    assert!(answer(&["workload.problems.new=0.7"]).contains("`problems.count` = 10,000"));
-    assert!(!answer(&["workload.problems={ count = 9, popularity = 0 }"]).contains("catalog"));
+fn a_default_of_the_catalog_is_named_unless_it_is_set() {
+    assert!(answer(&["workload.problems.new=0.1"]).contains("`workload.problems.popularity` (1)"));
+    assert!(!answer(&["workload.problems={ count = 9, popularity = 0 }"]).contains("workload.problems"));
 }
 
 #[test]
@@ -54,7 +54,11 @@ fn full_buckets_are_named_only_if_they_limit_reuse() {
 #[test]
 fn the_limits_of_a_fit_are_stated() {
     let plain = answer(&["workload.queries.preset=support_desk", "knowledge.time_to_live=100 s"]);
-    assert!(plain.lines().count() == 2 && plain.contains("of all answers wrong"), "{plain}");
+    assert!(
+        plain.lines().filter(|line| !line.starts_with("This rests on")).count() == 2
+            && plain.contains("of all answers wrong"),
+        "{plain}"
+    );
     assert!(
         answer(&["workload.queries.preset=support_desk", "knowledge.time_to_live=24 h"])
             .contains("still growing")

@@ -15,7 +15,7 @@ fn job(more: &str) -> Sandbox {
 
 /// The answer of `run`, on one line.
 fn answer(sandbox: &Sandbox, options: &[&str]) -> String {
-    let output = sandbox.ceiling(&[&["run", "scenario.toml", "--quiet"], options].concat());
+    let output = sandbox.ceiling(&[&["run", "scenario.toml", "--quiet", "--verbose"], options].concat());
     output.stdout.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -28,7 +28,7 @@ fn assert_says(answer: &str, parts: &[&str]) {
 fn the_speed_up_is_relative_to_one_agent_even_if_that_count_is_not_listed() {
     let expected = [
         "8 agents are 8.00 times as fast as 1, for 1.00 times the cost (0.0160 in total).",
-        "Beyond 8 agents, more do not help: 16 are 1.00 times as fast as 8",
+        "16 agents are 1.00 times as fast as 8",
         "Time of 16 agents: 50 % useful, 50 % waiting.",
     ];
     assert_says(&answer(&job(TOKENS), &[]), &expected);

@@ -210,10 +210,16 @@ fn the_serial_part_of_a_hub_is_a_bottleneck_although_cores_are_idle() {
 }
 
 #[test]
-fn defaults_that_determine_the_answer_are_listed_unless_they_are_set() {
+fn two_defaults_that_decide_the_answer_are_named_unless_they_are_set() {
     two_forms!();
     let sandbox = sandbox("answers/all_defaults");
-    let named = ["hub.cores` (8)", "hub.result` (40 ms)", "`workload.task.solve` (9.75 s)"];
+    // With these agents, the hub is near its limit.
+    let sandbox = Sandbox::with(
+        std::fs::read_to_string(sandbox.path("scenario.toml"))
+            .unwrap()
+            .replace("[10]", "[1000, 2000]")
+            .replace("600 s", "100 s"),
+    );
     let set = [
         "topology.coordination.hub.cores=8",
         "topology.coordination.hub.result=40ms",
@@ -222,9 +228,10 @@ fn defaults_that_determine_the_answer_are_listed_unless_they_are_set() {
     let set: Vec<&str> = set.into_iter().flat_map(|assignment| ["--set", assignment]).collect();
     for (command, options) in first_or_all([("run", &[][..]), ("find", &["--precision", "5%"])]) {
         let by_default = answer(&sandbox, command, options);
-        assert!(named.iter().all(|default| by_default.contains(default)), "{by_default}");
+        let named = ["hub.cores` (8)", "hub.result` (40 ms)", "`workload.task.solve` (median 6.08 s)"];
+        assert_eq!(named.iter().filter(|default| by_default.contains(*default)).count(), 2, "{by_default}");
         let written = answer(&sandbox, command, &[options, &set].concat());
-        assert!(!written.contains("default values"), "{written}");
+        assert!(named.iter().all(|default| !written.contains(default)), "{written}");
     }
 }
 

@@ -24,7 +24,8 @@ fn the_capacity_is_unknown_without_a_limit() {
     let directory = imported(3, &[]);
     let cases = [&["find"][..], &["run", "--agents", "30"], &["explain", "--agents", "30"]];
     for command in first_or_all(cases) {
-        let answer = ceiling(directory.path(), &[command, &["mine.toml", "--quiet"]].concat());
+        let answer =
+            ceiling(directory.path(), &[command, &["mine.toml", "--quiet"]].concat()).replace("\n    ", " ");
         for text in [
             "no limit seen up to 3 calls at once; capacity unknown",
             "tokens per minute",
@@ -38,7 +39,7 @@ fn the_capacity_is_unknown_without_a_limit() {
 #[test]
 fn a_saturated_recording_gives_the_capacity_in_users_and_repeats_its_assumption() {
     let directory = imported(30, &[]);
-    let answer = ceiling(directory.path(), &["find", "mine.toml", "--quiet"]);
+    let answer = ceiling(directory.path(), &["find", "mine.toml", "--quiet", "--verbose"]);
     let capacity = answer
         .split("saturates at ")
         .nth(1)
@@ -86,7 +87,10 @@ fn the_quota_of_the_provider_also_counts_a_model_with_its_own_limit() {
     let directory = imported(3, &[]);
     let limits = ["--set", "model.gpt-4o-mini.concurrency=1000", "--set", "provider.requests_per_minute=500"];
     let answer = ceiling(directory.path(), &[&["find", "mine.toml", "--quiet"][..], &limits].concat());
-    assert!(answer.contains("supports 18.") && answer.contains("provider (requests)"), "{answer}");
+    assert!(
+        answer.replace("\n    ", " ").contains("supports 18 ") && answer.contains("provider (requests)"),
+        "{answer}"
+    );
 }
 
 #[test]

@@ -27,7 +27,7 @@ pub(super) fn answer(text: &str, arguments: &[&str]) -> Answer {
     std::fs::write(&scenario, text).expect("the scenario can be written");
     let out = directory.path().join("out");
     let mut command = crate::program();
-    command.arg("find").arg(&scenario).args(arguments).args(["--quiet", "--out"]).arg(&out);
+    command.arg("find").arg(&scenario).args(arguments).args(["--quiet", "--verbose", "--out"]).arg(&out);
     let output = command.output().expect("the program starts");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let table = String::from_utf8(output.stdout).expect("the output is UTF-8");
@@ -42,7 +42,7 @@ pub(super) fn answer(text: &str, arguments: &[&str]) -> Answer {
     let number = |name: &str| field(name).parse().unwrap_or(f64::NAN);
     record(["ceiling", "half_width", "capacity"].map(number));
     Answer {
-        sentence: table.lines().next().unwrap_or_default().to_owned(),
+        sentence: table.split("\n\n").next().unwrap_or_default().to_owned(),
         found: number("ceiling"),
         half_width: number("half_width"),
         station: field("station"),

@@ -1,7 +1,7 @@
 /** The page of `ceiling plan`: the verdict, what to change, and then the evidence. */
 
 import { utilizationBars } from "../bars";
-import { type Child, h, section, table } from "../dom";
+import { type Child, h, section, sentence, table } from "../dom";
 import { threshold } from "../verdicts";
 import { curves } from "./curves";
 import type { Check, PlanView, Section, Verdict } from "./data";
@@ -10,11 +10,6 @@ import { Sliders } from "./sliders";
 import { waterfalls } from "./waterfalls";
 
 const STANDINGS: Record<Verdict, string> = { yes: "holds", no: "does_not_hold", unknown: "undecided" };
-
-/** A sentence, with the parts between backquotes as code. */
-function sentence(text: string): Child[] {
-  return text.split("`").map((part, index) => (index % 2 === 1 ? h("code", {}, part) : part));
-}
 
 function worded({ title, table: rows, text_column_count, sentences }: Section, ...before: Child[]): HTMLElement {
   const [header, ...body] = rows;

@@ -2,7 +2,7 @@
 
 import { Agreement } from "../agreement/agreement";
 import { checkPlan } from "../agreement/evidence";
-import { button, h, section } from "../dom";
+import { button, h, section, sentence } from "../dom";
 import { count, quoted } from "../notation";
 import { Simulator, STOPPED } from "../simulator";
 import { keepingInPlace, slider, steps, withAnswer } from "../slider";
@@ -94,7 +94,7 @@ export class Sliders {
       }),
     );
     this.fields.replaceChildren(h("legend", {}, "Load and limits"), load, ...limits);
-    this.status.textContent = this.plan.answer;
+    this.status.replaceChildren(...sentence(this.plan.answer));
   }
 
   private reset(): void {
@@ -118,7 +118,7 @@ export class Sliders {
     this.status.textContent = "Comparing the simulator with the stored plan …";
     if (!(await this.agreement.permits()) || turn !== this.turn) return;
     const view = answer as unknown as PlanView;
-    this.status.textContent = answer.mistakes ?? view.plan.answer;
+    this.status.replaceChildren(...(answer.mistakes ? [answer.mistakes] : sentence(view.plan.answer)));
     const flags = [`--${kind} ${this.target}`, ...set.map((change) => `--set ${quoted(change)}`)];
     this.flags.replaceChildren("For the full plan, repeat ", h("code", {}, "ceiling plan"), " with ", h("code", {}, flags.join(" ")));
     if (!answer.mistakes) keepingInPlace(this.element, () => this.show(view));

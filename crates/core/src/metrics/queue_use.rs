@@ -22,6 +22,9 @@ pub struct QueueReport {
     pub latencies: Vec<(Period, Figures)>,
     /// The names of the resources that only one agent or client uses, so that no work waits for them.
     pub unshared: Vec<String>,
+    /// The names of agents and of admission control, each with the fraction of its utilization in which work does not queue
+    /// for another resource.
+    pub own_fractions: Vec<(String, f64)>,
 }
 
 /// The work that is offered to one queue, as a fraction of its capacity.

@@ -64,6 +64,12 @@ impl ResourceLoad {
     #[doc(hidden)]
     pub const ADMISSION: &'static str = "admission";
 
+    /// Whether the resource is admission control.
+    #[doc(hidden)]
+    pub fn is_admission(&self) -> bool {
+        self.kind == ResourceKind::Agents && self.name == Self::ADMISSION
+    }
+
     /// The name of a host, without its number. Its kind is [`ResourceKind::Inbox`].
     #[doc(hidden)]
     pub const HOST: &'static str = "host";
@@ -149,15 +155,40 @@ impl ResourceLoad {
         }
     }
 
+    /// From this utilization upward, a resource explains why the throughput stops growing.
+    #[doc(hidden)]
+    pub const SATURATION_MIN: f64 = 0.9;
+
     /// The bottleneck: the most utilized resource that can limit the number of agents. Among resources within 0.01 of
-    /// the highest utilization and with at least half of it, it is the one that the others wait for.
+    /// the highest utilization and with at least half of it, it is the one that the others wait for. Admission control
+    /// and agents fill up in front of any other limit, so they yield to a resource behind them from 90 % upward.
     pub fn fullest(loads: &[ResourceLoad]) -> Option<&ResourceLoad> {
-        let limits = || loads.iter().filter(|load| load.is_limit());
+        let mut fullest = Self::highest(loads.iter().filter(|load| load.is_limit()))?;
+        let is_saturated = |load: &&ResourceLoad| load.is_limit() && load.busy_ratio >= Self::SATURATION_MIN;
+        while let Some(behind) =
+            Self::highest(loads.iter().filter(is_saturated).filter(|load| fullest.waits_for(load)))
+        {
+            fullest = behind;
+        }
+        Some(fullest)
+    }
+
+    /// Whether work occupies this resource while it waits for `other`. Admission control that rejects work has a load of
+    /// its own.
+    fn waits_for(&self, other: &ResourceLoad) -> bool {
+        match self.kind {
+            _ if self.is_of_agents() => other.kind > ResourceKind::AgentsBroughtAlong || other.is_host(),
+            ResourceKind::Agents => self.busy_ratio <= 1.0 + 1e-9 && !other.is_admission(),
+            _ => false,
+        }
+    }
+
+    fn highest<'a>(loads: impl Iterator<Item = &'a ResourceLoad> + Clone) -> Option<&'a ResourceLoad> {
         // Agents stay occupied while they wait for another resource, so their overload may be that resource's.
         let own_ratio = |load: &ResourceLoad| {
             if load.is_of_agents() { load.busy_ratio.min(1.0) } else { load.busy_ratio }
         };
-        let busiest = limits().map(own_ratio).fold(0.0, f64::max);
+        let busiest = loads.clone().map(own_ratio).fold(0.0, f64::max);
         let rank = |load: &&ResourceLoad| ResourceKind::ALL.iter().position(|kind| *kind == load.kind);
         let is_near_peak = |load: &&ResourceLoad| {
             load.busy_ratio > 0.0 && own_ratio(load) >= (busiest - 0.01).max(busiest / 2.0)
@@ -165,7 +196,7 @@ impl ResourceLoad {
         let by_rank_and_ratio = |one: &&ResourceLoad, other: &&ResourceLoad| {
             rank(one).cmp(&rank(other)).then(one.busy_ratio.total_cmp(&other.busy_ratio))
         };
-        limits().filter(is_near_peak).max_by(by_rank_and_ratio)
+        loads.filter(is_near_peak).max_by(by_rank_and_ratio)
     }
 }
 
@@ -187,6 +218,22 @@ mod tests {
         assert_eq!(fullest(&[hub, agents]), Some("agents".to_owned()));
         assert_eq!(fullest(&[load(ResourceKind::Inbox, "inbox 0", 0.0)]), None);
         assert_eq!(fullest(&[load(ResourceKind::AgentsBroughtAlong, "agents (reviewer)", 1.0)]), None);
+    }
+
+    #[test]
+    fn admission_and_agents_yield_to_a_nearly_saturated_resource_behind_them() {
+        let fullest = |admission: f64, agents: f64, provider: f64| {
+            let loads = [
+                load(ResourceKind::Agents, ResourceLoad::ADMISSION, admission),
+                load(ResourceKind::Agents, "agents", agents),
+                load(ResourceKind::ProviderRequests, "provider", provider),
+            ];
+            ResourceLoad::fullest(&loads).unwrap().name.clone()
+        };
+        assert_eq!(fullest(1.0, 0.99, 0.93), "provider");
+        assert_eq!(fullest(1.0, 0.95, 0.5), "agents");
+        assert_eq!(fullest(1.0, 0.85, 0.5), "admission");
+        assert_eq!(fullest(2.0, 0.95, 0.5), "admission");
     }
 
     #[test]

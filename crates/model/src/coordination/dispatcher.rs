@@ -175,10 +175,33 @@ impl Dispatcher {
     }
 
     /// Queues `task` for `partner` or, if that is `None`, for any agent of `group`.
-    pub(super) fn wait(&mut self, task: TaskId, priority: u8, group: usize, partner: Option<AgentId>) {
+    pub(super) fn wait<P: Ports>(
+        &mut self,
+        task: TaskId,
+        priority: u8,
+        group: usize,
+        partner: Option<AgentId>,
+        fabric: &mut Fabric<P>,
+    ) {
+        let (list, agent_count, role) = self.list(group, partner);
+        if list.is_empty() {
+            fabric.set_awaited(role, agent_count, true);
+        }
+        list.push(task, priority);
+    }
+
+    /// The queue of `partner`, or else of `group`, with the number and the role of the agents that serve it.
+    #[inline]
+    fn list(&mut self, group: usize, partner: Option<AgentId>) -> (&mut WaitingList, u32, usize) {
         match partner {
-            Some(agent) => self.bound[agent.index()].push(task, priority),
-            None => self.groups[group].waiting.push(task, priority),
+            Some(agent) => {
+                let role = self.group_of(agent) % self.role_count;
+                (&mut self.bound[agent.index()], 1, role)
+            }
+            None => {
+                let Group { waiting, agent_count, .. } = &mut self.groups[group];
+                (waiting, *agent_count, group % self.role_count)
+            }
         }
     }
 
@@ -192,7 +215,7 @@ impl Dispatcher {
         let partner = self.bind(task, group, fabric);
         let agent = self.reserve(group, partner, fabric);
         if agent.is_none() {
-            self.wait(task, fabric.task(task).work.priority, group, partner);
+            self.wait(task, fabric.task(task).work.priority, group, partner, fabric);
         }
         agent
     }
@@ -215,17 +238,22 @@ impl Dispatcher {
 
     /// Dequeues the next step for `agent`, which must still be reserved.
     #[inline]
-    pub(super) fn take_waiting<P: Ports>(&mut self, agent: AgentId, fabric: &Fabric<P>) -> Option<TaskId> {
-        let group = self.group_of(agent);
-        let task = match self.bound.get_mut(agent.index()) {
-            Some(bound) => bound.pop(),
-            None if fabric.has_turns(agent) => None,
-            None => self.groups[group].waiting.pop(),
-        };
-        if task.is_some() {
-            self.lower_load(agent);
+    pub(super) fn take_waiting<P: Ports>(
+        &mut self,
+        agent: AgentId,
+        fabric: &mut Fabric<P>,
+    ) -> Option<TaskId> {
+        let partner = (!self.bound.is_empty()).then_some(agent);
+        if partner.is_none() && fabric.has_turns(agent) {
+            return None;
         }
-        task
+        let (list, agent_count, role) = self.list(self.group_of(agent), partner);
+        let task = list.pop()?;
+        if list.is_empty() {
+            fabric.set_awaited(role, agent_count, false);
+        }
+        self.lower_load(agent);
+        Some(task)
     }
 
     /// Decrements the agent's count of unfinished steps, for `least_loaded`.

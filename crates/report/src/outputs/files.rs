@@ -11,6 +11,7 @@ use crate::report::comparison::saved_ceilings::CEILINGS_KEY;
 use crate::report::manifest::with_value;
 use crate::report::models::{MODELS, models};
 use crate::report::rate_unit::manifest_value;
+use crate::report::run_answer::form;
 use crate::report::{
     CeilingStudy, Dataset, OutputFile, Study as Cells, SweepStudy, ceilings, crossings, crossovers,
     decisions, evaluations, explanation, groups, propagation, run_answers, runs, sensitivity, summary,
@@ -39,6 +40,7 @@ pub fn run_files(
     let files = with_manifest(&runs.first(), &study.traces, precision, files);
     let files = with_value(files, CEILINGS_KEY, serde_json::json!(runs.saved_ceilings()));
     let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());
+    let files = with_text(files, "brief_answer", form(runs, false).brief().lines.trim_end());
     Ok((with_overrides(study, with_text(files, "answer", run_answers(runs).trim_end())), note))
 }
 

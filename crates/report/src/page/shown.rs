@@ -62,7 +62,7 @@ impl Shown {
     pub(super) fn join(&mut self, other: Shown) {
         self.tables.extend(other.tables);
         self.figure = self.figure.take().or(other.figure);
-        for key in ["answer", "rate_unit"] {
+        for key in ["answer", "brief_answer", "rate_unit"] {
             if let Some(value) = other.manifest.get(key) {
                 self.manifest[key] = value.clone();
             }

@@ -8,6 +8,7 @@ use ceiling_scenario::Loaded;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{RunResult, pooled_estimate};
 use ceiling_study::internal::Support;
+use ceiling_wording::form::{Form, Rank};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::{core_count, needs};
 use ceiling_wording::phrases::{agents, integer};
@@ -28,8 +29,8 @@ const HUB_COUNT_MAX: usize = 5;
 pub(super) type Side<'a> = (usize, &'a [RunResult]);
 
 impl SweepStudy<'_> {
-    /// The notes on CPU. Those of a sweep describe its first combination, or the first in which the work is unequal.
-    pub(super) fn cpu_notes(&self) -> Vec<String> {
+    /// Adds the notes on CPU. Those of a sweep describe its first combination, or the first in which the work is unequal.
+    pub(super) fn add_cpu_notes(&self, form: &mut Form) {
         let (mut hubs, mut cores, mut unequal, mut index) = (Vec::new(), None, None, 0);
         let mut unlimited = Vec::new();
         self.visit(|_, study| {
@@ -47,7 +48,7 @@ impl SweepStudy<'_> {
             let first_runs: Vec<Side<'_>> =
                 first_cells.map(|cell| (cell.cell.topology, &cell.runs[..])).collect();
             for note in measured_hubs(study.loaded, &first_runs) {
-                hubs.extend((!hubs.contains(&note) && hubs.len() < HUB_COUNT_MAX).then_some(note));
+                hubs.extend((!hubs.contains(&note) && hubs.len() < 2 * HUB_COUNT_MAX).then_some(note));
             }
             let Some(count) = unequal.is_none().then(|| compared_count(study)).flatten() else { return };
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == count);
@@ -57,7 +58,10 @@ impl SweepStudy<'_> {
             }
             unequal = unequal_work(study.loaded, &setting, &sides);
         });
-        unlimited.into_iter().chain(hubs).chain(cores).chain(unequal).collect()
+        form.add_common(Rank::Outlook, unlimited);
+        hubs.into_iter().for_each(|(rank, note)| form.add_common(rank, [note]));
+        form.add_common(Rank::Detail, cores);
+        form.add_common(Rank::Ranking, unequal);
     }
 }
 
@@ -155,8 +159,8 @@ pub(super) fn unequal_work(loaded: &Loaded, setting: &str, sides: &[Side<'_>]) -
     ))
 }
 
-/// A note on each measured orchestrator whose work one of the `sides` does.
-pub(super) fn measured_hubs(loaded: &Loaded, sides: &[Side<'_>]) -> Vec<String> {
+/// A note on each measured orchestrator whose work one of the `sides` does, and one if its result has other model calls.
+pub(super) fn measured_hubs(loaded: &Loaded, sides: &[Side<'_>]) -> Vec<(Rank, String)> {
     let of_side = |(topology, runs): &Side<'_>| {
         let (preset, history) = loaded.measured_hub(*topology)?;
         let time = |seconds: f64| Notation::Seconds.number(seconds, 2);
@@ -167,30 +171,31 @@ pub(super) fn measured_hubs(loaded: &Loaded, sides: &[Side<'_>]) -> Vec<String> 
             .filter(|calls| (calls / f64::from(preset.calls) - 1.0).abs() > CALLS_RATIO_MAX);
         let mismatch = calls.map(|calls| {
             format!(
-                " That result has {}, but a step here makes {}.",
+                "A result of the preset `{}` has {}, but a step here makes {}.",
+                preset.name,
                 counted(preset.calls, "model call"),
                 integer(rounded(calls, 2))
             )
         });
-        Some(format!(
-            "A result takes {} of CPU{}: {}, {} messages, {} {}.{}",
+        let source = format!(
+            "A result takes {} of CPU{}: {}, {} messages, {} {}.",
             time(preset.cpu_at(history).as_s()),
             database.unwrap_or_default(),
             preset.label,
             integer(history),
             if preset.covers(history) { "measured" } else { "extrapolated from" },
             preset.date,
-            mismatch.unwrap_or_default()
-        ))
+        );
+        Some([(Rank::Detail, source)].into_iter().chain(mismatch.map(|note| (Rank::Hint, note))))
     };
-    let mut notes: Vec<(String, Option<(&str, u32)>)> = Vec::new();
+    let mut notes: Vec<(_, Option<(&str, u32)>)> = Vec::new();
     for side in sides {
         let preset = loaded.measured_hub(side.0).map(|(preset, history)| (preset.name.as_str(), history));
         if notes.iter().all(|(_, known)| *known != preset) {
             notes.extend(of_side(side).map(|note| (note, preset)));
         }
     }
-    notes.into_iter().map(|(note, _)| note).collect()
+    notes.into_iter().flat_map(|(own, _)| own).collect()
 }
 
 /// The model calls of a step. One without a body counts as one call.

@@ -49,7 +49,7 @@ fn verdict_of(study: &Study<'_>, cell: &CellResult) -> String {
     }
     let clause = verdict(&sizes.all[0].judgement, cell.cell.agent_count, scenario.grows_with_agents());
     let answer =
-        Answer::about(format!("{clause}.{}", sentences(&sizes.all[0].judgement.caveats)), &sizes.all);
+        Answer::about(format!("{clause}.{}", sentences(" ", &sizes.all[0].judgement.caveats)), &sizes.all);
     let has_deadline = scenario.workload.backlog.is_some_and(|backlog| backlog.deadline.is_some());
     let answer = of_backlog(study, &sizes).filter(|_| !has_deadline).unwrap_or(answer);
     let text = with_remedies(answer, study, cell.cell.topology, "") + &caveats(scenario, None);

@@ -24,8 +24,9 @@ impl HeadlineMetric {
     /// 1. a metric that `[ceiling]` limits
     /// 2. the metric of an expectation, or else of a claim
     /// 3. wrong answers, if some agents mislead others
-    /// 4. peak utilization
-    /// 5. throughput
+    /// 4. the time for one job
+    /// 5. peak utilization
+    /// 6. throughput
     pub(super) fn of(loaded: &Loaded, has_values: impl Fn(MetricKey) -> bool) -> Option<Self> {
         let limited = loaded.scenario.ceiling.limits.iter().filter_map(|limit| match limit.limited {
             Limited::Metric(metric) => Some(metric),
@@ -38,7 +39,9 @@ impl HeadlineMetric {
         // A scenario with misleading agents is about their effect on the answers.
         let misled: &[MetricKey] =
             if loaded.file.knowledge.misleading.is_some() { &[MetricKey::WrongAnswers] } else { &[] };
-        let others = misled.iter().chain(&[MetricKey::BusiestResource, MetricKey::Throughput]);
+        let of_job: &[MetricKey] =
+            if loaded.scenario.is_one_job() { &[MetricKey::BacklogDoneMax] } else { &[] };
+        let others = misled.iter().chain(of_job).chain(&[MetricKey::BusiestResource, MetricKey::Throughput]);
         let all = written.chain(&stated).chain(others);
         let metric = all.copied().find(|metric| has_values(*metric))?;
         let is_limited = loaded.file.ceiling.is_some() && limited.contains(&metric);

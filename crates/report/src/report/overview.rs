@@ -8,13 +8,11 @@ use ceiling_scenario::StatementKind;
 use ceiling_study::analysis::{Estimate, Verdict};
 use ceiling_study::experiment::CellResult;
 use ceiling_wording::columns::wrapped;
+use ceiling_wording::form::WIDTH;
 
-use super::run_answer::answers;
+use super::run_answer::form;
 use super::table::VerdictFields;
 use super::{Judged, Study, SweepStudy};
-
-/// The most columns of a line.
-const WIDTH: usize = 100;
 
 /// The overview chart has at most this many topologies.
 const TOPOLOGY_COUNT_MAX: usize = 5;
@@ -49,10 +47,14 @@ pub(super) fn peak_cpu(cell: &CellResult) -> Option<Estimate> {
 /// Returns the screen.
 pub fn overview(study: &SweepStudy<'_>) -> String {
     let table = table::table(study);
-    let answer = answers(study, table.as_ref().is_some_and(|table| table.has_reuse));
+    let brief = form(study, table.as_ref().is_some_and(|table| table.has_reuse)).brief();
     let table = table.map(|table| format!("\n{}", table.text)).unwrap_or_default();
-    let footer = "`--verbose` prints all agent counts and metrics, with confidence intervals.";
-    format!("{}{table}\n{}{footer}\n", wrapped(&answer, WIDTH), wrapped(&checks(study), WIDTH))
+    format!(
+        "{}{table}\n{}{}",
+        brief.text,
+        wrapped(&checks(study), WIDTH),
+        brief.footer("all agent counts and metrics")
+    )
 }
 
 /// A line for each requirement of the command line and each expectation that does not hold, and the number of the rest.

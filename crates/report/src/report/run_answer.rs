@@ -10,24 +10,25 @@ pub(super) mod one_job;
 pub(crate) mod preliminary;
 mod ranking;
 
-use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{RateUnit, percent};
 use ceiling_scenario::Model;
+use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{QueueLoad, SizeJudgement, Support, SupportedSizes, Violation};
+use ceiling_study::internal::{Basis, Doubt, SizeJudgement, Support, SupportedSizes, Violation};
 use ceiling_wording::answer::AnswerRecord;
-use ceiling_wording::caveats::sentences;
+use ceiling_wording::basis;
+use ceiling_wording::caveats::{details, sentences};
+use ceiling_wording::form::{Form, Rank};
 use ceiling_wording::hosting::of_parameters;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::tasks;
-use ceiling_wording::phrases::{
-    agents, agents_are, bottleneck, defaults, in_own_noun, integer, reason, verdict,
-};
+use ceiling_wording::phrases::{agents, agents_are, bottleneck, in_own_noun, integer, reason, verdict};
 use ceiling_wording::replay;
 
-use self::ranking::ranking_sentence;
-use super::caveats::{exhausted_quota, next_line};
-use super::ceilings::narrowed;
+use self::ranking::add_ranking;
+use super::caveats::{add_next_limit, exhausted_quota};
+use super::ceilings::{CeilingValue, narrowed};
 use super::cost_note::cost_line;
 use super::headline_metric::HeadlineMetric;
 use super::hosting::notes_of_run;
@@ -36,51 +37,69 @@ use super::sharing_notes::reuse_line;
 use super::{Study, SweepStudy};
 
 /// The default utilization limit. An answer mentions the limit only if it differs.
-const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;
-
-/// Below this utilization an inbox does not affect the answer, so its defaults are not listed.
-const INBOX_UTILIZATION_MIN: f64 = 0.1;
+pub(super) const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;
 
 /// Returns a line per topology: the number of agents it supports, the time to finish a backlog, or the metric that the
 /// scenario's expectations and claims test. The notes on CPU and on reuse follow.
 pub fn run_answers(study: &SweepStudy<'_>) -> String {
-    answers(study, false)
+    form(study, false).full()
 }
 
-/// Like [`run_answers`]. An answer omits the reuse if a table `has_reuse`.
-pub(super) fn answers(study: &SweepStudy<'_>, has_reuse: bool) -> String {
-    let first = study.first();
-    let line = |topology: usize| {
-        let name = &first.loaded.scenario.topologies[topology].name;
-        let cost = cost(&first, topology).filter(|_| !study.is_swept()).unwrap_or_default();
-        let reuse =
-            reuse_line(&first, topology).filter(|_| !study.is_swept() && !has_reuse).unwrap_or_default();
-        let scenario = &first.loaded.scenario;
-        let answer = match scenario.recording.is_some() && !study.is_swept() {
-            true => replay_answer(&first, topology)?,
-            false => {
-                with_first_remedies(answer(study, &first, topology)?, study, topology)
-                    + &replay::caveats(scenario, None)
-            }
-        };
-        let of_servers =
-            if study.is_swept() { of_parameters(scenario) } else { notes_of_run(&first, topology) };
-        let of_job = if study.is_swept() { String::new() } else { one_job::lines(&first, topology) };
-        let binding = notes::of_binding(&first, topology).unwrap_or_default();
-        let outlook = first.supported_sizes(topology).outlook().filter(|_| !study.is_swept());
-        let next = next_line(scenario, outlook.as_ref(), study.rate_unit());
-        let text = format!("{answer}{next}{of_job}{binding}{of_servers}{reuse}{cost}");
-        Some(format!("{name}: {}\n", in_own_noun(scenario, text)))
+/// The verdicts and their notes. An answer omits the reuse if a table `has_reuse`.
+pub(crate) fn form(study: &SweepStudy<'_>, has_reuse: bool) -> Form {
+    let (first, mut form) = (study.first(), Form::default());
+    for topology in first.topologies() {
+        add_topology(&mut form, study, topology, has_reuse);
+    }
+    let bases: Vec<&Basis> = first.found.iter().map(|one| &one.basis).collect();
+    form.add_common(Rank::Ranking, study.ranking_note());
+    if !study.is_swept() {
+        add_ranking(&first, &mut form);
+    }
+    form.add_common(Rank::Basis, basis::sentences(&bases));
+    study.add_cpu_notes(&mut form);
+    study.add_sharing_notes(&mut form);
+    form.add_common(Rank::Result, notes::of_cost(&first));
+    form
+}
+
+fn add_topology(form: &mut Form, swept: &SweepStudy<'_>, topology: usize, has_reuse: bool) -> Option<()> {
+    let first = swept.first();
+    let scenario = &first.loaded.scenario;
+    let own = |text: String| in_own_noun(scenario, text);
+    let answer = match scenario.recording.is_some() && !swept.is_swept() {
+        true => replay_answer(&first, topology)?,
+        false => {
+            with_first_remedies(answer(swept, &first, topology)?, swept, topology)
+                + &replay::caveats(scenario, None)
+        }
     };
-    let notes = study
-        .ranking_note()
-        .or_else(|| (!study.is_swept()).then(|| ranking_sentence(&first))?)
-        .into_iter()
-        .chain(study.cpu_notes())
-        .chain(study.sharing_notes())
-        .chain(notes::of_cost(&first))
-        .map(|note| note + "\n");
-    first.topologies().into_iter().filter_map(line).chain(notes).collect()
+    form.add_verdict(&format!("{}: {}", scenario.topologies[topology].name, own(answer)));
+    let sizes = first.supported_sizes(topology);
+    if swept.is_swept() {
+        form.add(Rank::Warning, &of_parameters(scenario));
+    } else {
+        let (outlook, reported) = (sizes.outlook(), &sizes.reported()?.judgement);
+        form.add(
+            Rank::Warning,
+            &sizes.basis.map(|basis| basis::warnings(basis, reported.support())).unwrap_or_default(),
+        );
+        add_next_limit(form, scenario, outlook.as_ref(), swept.rate_unit());
+        one_job::lines(&first, topology).into_iter().for_each(|(rank, line)| form.add(rank, &own(line)));
+        form.add(Rank::Warning, &own(notes_of_run(&first, topology)));
+        form.add(Rank::Result, &own(reuse_line(&first, topology).filter(|_| !has_reuse).unwrap_or_default()));
+        form.add(
+            if scenario.is_one_job() { Rank::Detail } else { Rank::Result },
+            &own(cost(&first, topology).unwrap_or_default()),
+        );
+        form.add(
+            Rank::Result,
+            &sizes.basis.map(|basis| basis::cost_and_time(basis, scenario.is_one_job())).unwrap_or_default(),
+        );
+        form.add(Rank::Detail, &details(&reported.caveats));
+    }
+    form.add(Rank::Ranking, &notes::of_binding(&first, topology)?);
+    Some(())
 }
 
 impl Study<'_> {
@@ -97,8 +116,9 @@ impl Study<'_> {
 
     /// Judges each agent count of a topology against the limits.
     pub(super) fn supported_sizes(&self, topology: usize) -> SupportedSizes<'_> {
-        let found = self.found.iter().find(|(index, _)| *index == topology).map(|(_, found)| found);
-        SupportedSizes::of(&self.loaded.scenario, self.of_topology(topology)).narrowed(found)
+        let own = self.found.iter().find(|one| one.topology == topology);
+        let sizes = SupportedSizes::of(&self.loaded.scenario, self.of_topology(topology));
+        sizes.narrowed(own.and_then(|one| one.found.as_ref())).with_basis(own.map(|one| &one.basis))
     }
 }
 
@@ -127,7 +147,7 @@ pub(super) fn of_replay(
     let notes = match scenario.replays_without_limit(&scenario.topologies[topology]) {
         true => replay::needs_without_limit(scenario, agent_count),
         false => {
-            sentences(&size.judgement.caveats)
+            sentences("\n  ", &size.judgement.caveats)
                 + &replay::notes(scenario, &replay::load(scenario, agent_count), &size.cell.runs, 1.0)
         }
     };
@@ -193,16 +213,21 @@ fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<
         subject.filter(|subject| has_checks && loaded.file.ceiling.is_none() && !is_default(subject));
     let subject = subject.filter(|_| sizes.all.iter().any(has_throughput));
     let with_ceiling = |answer: Answer| match sizes.found {
-        Some(found) => {
-            Answer { text: format!("{} It {}", answer.text, narrowed(found, swept.rate_unit())), ..answer }
-        }
+        Some(found) => Answer {
+            text: format!(
+                "{} It {}",
+                answer.text,
+                narrowed(&loaded.scenario, found, sizes.basis, swept.rate_unit())
+            ),
+            ..answer
+        },
         None => answer,
     };
     let of_metric = subject.and_then(|subject| headline::ends(swept, topology, &subject));
     of_metric.map(with_ceiling).or_else(|| supported(swept, &sizes, false))
 }
 
-/// States how many agents are supported or needed, with caveats and the defaults that the result depends on.
+/// States how many agents are supported or needed, with the caveats.
 /// `awaits_larger` says that larger agent counts are still being simulated.
 fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>, awaits_larger: bool) -> Option<Answer> {
     let (loaded, unit) = (swept.loaded.base(), swept.rate_unit());
@@ -213,7 +238,7 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>, awaits_larger: 
     // With one agent count, or none that is supported, the verdict on that count comes first.
     let replacing = sizes.found.filter(|_| supported.is_some() && sizes.all.len() > 1);
     let mut text = match boundary {
-        _ if replacing.is_some() => narrowed(replacing?, unit),
+        _ if replacing.is_some() => narrowed(&loaded.scenario, replacing?, sizes.basis, unit),
         Some(above) if grows => ceiling(sizes, reported, above, unit),
         Some(below) => format!("{}; {}.", clause(reported), clause(below)),
         None if grows && supported.is_some() && awaits_larger => {
@@ -230,7 +255,7 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>, awaits_larger: 
         None => format!("{}.", clause(reported)),
     };
     if let Some(found) = sizes.found.filter(|_| replacing.is_none()) {
-        text += &format!(" It {}", narrowed(found, unit));
+        text += &format!(" It {}", narrowed(&loaded.scenario, found, sizes.basis, unit));
     }
     let opposite = opposite.filter(|size| size.judgement.support() == Support::Unsupported);
     if let Some(size) = opposite {
@@ -243,25 +268,16 @@ fn supported(swept: &SweepStudy<'_>, sizes: &SupportedSizes<'_>, awaits_larger: 
     let of_runs =
         reported.judgement.caveats.iter().filter(|caveat| sizes.found.is_none() || !caveat.qualifies_no());
     let caveats = of_runs.chain(of_search.filter(|caveat| caveat.qualifies_no())).cloned();
-    let is_unsupported = reported.judgement.support() == Support::Unsupported;
-    text +=
-        &sentences(&caveats.filter(|caveat| !is_unsupported || caveat.qualifies_no()).collect::<Vec<_>>());
+    let is_unsupported = reported.judgement.support() == Support::Unsupported
+        || reported.judgement.doubt == Some(Doubt::BeyondMeasured);
     let failing = boundary.unwrap_or(reported);
     if !failing.judgement.violations.iter().all(Violation::is_overload) {
         text += &exhausted_quota(&format!("With {}", agents(failing.agent_count())), &failing.cell.runs);
     }
-    let deciding = boundary.filter(|size| size.judgement.bottleneck.is_some()).unwrap_or(reported);
-    let decides = |load: &&QueueLoad| {
-        load.resource.kind != ResourceKind::Inbox || load.resource.busy_ratio >= INBOX_UTILIZATION_MIN
-    };
-    let is_overload = deciding.judgement.violations.iter().all(Violation::is_overload);
-    if let Some(bottleneck) = deciding.judgement.bottleneck.as_ref().filter(decides).filter(|_| is_overload) {
-        let cpu_s = reported.cell.estimate_of(MetricKey::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
-        text += &defaults(
-            "\n  ",
-            &swept.loaded.defaults(loaded, reported.cell.cell.topology, &bottleneck.resource, cpu_s),
-        );
-    }
+    text += &sentences(
+        "\n  ",
+        &caveats.filter(|caveat| !is_unsupported || caveat.qualifies_no()).collect::<Vec<_>>(),
+    );
     // An estimated ceiling names only the bottleneck.
     let boundary = boundary.filter(|_| replacing.is_none() && (!grows || sizes.ceiling().is_none()));
     Some(Answer::about(text, [Some(reported), boundary, opposite].into_iter().flatten()))
@@ -286,8 +302,9 @@ fn ceiling(
         .and_then(|check| Some((check.queue.as_ref()?, largest.judgement.check_of(&check.limit)?, check)));
     match (sizes.ceiling(), limited, above.judgement.support()) {
         (Some(ceiling), Some((load, low, high)), _) => format!(
-            "supports about {}{}. Bottleneck: {} ({} utilization at {}, {} at {upper}{}).",
-            agents(ceiling),
+            "supports {}{}. Bottleneck: {} ({} utilization at {}, {} at {upper}{}).",
+            CeilingValue::ranged(Estimate { mean: ceiling, half_width: None, count: 1 }, sizes.basis, true)
+                .map_or_else(|| format!("about {}", agents(ceiling)), |value| value.with_unit(" agents")),
             rate.map(|rate| format!(", or {rate}")).unwrap_or_default(),
             bottleneck(load),
             percent(low.value.mean),

@@ -1,9 +1,10 @@
-//! The notes that say what the results on reuse rest on: assumed problems, a fit and its range, or full buckets.
+//! The notes that say what the results on reuse rest on: a fit and its range, or full buckets.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{rough_percent, rounded};
 use ceiling_study::experiment::CellResult;
+use ceiling_wording::form::{Form, Rank};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{agents, integer};
 use ceiling_wording::sharing::threshold_warning;
@@ -14,11 +15,18 @@ use super::{Study, SweepStudy};
 const EVICTED_RATIO_MIN: f64 = 0.01;
 
 impl SweepStudy<'_> {
-    /// The notes on reuse. Of a sweep, each kind of note appears for the first combination to which it applies.
+    /// The notes on reuse.
     pub fn sharing_notes(&self) -> Vec<String> {
-        let mut notes: [Option<String>; NOTE_COUNT] = Default::default();
-        let is_swept = |key: &str| self.loaded.axes().iter().any(|axis| axis.name().contains(key));
-        let is_set = |key: &str| self.loaded.sets(key) || is_swept(key);
+        self.notes_by_kind().into_iter().flatten().collect()
+    }
+
+    pub(super) fn add_sharing_notes(&self, form: &mut Form) {
+        RANKS.into_iter().zip(self.notes_by_kind()).for_each(|(rank, note)| form.add_common(rank, note));
+    }
+
+    /// Of a sweep, each kind of note appears for the first combination to which it applies.
+    fn notes_by_kind(&self) -> [Option<String>; RANKS.len()] {
+        let mut notes: [Option<String>; RANKS.len()] = Default::default();
         let mut index = 0;
         self.visit(|_, study| {
             let setting = if self.is_swept() {
@@ -27,21 +35,21 @@ impl SweepStudy<'_> {
                 String::new()
             };
             index += 1;
-            for (first, note) in notes.iter_mut().zip(of_study(study, &setting, &is_set)) {
+            for (first, note) in notes.iter_mut().zip(of_study(study, &setting)) {
                 *first = first.take().or(note);
             }
         });
-        notes.into_iter().flatten().collect()
+        notes
     }
 }
 
-const NOTE_COUNT: usize = 6;
+/// The rank of each kind of note, in the order of [`of_study`].
+const RANKS: [Rank; 5] = [Rank::Warning, Rank::Basis, Rank::Warning, Rank::Basis, Rank::Hint];
 
-fn of_study(study: &Study<'_>, setting: &str, is_set: &dyn Fn(&str) -> bool) -> [Option<String>; NOTE_COUNT] {
+fn of_study(study: &Study<'_>, setting: &str) -> [Option<String>; RANKS.len()] {
     [
         threshold_warning(&study.loaded.scenario),
         full_buckets(study, setting),
-        assumed_catalog(study, is_set),
         still_filling(study, setting),
         forecast(study, setting),
         unknown_answers(study, setting),
@@ -66,29 +74,6 @@ fn full_buckets(study: &Study<'_>, setting: &str) -> Option<String> {
         format!(
             "Full buckets limit reuse{setting}: they have evicted the match of {}. Increase `bucket_packets`.",
             all.join(", ")
-        )
-    })
-}
-
-/// Names the defaults that decide how often problems repeat.
-fn assumed_catalog(study: &Study<'_>, is_set: &dyn Fn(&str) -> bool) -> Option<String> {
-    let problems = study.loaded.file.workload.problems?;
-    let can_repeat = problems.new.get() < 1.0 && study.has_values(MetricKey::Reuse);
-    let default = |key: &str, applies: bool, value: String| {
-        (applies && !is_set(&format!("workload.problems.{key}")))
-            .then(|| format!("`problems.{key}` = {value}"))
-    };
-    let is_large = problems.count.get() > 1;
-    let defaults = [
-        default("count", true, integer(problems.count.get())),
-        default("popularity", is_large, problems.popularity.get().to_string()),
-        default("families", problems.count > problems.families, integer(problems.families.get())),
-    ];
-    let defaults: Vec<String> = defaults.into_iter().flatten().collect();
-    (can_repeat && !defaults.is_empty()).then(|| {
-        format!(
-            "Reuse depends on the assumed catalog, by default with {}. `[workload.queries]` follows real queries instead.",
-            defaults.join(", ")
         )
     })
 }

@@ -6,7 +6,7 @@ use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
 use ceiling_scenario::{Loaded, Model};
 use ceiling_study::analysis::{Estimate, late_binding, without_sharing};
-use ceiling_study::experiment::{CellResult, FoundCeiling, fullest_resource};
+use ceiling_study::experiment::{CellResult, FollowUp, fullest_resource};
 use ceiling_study::internal::SamplingError;
 
 /// A scenario with the results of its cells.
@@ -16,8 +16,8 @@ pub struct Study<'a> {
     pub loaded: &'a Loaded,
     /// The results, by topology and agent count.
     pub cells: &'a [CellResult],
-    /// The searches that have narrowed a ceiling, each with the index of its topology.
-    pub found: &'a [(usize, FoundCeiling)],
+    /// For each topology: the search that has narrowed its ceiling, and what its answer rests on.
+    pub found: &'a [FollowUp],
 }
 
 /// What the agent count of a scenario counts: `agents` or `users`.

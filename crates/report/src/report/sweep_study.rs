@@ -4,7 +4,7 @@
 //! one study and no axis values.
 
 use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
-use ceiling_study::experiment::{CellResult, FoundCeiling, Searched};
+use ceiling_study::experiment::{CellResult, FollowUp, Searched};
 use ceiling_study::session::Runs;
 use serde_json::{Map, Value};
 
@@ -40,8 +40,8 @@ impl<'a> SweepStudy<'a> {
     }
 
     /// The narrowed ceilings. A sweep has none.
-    fn found(&self) -> &'a [(usize, FoundCeiling)] {
-        self.searched.map_or(&[], |searched| &searched.ceilings)
+    fn found(&self) -> &'a [FollowUp] {
+        self.searched.map_or(&[], |searched| &searched.follow_ups)
     }
 
     /// Whether anything is swept.

@@ -71,6 +71,18 @@ impl Document {
         self.node(path).is_some()
     }
 
+    /// Whether the key at a path is set, or follows from a single value that stands in place of one of its tables.
+    pub(crate) fn states(&self, path: &str) -> bool {
+        let is_single = |(end, _): (usize, &str)| {
+            let content = self.node(&path[..end]).map(|id| &self.tree.node(id).content);
+            matches!(
+                content,
+                Some(Content::Integer(_) | Content::Float(_) | Content::String(_) | Content::Bare(_))
+            )
+        };
+        self.has(path) || path.match_indices('.').any(is_single)
+    }
+
     /// The file text and overrides that the document was parsed from.
     pub(crate) fn sources(&self) -> &Sources {
         &self.sources

@@ -119,13 +119,13 @@ pub struct MeasuredFile {
     pub rates: Vec<Rate>,
     /// The CPU time at each load.
     pub cpu: Vec<SimDuration>,
-    /// Beyond the measured loads, the CPU time may stay as it is or follow its trend. This key selects which end of that
-    /// range is simulated. Default: `cautious`.
+    /// Beyond the measured loads, the CPU time may stay as it is or follow its trend. This key selects which of the two is
+    /// simulated. Neither is a bound, so the answer gives a wider range. Default: `cautious`.
     #[serde(default)]
     pub beyond: Beyond,
 }
 
-/// An end of the range of a CPU time beyond its measurements.
+/// The CPU time that is simulated beyond its measurements.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Beyond {

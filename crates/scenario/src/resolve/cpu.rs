@@ -183,6 +183,7 @@ fn add_curves(
             is_by_rate,
             points: points.clone(),
             beyond: measured.beyond,
+            end: None,
             spent_at,
         });
         is_used = true;

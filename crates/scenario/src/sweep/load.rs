@@ -6,15 +6,14 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
-use ceiling_core::metrics::ResourceLoad;
-
 use super::axes::{Axes, Axis};
+use super::input_ranges::check_ends;
 use super::value::SweptValue;
-use crate::assumed::{DefaultValue, defaults};
 use crate::document::{Document, Draft, Mistake, Mistakes, Readings, Sources};
 use crate::file::ScenarioFile;
 use crate::file::sweep::{Combine, SweepFile};
 use crate::files::{CachedFiles, FileCache, ScenarioFiles};
+use crate::inputs::{self, Input};
 use crate::load::Loaded;
 use crate::resolve::statements::statements;
 use crate::statement::{Sizes, Statement};
@@ -191,20 +190,31 @@ impl LoadedSweep {
         }
     }
 
-    /// Returns the default values that determine the utilization of `bottleneck` in a topology of the combination
-    /// `loaded`. `cpu_s` is the CPU time per task. Swept keys do not count as defaults.
-    pub fn defaults(
-        &self,
-        loaded: &Loaded,
-        topology: usize,
-        bottleneck: &ResourceLoad,
-        cpu_s: f64,
-    ) -> Vec<DefaultValue> {
+    /// Loads another version of this scenario, without reading its files again. Returns `None` if it is invalid.
+    #[doc(hidden)]
+    pub fn load_variation(&self, sources: Sources) -> Option<Loaded> {
+        let draft = document(sources).with(&[], &SWEEP_WIDE_KEYS).decode();
+        let mut files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
+        let (files, cache) = &mut *files;
+        let loaded =
+            Loaded::from_draft(draft, &self.default_name, &mut CachedFiles { files: &mut **files, cache });
+        loaded.ok().map(Loaded::without_directories)
+    }
+
+    /// The numbers in a topology of the combination `loaded` that are defaults. A swept key is none.
+    #[doc(hidden)]
+    pub fn defaults(&self, loaded: &Loaded, topology: usize) -> Vec<Input> {
         let Some(swept) = &self.checked.swept else {
-            return defaults(&self.document, loaded, topology, bottleneck, cpu_s);
+            return inputs::defaults(&self.document, loaded, topology);
         };
         let document = self.document.with(&swept.axes.settings(&self.value_indices(0)), &SWEEP_WIDE_KEYS);
-        defaults(&document, loaded, topology, bottleneck, cpu_s)
+        inputs::defaults(&document, loaded, topology)
+    }
+
+    /// The numbers in a topology of the combination `loaded` that the scenario sets outside its sweep.
+    #[doc(hidden)]
+    pub fn stated(&self, loaded: &Loaded, topology: usize) -> Vec<Input> {
+        inputs::stated(&self.document, loaded, topology)
     }
 
     /// Whether the scenario or an override sets `key`.
@@ -265,6 +275,7 @@ fn check_document(
     let valid_axes = |file: &ScenarioFile, findings: &_| SweepFile::valid_axes(file.sweep.as_ref(), findings);
     let Some(axes) = draft.look(valid_axes).flatten() else {
         let first = Loaded::from_draft(draft, default_name, files)?;
+        check_ends(document, &first.file.range, default_name, files)?;
         let traces = first.trace().map(str::to_owned).into_iter().collect();
         return Ok(Checked { first: first.without_directories(), swept: None, traces });
     };
@@ -295,6 +306,7 @@ fn check_document(
     let stated = readings.read_whole(&axes.settings(&axes.indices(selected[0] as usize)), |document| {
         let draft: Draft<ScenarioFile> = document.decode();
         draft.finish(|file, findings| {
+            super::input_ranges::mistakes(file).into_iter().for_each(|error| findings.report(error));
             let statements = statements(file, findings);
             let sizes: Vec<u32> = file.agents.iter().map(|count| count.get()).collect();
             let mut paths = axes.list.iter().map(Axis::values_path);

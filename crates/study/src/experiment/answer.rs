@@ -1,6 +1,7 @@
 //! The one value that every command, chart, page and the Python module render.
 
-use super::judgement::{Caveat, Doubt, Judgement, SizeJudgement, Standing, Support, SupportedSizes};
+use super::basis::Basis;
+use super::judgement::{Doubt, Judgement, SizeJudgement, Standing, Support, SupportedSizes};
 use super::outlook::Outlook;
 use super::{FoundCeiling, SizeVerdict};
 
@@ -21,6 +22,8 @@ pub struct Answer {
     pub judgement: Option<Judgement>,
     /// The throughput, the next limits and the needs: at the ceiling if it is known, and otherwise at `load`.
     pub outlook: Option<Outlook>,
+    /// The ranges of the inputs, and the defaults that decide.
+    pub basis: Basis,
 }
 
 /// What is known about a ceiling.
@@ -39,7 +42,8 @@ pub struct Bounds {
 impl Answer {
     /// Converts the loads to a unit in which they are `factor` times as large.
     #[must_use]
-    pub fn scaled(self, factor: f64) -> Answer {
+    pub fn scaled(mut self, factor: f64) -> Answer {
+        self.basis.range.iter_mut().for_each(|range| range.scale(factor));
         let scaled = |load: Option<f64>| load.map(|load| factor * load);
         let Bounds { value, half_width, holds_at, breaks_at } = self.ceiling;
         let [value, half_width, holds_at, breaks_at] = [value, half_width, holds_at, breaks_at].map(scaled);
@@ -81,6 +85,7 @@ impl SupportedSizes<'_> {
             capacity: self.found.and_then(FoundCeiling::capacity),
             judgement: Some(reported.judgement.clone()),
             outlook: self.outlook(),
+            basis: self.basis.cloned().unwrap_or_default(),
         })
     }
 }
@@ -128,27 +133,18 @@ impl FoundCeiling {
             None if by_search == Support::Supported => return self.answer_within_ceiling(load),
             None => by_search,
         };
-        match self.range_that_includes(load).filter(|_| verdict == Support::Unsupported) {
-            Some(range) => {
-                let mut judgement = judgement.unwrap_or_default();
-                judgement.caveats.retain(|caveat| !caveat.qualifies_no());
-                judgement.caveats.push(range.clone());
-                self.answer_with(Support::Unknown, Some(load), Some(judgement))
+        let range =
+            self.basis().and_then(|basis| basis.range.as_ref()).filter(|range| range.ceilings().is_some());
+        let is_within = !self.is_need && range.is_some_and(|range| range.may_support_by_measurement(load));
+        if verdict == Support::Unsupported && is_within {
+            let mut judgement = judgement.unwrap_or_default();
+            if judgement.violations.iter().all(super::judgement::Violation::is_overload) {
+                judgement.doubt = Some(Doubt::BeyondMeasured);
+                return self.answer_with(Support::Unknown, Some(load), Some(judgement));
             }
-            None => self.answer_with(verdict, Some(load), judgement),
+            return self.answer_with(verdict, Some(load), Some(judgement));
         }
-    }
-
-    /// The caveat by which the ceiling may reach `load`, because a CPU time was measured only at lower loads.
-    fn range_that_includes(&self, load: f64) -> Option<&Caveat> {
-        let factor = load / self.estimate.filter(|_| !self.is_need)?.mean;
-        self.check()?.judgement.caveats.iter().find(|caveat| match caveat {
-            Caveat::BeyondMeasured(one) if factor > 1.0 => match one.other_ceiling {
-                Some((other, is_bound)) => is_bound || factor * one.load <= other,
-                None => one.curve.points.len() == 1 && one.load > one.curve.loads().1,
-            },
-            _ => false,
-        })
+        self.answer_with(verdict, Some(load), judgement)
     }
 
     /// The answer at a load that was not simulated, but lies within the ceiling. It has the doubt and the caveats there.
@@ -176,6 +172,7 @@ impl FoundCeiling {
             breaks_at: self.breaks_at,
         };
         let (capacity, outlook) = (self.capacity(), self.outlook().cloned());
-        Answer { verdict, load, ceiling, is_need: self.is_need, capacity, judgement, outlook }
+        let basis = self.basis().cloned().unwrap_or_default();
+        Answer { verdict, load, ceiling, is_need: self.is_need, capacity, judgement, outlook, basis }
     }
 }

@@ -120,7 +120,7 @@ pub fn execute_replicates(
 }
 
 /// Executes a range of replicates of one cell.
-pub(super) fn runs_of_cell(
+pub(crate) fn runs_of_cell(
     scenario: &Model,
     cell: Cell,
     replicates: Range<u32>,

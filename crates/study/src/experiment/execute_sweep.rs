@@ -12,7 +12,7 @@ use super::execute::Timelines;
 use super::pool::in_pool;
 use super::precise::execute_to_precision;
 use super::run_cache::CacheKeys;
-use super::speedup::{missing_baselines, set_speedups};
+use super::speedup::{average_baselines, missing_baselines, set_speedups};
 use super::work::Work;
 use super::{Cell, CellResult, Execution, ExperimentError, Piece, Plan, SweepCell, SweepPlan};
 use crate::analysis::Precision;
@@ -125,17 +125,22 @@ fn execute_block(
         (Plan { scenario: &variant.scenario, cells }, cache_keys.clone())
     });
     let plans: Vec<(Plan<'_>, Option<CacheKeys>)> = plans.collect();
+    let averages = plans.iter().zip(planned).map(|((plan, _), (index, _))| {
+        average_baselines(plan, execution).map_err(|error| SweepError { combination: Some(*index), error })
+    });
+    let averages = averages.collect::<Result<Vec<_>, _>>()?;
     let work = Work::of(&plans, timelines(plan));
     let by_combination = |cells: &mut dyn Iterator<Item = Option<CellResult>>| -> Vec<Vec<CellResult>> {
-        let compared = |((plan, _), (_, wanted)): (&(Plan<'_>, _), &(usize, Range<usize>))| {
+        let compared = |index: usize| {
+            let (plan, wanted) = (&plans[index].0, &planned[index].1);
             let mut own: Vec<CellResult> = (&mut *cells).take(wanted.len()).flatten().collect();
             let own_count = own.len();
             own.extend((&mut *cells).take(plan.cells.len() - wanted.len()).flatten());
-            set_speedups(plan.scenario, &mut own);
+            set_speedups(plan.scenario, &mut own, averages[index].as_deref());
             own.truncate(own_count);
             own
         };
-        plans.iter().zip(planned).map(compared).collect()
+        (0..plans.len()).map(compared).collect()
     };
     let on_small_results = on_preliminary
         .map(|receive| move |cells: Vec<Option<CellResult>>| receive(by_combination(&mut cells.into_iter())));

@@ -116,7 +116,7 @@ pub fn judge(sample: Sample<'_>) -> Judgement {
 impl Judgement {
     /// Returns whether the agent count is supported.
     pub fn support(&self) -> Support {
-        if self.doubt == Some(Doubt::MayBeHigher) {
+        if self.doubt.is_some_and(Doubt::outweighs_violation) {
             Support::Unknown
         } else if !self.violations.is_empty() || self.first(Standing::Broken).is_some() {
             Support::Unsupported
@@ -124,6 +124,13 @@ impl Judgement {
             Support::Unknown
         } else {
             Support::Supported
+        }
+    }
+
+    /// Makes an overload undecided.
+    pub(crate) fn doubt_measurement(&mut self) {
+        if self.support() == Support::Unsupported && self.violations.iter().all(Violation::is_overload) {
+            self.doubt = Some(Doubt::BeyondMeasured);
         }
     }
 

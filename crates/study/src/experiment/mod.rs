@@ -15,12 +15,13 @@
 //!   uses only those that it then requests.
 
 pub(crate) mod answer;
+pub(crate) mod basis;
 pub(crate) mod ceiling;
 mod cell_status;
 pub(crate) mod deadlock;
 pub(crate) mod encoding;
 mod evidence;
-mod execute;
+pub(crate) mod execute;
 mod execute_sweep;
 pub(crate) mod extrapolation;
 pub(crate) mod failed_work;
@@ -71,7 +72,7 @@ pub use results::{CellResult, RunResult, pooled_estimate, pooled_values};
 /// An alias of [`RunCache`], for compatibility.
 pub use run_cache::RunCache as Keeper;
 pub use run_cache::{FileHash, Keeping, Key, RunCache, SOURCES_BLAKE3};
-pub use searched::Searched;
+pub use searched::{FollowUp, Searched};
 pub use sensitivity::{Sensitivity, Tried, sensitivity};
 pub use sweep_plan::{SweepCell, SweepPlan};
 pub use trial::{Trial, Trials, forecast_ns};

@@ -10,7 +10,7 @@ use ceiling_scenario::Model;
 
 use super::RunResult;
 use super::judgement::Sample;
-use super::plateau::{Plateau, SATURATION_MIN};
+use super::plateau::Plateau;
 use super::queues::{QueueLoad, covers};
 
 /// A projection gives no agent count beyond this multiple of the simulated one.
@@ -96,28 +96,40 @@ impl Outlook {
         let simulated_hz = mean(sample.runs, |run| run.summary.figures.value(MetricKey::Throughput))
             .filter(|hz| *hz > 0.0)?;
         let bottleneck = QueueLoad::fullest(queues).map(|queue| &queue.resource);
-        let is_saturated = bottleneck.is_some_and(|resource| resource.busy_ratio >= SATURATION_MIN);
-        // Work holds these while it waits for a saturated resource, so their utilization is not their own demand.
-        let is_inflated = |resource: &ResourceLoad| {
-            is_saturated && matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held)
+        let is_saturated =
+            bottleneck.is_some_and(|resource| resource.busy_ratio >= ResourceLoad::SATURATION_MIN);
+        let is_at_provider = bottleneck.is_some_and(|resource| resource.kind >= ResourceKind::ProviderCalls);
+        // Work holds agents and pools while it waits for a saturated resource, so only their own demand can be projected.
+        // That of agents excludes only the waits for a provider.
+        let demand = |queue: &QueueLoad| {
+            let resource = queue.resource.clone();
+            if !is_saturated || !matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held) {
+                return Some(resource);
+            }
+            let fraction = queue.own_fraction.filter(|_| is_at_provider || resource.is_admission())?;
+            Some(ResourceLoad { busy_ratio: fraction * resource.busy_ratio.min(1.0), ..resource })
         };
         // The replicas of a self-hosted model slow down as they fill, so their load is not proportional.
-        // Neither is the load in the worst period of a fault, which the mean throughput does not reflect.
-        let is_projected = |resource: &&ResourceLoad| {
+        // Neither is the load in the worst period of a fault, which the mean throughput does not reflect, nor
+        // one with a CPU time that was measured by load.
+        let is_projected = |resource: &ResourceLoad| {
             sample.scenario.faults.is_empty()
                 && resource.is_limit()
                 && resource.busy_ratio > 0.0
                 && resource.hosting_server().is_none()
-                && !is_inflated(resource)
+                && sample
+                    .scenario
+                    .curves_at(&sample.scenario.topologies[sample.topology], resource)
+                    .is_empty()
         };
-        let project = |resource: &ResourceLoad| Projected {
+        let project = |resource: ResourceLoad| Projected {
             // Equal databases differ only by chance.
             resource: match resource.is_database() {
                 true => ResourceLoad { name: resource.sort().to_owned(), ..resource.clone() },
                 false => resource.clone(),
             },
-            level: allowed_utilization(sample.scenario, resource),
-            grows_with_agents: grows_with_agents(sample, resource),
+            level: allowed_utilization(sample.scenario, &resource),
+            grows_with_agents: grows_with_agents(sample, &resource),
             trend: Trend::Constant,
         };
         // With reuse, an agent gets faster as the swarm grows.
@@ -129,7 +141,7 @@ impl Outlook {
             plateau: None,
             simulated_hz,
             agent_count: is_proportional.then_some(sample.agent_count.into()),
-            resources: queues.iter().map(|queue| &queue.resource).filter(is_projected).map(project).collect(),
+            resources: queues.iter().filter_map(demand).filter(is_projected).map(project).collect(),
             unlimited: unlimited(sample),
         };
         if let Some(reached) = bottleneck
@@ -308,7 +320,7 @@ fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
 }
 
 /// The keys that cause the CPU time of `bottleneck`, with their fractions. It is empty if that is no CPU.
-fn cpu_fractions(sample: Sample<'_>, bottleneck: &ResourceLoad) -> Vec<(String, f64)> {
+pub(crate) fn cpu_fractions(sample: Sample<'_>, bottleneck: &ResourceLoad) -> Vec<(String, f64)> {
     let scenario = sample.scenario;
     let runs_servers = scenario.behavior.hosts.is_some_and(|hosts| hosts.runs_servers);
     let database = scenario.database_of(&scenario.topologies[sample.topology]);

@@ -2,14 +2,11 @@
 //!
 //! Something then makes work wait that the ledger does not know, and the answer must not blame a resource.
 
-use ceiling_core::metrics::{MetricKey, ResourceKind};
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
 use super::{FailedWork, RunResult, fullest_resource, pooled_estimate};
-
-/// From this utilization upward, a resource explains why the throughput stops growing.
-pub(crate) const SATURATION_MIN: f64 = 0.9;
 
 /// The throughput has stopped growing if twice the clients complete less than this multiple of the work.
 const DOUBLED_GAIN_MIN: f64 = 1.2;
@@ -56,10 +53,11 @@ impl Plateau {
 ///
 /// Admission control fills up behind any other limit. So it is a cause only if the `lighter` load came near some limit.
 fn has_cause(lighter: &[RunResult], heavier: &[RunResult], gain: f64) -> bool {
-    let was_near =
-        || fullest_resource(lighter).is_some_and(|resource| resource.busy_ratio * gain >= SATURATION_MIN);
+    let was_near = || {
+        fullest_resource(lighter)
+            .is_some_and(|resource| resource.busy_ratio * gain >= ResourceLoad::SATURATION_MIN)
+    };
     fullest_resource(heavier).is_some_and(|resource| {
-        let is_admission = resource.kind == ResourceKind::Agents && !resource.is_of_agents();
-        resource.busy_ratio >= SATURATION_MIN && (!is_admission || was_near())
+        resource.busy_ratio >= ResourceLoad::SATURATION_MIN && (!resource.is_admission() || was_near())
     })
 }

@@ -30,6 +30,8 @@ pub struct QueueLoad {
     pub(crate) values: Vec<f64>,
     /// The load in each run over all phases, with the faults that never end.
     pub(crate) lasting: Vec<f64>,
+    /// The fraction of the load in which work does not queue for another resource, if that is known.
+    pub(crate) own_fraction: Option<f64>,
 }
 
 impl QueueLoad {
@@ -48,11 +50,20 @@ impl QueueLoad {
         Estimate::of(&self.values)
     }
 
-    /// The bottleneck among `loads`, by the rule of [`ResourceLoad::fullest`].
+    /// The bottleneck among `loads`, by the rule of [`ResourceLoad::fullest`]. A saturated resource competes with its own
+    /// demand.
     pub fn fullest(loads: &[QueueLoad]) -> Option<&QueueLoad> {
-        let resources: Vec<ResourceLoad> = loads.iter().map(|load| load.resource.clone()).collect();
-        let fullest = ResourceLoad::fullest(&resources)?;
-        loads.iter().find(|load| load.resource == *fullest)
+        let mut resources: Vec<ResourceLoad> = loads.iter().map(|load| load.resource.clone()).collect();
+        let mut fractions: Vec<Option<f64>> = loads.iter().map(|load| load.own_fraction).collect();
+        loop {
+            let fullest = ResourceLoad::fullest(&resources)?;
+            let index = resources.iter().position(|resource| resource == fullest)?;
+            let is_saturated = fullest.busy_ratio >= ResourceLoad::SATURATION_MIN;
+            let Some(fraction) = fractions[index].take().filter(|_| is_saturated) else {
+                return Some(&loads[index]);
+            };
+            resources[index].busy_ratio = fraction * resources[index].busy_ratio.min(1.0);
+        }
     }
 
     /// Takes the load of a metered queue, or of one of its periods, where that is higher.
@@ -97,7 +108,11 @@ pub fn queue_loads(runs: &[RunResult]) -> Vec<QueueLoad> {
         let members =
             distinct(all().flat_map(|run| &run.queues().queues).filter(is_own).map(|used| &used.members));
         let lasting = if members.is_empty() { values.clone() } else { vec![0.0] };
-        let mut load = QueueLoad { resource, members: None, period: None, values, lasting };
+        let fractions =
+            all().flat_map(|run| &run.queues().own_fractions).filter(|(name, _)| *name == first.name);
+        let fractions: Vec<f64> = fractions.map(|(_, fraction)| *fraction).collect();
+        let own_fraction = (!fractions.is_empty()).then(|| mean(&fractions));
+        let mut load = QueueLoad { resource, members: None, period: None, values, lasting, own_fraction };
         for members in members {
             let uses = all()
                 .map(|run| run.queues().queues.iter().filter(is_own).find(|used| used.members == *members));
@@ -120,9 +135,14 @@ pub fn utilizations(runs: &[RunResult], metric: MetricKey) -> Option<(Vec<f64>, 
         runs.iter().map(|run| whole_utilization(&run.summary.figures, metric)).collect::<Option<_>>()?;
     let mut covered = queue_loads(runs);
     covered.retain(|load| covers(metric, &load.resource));
-    let bottleneck = QueueLoad::fullest(&covered);
     let highest =
         covered.iter().max_by(|one, other| one.resource.busy_ratio.total_cmp(&other.resource.busy_ratio));
+    // A bottleneck behind a fuller queue does not have the value that a requirement judges.
+    let is_highest = |load: &&QueueLoad| {
+        highest.is_none_or(|one| load.resource.busy_ratio >= one.resource.busy_ratio.min(1.0) - 0.01)
+    };
+    let bottleneck =
+        QueueLoad::fullest(&covered).map(|load| Some(load).filter(is_highest).or(highest).unwrap_or(load));
     let deciding = bottleneck.filter(|load| load.resource.busy_ratio >= SATURATED_RATIO).or(highest);
     let is_metered = runs.iter().any(|run| !run.summary.figures.queues().queues.is_empty());
     let values = deciding.filter(|load| {

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{CeilingQuestion, Limited, Loaded, LoadedSweep, Measure, Sizes, Statement, Subject};
 
+use super::basis::Basis;
 use super::evidence::{joined, pairs};
 use super::{
     Ending, Evidence, Execution, ExperimentError, FoundCeiling, SweepError, SweepPlan, find_ceiling,
@@ -19,8 +20,23 @@ use crate::analysis::{Estimate, Side};
 pub struct Searched {
     /// The evidence for each check that requires a search, keyed by check index and combination.
     evidence: BTreeMap<(usize, usize), Evidence>,
-    /// The ceilings that were narrowed, each with the index of its topology.
-    pub ceilings: Vec<(usize, FoundCeiling)>,
+    /// What has followed the cells of each topology.
+    #[doc(hidden)]
+    pub follow_ups: Vec<FollowUp>,
+    /// The keys that the scenario sets without an effect.
+    #[doc(hidden)]
+    pub unused_keys: Vec<String>,
+}
+
+/// What is known about a topology in addition to its cells.
+#[derive(Clone, Debug)]
+pub struct FollowUp {
+    /// The index of the topology.
+    pub topology: usize,
+    /// The search that has narrowed its ceiling.
+    pub found: Option<FoundCeiling>,
+    /// What its answer rests on.
+    pub basis: Basis,
 }
 
 impl Searched {
@@ -52,7 +68,7 @@ impl Searched {
                 );
             }
         }
-        Ok(Searched { evidence: found, ceilings: Vec::new() })
+        Ok(Searched { evidence: found, ..Searched::default() })
     }
 
     /// Returns the evidence for the check with index `statement` at a combination.

@@ -1,9 +1,11 @@
-//! Compares the time and the cost of one job with those of the smallest team, which is usually one agent.
+//! Compares the time and the cost of one job with those of the smallest team, which is usually one healthy agent of
+//! average speed.
 
 use ceiling_core::metrics::{Figures, MetricKey, RunStatus};
+use ceiling_model::swarm::{AgentClass, FaultTarget};
 use ceiling_scenario::{Limit, Model};
 
-use super::{Cell, CellResult, FailedWork};
+use super::{Cell, CellResult, Execution, ExperimentError, FailedWork, Plan, execute};
 
 /// What a relative cost compares. The first that all runs have applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,7 +52,7 @@ pub fn is_of_speedup(limit: &Limit) -> bool {
 
 /// The cells of the smallest team that `cells` need and lack. There are none unless the scenario is one job.
 pub(super) fn missing_baselines(scenario: &Model, cells: &[Cell]) -> Vec<Cell> {
-    if !scenario.is_one_job() || scenario.recording.is_some() {
+    if !scenario.is_one_job() || scenario.recording.is_some() || has_unequal_agents(scenario) {
         return Vec::new();
     }
     let agent_count = scenario.agent_count_min();
@@ -61,12 +63,48 @@ pub(super) fn missing_baselines(scenario: &Model, cells: &[Cell]) -> Vec<Cell> {
     baselines
 }
 
-/// Sets the speed-up and the relative cost in the `cells` of one scenario, which include its baselines.
-pub(super) fn set_speedups(scenario: &Model, cells: &mut [CellResult]) {
+/// Whether agents differ in speed or health, so that the first of them is no fair baseline.
+pub fn has_unequal_agents(scenario: &Model) -> bool {
+    scenario.classes.len() > 1 || scenario.faults.iter().any(|fault| is_of_agents(&fault.target))
+}
+
+fn is_of_agents(target: &FaultTarget) -> bool {
+    matches!(target, FaultTarget::Agent(_) | FaultTarget::Agents(_))
+}
+
+/// If the agents of one job are unequal, runs the smallest team of healthy agents of average speed for each topology of `plan`.
+pub(super) fn average_baselines(
+    plan: &Plan<'_>,
+    execution: &Execution<'_>,
+) -> Result<Option<Vec<CellResult>>, ExperimentError> {
+    let scenario = plan.scenario;
+    if !scenario.is_one_job() || scenario.recording.is_some() || !has_unequal_agents(scenario) {
+        return Ok(None);
+    }
+    let average = scenario.changed(|model| {
+        let total = |of: fn(&AgentClass) -> f64| scenario.classes.iter().map(of).sum::<f64>();
+        let speed = total(|class| class.share * class.speed) / total(|class| class.share);
+        model.classes = Vec::from_iter(speed.is_finite().then_some(AgentClass { share: 1.0, speed }));
+        model.faults.retain(|fault| !is_of_agents(&fault.target));
+    });
+    let agent_count = scenario.agent_count_min();
+    let mut cells: Vec<Cell> =
+        plan.cells.iter().map(|cell| Cell { topology: cell.topology, agent_count }).collect();
+    cells.dedup();
+    execute(&Plan { scenario: &average, cells }, execution).map(Some)
+}
+
+/// Sets the speed-up and the relative cost in the `cells` of one scenario. They include its baselines, unless it has `average` ones.
+pub(super) fn set_speedups(scenario: &Model, cells: &mut [CellResult], average: Option<&[CellResult]>) {
     let agent_count = scenario.agent_count_min();
     let is_baseline = |cell: &&CellResult| cell.cell.agent_count == agent_count && cell.has_finished_job();
-    let baselines: Vec<CellResult> =
-        cells.iter().filter(|_| scenario.is_one_job()).filter(is_baseline).cloned().collect();
+    let baselines: Vec<CellResult> = average
+        .unwrap_or(cells)
+        .iter()
+        .filter(|_| scenario.is_one_job())
+        .filter(is_baseline)
+        .cloned()
+        .collect();
     for baseline in &baselines {
         let is_compared =
             |cell: &&mut CellResult| cell.cell.topology == baseline.cell.topology && cell.has_finished_job();

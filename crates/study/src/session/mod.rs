@@ -4,6 +4,7 @@
 //! or the two steps of an explanation. A step that every run needs belongs in [`Session::run`], and its option in
 //! [`RunSettings`].
 
+mod basis;
 mod context;
 mod explain;
 mod find;

@@ -29,8 +29,8 @@ const USEFUL_FACTOR: f64 = 1.25;
 const RUN_COUNT_MIN: u64 = 8;
 
 impl Study {
-    /// Searches for the ceiling of each topology in `results`. A sweep gets no searches, and neither does a scenario whose
-    /// load is not searched by its agents.
+    /// Searches for the ceiling of each topology in `results`. A scenario whose load is not searched by its agents
+    /// gets no searches.
     pub(super) fn narrow(
         &self,
         results: &[Vec<CellResult>],
@@ -39,8 +39,7 @@ impl Study {
         let (base, mut searches) = (self.base(), Vec::new());
         let only_finishes =
             base.scenario.workload.backlog.is_some() && base.scenario.ceiling.is_of_busy_shares();
-        if !self.loaded.axes().is_empty()
-            || Searched::load_of(base) != Searched::Agents
+        if Searched::load_of(base) != Searched::Agents
             || only_finishes
             || base.scenario.ceiling.limits.iter().any(is_of_speedup)
         {

@@ -114,7 +114,8 @@ impl<'a> Session<'a> {
         Execution { logs_decisions: settings.logs_decisions, ..self.execution }
     }
 
-    /// Runs the searches that expectations and claims refer to, and narrows the ceilings that `cells` bracket.
+    /// Runs the searches that expectations and claims refer to, narrows the ceilings that `cells` bracket, and finds what
+    /// the answers rest on.
     fn search_after(&self, plan: &SweepPlan, cells: &[Vec<CellResult>]) -> Result<Searched, StudyError> {
         let on_first_run = || {
             self.watcher.on_stage(Stage::FollowUpStarted);
@@ -122,7 +123,7 @@ impl<'a> Session<'a> {
                 self.report_preliminary(cells.to_vec());
             }
         };
-        let uncounted = FollowUp {
+        let uncounted = Uncounted {
             observer: self.execution.observer,
             on_first_run: &on_first_run,
             first_run: Once::new(),
@@ -130,7 +131,15 @@ impl<'a> Session<'a> {
         let execution = Execution { observer: &uncounted, keeping: None, ..self.execution };
         let mut searched =
             Searched::for_statements(&self.study.loaded, plan, &execution).map_err(StudyError::Run)?;
-        searched.ceilings = self.study.narrow(cells, &execution).map_err(StudyError::Search)?;
+        if self.study.loaded.axes().is_empty() {
+            let ceilings = self.study.narrow(cells, &execution).map_err(StudyError::Search)?;
+            searched.follow_ups =
+                self.study.follow_up(&cells[0], ceilings, &execution).map_err(StudyError::Search)?;
+            searched.unused_keys = self
+                .study
+                .keys_without_effect(&cells[0], &searched.follow_ups, &execution)
+                .map_err(StudyError::Search)?;
+        }
         Ok(searched)
     }
 
@@ -143,13 +152,13 @@ impl<'a> Session<'a> {
 }
 
 /// Observes the searches that follow the cells. It lets `observer` cancel their runs, but not count them as progress.
-struct FollowUp<'a> {
+struct Uncounted<'a> {
     observer: &'a dyn Observer,
     on_first_run: &'a (dyn Fn() + Sync),
     first_run: Once,
 }
 
-impl Observer for FollowUp<'_> {
+impl Observer for Uncounted<'_> {
     fn on_piece_started(&self, piece: Piece) {
         self.observer.on_piece_started(piece);
         self.first_run.call_once(self.on_first_run);

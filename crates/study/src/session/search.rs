@@ -6,9 +6,9 @@ use ceiling_scenario::{CeilingQuestion, Limit, Loaded, Model, VariedKey};
 use super::{CeilingRow, CrossoverRow, Searched, Study};
 use crate::experiment::{
     Cell, Execution, ExperimentError, FoundCeiling, VariedScenario, find_ceiling, find_ceiling_and_law,
-    find_crossover, find_enough_agents, find_load, find_need, fullest_resource, pooled_estimate,
+    find_crossover, find_enough_agents, find_load, find_need,
 };
-use crate::internal::{Caveat, SamplingError, is_of_cost, may_deadlock};
+use crate::internal::{SamplingError, is_of_cost, may_deadlock};
 
 impl Study {
     /// Searches one topology for the value at which a limit is reached. `loaded` must be a combination of this study.
@@ -26,6 +26,7 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<CeilingRow, ExperimentError> {
         let mut row = self.search_with(find_ceiling_and_law, loaded, topology, searched, execution)?;
+        self.add_basis((loaded, topology), searched, &mut row.found, execution)?;
         let own_load = match (searched, &loaded.scenario.agent_counts[..]) {
             (Searched::Agents, [agent_count]) => Some(f64::from(*agent_count)),
             (Searched::Load(key), [_]) if *searched == Searched::load_of(loaded) => Some(key.value),
@@ -111,41 +112,7 @@ impl Study {
             }
         };
         let mut found = found?;
-        let (ceiling, is_need) = (found.estimate, found.is_need);
-        let caveats = found.check_mut().into_iter().flat_map(|check| &mut check.judgement.caveats);
-        for caveat in caveats.filter(|_| !is_need && !matches!(searched, Searched::Need(..))) {
-            let (Caveat::BeyondMeasured(beyond), Some(ceiling)) = (caveat, ceiling) else { continue };
-            let other = match searched {
-                _ if beyond.curve.points.len() == 1 => continue,
-                Searched::Load(key) if beyond.curve.is_by_rate => {
-                    let read = &|value| Some(read(key, value)?.at_other_end());
-                    let (is_whole, agent_count) = (key.is_whole, scenario.agent_counts[0]);
-                    find_load(
-                        VariedScenario { read, is_whole, agent_count, topology },
-                        ceiling.mean,
-                        question,
-                        execution,
-                    )?
-                }
-                Searched::Agents => find_ceiling(&scenario.at_other_end(), topology, question, execution)?,
-                _ => continue,
-            };
-            let value = other.estimate.map(|estimate| estimate.mean).or(other.holds_at);
-            beyond.other_ceiling =
-                value.map(|value| (beyond.load * value / ceiling.mean, other.estimate.is_none()));
-        }
         found.add_measurement_error(scenario);
-        let nearest = found.nearest_evaluation().filter(|_| found.broke_first.is_some());
-        let runs = nearest.map_or(&[][..], |nearest| &nearest.runs);
-        if let Some(bottleneck) = fullest_resource(runs) {
-            let cpu_s = pooled_estimate(runs, MetricKey::CoordinationCpu).map_or(0.0, |cpu_s| cpu_s.mean);
-            let mut defaults = self.loaded.defaults(loaded, topology, &bottleneck, cpu_s);
-            if let Searched::Load(varied) | Searched::Need(varied, _) = searched {
-                let name = |key: &str| key.rsplit('.').next().map(str::to_owned);
-                defaults.retain(|default| name(&default.key) != name(&varied.key));
-            }
-            found.set_defaults(defaults);
-        }
         Ok(CeilingRow { topology, found })
     }
 }
@@ -172,7 +139,7 @@ pub fn crossovers(
 }
 
 /// The requirements and settings of a search.
-fn question_of(scenario: &Model) -> CeilingQuestion {
+pub(super) fn question_of(scenario: &Model) -> CeilingQuestion {
     let mut question = scenario.ceiling.clone();
     // A backlog saturates some resource at any setting. Without a time limit, it only has to finish.
     if may_deadlock(scenario) && scenario.lasts_until_done() && question.is_of_busy_shares() {

@@ -137,12 +137,17 @@ impl Study {
 
     /// Applies one more override to `loaded`, a combination of this study. Returns `None` if the result is invalid.
     pub fn with_assignment(&self, loaded: &Loaded, assignment: &str) -> Option<Loaded> {
-        // Drop the checks, which may refer to agent counts and sweep values that this combination does not have.
+        let sources = self.resolved_without_checks(loaded)?.with_override(assignment);
+        Loaded::from_sources(sources, &loaded.scenario.name, &mut self.input_files.clone()).ok()
+    }
+
+    /// Like [`Study::resolved`]. The checks may refer to agent counts and sweep values that a combination does not have.
+    pub(super) fn resolved_without_checks(&self, loaded: &Loaded) -> Option<Sources> {
         let mut without_checks = loaded.clone();
         without_checks.file.expect.clear();
         without_checks.file.claim.clear();
-        let sources = self.resolved(&without_checks)?.with_override(assignment);
-        Loaded::from_sources(sources, &loaded.scenario.name, &mut self.input_files.clone()).ok()
+        without_checks.file.range.clear();
+        self.resolved(&without_checks)
     }
 
     /// Serializes a resolved scenario. The resolved form names its trace without a directory, so this restores the

@@ -73,7 +73,7 @@ fn preliminary_results_are_the_final_ones_of_the_small_cells() {
 #[test]
 fn all_cells_are_preliminary_while_searches_follow() {
     let (runs, preliminary, _) = run(SCENARIO, 1, &RunSettings::default());
-    assert!(runs.searched.is_some_and(|searched| !searched.ceilings.is_empty()));
+    assert!(runs.searched.is_some_and(|searched| searched.follow_ups.iter().any(|one| one.found.is_some())));
     assert_eq!(preliminary.len(), 2);
     assert_eq!(texts(&preliminary[1].1.cells[0]), texts(&runs.cells[0]));
 }

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
 
 use ceiling_plan::{
-    CapacityPlan, PlanRequest, QueryFit, Target, Verdict, plan_html, plan_json, plan_junit, plan_markdown,
-    plan_text,
+    CapacityPlan, PlanRequest, QueryFit, Target, Verdict, plan_brief, plan_html, plan_json, plan_junit,
+    plan_markdown, plan_text,
 };
 use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity};
 use ceiling_scenario::Limit;
@@ -80,6 +80,9 @@ pub(in crate::cli) struct PlanOptions {
     /// Number of threads. Does not affect the results. [default: one per core]
     #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
     jobs: Option<NonZeroUsize>,
+    /// Print all limits, checks and assumptions.
+    #[arg(long)]
+    verbose: bool,
     /// Do not print progress or notes.
     #[arg(long, short)]
     quiet: bool,
@@ -174,7 +177,8 @@ pub(in crate::cli) fn plan(options: &PlanOptions) -> Outcome {
     let (files, html) = ([&system.files[..], &[json]].concat(), plan_html(&plan, &system.study));
     interrupt.while_writing(|| write(&files, &page, &html))?;
     print(&match options.printed {
-        PlanFormat::Table => plan_text(&plan),
+        PlanFormat::Table if options.verbose => plan_text(&plan),
+        PlanFormat::Table => plan_brief(&plan),
         PlanFormat::Json => plan_json(&plan),
         PlanFormat::Markdown => plan_markdown(&plan),
         PlanFormat::Junit => plan_junit(&plan),

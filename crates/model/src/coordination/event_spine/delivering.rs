@@ -42,7 +42,7 @@ impl EventSpine {
                         self.queue_delivery(task, fabric);
                     }
                     // A log is consumed in order, so priorities are ignored.
-                    None => self.dispatcher.wait(task, 0, group, None),
+                    None => self.dispatcher.wait(task, 0, group, None, fabric),
                 }
             }
         }

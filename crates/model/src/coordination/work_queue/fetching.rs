@@ -79,6 +79,18 @@ impl WorkQueue {
             self.begin_lease(task, fabric);
             self.workers.get_mut(agent).batch.push(task);
         }
+        self.report_queue(role, fabric);
+    }
+
+    /// Tells the fabric whether jobs wait for the agents of `role`. A job may also wait while agents are idle, if they
+    /// sleep between polls or an autoscaler has stopped them.
+    pub(super) fn report_queue<P: Ports>(&mut self, role: usize, fabric: &mut Fabric<P>) {
+        let may_be_idle = matches!(self.parameters.fetch, Fetch::Poll(_)) || self.scaling.is_some();
+        let queue = &mut self.queues[role];
+        let is_awaited = !may_be_idle && !queue.waiting.is_empty();
+        if std::mem::replace(&mut queue.is_reported, is_awaited) != is_awaited {
+            fabric.set_awaited(role, fabric.teams()[role].count, is_awaited);
+        }
     }
 
     /// Starts the lease on `task`, if `lease` is set.
@@ -106,6 +118,7 @@ impl WorkQueue {
         if let Some(task) = self.queues[usize::from(role)].waiting.pop() {
             fabric.discard(self.queues[usize::from(role)].bytes[task.index()]);
             self.offer(task, fabric);
+            self.report_queue(role.into(), fabric);
         }
     }
 

@@ -17,6 +17,8 @@ pub(super) struct Waiting {
     pub(super) bytes: Vec<u32>,
     /// Jobs that an agent has read, each with the time at which its claim is written.
     pub(super) read: VecDeque<(TaskId, SimTime)>,
+    /// Whether the fabric was last told that jobs wait.
+    pub(super) is_reported: bool,
 }
 
 impl Waiting {

@@ -88,11 +88,13 @@ impl WorkQueue {
             self.claims.end_lease(other);
             fabric.step_aside(other);
 
-            let queue = &mut self.queues[usize::from(fabric.role(other))];
+            let role = usize::from(fabric.role(other));
+            let queue = &mut self.queues[role];
             if queue.waiting.remove(other) {
                 fabric.discard(queue.bytes[other.index()]);
                 self.claims.finish(other);
                 fabric.retire(other);
+                self.report_queue(role, fabric);
             }
         }
         false
@@ -151,7 +153,8 @@ impl WorkQueue {
             let bytes = self.job_length(task, fabric);
             fabric.retain(bytes);
             let priority = fabric.task(task).work.priority;
-            return self.queues[usize::from(role)].put(task, priority, bytes, fabric.now());
+            self.queues[usize::from(role)].put(task, priority, bytes, fabric.now());
+            return self.report_queue(role.into(), fabric);
         };
         fabric.assign(task, agent);
         let demand = self.sending(self.job_length(task, fabric), fabric);

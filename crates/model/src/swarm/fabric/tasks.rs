@@ -183,6 +183,17 @@ impl<P: Ports> Fabric<P> {
         self.executor.records.present().add_updating(&mut self.engine, record, since);
     }
 
+    /// Records that steps begin to wait for `agent_count` agents of `role`, or that the last of them has left.
+    pub(crate) fn set_awaited(&mut self, role: usize, agent_count: u32, is_awaited: bool) {
+        let (now, window) = (self.engine.now(), self.engine.settings.window);
+        let levels = &mut self.engine.agents.awaited;
+        levels.resize_with(self.teams.len(), Default::default);
+        match is_awaited {
+            true => levels[role].raise(now, agent_count.into(), window),
+            false => levels[role].lower(now, agent_count.into(), window),
+        }
+    }
+
     /// Records that only `partition_count` agents of each role get work.
     pub(crate) fn bind_to_partitions(&mut self, partition_count: u32) {
         self.engine.agents.partition_count = Some(partition_count);

@@ -9,6 +9,7 @@ mod service;
 use std::collections::{BTreeSet, VecDeque};
 
 use ceiling_core::kernel::{Calendar, SimDuration, SimTime};
+use ceiling_core::metrics::TimeWeightedLevel;
 use ceiling_core::stations::JobId;
 
 use self::hosts::Hosts;
@@ -103,11 +104,13 @@ pub(in crate::swarm) struct Agents {
     pub(in crate::swarm) set_aside: BTreeSet<AgentId>,
     /// The most agents of a role that get work, if a log binds them to its partitions.
     pub(in crate::swarm) partition_count: Option<u32>,
+    /// By role: the agents for which a step waits in a plane's queue. Empty until a step has waited.
+    pub(in crate::swarm) awaited: Vec<TimeWeightedLevel>,
 }
 
 impl Agents {
     pub(in crate::swarm) fn new(count: u32, speeds: Vec<f64>) -> Agents {
-        Agents { count, speeds, set_aside: BTreeSet::new(), partition_count: None }
+        Agents { count, speeds, set_aside: BTreeSet::new(), partition_count: None, awaited: Vec::new() }
     }
 
     #[inline]

@@ -4,22 +4,25 @@ use std::borrow::Cow;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
-use ceiling_scenario::Limit;
+use ceiling_scenario::{Limit, Model};
 use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
-use ceiling_study::internal::{Doubt, Support, Violation, is_of_cost};
+use ceiling_study::internal::{Basis, Doubt, Support, Violation, is_of_cost};
 use ceiling_study::session::{CeilingRow, Searched};
-use ceiling_wording::caveats::sentences;
+use ceiling_wording::basis;
+use ceiling_wording::caveats::{details, sentences};
+use ceiling_wording::form::{Form, Rank};
 use ceiling_wording::notation::{Notation, ceiling_estimate};
 use ceiling_wording::phrases::{
-    agents, agents_are, defaults, doubt, failing, in_own_noun, integer, limit_label, reason, violations,
+    agents, agents_are, doubt, failing, in_own_noun, integer, limit_label, reason, violations,
 };
 use ceiling_wording::sharing::threshold_warning;
 
-use super::cause::cause;
+use super::cause::{cause, cause_with};
 use super::deadlock::remedy;
-use super::notes::{cpu_notes, projection, rate};
+use super::notes::{add_cpu_notes, projection, rate};
+use super::value::{CeilingValue, counts_users};
 use super::{CeilingStudy, exact, hosted, in_agents, replayed};
-use crate::report::caveats::{assumptions, exhausted_quota, next_line};
+use crate::report::caveats::{add_next_limit, assumptions, exhausted_quota};
 use crate::report::cost_note::cost_line;
 
 /// Agents that are not a bottleneck are mentioned if their utilization reaches this value.
@@ -33,11 +36,28 @@ const BUDGET_EXHAUSTED: &str =
     " The search ran out of events, so nothing more is known. Increase `--events-max` or `[budget]`.";
 
 /// States how many agents each topology supports or needs, and names its bottleneck.
-pub(super) fn answers(study: &CeilingStudy<'_>) -> String {
-    let lines = study.ceilings.iter().map(|row| {
-        answer(study, row) + &in_own_noun(&study.loaded.scenario, cost(study, &row.found).unwrap_or_default())
-    });
-    lines.chain(cpu_notes(study)).map(|line| line + "\n").collect()
+pub(super) fn form(study: &CeilingStudy<'_>) -> Form {
+    let (scenario, mut form) = (&study.loaded.scenario, Form::default());
+    for row in &study.ceilings {
+        add_topology(&mut form, study, row);
+        form.add(Rank::Result, &in_own_noun(scenario, cost(study, &row.found).unwrap_or_default()));
+        form.add(
+            Rank::Result,
+            &row.found
+                .basis()
+                .map(|basis| basis::cost_and_time(basis, scenario.is_one_job()))
+                .unwrap_or_default(),
+        );
+        form.add(
+            Rank::Detail,
+            &row.found.check().map(|check| details(&check.judgement.caveats)).unwrap_or_default(),
+        );
+    }
+    let bases: Vec<&Basis> = study.ceilings.iter().filter_map(|row| row.found.basis()).collect();
+    form.add_common(Rank::Basis, basis::sentences(&bases));
+    form.add_common(Rank::Warning, threshold_warning(scenario));
+    add_cpu_notes(study, &mut form);
+    form
 }
 
 /// An indented line with the cost at the simulated value that is nearest to the answer, if the scenario has named
@@ -63,11 +83,27 @@ fn cost(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
 
 /// The answer for one topology.
 pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
-    let text = verdict(study, row)
-        + &next_line(&study.loaded.scenario, row.found.outlook(), study.rate_unit())
-        + &hosted::notes(study, &row.found)
-        + &replayed::notes_at_ceiling(study, &row.found);
-    in_own_noun(&study.loaded.scenario, text)
+    let mut form = Form::default();
+    add_topology(&mut form, study, row);
+    basis::sentences(&Vec::from_iter(row.found.basis()))
+        .iter()
+        .for_each(|sentence| form.add(Rank::Basis, sentence));
+    threshold_warning(&study.loaded.scenario).iter().for_each(|warning| form.add(Rank::Warning, warning));
+    form.full().trim_end().to_owned()
+}
+
+fn add_topology(form: &mut Form, study: &CeilingStudy<'_>, row: &CeilingRow) {
+    let (scenario, found) = (&study.loaded.scenario, &row.found);
+    form.add_verdict(&in_own_noun(scenario, verdict(study, row)));
+    form.add(
+        Rank::Warning,
+        &found.basis().map(|basis| basis::warnings(basis, found.answer().verdict)).unwrap_or_default(),
+    );
+    add_next_limit(form, scenario, found.outlook(), study.rate_unit());
+    form.add(
+        Rank::Warning,
+        &in_own_noun(scenario, hosted::notes(study, found) + &replayed::notes_at_ceiling(study, found)),
+    );
 }
 
 fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
@@ -83,7 +119,9 @@ fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     }
     let answer = match &study.searched {
         _ if study.is_of_replayed_load() => replayed::supported(study, found),
-        Searched::Agents if found.is_need => needed(found) + &own_size(found),
+        Searched::Agents if found.is_need => {
+            needed(&study.loaded.scenario, found, found.basis()) + &own_size(found)
+        }
         Searched::Agents => supported(study, found) + &own_size(found) + &constant_utilization(found),
         Searched::Load(key) => supported_load(study, &key.key, found),
         Searched::Need(key, _) => enough(study, &key.key, found),
@@ -102,16 +140,14 @@ fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
     let nearest = found.nearest_evaluation().filter(|_| found.holds_at.is_some() && is_of_failures);
     format!("{name}: {}{answer}", unconfirmed.unwrap_or_default())
         + &near_limit(found)
-        + &found.check().map(|check| defaults(" ", &check.defaults)).unwrap_or_default()
-        + &remedy(study, found)
+        + &cut_off(found)
         + assumptions(&study.loaded.scenario)
-        + &threshold_warning(&study.loaded.scenario).map(|warning| format!(" {warning}")).unwrap_or_default()
         + &nearest.map(|one| exhausted_quota("Near that value", &one.runs)).unwrap_or_default()
+        + &remedy(study, found)
         + &judgement
             .filter(|_| found.holds_at.is_some())
-            .map(|one| sentences(&one.caveats))
+            .map(|one| sentences("\n  ", &one.caveats))
             .unwrap_or_default()
-        + &cut_off(found)
 }
 
 /// A sentence on the limit that the runs do not confirm at a reported value without an interval.
@@ -180,7 +216,7 @@ fn all_holds(study: &CeilingStudy<'_>) -> &'static str {
 fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
     let cause = cause(found, " agents");
     match (found.estimate, found.holds_at, found.breaks_at) {
-        (Some(_), ..) => supported_estimate(found, study.rate_unit()),
+        (Some(_), ..) => supported_estimate(&study.loaded.scenario, found, found.basis(), study.rate_unit()),
         (None, Some(holds_at), None) if found.ending == Ending::BudgetSpent => {
             format!("supports at least {}{}.", agents(holds_at), projection(found))
         }
@@ -201,21 +237,28 @@ fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
 }
 
 /// The estimate of a search with its cause, for the answer of `ceiling run`.
-pub(in crate::report) fn narrowed(found: &FoundCeiling, unit: RateUnit) -> String {
+pub(in crate::report) fn narrowed(
+    scenario: &Model,
+    found: &FoundCeiling,
+    basis: Option<&Basis>,
+    unit: RateUnit,
+) -> String {
     match found.is_need {
-        false => supported_estimate(found, unit),
-        true => needed(&FoundCeiling { too_many: None, ..found.clone() }),
+        false => supported_estimate(scenario, found, basis, unit),
+        true => needed(scenario, &FoundCeiling { too_many: None, ..found.clone() }, basis),
     }
 }
 
-fn supported_estimate(found: &FoundCeiling, unit: RateUnit) -> String {
-    let estimate = found.estimate.map(|estimate| ceiling_estimate(in_agents(found, estimate)));
-    format!(
-        "supports {} agents{}. {}",
-        estimate.unwrap_or_default(),
-        rate(found, unit),
-        cause(found, " agents")
-    )
+fn supported_estimate(
+    scenario: &Model,
+    found: &FoundCeiling,
+    basis: Option<&Basis>,
+    unit: RateUnit,
+) -> String {
+    let Some(value) = CeilingValue::of_agents(scenario, found, basis) else { return String::new() };
+    let noun = if counts_users(scenario) { " users" } else { " agents" };
+    let cause = cause_with(found, noun, value.is_ranged());
+    format!("supports {}{}. {cause}", value.with_unit(noun), rate(found, unit, value.is_ranged()))
 }
 
 /// The verdict on the scenario's agent count, if it has only one, as with `--agents 200`.
@@ -233,6 +276,13 @@ fn own_size(found: &FoundCeiling) -> String {
             format!("not supported: {}", reason(one))
         }
         (Support::Unsupported, _) => if is_few { "too few" } else { "too many" }.to_owned(),
+        // The answer starts with the doubt at the ceiling.
+        (Support::Unknown, Some(one))
+            if one.doubt.is_some()
+                && found.check().is_some_and(|check| check.judgement.doubt == one.doubt) =>
+        {
+            return String::new();
+        }
         (Support::Unknown, Some(one)) if one.doubt.is_some() => format!("undecided: {}", reason(one)),
         (Support::Unknown, Some(_)) => "within the margin of error".to_owned(),
         (Support::Unknown, None) => "undecided".to_owned(),
@@ -253,8 +303,12 @@ fn constant_utilization(found: &FoundCeiling) -> String {
 }
 
 /// The answer if the load is fixed, so that the search is for the fewest agents.
-fn needed(found: &FoundCeiling) -> String {
+fn needed(scenario: &Model, found: &FoundCeiling, basis: Option<&Basis>) -> String {
+    let ranged = CeilingValue::of_agents(scenario, found, basis).filter(CeilingValue::is_ranged);
     let need = match (found.estimate, found.holds_at, found.breaks_at) {
+        _ if let Some(value) = ranged => {
+            format!("needs {}. {}", value.with_unit(" agents"), cause_with(found, " agents", true))
+        }
         (Some(estimate), ..) => {
             let is_whole = estimate.half_width.is_none();
             let whole = found.whole().filter(|whole| !is_whole && *whole <= ROUNDED_MAX);
@@ -303,7 +357,7 @@ fn supported_load(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling) -> 
     match (found.estimate, found.holds_at.map(value), found.breaks_at.map(value)) {
         (Some(estimate), ..) => {
             let verb = if found.breaks_at < found.holds_at { "needs" } else { "supports" };
-            format!("{verb} {key} = {}{unit} with {agents}. {cause}", ceiling_estimate(estimate))
+            format!("{verb} {key} = {} with {agents}. {cause}", study.value(found, estimate).short(&unit))
         }
         (None, Some(holds_at), None) => format!("{} up to {holds_at} with {agents}.", all_holds(study)),
         (None, Some(holds_at), Some(breaks_at)) => {

@@ -6,6 +6,7 @@ use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{self, agents, deadlock, limit_label, violations};
 
 use super::exact;
+use crate::report::run_answer::DEFAULT_UTILIZATION_LIMIT;
 
 /// The most utilized resource at the ceiling, such as `hub CPU`, with its worst period.
 pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
@@ -23,8 +24,14 @@ pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
 
 /// A sentence that names the bottleneck and its capacity, or else the first limit to be violated.
 pub(super) fn cause(found: &FoundCeiling, unit: &str) -> String {
+    cause_with(found, unit, found.basis().and_then(|basis| basis.range.as_ref()?.ceilings()).is_some())
+}
+
+/// Like [`cause`]. If the ceiling `is_ranged`, a single capacity would be too precise.
+pub(super) fn cause_with(found: &FoundCeiling, unit: &str, is_ranged: bool) -> String {
+    let capacity = found.capacity().filter(|_| !is_ranged);
     if let Some((deadlocked, value)) = found.deadlocked().zip(found.breaks_at) {
-        let value = if unit == " agents" { agents(value) } else { exact(value) + unit };
+        let value = if matches!(unit, " agents" | " users") { agents(value) } else { exact(value) + unit };
         return format!("At {value}, {}.", deadlock(&deadlocked));
     }
     if let Some((beyond, value)) = found.check().and_then(|check| check.beyond.clone()).zip(found.breaks_at) {
@@ -45,7 +52,11 @@ pub(super) fn cause(found: &FoundCeiling, unit: &str) -> String {
                 (false, false) => ("above ", ""),
             };
             let capacity =
-                found.capacity().map(|capacity| format!("; saturates at {}{unit}", exact(capacity)));
+                capacity.map(|capacity| if unit == " users" { capacity.floor() } else { capacity });
+            let capacity = capacity.map(|capacity| format!("; saturates at {}{unit}", exact(capacity)));
+            if is_crossing && is_ranged && limit.level == DEFAULT_UTILIZATION_LIMIT {
+                return format!("Bottleneck: {bottleneck}.");
+            }
             let level = Notation::Percent.level(limit.level);
             format!(
                 "Bottleneck: {bottleneck} ({above}{level} utilization{condition}{}).",

@@ -11,6 +11,7 @@ mod pictures;
 mod records;
 mod replayed;
 mod table;
+mod value;
 
 use std::borrow::Cow;
 
@@ -20,7 +21,7 @@ use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, sat
 use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::session::{CeilingRow, CrossoverRow, FoundCeilings, Searched};
 use ceiling_wording::answer::AnswerRecord;
-use ceiling_wording::notation::{Notation, ceiling_estimate};
+use ceiling_wording::notation::Notation;
 
 pub(super) use answer::narrowed;
 pub(super) use cause::bottleneck;
@@ -31,7 +32,8 @@ pub use records::{
     ceilings, ceilings_csv, ceilings_json, crossings, crossings_csv, crossovers, crossovers_csv, evaluations,
     evaluations_csv,
 };
-pub use table::{ceiling_table, verbose_ceiling_table};
+pub use table::{brief_ceiling_table, ceiling_table, verbose_ceiling_table};
+pub(super) use value::CeilingValue;
 
 /// A scenario, and the ceilings of its topologies.
 #[derive(Clone, Debug)]
@@ -89,13 +91,12 @@ impl<'a> CeilingStudy<'a> {
         }
     }
 
-    /// Formats an estimate of the search variable, without its unit.
-    fn format_estimate(&self, found: &FoundCeiling, estimate: Estimate) -> String {
-        ceiling_estimate(if self.searched == Searched::Agents {
-            in_agents(found, estimate)
-        } else {
-            estimate
-        })
+    /// An estimate of the search variable.
+    fn value(&self, found: &FoundCeiling, estimate: Estimate) -> CeilingValue {
+        let of_agents = CeilingValue::of_agents(&self.loaded.scenario, found, found.basis());
+        of_agents
+            .filter(|_| self.searched == Searched::Agents)
+            .unwrap_or_else(|| CeilingValue::of_key(estimate, found.basis()))
     }
 
     /// The fitted Universal Scalability Law, if the search was for the largest agent count. It cannot describe a collapse.

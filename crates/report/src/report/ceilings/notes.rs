@@ -1,15 +1,16 @@
 //! Notes on the runs behind the answers of a search.
 
-use ceiling_numbers::RateUnit;
+use ceiling_numbers::{RateUnit, rounded};
 use ceiling_study::experiment::FoundCeiling;
+use ceiling_wording::form::{Form, Rank};
 use ceiling_wording::outlook::{needs, tasks};
 use ceiling_wording::phrases::integer;
 
 use super::CeilingStudy;
 use crate::report::cpu_notes::{Side, cores_note, measured_hubs, unequal_work};
 
-/// The notes on CPU, from the runs that are nearest to each answer.
-pub(super) fn cpu_notes(study: &CeilingStudy<'_>) -> impl Iterator<Item = String> {
+/// Adds the notes on CPU, from the runs that are nearest to each answer.
+pub(super) fn add_cpu_notes(study: &CeilingStudy<'_>, form: &mut Form) {
     let outlooks = study
         .ceilings
         .iter()
@@ -24,11 +25,10 @@ pub(super) fn cpu_notes(study: &CeilingStudy<'_>) -> impl Iterator<Item = String
         study.ceilings.iter().all(|row| row.topology != *topology || row.found.projected_from().is_none())
     };
     let near: Vec<Side<'_>> = sides.iter().copied().filter(is_near).collect();
-    needs(&outlooks.collect::<Vec<_>>(), "")
-        .into_iter()
-        .chain(measured_hubs(study.loaded, &sides))
-        .chain(cores_note(study.loaded, "near each topology's answer", &near))
-        .chain(unequal_work(study.loaded, "", &sides))
+    form.add_common(Rank::Outlook, needs(&outlooks.collect::<Vec<_>>(), ""));
+    measured_hubs(study.loaded, &sides).into_iter().for_each(|(rank, note)| form.add_common(rank, [note]));
+    form.add_common(Rank::Detail, cores_note(study.loaded, "near each topology's answer", &near));
+    form.add_common(Rank::Ranking, unequal_work(study.loaded, "", &sides));
 }
 
 /// Marks a value that was not simulated.
@@ -36,7 +36,13 @@ pub(super) fn projection(found: &FoundCeiling) -> String {
     found.projected_from().map(|from| format!(" (projected from {})", integer(from))).unwrap_or_default()
 }
 
-/// The throughput at a ceiling in agents, as a clause that follows it.
-pub(super) fn rate(found: &FoundCeiling, unit: RateUnit) -> String {
-    found.outlook().map(|outlook| format!(", or {}", tasks(outlook.throughput_hz, unit))).unwrap_or_default()
+/// The throughput at a ceiling in agents, as a clause that follows it. It has two digits if the ceiling `is_ranged`.
+pub(super) fn rate(found: &FoundCeiling, unit: RateUnit, is_ranged: bool) -> String {
+    let hz = |exact_hz: f64| {
+        if is_ranged { rounded(exact_hz * unit.seconds(), 2) / unit.seconds() } else { exact_hz }
+    };
+    found
+        .outlook()
+        .map(|outlook| format!(", or {}", tasks(hz(outlook.throughput_hz), unit)))
+        .unwrap_or_default()
 }

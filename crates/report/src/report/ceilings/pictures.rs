@@ -107,7 +107,7 @@ fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
         (Some(estimate), ..) => {
             let half = estimate.half_width.unwrap_or(0.0);
             let needs = if found.is_need { "needs " } else { "" };
-            let note = format!("{needs}{}{}{at}", study.format_estimate(found, estimate), study.unit());
+            let note = format!("{needs}{}{at}", study.value(found, estimate).short(&study.unit()));
             let bar = IntervalBar::to(estimate.mean, colour).with_note(note);
             bar.with_interval(estimate.mean - half, estimate.mean + half).with_marks(study.closed_form(row))
         }

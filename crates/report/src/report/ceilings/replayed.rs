@@ -59,11 +59,14 @@ pub(super) fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Strin
     let is_stated = found.capacity().is_some()
         && matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_busy_share());
     if let Some(capacity) = study.capacity(found).filter(|_| !is_stated) {
-        cause += &format!(" It saturates at {}{unit}.", exact(capacity));
+        cause += &format!(
+            " It saturates at {}{unit}.",
+            exact(if scenario.counts_users() { capacity.floor() } else { capacity })
+        );
     }
     match (found.estimate, found.holds_at.map(at), found.breaks_at.map(at)) {
         (Some(estimate), ..) => {
-            format!("supports {}{unit}{workers}. {cause}", study.format_estimate(found, estimate))
+            format!("supports {}{workers}. {cause}", study.value(found, estimate).with_unit(&unit))
         }
         (None, Some(holds_at), None) if found.ending == Ending::HoldsThroughout => {
             format!("the known limits allow {holds_at}{workers}, where the search ends; capacity unknown.")

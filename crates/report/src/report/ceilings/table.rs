@@ -5,26 +5,40 @@ use ceiling_study::analysis::{Fitted, ScalabilityLaw};
 use ceiling_study::experiment::Ending;
 use ceiling_study::internal::is_of_cost;
 use ceiling_study::session::{CeilingRow, CrossoverRow, Searched};
-use ceiling_wording::columns::aligned;
+use ceiling_wording::columns::{aligned, width, wrapped};
+use ceiling_wording::form::WIDTH;
 use ceiling_wording::notation::ceiling_estimate;
 use ceiling_wording::phrases::limit_label;
 
-use super::answer::answers;
+use super::answer::form;
 use super::cause::bottleneck;
+use super::value::counts_users;
 use super::{CeilingStudy, exact};
 
 /// Formats the answer and a table row for each topology, followed by any crossovers and notes.
 pub fn ceiling_table(study: &CeilingStudy<'_>) -> String {
-    [answers(study), main_table(study), crossovers(study), notes(study)].concat()
+    [form(study).full(), main_table(study), crossovers(study), notes(study)].concat()
+}
+
+/// Like [`ceiling_table`], for one screen: the answer has only the notes that fit, and no line is too wide.
+pub fn brief_ceiling_table(study: &CeilingStudy<'_>) -> String {
+    let brief = form(study).brief();
+    let footer = if brief.omitted_count > 0 {
+        format!("\n{}", brief.footer("the details of the search"))
+    } else {
+        String::new()
+    };
+    [brief.text, main_table(study), wrapped(&(crossovers(study) + &notes(study)), WIDTH), footer].concat()
 }
 
 /// Like [`ceiling_table`], with details on the searches, the predictions of theory and the fitted scalability law.
 pub fn verbose_ceiling_table(study: &CeilingStudy<'_>) -> String {
     let details = details_table(study) + &scalability_table(study);
-    [answers(study), main_table(study), crossovers(study), details, notes(study)].concat()
+    [form(study).full(), main_table(study), crossovers(study), details, notes(study)].concat()
 }
 
 fn main_table(study: &CeilingStudy<'_>) -> String {
+    let is_users = study.searched == Searched::Agents && counts_users(&study.loaded.scenario);
     // The trailing empty column keeps the capacity right-aligned.
     let heading =
         ["topology", &value_heading(study), "requirement", "bottleneck", "capacity", ""].map(str::to_owned);
@@ -38,12 +52,20 @@ fn main_table(study: &CeilingStudy<'_>) -> String {
                 None => limit.map_or_else(dash, |limit| limit_label(limit.text())),
             },
             limit.and_then(|_| bottleneck(&row.found)).unwrap_or_else(dash),
-            study.capacity(&row.found).map_or_else(dash, |capacity| exact(capacity) + &study.unit()),
+            study.capacity(&row.found).map_or_else(dash, |capacity| {
+                exact(if is_users { capacity.floor() } else { capacity }) + &study.unit()
+            }),
             String::new(),
         ]
     });
-    let rows: Vec<Vec<String>> = std::iter::once(heading.to_vec()).chain(rows).collect();
-    format!("\n{}", aligned(&rows, &[true, false, true, true]))
+    let mut rows: Vec<Vec<String>> = std::iter::once(heading.to_vec()).chain(rows).collect();
+    let text = aligned(&rows, &[true, false, true, true]);
+    if text.lines().all(|line| width(line) <= WIDTH) {
+        return format!("\n{text}");
+    }
+    // The answer also names a requirement other than the default one.
+    rows.iter_mut().for_each(|row| drop(row.remove(2)));
+    format!("\n{}", aligned(&rows, &[true, false, true]))
 }
 
 fn details_table(study: &CeilingStudy<'_>) -> String {
@@ -106,7 +128,7 @@ fn value(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
         return "undecided".to_owned();
     }
     if let Some(estimate) = found.estimate {
-        return format!("{}{unit}", study.format_estimate(found, estimate));
+        return study.value(found, estimate).short(&unit);
     }
     let at = |value: Option<f64>| value.map_or_else(dash, |value| format!("{}{unit}", exact(value)));
     let mark = if found.projected_from().is_some() { " (projected)" } else { "" };

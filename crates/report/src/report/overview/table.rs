@@ -1,14 +1,15 @@
 //! The small table of the screen of `ceiling run`. Rows and columns that do not fit are left to `--verbose`.
 
 use ceiling_core::metrics::{MetricKey, RunCounts, RunStatus};
-use ceiling_numbers::{RateUnit, price};
+use ceiling_numbers::{RateUnit, price, rounded};
 use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{Doubt, SizeJudgement, Support};
 use ceiling_wording::columns::{aligned, width, wrapped};
+use ceiling_wording::form::WIDTH;
 use ceiling_wording::metrics::TIME_USES;
-use ceiling_wording::notation::{Notation, count};
+use ceiling_wording::notation::Notation;
+use ceiling_wording::phrases::integer;
 
-use super::WIDTH;
 use crate::report::paths::Windows;
 use crate::report::table::wrong_by_reuse_note;
 use crate::report::{Study, SweepStudy};
@@ -28,6 +29,12 @@ pub(super) struct Table {
 /// A column of values. If the table is too wide, the last are dropped.
 type Column = (&'static str, MetricKey);
 
+/// What gives each column its one unit.
+struct Units {
+    rate: RateUnit,
+    highest: Vec<(MetricKey, f64)>,
+}
+
 const WRONG: Column = ("wrong", MetricKey::WrongByReuse);
 const PATHS: Column = ("paths", MetricKey::PathsInWindow);
 
@@ -37,6 +44,11 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
     let line_count = first.topologies().len() * swept.results.len();
     let shown = shown_sizes(&first, ROW_COUNT_MAX.checked_div(line_count).filter(|count| *count > 0)?);
     let mut columns = columns(swept, rate_unit);
+    let highest = |metric: MetricKey| {
+        let cells = swept.results.iter().flatten().filter(|cell| shown.contains(&cell.cell.agent_count));
+        (metric, cells.filter_map(|cell| Some(cell.estimate_of(metric)?.mean)).fold(0.0, f64::max))
+    };
+    let units = Units { rate: rate_unit, highest: columns.iter().map(|column| highest(column.1)).collect() };
     let mut windows = Windows::default();
     swept.visit(|_, study| windows.add(study));
     loop {
@@ -48,7 +60,7 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
             for topology in study.topologies() {
                 let sizes = study.supported_sizes(topology);
                 let sizes = sizes.all.iter().filter(|size| shown.contains(&size.agent_count()));
-                rows.extend(sizes.map(|size| row(study, values, size, &columns, rate_unit)));
+                rows.extend(sizes.map(|size| row(study, values, size, &columns, &units)));
             }
         });
         let text = aligned(&rows, &vec![true; swept.loaded.axes().len() + 1]);
@@ -112,7 +124,7 @@ fn row(
     values: &[String],
     size: &SizeJudgement<'_>,
     columns: &[Column],
-    rate_unit: RateUnit,
+    units: &Units,
 ) -> Vec<String> {
     let status = match size.judgement.support() {
         Support::Supported => "",
@@ -125,18 +137,13 @@ fn row(
         .iter()
         .map(|value| cut(value))
         .chain([cut(study.topology_name(size.cell)), study.size_label(size.cell)]);
-    let fields = columns
-        .iter()
-        .map(|column| field(study, size, column.1, rate_unit).unwrap_or_else(|| "–".to_owned()));
+    let fields =
+        columns.iter().map(|column| field(study, size, column.1, units).unwrap_or_else(|| "–".to_owned()));
     names.chain(fields).chain([status.to_owned()]).collect()
 }
 
-fn field(
-    study: &Study<'_>,
-    size: &SizeJudgement<'_>,
-    metric: MetricKey,
-    rate_unit: RateUnit,
-) -> Option<String> {
+fn field(study: &Study<'_>, size: &SizeJudgement<'_>, metric: MetricKey, units: &Units) -> Option<String> {
+    let (_, highest) = units.highest.iter().find(|(own, _)| *own == metric)?;
     let mean = study.estimate(size.cell, metric)?.mean;
     Some(match metric {
         // The verdict rests on the worst queue and period.
@@ -144,15 +151,14 @@ fn field(
             "{:.1} %",
             100.0 * size.judgement.bottleneck.as_ref().map_or(mean, |queue| queue.resource.busy_ratio)
         ),
-        MetricKey::Throughput => Notation::BareRate(rate_unit).number(mean, 3),
+        MetricKey::Throughput => Notation::BareRate(units.rate).number(mean, 3),
         MetricKey::CostPerRequest | MetricKey::TotalCost => price(mean),
         MetricKey::Speedup | MetricKey::RelativeCost | MetricKey::Turns => Notation::Plain.number(mean, 3),
-        MetricKey::PathsInWindow if mean < 1e3 => format!("{mean:.0}"),
-        MetricKey::PathsInWindow => count(mean),
+        MetricKey::PathsInWindow => integer(rounded(mean, 3).round()),
         _ if metric.unit() == "s" => format!(
             "{}{}",
             if is_lower_bound(size.cell) { "≥ " } else { "" },
-            Notation::Seconds.number(mean, 3)
+            Notation::Seconds.number_like(mean, *highest, 3)
         ),
         _ => format!("{:.1} %", 100.0 * mean),
     })

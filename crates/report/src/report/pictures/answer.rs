@@ -22,19 +22,14 @@ pub(super) const LINE_COUNT_MAX: usize = 6;
 pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
     let loaded = study.loaded;
     let topology_count = study.topologies().len();
-    let asks_for_ceilings =
-        study.is_comparison() && (loaded.file.ceiling.is_some() || loaded.statements.is_empty());
+    let asks_for_ceilings = study.is_comparison()
+        && !loaded.scenario.is_one_job()
+        && (loaded.file.ceiling.is_some() || loaded.statements.is_empty());
     if study.has_overview() {
         return super::ceiling::ceiling(study);
     }
-    let is_of_job = |metric| {
-        matches!(
-            metric,
-            MetricKey::Speedup | MetricKey::RelativeCost | MetricKey::BusiestResource | MetricKey::Throughput
-        )
-    };
     let asks_for_speedup = HeadlineMetric::of(loaded, |metric| study.has_values(metric))
-        .is_some_and(|one| is_of_job(one.metric))
+        .is_some_and(|one| matches!(one.metric, MetricKey::Speedup | MetricKey::RelativeCost))
         && loaded.scenario.workload.backlog.is_some_and(|backlog| backlog.deadline.is_none());
     if let Some(chart) = asks_for_speedup.then(|| super::one_job::speedup(study)).flatten() {
         return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
@@ -75,10 +70,13 @@ fn headline(study: &Study<'_>) -> Option<Chart> {
     let findings = study.topologies().into_iter().map(|topology| Finding::of(study, topology));
     let findings: Vec<Finding> = findings.filter_map(Finding::into_point).collect();
     let study = &Study { loaded: study.loaded, cells: &cells, found: &[] };
-    let series = match subject.is_share() {
+    let mut series = match subject.is_share() {
         true => clamp_fractions(topology_series(study, subject.metric)),
         false => topology_series(study, subject.metric),
     };
+    for finding in findings.iter().filter(|_| subject.group.is_none()) {
+        finding.add_to(&mut series, |limit| limit.figure() == Some(subject.metric));
+    }
     let values = series.iter().flat_map(|line| &line.points).filter_map(Point::value);
     let mut panel =
         Panel::new("", subject.axis(values)).with_series(series).with_guides(subject.limits.clone());

@@ -51,7 +51,7 @@ pub(super) fn ceiling(study: &Study<'_>) -> Option<Chart> {
     let forecast = |label: &str| end_of_data.map(|count| Guide::vertical(count, label, Colour::Guide));
     let panels = [
         latency(study),
-        cpu(study).with_guides(end_of_real_swarm(study)),
+        cpu(study, &findings).with_guides(end_of_real_swarm(study)),
         work.with_guides(forecast("real queries end; forecast →")),
         synthesis_paths(study).with_guides(forecast("")),
     ];
@@ -165,7 +165,7 @@ fn latency(study: &Study<'_>) -> Panel {
     Panel::new("Latency", Axis::log("mean per task", Unit::Seconds)).with_series(series)
 }
 
-fn cpu(study: &Study<'_>) -> Panel {
+fn cpu(study: &Study<'_>, findings: &[Finding]) -> Panel {
     let series = study.topologies().into_iter().map(|topology| {
         let points = study.of_topology(topology).map(|cell| point(cell, peak_cpu(cell)));
         Series::new(&study.loaded.scenario.topologies[topology].name, Colour::Topology(topology))
@@ -181,7 +181,13 @@ fn cpu(study: &Study<'_>) -> Panel {
     let last = if study.loaded.scenario.behavior.hosts.is_some() { "host" } else { "inbox" };
     let label = format!("utilization of the most loaded hub, store or {last}");
     let axis = Axis::linear(label, Unit::Ratio).covering(0.0, 1.0);
-    Panel::new("CPU", axis).with_series(clamp_fractions(series.collect())).with_guides(limit)
+    let mut series = clamp_fractions(series.collect());
+    for finding in
+        findings.iter().filter(|finding| finding.cause.as_ref().is_some_and(|cause| cause.ends_with(" CPU")))
+    {
+        finding.add_to(&mut series, |limit| limit.limited.is_busy_share());
+    }
+    Panel::new("CPU", axis).with_series(series).with_guides(limit)
 }
 
 /// Plots the work that sharing could still save, and the most answers that it has made wrong in any topology.

@@ -31,7 +31,7 @@ pub(super) fn speedup(study: &Study<'_>) -> Option<Chart> {
     ends.dedup();
     let end = ends[0]
         .filter(|_| ends.len() == 1)
-        .map(|count| Guide::vertical(count.into(), "more do not help", Colour::Guide));
+        .map(|count| Guide::vertical(count.into(), "last count with a gain", Colour::Guide));
     let label = format!("relative to {}", phrases::agents(fewest));
     let costs = topology_series(study, MetricKey::RelativeCost);
     let highest = costs.iter().flat_map(|line| &line.points).filter_map(Point::value).fold(0.0, f64::max);

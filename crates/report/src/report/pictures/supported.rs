@@ -1,13 +1,17 @@
 //! A bar chart of the number of agents that each topology supports or needs, based on the agent counts that were run.
 
-use ceiling_charts::{Axis, BarRow, Chart, Colour, IntervalBar, IntervalBars, Key, Sample, Unit};
+use ceiling_charts::{
+    Axis, BarRow, Chart, Colour, IntervalBar, IntervalBars, Key, Point, Sample, Series, Unit,
+};
+use ceiling_scenario::Limit;
+use ceiling_study::analysis::Estimate;
+use ceiling_study::experiment::Criterion;
 use ceiling_study::internal::{Bounds, SizeJudgement, Support};
-use ceiling_wording::notation::ceiling_estimate;
 use ceiling_wording::phrases::{integer, limit_label, queue};
 
 use super::heading;
 use crate::report::Study;
-use crate::report::ceilings::in_agents;
+use crate::report::ceilings::CeilingValue;
 
 /// The ceiling of one topology, as charts show it.
 pub(super) struct Finding {
@@ -23,6 +27,10 @@ pub(super) struct Finding {
     pub(super) summary: String,
     /// The bottleneck, or the limit that is violated first.
     pub(super) cause: Option<String>,
+    /// The limit that an estimated ceiling reaches.
+    limit: Option<Limit>,
+    /// The lowest and the highest ceiling within the ranges of the inputs.
+    range: Option<[f64; 2]>,
 }
 
 impl Finding {
@@ -33,10 +41,13 @@ impl Finding {
             sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
         let is_unknown = sizes.all.iter().any(|size| size.judgement.support() == Support::Unknown);
         let summary = match (estimate, last, until) {
-            (Some(estimate), ..) => match sizes.found.and_then(|found| Some((found, found.estimate?))) {
-                Some((found, estimate)) => ceiling_estimate(in_agents(found, estimate)),
-                None => format!("≈ {}", integer(estimate)),
-            },
+            (Some(mean), ..) => {
+                let found =
+                    sizes.found.and_then(|found| CeilingValue::of_agents(scenario, found, sizes.basis));
+                let ranged =
+                    || CeilingValue::ranged(Estimate { mean, half_width: None, count: 1 }, sizes.basis, true);
+                found.or_else(ranged).map_or_else(|| format!("≈ {}", integer(mean)), |value| value.short(""))
+            }
             (None, Some(last), Some(until)) => {
                 format!("{} to {}", integer(last.min(until)), integer(last.max(until)))
             }
@@ -49,6 +60,13 @@ impl Finding {
         // The chart marks the supported count, so a failure must name the count at which it occurs.
         let failure = next.filter(|next| fails(next) && last.is_some() && scenario.behavior.models.is_some());
         let failure = failure.map(|next| format!("the work fails with {}", integer(next.agent_count())));
+        let limit = match sizes.found.and_then(|found| found.broke_first.as_ref()) {
+            Some(Criterion::Limit(limit)) => {
+                Some(limit).filter(|_| sizes.found.is_some_and(|found| !found.is_set_by_peak()))
+            }
+            Some(Criterion::Stability) => None,
+            None => next.and_then(|next| Some(&next.judgement.exceeded()?.limit)),
+        };
         Finding {
             name: scenario.topologies[topology].name.clone(),
             colour: Colour::Topology(topology),
@@ -56,6 +74,11 @@ impl Finding {
             until: until.filter(|_| estimate.is_none()),
             is_bounded: estimate.is_some() || until.is_some(),
             summary,
+            limit: limit.filter(|_| estimate.is_some()).cloned(),
+            range: sizes
+                .basis
+                .and_then(|basis| basis.range.as_ref()?.ceilings())
+                .filter(|ends| ends[0] > 0.0 && ends[1].is_finite()),
             cause: failure.or_else(|| next.or(sizes.all.first().filter(|_| last.is_none())).and_then(cause)),
         }
     }
@@ -68,6 +91,19 @@ impl Finding {
         }
     }
 
+    /// Adds the ceiling to its topology's line among `series`, if it is where a metric that `is_drawn` reaches its limit.
+    pub(super) fn add_to(&self, series: &mut [Series], is_drawn: impl Fn(&Limit) -> bool) -> Option<()> {
+        let (at, limit) = (self.at?, self.limit.as_ref().filter(|limit| is_drawn(limit))?);
+        let points = &mut series.iter_mut().find(|line| line.colour == self.colour)?.points;
+        let index = points.partition_point(|point| point.x < at);
+        points.get(index).is_none_or(|next| next.x > at).then(|| {
+            points.insert(
+                index,
+                Point { interval: Some((limit.level, limit.level)), ..Point::at(at, limit.level) },
+            );
+        })
+    }
+
     fn bar(&self) -> IntervalBar {
         let note =
             self.cause.iter().fold(self.summary.clone(), |summary, cause| format!("{summary}: {cause}"));
@@ -76,7 +112,12 @@ impl Finding {
             (Some(at), Some(until)) => {
                 IntervalBar::to(at, self.colour).with_interval(at.min(until), at.max(until)).with_note(note)
             }
-            (Some(at), None) => IntervalBar::to(at, self.colour).with_note(note),
+            (Some(at), None) => match self.range {
+                Some([lowest, highest]) => {
+                    IntervalBar::to(at, self.colour).with_interval(lowest, highest).with_note(note)
+                }
+                None => IntervalBar::to(at, self.colour).with_note(note),
+            },
         }
     }
 }
@@ -117,6 +158,14 @@ pub(super) fn supported(study: &Study<'_>) -> Chart {
     let has_ranges = findings.iter().any(|finding| finding.until.is_some());
     let key = has_ranges
         .then(|| Key::new("range between the agent counts run (ceiling find narrows it)", Sample::Interval));
+    let of_inputs = findings.iter().any(|finding| finding.range.is_some());
+    let key = match (has_ranges, of_inputs) {
+        (true, true) => {
+            Some(Key::new("range of the inputs, or between the agent counts run", Sample::Interval))
+        }
+        (false, true) => Some(Key::new("range of the inputs", Sample::Interval)),
+        (_, false) => key,
+    };
     let bars = IntervalBars::new(Axis::log("agents", Unit::Count)).with_rows(rows).with_keys(key);
     let title = match study.loaded.scenario.grows_with_agents() {
         true => "Agents supported by each topology, and its bottleneck",

@@ -1,10 +1,11 @@
-//! The lines of an answer on one job: its speed-up and cost, where more agents stop helping, and where their time goes.
+//! The lines of an answer on one job: its speed-up and cost, what the largest count gains, and where the agents' time goes.
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{Caveat, CostBasis, SizeJudgement, Violation};
+use ceiling_study::internal::{Caveat, CostBasis, SizeJudgement, Violation, has_unequal_agents};
 use ceiling_wording::caveats::sentence;
+use ceiling_wording::form::Rank;
 use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notation::{Notation, ceiling_estimate, money};
 use ceiling_wording::phrases::{agents, duration, integer};
@@ -20,17 +21,17 @@ const SLOWER_GAIN_MAX: f64 = 0.9;
 /// A use of time is named from this fraction upward.
 const NAMED_RATIO_MIN: f64 = 0.005;
 
-/// Indented lines on one topology. Empty unless the scenario is one job.
-pub(super) fn lines(study: &Study<'_>, topology: usize) -> String {
+/// The notes on one topology. There are none unless the scenario is one job.
+pub(super) fn lines(study: &Study<'_>, topology: usize) -> Vec<(Rank, String)> {
     if !study.loaded.scenario.is_one_job() {
-        return String::new();
+        return Vec::new();
     }
     let cells: Vec<&CellResult> = study.of_topology(topology).collect();
     let done = finished(study, topology);
     let lines = match last_helpful(&done) {
         Some(index) => [
             speedup(study, done[index]),
-            end_of_gains(done[index], &done[index + 1..], &cells),
+            larger_counts(done[index], &done[index + 1..], &cells),
             time_use(done[index]).filter(|_| done[index].cell.agent_count > 1 || done.len() == 1),
             done[index + 1..].last().and_then(|cell| time_use(cell)),
         ],
@@ -41,12 +42,10 @@ pub(super) fn lines(study: &Study<'_>, topology: usize) -> String {
             cells.last().and_then(|cell| time_use(cell)),
         ],
     };
-    lines
-        .into_iter()
-        .flatten()
-        .chain(caveats_of_posts(study, topology))
-        .map(|line| format!("\n  {line}"))
-        .collect()
+    // The table has the uses of time.
+    let ranked = [Rank::Result, Rank::Result, Rank::Detail, Rank::Detail].into_iter().zip(lines);
+    let all = ranked.chain([(Rank::Warning, caveats(study, topology))]);
+    all.filter_map(|(rank, line)| Some((rank, line?))).collect()
 }
 
 /// The cells of a topology that finish the job without losing work or updates.
@@ -62,12 +61,12 @@ fn finished<'a>(study: &'a Study<'_>, topology: usize) -> Vec<&'a CellResult> {
         .collect()
 }
 
-/// The index of the first cell beyond which more agents do not help.
+/// The index of the first cell that no larger simulated count beats.
 fn last_helpful(done: &[&CellResult]) -> Option<usize> {
     (0..done.len()).find(|index| done[index + 1..].iter().all(|more| !helps(done[*index], more)))
 }
 
-/// The agent count beyond which more agents do not help a topology, unless it is the largest one simulated.
+/// The agent count of a topology that no larger simulated count beats, unless it is the largest one simulated.
 #[cfg(feature = "charts")]
 pub(in crate::report) fn helpful_count_max(study: &Study<'_>, topology: usize) -> Option<u32> {
     let done = finished(study, topology);
@@ -75,13 +74,14 @@ pub(in crate::report) fn helpful_count_max(study: &Study<'_>, topology: usize) -
         .filter(|count| Some(count) < study.loaded.scenario.agent_counts.last())
 }
 
-/// The caveats on posts at the largest agent count, unless the answer on a requirement has them.
-fn caveats_of_posts(study: &Study<'_>, topology: usize) -> Option<String> {
+/// The caveats on posts and on measured CPU times at the largest agent count, unless the answer on a requirement has them.
+fn caveats(study: &Study<'_>, topology: usize) -> Option<String> {
     let sizes = study.supported_sizes(topology);
     let size = sizes.all.last().filter(|_| !has_other_limit(study.loaded, MetricKey::BacklogDoneMax))?;
-    let is_of_posts =
-        |caveat: &&Caveat| matches!(caveat, Caveat::DroppedMessages(_) | Caveat::CutCascades(_));
-    let all: Vec<String> = size.judgement.caveats.iter().filter(is_of_posts).map(sentence).collect();
+    let applies = |caveat: &&Caveat| {
+        matches!(caveat, Caveat::DroppedMessages(_) | Caveat::CutCascades(_) | Caveat::BeyondMeasured(_))
+    };
+    let all: Vec<String> = size.judgement.caveats.iter().filter(applies).map(sentence).collect();
     (!all.is_empty()).then(|| all.join(" "))
 }
 
@@ -143,31 +143,18 @@ fn speedup(study: &Study<'_>, cell: &CellResult) -> Option<String> {
         "{} {} {}{}.{alone}",
         agents(count),
         compared(speedup),
-        integer(fewest),
+        integer(fewest)
+            + if has_unequal_agents(&study.loaded.scenario) { " (healthy, of average speed)" } else { "" },
         cost.unwrap_or_default()
     ))
 }
 
-/// States that the agent counts `beyond` the `useful` one do not help. `all` also has the cells in which work fails.
-fn end_of_gains(useful: &CellResult, beyond: &[&CellResult], all: &[&CellResult]) -> Option<String> {
-    let (count, largest) = (useful.cell.agent_count, all.last()?.cell.agent_count);
+/// States how little the largest of the counts `beyond` the `useful` one gains. `all` also has the cells in which work fails.
+fn larger_counts(useful: &CellResult, beyond: &[&CellResult], all: &[&CellResult]) -> Option<String> {
+    let count = useful.cell.agent_count;
     let Some(most) = beyond.last() else {
-        return match count < largest {
-            true => Some(format!(
-                "Beyond {}, more do not help: the work fails with the larger counts.",
-                agents(count)
-            )),
-            false => (all.len() > 1)
-                .then(|| "More agents may help further: that is the largest count simulated.".to_owned()),
-        };
-    };
-    let may_help = |more: &&CellResult| {
-        gain(useful, more)
-            .is_some_and(|gain| gain.mean + gain.half_width.unwrap_or(0.0) > gain_min(useful, more))
-    };
-    let (claim, advice) = match beyond.iter().any(may_help) {
-        true => ("may not help", " More `replicates` would settle that."),
-        false => ("do not help", ""),
+        let next = all.iter().find(|cell| cell.cell.agent_count > count)?;
+        return Some(format!("The work fails with {}.", agents(next.cell.agent_count)));
     };
     let cost = |cell: &CellResult| Some(cell.estimate_of(MetricKey::RelativeCost)?.mean);
     let cost = cost(most).zip(cost(useful)).zip(cost_noun(most));
@@ -175,9 +162,8 @@ fn end_of_gains(useful: &CellResult, beyond: &[&CellResult], all: &[&CellResult]
         format!(", for {} times the {noun}", Notation::Plain.number(more / own, 3))
     });
     Some(format!(
-        "Beyond {}, more {claim}: {} {} {}{}.{advice}",
-        agents(count),
-        integer(most.cell.agent_count),
+        "{} {} {}{}.",
+        agents(most.cell.agent_count),
         compared(gain(useful, most)?),
         integer(count),
         cost.unwrap_or_default(),

@@ -4,7 +4,9 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_core::quantities::listed;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::Support;
+use ceiling_study::internal::{Headline, Support};
+use ceiling_wording::basis::Ranged;
+use ceiling_wording::form::{Form, Rank};
 use ceiling_wording::notation::ceiling_estimate;
 use ceiling_wording::phrases::{agents, in_own_noun};
 
@@ -16,22 +18,30 @@ use crate::report::unequal_cores::UnequalCores;
 /// The sentence compares the best topology with at most this many others.
 const OTHER_COUNT_MAX: usize = 3;
 
-/// Returns `None` if fewer than two topologies can be compared. If unequal cores limit a topology, the text states them. It then
+/// A ratio within its interval of 1 is a tie only up to this distance. A larger one is merely uncertain.
+const TIE_RATIO_MAX: f64 = 0.1;
+
+/// Adds the ranking, if at least two topologies can be compared. If unequal cores limit a topology, a warning states them. It then
 /// ranks only what was measured: the latencies at one agent count, or ceilings that were all found.
-pub(super) fn ranking_sentence(study: &Study<'_>) -> Option<String> {
+pub(super) fn add_ranking(study: &Study<'_>, form: &mut Form) {
     let scenario = &study.loaded.scenario;
     let is_by_ceiling = scenario.agent_counts.len() > 1 && scenario.grows_with_agents();
-    let ranking = is_by_ceiling.then(|| by_ceiling(study)).flatten().or_else(|| by_latency(study));
+    let is_bounded = |topology: &usize| study.supported_sizes(*topology).found.is_some();
+    // The largest count that was simulated is no ceiling, so it gives no ratio.
+    let ranking = match study.topologies().iter().any(is_bounded) && is_by_ceiling {
+        true => by_ceiling(study),
+        false => by_latency(study),
+    };
     let ranking = ranking.map(|sentence| in_own_noun(scenario, sentence));
-    let Some(cores) = UnequalCores::of(study) else { return ranking };
-    let cores = cores.text(|names| listed(names, "and"));
+    let cores = UnequalCores::of(study).map(|cores| cores.text(|names| listed(names, "and")));
     let has_ceiling =
         |topology| study.supported_sizes(topology).found.is_some_and(|found| found.estimate.is_some());
     let is_measured = !is_by_ceiling || study.topologies().into_iter().all(has_ceiling);
-    Some(match ranking.filter(|_| is_measured) {
-        Some(ranking) => format!("{ranking} The cores that process results are unequal {cores}."),
-        None => format!("No ranking, because the cores that process results are unequal {cores}."),
-    })
+    form.add_common(Rank::Ranking, ranking.filter(|_| is_measured || cores.is_none()));
+    form.add_common(
+        Rank::Warning,
+        cores.map(|cores| format!("The cores that process results are unequal {cores}.")),
+    );
 }
 
 fn name(study: &Study<'_>, topology: usize) -> String {
@@ -48,55 +58,71 @@ fn joined(mut clauses: Vec<String>) -> Option<String> {
 
 /// Compares the throughputs at the ceilings. Agents would be the wrong measure, because faster agents reach a limit sooner.
 fn by_ceiling(study: &Study<'_>) -> Option<String> {
-    let (mut bounded, mut unbounded) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
     for topology in study.topologies() {
         let sizes = study.supported_sizes(topology);
+        let Some(ceiling) = sizes.found.and_then(|found| found.estimate) else { continue };
         let mean = sizes.outlook()?.throughput_hz;
-        match sizes.found.and_then(|found| found.estimate) {
-            Some(ceiling) => {
-                let half_width = ceiling.half_width.map(|half_width| mean * half_width / ceiling.mean);
-                bounded.push((topology, Estimate { mean, half_width, ..ceiling }));
-            }
-            // A ceiling that is only bracketed has no interval.
-            None if sizes.beyond().is_some() || sizes.last().is_none() => return None,
-            None => unbounded.push((topology, mean)),
-        }
+        let half_width = ceiling.half_width.map(|half_width| mean * half_width / ceiling.mean);
+        all.push((topology, Estimate { mean, half_width, ..ceiling }));
     }
-    bounded.sort_by(|one, other| other.1.mean.total_cmp(&one.1.mean));
-    let highest = bounded.first()?.1;
-    let (subject, best, others) = match unbounded.iter().map(|(_, hz)| *hz).reduce(f64::min) {
-        None => {
-            (format!("At its ceiling, `{}` completes", name(study, bounded[0].0)), highest, &bounded[1..])
-        }
-        Some(least_hz) if least_hz > highest.mean => {
-            let names: Vec<String> = unbounded.iter().map(|(topology, _)| name(study, *topology)).collect();
-            let names: Vec<&str> = names.iter().map(String::as_str).collect();
-            let subject = match names.len() {
-                1 => format!("`{}` completes", names[0]),
-                2 | 3 => format!("{} complete", listed(&names, "and")),
-                count => format!("{count} topologies complete"),
-            };
-            (
-                subject + " at least",
-                Estimate { mean: least_hz, half_width: Some(0.0), ..highest },
-                &bounded[..],
-            )
-        }
-        Some(_) => return None,
-    };
+    all.sort_by(|one, other| other.1.mean.total_cmp(&one.1.mean));
+    let ((first, best), others) = all.split_first()?;
+    let ratios =
+        |topology: usize| ratios_in_range(study, [*first, topology], |headline| headline.throughput_hz);
     let clause = |(index, (topology, other)): (usize, &(usize, Estimate))| {
         let relative = |one: &Estimate| one.half_width.map(|half_width| half_width / one.mean);
         let mean = best.mean / other.mean;
         let half_width =
-            relative(&best).zip(relative(other)).map(|(one, other)| mean * libm::hypot(one, other));
-        let factor = match mean - 1.0 <= half_width.unwrap_or(0.0).max(MARGIN_RATIO) {
-            true if !unbounded.is_empty() => String::new(),
-            true => "about ".to_owned(),
-            false => format!("{} times ", ceiling_estimate(Estimate { mean, half_width, ..best })),
-        };
-        format!("{factor}as many{} as `{}`", if index == 0 { " tasks" } else { "" }, name(study, *topology))
+            relative(best).zip(relative(other)).map(|(one, other)| mean * libm::hypot(one, other));
+        let factor = factor(Estimate { mean, half_width, ..*best }, ratios(*topology));
+        format!("{factor} as many{} as `{}`", if index == 0 { " tasks" } else { "" }, name(study, *topology))
     };
-    Some(format!("{subject} {}.", joined(others.iter().enumerate().map(clause).collect())?))
+    let clauses = joined(others.iter().enumerate().map(clause).collect())?;
+    let reversal = reversal(others.iter().filter_map(|(topology, _)| ratios(*topology)));
+    let scope =
+        if all.len() < study.topologies().len() { "Among those with a ceiling" } else { "At its ceiling" };
+    Some(format!("{scope}, `{}` completes {clauses}.{reversal}", name(study, *first)))
+}
+
+/// The lowest and the highest ratio of a headline number in two topologies, with the same inputs at the ends of their ranges.
+fn ratios_in_range(
+    study: &Study<'_>,
+    pair: [usize; 2],
+    number: fn(&Headline) -> Option<f64>,
+) -> Option<[f64; 2]> {
+    let [one, other] =
+        pair.map(|topology| study.found.iter().find(|one| one.topology == topology)?.basis.range.as_ref());
+    let (one, other) = one.zip(other)?;
+    let pairs = one
+        .ends
+        .iter()
+        .filter_map(|(corner, end)| Some((end, &other.ends.iter().find(|(own, _)| own == corner)?.1)));
+    let ratios: Vec<f64> = pairs
+        .chain([(&one.central, &other.central)])
+        .filter_map(|(one, other)| Some(number(one)? / number(other)?))
+        .collect();
+    Some([ratios.iter().copied().reduce(f64::min)?, ratios.iter().copied().reduce(f64::max)?])
+}
+
+/// A ratio of at least 1: `about`, `2.00 ± 0.03 times`, or `2 (1.4 to 3.1) times`.
+fn factor(ratio: Estimate, range: Option<[f64; 2]>) -> String {
+    let range = range.filter(|[lowest, highest]| highest / lowest > 1.0 + 2.0 * MARGIN_RATIO);
+    match range.and_then(|ends| Ranged::of(ratio, ends, false)) {
+        Some(Ranged { value, ends }) => format!("{value} ({ends}) times"),
+        None if ratio.mean - 1.0 <= ratio.half_width.unwrap_or(0.0).clamp(MARGIN_RATIO, TIE_RATIO_MAX) => {
+            "about".to_owned()
+        }
+        None => format!("{} times", ceiling_estimate(ratio)),
+    }
+}
+
+/// A sentence, after a space, if another topology leads somewhere within the range of the inputs.
+fn reversal(mut ranges: impl Iterator<Item = [f64; 2]>) -> &'static str {
+    match ranges.any(|[lowest, highest]| lowest < 1.0 - MARGIN_RATIO && highest > 1.0 + MARGIN_RATIO) {
+        true => " The order differs within the range.",
+        false => "",
+    }
 }
 
 /// Compares the mean latency, or the time to finish a backlog, at the largest agent count. Runs are paired by replicate.
@@ -115,14 +141,26 @@ fn by_latency(study: &Study<'_>) -> Option<String> {
     // Work that fails or piles up can look fast.
     all.retain(|(cell, _)| !fails(cell));
     let (best, _) = all.first().filter(|(cell, _)| cell.status() != RunStatus::NoSteadyState)?;
+    let is_reported = |cell: &CellResult| {
+        study.supported_sizes(cell.cell.topology).reported().is_some_and(|size| size.agent_count() == count)
+    };
+    let ratios = |cell: &CellResult| {
+        ratios_in_range(study, [cell.cell.topology, best.cell.topology], |headline| headline.time_s)
+            .filter(|_| is_reported(cell) && is_reported(best))
+    };
     let clause = |(cell, _): &(&CellResult, f64)| {
         let pairs: Vec<(f64, f64)> = cell.values_of(metric).into_iter().zip(best.values_of(metric)).collect();
         let bound = if cell.status() == RunStatus::NoSteadyState { "at least " } else { "" };
-        let ratio = ceiling_estimate(Estimate::of_ratio(&pairs)?);
-        Some(format!("{bound}{ratio} times as fast as `{}`", name(study, cell.cell.topology)))
+        let factor = factor(Estimate::of_ratio(&pairs)?, ratios(cell));
+        Some(format!("{bound}{factor} as fast as `{}`", name(study, cell.cell.topology)))
     };
     let clauses = joined(all[1..].iter().filter_map(clause).collect())?;
+    let reversal = reversal(all[1..].iter().filter_map(|(cell, _)| ratios(cell)));
     let measure =
         if metric == MetricKey::TaskLatencyMean { "mean latency" } else { "the time for the backlog" };
-    Some(format!("By {measure} with {}, `{}` is {clauses}.", agents(count), name(study, best.cell.topology)))
+    Some(format!(
+        "By {measure} with {}, `{}` is {clauses}.{reversal}",
+        agents(count),
+        name(study, best.cell.topology)
+    ))
 }

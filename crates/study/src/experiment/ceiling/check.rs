@@ -6,12 +6,12 @@
 use std::borrow::Cow;
 
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::internal::DefaultValue;
 use ceiling_scenario::{CeilingQuestion, Model};
 
 use super::evaluation::Evaluation;
 use super::found::{Criterion, Ending, FoundCeiling};
 use super::remedy::Remedy;
+use crate::experiment::basis::Basis;
 use crate::experiment::deadlock::DeadlockedRuns;
 use crate::experiment::execute::runs_of_cell;
 use crate::experiment::judgement::{Caveat, Doubt, Judgement, LimitCheck, Sample, Violation, judge};
@@ -32,8 +32,8 @@ pub struct Check {
     pub judgement: Judgement,
     /// The scenario's own load, if it has only one, with the judgement unless it is too large to simulate.
     pub own: Option<(f64, Option<Judgement>)>,
-    /// The default values on which the result depends.
-    pub defaults: Vec<DefaultValue>,
+    /// What the result rests on.
+    pub basis: Basis,
     /// The changes that avoid a deadlock at the scenario's own agent count, or else at `value`.
     pub remedy: Option<Remedy>,
     /// The violation at the next agent count, if it is known without a run.
@@ -57,10 +57,14 @@ impl FoundCeiling {
         self.check()?.judgement.violations.first()
     }
 
-    /// Records the default values on which the result depends.
-    pub fn set_defaults(&mut self, defaults: Vec<DefaultValue>) {
+    /// What the result rests on.
+    pub fn basis(&self) -> Option<&Basis> {
+        Some(&self.check()?.basis)
+    }
+
+    pub(crate) fn set_basis(&mut self, basis: Basis) {
         if let Some(check) = self.check_mut() {
-            check.defaults = defaults;
+            check.basis = basis;
         }
     }
 

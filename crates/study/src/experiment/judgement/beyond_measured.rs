@@ -15,8 +15,6 @@ pub struct BeyondMeasured {
     pub curve: CostCurve,
     /// The load, in the unit of the curve.
     pub load: f64,
-    /// If that load is the ceiling: the ceiling at the other end of the range of the CPU times, and whether it is only a bound.
-    pub other_ceiling: Option<(f64, bool)>,
 }
 
 impl BeyondMeasured {
@@ -27,7 +25,7 @@ impl BeyondMeasured {
         curves.into_iter().find_map(|curve| {
             let (load, (lowest, highest)) = (scenario.load_on(&curve, sample.agent_count), curve.loads());
             let is_outside = load > highest * TOLERANCE_FACTOR || load < lowest / TOLERANCE_FACTOR;
-            is_outside.then_some(BeyondMeasured { curve, load, other_ceiling: None })
+            is_outside.then_some(BeyondMeasured { curve, load })
         })
     }
 }

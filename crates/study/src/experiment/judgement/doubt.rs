@@ -71,11 +71,18 @@ pub enum Doubt {
     Failed(EvidenceCheck),
     /// A requirement is violated, but the real limit may be higher than the scenario's.
     MayBeHigher,
+    /// A requirement is violated, but not at the lower end of a CPU time that was measured only at other loads.
+    BeyondMeasured,
     /// The hosts run everything, but a database without a limit needs more cores than they have.
     DatabaseBeyondHosts,
 }
 
 impl Doubt {
+    /// Whether the doubt turns a violated requirement into an undecided one.
+    pub fn outweighs_violation(self) -> bool {
+        matches!(self, Doubt::MayBeHigher | Doubt::BeyondMeasured)
+    }
+
     /// Whether the doubt is that the scenario may miss a limit of the real system. More runs cannot settle it.
     pub fn is_of_scenario(self) -> bool {
         matches!(
@@ -88,6 +95,7 @@ impl Doubt {
                 | Doubt::AssumedRetries
                 | Doubt::Failed(_)
                 | Doubt::MayBeHigher
+                | Doubt::BeyondMeasured
                 | Doubt::DatabaseBeyondHosts
         )
     }

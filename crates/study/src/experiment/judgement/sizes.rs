@@ -1,11 +1,12 @@
 //! Determines which range of the simulated agent counts a topology supports.
 
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::Model;
 
 use super::{Caveat, Judgement, Sample, Support, judge};
+use crate::experiment::basis::Basis;
 use crate::experiment::outlook::Outlook;
-use crate::experiment::plateau::{Plateau, SATURATION_MIN};
+use crate::experiment::plateau::Plateau;
 use crate::experiment::{CellResult, FoundCeiling};
 
 /// At or above this utilization, a resource is near saturation and its utilization no longer grows with the load.
@@ -38,6 +39,8 @@ pub struct SupportedSizes<'a> {
     pub grows: bool,
     /// The search that has narrowed the ceiling, if its result agrees with these runs.
     pub found: Option<&'a FoundCeiling>,
+    /// What the answer rests on.
+    pub basis: Option<&'a Basis>,
     plateau: Option<Plateau>,
 }
 
@@ -70,8 +73,14 @@ impl<'a> SupportedSizes<'a> {
         });
         let loads: Vec<_> = all.iter().map(|size| (size.agent_count(), &size.cell.runs[..])).collect();
         let plateau = Plateau::first(scenario, &loads);
-        let mut sizes =
-            SupportedSizes { all, range, grows: scenario.grows_with_agents(), found: None, plateau };
+        let mut sizes = SupportedSizes {
+            all,
+            range,
+            grows: scenario.grows_with_agents(),
+            found: None,
+            basis: None,
+            plateau,
+        };
         sizes.qualify_ceiling();
         sizes
     }
@@ -105,6 +114,27 @@ impl<'a> SupportedSizes<'a> {
                 && self.reported().into_iter().chain(self.beyond()).all(is_on_its_side)
         };
         SupportedSizes { found: found.filter(agrees), ..self }
+    }
+
+    /// Adds what the answer rests on. A count that a measured CPU time may support within its range becomes undecided.
+    #[must_use]
+    pub fn with_basis(mut self, basis: Option<&'a Basis>) -> Self {
+        if let Some(range) = basis.and_then(|basis| basis.range.as_ref()) {
+            let reported = self.reported().map(SizeJudgement::agent_count);
+            let has_ceilings = self.grows && range.ceilings().is_some();
+            for size in
+                self.all.iter_mut().filter(|size| has_ceilings || Some(size.agent_count()) == reported)
+            {
+                if range.may_support_by_measurement(if has_ceilings {
+                    size.agent_count().into()
+                } else {
+                    0.0
+                }) {
+                    size.judgement.doubt_measurement();
+                }
+            }
+        }
+        SupportedSizes { basis, ..self }
     }
 
     /// Returns the smallest supported agent count.
@@ -175,7 +205,9 @@ impl<'a> SupportedSizes<'a> {
         let above_hz = above.judgement.outlook.as_ref().map(|outlook| outlook.throughput_hz);
         let Some(above_hz) = above_hz.filter(|hz| *hz >= last_hz) else { return proportional_hz };
         match &above.judgement.bottleneck {
-            Some(queue) if queue.resource.busy_ratio >= SATURATION_MIN => proportional_hz.min(above_hz),
+            Some(queue) if queue.resource.busy_ratio >= ResourceLoad::SATURATION_MIN => {
+                proportional_hz.min(above_hz)
+            }
             _ => {
                 let fraction = (count - last_count) / (f64::from(above.agent_count()) - last_count);
                 last_hz + fraction * (above_hz - last_hz)

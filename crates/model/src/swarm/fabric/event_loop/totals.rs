@@ -65,6 +65,8 @@ pub struct RunTotals<R> {
     pub unspent_cpu_ns: u128,
     /// The most agents of a role that get work, if a log binds them to its partitions.
     pub partition_count: Option<u32>,
+    /// By role: the mean number of agents for which a step waits in a plane's queue. Empty if no step has waited.
+    pub awaited_counts: Vec<f64>,
     /// The deadlock in which the run has ended, if any.
     pub deadlock: Option<Deadlock>,
     /// The work that was offered to each queue, if that was measured.
@@ -116,6 +118,7 @@ pub(super) fn close<P: Ports>(
         results: results.get().map(|results| results.totals()),
         unspent_cpu_ns: engine.hosts.get().map_or(0, |hosts| hosts.unspent_ns()),
         partition_count: engine.agents.partition_count,
+        awaited_counts: engine.agents.awaited.iter().map(|level| level.mean_to_the_end(window)).collect(),
         deadlock,
         meter,
         updating_ns: executor.records.get().map_or_else(Vec::new, Records::updating_ns),

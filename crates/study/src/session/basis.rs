@@ -1,0 +1,213 @@
+//! Finds what an answer rests on, by running the scenario with other values.
+
+mod defaults;
+mod effect;
+mod ranges;
+mod shares;
+mod short_runs;
+mod unused;
+
+use ceiling_scenario::{Loaded, Model};
+
+use super::{Searched, Study};
+use crate::experiment::basis::Basis;
+use crate::experiment::judgement::{Sample, SupportedSizes};
+use crate::experiment::pool::search_each;
+use crate::experiment::{CellResult, Execution, ExperimentError, FollowUp, FoundCeiling, RunResult};
+
+/// With more topologies, no defaults and no keys without an effect are sought. Loading the scenario would take too long.
+const TOPOLOGY_COUNT_MAX: usize = 20;
+
+/// The answer whose basis is sought.
+#[derive(Clone, Copy)]
+struct Subject<'a> {
+    study: &'a Study,
+    loaded: &'a Loaded,
+    topology: usize,
+    searched: &'a Searched,
+    /// The load that the answer reports.
+    reported: Load<'a>,
+    /// The simulated load that is nearest to the ceiling, or else the reported one.
+    nearest: Load<'a>,
+    /// The ceiling that the answer states.
+    ceiling: Option<f64>,
+    /// The tasks per second there.
+    throughput_hz: Option<f64>,
+    /// The search for it.
+    found: Option<&'a FoundCeiling>,
+    /// The events that the answer has taken.
+    event_count: u64,
+    execution: &'a Execution<'a>,
+}
+
+/// The runs at one value of the searched variable.
+#[derive(Clone, Copy)]
+struct Load<'a> {
+    value: f64,
+    agent_count: u32,
+    runs: &'a [RunResult],
+}
+
+/// The text to which a variation of a scenario applies its overrides.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Text {
+    /// The user's own, in which other values follow the changed ones.
+    AsWritten,
+    /// One that has all defaults, so that each can be changed.
+    Resolved,
+}
+
+impl Study {
+    /// Adds its basis to the result of a search. `loaded` must be a combination of this study.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    #[doc(hidden)]
+    pub fn add_basis(
+        &self,
+        (loaded, topology): (&Loaded, usize),
+        searched: &Searched,
+        found: &mut FoundCeiling,
+        execution: &Execution<'_>,
+    ) -> Result<(), ExperimentError> {
+        let Some(nearest) = Load::nearest(found) else { return Ok(()) };
+        let subject = Subject {
+            study: self,
+            loaded,
+            topology,
+            searched,
+            reported: nearest,
+            nearest,
+            ceiling: found.answer().ceiling.value,
+            throughput_hz: found.outlook().map(|outlook| outlook.throughput_hz),
+            found: Some(found),
+            event_count: found.event_count,
+            execution,
+        };
+        let basis = subject.basis()?;
+        found.set_basis(basis);
+        Ok(())
+    }
+
+    /// Joins the searches that have narrowed the ceilings of `cells` with the basis of each answer.
+    pub(super) fn follow_up(
+        &self,
+        cells: &[CellResult],
+        mut ceilings: Vec<(usize, FoundCeiling)>,
+        execution: &Execution<'_>,
+    ) -> Result<Vec<FollowUp>, ExperimentError> {
+        let all: Vec<&[CellResult]> =
+            cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
+        let position = |ceilings: &[(usize, FoundCeiling)], topology| {
+            ceilings.iter().position(|(own, _)| *own == topology)
+        };
+        let bases = search_each(execution, all.len(), |index| {
+            let found = position(&ceilings, all[index][0].cell.topology).map(|at| &ceilings[at].1);
+            self.basis_of_cells(all[index], found, execution)
+        })?;
+        let joined = all.iter().zip(bases).map(|(cells, basis)| {
+            let topology = cells[0].cell.topology;
+            FollowUp {
+                topology,
+                found: position(&ceilings, topology).map(|at| ceilings.swap_remove(at).1),
+                basis,
+            }
+        });
+        Ok(joined.collect())
+    }
+
+    fn basis_of_cells(
+        &self,
+        cells: &[CellResult],
+        found: Option<&FoundCeiling>,
+        execution: &Execution<'_>,
+    ) -> Result<Basis, ExperimentError> {
+        let sizes = SupportedSizes::of(&self.base().scenario, cells).narrowed(found);
+        let size = if self.base().scenario.is_one_job() && sizes.last().is_none() {
+            sizes.all.last()
+        } else {
+            sizes.reported()
+        };
+        let Some((size, answer)) = size.zip(sizes.answer()) else { return Ok(Basis::default()) };
+        let reported = Load::of(size.cell);
+        // The answer on one job is about its time.
+        let states_ceiling = !self.base().scenario.is_one_job();
+        let narrowed = sizes.found.filter(|_| states_ceiling);
+        let runs = cells.iter().flat_map(|cell| &cell.runs);
+        let subject = Subject {
+            study: self,
+            loaded: self.base(),
+            topology: size.cell.cell.topology,
+            searched: &Searched::Agents,
+            reported,
+            nearest: narrowed.and_then(Load::nearest).unwrap_or(reported),
+            ceiling: answer.ceiling.value.filter(|_| states_ceiling),
+            throughput_hz: answer.outlook.map(|outlook| outlook.throughput_hz),
+            found: narrowed,
+            event_count: runs.map(|run| run.summary.counts.events).sum::<u64>()
+                + found.map_or(0, |found| found.event_count),
+            execution,
+        };
+        subject.basis()
+    }
+
+    /// Loads `loaded` with further overrides. Returns `None` if the result is invalid.
+    fn varied(&self, loaded: &Loaded, text: Text, assignments: &[String]) -> Option<Loaded> {
+        let sources = match text {
+            Text::AsWritten if self.loaded.axes().is_empty() => self.sources().clone(),
+            _ => self.resolved_without_checks(loaded)?,
+        };
+        self.loaded.load_variation(sources.with_overrides(assignments.iter().map(String::as_str)))
+    }
+}
+
+impl<'a> Load<'a> {
+    fn of(cell: &'a CellResult) -> Self {
+        Load { value: cell.cell.agent_count.into(), agent_count: cell.cell.agent_count, runs: &cell.runs }
+    }
+
+    fn nearest(found: &'a FoundCeiling) -> Option<Self> {
+        let nearest = found.nearest_evaluation()?;
+        Some(Load { value: nearest.value, agent_count: nearest.agent_count, runs: &nearest.runs })
+    }
+}
+
+impl<'a> Subject<'a> {
+    fn basis(&self) -> Result<Basis, ExperimentError> {
+        let range = self.range()?;
+        let (defaults, constant) = match self.loaded.scenario.topologies.len() <= TOPOLOGY_COUNT_MAX {
+            true => self.deciding_values()?,
+            false => (Vec::new(), None),
+        };
+        Ok(Basis { defaults, constant, range })
+    }
+
+    /// The scenario at `value` of the searched variable, with further overrides.
+    fn model_at(&self, value: f64, text: Text, assignments: &[String]) -> Option<Model> {
+        let of_load = match self.searched {
+            Searched::Load(key) | Searched::Need(key, _)
+                if !ceiling_scenario::VariedKey::is_size(&key.key) =>
+            {
+                Some(key.assignment(value))
+            }
+            _ => None,
+        };
+        let all: Vec<String> = assignments.iter().cloned().chain(of_load).collect();
+        if all.is_empty() {
+            return Some(self.loaded.scenario.clone());
+        }
+        let ceiling = self.loaded.scenario.ceiling.clone();
+        Some(Model { ceiling, ..self.study.varied(self.loaded, text, &all)?.scenario })
+    }
+
+    fn sample(&self, load: Load<'a>) -> Sample<'a> {
+        let (scenario, topology) = (&self.loaded.scenario, self.topology);
+        Sample {
+            scenario,
+            topology,
+            agent_count: load.agent_count,
+            runs: load.runs,
+            solo_throughput_hz: None,
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! Tests that the answers for the bundled templates and recordings are short, and say each thing once.
+
+use std::fs;
+use std::path::PathBuf;
+
+use ceiling_testing::{in_repository, sized, two_forms};
+
+use super::Sandbox;
+
+/// The files in a directory whose names end in `suffix`. The quick form of a test takes every fourth.
+fn files(directory: &str, suffix: &str) -> Vec<String> {
+    let paths = fs::read_dir(in_repository(directory)).unwrap().map(|entry| entry.unwrap().path());
+    let mut all: Vec<PathBuf> = paths.filter(|path| path.to_string_lossy().ends_with(suffix)).collect();
+    all.sort();
+    assert!(!all.is_empty(), "{directory}");
+    all.iter().step_by(sized(4, 1)).map(|path| path.display().to_string()).collect()
+}
+
+/// Asserts that no line is wider than 100 columns, and that no long sentence stands twice.
+#[track_caller]
+fn assert_is_tidy(text: &str) {
+    assert!(text.lines().all(|line| line.chars().count() <= 100), "{text}");
+    let answer = text.split("\n\n").next().unwrap_or_default().replace("\n    ", " ");
+    let sentences: Vec<&str> =
+        answer.lines().flat_map(|line| line.split(". ")).map(|one| one.trim_matches([' ', '.'])).collect();
+    for (index, sentence) in sentences.iter().enumerate().filter(|(_, sentence)| sentence.len() > 70) {
+        assert!(!sentences[..index].contains(sentence), "{text}");
+    }
+}
+
+#[track_caller]
+fn assert_is_short(text: &str, topology_count: usize) {
+    assert_is_tidy(text);
+    let line_count = text.lines().take_while(|line| !line.is_empty()).count();
+    assert!((topology_count..=2 * topology_count + 3).contains(&line_count), "{text}");
+}
+
+#[test]
+fn the_answer_for_a_template_has_two_lines_for_each_topology_and_three_more() {
+    two_forms!();
+    for path in files("scenarios/templates", ".toml") {
+        let scenario: toml::Table = fs::read_to_string(&path).unwrap().parse().unwrap();
+        let output = Sandbox::with("").ceiling(&["run", &path, "--quiet"]);
+        assert_eq!(output.stderr, "", "{path}");
+        assert_is_short(output.data(), scenario["topology"].as_array().unwrap().len());
+    }
+}
+
+#[test]
+fn the_plan_for_a_recording_fits_twenty_lines() {
+    two_forms!();
+    for path in files("tests/data/recordings", ".jsonl.gz") {
+        let sandbox = Sandbox::with("");
+        let plan = sandbox.ceiling(&["plan", &path, "--scale", "3", "--quiet", "--out", "out"]).stdout;
+        assert_is_tidy(&plan);
+        assert!((4..=20).contains(&plan.lines().count()), "{plan}");
+        assert!(plan.lines().next().is_some_and(|line| line.split(' ').count() <= 30), "{plan}");
+        sandbox.ceiling(&["import", &path, "--out", "mine.toml", "--holdout", "0"]);
+        assert_is_short(sandbox.ceiling(&["run", "mine.toml", "--quiet"]).data(), 1);
+    }
+}
