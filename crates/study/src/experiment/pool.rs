@@ -3,15 +3,16 @@
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::thread::JoinHandle;
 
-use rayon::{ThreadPool, ThreadPoolBuildError, ThreadPoolBuilder};
+use rayon::{ThreadBuilder, ThreadPool, ThreadPoolBuildError, ThreadPoolBuilder};
 
 use super::threads::each_on_threads;
 use super::{Execution, ExperimentError};
 
 /// A pool, and the number of searches that are using it.
 struct SharedPool {
-    pool: ThreadPool,
+    pool: Pool,
     search_count: AtomicUsize,
 }
 
@@ -39,8 +40,8 @@ pub(super) fn in_pool<Done: Send>(
         return Ok(work());
     }
     Ok(match SHARED.with_borrow(Clone::clone) {
-        Some(shared) => shared.pool.install(work),
-        None => new_pool(job_count)?.install(work),
+        Some(shared) => shared.pool.threads.install(work),
+        None => new_pool(job_count)?.threads.install(work),
     })
 }
 
@@ -80,6 +81,28 @@ pub(super) fn has_other_searches() -> bool {
     })
 }
 
-fn new_pool(job_count: usize) -> Result<ThreadPool, ThreadPoolBuildError> {
-    ThreadPoolBuilder::new().num_threads(job_count).start_handler(|_| IS_IN_POOL.set(true)).build()
+/// A thread pool that waits for the end of its threads. Otherwise the next pool may start first, and cannot reuse their
+/// address space.
+struct Pool {
+    threads: ThreadPool,
+    /// Fields are dropped in order, so the threads have been told to end.
+    _handles: Joined,
+}
+
+struct Joined(Vec<JoinHandle<()>>);
+
+impl Drop for Joined {
+    fn drop(&mut self) {
+        self.0.drain(..).for_each(|handle| drop(handle.join()));
+    }
+}
+
+fn new_pool(job_count: usize) -> Result<Pool, ThreadPoolBuildError> {
+    let mut handles = Vec::new();
+    let builder = ThreadPoolBuilder::new().num_threads(job_count).start_handler(|_| IS_IN_POOL.set(true));
+    let spawn = |thread: ThreadBuilder| {
+        handles.push(std::thread::Builder::new().spawn(|| thread.run())?);
+        Ok(())
+    };
+    Ok(Pool { threads: builder.spawn_handler(spawn).build()?, _handles: Joined(handles) })
 }
