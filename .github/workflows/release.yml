@@ -57,6 +57,18 @@ jobs:
           archive: target/dist/coordination-ceiling-${{ matrix.target }}.tgz
           scenario: scenarios/hub_ceiling.toml
           base: ${{ github.sha }}
+      - name: Write the page of README's first command
+        if: matrix.target == 'x86_64-unknown-linux-gnu'
+        run: |
+          mkdir "$RUNNER_TEMP/ceiling"
+          tar --extract --file target/dist/coordination-ceiling-x86_64-unknown-linux-gnu.tgz --directory "$RUNNER_TEMP/ceiling"
+          ceiling=$(find "$RUNNER_TEMP/ceiling" -type f -name ceiling)
+          "$ceiling" run scenarios/coordination_ceiling.toml --out "$RUNNER_TEMP/first"
+          "$ceiling" report "$RUNNER_TEMP/first" --site site
+      - uses: actions/upload-pages-artifact@v4
+        if: matrix.target == 'x86_64-unknown-linux-gnu'
+        with:
+          path: site
       - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.target }}
@@ -73,9 +85,25 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           path: dist
+          pattern: "*-*-*"
           merge-multiple: true
       - name: Create the release
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes dist/*
+
+  pages:
+    # A prerelease does not replace the page.
+    if: ${{ !contains(github.ref_name, '-') }}
+    needs: publish
+    runs-on: ubuntu-24.04
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v4

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use ceiling_report::internal::brief_ceiling_table;
 use ceiling_report::outputs::{NamedTable, ceiling_tables, explanation_tables, run_tables};
 use ceiling_report::report::{
     CeilingStudy, OutputFile, OutputFolder, SweepStudy, ceiling_table, explanation_json, explanation_table,
@@ -123,7 +124,7 @@ impl Results {
                 let answers = run_answers(&runs);
                 if answers.is_empty() { runs.table() } else { format!("{answers}\n{}", runs.table()) }
             }
-            Found::Ceilings(rows) => ceiling_table(&self.ceilings(rows)),
+            Found::Ceilings(rows) => brief_ceiling_table(&self.ceilings(rows)),
             Found::Explanation { cells, sensitivities } => {
                 let study = self.cells(cells);
                 match sensitivities {

@@ -7,7 +7,13 @@ import pytest
 ROOT = Path(__file__).parents[2]
 
 
+@pytest.fixture(autouse=True)
+def wide_lines(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep the command from wrapping its text, which the package returns unwrapped."""
+    monkeypatch.setenv("COLUMNS", "10000")
+
+
 @pytest.fixture
 def starter() -> Path:
-    """Return the path of the scenario that `ceiling init` writes."""
-    return ROOT / "crates/report/src/outputs/starter.toml"
+    """Return the path of a small scenario with a hub and with independent agents."""
+    return ROOT / "tests/data/one_hub.toml"

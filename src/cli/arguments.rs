@@ -37,11 +37,12 @@ pub(super) enum CliCommand {
     /// Write a commented starter scenario, or a bundled example.
     #[command(after_help = "Example:\n  ceiling init && ceiling run scenario.toml\n\
             Writes scenario.toml and simulates it, which takes about two seconds.\n\n  ceiling init --example\n\
-            Lists the bundled templates and examples.")]
+            Lists the bundled templates.")]
     Init {
         /// Scenario file to write. [default: scenario.toml, or NAME.toml with --example]
         file: Option<PathBuf>,
-        /// Write the bundled example NAME instead of the starter scenario. Omit NAME to list the examples.
+        /// Write the bundled example NAME instead of the starter scenario. Omit NAME to list the templates; `all`
+        /// lists the worked examples too.
         #[arg(long, value_name = "NAME", num_args = 0..=1, default_missing_value = "")]
         example: Option<String>,
         /// Overwrite FILE if it exists.

@@ -34,6 +34,7 @@ directories! {
     address_changes_mid_stream
     agent_churn
     article_hub
+    ceiling_controls
     ceiling_coverage = "oracles/ceiling"
     coordination_ceiling
     desk
@@ -81,6 +82,7 @@ directories! {
     shared_lock
     shared_store_is_a_hub
     smarter_with_size
+    store_against_routing
     when_routing_wins
     where_they_cross
     workflows_across_hubs

@@ -100,14 +100,22 @@ fn documented_commands_print_the_output_shown_with_tools() {
             &run(directory.path(), &format!("ln -s '{}' tests", in_repository("tests").display())),
             "ln",
         );
+        if page == "README.md" {
+            fs::write(directory.path().join("mine.toml"), &blocks_in(page, "toml")[0])
+                .expect("the directory is writable");
+        }
         let consoles = blocks(page).into_iter().filter(|block| block.language == "console");
         for (command, shown) in consoles.flat_map(|block| transcript(&block.text)) {
             // As in an interactive shell, a failing command does not end the session, and stderr is part of the output.
             let output = bash(directory.path(), &format!("exec 2>&1; {command}"));
             assert_eq!(String::from_utf8_lossy(&output.stdout), shown, "{command}");
         }
-        // README's scripts build and test the project.
-        for script in blocks(page).into_iter().filter(|block| block.language == "sh" && page != "README.md") {
+        // These commands of README need the repository, and other tests cover them.
+        let needs_repository =
+            |block: &Block| ["cargo ", "ceiling reproduce "].iter().any(|one| block.text.starts_with(one));
+        for script in
+            blocks(page).into_iter().filter(|block| block.language == "sh" && !needs_repository(block))
+        {
             assert_success(&run(directory.path(), &script.text), &script.text);
         }
     }

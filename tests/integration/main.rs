@@ -9,6 +9,7 @@ mod committed_results;
 mod docs;
 mod encodings_and_spellings;
 mod findings;
+mod first_chart;
 mod import;
 mod install_commands;
 mod licenses;

@@ -20,9 +20,6 @@ fn printed(arguments: &[&str]) -> String {
 #[test]
 fn documented_tables_match_the_committed_results() {
     assert!(text("docs/explanation/ceilings.md").contains(&text("results/hub_ceiling_ceilings/table.txt")));
-    let printed = text("results/coordination_ceiling/table.txt");
-    let (screen, _) = printed.split_once("The cores that").expect("the common notes follow the verdicts");
-    assert!(text("README.md").contains(screen), "README.md must contain\n{screen}");
 }
 
 #[test]
@@ -118,7 +115,7 @@ fn every_scenario_is_listed() {
 fn the_readme_and_the_manual_stay_within_their_word_limits() {
     let count = |page: &str| page.split_whitespace().count();
     let readme = count(&text("README.md"));
-    assert!(readme <= 700, "README.md has {readme} words");
+    assert!(readme <= 600, "README.md has {readme} words");
     let paths = pages().into_iter().filter(|path| path.starts_with(in_repository("docs")));
     let texts = paths.map(|path| fs::read_to_string(path).expect("the page can be read"));
     let written = texts.filter(|page| !page.starts_with("<!-- Generated from "));

@@ -26,6 +26,7 @@ DECIDING_RATIO = 0.1
 FRACTION_MIN = 0.2
 # The brute force runs at this fraction of a ceiling, so that twice the demand does not saturate its bottleneck.
 LOAD_RATIO = 0.5
+EVENT_COUNT_MAX = 10_000_000
 RUN_TABLES = ("budget", "ceiling")
 # These numbers define a unit, or the shape of a distribution.
 NO_DEFAULTS = (".clients_per_agent", ".sigma", ".cv", ".alpha", ".beta", ".scale", ".share")
@@ -160,14 +161,16 @@ def brute_force(
     def is_allowed(number: Number, factor: float) -> bool:
         is_new = number.scaled(factor) != number.scaled(1)
         assignment = f"{number.path}={number.scaled(factor)}"
-        return is_new and ceiling(directory, "check", resolved, "--set", assignment).returncode == 0
+        return is_new and ceiling(directory, "show", resolved, "--set", assignment).returncode == 0
 
     by_path: dict[str, list[Metrics]] = {}
     for table in dict.fromkeys(number.table for number in numbers):
         own = [number for number in numbers if number.table == table]
         wanted = [(one, factor) for one in own for factor in [0.5, 2] + [0] * (one.key == "knowledge.reuse")]
         variations = [variation for variation in wanted if is_allowed(*variation)]
-        changes = [{}] + [{number.path: number.scaled(factor)} for number, factor in variations]
+        changes: list[dict[str, str]] = [{}] + [
+            {number.path: number.scaled(factor)} for number, factor in variations
+        ]
         base, *others = sweep(directory, resolved, agents, table, changes)
         by_path |= {number.path: [base] for number in own}
         for (number, _), metrics in zip(variations, others, strict=True):
@@ -188,7 +191,8 @@ def sweep(
     ]
     text = f'{resolved}[[sweep.axis]]\nkey = "{table}"\nvalues = [{", ".join(tables)}]\n'
     flags = ("--agents", str(agents), "--format", "csv", "--quiet", "--jobs", "1", "--out", "sweep")
-    done = ceiling(directory, "run", text, *flags)
+    # If a reuse takes no time, a closed loop never ends. Such a run counts as unstable.
+    done = ceiling(directory, "run", text, *flags, "--set", f"budget.events={EVENT_COUNT_MAX}")
     if done.returncode != 0:
         raise ValueError(done.stderr)
     combinations: dict[str, Metrics] = {}

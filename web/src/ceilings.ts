@@ -1,6 +1,6 @@
 /** A bar chart of the number of agents that each topology supports, with confidence intervals. */
 
-import { axis, axisText, Chart, color, intervals, namesAxis } from "./chart";
+import { axis, axisText, Chart, colorOf, intervals, namesAxis } from "./chart";
 import { section } from "./dom";
 import { count, formatCeiling } from "./notation";
 import type { Row, Study } from "./study";
@@ -51,7 +51,7 @@ export function ceilings(study: Study): HTMLElement | undefined {
           barMaxWidth: 26,
           data: rows.map((row, index) => ({
             value: value(row),
-            itemStyle: { color: color(index), opacity: row["ceiling"] ? 1 : 0.45 },
+            itemStyle: { color: colorOf(study.results.manifest.resolved_scenario, row["topology"] ?? "", index), opacity: row["ceiling"] ? 1 : 0.45 },
             label: { show: true, position: "right", distance: 12, formatter: () => text(row), color: axisText(), opacity: 1 },
           })),
         },

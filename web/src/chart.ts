@@ -21,6 +21,18 @@ export function color(index: number): string {
   return COLORS[index % COLORS.length] ?? "#1668B0";
 }
 
+/** The colors that a scenario can name. Navy is too dark for a dark page, so it is lighter. */
+const NAMED: Record<string, string> = {
+  orange: "#D94A0B", blue: "#1668B0", green: "#0E9B78", pink: "#C966A8", yellow: "#E8A60C",
+  sky: "#63B8EC", navy: "#5A50C0", wine: "#7D1D3F", olive: "#9BA53A", violet: "#9A52F0",
+};
+
+/** The color of a line: the one that the resolved `scenario` names for `topology`, or else that of the line's index. */
+export function colorOf(scenario: string | undefined, topology: string, index: number): string {
+  const name = scenario?.split(`[[topology]]\nname = ${JSON.stringify(topology)}\ncolor = "`)[1]?.split('"')[0];
+  return NAMED[name ?? ""] ?? color(index);
+}
+
 /** Whether `index` has a unique color. Colors repeat after the last one. */
 export function hasOwnColor(index: number): boolean {
   return index < COLORS.length;

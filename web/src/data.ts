@@ -34,8 +34,12 @@ export interface Results {
   question: string;
   manifest: Manifest;
   tables: Record<string, string>;
-  /** `ceiling.svg`, if several topologies ran at several agent counts. */
+  /** `ceiling.svg`, if the scenario ran at several agent counts. */
   figure?: string;
+  /** The same for a narrow screen. */
+  narrow_figure?: string;
+  /** The scenario as its author wrote it. */
+  source?: string;
 }
 
 /** The simulator's summary of a valid scenario. */

@@ -1,6 +1,6 @@
 /** An interactive chart of any metric against the agent count or a swept key, with a line per topology. */
 
-import { axis, axisText, Chart, color, hasOwnColor, intervals } from "./chart";
+import { axis, axisText, Chart, colorOf, hasOwnColor, intervals } from "./chart";
 import type { Metric } from "./data";
 import { checkbox, choice, h, section, table } from "./dom";
 import { count, isFraction, rateFactor, formatValue } from "./notation";
@@ -69,12 +69,12 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
       const line = {
         type: "line",
         name,
-        color: color(index),
+        color: colorOf(study.results.manifest.resolved_scenario, name, index),
         lineStyle: { type: hasOwnColor(index) ? "solid" : "dashed" },
         symbolSize: 7,
         data: cells.map((cell) => ({ value: [cell.at, cell.mean * factor], symbol: cell.isComplete ? "circle" : "emptyCircle" })),
       };
-      return [line, intervals(name, color(index), widths, false)];
+      return [line, intervals(name, colorOf(study.results.manifest.resolved_scenario, name, index), widths, false)];
     });
     const tip = (points: { seriesType: string; seriesName: string; color: string; value: number[] }[]) => {
       const lines = points.filter((point) => point.seriesType === "line");
@@ -127,7 +127,7 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
         isShown ? view.hidden.delete(series) : view.hidden.add(series);
         draw();
       });
-      box.prepend(h("span", { class: "mark", style: `background:${color(index)}` }));
+      box.prepend(h("span", { class: "mark", style: `background:${colorOf(study.results.manifest.resolved_scenario, series, index)}` }));
       return box;
     }),
   );

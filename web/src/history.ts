@@ -1,7 +1,7 @@
 /** The utilization and the timeline of runs, and the loads that a search has tried. */
 
 import { utilizationBars } from "./bars";
-import { color } from "./chart";
+import { colorOf } from "./chart";
 import { choice, h, section } from "./dom";
 import { type Line, lineChart } from "./lines";
 import { count } from "./notation";
@@ -33,8 +33,9 @@ function xChoice(study: Study, xValues: string[], draw: (xValue: string) => void
   return choice(isOverAgents ? "Agents" : study.axis, options, xValues.at(-1) ?? "", draw);
 }
 
-function line(name: string, index: number, rows: Row[], x: string, y: string): Line {
-  return { name, color: color(index), points: rows.filter((row) => row[y]).map((row) => [Number(row[x]), Number(row[y])]) };
+function line(study: Study, name: string, index: number, rows: Row[], x: string, y: string): Line {
+  const color = colorOf(study.results.manifest.resolved_scenario, name, index);
+  return { name, color, points: rows.filter((row) => row[y]).map((row) => [Number(row[x]), Number(row[y])]) };
 }
 
 export function utilization(study: Study): HTMLElement | undefined {
@@ -63,7 +64,7 @@ export function timeline(study: Study): HTMLElement | undefined {
     if (!metric) return;
     const column = `${metric.name}_mean`;
     const of = (series: string) => rows.filter((row) => row[study.axis] === xValue && seriesOf(row, study.sweep.spread) === series);
-    const lines = study.series.map((series, index) => line(series, index, of(series), "time_s", column));
+    const lines = study.series.map((series, index) => line(study, series, index, of(series), "time_s", column));
     const names = { file: `${study.results.name}_timeline`, xName: "simulated time (s)", yName: metric.words };
     shown.replaceChildren(lineChart({ ...names, metric, lines: lines.filter(({ points }) => points.length > 0), isOverTime: true }));
   };
@@ -78,10 +79,10 @@ export function searchedLatency(study: Study): HTMLElement | undefined {
   const rows = rowsOf(study.results.tables["evaluations.csv"]).filter((row) => row["status"] === "complete");
   const column = rows.some((row) => row["task_latency_s_p95"]) ? "task_latency_s_p95" : "task_latency_s_mean";
   const of = (ceiling: Row) => rows.filter((row) => row["topology"] === ceiling["topology"]);
-  const lines = study.ceilings.map((row, index) => line(row["topology"] ?? "", index, of(row), "value", column));
+  const lines = study.ceilings.map((row, index) => line(study, row["topology"] ?? "", index, of(row), "value", column));
   if (lines.every(({ points }) => points.length < 2)) return undefined;
   const marks = study.ceilings.flatMap((row, index) =>
-    row["ceiling"] && study.ceilings.length <= 4 ? [{ name: `ceiling of ${row["topology"]}`, at: Number(row["ceiling"]), color: color(index) }] : [],
+    row["ceiling"] && study.ceilings.length <= 4 ? [{ name: `ceiling of ${row["topology"]}`, at: Number(row["ceiling"]), color: lines[index]?.color ?? "" }] : [],
   );
   const { searched = "agents", unit = "" } = study.ceilings[0] ?? {};
   const xName = unit === "" ? searched : unit === "users" ? unit : `${searched} (${unit})`;

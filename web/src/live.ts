@@ -34,11 +34,12 @@ export class Live {
       this.typing = window.setTimeout(() => void this.check(), 400);
     },
   });
-  private readonly sliders = h("fieldset", { class: "sliders", hidden: true }, h("legend", {}, "Most influential parameters"));
+  private readonly sliders = h("fieldset", { class: "sliders", hidden: true }, h("legend", {}, "Try other values"));
   private readonly answer = h("div");
   /** A copy of the status, in view of the sliders. */
   private readonly progress = h("p", { class: "quiet", "aria-hidden": "true" });
-  private readonly tuning = withAnswer(this.sliders, this.progress, this.answer);
+  /** The sliders with the answer. They stand apart from the editor, near the top of the page. */
+  readonly tuning = h("div", {}, withAnswer(this.sliders, this.progress, this.answer));
   private readonly errors = h("pre", { role: "alert", class: "errors", hidden: true });
   private readonly status = h("p", { role: "status", class: "quiet" });
   private readonly stopButton = button("Stop", () => this.simulator.stop(), { hidden: true });
@@ -51,9 +52,8 @@ export class Live {
   constructor(private readonly agreement: Agreement, private readonly show: (results: Results, command: string) => void) {
     const file = h("input", { type: "file", class: "file", "aria-label": "Open a scenario file", change: () => void this.open(file) });
     this.element = section(
-      "Try it",
+      "Edit the scenario",
       h("p", {}, "The simulator runs in your browser and sends no data anywhere."),
-      this.tuning,
       h("label", { for: "scenario-text" }, "Scenario"),
       this.text,
       this.errors,
@@ -154,7 +154,7 @@ export class Live {
     const results = earlier ? { ...earlier.results, tables: { ...earlier.results.tables, ...own.tables } } : own;
     const line = `ceiling ${ask} ${this.contents?.name ?? "scenario"}.toml${set.map((change) => ` --set ${quoted(change)}`).join("")}`;
     const command = earlier ? `${earlier.command}; ${line}` : line;
-    keepingInPlace(this.element, () => this.show(results, command));
+    keepingInPlace(this.tuning.contains(document.activeElement) ? this.tuning : this.element, () => this.show(results, command));
     return { results, command, began };
   }
 

@@ -25,10 +25,18 @@ const PLAYGROUND_TITLE = "How many agents can this architecture support?";
 
 const REMEDY = "The sliders, the editor and the animation are therefore off. Use the command to try other values.";
 
-/** The overview chart. It is embedded as an image, so the SVG cannot run scripts. */
-function figure({ figure: svg }: Results): HTMLElement[] {
-  const alt = "Latency, CPU utilization and other metrics by number of agents, with the ceiling of each topology";
-  return svg ? [h("img", { class: "figure", alt, src: `data:image/svg+xml,${encodeURIComponent(svg)}` })] : [];
+/** The overview chart, in its narrow form on a phone. It is embedded as an image, so the SVG cannot run scripts. */
+function figure({ figure: svg, narrow_figure: narrow }: Results): HTMLElement[] {
+  if (!svg) return [];
+  const address = (text: string) => `data:image/svg+xml,${encodeURIComponent(text)}`;
+  const alt = "Completed work by number of agents, with the ceiling of each topology, and below it latency and CPU";
+  const sources = narrow ? [h("source", { media: "(max-width: 44rem)", srcset: address(narrow) })] : [];
+  return [h("picture", {}, ...sources, h("img", { class: "figure", alt, src: address(svg) }))];
+}
+
+/** The text for the editor: the user's own file, if the page has it. */
+function textOf({ source, manifest }: Results): string {
+  return source ?? manifest.resolved_scenario ?? "";
 }
 
 /** A note that lists the `--set` overrides. */
@@ -41,6 +49,7 @@ class Page {
   private readonly agreement: Agreement;
   private readonly animation: Animation;
   private readonly head = h("header");
+  private readonly watched = h("div", { hidden: true });
   private readonly shown = h("div");
   private readonly live: Live;
   private readonly subjects = new WeakMap<Results, Subject>();
@@ -57,7 +66,8 @@ class Page {
     this.agreement = new Agreement(data.version, (isOn) => this.switchSimulator(isOn));
     this.animation = new Animation(this.agreement);
     this.live = new Live(this.agreement, (results, command) => this.showSimulated(results, command));
-    root.append(this.head, this.agreement.element, this.shown, this.live.element);
+    this.watched.append(this.animation.element);
+    root.append(this.head, this.agreement.element, this.watched, this.live.tuning, this.shown, this.live.element);
   }
 
   async begin(): Promise<void> {
@@ -70,7 +80,7 @@ class Page {
       await this.tryOut(linked, "Running the linked scenario …");
     } else if (first) {
       this.show(first, "", false);
-      await this.load(first.manifest.resolved_scenario ?? "");
+      await this.load(textOf(first));
     } else if (this.data.watches) {
       this.title(PLAYGROUND_TITLE, ["Running an example …"]);
       await this.load(this.data.scenario);
@@ -104,7 +114,7 @@ class Page {
   }
 
   private switchSimulator(isOn: boolean): void {
-    this.live.element.hidden = !isOn;
+    this.live.element.hidden = this.live.tuning.hidden = !isOn;
     this.animation.setOn(isOn);
     if (isOn || !this.reference || this.showsReference) return;
     this.show(this.reference, "", false);
@@ -127,7 +137,7 @@ class Page {
     document.title = question;
     const selects = () => [...this.head.querySelectorAll("select")];
     const focused = selects().findIndex((select) => select === document.activeElement);
-    const paragraph = (text: string) => h("p", { class: "answer" }, ...sentence(text));
+    const paragraph = (text: string) => h("p", { class: text.startsWith(" ") ? "answer detail" : "answer" }, ...sentence(text));
     const folded = notes.length > 0 ? [h("details", {}, h("summary", {}, "More notes"), ...notes.map(paragraph))] : [];
     const banner = h("div", { class: "banner" }, ...sentences.map(paragraph), ...folded);
     this.head.replaceChildren(h("h1", {}, question), ...further, banner);
@@ -146,12 +156,12 @@ class Page {
     const sentences = answers(study, metrics);
     const isShown = isInBrief(study);
     this.title(results.question || results.name, sentences.filter(isShown), sentences.filter((line) => !isShown(line)), ...opening);
-    this.live.setAnswer(sentences);
+    this.live.setAnswer(sentences.filter(isShown));
+    this.animate(results, sentences);
     const hasRuns = study.cells.length > 0;
     const found = [
-      verdicts(study, metrics),
       ...figure(results),
-      this.animated(results, sentences),
+      verdicts(study, metrics),
       ceilings(study),
       hasRuns ? explore(study, metrics, this.view) : searchedLatency(study),
       hasRuns ? timeParts(study, parts) : undefined,
@@ -172,7 +182,7 @@ class Page {
       if (index !== this.stored) this.slice = { held: new Map() };
       this.stored = index;
       this.show(chosen, "", false);
-      void this.load(chosen.manifest.resolved_scenario ?? "");
+      void this.load(textOf(chosen));
     };
     if (isLive) {
       const back = stored.length > 0 && !this.data.watches;
@@ -188,12 +198,11 @@ class Page {
     return [choice("Results", names, String(stored.indexOf(results)), (index) => open(Number(index)))];
   }
 
-  /** The animation, unless the scenario reads a file. */
-  private animated({ manifest }: Results, sentences: string[]): HTMLElement | undefined {
-    const text = manifest.resolved_scenario;
-    if (!text || manifest.trace || /^file = /m.test(text)) return undefined;
-    this.animation.load(text, (topology) => briefAnswer(sentences, topology));
-    return this.animation.element;
+  /** Shows the animation, unless the scenario reads a file. */
+  private animate({ manifest }: Results, sentences: string[]): void {
+    const text = manifest.resolved_scenario ?? "";
+    this.watched.hidden = !text || Boolean(manifest.trace) || /^file = /m.test(text);
+    if (!this.watched.hidden) this.animation.load(text, (topology) => briefAnswer(sentences, topology));
   }
 
   /** The inputs of the results, and the command that reproduces them. */

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 import { opened, violations } from "./browser";
-import { ceiling, directory, failingPlan, page, ROOT, write } from "./program";
+import { ceiling, directory, edited, failingPlan, page, read, ROOT, withOwnSimulator, write } from "./program";
 
 const results = (name: string) => join(ROOT, "results", name);
 
@@ -33,7 +33,7 @@ async function counts(shown: Page, of: "queue" | "completed"): Promise<number[]>
 /** The page of the headline scenario, from its cheapest runs. */
 function headline(): string {
   const small = ["--agents", "10,100,400", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
-  ceiling("run", join(ROOT, "scenarios/coordination_ceiling.toml"), ...small, "--out", "headline");
+  ceiling("run", join(ROOT, "scenarios/one_process.toml"), ...small, "--out", "headline");
   return page("headline.html", "headline");
 }
 
@@ -82,7 +82,7 @@ test("all charts are drawn, and the answer comes first", async () => {
   }
 });
 
-test("the overview chart follows the answer, and overrides and the timeline are shown", async () => {
+test("the overview chart follows the sliders, and overrides and the timeline are shown", async () => {
   const scenario = `agents = [10, 30]
 duration = "200 s"
 topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordination.peer = {} }]
@@ -91,10 +91,26 @@ topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordinati
   const shown = await opened(page("changed.html", "changed"));
   const figure = shown.locator("img");
   assert.ok((await figure.evaluate((image: HTMLImageElement) => image.naturalWidth)) > 0);
-  assert.ok(((await figure.boundingBox())?.y ?? Infinity) < 450);
+  assert.ok(((await figure.boundingBox())?.y ?? 0) > ((await shown.locator(".sliders").boundingBox())?.y ?? Infinity));
+  assert.match(await shown.getByLabel("Scenario", { exact: true }).inputValue(), /send = "1 ms"/);
   assert.match((await shown.locator("header .note").textContent()) ?? "", /--set '?agent.send=1ms/);
   await shown.getByLabel("Quantity").selectOption("in_progress_count");
   assert.equal(await shown.getByRole("img", { name: /^tasks in progress against simulated time/ }).count(), 1);
+});
+
+test("the starter's page opens with the animation and the sliders, and its editor has the user's file", async () => {
+  ceiling("init", "mine.toml");
+  ceiling("run", "mine.toml", "--out", "mine");
+  for (const one of [edited("mine/report.html", withOwnSimulator), page("mine.html", "mine")]) {
+    const shown = await opened(one);
+    assert.equal(await shown.getByLabel("Scenario", { exact: true }).inputValue(), read("mine.toml"));
+    const tops = await Promise.all([".banner", ".animation", ".sliders", ".figure"].map(async (part) => (await shown.locator(part).boundingBox())?.y ?? NaN));
+    assert.deepEqual(tops, [...tops].sort((above, below) => above - below));
+    assert.ok((tops[1] ?? NaN) < 500, String(tops));
+  }
+  const onPhone = (await opened(page("mine.html", "mine"), { width: 390 })).locator(".figure");
+  const scale = await onPhone.evaluate((image: HTMLImageElement) => image.width / image.naturalWidth);
+  assert.ok(scale > 0.75, `the chart is shown at ${scale} of its size`);
 });
 
 test("a topology can be hidden, and another metric can be selected", async () => {
@@ -113,7 +129,7 @@ test("a slider reruns the scenario, and the stored results can be restored", asy
   await shown.locator(".sliders input").first().focus();
   await shown.keyboard.press("PageUp");
   await shown.getByText("These results were simulated in your browser.").waitFor({ timeout: 120_000 });
-  assert.match((await shown.locator("code").first().textContent()) ?? "", /^ceiling run .* --set '/);
+  assert.match((await shown.getByRole("region", { name: "Reproduce these results" }).locator("code").first().textContent()) ?? "", /^ceiling run .* --set '/);
   await shown.getByRole("button", { name: "Back to the stored results" }).click();
   assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
 });
@@ -163,7 +179,7 @@ test("with reduced motion, the page without results shows the end of the animati
   await shown.getByText(/^done in/).first().waitFor({ timeout: 120_000 });
   await animate(shown);
   assert.ok(((await counts(shown, "queue"))[0] ?? 0) > 500);
-  assert.match((await shown.locator(".supports").first().textContent()) ?? "", /^supports \d+/);
+  assert.match((await shown.locator(".supports").first().textContent()) ?? "", /^supports (about )?\d+/);
   assert.equal(await shown.getByRole("slider", { name: "Simulated time" }).inputValue(), "1000");
   await shown.getByRole("button", { name: "Play" }).click();
   await shown.getByRole("button", { name: "Pause" }).waitFor();
@@ -172,7 +188,7 @@ test("with reduced motion, the page without results shows the end of the animati
 test("on a phone, the answer stays in view and follows the work for each result", async () => {
   const shown = await opened(page("alone.html"), { width: 390 });
   const done = () => shown.locator(".pinned").getByText(/^done in/).waitFor({ timeout: 120_000 });
-  const hub = async () => Number(/hub: supports (\d+)/.exec(await answerInView(shown))?.[1]);
+  const hub = async () => Number(/hub: supports (?:about )?(\d+)/.exec(await answerInView(shown))?.[1]);
   await done();
   await shown.locator(".sliders input").last().scrollIntoViewIfNeeded();
   const before = await hub();
@@ -217,7 +233,7 @@ above = "1 /s"
 `;
   ceiling("run", write("markup.toml", scenario), "--out", "markup");
   const shown = await opened(page("markup.html", "markup"));
-  assert.equal(await shown.locator("img").count(), 0);
+  assert.equal(await shown.locator("img:not(.figure)").count(), 0);
   const heading = "</script><img src=x onerror=alert(1)>\"'&amp;";
   assert.equal(await shown.locator("h1").textContent(), heading);
   assert.equal(await shown.title(), heading);

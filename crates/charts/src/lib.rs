@@ -40,6 +40,7 @@ mod values;
 
 use canvas::scene::Scene;
 pub use description::*;
+pub use lines::{CeilingMark, Overview, OverviewLine};
 use paint::{png_image, svg};
 pub use tiles::{Tile, TileChart};
 

@@ -7,10 +7,14 @@ use ceiling_wording::notation::Notation;
 
 use crate::performance::Performance;
 use crate::sections::{cost, or_missing};
+use crate::unknowns::Unknown;
 use crate::{CapacityPlan, Verdict};
 
 /// The lines of a plan, with its table and its footer.
 const LINE_COUNT_MAX: usize = 20;
+
+/// In a longer verdict, the reason starts a line of its own.
+const VERDICT_WORD_COUNT_MAX: usize = 30;
 
 /// The text that `ceiling plan` prints without `--verbose`.
 pub fn plan_brief(plan: &CapacityPlan) -> String {
@@ -21,7 +25,8 @@ pub fn plan_brief(plan: &CapacityPlan) -> String {
 
 fn form(plan: &CapacityPlan) -> Form {
     let mut form = Form::default();
-    form.add_verdict(plan.answer());
+    let is_long = plan.answer().split(' ').count() > VERDICT_WORD_COUNT_MAX;
+    form.add_verdict(&plan.answer().replacen(". ", ".\n  ", usize::from(is_long)));
     let mut add = |rank: Rank, line: &str| form.add(rank, line);
     plan.input_lines().lines().for_each(|line| add(Rank::Warning, line));
     for one in plan
@@ -39,7 +44,12 @@ fn form(plan: &CapacityPlan) -> Form {
     plan.outlook_lines.iter().for_each(|line| add(Rank::Outlook, line));
     plan.basis_lines.iter().for_each(|line| add(Rank::Basis, line));
     // A change that gives no yes leaves the first of these as the next step.
-    for (index, unknown) in plan.unknowns.iter().enumerate() {
+    let is_about_failures = |text: &str| text.contains(" requests failed");
+    let has_failures = is_about_failures(&plan.input_lines());
+    let unknowns = plan.unknowns.iter().enumerate();
+    let is_new =
+        |(index, one): &(usize, &Unknown)| *index == 0 || !(has_failures && is_about_failures(&one.what));
+    for (index, unknown) in unknowns.filter(is_new) {
         add(if index == 0 { Rank::Basis } else { Rank::Hint }, &unknown.what);
         if index == 0 && !plan.answer().contains(&unknown.measure) {
             add(Rank::Basis, &unknown.recommendation());

@@ -5,6 +5,7 @@ pub(super) mod axis;
 pub(super) mod backlog;
 pub(super) mod body;
 pub(super) mod ceiling;
+mod color;
 pub(super) mod cpu;
 pub(super) mod fault;
 pub(super) mod inbox;
@@ -73,6 +74,10 @@ pub struct ScenarioFile {
     /// A one-line description of the question that the scenario answers. Default: empty.
     #[serde(default)]
     pub question: String,
+    /// The finding, as the title of the charts `ceiling` and `answer`. An `[[expect]]` withdraws it if it does not run,
+    /// or if its mean misses its bounds. Default: derived from the results.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
     /// The seed for all random draws. Default: 1.
     #[serde(default = "default_seed")]
     pub seed: u64,
@@ -272,6 +277,10 @@ pub struct AgentClassFile {
 pub struct TopologyFile {
     /// The name shown in tables and charts.
     pub name: String,
+    /// The color in charts, so that a design looks the same in several scenarios: `orange`, `blue`, `green`, `pink`,
+    /// `yellow`, `sky`, `navy`, `wine`, `olive` or `violet`. Default: the first that is free.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub color: Option<color::TopologyColor>,
     /// The coordination strategy, which assigns work to agents. Write a table named after the strategy.
     pub coordination: CoordinationChoice,
     /// The work for each result in this topology, to compare orchestrators. Default: `workload.result`.

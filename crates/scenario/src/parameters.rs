@@ -34,10 +34,11 @@ pub struct Variation {
 }
 
 /// The top-level keys that hold run settings or checks instead of model parameters.
-pub(crate) const NON_PARAMETER_KEYS: [&str; 14] = [
+pub(crate) const NON_PARAMETER_KEYS: [&str; 15] = [
     "range",
     "name",
     "question",
+    "title",
     "seed",
     "replicates",
     "agents",

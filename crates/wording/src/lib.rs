@@ -6,6 +6,7 @@ pub mod answer;
 pub mod basis;
 pub mod caveats;
 pub mod columns;
+pub mod fit;
 pub mod forecast;
 pub mod form;
 pub mod hosting;

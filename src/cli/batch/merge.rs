@@ -22,7 +22,7 @@ use crate::cli::run::expectations::Expectations;
 use crate::cli::run::results::{Target, write_results};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed_in, unwritable};
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 use crate::cli::terminal::progress::Progress;
 use crate::cli::terminal::shell_quote;
 
@@ -88,7 +88,7 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
         cells.folders.push(store);
         if let (Some(file), false) = (&other_version, options.quiet) {
             let path = file.path.display();
-            eprint(format_args!(
+            eprint_text(format_args!(
                 "note: {path} is from another version of ceiling, so its runs will be recomputed"
             ));
         }
@@ -123,7 +123,9 @@ pub(in crate::cli) fn merge(options: &MergeOptions) -> Outcome {
     progress.finish();
     let (done_count, _) = progress.counts();
     if done_count > 0 && !options.quiet {
-        eprint(format_args!("note: recomputed {done_count} runs that the cell directories did not provide"));
+        eprint_text(format_args!(
+            "note: recomputed {done_count} runs that the cell directories did not provide"
+        ));
     }
     drop(cache);
     let target = Target {
@@ -275,7 +277,9 @@ fn current<'a>(
     if let (Some((origin, store)), false) = (outdated.first(), options.quiet) {
         let file = changed_file(origin, store, input).unwrap_or_else(|| "a file".to_owned());
         let folder = store.path().display();
-        eprint(format_args!("note: skipping the cells in {folder} that were computed before {file} changed"));
+        eprint_text(format_args!(
+            "note: skipping the cells in {folder} that were computed before {file} changed"
+        ));
     }
     Ok(current)
 }

@@ -12,7 +12,7 @@ pub(super) use options::CompareOptions;
 
 use self::side::{Side, pairs};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint_text, print_as, print_text};
 
 /// Compares two sets of results and prints the comparison. Fails on a regression, or if there is no comparable
 /// baseline.
@@ -20,7 +20,7 @@ pub(super) fn compare(options: &CompareOptions) -> Outcome {
     let scenarios = ci_output::topology_lines(options)?;
     let report = report(options)?;
     for metric in options.metric.iter().filter(|metric| metric.better().is_none()) {
-        eprint(format_args!(
+        eprint_text(format_args!(
             "note: `{}` is shown but cannot fail the comparison, because neither direction counts as \
                  worse",
             metric.name()
@@ -28,12 +28,12 @@ pub(super) fn compare(options: &CompareOptions) -> Outcome {
     }
     let newer = report.metrics.as_ref().and_then(|metrics| newer_than_baseline(metrics, options));
     if let Some(metric) = newer.filter(|_| !options.json) {
-        print(&format!(
+        print_text(&format!(
             "not compared: the baseline has no values of {}. For the other metrics:\n",
             metric.spoken()
         ))?;
     }
-    print(&if options.json { report.json() } else { report.text() })?;
+    print_as(!options.json, &if options.json { report.json() } else { report.text() })?;
     ci_output::deliver(&report, options, &scenarios)?;
     outcome(&report, newer, options)
 }

@@ -28,7 +28,7 @@ use crate::cli::options::values::job_count;
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed, unwritable};
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint, print_as};
 use crate::cli::terminal::progress::Progress;
 
 /// Options of `explain`.
@@ -105,7 +105,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     let shown = (!options.no_sensitivity).then_some(&sensitivities[..]);
     let files = outputs::explanation_files(&input, &study, shown).map_err(Failure::internal)?;
     interrupt.while_writing(|| folder.write(&files)).map_err(|error| unwritable(&error))?;
-    print(&printed_text(&study, &sensitivities, options))?;
+    print_as(matches!(options.format, Format::Table), &printed_text(&study, &sensitivities, options))?;
     drop(cache);
     if !options.quiet {
         eprint(format_args!("wrote {} files to {}", files.len(), folder.path().display()));

@@ -22,7 +22,7 @@ use crate::cli::machine::memory::Capacity;
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed, failed_run, unknown_topology};
-use crate::cli::terminal::output::{eprint, print, write_to};
+use crate::cli::terminal::output::{eprint_text, print_as, write_to};
 
 /// The maximum number of jobs in an output file. Trace viewers are slow with more.
 const JOB_COUNT_MAX: usize = 1_000_000;
@@ -126,14 +126,17 @@ pub(in crate::cli) fn trace_task(options: &TraceOptions) -> Outcome {
         None => missing(scenario, options),
     })?;
     if let Some(deadlock) = deadlock.filter(|_| !options.quiet) {
-        eprint(format_args!("note: {}; only tasks that end can be traced", deadlock_of_run(&deadlock)));
+        eprint_text(format_args!("note: {}; only tasks that end can be traced", deadlock_of_run(&deadlock)));
     }
     write_files(&trace, &run, options)?;
-    print(&match options.format {
-        Format::Table => TraceLabels::of(scenario).table(&trace),
-        Format::Csv => String::from_utf8_lossy(&trace_entries(&trace).to_csv()).into_owned(),
-        Format::Json => format!("{:#}\n", json!(trace_entries(&trace).to_json())),
-    })
+    print_as(
+        matches!(options.format, Format::Table),
+        &match options.format {
+            Format::Table => TraceLabels::of(scenario).table(&trace),
+            Format::Csv => String::from_utf8_lossy(&trace_entries(&trace).to_csv()).into_owned(),
+            Format::Json => format!("{:#}\n", json!(trace_entries(&trace).to_json())),
+        },
+    )
 }
 
 /// The deadlock of the run, if it has one. A trace does not record it, so this repeats the run.
@@ -233,7 +236,7 @@ fn write_files(trace: &Trace, run: &RunRequest<'_>, options: &TraceOptions) -> O
         let spans = labels.spans_jsonl(trace, &names(run));
         write_to(path, &spans, FileType::Spans, "--spans")?;
         if spans.is_empty() && !options.quiet {
-            eprint(
+            eprint_text(
                 "note: no spans were written, because no task arrived and completed in the time \
                      window; widen it with `--from` and `--until`",
             );
@@ -241,7 +244,7 @@ fn write_files(trace: &Trace, run: &RunRequest<'_>, options: &TraceOptions) -> O
     }
     let has_file = options.perfetto.is_some() || options.spans.is_some();
     if has_file && trace.left_out_count > 0 && !options.quiet {
-        eprint(format_args!(
+        eprint_text(format_args!(
             "note: wrote the first {} jobs and omitted {}; narrow the time window with `--from` and \
                  `--until`",
             trace.jobs.len(),

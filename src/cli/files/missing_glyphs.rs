@@ -12,7 +12,7 @@ pub(in crate::cli) fn note_missing_glyphs(loaded: &LoadedSweep) {
     }
     let shown: String = missing.chars().take(SHOWN_COUNT).collect();
     let more = if missing.chars().count() > SHOWN_COUNT { " and others" } else { "" };
-    crate::cli::terminal::output::eprint(format_args!(
+    crate::cli::terminal::output::eprint_text(format_args!(
         "note: PNG charts show boxes for `{shown}`{more}, because the font lacks these characters; \
              SVG charts are not affected"
     ));

@@ -8,35 +8,37 @@ use ceiling_wording::basis::without_effect;
 
 use super::input::Input;
 use crate::cli::options::Changes;
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::{eprint, eprint_text};
 
 /// Reports the failed calls that were skipped in a trace, and a long gap before its first arrival.
 pub(in crate::cli) fn note_trace_issues(input: &Input) {
     for (file, count) in &input.calls_failed {
         let calls = if *count == 1 { "failed call" } else { "failed calls" };
-        eprint(format_args!("note: {file}: skipped {count} {calls}"));
+        eprint_text(format_args!("note: {file}: skipped {count} {calls}"));
     }
     if let Some(initial_gap) = initial_gap(input) {
-        eprint(format_args!("note: the trace has no arrivals in its first {initial_gap}"));
+        eprint_text(format_args!("note: the trace has no arrivals in its first {initial_gap}"));
         eprint("  = help: omit `duration` to start the run at the first row");
     }
 }
 
 /// Warns of keys that the scenario sets without an effect.
 pub(in crate::cli) fn warn_of_unused_keys(keys: impl IntoIterator<Item = impl AsRef<str>>) {
-    keys.into_iter().for_each(|key| eprint(format_args!("warning: {}", without_effect(key.as_ref()))));
+    keys.into_iter().for_each(|key| eprint_text(format_args!("warning: {}", without_effect(key.as_ref()))));
 }
 
 /// Reports options that a search ignores.
 pub(in crate::cli) fn note_ignored_options(changes: &Changes, are_sizes_searched: bool) {
     if are_sizes_searched && changes.agents.len() > 1 {
-        eprint(
+        eprint_text(
             "note: the search chooses its own agent counts, so a list in `--agents` is ignored; use \
                  `--agents-max` to limit the search",
         );
     }
     if changes.replicates.is_some() {
-        eprint("note: `--replicates` is ignored; a search runs as many replicates as `--precision` requires");
+        eprint_text(
+            "note: `--replicates` is ignored; a search runs as many replicates as `--precision` requires",
+        );
     }
 }
 
@@ -59,6 +61,6 @@ pub(in crate::cli) fn note_empty_cells(input: &Input, results: &[Vec<CellResult>
         count => format!(", or in {}", counted_ungrouped(count, "other cell")),
     };
     let agents = first.cell.agent_count;
-    eprint(format_args!("note: no tasks arrived in topology `{topology}` with {agents} agents{others}"));
+    eprint_text(format_args!("note: no tasks arrived in topology `{topology}` with {agents} agents{others}"));
     eprint("  = help: increase `duration`, or check the arrival rate");
 }

@@ -2,12 +2,13 @@
 
 use std::fs;
 
+use ceiling_report::internal::differ_only_in_checks;
 use ceiling_report::report::OutputFolder;
 use ceiling_scenario::Loaded;
 use serde_json::Value;
 
 use super::input::Input;
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 
 /// Warns if `folder` holds results from other scenario values or another trace, or may hold topologies other than the
 /// `chosen` ones.
@@ -23,7 +24,7 @@ pub(in crate::cli) fn warn_of_replacement(
     };
     let Some(before) = manifest["resolved_scenario"].as_str() else { return };
     let traces = manifest["trace"].to_string();
-    let difference = if before != loaded.as_toml() {
+    let difference = if !differ_only_in_checks(before, &loaded.as_toml()) {
         "which came from different scenario values"
     } else if !input.traces.iter().all(|trace| traces.contains(&trace.blake3)) {
         "which came from a different trace"
@@ -33,7 +34,7 @@ pub(in crate::cli) fn warn_of_replacement(
         return;
     };
     let folder = folder.path().display();
-    eprint(format_args!(
+    eprint_text(format_args!(
         "warning: overwriting the results in {folder}, {difference}; use `--out DIR` to keep both"
     ));
 }

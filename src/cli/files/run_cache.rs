@@ -9,7 +9,7 @@ use ceiling_study::experiment::RunCache;
 
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::terminal::exit::Failure;
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 
 /// Appended to the name of the result directory.
 const SUFFIX: &str = ".cells";
@@ -47,7 +47,9 @@ impl Drop for ResultsCache {
     fn drop(&mut self) {
         let Some(store) = &self.0 else { return };
         if let Some(error) = store.take_failure() {
-            eprint(format_args!("warning: {error}; runs that were not cached will be recomputed next time"));
+            eprint_text(format_args!(
+                "warning: {error}; runs that were not cached will be recomputed next time"
+            ));
         }
         store.clear_away();
     }
@@ -77,7 +79,7 @@ fn open(path: &Path, opening: Opening, is_quiet: bool) -> Result<Option<RunStore
         // The results can still be written, so continue without a cache.
         Err(error) if error.is_forbidden() => {
             if !is_quiet {
-                eprint(format_args!("note: {error}; an interrupted command will have to start over"));
+                eprint_text(format_args!("note: {error}; an interrupted command will have to start over"));
             }
             return Ok(None);
         }
@@ -90,13 +92,16 @@ fn open(path: &Path, opening: Opening, is_quiet: bool) -> Result<Option<RunStore
 pub(in crate::cli) fn report_opened(opened: OpenedStore, path: &Path, is_quiet: bool) -> RunStore {
     let OpenedStore { store, removed_count, damaged } = opened;
     if removed_count > 0 && !is_quiet {
-        eprint(format_args!(
+        eprint_text(format_args!(
             "note: {}: removed runs that were cached by another version of ceiling",
             path.display()
         ));
     }
     for file in damaged {
-        eprint(format_args!("warning: {} is corrupt; the affected runs will be recomputed", file.display()));
+        eprint_text(format_args!(
+            "warning: {} is corrupt; the affected runs will be recomputed",
+            file.display()
+        ));
     }
     store
 }

@@ -12,7 +12,7 @@ use super::{FindOptions, search, suffix};
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Format;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint, print_text};
 
 /// A `--knob` argument, split into `KEY=FROM..TO` and the price per unit.
 struct Knob {
@@ -88,7 +88,7 @@ pub(super) fn find(options: &FindOptions, interrupt: &Interrupt) -> Outcome {
         let cost = |need: &Need| need.cost().unwrap_or(f64::INFINITY);
         one.topology.cmp(&other.topology).then(cost(one).total_cmp(&cost(other)))
     });
-    print(&(failures + &cost_report(&needs)))?;
+    print_text(&(failures + &cost_report(&needs)))?;
     if !options.quiet {
         eprint(format_args!("wrote one directory per knob to {}", folder.display()));
     }

@@ -11,7 +11,7 @@ use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Format;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint, print_as};
 
 /// Writes the result files, and prints the results in the chosen format.
 pub(super) fn write_results(
@@ -24,12 +24,15 @@ pub(super) fn write_results(
 ) -> Outcome {
     let file_count = write_files(study, input, folder, combination, interrupt)?;
     let table = || if options.verbose { verbose_ceiling_table(study) } else { brief_ceiling_table(study) };
-    print(&match options.format {
-        Format::Table if combination.is_empty() => table(),
-        Format::Table => format!("{combination}\n{}\n", table()),
-        Format::Csv => String::from_utf8_lossy(&ceilings_csv(study)).into_owned(),
-        Format::Json => ceilings_json(study),
-    })?;
+    print_as(
+        matches!(options.format, Format::Table),
+        &match options.format {
+            Format::Table if combination.is_empty() => table(),
+            Format::Table => format!("{combination}\n{}\n", table()),
+            Format::Csv => String::from_utf8_lossy(&ceilings_csv(study)).into_owned(),
+            Format::Json => ceilings_json(study),
+        },
+    )?;
     if !options.quiet {
         note_missing_glyphs(&input.loaded);
         eprint(format_args!("wrote {file_count} files to {}", folder.path().display()));

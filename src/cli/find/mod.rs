@@ -25,7 +25,7 @@ use crate::cli::options::values::{job_count, whole};
 use crate::cli::options::{Changes, Format};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed, unwritable};
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 use crate::cli::terminal::progress::Progress;
 
 /// Options of `find`.
@@ -138,7 +138,7 @@ fn search(
     check_backlog_has_deadline(&loaded.scenario)?;
     check_prices(&loaded.scenario)?;
     if !options.quiet && loaded.scenario.of_steady_work().is_some() {
-        eprint(
+        eprint_text(
             "note: the search considers only ongoing arrivals; the initial backlog is ignored unless \
                  it has a `deadline`",
         );

@@ -13,7 +13,7 @@ use super::clock::default_job_count;
 use super::footprint::Footprint;
 use crate::cli::files::input::Input;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 
 /// The resolved combinations of a sweep may use the memory that its results leave, divided by this.
 const KEPT_COMBINATIONS_DIVISOR: u64 = 8;
@@ -176,7 +176,7 @@ impl Capacity {
         let capacity = Capacity::for_size(loaded, topologies, largest)?;
         if largest < wanted {
             // The lower limit can change the answer, so this note is printed even with `--quiet`.
-            eprint(format_args!(
+            eprint_text(format_args!(
                 "note: the search is limited to {largest} agents, because a run with {wanted} does \
                      not fit in memory"
             ));
@@ -190,7 +190,7 @@ impl Capacity {
     pub(in crate::cli) fn job_count(self, jobs: Option<NonZeroUsize>, is_quiet: bool) -> usize {
         let wanted = jobs.map_or_else(default_job_count, NonZeroUsize::get);
         if self.0 < wanted && !is_quiet {
-            eprint(format_args!(
+            eprint_text(format_args!(
                 "note: using {} of {wanted} threads, because more concurrent runs may not fit in memory",
                 self.0
             ));

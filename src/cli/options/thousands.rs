@@ -8,7 +8,7 @@ use std::ffi::OsStr;
 use clap::ArgMatches;
 
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 
 /// In a real list, an agent count is rarely more than this many times the previous one.
 const USUAL_FACTOR: u64 = 20;
@@ -22,7 +22,7 @@ pub(in crate::cli) fn check_agents(matches: &ArgMatches) -> Outcome {
         let (written, one) = (items.join(","), items.concat());
         match reading(&items) {
             Reading::List => (),
-            Reading::Ambiguous => eprint(format_args!(
+            Reading::Ambiguous => eprint_text(format_args!(
                 "warning: `--agents {written}` means {} agent counts, {}; for a single count, write \
                      {one}",
                 items.len(),

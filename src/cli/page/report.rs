@@ -10,7 +10,7 @@ use clap::Args;
 
 use crate::cli::files::overwrite::FileType;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, write_to};
+use crate::cli::terminal::output::{eprint, eprint_text, write_to};
 use crate::cli::terminal::shell_quote;
 
 /// Options of `report`.
@@ -40,7 +40,9 @@ pub(in crate::cli) fn report(options: &ReportOptions) -> Outcome {
     for folder in options.results.iter().filter(|folder| is_only || !is_cache(folder)) {
         let scan = scan_result_folders(folder).map_err(|error| unreadable(&error))?;
         report_missing_files(folder, &scan)?;
-        results.extend(scan.folders.into_iter().map(Shown::of_folder));
+        results.extend(
+            scan.folders.into_iter().map(|one| Shown::of_folder(one).with_source_if_current(scenario_text)),
+        );
     }
     let has_results = !results.is_empty();
     let page = if results.is_empty() { Page::playground(STARTER) } else { Page::of(results) };
@@ -58,6 +60,13 @@ pub(in crate::cli) fn report(options: &ReportOptions) -> Outcome {
     if options.open { show(&path) } else { Ok(()) }
 }
 
+/// The text of the scenario with this name, in the current directory or in `scenarios`.
+fn scenario_text(name: &str) -> Option<String> {
+    let file = format!("{}.toml", Path::new(name).file_name()?.to_str()?);
+    let paths = ["", "scenarios"].map(|directory| Path::new(directory).join(&file));
+    paths.iter().filter(|path| path.is_file()).find_map(|path| std::fs::read_to_string(path).ok())
+}
+
 /// Reports files that the page needs but `folder` lacks. Fails if `folder` has nothing to show.
 fn report_missing_files(folder: &Path, scan: &FolderScan) -> Outcome {
     let hint = |folder: &Path| {
@@ -71,11 +80,14 @@ fn report_missing_files(folder: &Path, scan: &FolderScan) -> Outcome {
         if scan.folders.is_empty() {
             return Err(Failure::input_output(message).help(hint(incomplete)));
         }
-        eprint(format_args!("note: {message}, so the page omits those results: {}", hint(incomplete)));
+        eprint_text(format_args!("note: {message}, so the page omits those results: {}", hint(incomplete)));
     }
     for path in &scan.missing_figures {
         let hint = hint(path.parent().unwrap_or(folder));
-        eprint(format_args!("note: {} is missing, so the page omits that chart: {hint}", path.display()));
+        eprint_text(format_args!(
+            "note: {} is missing, so the page omits that chart: {hint}",
+            path.display()
+        ));
     }
     Ok(())
 }

@@ -22,7 +22,7 @@ use crate::cli::http;
 use crate::cli::http::{Head, ReadError, Response};
 use crate::cli::options::Changes;
 use crate::cli::terminal::exit::Outcome;
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::{eprint, eprint_text};
 
 /// How often the scenario file is checked for changes.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -61,7 +61,7 @@ pub(in crate::cli) fn watch(options: &WatchOptions) -> Outcome {
     let address = format!("http://127.0.0.1:{port}/");
     eprint(format_args!("{address} shows {}; press Ctrl-C to stop", options.scenario.display()));
     if options.open && open::that_detached(&address).is_err() {
-        eprint("note: cannot start a browser");
+        eprint_text("note: cannot start a browser");
     }
     let page = Page::playground(first.text()).watching().to_html();
     let latest: LatestUpdate = Arc::new(Mutex::new((0, json!({}))));
@@ -70,7 +70,7 @@ pub(in crate::cli) fn watch(options: &WatchOptions) -> Outcome {
         http::serve(
             &listener,
             |reader, writer| answer(reader, writer, |head| route(head, port, &page, &latest)),
-            |error| eprint(format_args!("warning: cannot accept a connection: {}", reason(error))),
+            |error| eprint_text(format_args!("warning: cannot accept a connection: {}", reason(error))),
         );
     });
     Ok(())

@@ -27,7 +27,7 @@ use crate::cli::options::values::job_count;
 use crate::cli::run::expectations::Expectations;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint, eprint_text, print};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::terminal::shell_quote;
 use check::Checked;
@@ -70,7 +70,7 @@ pub(super) fn reproduce(options: &ReproduceOptions) -> Outcome {
     let (mut checked, mut expectations) = (Vec::new(), Expectations::default());
     for (saved, input) in all.iter().zip(&loaded) {
         let Some(input) = input else {
-            eprint(format_args!(
+            eprint_text(format_args!(
                 "note: skipping {}: pass its trace with `--trace FILE`",
                 saved.folder.display()
             ));
@@ -163,7 +163,7 @@ fn claims(all: &[SavedResults], options: &ReproduceOptions) -> Result<Option<Pat
                     return Ok(Some(path));
                 }
                 if !options.quiet {
-                    eprint(format_args!(
+                    eprint_text(format_args!(
                         "note: skipping {CLAIMS}: {} is out of date",
                         saved.folder.display()
                     ));
@@ -185,7 +185,7 @@ fn claims(all: &[SavedResults], options: &ReproduceOptions) -> Result<Option<Pat
         let path = parent.join(CLAIMS);
         let (before, text) = (std::fs::read_to_string(&path).ok(), claims_markdown(&tested));
         if before.as_ref().is_some_and(|before| !before.starts_with(CLAIMS_TITLE)) {
-            eprint(format_args!("note: skipping {}: ceiling did not generate it", path.display()));
+            eprint_text(format_args!("note: skipping {}: ceiling did not generate it", path.display()));
         } else if options.check && before.is_some() && before != text {
             return Ok(Some(path));
         } else if let Some(text) = text.filter(|_| !options.check) {

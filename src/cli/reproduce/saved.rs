@@ -12,7 +12,7 @@ use super::run_hashes::RUN_HASHES;
 use super::{VERDICTS, unreadable};
 use crate::cli::files::input::Input;
 use crate::cli::terminal::exit::Failure;
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 
 /// A result directory that can be regenerated.
 pub(super) struct SavedResults {
@@ -163,7 +163,7 @@ pub(super) fn find_saved(
                 Err(_) if !prints_notes => (),
                 Err(reason) => {
                     let folder = path.parent().unwrap_or(Path::new("")).display();
-                    eprint(format_args!("note: skipping {folder}: {reason}"));
+                    eprint_text(format_args!("note: skipping {folder}: {reason}"));
                 }
             }
         }

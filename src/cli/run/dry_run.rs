@@ -11,7 +11,7 @@ use crate::cli::files::input::Input;
 use crate::cli::machine::clock::{memory_bytes_max, wall_ns};
 use crate::cli::machine::memory::{BYTES_PER_RUN, Capacity};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::print;
+use crate::cli::terminal::output::print_text;
 
 /// Overhead of a run in addition to the simulation: reading the scenario, caching the run, and writing its rows.
 /// Measured as 27.8 s on one core for 100,000 runs with almost no events.
@@ -86,7 +86,7 @@ pub(in crate::cli) fn dry_run(
             trial.wall_ns as f64 / 1e6
         );
     }
-    print(&text)
+    print_text(&text)
 }
 
 /// The largest cell of each topology. These cells dominate the total time, so the trial runs measure them.

@@ -10,7 +10,7 @@ use ceiling_study::analysis::Verdict;
 use crate::cli::files::overwrite::FileType;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::github;
-use crate::cli::terminal::output::{eprint, eprint_annotation, write_to};
+use crate::cli::terminal::output::{eprint, eprint_annotation, eprint_text, write_to};
 
 /// The verdicts on the expectations of the scenarios so far.
 #[derive(Debug, Default)]
@@ -80,7 +80,7 @@ impl Expectations {
         if self.not_run_count > 0 && !is_quiet {
             let verb = if self.not_run_count == 1 { "was" } else { "were" };
             let (count, of) = (self.not_run_count, expectations(self.count));
-            eprint(format_args!(
+            eprint_text(format_args!(
                 "note: {count} of {of} {verb} not evaluated, because `--agents` or `--topology` \
                      excludes the required runs"
             ));

@@ -32,7 +32,7 @@ use crate::cli::machine::memory::Capacity;
 use crate::cli::options::Format;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed_in, unwritable};
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint, print_as};
 use crate::cli::terminal::progress::Progress;
 
 /// Runs every scenario. All are validated before the first starts.
@@ -98,11 +98,14 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
 fn list_cells(input: &Input, options: &RunOptions) -> Outcome {
     let plan = input.session().plan(&options.settings())?;
     let list = CellList { loaded: &input.loaded, plan: &plan };
-    print(&match options.format {
-        Format::Table => list.table(),
-        Format::Csv => String::from_utf8_lossy(&list.csv()).into_owned(),
-        Format::Json => list.json(),
-    })
+    print_as(
+        matches!(options.format, Format::Table),
+        &match options.format {
+            Format::Table => list.table(),
+            Format::Csv => String::from_utf8_lossy(&list.csv()).into_owned(),
+            Format::Json => list.json(),
+        },
+    )
 }
 
 /// Runs one scenario, on the cluster if the options name one, and shows its progress.

@@ -23,7 +23,7 @@ use crate::cli::options::Format;
 use crate::cli::page::report::show;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
-use crate::cli::terminal::output::{eprint, print, write_to};
+use crate::cli::terminal::output::{eprint, eprint_text, print_as, write_to};
 
 /// The chart that compares the topologies. A run that has drawn it ends by naming it.
 const OVERVIEW_CHART: &str = "ceiling.svg";
@@ -55,18 +55,21 @@ pub(in crate::cli) fn write_results(
     let study = SweepStudy::new(&input.loaded, runs);
     let files = outputs::run_files(input, &study, precision, memory_bytes_max());
     let (files, note) = files.map_err(Failure::internal)?;
-    let write = || folder.write(&files).map(|_| write_page(folder.path()));
+    let write = || folder.write(&files).map(|_| write_page(folder.path(), input));
     let page = interrupt.while_writing(write).map_err(|error| unwritable(&error))?;
-    print(&match *format {
-        Format::Table if *is_verbose => answer(&study) + &study.table(),
-        Format::Table => overview(&study),
-        Format::Csv => String::from_utf8_lossy(&study.dataset(&summary).to_csv()).into_owned(),
-        Format::Json => study.summary_json(),
-    })?;
+    print_as(
+        matches!(format, Format::Table),
+        &match *format {
+            Format::Table if *is_verbose => answer(&study) + &study.table(),
+            Format::Table => overview(&study),
+            Format::Csv => String::from_utf8_lossy(&study.dataset(&summary).to_csv()).into_owned(),
+            Format::Json => study.summary_json(),
+        },
+    )?;
     warn_of_unused_keys(runs.searched.iter().flat_map(|searched| &searched.unused_keys));
     if !*is_quiet {
         if !matches!(format, Format::Table) {
-            study.sharing_notes().iter().for_each(|note| eprint(format_args!("note: {note}")));
+            study.sharing_notes().iter().for_each(|note| eprint_text(format_args!("note: {note}")));
         }
         note_empty_cells(input, results);
         if let Some(precision) = precision {
@@ -93,7 +96,7 @@ pub(in crate::cli) fn write_results(
         Ok(page) if *opens_page => show(&page)?,
         Err(failure) if *opens_page => return Err(failure),
         Err(_) if !*is_quiet => {
-            eprint("note: the page was not written; `ceiling report` says why, and takes another path");
+            eprint_text("note: the page was not written; `ceiling report` says why, and takes another path");
         }
         _ => (),
     }
@@ -103,10 +106,13 @@ pub(in crate::cli) fn write_results(
 
 /// Writes the page of the results in `folder`, beside them. It is not among the files of the manifest, because it embeds
 /// the simulator, and so differs between versions that give the same results.
-fn write_page(folder: &Path) -> Result<PathBuf, Failure> {
+fn write_page(folder: &Path, input: &Input) -> Result<PathBuf, Failure> {
     let (scan, path) =
         (scan_result_folders(folder).map_err(Failure::input_output)?, folder.join("report.html"));
-    let page = Page::of(scan.folders.into_iter().map(Shown::of_folder));
+    // With overrides, the file alone would give other results.
+    let is_as_written = input.sources().changes().all(|(flag, _)| flag.starts_with("--require"));
+    let source = is_as_written.then(|| input.sources().text());
+    let page = Page::of(scan.folders.into_iter().map(|folder| Shown::of_folder(folder).with_source(source)));
     write_to(&path, &page.to_html(), FileType::Html, "--out").map(|()| path)
 }
 
@@ -128,14 +134,14 @@ fn note_imprecise_cells(input: &Input, results: &[Vec<CellResult>], precision: &
         let label = input.loaded.words(*index);
         let label = if label.is_empty() { label } else { format!("{label}: ") };
         let (agents, count) = (cell.cell.agent_count, cell.runs.len());
-        eprint(format_args!(
+        eprint_text(format_args!(
             "note: {label}topology `{topology}` with {agents} agents did not reach ± {percent} % in \
                  {count} replicates"
         ));
     }
     match imprecise.len().saturating_sub(SHOWN_COUNT) {
         0 => (),
-        count => eprint(format_args!("note: {count} more cells did not reach it either")),
+        count => eprint_text(format_args!("note: {count} more cells did not reach it either")),
     }
     if !imprecise.is_empty() {
         eprint("  = help: allow more replicates with `--replicates-max N`; finished runs are cached");

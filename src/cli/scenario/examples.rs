@@ -1,8 +1,7 @@
 //! The example scenarios that are bundled with the program.
 
-use std::fmt::Write;
-
 use ceiling_core::quantities::closest;
+use ceiling_wording::columns::aligned;
 
 use crate::cli::terminal::exit::Failure;
 
@@ -34,9 +33,9 @@ const TEMPLATES: [Example; 13] = examples![
 ];
 
 /// Examples that read no other file, in the order of scenarios/README.md.
-const SELF_CONTAINED: [Example; 50] = examples![
+const SELF_CONTAINED: [Example; 53] = examples![
     "scenarios":
-    "coordination_ceiling" "when_routing_wins" "article_hub"
+    "coordination_ceiling" "ceiling_controls" "store_against_routing" "one_process" "when_routing_wins" "article_hub"
     "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
     "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees" "shards_and_locks"
     "one_job"
@@ -79,7 +78,7 @@ pub(in crate::cli) fn named(name: &str) -> Result<Example, Failure> {
     all().find(|example| example.name == wanted).ok_or_else(|| {
         let help = match closest(wanted, all().map(|example| example.name)) {
             Some(suggestion) => format!("did you mean `{suggestion}`?"),
-            None => "run `ceiling init --example` to list the examples".to_owned(),
+            None => format!("run `ceiling init --example {ALL}` to list the examples"),
         };
         Failure::usage(format!("unknown example `{name}`")).help(help)
     })
@@ -90,16 +89,24 @@ pub(in crate::cli) fn is_named(name: &str) -> bool {
     all().any(|example| example.name == name)
 }
 
-/// A line for each example: its name and its question.
-pub(in crate::cli) fn listed() -> String {
-    let mut text = String::from("Templates of common systems (replace the numbers with your own):\n");
-    for (index, example) in all().enumerate() {
-        if index == TEMPLATES.len() {
-            text += "\nWorked examples:\n";
-        }
-        let _ = writeln!(text, "{:<28} {}", example.name, question(example.text));
-    }
-    text + "\nRun `ceiling init --example NAME` to write NAME.toml.\n"
+/// The name that lists the worked examples too.
+pub(in crate::cli) const ALL: &str = "all";
+
+/// A line for each template and, if `has_worked`, for each worked example: its name and its question.
+pub(in crate::cli) fn listed(has_worked: bool) -> String {
+    let lines = |examples: Vec<Example>| {
+        let row = |example: &Example| vec![example.name.to_owned(), question(example.text).to_owned()];
+        aligned(&examples.iter().map(row).collect::<Vec<_>>(), &[true])
+    };
+    let worked = match has_worked {
+        true => format!("Worked examples:\n{}", lines(all().skip(TEMPLATES.len()).collect())),
+        false => format!("`ceiling init --example {ALL}` also lists the worked examples."),
+    };
+    format!(
+        "Templates of common systems (replace the numbers with your own):\n{}\n{worked}\n\
+         Run `ceiling init --example NAME` to write NAME.toml.\n",
+        lines(TEMPLATES.to_vec())
+    )
 }
 
 fn question(text: &str) -> &str {

@@ -8,9 +8,9 @@ use ceiling_report::outputs::STARTER;
 use ceiling_report::report::{new_file_in, write_file};
 use ceiling_tables::internal::reason;
 
-use super::examples::{is_named, listed, named};
+use super::examples::{ALL, is_named, listed, named};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint, eprint_text, print_text};
 use crate::cli::terminal::shell_quote;
 
 /// Writes the starter scenario or an example to `file`, overwriting it only if `is_forced`. An empty example name lists
@@ -22,8 +22,8 @@ pub(in crate::cli) fn init(file: Option<&Path>, example: Option<&str>, is_forced
         suggest_example(file);
         return Ok(());
     };
-    if name.is_empty() {
-        return print(&listed());
+    if name.is_empty() || name == ALL {
+        return print_text(&listed(name == ALL));
     }
     let example = named(name)?;
     let default_name = format!("{}.toml", example.name);
@@ -52,7 +52,7 @@ fn suggest_example(file: &Path) {
     let Some(name) = name.to_str().filter(|name| is_named(name)) else { return };
     let has_extension = file.extension().is_some();
     let force = if has_extension { " --force" } else { "" };
-    eprint("note: this is the starter scenario; the file name does not select an example");
+    eprint_text("note: this is the starter scenario; the file name does not select an example");
     eprint(format_args!("  = help: run `ceiling init --example {name}{force}` to write the example"));
 }
 

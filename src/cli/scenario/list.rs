@@ -21,7 +21,7 @@ use serde_json::Value;
 
 use super::spellings::standardized;
 use crate::cli::terminal::exit::Outcome;
-use crate::cli::terminal::output::print;
+use crate::cli::terminal::output::print_text;
 
 /// A topic of `ceiling list`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -92,7 +92,7 @@ pub(in crate::cli) fn list(topic: Option<ListTopic>) -> Outcome {
     if is_wanted(ListTopic::Metrics) {
         sections.push(metrics());
     }
-    print(&sections.join("\n"))
+    print_text(&sections.join("\n"))
 }
 
 fn planes() -> String {
@@ -120,7 +120,7 @@ fn plane_text(name: &str, summary: &str, schema: &Schema, kinds: &[&str]) -> Str
 /// The description of a table and of its keys.
 fn table_text(schema: &Schema) -> String {
     let description = schema.get("description").and_then(Value::as_str).unwrap_or_default();
-    format!("  {}\n{}", description.replace('\n', "\n  "), parameters_text(schema))
+    format!("  {}\n{}", description.replace('\n', " "), parameters_text(schema))
 }
 
 /// The default and the description of each key.
@@ -140,7 +140,7 @@ fn parameters_text(schema: &Schema) -> String {
         };
         let description = parameter.get("description").and_then(Value::as_str).unwrap_or_default();
         let _ = writeln!(text, "    {key} = {default}");
-        let _ = writeln!(text, "        {}", description.replace('\n', "\n        "));
+        let _ = writeln!(text, "        {}", description.replace('\n', " "));
         text += &values_text(schema, parameter);
     }
     text
@@ -153,7 +153,7 @@ fn values_text(schema: &Schema, parameter: &Value) -> String {
     let definition =
         reference.and_then(|target| schema.as_value().pointer(target.as_str()?.strip_prefix('#')?));
     let line = |one: &Value| {
-        let description = one.get("description")?.as_str()?.replace('\n', "\n              ");
+        let description = one.get("description")?.as_str()?.replace('\n', " ");
         Some(format!("          {}: {description}\n", one.get("const")?))
     };
     let alternatives = definition.and_then(|definition| definition.get("oneOf")?.as_array());
@@ -290,7 +290,7 @@ fn traces() -> String {
         let listed = schema.get("oneOf").and_then(Value::as_array).into_iter().flatten();
         let named = listed.filter(|one| one.get("const").is_some_and(|name| name == format.name()));
         let description = named.filter_map(|one| one.get("description")?.as_str()).collect::<String>();
-        let _ = writeln!(text, "  {}: {}", format.name(), description.replace('\n', "\n      "));
+        let _ = writeln!(text, "  {}: {}", format.name(), description.replace('\n', " "));
         let _ = writeln!(text, "      first line: {}", format.first_line());
     }
     text

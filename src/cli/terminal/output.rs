@@ -8,6 +8,8 @@ use std::path::Path;
 
 use ceiling_report::report::{Annotation, write_file};
 use ceiling_tables::internal::reason;
+use ceiling_wording::fit::fitted;
+use ceiling_wording::form::WIDTH;
 use unicode_width::UnicodeWidthChar;
 
 use super::exit::{Failure, Outcome};
@@ -17,6 +19,25 @@ use crate::cli::files::overwrite::{FileType, is_stream};
 /// Prints `text` on stdout. A broken pipe is not an error, and the command continues.
 pub(in crate::cli) fn print(text: &str) -> Outcome {
     write_stdout(&guarded(sanitized(text, false)))
+}
+
+/// Prints text for people, within 100 columns or the larger number in `COLUMNS`.
+pub(in crate::cli) fn print_text(text: &str) -> Outcome {
+    print(&fitted(text, column_count()))
+}
+
+/// Prints `text` with [`print_text`] if it `is_for_people`, and otherwise as it is.
+pub(in crate::cli) fn print_as(is_for_people: bool, text: &str) -> Outcome {
+    if is_for_people { print_text(text) } else { print(text) }
+}
+
+/// Prints a note or a warning on stderr, within the same columns as [`print_text`].
+pub(in crate::cli) fn eprint_text(line: impl Display) {
+    eprint(fitted(&line.to_string(), column_count()).trim_end());
+}
+
+fn column_count() -> usize {
+    std::env::var("COLUMNS").ok().and_then(|count| count.parse().ok()).unwrap_or(WIDTH).max(WIDTH)
 }
 
 fn write_stdout(text: &str) -> Outcome {

@@ -9,7 +9,7 @@ use ceiling_study::session::Study;
 
 use super::recordings::{failure, unfitted_queries};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 
 /// Rejects a file of embedded queries that was passed as a scenario.
 pub(in crate::cli) fn reject_queries(path: &Path) -> Outcome {
@@ -41,7 +41,7 @@ pub(super) fn with_later_limits(study: Study, later: &Import) -> Result<Study, F
             )
             .help("pass the recording instead of the scenario"));
         }
-        Refit::Impossible => eprint(
+        Refit::Impossible => eprint_text(
             "note: the recorded times are not available, so the requests keep any waits for the limits of `--set`; pass those limits to the import instead",
         ),
     }

@@ -8,6 +8,7 @@ pub(super) const EXTRAS: &[Extra] = &[
     // The run.
     extra("", "", &[
         r#"name = "drawn""#, r#"question = "Does every property hold?""#,
+        r#"title = "Every property holds""#,
         "budget.in_flight = $(4000000..8000000)",
     ]),
     extra("", "1/3", &[r#"warm_up = "auto""#]),
@@ -188,6 +189,7 @@ pub(super) const EXTRAS: &[Extra] = &[
         r#"preset = "$(autogen|openai_agents|langgraph|langgraph_postgres|langgraph_agent|langgraph_agent_postgres|temporal)", history = $(1..90)) }"#,
     )]),
     extra("topology", "1/3", &[
+        r#"color = "$(orange|blue|green|pink|yellow|sky|navy|wine|olive|violet)""#,
         r#"result = { $(cpu = $(time 5), database_cpu = "$(0..9) ms"|preset = "autogen", history = $(1..900)) }"#,
     ]),
     extra("", "!agent.mind_cpu_ratio", &["hosts = { cores = $(1..4)$(|, count = $(1..3)|, agents_each = $(2..9)) }"]),

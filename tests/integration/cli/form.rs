@@ -40,7 +40,7 @@ fn the_answer_for_a_template_has_two_lines_for_each_topology_and_three_more() {
     two_forms!();
     for path in files("scenarios/templates", ".toml") {
         let scenario: toml::Table = fs::read_to_string(&path).unwrap().parse().unwrap();
-        let output = Sandbox::with("").ceiling(&["run", &path, "--quiet"]);
+        let output = Sandbox::with("").narrow(&["run", &path, "--quiet"]);
         assert_eq!(output.stderr, "", "{path}");
         assert_is_short(output.data(), scenario["topology"].as_array().unwrap().len());
     }
@@ -51,11 +51,38 @@ fn the_plan_for_a_recording_fits_twenty_lines() {
     two_forms!();
     for path in files("tests/data/recordings", ".jsonl.gz") {
         let sandbox = Sandbox::with("");
-        let plan = sandbox.ceiling(&["plan", &path, "--scale", "3", "--quiet", "--out", "out"]).stdout;
+        let plan = sandbox.narrow(&["plan", &path, "--scale", "3", "--quiet", "--out", "out"]).stdout;
         assert_is_tidy(&plan);
         assert!((4..=20).contains(&plan.lines().count()), "{plan}");
         assert!(plan.lines().next().is_some_and(|line| line.split(' ').count() <= 30), "{plan}");
-        sandbox.ceiling(&["import", &path, "--out", "mine.toml", "--holdout", "0"]);
-        assert_is_short(sandbox.ceiling(&["run", "mine.toml", "--quiet"]).data(), 1);
+        sandbox.narrow(&["import", &path, "--out", "mine.toml", "--holdout", "0"]);
+        assert_is_short(sandbox.narrow(&["run", "mine.toml", "--quiet"]).data(), 1);
+    }
+}
+
+#[test]
+fn every_command_keeps_to_100_columns() {
+    let recording = in_repository("tests/data/recordings/agents_sdk_429.jsonl.gz").display().to_string();
+    let sandbox = Sandbox::with("");
+    let small = "mine.toml --agents 10,30 --replicates 2";
+    for command in [
+        "init mine.toml",
+        "init --example all",
+        "list",
+        &format!("run {small} --out before"),
+        &format!("run {small} --out after --verbose --set agent.send=9ms"),
+        &format!("run {small} --out after --verbose --set agent.send=30ms"),
+        "compare before after",
+        "find mine.toml --topology hub --verbose --precision 10%",
+        "explain mine.toml --agents 10 --no-sensitivity",
+        "trace mine.toml --topology hub --agents 10",
+        "import RECORDING --out imported.toml --holdout 0",
+        "plan RECORDING --scale 3 --verbose --out plan",
+    ] {
+        let arguments = command.split(' ').map(|word| if word == "RECORDING" { &recording } else { word });
+        let output = sandbox.narrow(&arguments.collect::<Vec<_>>());
+        let text = output.stdout + &output.stderr;
+        assert!(matches!(output.code, Some(0 | 98 | 99)) && !text.is_empty(), "{command}: {text}");
+        assert!(text.lines().all(|line| line.chars().count() <= 100), "{command}: {text}");
     }
 }

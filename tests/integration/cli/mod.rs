@@ -137,11 +137,20 @@ impl Sandbox {
         for variable in terminal_variables.into_iter().chain(ci_variables) {
             command.env_remove(variable);
         }
+        // `form.rs` tests the default width. The other tests look for phrases and rows, which must stay on one line.
+        if !command.get_args().any(|argument| ["help", "--help", "-h"].iter().any(|one| argument == *one)) {
+            command.env("COLUMNS", "10000");
+        }
         command
     }
 
     fn ceiling(&self, arguments: &[&str]) -> CommandOutput {
         self.capture(&self.command(arguments).output().expect("the program starts"))
+    }
+
+    /// Runs `ceiling` with its default line width.
+    fn narrow(&self, arguments: &[&str]) -> CommandOutput {
+        self.capture(&self.command(arguments).env_remove("COLUMNS").output().expect("the program starts"))
     }
 
     /// Decodes a process's output, and replaces the sandbox's path with `[FOLDER]`. The numbers on stdout count toward

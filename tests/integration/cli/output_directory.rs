@@ -212,7 +212,9 @@ fn a_run_whose_results_exceed_memory_is_rejected_before_it_starts() {
 #[test]
 fn init_writes_an_example_together_with_its_data_file() {
     let sandbox = Sandbox::with("");
-    let listed = sandbox.ceiling(&["init", "--example"]);
+    let templates = sandbox.ceiling(&["init", "--example"]).stdout;
+    assert!(templates.contains("task_queue ") && !templates.contains("identical_problem"), "{templates}");
+    let listed = sandbox.ceiling(&["init", "--example", "all"]);
     assert!(listed.data().contains("identical_problem "), "{}", listed.stdout);
     assert_eq!(sandbox.ceiling(&["init", "--example", "identical_problem"]).code, Some(0));
     assert_eq!(sandbox.ceiling(&["check", "identical_problem.toml"]).code, Some(0));

@@ -1,4 +1,4 @@
-//! Tests the README's first command: the summary and overview chart of a comparison, and reruns with overrides.
+//! Tests the summary and the overview chart of a comparison, its title, and reruns with other options.
 
 use std::fs;
 
@@ -8,8 +8,7 @@ use super::Sandbox;
 
 fn comparison() -> Sandbox {
     Sandbox::with(
-        fs::read(in_repository("scenarios/coordination_ceiling.toml"))
-            .expect("the file is in the repository"),
+        fs::read(in_repository("scenarios/one_process.toml")).expect("the file is in the repository"),
     )
 }
 
@@ -23,8 +22,10 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     let sandbox = comparison();
     // The agent counts lie around the ceilings of the hubs.
     let hubs = ["--agents", "150,200,250", "--topology", "central hub,hub with memory"];
-    let (cells, last_label) =
-        sized((&hubs[..], "hub with memory"), (&["--agents", "10,100,150,200,250"], "250 or more"));
+    let (cells, last_label) = sized(
+        (&hubs[..], "hub with memory"),
+        (&["--agents", "10,100,150,200,250"], "tasks/s with 250 agents"),
+    );
     let run = [&["run", "scenario.toml", "--out", "out", "--quiet"], cells].concat();
     let short = sandbox.ceiling(&run).stdout;
     assert!(short.lines().count() <= 36 && short.lines().all(|line| line.chars().count() <= 100), "{short}");
@@ -34,18 +35,13 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
         ),
         "{short}"
     );
-    let readme = fs::read_to_string(in_repository("README.md")).expect("README.md exists");
-    assert!(
-        short.lines().take(2).all(|verdict| readme.contains(verdict)),
-        "README.md must show the first two lines of:\n{short}"
-    );
     let chart = read_file(&sandbox, "out/ceiling.svg");
     for label in [
         "Latency",
         "CPU",
         "Avoidable work",
         "Synthesis paths",
-        "central hub: ceiling 220 (95 to 290)",
+        "ceiling: 220 agents (95 to 290)",
         "LangGraph",
         last_label,
     ] {
@@ -59,7 +55,7 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     }
 }
 
-/// The scenario's header and the gallery state this result.
+/// The scenario's header states this result.
 #[test]
 fn agents_without_a_hub_have_the_same_ceiling_on_one_core() {
     let run = [
@@ -94,7 +90,42 @@ fn the_overview_chart_has_only_the_panels_that_apply() {
     let chart = read_file(&sandbox, "two/ceiling.svg");
     assert!(chart.contains("Latency") && !chart.contains("Redundant work"));
     sandbox.ceiling(&["run", "scenario.toml", "--out", "one", "--topology", "hub"]);
-    assert!(sandbox.path("one/latency.svg").is_file() && !sandbox.path("one/ceiling.svg").exists());
+    assert!(read_file(&sandbox, "one/ceiling.svg").contains("<title>No ceiling up to 20 agents</title>"));
+}
+
+#[test]
+fn a_failed_expectation_withdraws_the_title() {
+    let sandbox = Sandbox::with(
+        r#"
+        title = "The hub keeps up"
+        agents = [5, 20]
+        replicates = 2
+        duration = "200 s"
+        topology = [{ name = "hub", color = "olive", coordination.hub = { cores = 1, result = "10 ms" } }]
+        expect = [{ metric = "hub CPU", topology = "hub", below = "50 %" }]
+        "#,
+    );
+    let charts = |options: &[&str]| {
+        sandbox.ceiling(&[&["run", "scenario.toml", "--out", "out"], options].concat());
+        ["out/ceiling.svg", "out/answer.svg"].map(|chart| read_file(&sandbox, chart))
+    };
+    let is_titled = |chart: &String| chart.contains("The hub keeps up");
+    assert!(
+        charts(&["--require", "hub latency < 1 ms"])
+            .iter()
+            .all(|one| is_titled(one) && one.contains("#9BA53A"))
+    );
+    let slow = charts(&["--set", "topology.coordination.hub.result=1s"]);
+    assert!(!slow.iter().any(is_titled) && slow[0].contains("<title>hub supports "), "{}", slow[0]);
+}
+
+#[test]
+fn another_requirement_gives_no_warning_of_other_values() {
+    let sandbox = Sandbox::with(super::GOOD);
+    for requirement in ["hub latency < 1 h", "hub latency < 2 h"] {
+        let output = sandbox.ceiling(&["run", "scenario.toml", "--require", requirement]);
+        assert!(output.code == Some(0) && !output.stderr.contains("overwriting"), "{output:?}");
+    }
 }
 
 #[test]

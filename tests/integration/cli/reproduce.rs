@@ -108,7 +108,7 @@ fn another_version_number_alone_is_no_difference() {
 fn claims_are_listed_in_the_results_and_a_stale_list_fails_the_check() {
     let sandbox = with_results();
     let claims = fs::read_to_string(sandbox.path("results/claims.md")).expect("claims.md was written");
-    assert!(claims.contains("**Do not count the marks.**") && claims.contains("\n| ✗ | "), "{claims}");
+    assert!(claims.contains(" | **fails** | ✗ "), "{claims}");
     assert!(claims.contains("Ten agents send one result per second."), "{claims}");
     sandbox.write("results/claims.md", claims.replace("one result", "two results"));
     let output = sandbox.ceiling(&["reproduce", "results/small", "--check", "--quiet"]);

@@ -54,8 +54,12 @@ fn the_table_goes_to_stdout_and_progress_to_stderr() {
     let lines: Vec<&str> = output.stderr.lines().collect();
     assert!(lines[0].starts_with("1 of 4 runs done, "), "{}", output.stderr);
     assert_eq!(
-        lines.last(),
-        Some(&"wrote 22 files to results/scenario; the page is results/scenario/report.html")
+        lines[lines.len() - 3..],
+        [
+            "wrote 25 files to results/scenario;",
+            "    the page is results/scenario/report.html;",
+            "    the chart is results/scenario/ceiling.svg"
+        ]
     );
 }
 

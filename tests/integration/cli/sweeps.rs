@@ -167,7 +167,7 @@ fn a_table_is_printed_for_each_value() {
         Sandbox::with(swept()).ceiling(&["run", "scenario.toml", "--quiet", "--verbose", "--agents", "5"]);
     let prefixes = output.data().lines().map(|line| line.split("  ").next().unwrap_or_default());
     assert_snapshot!(prefixes.collect::<Vec<_>>().join("\n"), @"
-    hub: peak utilization is 5.95 % at topology.coordination.hub.cores = 1, and 1.49 % at topology.coordination.hub.cores = 4.
+    hub: peak utilization is 5.95 % at cores of the hub = 1, and 1.49 % at cores of the hub = 4.
 
     topology.coordination.hub.cores = 1
 

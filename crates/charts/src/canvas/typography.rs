@@ -36,8 +36,7 @@ static SEMIBOLD: LazyLock<FontRef<'static>> =
 static FALLBACK: LazyLock<FontRef<'static>> =
     LazyLock::new(|| embedded(include_bytes!("../fonts/DejaVuSans.subset.ttf")));
 
-/// The CSS font list for SVGs, whose viewers may not have Inter. Inter is wider than the fallbacks, so text that was
-/// measured in Inter also fits in them.
+/// The CSS font list for SVGs, whose viewers may not have Inter.
 pub(crate) const FAMILY: &str = "Inter, Helvetica Neue, Helvetica, Arial, sans-serif";
 /// Font units per em, for Inter and for DejaVu Sans.
 const EM: f64 = 2816.0;

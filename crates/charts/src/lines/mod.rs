@@ -6,8 +6,10 @@ mod grid;
 mod guides;
 mod hidden;
 mod layout;
+mod overview;
 mod panel;
 mod polylines;
 mod ranges;
 
 pub(crate) use layout::lay_out;
+pub use overview::{CeilingMark, Overview, OverviewLine};

@@ -11,7 +11,7 @@ use crate::lines::absent_rows::AbsentRows;
 use crate::lines::end_labels::{self, EndLabel};
 use crate::lines::guides;
 use crate::lines::hidden::{self, Hidden};
-use crate::lines::polylines::{Polyline, draw_intervals, draw_line, draw_rim, note_of, polylines};
+use crate::lines::polylines::{Polyline, draw_intervals, draw_line, note_of, polylines};
 
 const NOTE_PX: f64 = LABEL_PX - 1.0;
 
@@ -85,14 +85,6 @@ fn draw_polylines(scene: &mut Scene, lines: &[(&Series, Vec<Polyline>)], context
         for polyline in polylines {
             draw_intervals(scene, polyline, series.colour.rgb(), visible.len());
         }
-    }
-    let solid =
-        visible.iter().map(|&index| &lines[index]).filter(|(series, _)| series.stroke == Stroke::Solid);
-    let solid: Vec<(&Series, &Polyline)> =
-        solid.flat_map(|(series, polylines)| polylines.iter().map(move |one| (*series, one))).collect();
-    let polylines: Vec<&Polyline> = solid.iter().map(|(_, polyline)| *polyline).collect();
-    for (index, (series, polyline)) in solid.iter().enumerate() {
-        draw_rim(scene, polyline, series.colour.rgb(), &polylines[index + 1..]);
     }
     for stroke in [Stroke::Dotted, Stroke::Solid, Stroke::Dashed] {
         let visible = visible.iter().map(|&index| &lines[index]);

@@ -8,11 +8,6 @@ use crate::description::{Point, Reading, Rgb, Scale, Series, Stroke};
 const SOLID_PX: f64 = 2.6;
 const DASHED_PX: f64 = 1.9;
 const UNSETTLED_PX: f64 = 1.6;
-/// The width that a covered line gains for each line on top of it, and the number of such lines that count.
-const RIM_PX: f64 = 3.6;
-const RIM_COUNT_MAX: usize = 3;
-/// A line with more points is a time series, whose lines cross too often to cover each other.
-const RIMMED_POINTS_MAX: usize = 60;
 const BAND_OPACITY: f64 = 0.17;
 /// The number of overlapping bands that remain distinguishable at `BAND_OPACITY`.
 const OVERLAPPING_BANDS_MAX: f64 = 4.0;
@@ -91,27 +86,6 @@ fn draw_whisker(scene: &mut Scene, x: f64, top: f64, bottom: f64, rgb: Rgb) {
     scene.line(Position::new(x, top), Position::new(x, bottom), Ink::solid(rgb), 1.4);
     for y in [top, bottom] {
         scene.line(Position::new(x - 5.0, y), Position::new(x + 5.0, y), Ink::solid(rgb), 1.4);
-    }
-}
-
-/// Draws a rim along the segments of a solid line that `later` lines will cover, if those are most of its segments.
-/// The rim is wider for each line on top, so that all of them stay visible.
-pub(crate) fn draw_rim(scene: &mut Scene, polyline: &Polyline, rgb: Rgb, later: &[&Polyline]) {
-    let covers = |upper: &Polyline, spot: &Position| {
-        upper.spots.iter().any(|other| (other.x - spot.x).abs() < 0.5 && (other.y - spot.y).abs() < SOLID_PX)
-    };
-    let depth = |segment: &[Position]| {
-        later.iter().filter(|upper| segment.iter().all(|spot| covers(upper, spot))).count().min(RIM_COUNT_MAX)
-    };
-    if polyline.spots.len() > RIMMED_POINTS_MAX {
-        return;
-    }
-    let depths: Vec<usize> = polyline.spots.windows(2).map(depth).collect();
-    if 2 * depths.iter().filter(|&&depth| depth > 0).count() < depths.len() {
-        return;
-    }
-    for (segment, depth) in polyline.spots.windows(2).zip(depths).filter(|(_, depth)| *depth > 0) {
-        scene.path(segment.to_vec(), Ink::solid(rgb), SOLID_PX + RIM_PX * depth as f64);
     }
 }
 

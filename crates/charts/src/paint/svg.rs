@@ -2,13 +2,16 @@
 
 use plotters::backend::SVGBackend;
 
-use crate::canvas::scene::Scene;
+use crate::canvas::scene::{Mark, Scene};
 use crate::canvas::typography::FAMILY;
 use crate::description::ChartError;
 use crate::paint::painter::Painter;
 
 /// plotters writes integer coordinates, so the scene is drawn ten times larger and the `viewBox` scales it back.
 const UNITS_PER_PX: u32 = 10;
+
+/// A shorter text, such as a tick label, has room to spare.
+const FITTED_LENGTH_MIN: usize = 8;
 
 /// Renders a scene as SVG text.
 pub(crate) fn render(scene: &Scene, title: &str) -> Result<String, ChartError> {
@@ -17,7 +20,7 @@ pub(crate) fn render(scene: &Scene, title: &str) -> Result<String, ChartError> {
     let painter = Painter { units_per_px: f64::from(UNITS_PER_PX) };
     painter.paint(scene, &mut SVGBackend::with_string(&mut drawn, (width, height)))?;
     let body = drawn.split_once('\n').map_or("", |(_, body)| body);
-    Ok(format!("{}{}", head(scene, width, height, title), tidied(body)))
+    Ok(format!("{}{}", head(scene, width, height, title), with_widths(&tidied(body), scene)))
 }
 
 /// Returns the opening tag with the nominal size and shared attributes, a title for screen readers, and a white
@@ -56,6 +59,25 @@ fn tidied(body: &str) -> String {
         .replace("font-weight=\"bold\"", "font-weight=\"600\"")
 }
 
+/// Gives each longer text the width that its layout assumed, so that it fits in whatever font the viewer has.
+fn with_widths(body: &str, scene: &Scene) -> String {
+    let texts =
+        scene.marks.iter().filter_map(|mark| if let Mark::Text(text) = mark { Some(text) } else { None });
+    let mut pieces = body.split("<text ");
+    let mut result = pieces.next().unwrap_or_default().to_owned();
+    for (piece, text) in pieces.zip(texts) {
+        let width = match text.text.chars().count() >= FITTED_LENGTH_MIN {
+            true => format!(
+                "textLength=\"{:.0}\" lengthAdjust=\"spacingAndGlyphs\" ",
+                text.area().width() * f64::from(UNITS_PER_PX)
+            ),
+            false => String::new(),
+        };
+        result.extend(["<text ", &width, piece]);
+    }
+    result
+}
+
 fn escaped(text: &str) -> String {
     text.replace(char::is_control, " ").replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
@@ -63,11 +85,24 @@ fn escaped(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::canvas::scene::{Position, Text};
+    use crate::canvas::theme::TITLE;
 
     #[test]
     fn svg_has_the_nominal_size() {
         let svg = render(&Scene::new(960, 540), "a < b").expect("an empty scene is drawn");
         assert!(svg.contains("width=\"960\" height=\"540\" viewBox=\"0 0 9600 5400\""), "{svg}");
+    }
+
+    #[test]
+    fn a_long_text_keeps_its_width_in_any_font() {
+        let (mut scene, at) = (Scene::new(960, 540), Position::new(10.0, 20.0));
+        ["<text a", "a longer label"]
+            .into_iter()
+            .for_each(|text| scene.text(Text::new(text, at, 15.0, TITLE)));
+        let svg = render(&scene, "").expect("the scene is drawn");
+        let fitted: Vec<&str> = svg.lines().filter(|line| line.contains("textLength=\"9")).collect();
+        assert!(matches!(fitted[..], [line] if line.ends_with(">a longer label</text>")), "{svg}");
     }
 
     #[test]

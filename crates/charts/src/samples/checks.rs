@@ -69,8 +69,7 @@ fn coinciding_lines_are_not_offset_and_diverge_in_order_of_value() {
         (0..6).map(|topology| lines_of(&scene, topology).pop().unwrap()).collect();
     assert!(lines.iter().all(|line| line[..4] == lines[0][..4]));
     assert!(lines.windows(2).all(|pair| pair[1][5].y < pair[0][5].y));
-    // Only the line on top has no rim.
-    assert_eq!([0, 4, 5].map(|topology| lines_of(&scene, topology).len() > 1), [true, true, false]);
+    assert!((0..6).all(|topology| lines_of(&scene, topology).len() == 1), "no line has a rim");
 }
 
 #[test]

@@ -18,7 +18,9 @@ use crate::report::{
     synthesis_paths, timeline, timing, verdicts, with_manifest, with_text,
 };
 #[cfg(feature = "charts")]
-use crate::report::{ceiling_pictures, pictures, sensitivity_pictures, sweep_pictures, time_parts_pictures};
+use crate::report::{
+    ceiling_pictures, sensitivity_pictures, sweep_pictures, time_parts_pictures, titled_pictures,
+};
 
 /// A table and the name of its file.
 pub type NamedTable = (&'static str, Dataset);
@@ -141,7 +143,7 @@ fn run_charts(
     let charts = if study.is_swept() {
         sweep_pictures(study)
     } else {
-        pictures(&Cells { loaded: named, ..study.first() }).map(|files| (files, None))
+        titled_pictures(&Cells { loaded: named, ..study.first() }, study.title()).map(|files| (files, None))
     };
     let note = || {
         Some(

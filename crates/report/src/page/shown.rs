@@ -2,13 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_scenario::document::Sources;
+use ceiling_scenario::{LoadedSweep, NoFiles};
 use serde::Serialize;
 use serde_json::Value;
 use toml::Table;
 
 use crate::outputs::Results;
+use crate::report::manifest::differ_only_in_checks;
 use crate::report::models::MODELS;
 use crate::report::rate_unit::manifest_value;
+use crate::report::run_answer::form;
 use crate::report::{CeilingStudy, ResultFolder, Study, ceilings_csv, evaluations_csv, manifest, timeline};
 
 /// The manifest and the tables of a scenario's results.
@@ -18,9 +22,15 @@ pub struct Shown {
     question: String,
     manifest: Value,
     tables: BTreeMap<String, String>,
-    /// `ceiling.svg`, which the page shows first.
+    /// The overview chart.
     #[serde(skip_serializing_if = "Option::is_none")]
     figure: Option<String>,
+    /// The same for a narrow screen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    narrow_figure: Option<String>,
+    /// The scenario as its author wrote it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    source: Option<String>,
 }
 
 impl Shown {
@@ -40,7 +50,29 @@ impl Shown {
             manifest,
             tables,
             figure: None,
+            narrow_figure: None,
+            source: None,
         }
+    }
+
+    /// Shows `text` in the editor, instead of the scenario with all defaults.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_source(self, text: Option<&str>) -> Shown {
+        Shown { source: text.map(str::to_owned), ..self }
+    }
+
+    /// Calls `read` with the scenario's name, and shows its text in the editor if it gives these results.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_source_if_current(self, read: impl Fn(&str) -> Option<String>) -> Shown {
+        let name = self.manifest["scenario"].as_str().unwrap_or_default();
+        let is_current = |text: &String| {
+            let loaded = LoadedSweep::from_sources(Sources::from_text(name, text), name, NoFiles);
+            let resolved = self.manifest["resolved_scenario"].as_str().unwrap_or_default();
+            loaded.is_ok_and(|loaded| differ_only_in_checks(&loaded.base().as_toml(), resolved))
+        };
+        Shown { source: read(name).filter(is_current), ..self }
     }
 
     /// The scenario's question, or its name if it has none.
@@ -62,6 +94,7 @@ impl Shown {
     pub(super) fn join(&mut self, other: Shown) {
         self.tables.extend(other.tables);
         self.figure = self.figure.take().or(other.figure);
+        self.narrow_figure = self.narrow_figure.take().or(other.narrow_figure);
         for key in ["answer", "brief_answer", "rate_unit"] {
             if let Some(value) = other.manifest.get(key) {
                 self.manifest[key] = value.clone();
@@ -71,7 +104,11 @@ impl Shown {
 
     /// Uses the results that a command wrote to a directory.
     pub fn of_folder(folder: ResultFolder) -> Shown {
-        Shown { figure: folder.figure, ..Shown::new(folder.manifest, folder.tables) }
+        Shown {
+            figure: folder.figure,
+            narrow_figure: folder.narrow_figure,
+            ..Shown::new(folder.manifest, folder.tables)
+        }
     }
 
     /// Uses the results of runs.
@@ -83,12 +120,16 @@ impl Shown {
         let tables = [summary, timeline].into_iter().chain(verdicts).chain(models);
         let mut shown = Shown::of_study(&results.study().first(), tables);
         shown.manifest["answer"] = results.answer().trim_end().into();
+        shown.manifest["brief_answer"] = form(&results.study(), false).brief().lines.trim_end().into();
         if let Some(unit) = manifest_value(results.study().rate_unit()) {
             shown.manifest["rate_unit"] = unit.into();
         }
         #[cfg(feature = "charts")]
         if results.cells().len() == 1 {
-            shown.figure = crate::report::ceiling_svg(&results.study().first());
+            let draw = |is_narrow| {
+                crate::report::ceiling_svg(&results.study().first(), results.study().title(), is_narrow)
+            };
+            (shown.figure, shown.narrow_figure) = (draw(false), draw(true));
         }
         shown
     }

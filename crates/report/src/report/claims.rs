@@ -25,32 +25,41 @@ pub const CLAIMS_TITLE: &str = "# Claims put to the test\n";
 
 const TABLE_HEADER: &str =
     "| verdict | statement | condition | measured | explanation |\n| --- | --- | --- | ---: | --- |\n";
+const CLAIMS_HEADER: &str = "| statement | verdict | tests |\n| --- | --- | --- |\n";
 const INTRODUCTION: &str = "
 This page tests published claims about multi-agent systems against the simulator. `ceiling reproduce` generates it.
 
-Each measurement is a mean ± the half-width of its 95 % confidence interval. A claim holds (✓) if the whole interval
-meets the condition, does not hold (✗) if the whole interval violates it, and is undecided (?) otherwise. If a claim
-covers several agent counts or settings, the table shows the worst case and lists any settings at which the claim holds.
+A statement *holds* if it passes all its tests, and *fails* if it passes none. Otherwise its verdict names conditions under
+which it holds, or is *undecided*. A verdict covers only the settings of its scenarios, which may give topologies unequal cores or unequal work.
 
-**Do not count the marks.** A row is one test, and the same statement can hold in one test and fail in another. A verdict
-applies only to the settings of its scenario, which may give the compared topologies unequal cores or unequal work.
+Each measurement is a mean ± the half-width of its 95 % confidence interval. A test passes (✓) if the whole interval meets
+its condition, fails (✗) if the whole interval violates it, and is undecided (?) otherwise. A test that covers several
+agent counts or settings shows the worst case.
 ";
 const FINDINGS_HEADING: &str = "\n## Further findings\n\nThe same scenarios check these as expectations.\n";
 
-/// Formats the claims of all scenarios, grouped by source, followed by the expectations that have a `why`. Returns
-/// `None` if there are no claims.
+/// One test of a statement.
+struct Test<'a> {
+    scenario: &'a TestedScenario<'a>,
+    judged: &'a Judged<'a>,
+    /// The text in parentheses after the statement, such as `tested with one core`.
+    variant: Option<&'a str>,
+}
+
+/// Formats a row for each statement that the scenarios test, grouped by source, followed by the expectations that have
+/// a `why`. Returns `None` if there are no claims.
 pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
-    let mut by_source: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    let mut by_source: BTreeMap<&str, BTreeMap<String, (&str, Vec<Test<'_>>)>> = BTreeMap::new();
     let mut findings = Vec::new();
-    for TestedScenario { command, topologies, judged } in scenarios {
-        let claims = judged.iter().filter(|judged| judged.statement.kind == StatementKind::Claim);
-        let mut rows: BTreeMap<&str, String> = BTreeMap::new();
-        for claim in claims {
-            let source = claim.statement.source.as_deref().unwrap_or_default();
-            *rows.entry(source).or_default() += &row(claim, topologies);
-        }
-        for (source, rows) in rows {
-            by_source.entry(source).or_default().push(table(command, &rows));
+    for scenario in scenarios {
+        let TestedScenario { command, topologies, judged } = scenario;
+        for judged in judged.iter().filter(|judged| judged.statement.kind == StatementKind::Claim) {
+            let says = judged.statement.says.as_str();
+            let parts = says.strip_suffix(')').and_then(|text| text.split_once(" ("));
+            let (statement, variant) = parts.map_or((says, None), |(first, variant)| (first, Some(variant)));
+            let rows = by_source.entry(judged.statement.source.as_deref().unwrap_or_default()).or_default();
+            let (_, tests) = rows.entry(statement.to_lowercase()).or_insert((statement, Vec::new()));
+            tests.push(Test { scenario, judged, variant });
         }
         let is_explained = |judged: &&Judged<'_>| {
             judged.statement.kind == StatementKind::Expectation && judged.statement.why.is_some()
@@ -65,13 +74,60 @@ pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
         return None;
     }
     let mut text = format!("{CLAIMS_TITLE}{INTRODUCTION}");
-    for (source, tables) in by_source {
-        text += &format!("\n## {}\n{}", escaped(source), tables.concat());
+    for (source, rows) in by_source {
+        text += &format!("\n## {}\n\n{CLAIMS_HEADER}", escaped(source));
+        for (statement, tests) in rows.values() {
+            let all: Vec<String> = tests.iter().map(Test::text).collect();
+            text += &format!("| {} | {} | {} |\n", escaped(statement), verdict(tests), all.join("<br>"));
+        }
     }
     if !findings.is_empty() {
         text += &format!("{FINDINGS_HEADING}{}", findings.concat());
     }
     Some(text)
+}
+
+fn verdict(tests: &[Test<'_>]) -> String {
+    let are_all = |verdict| tests.iter().all(|test| test.judged.judgement.verdict == verdict);
+    let stated = tests.iter().filter(|test| test.judged.judgement.verdict == Verdict::Holds);
+    let stated: Vec<String> =
+        stated.filter_map(|test| Some(test.variant?.strip_prefix("if ")?.to_owned())).collect();
+    let is_unconditional = are_all(Verdict::Holds) && stated.len() < tests.len();
+    // A condition that the scenario words is clearer than one that is derived from its settings.
+    let mut conditions =
+        if stated.is_empty() { tests.iter().filter_map(Test::condition).collect() } else { stated };
+    conditions.dedup();
+    match conditions.is_empty() {
+        _ if is_unconditional => "**holds**".to_owned(),
+        false => format!("**holds if** {}", escaped(&conditions.join(", or "))),
+        true if tests.iter().any(|test| test.judged.judgement.verdict == Verdict::DoesNotHold) => {
+            "**fails**".to_owned()
+        }
+        true => "**undecided**".to_owned(),
+    }
+}
+
+impl Test<'_> {
+    /// The conditions under which the test passes, if there are any.
+    fn condition(&self) -> Option<String> {
+        match (self.judged.judgement.verdict, self.variant) {
+            (Verdict::Holds, Some(variant)) => Some(variant.to_owned()),
+            (Verdict::Holds, None) => Some(format!("set up as in {}", self.file())),
+            _ => Some(self.judged.holds_at.replace("; ", " or ")).filter(|settings| !settings.is_empty()),
+        }
+    }
+
+    fn file(&self) -> &str {
+        self.scenario.command.trim_start_matches("ceiling run ")
+    }
+
+    fn text(&self) -> String {
+        let [mark, _, condition, found, why] = fields(self.judged, &self.scenario.topologies);
+        let variant = self.variant.map(|variant| format!(", {}", escaped(variant))).unwrap_or_default();
+        let text =
+            format!("{mark} {}{variant}. Needs {condition}; found {found}. {why}", escaped(self.file()));
+        text.trim_end().to_owned()
+    }
 }
 
 /// A table, preceded by the command that reproduces it.
@@ -80,6 +136,11 @@ fn table(command: &str, rows: &str) -> String {
 }
 
 fn row(judged: &Judged<'_>, topologies: &[&str]) -> String {
+    format!("| {} |\n", fields(judged, topologies).join(" | "))
+}
+
+/// The mark, the statement, its condition, the measurement and the explanation.
+fn fields(judged: &Judged<'_>, topologies: &[&str]) -> [String; 5] {
     let VerdictFields { mark, setting, found, bounds } = VerdictFields::of(judged, RateUnit::PerSecond);
     let is_exact = judged.statement.bounds.lower == judged.statement.bounds.upper;
     let bounds = match bounds.split_once(", ") {
@@ -88,15 +149,9 @@ fn row(judged: &Judged<'_>, topologies: &[&str]) -> String {
     };
     let setting = if setting.is_empty() { setting } else { format!(" ({setting})") };
     let why = judged.statement.why.as_deref().unwrap_or_default();
-    let region = match judged.holds_at.as_str() {
-        settings if !settings.is_empty() && judged.judgement.verdict != Verdict::Holds => {
-            format!(" The claim holds at {settings}.")
-        }
-        _ => String::new(),
-    };
     let bounds = format!("{} {bounds}", measured(judged.statement, topologies));
-    let fields = [&judged.statement.says, &bounds, &format!("{found}{setting}"), &format!("{why}{region}")];
-    format!("| {mark} | {} |\n", fields.map(|field| escaped(field.trim())).join(" | "))
+    [mark.to_string().as_str(), &judged.statement.says, &bounds, &format!("{found}{setting}"), why]
+        .map(|field: &str| escaped(field.trim()))
 }
 
 /// Names the topologies and the measured quantity: `hub: hub CPU`.
@@ -149,16 +204,36 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
         let text = claims_markdown(&[TestedScenario { command, topologies: vec!["hub"], judged }])
             .expect("there is a claim");
         assert!(text.starts_with(&format!("{CLAIMS_TITLE}{INTRODUCTION}\n## ")), "no totals: {text}");
-        let claimed = "## Somebody\n\n```sh\nceiling run s.toml\n```\n";
-        assert!(text.contains(claimed), "{text}");
-        let row = "| ✗ | a\\|b &lt;i&gt; | hub: hub CPU &gt; 80 % | 4.00 ± 0.10 % (10 agents) |  |\n";
-        assert!(text.contains(row), "{text}");
+        let row = "| a\\|b &lt;i&gt; | **fails** | ✗ s.toml. Needs hub: hub CPU &gt; 80 %; found 4.00 ± 0.10 % (10 agents). |\n";
+        assert!(text.contains(&format!("## Somebody\n\n{CLAIMS_HEADER}{row}")), "{text}");
         assert!(
             text.ends_with(
                 "| ✓ | it is idle | hub: hub CPU ≤ 80 % | 4.00 ± 0.10 % (10 agents) | there are few |\n"
             ),
             "{text}"
         );
+    }
+
+    #[test]
+    fn a_statement_has_one_row_and_one_verdict() {
+        let loaded = loaded();
+        let failed = Judged::recorded(&loaded.base().statements, VERDICTS.as_bytes()).unwrap().remove(1);
+        let variant =
+            Statement { says: "a|b <i> (if the hub is slow)".to_owned(), ..failed.statement.clone() };
+        let mut passed = Judged { statement: &variant, ..failed.clone() };
+        passed.judgement.verdict = Verdict::Holds;
+        let text = |judged| {
+            claims_markdown(&[TestedScenario { command: String::new(), topologies: vec!["hub"], judged }])
+                .unwrap()
+        };
+        let mixed = text(vec![failed, passed.clone()]);
+        assert!(
+            mixed.contains("&gt; | **holds if** the hub is slow | ✗")
+                && mixed.matches("| a\\|b").count() == 1,
+            "{mixed}"
+        );
+        let plain = Judged { statement: &loaded.base().statements[1], ..passed.clone() };
+        assert!(text(vec![passed, plain]).contains("| **holds** | ✓"));
     }
 
     #[test]

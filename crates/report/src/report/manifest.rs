@@ -133,6 +133,16 @@ pub fn with_version(mut files: Vec<OutputFile>, version: &str) -> Vec<OutputFile
     with_text(with_value(files, CHARTS, hashes.into()), "version", version)
 }
 
+/// Whether two resolved scenarios are the same apart from their expectations and claims, and so have the same runs.
+pub fn differ_only_in_checks(one: &str, other: &str) -> bool {
+    let inputs = |text: &str| {
+        let mut table: toml::Table = text.parse().ok()?;
+        table.retain(|key, _| !matches!(key, "expect" | "claim"));
+        Some(table)
+    };
+    one == other || inputs(one).is_some_and(|one| Some(one) == inputs(other))
+}
+
 /// The name and hash of each table and chart in a manifest.
 pub fn file_hashes(manifest: &Value) -> impl Iterator<Item = (&str, &str)> {
     let entries = [HASHED, CHARTS].into_iter().filter_map(|key| manifest[key].as_object()).flatten();

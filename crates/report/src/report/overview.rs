@@ -2,11 +2,9 @@
 
 mod table;
 
-use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_numbers::counted;
 use ceiling_scenario::StatementKind;
-use ceiling_study::analysis::{Estimate, Verdict};
-use ceiling_study::experiment::CellResult;
+use ceiling_study::analysis::Verdict;
 use ceiling_wording::columns::wrapped;
 use ceiling_wording::form::WIDTH;
 
@@ -31,17 +29,6 @@ impl Study<'_> {
             && self.has_problems()
             && self.topologies().len() <= TOPOLOGY_COUNT_MAX
     }
-}
-
-/// The highest CPU utilization of any hub, store, host or agent inbox.
-pub(super) fn peak_cpu(cell: &CellResult) -> Option<Estimate> {
-    let is_cpu = |load: &&ResourceLoad| {
-        matches!(load.kind, ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox)
-    };
-    let busiest = cell.runs.iter().map(|run| {
-        run.summary.figures.resources().iter().filter(is_cpu).map(|load| load.busy_ratio).reduce(f64::max)
-    });
-    Estimate::of(&busiest.collect::<Option<Vec<f64>>>()?)
 }
 
 /// Returns the screen.

@@ -27,6 +27,9 @@ const OPTIONAL_TABLES: [&str; 2] = ["timeline.csv", "evaluations.csv"];
 /// The chart that the page shows first.
 const OVERVIEW_CHART: &str = "ceiling.svg";
 
+/// The same chart for a narrow screen.
+pub(super) const NARROW_CHART: &str = "ceiling_narrow.svg";
+
 /// The results of one command.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
@@ -37,6 +40,8 @@ pub struct ResultFolder {
     pub tables: BTreeMap<String, String>,
     /// `ceiling.svg`, if the command drew it.
     pub(crate) figure: Option<String>,
+    /// `ceiling_narrow.svg`, if it is there.
+    pub(crate) narrow_figure: Option<String>,
 }
 
 /// The result directories under a path, and the files that their manifests list but that are missing.
@@ -128,7 +133,9 @@ impl FolderScan {
                 self.missing_figures.push(path);
             }
         }
-        self.folders.push(ResultFolder { manifest, tables, figure });
+        let hash = manifest[CHARTS][NARROW_CHART].as_str().filter(|_| folder.join(NARROW_CHART).exists());
+        let narrow_figure = hash.map(|_| verified_text(folder.join(NARROW_CHART), hash)).transpose()?;
+        self.folders.push(ResultFolder { manifest, tables, figure, narrow_figure });
         Ok(())
     }
 }

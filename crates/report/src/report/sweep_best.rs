@@ -7,7 +7,7 @@ use ceiling_wording::metrics::{phrase, value};
 use ceiling_wording::phrases::integer;
 
 use super::Study;
-use super::charts::{Colour, Heading, Tile, TileChart};
+use super::charts::{Heading, Tile, TileChart};
 use super::ranking::{MARGIN_RATIO, Ranking};
 
 /// The title of a panel, and its study at each value of the axis, if that was run.
@@ -29,7 +29,7 @@ pub(super) fn sweep_best(
             ranking.best.iter().map(|index| &*study.loaded.scenario.topologies[*index].name).collect();
         let next = ranking.next_value.map(|next| format!("; next {}", value(metric, next, rate_unit)));
         Some(Tile {
-            colour: (names.len() == 1).then(|| Colour::Topology(ranking.best[0])),
+            colour: (names.len() == 1).then(|| study.colour(ranking.best[0])),
             label: match names.len() {
                 1 | 2 => names.join("\n= "),
                 count if count == study.topologies().len() => "all equal".to_owned(),

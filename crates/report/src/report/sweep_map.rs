@@ -7,7 +7,7 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_core::quantities::listed;
 use ceiling_scenario::{Axis as SweptAxis, LevelFile, SweepMap, SweepMapFile, SweptValue};
 
-use super::charts::{Axis, CellMark, Chart, Colour, Heading, Key, MapCell, MapChart, MapPanel, Sample, Unit};
+use super::charts::{Axis, CellMark, Chart, Heading, Key, MapCell, MapChart, MapPanel, Sample, Unit};
 use super::sweep_axis::SweepAxis;
 use super::{Study, metric_labels};
 
@@ -124,7 +124,7 @@ fn panels(first: &Study<'_>, studies: &[Option<Study<'_>>], map: &SweepMap, rows
         };
         MapPanel {
             title: scenario.topologies[topology].name.clone(),
-            colour: Colour::Topology(topology),
+            colour: first.colour(topology),
             cells: rows.values.iter().flat_map(of_row).collect(),
         }
     };

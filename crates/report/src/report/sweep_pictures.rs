@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_numbers::RateUnit;
-use ceiling_scenario::{Axis as SweptAxis, Loaded};
+use ceiling_scenario::{Axis as SweptAxis, Loaded, StatementKind};
 use ceiling_study::analysis::Estimate;
 use ceiling_wording::phrases::agents;
 
@@ -18,7 +18,7 @@ use super::charts::{
 };
 use super::headline_metric::HeadlineMetric;
 use super::panel_bars::sweep_bars;
-use super::pictures::{marked, rendered, unsettled_key, with_question_as_title};
+use super::pictures::{marked, rendered, titled, unsettled_key, with_question_as_title};
 use super::rate_unit::{convert_map, convert_panel};
 use super::replicates::replicates;
 use super::sweep_axis::SweepAxis;
@@ -66,14 +66,16 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     let map = map.map(|map| convert_map(charts.rate_unit, map));
     let answer = map.clone().map(|map| Chart { heading: with_question_as_title(map.heading), ..map });
     let mut files = Vec::new();
-    if let Some(best) = study.ranking_metric().and_then(|metric| charts.best(metric)) {
+    let title = study.title();
+    if let Some(mut best) = study.ranking_metric().and_then(|metric| charts.best(metric)) {
+        best.heading.title = title.map_or(best.heading.title, str::to_owned);
         let (svg, png) = best.render()?;
         files.extend(
             [("answer.svg", svg.into_bytes()), ("answer.png", png)]
                 .map(|(name, bytes)| OutputFile { name: name.to_owned(), bytes }),
         );
-    } else if let Some(answer) = answer.or_else(|| charts.answer()) {
-        files.extend(rendered("answer", answer)?);
+    } else if let Some(answer) = answer.or_else(|| charts.answer(title.is_some())) {
+        files.extend(rendered("answer", titled(answer, title))?);
     }
     for (name, chart) in SUBJECTS.iter().flat_map(|subject| charts.charts(subject)) {
         if !matches!(&chart.body, Body::Lines(lines) if !lines.panels.iter().any(Panel::shows_something)) {
@@ -147,8 +149,8 @@ impl<'a> SweepCharts<'a> {
         sweep_best(&panels, &self.axes[x_of(self.axes)], (metric, self.rate_unit), heading)
     }
 
-    /// The chart of the headline metric, at the largest agent count.
-    fn answer(&self) -> Option<Chart> {
+    /// The chart of the headline metric, at the largest agent count. If it `has_title`, it marks the expectations behind that.
+    fn answer(&self, has_title: bool) -> Option<Chart> {
         let largest = *self.studies[0].loaded.scenario.agent_counts.last()?;
         let cells = || self.studies.iter().flat_map(|study| study.cells);
         let values = |metric: MetricKey| cells().flat_map(move |cell| cell.values_of(metric));
@@ -157,11 +159,29 @@ impl<'a> SweepCharts<'a> {
         let axis = subject.axis(values(subject.metric));
         let panels = self.sweep_panels.iter().map(|sweep_panel| {
             let panel = Panel::new(sweep_panel.title.clone(), axis.clone());
-            self.filled(panel, subject.metric, subject.limits.clone(), sweep_panel, largest)
+            let marks = self.marks_of_expectations().filter(|_| has_title);
+            self.filled(
+                panel,
+                subject.metric,
+                subject.limits.iter().cloned().chain(marks),
+                sweep_panel,
+                largest,
+            )
         });
         let title = format!("{}, {}", subject.caption(), agents(largest));
         let chart = self.chart(&title, panels.filter(has_values).collect(), true)?;
         Some(Chart { heading: with_question_as_title(chart.heading), ..chart })
+    }
+
+    /// A vertical line for each expectation about one value of the x axis.
+    fn marks_of_expectations(&self) -> impl Iterator<Item = Guide> {
+        let axis = &self.axes[x_of(self.axes)];
+        let expectations = self.first.statements.iter().filter(|one| one.kind == StatementKind::Expectation);
+        expectations.filter(|one| !one.is_from_command_line()).filter_map(move |one| {
+            let (_, text) = one.at.iter().find(|(key, _)| axis.keys.all().contains(key))?;
+            let index = axis.values.iter().position(|value| value.text() == *text)?;
+            Some(Guide::vertical(self.x.positions[index], &one.says, Colour::Guide))
+        })
     }
 
     /// The study at each x value of a panel, or `None` if it was not run.
@@ -253,7 +273,7 @@ impl<'a> SweepCharts<'a> {
         let mut points: Vec<Point> = points.map(|point| within(point, axis.covers)).collect();
         points.sort_by(|one, other| one.x.total_cmp(&other.x));
         let name = &self.studies[0].loaded.scenario.topologies[of.0].name;
-        Series::new(name, Colour::Topology(of.0)).with_points(points)
+        Series::new(name, self.studies[0].colour(of.0)).with_points(points)
     }
 }
 

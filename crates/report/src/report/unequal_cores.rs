@@ -56,6 +56,13 @@ impl<'a> UnequalCores<'a> {
         (is_limiting && names_by_cores.len() > 1).then_some(Self { loaded, agent_count, names_by_cores })
     }
 
+    /// The fewest and the most cores: `1 to 128`.
+    #[cfg(feature = "charts")]
+    pub(super) fn range(&self) -> String {
+        let ends = [self.names_by_cores.keys().next(), self.names_by_cores.keys().next_back()];
+        ends.into_iter().flatten().map(|cores| integer(*cores)).collect::<Vec<_>>().join(" to ")
+    }
+
     /// Such as `with 300 agents: 1 in hub; 300 in independent`. `list` joins the names of topologies.
     pub(super) fn text(&self, list: impl Fn(&[&str]) -> String) -> String {
         let groups = self.names_by_cores.iter();

@@ -121,6 +121,20 @@ impl<'a> SweepStudy<'a> {
         judged.collect()
     }
 
+    /// The title that the scenario states. An expectation of the file that the results do not meet withdraws it.
+    #[cfg(feature = "charts")]
+    pub(crate) fn title(&self) -> Option<&'a str> {
+        let title = self.first().loaded.file.title.as_deref().filter(|title| !title.trim().is_empty())?;
+        let is_own = |one: &&Judged<'_>| {
+            one.statement.kind == StatementKind::Expectation && !one.statement.is_from_command_line()
+        };
+        let is_met = |one: &Judged<'_>| match one.judgement.verdict {
+            Verdict::Undecided { .. } => one.judgement.margin.is_some_and(|margin| margin >= 0.0),
+            verdict => verdict == Verdict::Holds,
+        };
+        self.judged().iter().filter(is_own).all(is_met).then_some(title)
+    }
+
     /// Judges the checks that apply to one combination, using only its results.
     pub(super) fn judged_at(&self, combination: usize) -> Vec<Judged<'a>> {
         let statements = self.first().loaded.statements.iter().enumerate();

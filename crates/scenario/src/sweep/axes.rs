@@ -53,9 +53,7 @@ impl Axis {
     /// Returns the name in sentences: the label, if the axis has one and its keys are too long to read.
     #[doc(hidden)]
     pub fn short_name(&self) -> String {
-        Some(self.name())
-            .filter(|name| self.keys.all().len() == 1 || name.len() <= 30)
-            .unwrap_or_else(|| self.label())
+        Some(self.name()).filter(|name| name.len() <= 30).unwrap_or_else(|| self.label())
     }
 
     /// Returns the label for charts.

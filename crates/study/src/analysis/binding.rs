@@ -21,9 +21,14 @@ pub fn late_binding(loaded: &Loaded, topology: usize) -> Option<usize> {
     late().find(is_twin).or_else(|| late().find(is_control))
 }
 
-/// Whether two topologies differ only in their names and in `assignment`.
+/// Whether two topologies differ only in their looks and in `assignment`.
 fn differ_only_in_assignment(one: &TopologyFile, other: &TopologyFile) -> bool {
-    let renamed = TopologyFile { name: one.name.clone(), assignment: one.assignment, ..other.clone() };
+    let renamed = TopologyFile {
+        name: one.name.clone(),
+        color: one.color,
+        assignment: one.assignment,
+        ..other.clone()
+    };
     renamed == *one
 }
 

@@ -14,7 +14,7 @@ pub fn without_sharing(loaded: &Loaded, topology: usize) -> Option<usize> {
         .file
         .topology
         .iter()
-        .position(|file| TopologyFile { name: own.name.clone(), ..file.clone() } == silent)
+        .position(|file| TopologyFile { name: own.name.clone(), color: own.color, ..file.clone() } == silent)
 }
 
 #[cfg(test)]

@@ -17,8 +17,9 @@ pub const SOURCES_BLAKE3: &str = env!("CEILING_SOURCES_BLAKE3");
 
 /// The scenario keys that are excluded from the hash. They either do not affect runs, or enter the cache key in another
 /// form (the agent count, the topology and the warm-up).
-const UNHASHED_KEYS: [&str; 12] = [
+const UNHASHED_KEYS: [&str; 13] = [
     "range",
+    "title",
     "name",
     "origin",
     "question",

@@ -17,7 +17,7 @@ use clap::Args;
 use super::recordings::{ReadingOptions, StatedOptions, all_files, failure, limit};
 use crate::cli::files::overwrite::{FileType, is_same_file};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint_text, print_text};
 use crate::cli::terminal::shell_quote;
 
 /// Options of `import`.
@@ -95,7 +95,7 @@ pub(in crate::cli) fn import(options: &ImportOptions) -> Outcome {
     let table = table_path(&options.out, &[&files[..], &holdout_files].concat());
     let table_name = table.file_name().map_or_else(|| "times.csv".into(), |name| name.to_string_lossy());
     if options.sensitivity {
-        return print(&import.sensitivity(&options.files).map_err(|error| failure(&error))?);
+        return print_text(&import.sensitivity(&options.files).map_err(|error| failure(&error))?);
     }
     let summary = companion_path(&options.out, "import.json");
     for path in [&options.out, &table, &summary] {
@@ -117,11 +117,11 @@ pub(in crate::cli) fn import(options: &ImportOptions) -> Outcome {
     let imported =
         import.run(&options.files, &options.holdout_file, &table_name).map_err(|error| failure(&error))?;
     write(options, &table, &imported)?;
-    print(&(told(&imported) + &next_commands(options, &imported.system)))?;
+    print_text(&(told(&imported) + &next_commands(options, &imported.system)))?;
     if !options.quiet {
-        imported.record.notes.iter().for_each(|note| eprint(format_args!("note: {note}")));
+        imported.record.notes.iter().for_each(|note| eprint_text(format_args!("note: {note}")));
         if files.first().is_some_and(|file| QueryImport::has_embeddings(file)) {
-            eprint("note: the input also has embeddings; `--as queries` fits them");
+            eprint_text("note: the input also has embeddings; `--as queries` fits them");
         }
     }
     Ok(())

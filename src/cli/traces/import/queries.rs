@@ -9,7 +9,7 @@ use ceiling_numbers::counted;
 use super::{ImportOptions, write_files};
 use crate::cli::files::overwrite::{FileType, is_same_file};
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint_text, print_text};
 use crate::cli::terminal::shell_quote;
 use crate::cli::traces::recordings::{all_files, failure};
 
@@ -45,14 +45,14 @@ pub(super) fn import(options: &ImportOptions, import: &QueryImport) -> Outcome {
             files.push((pairs.clone(), table.into_bytes()));
             next += &how_to_judge(options, &pairs, pair_count);
         } else {
-            eprint(format_args!(
+            eprint_text(format_args!(
                 "warning: {} already exists, so no pairs are written. Read its judgements with `--judged`, or remove it",
                 pairs.display()
             ));
         }
     }
     write_files(files, &options.out, &fitted.scenario(), &[])?;
-    print(&(fitted.text() + &next))
+    print_text(&(fitted.text() + &next))
 }
 
 fn how_to_judge(options: &ImportOptions, pairs: &Path, count: usize) -> String {

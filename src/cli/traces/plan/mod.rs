@@ -29,7 +29,7 @@ use crate::cli::page::report;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
 use crate::cli::terminal::github;
-use crate::cli::terminal::output::{eprint, eprint_annotation, print, write_to};
+use crate::cli::terminal::output::{eprint, eprint_annotation, eprint_text, print_as, write_to};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::terminal::shell_quote;
 
@@ -176,16 +176,19 @@ pub(in crate::cli) fn plan(options: &PlanOptions) -> Outcome {
     let json = OutputFile { name: "plan.json".to_owned(), bytes: plan_json(&plan).into_bytes() };
     let (files, html) = ([&system.files[..], &[json]].concat(), plan_html(&plan, &system.study));
     interrupt.while_writing(|| write(&files, &page, &html))?;
-    print(&match options.printed {
-        PlanFormat::Table if options.verbose => plan_text(&plan),
-        PlanFormat::Table => plan_brief(&plan),
-        PlanFormat::Json => plan_json(&plan),
-        PlanFormat::Markdown => plan_markdown(&plan),
-        PlanFormat::Junit => plan_junit(&plan),
-    })?;
+    print_as(
+        matches!(options.printed, PlanFormat::Table),
+        &match options.printed {
+            PlanFormat::Table if options.verbose => plan_text(&plan),
+            PlanFormat::Table => plan_brief(&plan),
+            PlanFormat::Json => plan_json(&plan),
+            PlanFormat::Markdown => plan_markdown(&plan),
+            PlanFormat::Junit => plan_junit(&plan),
+        },
+    )?;
     deliver(&plan, options)?;
     if !options.quiet {
-        system.notes.iter().for_each(|note| eprint(format_args!("note: {note}")));
+        system.notes.iter().for_each(|note| eprint_text(format_args!("note: {note}")));
         if let Some(settings) = plan.first_change() {
             let flags: Vec<String> =
                 settings.iter().map(|one| format!("--set {}", shell_quote::argument(one))).collect();
@@ -193,9 +196,9 @@ pub(in crate::cli) fn plan(options: &PlanOptions) -> Outcome {
             let scenario =
                 system.files.first().map(|file| shell_quote::path(&system.folder.join(&file.name)));
             let start = scenario
-                .map(|path| format!("pass {path} in place of the recording, and "))
+                .map(|path| format!("pass {path}\n    in place of the recording, and "))
                 .unwrap_or_default();
-            eprint(format_args!("to plan with the first change, {start}add: {}", flags.join(" ")));
+            eprint(format_args!("to try the first change, {start}add: {}", flags.join(" ")));
         }
         eprint(format_args!("wrote {}", page.display()));
     }

@@ -26,7 +26,7 @@ use self::steps::{Finding, Steps};
 use super::record::{self, Application, Interrupts, OTLP_PORT, Privacy, Receiver, Tally, TraceFile};
 use crate::cli::http;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::{eprint, print};
+use crate::cli::terminal::output::{eprint, eprint_text, print_text};
 use crate::cli::terminal::shell_quote;
 
 pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
@@ -55,8 +55,8 @@ pub(in crate::cli) fn probe(options: &ProbeOptions) -> Outcome {
     let mut steps = Steps::new(client_count, options.duration_s, options.max_requests);
     let ended = Run::new(options, request, receiver_address, &receiver, &watcher, interrupts).run(&mut steps);
     let tally = receiver.close();
-    tally.warnings.iter().for_each(|warning| eprint(format_args!("warning: {warning}")));
-    print(&steps.table())?;
+    tally.warnings.iter().for_each(|warning| eprint_text(format_args!("warning: {warning}")));
+    print_text(&steps.table())?;
     if tally.span_count > 0 {
         eprint(format_args!("wrote {} to {}", counted(tally.span_count, "span"), options.out.display()));
     }
@@ -75,7 +75,7 @@ fn start(options: &ProbeOptions, receiver: SocketAddr) -> Result<Option<Applicat
 /// Prints the finding and the next command. Fails if spans were lost.
 fn conclude(options: &ProbeOptions, steps: &Steps, tally: &Tally, watcher: &Watcher) -> Outcome {
     let clients = |count: usize| counted(count, "client");
-    print(&match steps.finding() {
+    print_text(&match steps.finding() {
         Finding::Waits(count) => {
             format!("Found a limit: with {}, latency grows instead of throughput.\n", clients(count))
         }
@@ -89,7 +89,7 @@ fn conclude(options: &ProbeOptions, steps: &Steps, tally: &Tally, watcher: &Watc
         }
     })?;
     if watcher.last_export_ns().is_some() && tally.call_count == 0 {
-        eprint("note: no span is a model call; instrument the agent framework or the model's client");
+        eprint_text("note: no span is a model call; instrument the agent framework or the model's client");
     }
     record::check_losses(&options.out, tally)?;
     let recordings: Vec<String> = options.recordings.iter().map(|path| shell_quote::path(path)).collect();

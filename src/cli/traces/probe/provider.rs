@@ -6,7 +6,7 @@ use opentelemetry_proto::tonic::trace::v1::Span;
 
 use super::address::{host_of, is_loopback};
 use crate::cli::terminal::exit::Failure;
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 use crate::cli::traces::record::Environment;
 
 /// The domains of providers' APIs.
@@ -51,7 +51,7 @@ pub(super) fn check_environment(environment: &Environment) -> Result<(), Failure
         let finding = format!("{name} is set, and no base URL of that provider is on this machine");
         // A developer's shell has keys that the application does not use.
         if key.len() < KEY_BYTES_MIN || has_mock && own.is_empty() {
-            eprint(format_args!("warning: {finding}; calls to it may cost money"));
+            eprint_text(format_args!("warning: {finding}; calls to it may cost money"));
         } else {
             return Err(
                 Failure::usage(format!("model calls may reach a paid provider: {finding}")).help(HELP)

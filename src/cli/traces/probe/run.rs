@@ -16,7 +16,7 @@ use super::spans::{Watcher, own_resource, request_span};
 use super::steps::Steps;
 use crate::cli::machine::clock::wall_ns;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 use crate::cli::traces::record::{Application, Interrupts, Receiver};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -81,7 +81,7 @@ impl<'a> Run<'a> {
     fn start(&mut self, client_count: usize, deadline_ns: u64) -> Result<Arc<Clients>, Failure> {
         let mut request = self.request.take().expect("a probe starts once");
         if self.options.url.is_some() && !self.options.application.is_empty() && request.connects() {
-            eprint("warning: another program already listens at the URL, and will get the requests");
+            eprint_text("warning: another program already listens at the URL, and will get the requests");
         }
         self.application = super::start(self.options, self.address)?;
         // The application must not inherit a higher limit than it usually has.
@@ -118,7 +118,7 @@ impl<'a> Run<'a> {
             pause_s = (2.0 * pause_s).min(4.0);
         };
         if !self.wait_for_spans()? {
-            eprint(
+            eprint_text(
                 "warning: the application has sent no span, so the probe cannot see where its model calls go; see \
                  docs/how-to/record-traces.md",
             );

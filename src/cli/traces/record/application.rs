@@ -17,7 +17,7 @@ use signal_hook::iterator::exfiltrator::WithRawSiginfo;
 
 use crate::cli::machine::interrupt;
 use crate::cli::terminal::exit::Failure;
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::eprint_text;
 
 const EXPORTER_PREFIX: &str = "OTEL_EXPORTER_OTLP_";
 
@@ -84,7 +84,7 @@ impl Application {
     ) -> Result<Self, Failure> {
         warnings(&inherited_environment())
             .into_iter()
-            .for_each(|warning| eprint(format_args!("warning: {warning}")));
+            .for_each(|warning| eprint_text(format_args!("warning: {warning}")));
         Application::spawn(Application::command(program, address).args(arguments))
     }
 
@@ -123,7 +123,10 @@ impl Application {
         if !interrupt.is_from_terminal
             && let Err(error) = self.0.send_signal(interrupt.signal)
         {
-            eprint(format_args!("warning: cannot pass the signal on to the command: {}", reason(&error)));
+            eprint_text(format_args!(
+                "warning: cannot pass the signal on to the command: {}",
+                reason(&error)
+            ));
         }
     }
 

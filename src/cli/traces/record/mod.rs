@@ -30,7 +30,7 @@ use self::status::Status;
 pub(in crate::cli) use self::tally::Tally;
 pub(in crate::cli) use self::trace_file::TraceFile;
 use crate::cli::terminal::exit::{Failure, Outcome};
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::{eprint, eprint_text};
 use crate::cli::terminal::shell_quote;
 
 /// The default port of OTLP/HTTP.
@@ -66,7 +66,7 @@ pub(in crate::cli) fn record(options: &RecordOptions) -> Outcome {
     status.finish(&receiver);
     let (code, outcome) = (code?, summarize(options, &tally, address));
     if code != 0 && tally.span_count == 0 {
-        eprint(format_args!("note: the command has failed with exit code {code}"));
+        eprint_text(format_args!("note: the command has failed with exit code {code}"));
     }
     match outcome {
         _ if code == 0 => outcome,
@@ -129,7 +129,9 @@ fn summarize(options: &RecordOptions, tally: &Tally, address: SocketAddr) -> Out
             None => format!("{wrote}; enough for a forecast"),
         });
         if tally.call_count == 0 {
-            eprint("note: no span is a model call; instrument the agent framework or the model's client");
+            eprint_text(
+                "note: no span is a model call; instrument the agent framework or the model's client",
+            );
         }
         eprint(format_args!("next: ceiling plan {} --scale 10", shell_quote::path(&options.out)));
     }

@@ -9,7 +9,7 @@ use terminal_size::{Height, Width, terminal_size_of};
 
 use super::receiver::Receiver;
 use crate::cli::machine::clock::wall_ns;
-use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::output::{eprint, eprint_text};
 
 /// Without a terminal, the time between two lines doubles from the first of these to the second.
 const LINE_GAP_NS: (u64, u64) = (10_000_000_000, 600_000_000_000);
@@ -92,7 +92,7 @@ impl Status {
     fn print_warnings(&mut self, receiver: &Receiver) {
         let warnings = receiver.tally().warnings[self.warning_count..].to_vec();
         self.warning_count += warnings.len();
-        warnings.into_iter().for_each(|warning| eprint(format_args!("warning: {warning}")));
+        warnings.into_iter().for_each(|warning| eprint_text(format_args!("warning: {warning}")));
     }
 
     fn reserve(&mut self, size: Option<Size>) {

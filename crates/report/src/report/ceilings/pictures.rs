@@ -96,7 +96,7 @@ fn cores(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
 }
 
 fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
-    let (found, colour) = (&row.found, Colour::Topology(row.topology));
+    let (found, colour) = (&row.found, Colour::Topology(study.loaded.file.color_index(row.topology)));
     let at =
         found.station.as_ref().map(|station| format!(", {station}")).unwrap_or_default() + &cores(study, row);
     if let Some(check) = found.check().filter(|check| !check.judgement.violations.is_empty()) {
@@ -132,7 +132,8 @@ fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
     let several = study.ceilings.iter().filter(|row| row.found.throughputs().len() > 1);
     let measured = several.map(|row| {
         let points = row.found.throughputs().into_iter().map(|(size, rate)| Point::at(size, rate));
-        Series::new(study.name(row.topology), Colour::Topology(row.topology)).with_points(points)
+        Series::new(study.name(row.topology), Colour::Topology(study.loaded.file.color_index(row.topology)))
+            .with_points(points)
     });
     let fitted = study.ceilings.iter().filter_map(|row| {
         let law = study.scalability_fit(row)?;
@@ -142,7 +143,11 @@ fn scalability_chart(study: &CeilingStudy<'_>) -> Option<Chart> {
             libm::exp(fraction * libm::log(largest))
         };
         let points = (0..=LAW_POINT_COUNT).map(size).map(|size| Point::at(size, law.throughput(size)));
-        Some(Series::new("", Colour::Topology(row.topology)).with_points(points).dashed())
+        Some(
+            Series::new("", Colour::Topology(study.loaded.file.color_index(row.topology)))
+                .with_points(points)
+                .dashed(),
+        )
     });
     let series: Vec<Series> = measured.chain(fitted).filter(|series| !series.points.is_empty()).collect();
     if series.is_empty() {

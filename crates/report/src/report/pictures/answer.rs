@@ -1,7 +1,8 @@
 //! The one chart that answers the scenario's question, sized for a slide.
 
-use ceiling_charts::{Chart, Heading, Panel, Point};
+use ceiling_charts::{Chart, Colour, Guide, Heading, Panel, Point};
 use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::Limited;
 use ceiling_study::experiment::CellResult;
 
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
@@ -18,6 +19,9 @@ const CEILING_LINE_COUNT_MAX: usize = 3;
 /// With more topologies than this, lines are hard to distinguish, so the largest agent count is drawn as bars.
 pub(super) const LINE_COUNT_MAX: usize = 6;
 
+/// The maximum length of the list of names that labels a ceiling.
+const LABEL_LENGTH_MAX: usize = 24;
+
 /// Draws the ceilings if the scenario asks for those of many topologies, and the headline metric otherwise.
 pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
     let loaded = study.loaded;
@@ -25,9 +29,6 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
     let asks_for_ceilings = study.is_comparison()
         && !loaded.scenario.is_one_job()
         && (loaded.file.ceiling.is_some() || loaded.statements.is_empty());
-    if study.has_overview() {
-        return super::ceiling::ceiling(study);
-    }
     let asks_for_speedup = HeadlineMetric::of(loaded, |metric| study.has_values(metric))
         .is_some_and(|one| matches!(one.metric, MetricKey::Speedup | MetricKey::RelativeCost))
         && loaded.scenario.workload.backlog.is_some_and(|backlog| backlog.deadline.is_none());
@@ -80,12 +81,51 @@ fn headline(study: &Study<'_>) -> Option<Chart> {
     let values = series.iter().flat_map(|line| &line.points).filter_map(Point::value);
     let mut panel =
         Panel::new("", subject.axis(values)).with_series(series).with_guides(subject.limits.clone());
-    if subject.is_limited || subject.metric == MetricKey::BusiestResource {
-        panel.guides.extend(super::ceiling::marks(study, &findings, true));
+    if subject.is_limited || Limited::Metric(subject.metric).is_busy_share() {
+        panel.guides.extend(marks(study, &findings));
     }
     let lines = lines_over(agents(), [convert_panel(rate_unit, panel)])?.with_keys(run_keys(study));
     let title = format!("{}{} by number of agents", subject.caption(), subject.group_suffix(study.loaded));
     Some(Chart::lines(with_question_as_title(heading(study, &title)), lines))
+}
+
+/// A vertical line at each ceiling. Topologies with the same ceiling share one.
+fn marks(study: &Study<'_>, findings: &[Finding]) -> Vec<Guide> {
+    let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "needs" };
+    let mark = |same: Vec<&Finding>| {
+        let label = format!("{}: {noun} {}", names(&same, LABEL_LENGTH_MAX), same[0].summary);
+        Some(Guide::vertical(
+            same[0].at?,
+            label,
+            if same.len() == 1 { same[0].colour } else { Colour::Guide },
+        ))
+    };
+    let all = groups(&findings.iter().collect::<Vec<_>>(), |finding| finding.summary.clone());
+    all.into_iter().filter_map(mark).collect()
+}
+
+/// Groups the findings that have the same `summary`.
+fn groups<'a>(findings: &[&'a Finding], summary: impl Fn(&Finding) -> String) -> Vec<Vec<&'a Finding>> {
+    let mut groups: Vec<Vec<&Finding>> = Vec::new();
+    for finding in findings {
+        match groups.iter_mut().find(|group| summary(group[0]) == summary(finding)) {
+            Some(group) => group.push(finding),
+            None => groups.push(vec![finding]),
+        }
+    }
+    groups
+}
+
+/// Lists the names in a group, or counts them if the list would exceed `length_max` bytes.
+fn names(group: &[&Finding], length_max: usize) -> String {
+    let names = group.iter().map(|finding| &*finding.name).collect::<Vec<_>>().join(", ");
+    if group.len() == 1 || names.len() <= length_max { names } else { format!("{} topologies", group.len()) }
+}
+
+/// Puts the title that the scenario states, if any, in place of the chart's own.
+pub(in crate::report) fn titled(mut chart: Chart, title: Option<&str>) -> Chart {
+    chart.heading.title = title.map_or(chart.heading.title, str::to_owned);
+    chart
 }
 
 /// Promotes the scenario's question, if it has one, from subtitle to title.

@@ -30,7 +30,9 @@ pub(super) fn backlog(study: &Study<'_>) -> Option<Chart> {
     let line = |(index, cell): (usize, &&CellResult)| {
         let (name, colour) = match has_one_topology {
             true => (agents(cell.cell.agent_count), index),
-            false => (study.topology_name(cell).to_owned(), cell.cell.topology),
+            false => {
+                (study.topology_name(cell).to_owned(), study.loaded.file.color_index(cell.cell.topology))
+            }
         };
         let at = |step: u32| 1.02 * end_s * f64::from(step) / f64::from(POINT_COUNT);
         let points = (0..=POINT_COUNT).filter_map(|step| Some((at(step), remaining_ratio(cell, at(step))?)));

@@ -1,6 +1,6 @@
 //! Shared building blocks for charts that plot a metric against the agent count.
 
-use ceiling_charts::{Axis, Colour, Key, LineChart, Panel, Point, Reading, Sample, Series, Stroke, Unit};
+use ceiling_charts::{Axis, Key, LineChart, Panel, Point, Reading, Sample, Series, Stroke, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
@@ -71,7 +71,7 @@ pub(super) fn topology_series(study: &Study<'_>, metric: MetricKey) -> Vec<Serie
     let topologies = study.topologies().into_iter();
     let lines = topologies.map(|index| {
         let name = study.loaded.scenario.topologies[index].name.clone();
-        Series::new(name, Colour::Topology(index)).with_points(points(study, index, metric))
+        Series::new(name, study.colour(index)).with_points(points(study, index, metric))
     });
     lines.filter(is_shown).collect()
 }

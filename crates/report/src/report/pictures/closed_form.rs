@@ -3,7 +3,7 @@
 //! The prediction takes the step duration from the workload. If tasks have problems, the duration depends on what
 //! agents have learned, so there is no prediction.
 
-use ceiling_charts::{Colour, Point, Series};
+use ceiling_charts::{Point, Series};
 use ceiling_study::analysis::{Prediction, predict};
 
 use crate::report::Study;
@@ -16,7 +16,7 @@ pub(super) fn closed_forms(study: &Study<'_>, value: impl Fn(Prediction) -> Opti
         let topology = &scenario.topologies[index];
         let at = |count: &u32| Some((f64::from(*count), value(predict(scenario, topology, *count)?)?));
         let points: Vec<Point> = sizes.iter().filter_map(at).map(|(x, y)| Point::at(x, y)).collect();
-        let series = Series::new("", Colour::Topology(index)).with_points(points).dashed();
+        let series = Series::new("", study.colour(index)).with_points(points).dashed();
         (!series.points.is_empty()).then_some(series)
     };
     with_closed_form(study).into_iter().filter_map(line).collect()

@@ -186,7 +186,7 @@ fn measures(periods: &[Period]) -> Vec<Measure> {
 fn panels(study: &Study<'_>, periods: &[Period], bars: impl Fn(usize, Period) -> Vec<Bar>) -> Vec<BarPanel> {
     let panel = |topology: usize| BarPanel {
         title: study.loaded.scenario.topologies[topology].name.clone(),
-        colour: Colour::Topology(topology),
+        colour: study.colour(topology),
         rows: periods.iter().map(|period| bars(topology, *period)).collect(),
     };
     study.topologies().into_iter().map(panel).collect()

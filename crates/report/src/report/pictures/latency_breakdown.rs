@@ -3,7 +3,7 @@
 //! For a workflow, the components are those of its critical path. The *join barrier* is hatched: it is the execution
 //! time by which the slowest branch at a join exceeds the mean branch, and no coordination strategy can shorten it.
 
-use ceiling_charts::{Bar, BarPanel, Chart, Colour, Measure, Part, Size, StackedBars, Unit};
+use ceiling_charts::{Bar, BarPanel, Chart, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::experiment::CellResult;
 
@@ -52,7 +52,7 @@ pub(super) fn bars_of_cells(
 ) -> Chart {
     let panels = study.topologies().into_iter().map(|index| BarPanel {
         title: study.loaded.scenario.topologies[index].name.clone(),
-        colour: Colour::Topology(index),
+        colour: study.colour(index),
         rows: vec![study.of_topology(index).map(&bar).collect()],
     });
     let bars = StackedBars {

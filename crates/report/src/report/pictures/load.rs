@@ -1,7 +1,7 @@
 //! Plots the utilization of the hub and the spread of inbox utilization against the agent count. If routing turns a
 //! rendezvous agent into a new hub, the maximum rises far above the median.
 
-use ceiling_charts::{Axis, Chart, Colour, Key, Panel, Point, Sample, Series, Size, Stroke, Unit};
+use ceiling_charts::{Axis, Chart, Key, Panel, Point, Sample, Series, Size, Stroke, Unit};
 use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, lines_over, points, unsettled_key, without_reasons};
@@ -32,7 +32,7 @@ fn panel(study: &Study<'_>, topology: usize) -> Option<Panel> {
     if !has_hub && !has_any(study, topology, MetricKey::InboxBusyMax) {
         return None;
     }
-    let colour = Colour::Topology(topology);
+    let colour = study.colour(topology);
     let line = |metric: MetricKey| {
         Series::new("", colour).with_points(without_reasons(means(study, topology, metric)))
     };

@@ -28,16 +28,17 @@ mod throughput;
 mod timeline;
 mod traffic;
 
-pub(super) use answer::with_question_as_title;
+pub(super) use answer::{titled, with_question_as_title};
 pub(super) use by_agent_count::{marked, unsettled_key};
 use ceiling_scenario::Model;
 pub(super) use provider::TITLE_OF_MODELS;
 pub use sensitivity::sensitivity_pictures;
 
 use super::charts::{
-    Body, Chart, ChartError, Heading, IntervalBars, LineChart, Size, render_png, render_svg,
+    Body, Chart, ChartError, Colour, Heading, IntervalBars, LineChart, Size, render_png, render_svg,
 };
 use super::replicates::replicates;
+use super::result_folder::NARROW_CHART;
 use super::turnover::turnover;
 use super::{OutputFile, Study};
 
@@ -46,16 +47,40 @@ use super::{OutputFile, Study};
 /// # Errors
 /// Fails if a chart cannot be drawn.
 pub fn pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
+    titled_pictures(study, None)
+}
+
+/// Like [`pictures`], with the `title` of the charts `ceiling` and `answer`.
+pub(crate) fn titled_pictures(study: &Study<'_>, title: Option<&str>) -> Result<Vec<OutputFile>, ChartError> {
     let mut files = Vec::new();
-    for (name, chart) in charts(study) {
-        files.extend(rendered(name, chart)?);
+    let overview = ceiling::overview(study, title);
+    let is_answer = overview.is_some() && study.has_overview();
+    if let Some(overview) = overview {
+        let (svg, png) = (overview.svg(false)?.into_bytes(), overview.png()?);
+        let names = ["ceiling"].into_iter().chain(is_answer.then_some("answer"));
+        for (name, (format, bytes)) in names.flat_map(|name| [(name, ("svg", &svg)), (name, ("png", &png))]) {
+            files.push(OutputFile { name: format!("{name}.{format}"), bytes: bytes.clone() });
+        }
+        files.push(OutputFile { name: NARROW_CHART.to_owned(), bytes: overview.svg(true)?.into_bytes() });
+    } else if study.is_comparison() {
+        files.extend(rendered("ceiling", titled(in_users(study, supported::supported(study)), title))?);
+    }
+    for (name, chart) in charts(study).into_iter().filter(|(name, _)| !is_answer || *name != "answer") {
+        files.extend(rendered(name, titled(chart, title.filter(|_| name == "answer")))?);
     }
     Ok(files)
 }
 
-/// Renders the overview chart as SVG. Returns `None` unless several topologies ran at several agent counts.
-pub(crate) fn ceiling_svg(study: &Study<'_>) -> Option<String> {
-    render_svg(&in_users(study, ceiling::ceiling(study)?)).ok()
+/// Renders the overview chart as SVG, if the study has one.
+pub(crate) fn ceiling_svg(study: &Study<'_>, title: Option<&str>, is_narrow: bool) -> Option<String> {
+    ceiling::overview(study, title)?.svg(is_narrow).ok()
+}
+
+impl Study<'_> {
+    /// The color of a topology.
+    pub(in crate::report) fn colour(&self, topology: usize) -> Colour {
+        Colour::Topology(self.loaded.file.color_index(topology))
+    }
 }
 
 /// Renders the latency breakdown as SVG and PNG. Returns no files if there is no data.
@@ -107,8 +132,7 @@ const SIDE_PX_MAX: u32 = 8_000;
 type ChartBuilder = fn(&Study<'_>) -> Option<Chart>;
 
 /// The charts for every scenario.
-const CHARTS: [(&str, ChartBuilder); 16] = [
-    ("ceiling", ceiling::ceiling),
+const CHARTS: [(&str, ChartBuilder); 15] = [
     ("answer", answer::answer),
     ("servers", servers::servers),
     ("backlog", backlog::backlog),
@@ -216,17 +240,8 @@ mod tests {
 
     #[test]
     fn learning_charts_are_drawn_only_if_tasks_have_problems() {
-        let always = [
-            "ceiling",
-            "answer",
-            "latency",
-            "hub_cpu",
-            "resources",
-            "throughput",
-            "links",
-            "time_parts",
-            "timeline",
-        ];
+        let always =
+            ["answer", "latency", "hub_cpu", "resources", "throughput", "links", "time_parts", "timeline"];
         assert_eq!(names(&Sample::without_problems()), always);
         let more = ["redundant_work", "sharing", "synthesis_paths", "load", "traffic", "propagation"];
         assert_eq!(names(&Sample::with_problems()), [&always[..], &more].concat());

@@ -1,7 +1,7 @@
 //! Plots the fraction of interested agents that an outcome has reached against the time since it was published, at the
 //! largest agent count. Each line levels off at the topology's coverage.
 
-use ceiling_charts::{Axis, Chart, Colour, Heading, Panel, Point, Series, Size, Unit};
+use ceiling_charts::{Axis, Chart, Heading, Panel, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, Propagation, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
@@ -24,7 +24,7 @@ pub(super) fn propagation(study: &Study<'_>) -> Option<Chart> {
             let points = bounds
                 .clone()
                 .map(|bound| clamp_fraction(with_estimate(Propagation::BOUNDS_S[bound], ratios[bound])));
-            let series = Series::new(study.topology_name(cell), Colour::Topology(cell.cell.topology));
+            let series = Series::new(study.topology_name(cell), study.colour(cell.cell.topology));
             series.with_points(points.collect::<Vec<Point>>()).without_markers()
         })
         .collect();

@@ -34,7 +34,7 @@ fn panel(study: &Study<'_>, topology: usize, sorts: &[(ResourceKind, &str)]) -> 
     };
     let axis = Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0);
     Panel::new(study.loaded.scenario.topologies[topology].name.clone(), axis)
-        .about(Colour::Topology(topology))
+        .about(study.colour(topology))
         .with_series(sorts.iter().enumerate().map(line).filter(is_visible))
         .with_guides(guides(study))
 }

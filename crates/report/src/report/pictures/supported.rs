@@ -5,13 +5,13 @@ use ceiling_charts::{
 };
 use ceiling_scenario::Limit;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::Criterion;
+use ceiling_study::experiment::{Criterion, FoundCeiling};
 use ceiling_study::internal::{Bounds, SizeJudgement, Support};
 use ceiling_wording::phrases::{integer, limit_label, queue};
 
 use super::heading;
 use crate::report::Study;
-use crate::report::ceilings::CeilingValue;
+use crate::report::ceilings::{CeilingValue, bottleneck};
 
 /// The ceiling of one topology, as charts show it.
 pub(super) struct Finding {
@@ -20,7 +20,7 @@ pub(super) struct Finding {
     /// The estimated ceiling, or else the last supported agent count. `None` if no count is supported.
     pub(super) at: Option<f64>,
     /// The next agent count that was run, if the ceiling lies between `at` and that count.
-    until: Option<f64>,
+    pub(super) until: Option<f64>,
     /// Whether some agent count beyond `at` is known to be unsupported.
     pub(super) is_bounded: bool,
     /// The ceiling as text: `≈ 200`, `1,000 to 3,000`, or `3,000 or more`.
@@ -30,7 +30,7 @@ pub(super) struct Finding {
     /// The limit that an estimated ceiling reaches.
     limit: Option<Limit>,
     /// The lowest and the highest ceiling within the ranges of the inputs.
-    range: Option<[f64; 2]>,
+    pub(super) range: Option<[f64; 2]>,
 }
 
 impl Finding {
@@ -69,7 +69,7 @@ impl Finding {
         };
         Finding {
             name: scenario.topologies[topology].name.clone(),
-            colour: Colour::Topology(topology),
+            colour: study.colour(topology),
             at: estimate.or(last),
             until: until.filter(|_| estimate.is_none()),
             is_bounded: estimate.is_some() || until.is_some(),
@@ -79,8 +79,15 @@ impl Finding {
                 .basis
                 .and_then(|basis| basis.range.as_ref()?.ceilings())
                 .filter(|ends| ends[0] > 0.0 && ends[1].is_finite()),
-            cause: failure.or_else(|| next.or(sizes.all.first().filter(|_| last.is_none())).and_then(cause)),
+            cause: failure
+                .or_else(|| sizes.found.filter(|_| estimate.is_some()).and_then(cause_of_search))
+                .or_else(|| next.or(sizes.all.first().filter(|_| last.is_none())).and_then(cause)),
         }
+    }
+
+    /// Whether `at` is the ceiling itself, and no bound.
+    pub(super) fn is_estimated(&self) -> bool {
+        self.is_bounded && self.until.is_none()
     }
 
     /// The finding as one agent count, if the answer states one: an estimate, or the fewest agents that are enough.
@@ -96,7 +103,10 @@ impl Finding {
         let (at, limit) = (self.at?, self.limit.as_ref().filter(|limit| is_drawn(limit))?);
         let points = &mut series.iter_mut().find(|line| line.colour == self.colour)?.points;
         let index = points.partition_point(|point| point.x < at);
-        points.get(index).is_none_or(|next| next.x > at).then(|| {
+        let side = |index: Option<usize>| Some(points.get(index?)?.value()? > limit.level);
+        let is_crossing =
+            side(index.checked_sub(1)).zip(side(Some(index))).is_none_or(|(last, next)| last != next);
+        (is_crossing && points.get(index).is_none_or(|next| next.x > at)).then(|| {
             points.insert(
                 index,
                 Point { interval: Some((limit.level, limit.level)), ..Point::at(at, limit.level) },
@@ -125,8 +135,9 @@ impl Finding {
 /// Describes the ceiling if no agent count is supported: `fewer than 10`, or `none`.
 fn none_supported(sizes: &[SizeJudgement<'_>], grows: bool) -> String {
     match if grows { sizes.first() } else { sizes.last() } {
+        // More agents need not help.
         Some(size) if !fails(size) && size.agent_count() > 1 => {
-            format!("{} than {}", if grows { "fewer" } else { "more" }, integer(size.agent_count()))
+            format!("{} {}", if grows { "fewer than" } else { "none up to" }, integer(size.agent_count()))
         }
         _ => "none".to_owned(),
     }
@@ -147,6 +158,14 @@ fn cause(size: &SizeJudgement<'_>) -> Option<String> {
         Some(check) => Some(check.queue.as_ref().map_or_else(|| limit_label(&check.limit.text), queue)),
         None if judgement.doubt.is_some() => Some(format!("undecided at {}", integer(size.agent_count()))),
         None => judgement.bottleneck.as_ref().map(queue),
+    }
+}
+
+/// The resource or the requirement that sets a ceiling.
+fn cause_of_search(found: &FoundCeiling) -> Option<String> {
+    match found.broke_first.as_ref().filter(|_| !found.is_set_by_peak())? {
+        Criterion::Limit(limit) if !limit.limited.is_busy_share() => Some(limit_label(&limit.text)),
+        _ => bottleneck(found),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Plots synthesis paths against the agent count: the pairs of agents in which one can reuse the other's outcome
 //! (potential), and those in which one did (realized). Reference lines show all pairs and the links of a hub.
 
-use ceiling_charts::{Axis, Chart, Colour, Heading, Key, Panel, Point, Sample, Series, Stroke, Unit};
+use ceiling_charts::{Axis, Chart, Heading, Key, Panel, Point, Sample, Series, Stroke, Unit};
 use ceiling_core::metrics::{EXACT_PAIRS_MAX, MetricKey};
 
 use super::by_agent_count::{agents, lines_over, points, run_keys, topology_series, without_reasons};
@@ -15,7 +15,7 @@ pub(super) fn synthesis_paths(study: &Study<'_>) -> Option<Chart> {
     let realized = topology_series(study, MetricKey::PathsInWindow).into_iter();
     let potential = sharing.iter().map(|topology| {
         let points = without_reasons(points(study, *topology, MetricKey::PathsPotential));
-        Series::new("", Colour::Topology(*topology)).with_points(points).dashed()
+        Series::new("", study.colour(*topology)).with_points(points).dashed()
     });
     let potential: Vec<Series> = potential.collect();
     let guides = guides(study, &potential);

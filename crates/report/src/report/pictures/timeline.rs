@@ -1,6 +1,6 @@
 //! Plots each topology over simulated time, at the largest agent count.
 
-use ceiling_charts::{Axis, Chart, Colour, Panel, Point, Series, Timeline, Unit};
+use ceiling_charts::{Axis, Chart, Panel, Point, Series, Timeline, Unit};
 use ceiling_core::metrics::TimelineBin;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
@@ -68,6 +68,6 @@ fn over_time(
             Some(if is_fraction { clamp_fraction(point) } else { point })
         })
         .collect();
-    let series = Series::new(study.topology_name(cell), Colour::Topology(cell.cell.topology));
+    let series = Series::new(study.topology_name(cell), study.colour(cell.cell.topology));
     Some(series.with_points(points?).without_markers())
 }

@@ -1,6 +1,6 @@
 //! Stacked bar charts of messages and coordination CPU per task, by message type, agent count and topology.
 
-use ceiling_charts::{Bar, BarPanel, Chart, Colour, Measure, Part, Size, StackedBars, Unit};
+use ceiling_charts::{Bar, BarPanel, Chart, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{KindTraffic, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
@@ -34,7 +34,7 @@ pub(super) fn traffic(study: &Study<'_>) -> Option<Chart> {
         |index: usize, amount: Amount| study.of_topology(index).map(|cell| bar(cell, amount)).collect();
     let panels = study.topologies().into_iter().map(|index| BarPanel {
         title: study.loaded.scenario.topologies[index].name.clone(),
-        colour: Colour::Topology(index),
+        colour: study.colour(index),
         rows: vec![bars(index, MESSAGES), bars(index, CPU)],
     });
     let chart = StackedBars {

@@ -1,0 +1,53 @@
+/** Records the animation of a page as a GIF: `record PAGE.html OUT.gif RIGHT`, where RIGHT is the topology on the right. */
+
+import { writeFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
+import gifenc from "gifenc";
+import { chromium, type Page } from "playwright-core";
+import { PNG } from "pngjs";
+
+const FRAME_COUNT = 30;
+const FRAME_MS = 130;
+const LAST_FRAME_MS = 2500;
+const COLOR_COUNT = 15;
+
+/** Takes a picture of both sides of the animation at evenly spaced times. */
+async function frames(page: Page, right: string): Promise<PNG[]> {
+  await page.locator(".animation").scrollIntoViewIfNeeded();
+  await page.getByLabel("Right").selectOption({ label: right }, { timeout: 120_000 });
+  await page.locator('.stage[aria-busy="false"]').waitFor({ timeout: 120_000 });
+  const all: PNG[] = [];
+  for (let frame = 1; frame <= FRAME_COUNT; frame += 1) {
+    await page.getByRole("slider", { name: "Simulated time" }).fill(String(Math.round((1000 * frame) / FRAME_COUNT)));
+    all.push(PNG.sync.read(await page.locator(".sides").screenshot()));
+  }
+  return all;
+}
+
+/** A frame stores only the pixels that differ from the one before. */
+function encoded(pictures: PNG[]): Uint8Array {
+  const gif = gifenc.GIFEncoder();
+  const palette = gifenc.quantize(Uint8Array.from(pictures.at(-1)?.data ?? []), COLOR_COUNT);
+  let before: Uint8Array | undefined;
+  pictures.forEach(({ data, width, height }, frame) => {
+    const pixels = gifenc.applyPalette(Uint8Array.from(data), palette);
+    const changed = pixels.map((color, index) => (color === before?.[index] ? palette.length : color));
+    const delay = frame === pictures.length - 1 ? LAST_FRAME_MS : FRAME_MS;
+    const first = frame === 0 ? { palette: [...palette, [255, 255, 255]] } : {};
+    gif.writeFrame(changed, width, height, { ...first, delay, transparent: true, transparentIndex: palette.length, dispose: 1 });
+    before = pixels;
+  });
+  gif.finish();
+  return gif.bytes();
+}
+
+const [source = "", target = "", right = ""] = process.argv.slice(2);
+const quiet = ["gpu", "quic", "background-networking", "component-update", "sync"].map((what) => `--disable-${what}`);
+const browser = await chromium.launch({ executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium", args: quiet });
+try {
+  const page = await browser.newPage({ viewport: { width: 820, height: 560 }, reducedMotion: "reduce" });
+  await page.goto(pathToFileURL(source).href);
+  writeFileSync(target, encoded(await frames(page, right)));
+} finally {
+  await browser.close();
+}
