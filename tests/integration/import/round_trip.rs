@@ -11,6 +11,8 @@ use super::helpers::{assert_near, structure};
 /// Runs the command in `directory`, and returns what it prints.
 pub(super) fn ceiling(directory: &Path, arguments: &[&str]) -> String {
     let mut command = crate::program();
+    // The tests look for phrases, which must stay on one line.
+    command.env("COLUMNS", "10000");
     let output = command.args(arguments).current_dir(directory).output().expect("the program starts");
     assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
