@@ -24,7 +24,7 @@ impl SweepStudy<'_> {
         RANKS.into_iter().zip(self.notes_by_kind()).for_each(|(rank, note)| form.add_common(rank, note));
     }
 
-    /// Of a sweep, each kind of note appears for the first combination to which it applies.
+    /// In a sweep, each kind of note describes only the first combination that has it.
     fn notes_by_kind(&self) -> [Option<String>; RANKS.len()] {
         let mut notes: [Option<String>; RANKS.len()] = Default::default();
         let mut index = 0;
