@@ -48,6 +48,10 @@ mod surface_0_2_0;
 #[path = "../released/0.3.0/surface.rs"]
 #[rustfmt::skip]
 mod surface_0_3_0;
+// Names the documented API of 82884665.
+#[path = "../released/0.4.0/surface.rs"]
+#[rustfmt::skip]
+mod surface_0_4_0;
 
 #[test]
 fn a_released_program_can_run_experiments() {
