@@ -1,6 +1,7 @@
 //! The properties that every run must satisfy, whatever its scenario.
 
 use ceiling_core::internal::ByToken;
+use ceiling_core::internal::Server;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
 use ceiling_model::swarm::Source;
@@ -179,11 +180,7 @@ fn model_use_adds_up(trial: &ModelTrial<'_>) -> Result<(), String> {
         // Recorded calls bring their own cached tokens.
         let has_cache = trial.loaded.scenario.recording.is_some()
             || configs().any(|config| config.name == model.name && config.cache.is_some())
-            || trial
-                .loaded
-                .scenario
-                .hosted()
-                .any(|(server, _)| server.strip_prefix("model ") == Some(&model.name));
+            || trial.loaded.scenario.hosted().any(|(server, _)| *server == Server::Model(model.name.clone()));
         ensure(has_cache || model.tokens.cache_read + model.tokens.cache_write == 0.0, || {
             format!("the model {} has no cache, but bills cached tokens", model.name)
         })?;
@@ -212,7 +209,7 @@ fn metrics_are_finite(trial: &ModelTrial<'_>) -> Result<(), String> {
     let summary = trial.summary;
     let metrics =
         MetricKey::ALL.iter().filter_map(|metric| Some((metric.name(), summary.figures.value(*metric)?)));
-    let resources = summary.figures.resources().iter();
+    let resources = summary.figures.loads().iter();
     let resources =
         resources.flat_map(|load| [Some(load.busy_ratio), load.wait_s].map(|value| ("resource", value)));
     let traffic = summary.traffic.iter().flat_map(|kind| {
@@ -251,13 +248,13 @@ fn utilization_is_in_range(trial: &ModelTrial<'_>) -> Result<(), String> {
     let has_models = trial.loaded.scenario.behavior.models.is_some();
     let is_offered = |load: &ResourceLoad| {
         refills.contains(&load.kind)
-            || load.name == ResourceLoad::ADMISSION
+            || load.is_admission()
             || load.is_database() && trial.summary.figures.cpu().has_async_database
             || has_models && load.kind == ResourceKind::ProviderCalls
     };
-    let loads = trial.summary.figures.resources().iter().filter(|load| !is_offered(load));
+    let loads = trial.summary.figures.loads().iter().filter(|load| !is_offered(load));
     match loads.into_iter().find(|load| !(0.0..=1.0 + ROUNDING).contains(&load.busy_ratio)) {
-        Some(load) => Err(format!("{} has a utilization of {}", load.name, load.busy_ratio)),
+        Some(load) => Err(format!("{} has a utilization of {}", load.name(), load.busy_ratio)),
         None => Ok(()),
     }
 }

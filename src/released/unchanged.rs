@@ -72,12 +72,13 @@ pub mod kernel {
 }
 
 pub mod metrics {
+    pub use ceiling_core::internal::ReleasedResourceLoad as ResourceLoad;
     pub use ceiling_core::metrics::{
         Better, BinnedLevel, DecisionRecord, EXACT_PAIRS_MAX, ErrorSpread, ErrorTrails, Figures, HyperLogLog,
         Intraclass, KindTraffic, LatencyBatches, Manner, Mastery, Metric, MetricKey, Novelty, Observations,
         OutcomeSpread, PairCounter, PathCount, Percentiles, ProblemLedger, Propagation, ResourceKind,
-        ResourceLoad, RunCounts, RunStatus, RunSummary, SolvedProblems, TimeWeightedLevel, Timeline,
-        TimelineBin, Truncation, truncation_by_mser5,
+        RunCounts, RunStatus, RunSummary, SolvedProblems, TimeWeightedLevel, Timeline, TimelineBin,
+        Truncation, truncation_by_mser5,
     };
 }
 

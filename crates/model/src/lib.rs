@@ -29,6 +29,7 @@ pub mod internal {
     pub use crate::swarm::behavior::posts::{Delivery, InboxConfig, Post, Receivers, WhenFull};
     pub use crate::swarm::behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
     pub use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
+    pub use crate::swarm::behavior::results::DATABASE;
     pub use crate::swarm::behavior::results::{DatabaseConfig, ResultConfig, ResultGrowth};
     pub use crate::swarm::behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
     pub use crate::swarm::behavior::{

@@ -1,5 +1,6 @@
 //! Tries the changes that raise no limit: a cap or a place for subagents, a longer cache lifetime, a router, a fallback, or another topology.
 
+use ceiling_core::internal::Server;
 use ceiling_core::metrics::ResourceKind;
 use ceiling_model::swarm::Assignment;
 use ceiling_scenario::internal::RouterFile;
@@ -117,7 +118,7 @@ fn fallbacks(survey: &Survey<'_>) -> Vec<(String, Variant)> {
     };
     let models = &loaded.file.model;
     let limited =
-        models.iter().position(|model| bottleneck.name.starts_with(&format!("model {} (", model.name)));
+        models.iter().position(|model| bottleneck.id.server() == Some(&Server::Model(model.name.clone())));
     // Replicas queue their calls, so they reject none that a fallback could take.
     let can_reject = bottleneck.hosting_server().is_none();
     let Some(index) = limited.filter(|index| can_reject && models[*index].fallback.is_none()) else {

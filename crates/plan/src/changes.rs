@@ -273,7 +273,7 @@ impl<'a> Raises<'a> {
             let mut demands = trial.survey.demands.iter();
             // A run that exceeded its budget has no utilizations.
             let index = match busiest {
-                Some(busiest) => demands.position(|demand| demand.resource.sort() == busiest.sort()),
+                Some(busiest) => demands.position(|demand| demand.resource.id == busiest.id),
                 None => point.resources.is_empty().then_some(0),
             };
             let key =

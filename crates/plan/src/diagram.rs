@@ -1,5 +1,6 @@
 //! The components of the system and the flow of work between them, for the page.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::internal::{Activity, ReplayOp};
 use ceiling_scenario::Model;
@@ -35,11 +36,10 @@ pub(crate) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
         layer,
         from,
         utilization: Some(row.utilization_at_target),
-        is_bottleneck: survey.bottleneck().is_some_and(|bottleneck| bottleneck.name == resource.name),
+        is_bottleneck: survey.bottleneck().is_some_and(|bottleneck| bottleneck.id == resource.id),
     };
-    let is_in_front = |resource: &ResourceLoad| {
-        resource.kind == ResourceKind::Coordinator || resource.name == ResourceLoad::ADMISSION
-    };
+    let is_in_front =
+        |resource: &ResourceLoad| resource.kind == ResourceKind::Coordinator || resource.is_admission();
     let mut nodes = vec![Node {
         name: "load".to_owned(),
         detail: survey.runner.axis.unit.format(survey.target),
@@ -48,7 +48,7 @@ pub(crate) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
     nodes.extend(limits().filter(|(resource, _)| is_in_front(resource)).map(|one| limit(one, 1, vec![0])));
     let from: Vec<usize> = (usize::from(nodes.len() > 1)..nodes.len()).collect();
     let agents = nodes.len();
-    nodes.push(match limits().find(|(resource, _)| resource.name == "agents") {
+    nodes.push(match limits().find(|(resource, _)| is_of_all_agents(resource)) {
         Some(own) => limit(own, 2, from),
         None => {
             Node { name: "agents".to_owned(), detail: activity(survey), layer: 2, from, ..Node::default() }
@@ -57,7 +57,7 @@ pub(crate) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
     let callee = |(name, detail)| Node { name, detail, layer: 3, from: vec![agents], ..Node::default() };
     nodes.extend(models(scenario).into_iter().chain(tools(scenario)).map(callee));
     for (resource, row) in
-        limits().filter(|(resource, _)| !is_in_front(resource) && resource.name != "agents")
+        limits().filter(|(resource, _)| !is_in_front(resource) && !is_of_all_agents(resource))
     {
         let users = users_of(survey, resource);
         let from: Vec<usize> =
@@ -69,6 +69,10 @@ pub(crate) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
         });
     }
     nodes
+}
+
+fn is_of_all_agents(resource: &ResourceLoad) -> bool {
+    matches!(resource.id, ResourceId::Agents(None) | ResourceId::Workers)
 }
 
 fn activity(survey: &Survey<'_>) -> String {
@@ -125,11 +129,13 @@ fn per_request(count: Option<f64>) -> String {
 fn users_of(survey: &Survey<'_>, resource: &ResourceLoad) -> Vec<String> {
     let loaded = survey.runner.study.base();
     let holds = loaded.file.recording.iter().flat_map(|recording| &recording.holds);
-    let tools = holds.filter(|(_, held)| **held == resource.name).map(|(span, _)| format!("tool {span}"));
+    let tools = holds
+        .filter(|(_, held)| ResourceId::pool(held) == resource.id)
+        .map(|(span, _)| format!("tool {span}"));
     let models = loaded.scenario.behavior.models.iter().flat_map(|models| {
         let uses = |model: &&ceiling_model::internal::ModelConfig| {
-            resource.server() == Some(&models.servers[usize::from(model.server)].name)
-                || model.quotas.iter().any(|quota| models.quotas[usize::from(*quota)].name == resource.name)
+            resource.server() == Some(&models.servers[usize::from(model.server)].id)
+                || model.quotas.iter().any(|quota| models.quotas[usize::from(*quota)].id == resource.id)
         };
         models.list.iter().filter(uses).map(|model| format!("model {}", model.name)).collect::<Vec<_>>()
     });

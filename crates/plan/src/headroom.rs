@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_core::internal::ServerLimit;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_core::quantities::Number;
 use ceiling_study::analysis::Estimate;
@@ -72,7 +73,7 @@ impl Demand {
         hz_per_load: f64,
     ) -> Demand {
         let is_batched = if resource.hosting_server().is_some() && resource.busy_ratio > 0.0 {
-            resource.name.ends_with(ResourceLoad::COMPUTE)
+            resource.id.server_limit() == Some(ServerLimit::Compute)
         } else {
             let linear = Demand::of(resource, light, reference, hz_per_load);
             if linear.saturation.is_none_or(|load| reference.load <= SLOWED_FACTOR_MIN * load.value) {
@@ -188,10 +189,10 @@ pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
             utilization_today: survey.utilization(demand, survey.today),
             utilization_at_target: survey.utilization(demand, survey.target),
             saturates_at: demand.saturation,
-            label: names::in_system(survey, names::of_limit(&demand.resource)),
-            size_label: setting
-                .as_ref()
-                .map(|setting| names::in_system(survey, names::of_size(&demand.resource, &setting.key))),
+            label: names::in_system(survey, &demand.resource, names::of_limit(&demand.resource)),
+            size_label: setting.as_ref().map(|setting| {
+                names::in_system(survey, &demand.resource, names::of_size(&demand.resource, &setting.key))
+            }),
             setting,
         }
     };

@@ -223,7 +223,9 @@ impl CapacityPlan {
             capacity: survey.capacity(),
             peak: survey.peak(),
             bottleneck: survey.bottleneck().map(ceiling_wording::phrases::resource),
-            bottleneck_label: survey.bottleneck().map(|one| names::in_system(&survey, names::of_limit(one))),
+            bottleneck_label: survey
+                .bottleneck()
+                .map(|one| names::in_system(&survey, one, names::of_limit(one))),
             cost_per_request: at_target.cost_per_request,
             thresholds: requirement_rows::at_target(&survey, &answer),
             requirements: runner.scenario().question(),

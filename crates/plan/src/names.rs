@@ -1,6 +1,7 @@
 //! The plain names of limits. Result files have the names of the resources, such as `provider (calls)`.
 
-use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_core::internal::{OwnQuota, ResourceId, Server, ServerLimit};
+use ceiling_core::metrics::ResourceLoad;
 use ceiling_wording::phrases;
 
 use crate::survey::Survey;
@@ -10,52 +11,50 @@ fn has_workers(survey: &Survey<'_>) -> bool {
     survey.runner.scenario().recording.is_some() && !survey.runner.is_closed()
 }
 
-/// The `label` of a limit or of its size, in the words of the surveyed system.
-pub(crate) fn in_system(survey: &Survey<'_>, label: String) -> String {
-    if label == "agents" && has_workers(survey) { "workers".to_owned() } else { label }
+/// The `label` of a resource's limit or size, in the words of the surveyed system.
+pub(crate) fn in_system(survey: &Survey<'_>, resource: &ResourceLoad, label: String) -> String {
+    let is_of_all_agents = matches!(resource.id, ResourceId::Agents(None) | ResourceId::Workers);
+    if is_of_all_agents && has_workers(survey) { "workers".to_owned() } else { label }
 }
 
 /// The name of a resource's limit: `calls at once`, `tokens per minute of large`.
 pub(crate) fn of_limit(resource: &ResourceLoad) -> String {
-    let name = phrases::resource(resource);
-    let parts = resource.name.strip_suffix(')').and_then(|name| name.rsplit_once(" ("));
-    let Some((owner, part)) = parts else { return name };
-    match resource.kind {
-        ResourceKind::ProviderCalls | ResourceKind::ProviderTokens | ResourceKind::ProviderRequests
-            if !owner.starts_with("quota ") =>
-        {
-            let (what, preposition) = match part {
-                "calls" => ("calls at once".to_owned(), "to"),
-                "slots" => ("batch slots".to_owned(), "of"),
-                "budget" => ("daily budget".to_owned(), "of"),
-                _ if part.ends_with("tokens") || part == "requests" => (format!("{part} per minute"), "of"),
-                _ => (part.to_owned(), "of"),
-            };
-            owner.strip_prefix("model ").map(|model| format!("{what} {preposition} {model}")).unwrap_or(what)
-        }
-        ResourceKind::Agents | ResourceKind::AgentsBroughtAlong => format!("{part} agents"),
-        ResourceKind::Gate => format!("staff of {part}"),
-        ResourceKind::Coordinator => format!("{part} of the {owner}"),
-        _ if owner == "record" => format!("record {part}"),
-        _ => name,
+    match &resource.id {
+        ResourceId::Server(server, ServerLimit::Calls) => of_server("calls at once", "to", server),
+        ResourceId::Server(server, ServerLimit::Slots) => of_server("batch slots", "of", server),
+        ResourceId::Server(server, limit) => of_server(limit.label(), "of", server),
+        ResourceId::Quota(server, OwnQuota::Budget) => of_server("daily budget", "of", server),
+        ResourceId::Quota(server, quota) if quota.is_daily() => of_server(quota.label(), "of", server),
+        ResourceId::Quota(server, quota) => of_server(&format!("{} per minute", quota.label()), "of", server),
+        ResourceId::Agents(Some(role)) => format!("{role} agents"),
+        ResourceId::Gate(name) => format!("staff of {name}"),
+        ResourceId::Record(name) => format!("record {name}"),
+        _ => phrases::resource(resource),
+    }
+}
+
+/// The provider needs no name.
+fn of_server(limit: &str, preposition: &str, server: &Server) -> String {
+    match server {
+        Server::Provider => limit.to_owned(),
+        Server::Model(name) => format!("{limit} {preposition} {name}"),
     }
 }
 
 /// The name of the number that `key` sets for a resource: `calls at once`, `cores of the hub`.
 pub(crate) fn of_size(resource: &ResourceLoad, key: &str) -> String {
-    let sort = resource.sort().replace('_', " ");
-    match key.rsplit('.').next().unwrap_or(key) {
-        "agents" => "agents".to_owned(),
-        name if name.ends_with("cores") && sort == resource.name => format!("cores of the {sort}"),
-        "cores" => format!("cores per {sort}"),
-        "partitions" => "partitions".to_owned(),
-        "units" => format!("units of {}", resource.name.split(" (replica ").next().unwrap_or_default()),
-        "max_in_progress" => "requests in progress".to_owned(),
-        "max_sessions" => "sessions at once".to_owned(),
-        "replicas" => {
-            let server = resource.hosting_server().unwrap_or(&resource.name);
-            format!("replicas of {}", server.strip_prefix("model ").unwrap_or(server))
+    let station = resource.id.to_string().replace('_', " ");
+    match (key.rsplit('.').next().unwrap_or(key), &resource.id) {
+        ("agents", _) => "agents".to_owned(),
+        ("cores", _) if resource.instance.is_some() => format!("cores per {station}"),
+        (name, _) if name.ends_with("cores") && resource.instance.is_none() => {
+            format!("cores of the {station}")
         }
+        ("partitions", _) => "partitions".to_owned(),
+        ("max_in_progress", _) => "requests in progress".to_owned(),
+        ("max_sessions", _) => "sessions at once".to_owned(),
+        (_, ResourceId::Pool { name, .. }) => format!("units of {name}"),
+        ("replicas", ResourceId::Server(Server::Model(name), _)) => format!("replicas of {name}"),
         _ => of_limit(resource),
     }
 }
@@ -77,24 +76,42 @@ pub(crate) fn plain(survey: &Survey<'_>, text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use ceiling_core::metrics::ResourceKind as Kind;
+
     use super::*;
 
     #[test]
     fn limits_have_plain_names() {
-        for (kind, name, expected) in [
-            (ResourceKind::ProviderCalls, "provider (calls)", "calls at once"),
-            (ResourceKind::ProviderRequests, "provider (requests)", "requests per minute"),
-            (ResourceKind::ProviderCalls, "model big (v2) (calls)", "calls at once to big (v2)"),
-            (ResourceKind::ProviderTokens, "model big (input tokens)", "input tokens per minute of big"),
-            (ResourceKind::ProviderTokens, "model big (tokens per day)", "tokens per day of big"),
-            (ResourceKind::ProviderCalls, "model big (KV cache)", "KV cache of big"),
-            (ResourceKind::ProviderTokens, "quota team (eu)", "quota team (eu)"),
-            (ResourceKind::Agents, "agents (reviewer)", "reviewer agents"),
-            (ResourceKind::Held, "db (main)", "db (main)"),
-            (ResourceKind::Coordinator, "hub", "hub CPU"),
+        let model = |name: &str| Server::Model(name.to_owned());
+        for (kind, id, expected) in [
+            (Kind::ProviderCalls, ResourceId::Server(Server::Provider, ServerLimit::Calls), "calls at once"),
+            (
+                Kind::ProviderRequests,
+                ResourceId::Quota(Server::Provider, OwnQuota::Requests),
+                "requests per minute",
+            ),
+            (
+                Kind::ProviderCalls,
+                ResourceId::Server(model("big (v2)"), ServerLimit::Calls),
+                "calls at once to big (v2)",
+            ),
+            (
+                Kind::ProviderTokens,
+                ResourceId::Quota(model("big"), OwnQuota::InputTokens),
+                "input tokens per minute of big",
+            ),
+            (
+                Kind::ProviderTokens,
+                ResourceId::Quota(model("big"), OwnQuota::TokensPerDay),
+                "tokens per day of big",
+            ),
+            (Kind::ProviderCalls, ResourceId::Server(model("big"), ServerLimit::KvCache), "KV cache of big"),
+            (Kind::ProviderTokens, ResourceId::SharedQuota("team (eu)".to_owned()), "quota team (eu)"),
+            (Kind::Agents, ResourceId::Agents(Some("reviewer".to_owned())), "reviewer agents"),
+            (Kind::Held, ResourceId::pool("record (main)"), "record (main)"),
+            (Kind::Coordinator, ResourceId::Coordinator("hub".to_owned()), "hub CPU"),
         ] {
-            let resource = ResourceLoad { kind, name: name.to_owned(), busy_ratio: 0.5, wait_s: None };
-            assert_eq!(of_limit(&resource), expected);
+            assert_eq!(of_limit(&ResourceLoad::new(kind, id, 0.5)), expected);
         }
     }
 }

@@ -80,7 +80,7 @@ impl Point {
     }
 
     pub(crate) fn queue(&self, resource: &ResourceLoad) -> Option<&QueueLoad> {
-        self.queues.iter().find(|queue| queue.resource.sort() == resource.sort())
+        self.queues.iter().find(|queue| queue.resource.id == resource.id)
     }
 
     /// The error of a fitted server at this load.
@@ -97,7 +97,7 @@ impl Point {
     }
 
     pub(crate) fn utilization(&self, resource: &ResourceLoad) -> f64 {
-        self.resources.iter().find(|own| own.sort() == resource.sort()).map_or(0.0, |own| own.busy_ratio)
+        self.resources.iter().find(|own| own.id == resource.id).map_or(0.0, |own| own.busy_ratio)
     }
 
     /// The fraction of the requests that are lost, abandoned or rejected.

@@ -254,7 +254,7 @@ impl<'a> Survey<'a> {
         for point in self.points[self.reference..].iter().filter(|point| point.is_steady()) {
             for resource in point.resources.iter().filter(|one| one.busy_ratio > REFERENCE_RATIO_MAX) {
                 if reference.queue(resource).is_none()
-                    && demands.iter().all(|one| one.resource.sort() != resource.sort())
+                    && demands.iter().all(|one| one.resource.id != resource.id)
                 {
                     demands.push(Demand::of(resource, light, point, self.pace.hz_per_load));
                 }
@@ -263,7 +263,7 @@ impl<'a> Survey<'a> {
         let saturation = |demand: &Demand| demand.saturation.map_or(f64::MAX, |load| load.value);
         demands.sort_by(|one, other| saturation(one).total_cmp(&saturation(other)));
         if let Some((peak, load)) = self.found.peak().zip(self.peak()) {
-            demands.retain(|demand| demand.resource.name != peak.cache.name);
+            demands.retain(|demand| demand.resource.id != peak.cache.id);
             let index =
                 demands.partition_point(|demand| !peak.sets_ceiling && saturation(demand) < load.value);
             demands.insert(index, Demand::with_capacity(&peak.cache, load, self.pace.hz_per_load));
@@ -360,7 +360,7 @@ impl<'a> Survey<'a> {
     /// The utilization of a resource at a load. From the capacity upward, it is what the load would need.
     pub(crate) fn utilization(&self, demand: &Demand, load: f64) -> f64 {
         let is_served = self.capacity().is_none_or(|capacity| load < capacity.value);
-        let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.name == demand.resource.name);
+        let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.id == demand.resource.id);
         let measured = self.measured_at(load).filter(|_| is_served && !is_of_peak && self.runner.is_closed());
         measured.map_or_else(
             || demand.at(load * self.pace.hz_per_load),

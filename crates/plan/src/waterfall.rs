@@ -1,5 +1,6 @@
 //! Traces a typical and a slow request, for the page.
 
+use ceiling_core::internal::Server;
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_model::internal::{LOCAL_CPU, LearningDescription, PROVIDER};
 use ceiling_model::swarm::{CompletedTask, Fate, Part, TraceEntry};
@@ -126,10 +127,9 @@ fn store_label(station: &str) -> Option<&'static str> {
 
 fn only_model_of_provider(scenario: &Model) -> Option<&str> {
     let models = scenario.behavior.models.as_ref()?;
-    let mut own = models
-        .list
-        .iter()
-        .filter(|model| model.name != PROVIDER && models.servers[usize::from(model.server)].name == PROVIDER);
+    let mut own = models.list.iter().filter(|model| {
+        model.name != PROVIDER && models.servers[usize::from(model.server)].id == Server::Provider
+    });
     let first = own.next()?;
     // A body may also call the provider without naming a model.
     let is_only = own.next().is_none() && (scenario.recording.is_some() || models.list.len() == 1);

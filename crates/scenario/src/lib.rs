@@ -38,6 +38,7 @@ mod presets;
 mod recording;
 mod requirement;
 mod resolve;
+mod resource_ids;
 mod sharing;
 mod statement;
 mod steady;

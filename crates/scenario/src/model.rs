@@ -1,5 +1,6 @@
 //! The validated scenario.
 
+use ceiling_core::internal::Server;
 use ceiling_model::internal::{Behavior, Configuration, Feature, Features, Hosting, ModelConfig, Models};
 use ceiling_model::swarm::{AgentClass, Budget, Costs, FaultLaw, KnowledgeLaw, Role};
 use ceiling_model::workload::WorkloadPlan;
@@ -123,10 +124,10 @@ impl Model {
         self.features().are_undisturbed()
     }
 
-    /// The replicas of each self-hosted model, with the name of its server.
+    /// The replicas of each self-hosted model, with its server.
     #[doc(hidden)]
-    pub fn hosted(&self) -> impl Iterator<Item = (&str, &Hosting)> {
-        self.behavior.models.iter().flat_map(Models::hosted).map(|(server, hosting)| (&*server.name, hosting))
+    pub fn hosted(&self) -> impl Iterator<Item = (&Server, &Hosting)> {
+        self.behavior.models.iter().flat_map(Models::hosted).map(|(server, hosting)| (&server.id, hosting))
     }
 
     /// The names of the models to which a limit of `[provider]` does not apply, because they have their own.

@@ -38,10 +38,9 @@ impl Origin {
 impl CaveatFile {
     /// Whether the caveat is a warning, or an assumption about `bottleneck`.
     pub fn applies(&self, bottleneck: Option<&ResourceLoad>) -> bool {
-        self.about.as_ref().is_none_or(|about| {
-            let rest = bottleneck.and_then(|load| load.name.strip_prefix(about));
-            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(" ("))
-        })
+        self.about
+            .as_ref()
+            .is_none_or(|about| bottleneck.is_some_and(|load| [load.name(), load.id.owner()].contains(about)))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ceiling_core::internal::ResourceId;
 use ceiling_model::internal::{Replay, ReplayOp, SubagentStep};
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
@@ -33,6 +34,8 @@ pub struct Recording {
     /// The index of the resource that stands for the workers, if only some spans occupy one. The agent count is then its
     /// number of units.
     pub worker_pool: Option<usize>,
+    /// The identity of each lock and pool, by its index. The replicas of a `[[resource]]` are separate pools.
+    pub(crate) pools: Vec<ResourceId>,
     /// The names of the spans that are no model calls, by the index of their station.
     pub names: Vec<String>,
     pub(crate) assumed_agent_count: Option<u32>,

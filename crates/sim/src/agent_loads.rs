@@ -1,8 +1,8 @@
 //! Computes the utilization of the agents of each role.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_model::swarm::{Assignment, Headcount, Role, Source};
-use ceiling_scenario::Model;
 
 use super::measurements::Measurements;
 
@@ -13,22 +13,17 @@ impl Measurements<'_, '_> {
     /// Returns the utilization of the agents of each role for which work can wait.
     pub(super) fn agents(&self) -> Vec<ResourceLoad> {
         let roles = self.request.scenario.roles.iter().enumerate();
-        roles
-            .filter_map(|(index, role)| self.consumers(index, role).or_else(|| self.role(index, role)))
-            .collect()
+        roles.filter_map(|(index, role)| self.consumers(index).or_else(|| self.role(index, role))).collect()
     }
 
     /// The utilization of the agents that a log's partitions feed, if the role has more agents than that.
-    fn consumers(&self, index: usize, role: &Role) -> Option<ResourceLoad> {
+    fn consumers(&self, index: usize) -> Option<ResourceLoad> {
         let (busy_ns, agent_count) = self.role_totals(index);
         let partition_count = self.remains.partition_count.filter(|count| *count < agent_count)?;
-        Some(ResourceLoad {
-            kind: ResourceKind::Held,
-            name: consumers_name(self.request.scenario, role),
-            // Subagents also run on the other agents.
-            busy_ratio: (busy_ns / self.available_ns(partition_count)).min(1.0),
-            wait_s: None,
-        })
+        let id = ResourceId::Consumers(self.request.scenario.role_owner(index));
+        // Subagents also run on the other agents.
+        let busy_ratio = (busy_ns / self.available_ns(partition_count)).min(1.0);
+        Some(ResourceLoad::new(ResourceKind::Held, id, busy_ratio))
     }
 
     /// Returns `None` if each client has a dedicated agent, and so never queues.
@@ -65,7 +60,7 @@ impl Measurements<'_, '_> {
             Headcount::Share(_) if is_closed => ResourceKind::AgentsBroughtAlong,
             _ => ResourceKind::Agents,
         };
-        Some(ResourceLoad { kind, name: agents_name(scenario, role), busy_ratio, wait_s: None })
+        Some(ResourceLoad::new(kind, ResourceId::Agents(scenario.role_owner(index)), busy_ratio))
     }
 
     /// An agent is reserved, but does not work, while its instruction and its result are on their way. A step waits only
@@ -90,13 +85,4 @@ impl Measurements<'_, '_> {
     fn available_ns(&self, agent_count: u32) -> f64 {
         f64::from(agent_count) * self.window.length().as_ns() as f64
     }
-}
-
-pub(super) fn agents_name(scenario: &Model, role: &Role) -> String {
-    if scenario.roles.len() == 1 { "agents".to_owned() } else { format!("agents ({})", role.name) }
-}
-
-pub(super) fn consumers_name(scenario: &Model, role: &Role) -> String {
-    let of_role = if scenario.roles.len() == 1 { String::new() } else { format!(" of {}", role.name) };
-    format!("consumers{of_role}{}", ResourceLoad::CONSUMERS)
 }

@@ -1,5 +1,6 @@
 //! Computes the metrics and the utilizations of self-hosted models.
 
+use ceiling_core::internal::{ResourceId, ServerLimit};
 use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::internal::{CallTotals, Usage};
 
@@ -50,17 +51,16 @@ impl Measurements<'_, '_> {
             let amounts = totals.replicas.iter().map(Usage::amounts_s);
             let highest = amounts
                 .fold([0.0_f64; 3], |all, one| std::array::from_fn(|index| all[index].max(one[index])));
-            let capacities = [
-                (ResourceLoad::COMPUTE, Some(1)),
-                (ResourceLoad::SLOTS, hosting.fleet.running_max),
-                (ResourceLoad::KV_CACHE, hosting.fleet.kv_tokens),
-            ];
-            loads.extend(capacities.into_iter().zip(highest).filter_map(|((suffix, capacity), amount_s)| {
-                let busy_ratio = (amount_s / f64::from(capacity?) / self.window.length().as_s()).min(1.0);
-                let name = format!("{}{suffix}", server.name);
-                let load = ResourceLoad { kind: ResourceKind::ProviderCalls, name, busy_ratio, wait_s: None };
-                Some(self.while_served(load, &[&server.name]))
-            }));
+            let capacities = [Some(1), hosting.fleet.running_max, hosting.fleet.kv_tokens];
+            for ((limit, capacity), amount_s) in
+                ServerLimit::OF_REPLICAS.into_iter().zip(capacities).zip(highest)
+            {
+                let Some(capacity) = capacity else { continue };
+                let busy_ratio = (amount_s / f64::from(capacity) / self.window.length().as_s()).min(1.0);
+                let id = ResourceId::Server(server.id.clone(), limit);
+                let load = ResourceLoad::new(ResourceKind::ProviderCalls, id, busy_ratio);
+                loads.push(self.while_served(load, &[&server.id]));
+            }
         }
         loads
     }

@@ -44,7 +44,7 @@ impl Measurements<'_, '_> {
             .take()
             .map(|periods| periods.metrics(self.request.scenario, self.window));
         metrics.set_queues(QueueReport {
-            queues: self.queue_uses(metrics.resources()),
+            queues: self.queue_uses(metrics.loads()),
             latencies: latencies.unwrap_or_default(),
             unshared: unshared_resources(self.request.scenario, self.request.agent_count),
             own_fractions: self.own_fractions(&metrics),

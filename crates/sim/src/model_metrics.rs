@@ -80,7 +80,7 @@ impl Measurements<'_, '_> {
                     && model.accounting.max_tokens_rule != MaxTokensRule::Ignored
             };
             ExhaustedQuota {
-                name: quota.name.clone(),
+                id: quota.id.clone(),
                 time_ratio: used.exhausted_ns as f64 / self.window.length().as_ns() as f64,
                 counts_max_tokens: matches!(quota.counts, Counted::Tokens | Counted::OutputTokens)
                     && config.list.iter().any(counts_max_tokens),

@@ -3,9 +3,9 @@
 //! Work occupies them also while it queues for something else. By the utilization law, the bottleneck is the resource with the
 //! highest demand without such waits.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{Figures, MetricKey, ResourceLoad};
 
-use super::agent_loads::{agents_name, consumers_name};
 use super::measurements::Measurements;
 
 /// The latency components in which work queues for a resource.
@@ -13,14 +13,14 @@ const WAITS: [MetricKey; 3] =
     [MetricKey::WaitForAgentMean, MetricKey::StationWaitMean, MetricKey::ProviderMean];
 
 impl Measurements<'_, '_> {
-    /// The name of each such resource, with the fraction of its utilization that is its own demand.
-    pub(super) fn own_fractions(&self, metrics: &Figures) -> Vec<(String, f64)> {
+    /// Each such resource, with the fraction of its utilization that is its own demand.
+    pub(super) fn own_fractions(&self, metrics: &Figures) -> Vec<(ResourceId, f64)> {
         let of_resource = |load: &ResourceLoad| {
             let own_ratio = self.of_admission(load, metrics).or_else(|| self.of_role(load, metrics))?;
-            Some((load.name.clone(), (own_ratio / load.busy_ratio).clamp(0.0, 1.0)))
+            Some((load.id.clone(), (own_ratio / load.busy_ratio).clamp(0.0, 1.0)))
         };
         let has_waits_in_faults = !self.request.scenario.faults.is_empty();
-        let loads = metrics.resources().iter().filter(|load| load.busy_ratio > 0.0 && !has_waits_in_faults);
+        let loads = metrics.loads().iter().filter(|load| load.busy_ratio > 0.0 && !has_waits_in_faults);
         loads.filter_map(of_resource).collect()
     }
 
@@ -36,9 +36,7 @@ impl Measurements<'_, '_> {
     /// Each step makes one model call and waits equally long for it, unless it has a body.
     fn of_role(&self, load: &ResourceLoad, metrics: &Figures) -> Option<f64> {
         let scenario = self.request.scenario;
-        let is_named =
-            |role| [agents_name(scenario, role), consumers_name(scenario, role)].contains(&load.name);
-        let index = scenario.roles.iter().position(is_named)?;
+        let index = scenario.role_index(&load.id)?;
         if scenario.behavior.bodies.is_some() || scenario.recording.is_some() {
             return None;
         }

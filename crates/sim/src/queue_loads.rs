@@ -1,16 +1,14 @@
 //! Computes the load on each queue in each period from the work that the meter of a run has summed.
 
-use ceiling_core::internal::{PeriodUse, QueueUse};
-use ceiling_core::metrics::{ResourceKind, ResourceLoad};
-use ceiling_model::internal::{Cumulative, Meter, Metered, MeteredQueue, Quota};
+use ceiling_core::internal::{PeriodUse, QueueUse, ResourceId, ServerLimit};
+use ceiling_core::metrics::ResourceLoad;
+use ceiling_model::internal::{Cumulative, DATABASE, Meter, Metered, MeteredQueue, Quota};
 use ceiling_model::swarm::{FaultSchedule, FaultTarget};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Model, Persistence};
 
-use super::agent_loads::{agents_name, consumers_name};
 use super::measurements::Measurements;
 use super::period_latencies::period;
-use super::resources::{SERIAL_PART, gate_name, record_name};
 use super::slowdown::Slowdown;
 
 /// A peak is assumed to reach every queue within this multiple of a workflow's duration.
@@ -53,13 +51,12 @@ impl Measurements<'_, '_> {
         let Some(meter) = &self.remains.meter else { return Vec::new() };
         let mut uses: Vec<QueueUse> = Vec::new();
         for queue in meter.queues.iter().filter(|queue| queue.service_count > 0) {
-            let resource = resources.iter().find(|resource| self.is_resource_of(queue.of, resource));
+            let resource = resources.iter().find(|resource| self.is_resource_of(queue.of, &resource.id));
             let Some(new) = resource.and_then(|resource| self.queue_use(meter, queue, resource)) else {
                 continue;
             };
-            let is_alike = |known: &&mut QueueUse| {
-                known.resource.sort() == new.resource.sort() && known.members == new.members
-            };
+            let is_alike =
+                |known: &&mut QueueUse| known.resource.id == new.resource.id && known.members == new.members;
             match uses.iter_mut().find(is_alike) {
                 Some(known) if known.resource.busy_ratio < new.resource.busy_ratio => *known = new,
                 Some(_) => (),
@@ -69,43 +66,48 @@ impl Measurements<'_, '_> {
         uses
     }
 
-    fn is_resource_of(&self, of: Metered, resource: &ResourceLoad) -> bool {
-        let (scenario, calls) = (self.request.scenario, self.remains.calls.as_ref());
-        let server = |index: usize| calls.map_or("", |calls| &calls.config.servers[index].name);
-        let is_batching =
-            |index: usize| calls.is_some_and(|calls| calls.servers[index].batch_utilization.is_some());
-        let is_held = |name: &str| resource.kind == ResourceKind::Held && resource.name == name;
+    fn is_resource_of(&self, of: Metered, id: &ResourceId) -> bool {
+        let scenario = self.request.scenario;
         match of {
-            Metered::Agents { .. } if self.request.has_spare_agents() => false,
             Metered::Agents { role, .. } => {
-                let names = |role| [agents_name(scenario, role), consumers_name(scenario, role)];
-                scenario.roles.get(role).is_some_and(|role| names(role).contains(&resource.name))
+                !self.request.has_spare_agents() && scenario.role_index(id) == Some(role)
             }
-            Metered::Inboxes => resource.kind == ResourceKind::Inbox && !resource.is_host(),
-            Metered::Hosts => resource.is_host(),
-            Metered::Stations(name) => {
-                matches!(resource.kind, ResourceKind::Coordinator | ResourceKind::Store)
-                    && resource.sort() == name
+            Metered::Inboxes => *id == ResourceId::Inbox,
+            Metered::Hosts => *id == ResourceId::Host,
+            Metered::Stations(name) => match id {
+                ResourceId::Coordinator(own) | ResourceId::Store(own) => own == name,
+                _ => *id == ResourceId::Database && name == DATABASE,
+            },
+            Metered::Gate(index) => *id == ResourceId::Gate(scenario.workload.gates[index].name.clone()),
+            Metered::Resource(index) => *id == scenario.pool_id(index),
+            Metered::Server(index) => {
+                !self.is_batching(index) && self.is_limit_of(index, ServerLimit::Calls, id)
             }
-            Metered::Gate(index) => resource.name == gate_name(&scenario.workload.gates[index]),
-            Metered::Resource(index) => {
-                let name = &scenario.workload.held.laws[index].name;
-                is_held(name)
-                    || self.request.has_spare_agents() && resource.is_of_agents() && resource.name == *name
+            Metered::Batch(index) => {
+                self.is_batching(index) && self.is_limit_of(index, ServerLimit::Calls, id)
             }
-            Metered::Server(index) => !is_batching(index) && resource.server() == Some(server(index)),
-            Metered::Batch(index) => is_batching(index) && resource.server() == Some(server(index)),
-            Metered::Replicas { server: index, amount } => {
-                let suffix = [ResourceLoad::COMPUTE, ResourceLoad::SLOTS, ResourceLoad::KV_CACHE][amount];
-                resource.name.strip_suffix(suffix) == Some(server(index))
+            Metered::Replicas { server, amount } => {
+                self.is_limit_of(server, ServerLimit::OF_REPLICAS[amount], id)
             }
             Metered::Quota(_) => {
-                self.quota(of).is_some_and(|quota| resource.name == quota.name && quota.allowed_in(1.0) > 0.0)
+                self.quota(of).is_some_and(|quota| *id == quota.id && quota.allowed_in(1.0) > 0.0)
             }
-            Metered::Admission => resource.is_admission(),
-            Metered::Serial => is_held(SERIAL_PART),
-            Metered::Record(index) => is_held(&record_name(&scenario.workload.records[index])),
+            Metered::Admission => *id == ResourceId::Admission,
+            Metered::Serial => *id == ResourceId::SerialPart,
+            Metered::Record(index) => {
+                *id == ResourceId::Record(scenario.workload.records[index].name.clone())
+            }
         }
+    }
+
+    fn is_batching(&self, server: usize) -> bool {
+        self.remains.calls.as_ref().is_some_and(|calls| calls.servers[server].batch_utilization.is_some())
+    }
+
+    /// Whether `id` is the `limit` of the server with this index.
+    fn is_limit_of(&self, server: usize, limit: ServerLimit, id: &ResourceId) -> bool {
+        let server = self.remains.calls.as_ref().map(|calls| &calls.config.servers[server].id);
+        id.server_limit() == Some(limit) && id.server() == server
     }
 
     fn quota(&self, of: Metered) -> Option<&Quota> {
@@ -133,9 +135,10 @@ impl Measurements<'_, '_> {
         let mean_ratio = (work_ns / mean_speed).max(if is_counted { queue.busy_ns } else { 0.0 })
             / window_ns
             / up_units(total(&queue.downtime), window_ns)?;
-        let name = if is_counted && resource.sort() != resource.name { &queue.name } else { &resource.name };
+        let instance =
+            if is_counted && resource.instance.is_some() { queue.instance } else { resource.instance };
         let mut used = QueueUse {
-            resource: ResourceLoad { name: name.clone(), busy_ratio: mean_ratio, wait_s: None, ..*resource },
+            resource: ResourceLoad { instance, busy_ratio: mean_ratio, wait_s: None, ..resource.clone() },
             members: members(scenario, queue),
             lasting_ratio: 0.0,
             periods: Vec::new(),

@@ -12,37 +12,26 @@
 //! throughput with full batches. A record with `on_conflict = "retry"` is busy from the read to the write of each
 //! successful update.
 
-use ceiling_core::internal::Renewal;
+use ceiling_core::internal::{Renewal, ResourceId, Server, ServerLimit};
 use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad};
-use ceiling_model::internal::{CallTotals, Counted, StationOwner};
-use ceiling_model::swarm::{FaultTarget, Gate, RecordLaw, Source};
+use ceiling_model::internal::{BusyStation, CallTotals, Counted, StationOwner};
+use ceiling_model::swarm::{FaultTarget, Source};
 
 use super::counters::GateVisits;
 use super::measurements::Measurements;
 
-/// The name of a hub's serial section.
-pub(super) const SERIAL_PART: &str = "hub (serial part)";
-
 impl Measurements<'_, '_> {
-    /// Returns the load of each resource: the most utilized station of each name, the roles, the gates, the locks and
+    /// Returns the load of each resource: the most utilized station of each type, the roles, the gates, the locks and
     /// pools, the models' limits, and admission control.
     fn resources(&self) -> Vec<ResourceLoad> {
-        let stations = |owner: StationOwner, kind: ResourceKind| {
-            let own = self.remains.busiest.iter().filter(move |station| station.owner == owner);
-            own.map(move |station| ResourceLoad {
-                kind,
-                name: station.name.clone(),
-                busy_ratio: station.busy_ratio,
-                wait_s: None,
-            })
+        let stations = |kind: ResourceKind| {
+            self.remains.busiest.iter().filter_map(station_load).filter(move |load| load.kind == kind)
         };
-        let planes = stations(StationOwner::Coordination, ResourceKind::Coordinator)
-            .chain(stations(StationOwner::Learning, ResourceKind::Store))
-            .chain(stations(StationOwner::Database, ResourceKind::Store).map(|load| self.database(&load)));
-        let others = stations(StationOwner::Agent, ResourceKind::Inbox)
-            .chain(self.agents())
-            .chain(self.gates())
-            .chain(self.held());
+        let stores = stations(ResourceKind::Store)
+            .map(|load| if load.is_database() { self.database(load) } else { load });
+        let planes = stations(ResourceKind::Coordinator).chain(stores);
+        let others =
+            stations(ResourceKind::Inbox).chain(self.agents()).chain(self.gates()).chain(self.held());
         let others = others.chain(self.serial_part()).chain(self.contested_records());
         let all = planes
             .map(|load| self.while_up(load))
@@ -57,83 +46,78 @@ impl Measurements<'_, '_> {
 
     /// The load that is offered to the database, given its `fullest` instance. Divided databases get equal shares, so
     /// without faults, their mean is the load of each. That of the fullest would be too high by chance.
-    fn database(&self, fullest: &ResourceLoad) -> ResourceLoad {
+    fn database(&self, fullest: ResourceLoad) -> ResourceLoad {
         let (scenario, instances) = (self.request.scenario, &self.remains.stations.databases);
         let is_divided = scenario.database_of(self.request.topology).is_some_and(|one| one.count > Some(1));
-        let (name, served_ratio) = if is_divided && scenario.faults.is_empty() {
+        let (instance, served_ratio) = if is_divided && scenario.faults.is_empty() {
             let sum: f64 = instances.iter().map(|account| account.utilisation(self.window)).sum();
-            (fullest.sort().to_owned(), sum / instances.len() as f64)
+            (None, sum / instances.len() as f64)
         } else {
-            (fullest.name.clone(), fullest.busy_ratio)
+            (fullest.instance, fullest.busy_ratio)
         };
-        ResourceLoad { name, busy_ratio: served_ratio * self.database_overload(), ..*fullest }
+        ResourceLoad { instance, busy_ratio: served_ratio * self.database_overload(), ..fullest }
     }
 
     /// Rescales a utilization to the time during which the resource is up, because downtime is not spare capacity.
     fn while_up(&self, load: ResourceLoad) -> ResourceLoad {
-        use ResourceKind::{Agents, Coordinator, Store};
         let scenario = self.request.scenario;
-        let up_ratio = scenario.up_ratio(|target| match (target, load.kind) {
-            (FaultTarget::Agents(fraction), Agents) => *fraction,
-            (FaultTarget::Agent(_), Agents) => 1.0 / f64::from(self.request.agent_count),
-            (FaultTarget::Coordinator(name), Coordinator) if target.is_coordinator() => {
-                name.as_ref().is_none_or(|name| name.starts_with(load.sort())).into()
+        let up_ratio = scenario.up_ratio(|target| match (target, &load.id) {
+            (FaultTarget::Agents(fraction), _) if load.kind == ResourceKind::Agents => *fraction,
+            (FaultTarget::Agent(_), _) if load.kind == ResourceKind::Agents => {
+                1.0 / f64::from(self.request.agent_count)
             }
-            (FaultTarget::Gate(index), ResourceKind::Gate) => {
-                (load.name == gate_name(&scenario.workload.gates[*index as usize])).into()
+            (FaultTarget::Coordinator(name), ResourceId::Coordinator(own)) if target.is_coordinator() => {
+                name.as_ref().is_none_or(|name| name.starts_with(own)).into()
             }
-            (_, Store) if load.is_database() => target.is_database().into(),
-            (_, ResourceKind::Held) => (target.resource() == Some(&load.name)).into(),
-            (FaultTarget::Store, Store) => 1.0,
+            (FaultTarget::Gate(index), ResourceId::Gate(name)) => {
+                (*name == scenario.workload.gates[*index as usize].name).into()
+            }
+            (_, ResourceId::Database) => target.is_database().into(),
+            (_, ResourceId::Pool { name, replica: None }) => (target.resource() == Some(name)).into(),
+            (FaultTarget::Store, ResourceId::Store(_)) => 1.0,
             _ => 0.0,
         });
         rescaled(load, up_ratio)
     }
 
-    /// Like [`Measurements::while_up`], for a limit of the model servers with these names.
-    pub(super) fn while_served(&self, load: ResourceLoad, servers: &[&str]) -> ResourceLoad {
-        let are_covered =
-            |target: &FaultTarget| servers.iter().all(|server| target.covers_server(server)).into();
+    /// Like [`Measurements::while_up`], for a limit of the model `servers`.
+    pub(super) fn while_served(&self, load: ResourceLoad, servers: &[&Server]) -> ResourceLoad {
+        let are_covered = |target: &FaultTarget| {
+            servers.iter().all(|server| target.covers_server(&server.to_string())).into()
+        };
         rescaled(load, self.request.scenario.up_ratio(are_covered))
     }
 
     fn gates(&self) -> impl Iterator<Item = ResourceLoad> {
         let accounts = self.remains.stations.gates.iter().zip(&self.request.scenario.workload.gates);
-        accounts.map(|(account, gate)| ResourceLoad {
-            kind: ResourceKind::Gate,
-            name: gate_name(gate),
-            busy_ratio: account.utilisation(self.window),
-            wait_s: None,
+        accounts.map(|(account, gate)| {
+            let id = ResourceId::Gate(gate.name.clone());
+            ResourceLoad::new(ResourceKind::Gate, id, account.utilisation(self.window))
         })
     }
 
     /// Returns the load of the locks and pools (`[[resource]]`) that steps acquire.
     pub(super) fn held(&self) -> impl Iterator<Item = ResourceLoad> {
         let configs = &self.request.scenario.workload.held.laws;
-        let accounts = self.remains.stations.resources.iter().zip(configs).enumerate();
+        let accounts = self.remains.stations.resources.iter().enumerate();
         let workers = self.request.scenario.recording.as_ref().and_then(|recording| recording.worker_pool);
         // Workers whose number is only assumed are no limit.
         let is_limit = move |index: usize| {
             workers != Some(index) || !self.request.scenario.assumes_agents(configs[index].units)
         };
-        accounts.filter(move |(index, _)| is_limit(*index)).map(move |(index, (account, config))| {
-            ResourceLoad {
-                kind: if workers == Some(index) { ResourceKind::Agents } else { ResourceKind::Held },
-                name: config.name.clone(),
-                busy_ratio: account.utilisation(self.window),
-                wait_s: self.remains.recorder.units.get(index).and_then(GateVisits::wait_s_mean),
-            }
+        accounts.filter(move |(index, _)| is_limit(*index)).map(move |(index, account)| ResourceLoad {
+            kind: if workers == Some(index) { ResourceKind::Agents } else { ResourceKind::Held },
+            id: self.request.scenario.pool_id(index),
+            instance: None,
+            busy_ratio: account.utilisation(self.window),
+            wait_s: self.remains.recorder.units.get(index).and_then(GateVisits::wait_s_mean),
         })
     }
 
     /// Returns the load of a hub's serial section, which can saturate even while cores are idle.
     fn serial_part(&self) -> Option<ResourceLoad> {
-        Some(ResourceLoad {
-            kind: ResourceKind::Held,
-            name: SERIAL_PART.to_owned(),
-            busy_ratio: (self.remains.serial_ns? as f64 / self.window.length().as_ns() as f64).min(1.0),
-            wait_s: None,
-        })
+        let busy_ratio = (self.remains.serial_ns? as f64 / self.window.length().as_ns() as f64).min(1.0);
+        Some(ResourceLoad::new(ResourceKind::Held, ResourceId::SerialPart, busy_ratio))
     }
 
     /// Returns the load of the shared records that are ordered or have conflict detection. Each acts like a lock, because
@@ -142,12 +126,8 @@ impl Measurements<'_, '_> {
         let kinds = self.request.scenario.workload.records.iter().zip(&self.remains.updating_ns);
         kinds.filter_map(|(config, updating_ns)| {
             let record_ns = (*updating_ns)? as f64 / f64::from(config.count);
-            Some(ResourceLoad {
-                kind: ResourceKind::Held,
-                name: record_name(config),
-                busy_ratio: record_ns / self.window.length().as_ns() as f64,
-                wait_s: None,
-            })
+            let busy_ratio = record_ns / self.window.length().as_ns() as f64;
+            Some(ResourceLoad::new(ResourceKind::Held, ResourceId::Record(config.name.clone()), busy_ratio))
         })
     }
 
@@ -163,13 +143,9 @@ impl Measurements<'_, '_> {
             let carried_ratio = totals.batch_utilization.unwrap_or_else(|| account.utilisation(self.window));
             let busy_ratio =
                 carried_ratio + totals.diverted_ns as f64 / config.concurrency_at_full_speed()? / window_ns;
-            let load = ResourceLoad {
-                kind: ResourceKind::ProviderCalls,
-                name: ResourceLoad::name_of_server(&config.name),
-                busy_ratio,
-                wait_s: None,
-            };
-            Some(self.while_served(load, &[&config.name]))
+            let id = ResourceId::Server(config.id.clone(), ServerLimit::Calls);
+            let load = ResourceLoad::new(ResourceKind::ProviderCalls, id, busy_ratio);
+            Some(self.while_served(load, &[&config.id]))
         });
         loads.collect()
     }
@@ -207,12 +183,9 @@ impl Measurements<'_, '_> {
                 ResourceKind::ProviderTokens
             };
             let users = config.list.iter().filter(|model| model.quotas.contains(&index));
-            let servers: Vec<&str> =
-                users.map(|model| config.servers[usize::from(model.server)].name.as_str()).collect();
-            self.while_served(
-                ResourceLoad { kind, name: quota.name.clone(), busy_ratio, wait_s: None },
-                &servers,
-            )
+            let servers: Vec<&Server> =
+                users.map(|model| &config.servers[usize::from(model.server)].id).collect();
+            self.while_served(ResourceLoad::new(kind, quota.id.clone(), busy_ratio), &servers)
         });
         loads.collect()
     }
@@ -224,17 +197,12 @@ impl Measurements<'_, '_> {
         let admitted_ratio = 1.0 - admission.rejected_count as f64 / released.max(1.0);
         let busy_ratio =
             if admitted_ratio > 0.0 { admission.busy_ratio / admitted_ratio } else { admission.busy_ratio };
-        Some(ResourceLoad {
-            kind: ResourceKind::Agents,
-            name: ResourceLoad::ADMISSION.to_owned(),
-            busy_ratio,
-            wait_s: None,
-        })
+        Some(ResourceLoad::new(ResourceKind::Agents, ResourceId::Admission, busy_ratio))
     }
 
     /// Sets the utilization of each resource, the longest mean waits at gates and resources, and the offered load.
     pub(super) fn utilizations(&self, metrics: &mut Figures) {
-        metrics.set_resources(self.resources());
+        metrics.set_loads(self.resources());
         let recorder = &self.remains.recorder;
         let max_mean_wait_s =
             |visits: &[GateVisits]| visits.iter().filter_map(GateVisits::wait_s_mean).reduce(f64::max);
@@ -252,10 +220,17 @@ fn rescaled(load: ResourceLoad, up_ratio: f64) -> ResourceLoad {
     ResourceLoad { busy_ratio: (load.busy_ratio / up_ratio).min(1.0).max(load.busy_ratio), ..load }
 }
 
-pub(super) fn record_name(config: &RecordLaw) -> String {
-    format!("record ({})", config.name)
-}
-
-pub(super) fn gate_name(gate: &Gate) -> String {
-    format!("gate ({})", gate.name)
+/// Returns `None` for a model server, whose load also counts the calls that it did not serve.
+fn station_load(station: &BusyStation) -> Option<ResourceLoad> {
+    let (kind, id) = match station.owner {
+        StationOwner::Coordination(name) => {
+            (ResourceKind::Coordinator, ResourceId::Coordinator(name.to_owned()))
+        }
+        StationOwner::Learning(name) => (ResourceKind::Store, ResourceId::Store(name.to_owned())),
+        StationOwner::Database => (ResourceKind::Store, ResourceId::Database),
+        StationOwner::Agent => (ResourceKind::Inbox, ResourceId::Inbox),
+        StationOwner::Host => (ResourceKind::Inbox, ResourceId::Host),
+        StationOwner::Provider => return None,
+    };
+    Some(ResourceLoad { kind, id, instance: station.instance, busy_ratio: station.busy_ratio, wait_s: None })
 }

@@ -1,13 +1,11 @@
 //! Finds the resources that only one party uses. No work waits for them, so their utilization is no limit.
 
-use ceiling_core::metrics::ResourceLoad;
+use ceiling_core::internal::{ResourceId, ServerLimit};
 use ceiling_model::swarm::{Needs, Role, Source};
 use ceiling_scenario::Model;
 
-use super::resources::record_name;
-
-/// Returns the names of the locks, pools, records and model servers that at most one step uses at a time.
-pub(super) fn unshared_resources(scenario: &Model, agent_count: u32) -> Vec<String> {
+/// Returns the locks, pools, records and model servers that at most one step uses at a time.
+pub(super) fn unshared_resources(scenario: &Model, agent_count: u32) -> Vec<ResourceId> {
     let (workload, steps) = (&scenario.workload, &scenario.workload.blueprint.steps);
     // A body can have parallel branches, and a step that is preempted keeps what it holds.
     if scenario.behavior.bodies.is_some() || workload.kinds.0.iter().any(|kind| kind.preempts) {
@@ -42,8 +40,8 @@ pub(super) fn unshared_resources(scenario: &Model, agent_count: u32) -> Vec<Stri
     let models = scenario.behavior.models.as_ref().or(scenario.step_model.as_ref());
     let calls = |step: usize| steps.get(step).is_none_or(|step| !step.is_human);
     let servers = models.filter(|_| has_one_user(&calls)).into_iter().flat_map(|models| &models.servers);
-    held.map(|(_, law)| law.name.clone())
-        .chain(records.map(|(_, law)| record_name(law)))
-        .chain(servers.map(|server| ResourceLoad::name_of_server(&server.name)))
+    held.map(|(index, _)| scenario.pool_id(usize::from(index)))
+        .chain(records.map(|(_, law)| ResourceId::Record(law.name.clone())))
+        .chain(servers.map(|server| ResourceId::Server(server.id.clone(), ServerLimit::Calls)))
         .collect()
 }

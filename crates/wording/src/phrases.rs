@@ -1,5 +1,6 @@
 //! The phrases from which the answers of `run`, `find` and `explain` are assembled.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::internal::{Deadlock, Exhausted, Period};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_numbers::{counted, percent, with_separators};
@@ -43,16 +44,19 @@ pub fn agents_are(count: impl Into<f64>) -> String {
 
 /// The name of a resource: `hub CPU`, `provider (tokens)`.
 pub fn resource(load: &ResourceLoad) -> String {
-    match load.kind {
-        ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox => format!("{} CPU", load.name),
-        _ => load.name.clone(),
-    }
+    of_kind(load.kind, load.name())
 }
 
 /// The name of a queue: that of its resource, or of the members that a fault sets apart.
 pub fn queue(load: &QueueLoad) -> String {
-    let name = load.members.clone().unwrap_or_else(|| load.resource.name.clone());
-    resource(&ResourceLoad { name, ..load.resource.clone() })
+    of_kind(load.resource.kind, load.members.clone().unwrap_or_else(|| load.resource.name()))
+}
+
+fn of_kind(kind: ResourceKind, name: String) -> String {
+    match kind {
+        ResourceKind::Coordinator | ResourceKind::Store | ResourceKind::Inbox => format!("{name} CPU"),
+        _ => name,
+    }
 }
 
 /// Names a period after a space, such as `` in phase `rush` while agent 3 is slow``. Empty for the whole window.
@@ -165,7 +169,7 @@ fn violation(violation: &Violation) -> String {
         Violation::Deadlock(deadlocked) => deadlock(deadlocked),
         Violation::LastingOverload(load) => match load.resource.kind {
             ResourceKind::ProviderTokens | ResourceKind::ProviderRequests => {
-                format!("{} is used faster than it is restored, so this load cannot last", load.resource.name)
+                format!("{} is used faster than it is restored, so this load cannot last", load.resource.id)
             }
             _ => format!("{}, and its queue grows without bound", overload(load)),
         },
@@ -258,7 +262,7 @@ pub fn reason(judgement: &Judgement) -> String {
         (Some(check), ..) => {
             let (own, behind) = (check.queue.as_ref(), judgement.bottleneck.as_ref());
             let is_in_front = own.zip(behind).is_some_and(|(own, behind)| {
-                own.resource.kind == ResourceKind::Agents && own.resource.name != behind.resource.name
+                own.resource.kind == ResourceKind::Agents && own.resource.id != behind.resource.id
             });
             broken(check)
                 + &peak
@@ -367,7 +371,7 @@ pub fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> String {
     let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|QueueLoad { resource, .. }| {
         (resource.kind == ResourceKind::Coordinator && resource.busy_ratio >= 1.0)
             || resource.is_database()
-            || resource.is_of_consumers()
+            || matches!(resource.id, ResourceId::Consumers(_))
     });
     match (judgement.support(), judgement.doubt) {
         (Support::Supported, _) if grows => format!("supports {size} ({reason})"),

@@ -5,6 +5,7 @@ mod search;
 
 use std::ops::{Range, RangeInclusive};
 
+use ceiling_core::internal::ReleasedResourceLoad;
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::Metric;
 use ceiling_study::analysis::Estimate;
@@ -12,7 +13,7 @@ use ceiling_study::experiment as current;
 pub use ceiling_study::experiment::{
     Cell, CellResult, Clock, Ending, Execution, ExperimentError, FileHash, FoundCrossover, Keeper, Keeping,
     Key, MemoryCache, Observer, Piece, PlanError, RunCache, RunResult, SOURCES_BLAKE3, SizeVerdict,
-    SweepCell, SweepError, TIMELINE_COMBINATIONS_MAX, Unobserved, decoded_run, forecast_ns, fullest_resource,
+    SweepCell, SweepError, TIMELINE_COMBINATIONS_MAX, Unobserved, decoded_run, forecast_ns,
 };
 pub use plan::{
     Evidence, Plan, Portion, Searched, SweepPlan, Trial, Trials, execute_cell, execute_portion,
@@ -39,6 +40,10 @@ pub fn execute_replicates(
 
 pub fn measuring_starts(plan: &Plan<'_>, execution: &Execution<'_>) -> Outcome<Vec<SimTime>> {
     plan.with_current(|plan| current::measuring_starts(plan, execution))
+}
+
+pub fn fullest_resource(runs: &[RunResult]) -> Option<ReleasedResourceLoad> {
+    current::fullest_resource(runs).as_ref().map(ReleasedResourceLoad::from)
 }
 
 pub fn pooled_estimate(runs: &[RunResult], metric: Metric) -> Option<Estimate> {

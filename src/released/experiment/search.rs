@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use ceiling_core::internal::ResourceId;
+use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_scenario::{Parameter, Variation};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw};
 use ceiling_study::experiment::{self as current, Ending, RunResult, SizeVerdict};
@@ -49,21 +51,89 @@ impl fmt::Display for Criterion {
     }
 }
 
-released_struct! {
-    #[derive(Clone, Debug)]
-    FoundCeiling = current::FoundCeiling {
-        per_replicate: Vec<f64>, estimate: Option<Estimate>, station: Option<String>, is_need: bool, ending: Ending,
-        holds_at: Option<f64>, breaks_at: Option<f64>, is_censored: bool, event_count: u64;
-        evaluations: Vec<Evaluation>, broke_first: Option<Criterion>,
-        too_many: Option<Box<FoundCeiling>>, unmeasured: Vec<Limit>
+#[derive(Clone, Debug)]
+pub struct FoundCeiling {
+    pub per_replicate: Vec<f64>,
+    pub estimate: Option<Estimate>,
+    pub station: Option<String>,
+    pub is_need: bool,
+    pub ending: Ending,
+    pub holds_at: Option<f64>,
+    pub breaks_at: Option<f64>,
+    pub is_censored: bool,
+    pub event_count: u64,
+    pub evaluations: Vec<Evaluation>,
+    pub broke_first: Option<Criterion>,
+    pub too_many: Option<Box<FoundCeiling>>,
+    pub unmeasured: Vec<Limit>,
+}
+
+impl FoundCeiling {
+    forward! {
+        fn whole() -> Option<u64>;
+        fn verdict_on(agent_count: u32) -> SizeVerdict;
+        fn capacity() -> Option<f64>;
+        fn projected_from() -> Option<f64>;
+        fn values_without_start() -> Vec<f64>;
+        fn throughputs() -> Vec<(f64, f64)>;
+        fn law() -> Option<ScalabilityLaw>;
     }
-    fn whole() -> Option<u64>;
-    fn verdict_on(agent_count: u32) -> SizeVerdict;
-    fn capacity() -> Option<f64>;
-    fn projected_from() -> Option<f64>;
-    fn values_without_start() -> Vec<f64>;
-    fn throughputs() -> Vec<(f64, f64)>;
-    fn law() -> Option<ScalabilityLaw>;
+
+    /// The resource that `station` names, among those of the runs. Of two with that name, it is the more utilized.
+    fn bottleneck(&self) -> Option<ResourceLoad> {
+        let name = self.station.as_ref()?;
+        let runs = self.evaluations.iter().flat_map(|evaluation| &evaluation.runs);
+        let loads = runs.flat_map(|run| run.summary.figures.loads());
+        let named = loads
+            .flat_map(|load| [load.clone(), ResourceLoad { instance: None, ..load.clone() }])
+            .filter(|load| load.name() == *name);
+        let fullest = named.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio));
+        Some(
+            fullest.unwrap_or_else(|| {
+                ResourceLoad::new(ResourceKind::Held, ResourceId::Named(name.clone()), 0.0)
+            }),
+        )
+    }
+}
+
+impl Released for FoundCeiling {
+    type Current = current::FoundCeiling;
+
+    fn to_current(&self) -> current::FoundCeiling {
+        current::FoundCeiling {
+            per_replicate: self.per_replicate.clone(),
+            estimate: self.estimate,
+            bottleneck: self.bottleneck(),
+            is_need: self.is_need,
+            ending: self.ending,
+            holds_at: self.holds_at,
+            breaks_at: self.breaks_at,
+            is_censored: self.is_censored,
+            event_count: self.event_count,
+            evaluations: self.evaluations.to_current(),
+            broke_first: self.broke_first.to_current(),
+            too_many: self.too_many.to_current(),
+            unmeasured: self.unmeasured.to_current(),
+        }
+    }
+
+    fn try_from_current(current: &current::FoundCeiling) -> Result<FoundCeiling, TooNew> {
+        Ok(FoundCeiling {
+            per_replicate: current.per_replicate.clone(),
+            estimate: current.estimate,
+            station: current.bottleneck_name(),
+            is_need: current.is_need,
+            ending: current.ending,
+            holds_at: current.holds_at,
+            breaks_at: current.breaks_at,
+            is_censored: current.is_censored,
+            event_count: current.event_count,
+            evaluations: Released::try_from_current(&current.evaluations)?,
+            broke_first: Released::try_from_current(&current.broke_first)?,
+            too_many: Released::try_from_current(&current.too_many)?,
+            unmeasured: Released::try_from_current(&current.unmeasured)?,
+        })
+    }
 }
 
 released_enum! {

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::resource_id::ResourceId;
+
 /// An amount for each kind of token that a provider bills.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ByToken<T> {
@@ -61,8 +63,8 @@ pub struct ModelUse {
 /// A quota that had too little for a call during a part of the window.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ExhaustedQuota {
-    /// The name of the quota as a resource.
-    pub name: String,
+    /// The quota.
+    pub id: ResourceId,
     /// That part of the window, as a fraction.
     pub time_ratio: f64,
     /// Whether a call needs its `max_tokens` from the quota, and not just its output.

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::resource_id::ResourceId;
 use super::{Figures, ResourceLoad};
 
 /// The times of a run that have the same phase and the same one-time faults.
@@ -20,11 +21,11 @@ pub struct QueueReport {
     pub queues: Vec<QueueUse>,
     /// The latencies of the work that arrived in each period. Empty if there is only one period.
     pub latencies: Vec<(Period, Figures)>,
-    /// The names of the resources that only one agent or client uses, so that no work waits for them.
-    pub unshared: Vec<String>,
-    /// The names of agents and of admission control, each with the fraction of its utilization in which work does not queue
+    /// The resources that only one agent or client uses, so that no work waits for them.
+    pub unshared: Vec<ResourceId>,
+    /// Agents and admission control, each with the fraction of its utilization in which work does not queue
     /// for another resource.
-    pub own_fractions: Vec<(String, f64)>,
+    pub own_fractions: Vec<(ResourceId, f64)>,
 }
 
 /// The work that is offered to one queue, as a fraction of its capacity.

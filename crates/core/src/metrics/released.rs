@@ -1,5 +1,7 @@
 //! The methods of version 0.1.0 that take a [`Metric`]. They forward to those that take a [`MetricKey`].
+//! Those that take its `ResourceLoad` stand here too.
 
+use super::released_loads::ResourceLoad;
 use super::{Better, Figures, Metric, MetricKey, Observations, Percentiles};
 
 /// Declares methods of [`Metric`] that call the same method of [`MetricKey`].
@@ -55,6 +57,15 @@ impl Metric {
 impl Figures {
     pub fn get(&self, metric: Metric) -> Option<f64> {
         self.value(metric.into())
+    }
+
+    pub fn resources(&self) -> &[ResourceLoad] {
+        &self.loads.released
+    }
+
+    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
+    pub fn set_resources(&mut self, resources: Vec<ResourceLoad>) {
+        self.set_loads(self.loads.restored(&resources));
     }
 
     pub fn observe(&mut self, metrics: [Metric; 3], durations: &mut Percentiles) {

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::resource_id::{ResourceId, Server, ServerLimit};
+
 /// The kind of a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum ResourceKind {
@@ -33,9 +35,10 @@ pub enum ResourceKind {
 pub struct ResourceLoad {
     /// Its kind.
     pub kind: ResourceKind,
-    /// Its name in tables: `hub`, `shard 3`, `inbox 17`, `agents (specialist)`, `gate (reviewers)`, `provider
-    /// (tokens)`.
-    pub name: String,
+    /// Its identity.
+    pub id: ResourceId,
+    /// The number of the most utilized station, if the resource has several. It differs from run to run.
+    pub instance: Option<u32>,
     /// Utilization: used ÷ available capacity.
     pub busy_ratio: f64,
     /// For a lock or a pool, the mean time to acquire it, in seconds.
@@ -60,86 +63,49 @@ impl ResourceKind {
 }
 
 impl ResourceLoad {
-    /// The name of admission control, whose kind is [`ResourceKind::Agents`].
-    #[doc(hidden)]
-    pub const ADMISSION: &'static str = "admission";
+    /// The load of a resource that has one instance, and whose waits are not measured.
+    pub fn new(kind: ResourceKind, id: ResourceId, busy_ratio: f64) -> ResourceLoad {
+        ResourceLoad { kind, id, instance: None, busy_ratio, wait_s: None }
+    }
+
+    /// The name in reports, with the instance: `hub`, `shard 3`, `provider (tokens)`. Compare [`ResourceLoad::id`], never this.
+    pub fn name(&self) -> String {
+        self.instance.map_or_else(|| self.id.to_string(), |number| format!("{} {number}", self.id))
+    }
 
     /// Whether the resource is admission control.
-    #[doc(hidden)]
     pub fn is_admission(&self) -> bool {
-        self.kind == ResourceKind::Agents && self.name == Self::ADMISSION
+        self.id == ResourceId::Admission
     }
-
-    /// The name of a host, without its number. Its kind is [`ResourceKind::Inbox`].
-    #[doc(hidden)]
-    pub const HOST: &'static str = "host";
 
     /// Whether the resource is a host.
-    #[doc(hidden)]
     pub fn is_host(&self) -> bool {
-        self.kind == ResourceKind::Inbox && self.sort() == Self::HOST
+        self.id == ResourceId::Host
     }
-
-    /// The name of a topology's database, without its number. Its kind is [`ResourceKind::Store`].
-    #[doc(hidden)]
-    pub const DATABASE: &'static str = "database";
 
     /// Whether the resource is the database of a topology.
-    #[doc(hidden)]
     pub fn is_database(&self) -> bool {
-        self.kind == ResourceKind::Store && self.sort() == Self::DATABASE
+        self.id == ResourceId::Database
     }
 
-    /// The end of the name of the agents that a log's partitions can feed. Their kind is [`ResourceKind::Held`].
-    #[doc(hidden)]
-    pub const CONSUMERS: &'static str = " (one per partition)";
-
-    /// Whether the resource is the agents that a log's partitions can feed.
-    #[doc(hidden)]
-    pub fn is_of_consumers(&self) -> bool {
-        self.kind == ResourceKind::Held && self.name.ends_with(Self::CONSUMERS)
+    /// The model server, if the resource is its concurrency.
+    pub fn server(&self) -> Option<&Server> {
+        self.id.server().filter(|_| self.id.server_limit() == Some(ServerLimit::Calls))
     }
 
-    const SERVER_SUFFIX: &'static str = " (calls)";
-
-    /// The name of the resource that stands for the concurrency of a model server.
-    #[doc(hidden)]
-    pub fn name_of_server(server: &str) -> String {
-        format!("{server}{}", Self::SERVER_SUFFIX)
-    }
-
-    /// The name of the model server, if the resource is its concurrency.
-    #[doc(hidden)]
-    pub fn server(&self) -> Option<&str> {
-        self.name.strip_suffix(Self::SERVER_SUFFIX).filter(|_| self.kind == ResourceKind::ProviderCalls)
-    }
-
-    /// The ends of the names of a self-hosted model's resources, whose kind is [`ResourceKind::ProviderCalls`].
-    #[doc(hidden)]
-    pub const KV_CACHE: &'static str = " (KV cache)";
-    #[doc(hidden)]
-    pub const COMPUTE: &'static str = " (compute)";
-    #[doc(hidden)]
-    pub const SLOTS: &'static str = " (slots)";
-
-    /// The name of the model server, if the resource belongs to its replicas.
-    #[doc(hidden)]
-    pub fn hosting_server(&self) -> Option<&str> {
-        let server =
-            [Self::KV_CACHE, Self::COMPUTE, Self::SLOTS].iter().find_map(|end| self.name.strip_suffix(end));
-        server.filter(|_| self.kind == ResourceKind::ProviderCalls)
+    /// The model server, if the resource belongs to its replicas.
+    pub fn hosting_server(&self) -> Option<&Server> {
+        self.id.server().filter(|_| self.id.server_limit().is_some_and(|limit| limit != ServerLimit::Calls))
     }
 
     /// Whether the resource is the KV cache of a self-hosted model.
-    #[doc(hidden)]
     pub fn is_kv_cache(&self) -> bool {
-        self.kind == ResourceKind::ProviderCalls && self.name.ends_with(Self::KV_CACHE)
+        self.id.server_limit() == Some(ServerLimit::KvCache)
     }
 
     /// Whether the resource is the agents of a role. Admission control has the same kind.
-    #[doc(hidden)]
     pub fn is_of_agents(&self) -> bool {
-        self.kind == ResourceKind::Agents && self.name != Self::ADMISSION
+        self.kind == ResourceKind::Agents && !self.is_admission()
     }
 
     /// Whether the resource can limit the number of agents.
@@ -147,16 +113,7 @@ impl ResourceLoad {
         self.kind != ResourceKind::AgentsBroughtAlong
     }
 
-    /// The name without the instance number, which differs from run to run: `shard`, `inbox`.
-    pub fn sort(&self) -> &str {
-        match self.name.rsplit_once(' ') {
-            Some((sort, number)) if number.bytes().all(|byte| byte.is_ascii_digit()) => sort,
-            _ => &self.name,
-        }
-    }
-
     /// From this utilization upward, a resource explains why the throughput stops growing.
-    #[doc(hidden)]
     pub const SATURATION_MIN: f64 = 0.9;
 
     /// The bottleneck: the most utilized resource that can limit the number of agents. Among resources within 0.01 of
@@ -203,45 +160,41 @@ impl ResourceLoad {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::metrics::resource_id::OwnQuota;
 
-    fn load(kind: ResourceKind, name: &str, busy_ratio: f64) -> ResourceLoad {
-        ResourceLoad { kind, name: name.to_owned(), busy_ratio, wait_s: None }
+    fn agents(busy_ratio: f64) -> ResourceLoad {
+        ResourceLoad::new(ResourceKind::Agents, ResourceId::Agents(None), busy_ratio)
+    }
+
+    fn fullest(loads: &[ResourceLoad]) -> Option<String> {
+        ResourceLoad::fullest(loads).map(ResourceLoad::name)
     }
 
     #[test]
     fn agents_that_wait_for_a_saturated_resource_are_not_the_bottleneck() {
-        let agents = load(ResourceKind::Agents, "agents", 1.0);
-        let provider = load(ResourceKind::ProviderCalls, "provider (calls)", 0.995);
-        let hub = load(ResourceKind::Coordinator, "hub", 0.5);
-        let fullest = |loads: &[ResourceLoad]| ResourceLoad::fullest(loads).map(|load| load.name.clone());
-        assert_eq!(fullest(&[hub.clone(), agents.clone(), provider]), Some("provider (calls)".to_owned()));
-        assert_eq!(fullest(&[hub, agents]), Some("agents".to_owned()));
-        assert_eq!(fullest(&[load(ResourceKind::Inbox, "inbox 0", 0.0)]), None);
-        assert_eq!(fullest(&[load(ResourceKind::AgentsBroughtAlong, "agents (reviewer)", 1.0)]), None);
+        let calls = ResourceId::Server(Server::Provider, ServerLimit::Calls);
+        let provider = ResourceLoad::new(ResourceKind::ProviderCalls, calls, 0.995);
+        let hub =
+            ResourceLoad::new(ResourceKind::Coordinator, ResourceId::Coordinator("hub".to_owned()), 0.5);
+        assert_eq!(fullest(&[hub.clone(), agents(1.0), provider]).unwrap(), "provider (calls)");
+        assert_eq!(fullest(&[hub, agents(1.0)]).unwrap(), "agents");
+        assert_eq!(fullest(&[ResourceLoad::new(ResourceKind::Inbox, ResourceId::Inbox, 0.0)]), None);
+        assert_eq!(fullest(&[ResourceLoad { kind: ResourceKind::AgentsBroughtAlong, ..agents(1.0) }]), None);
     }
 
     #[test]
     fn admission_and_agents_yield_to_a_nearly_saturated_resource_behind_them() {
-        let fullest = |admission: f64, agents: f64, provider: f64| {
-            let loads = [
-                load(ResourceKind::Agents, ResourceLoad::ADMISSION, admission),
-                load(ResourceKind::Agents, "agents", agents),
-                load(ResourceKind::ProviderRequests, "provider", provider),
-            ];
-            ResourceLoad::fullest(&loads).unwrap().name.clone()
+        let fullest = |admission_ratio: f64, agents_ratio: f64, quota_ratio: f64| {
+            let quota = ResourceId::Quota(Server::Provider, OwnQuota::Requests);
+            fullest(&[
+                ResourceLoad::new(ResourceKind::Agents, ResourceId::Admission, admission_ratio),
+                agents(agents_ratio),
+                ResourceLoad::new(ResourceKind::ProviderRequests, quota, quota_ratio),
+            ])
         };
-        assert_eq!(fullest(1.0, 0.99, 0.93), "provider");
-        assert_eq!(fullest(1.0, 0.95, 0.5), "agents");
-        assert_eq!(fullest(1.0, 0.85, 0.5), "admission");
-        assert_eq!(fullest(2.0, 0.95, 0.5), "admission");
-    }
-
-    #[test]
-    fn the_sort_omits_the_instance_number() {
-        let sort = |name: &str| load(ResourceKind::Inbox, name, 0.1).sort().to_owned();
-        assert_eq!(
-            ["inbox 17", "gate (2 reviewers)", "hub"].map(sort),
-            ["inbox", "gate (2 reviewers)", "hub"]
-        );
+        assert_eq!(fullest(1.0, 0.99, 0.93).unwrap(), "provider (requests)");
+        assert_eq!(fullest(1.0, 0.95, 0.5).unwrap(), "agents");
+        assert_eq!(fullest(1.0, 0.85, 0.5).unwrap(), "admission");
+        assert_eq!(fullest(2.0, 0.95, 0.5).unwrap(), "admission");
     }
 }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Deserializer, Serialize, de};
 use super::ledger::CpuLedger;
 use super::model_use::{Deadlock, ExhaustedQuota, ModelUse};
 use super::queue_use::{Exhausted, QueueReport};
+use super::released_loads::Loads;
 use super::{Metric, MetricKey, Observations, ResourceLoad};
 
 /// The values of all metrics of a run, the utilization of each resource, and the distributions for pooling runs.
@@ -12,7 +13,7 @@ use super::{Metric, MetricKey, Observations, ResourceLoad};
 pub struct Figures {
     #[serde(deserialize_with = "checked_values")]
     values: Vec<Option<f64>>,
-    resources: Vec<ResourceLoad>,
+    pub(super) loads: Loads,
     #[serde(default)]
     cpu: CpuLedger,
     models: Vec<ModelUse>,
@@ -30,7 +31,7 @@ impl Default for Figures {
         let values = vec![None; MetricKey::ALL.len()];
         Figures {
             values,
-            resources: Vec::new(),
+            loads: Loads::default(),
             cpu: CpuLedger::default(),
             models: Vec::new(),
             exhausted_quotas: Vec::new(),
@@ -55,18 +56,18 @@ impl Figures {
         self.values[metric.into() as usize] = value.into().filter(|value| value.is_finite());
     }
 
-    /// The utilization of each resource that work can queue for. For stations that share a name, only the most utilized
-    /// is listed.
+    /// The utilization of each resource that work can queue for. Of several instances, only the most utilized is
+    /// listed.
     #[doc(hidden)]
-    pub fn resources(&self) -> &[ResourceLoad] {
-        &self.resources
+    pub fn loads(&self) -> &[ResourceLoad] {
+        &self.loads.current
     }
 
     /// Sets the utilization of each resource, and the metric for peak utilization.
     #[doc(hidden)]
-    pub fn set_resources(&mut self, resources: Vec<ResourceLoad>) {
-        self.set(MetricKey::BusiestResource, resources.iter().map(|load| load.busy_ratio).reduce(f64::max));
-        self.resources = resources;
+    pub fn set_loads(&mut self, loads: Vec<ResourceLoad>) {
+        self.set(MetricKey::BusiestResource, loads.iter().map(|load| load.busy_ratio).reduce(f64::max));
+        self.loads = loads.into();
     }
 
     /// The CPU time per task, by who spends it and by its cause.

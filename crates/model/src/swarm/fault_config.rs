@@ -1,7 +1,6 @@
 //! The configuration of an injected fault: its target, effect and schedule.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::random::Sampler;
 
 /// The configuration of a fault.
@@ -87,7 +86,7 @@ impl FaultTarget {
     /// Whether the target is a database.
     #[doc(hidden)]
     pub fn is_database(&self) -> bool {
-        matches!(self, FaultTarget::Coordinator(Some(name)) if name.starts_with(ResourceLoad::DATABASE))
+        matches!(self, FaultTarget::Coordinator(Some(name)) if name.starts_with(super::behavior::results::DATABASE))
     }
 
     /// The name of the lock or pool that the target is, if it is one.

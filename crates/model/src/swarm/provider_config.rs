@@ -1,7 +1,7 @@
 //! The provider of version 0.1.0, which [`FabricParts`](super::FabricParts) still names, and the model that it stands
 //! for. The simulation knows only that model.
 
-use ceiling_core::internal::Renewal;
+use ceiling_core::internal::{OwnQuota, Renewal, ResourceId, Server};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 
@@ -76,20 +76,20 @@ impl ProviderLaw {
     /// The one model that the provider stands for. Its calls take no time beyond that of their steps.
     #[doc(hidden)]
     pub fn to_models(&self) -> Models {
-        let quota = |counts, label: &str, limit: Option<RateLimit>| {
+        let quota = |counts, own: OwnQuota, limit: Option<RateLimit>| {
             let (RateLimit { per_minute, burst }, period) = (limit?, SimDuration::from_ms(60_000));
             Some(Quota {
-                name: format!("{PROVIDER} ({label})"),
-                key: format!("{PROVIDER}.{label}_per_minute"),
+                id: ResourceId::Quota(Server::Provider, own),
+                key: format!("{PROVIDER}.{}", own.key()),
                 counts,
                 capacity: burst.into(),
                 renewal: Renewal::Continuous { amount: per_minute.into(), period },
                 allows_debt: true,
             })
         };
-        let tokens = quota(Counted::Tokens, "tokens", self.tokens);
+        let tokens = quota(Counted::Tokens, OwnQuota::Tokens, self.tokens);
         let quotas: Vec<Quota> =
-            tokens.into_iter().chain(quota(Counted::Requests, "requests", self.requests)).collect();
+            tokens.into_iter().chain(quota(Counted::Requests, OwnQuota::Requests, self.requests)).collect();
         let model = ModelConfig {
             name: PROVIDER.to_owned(),
             server: 0,
@@ -108,7 +108,7 @@ impl ProviderLaw {
             serves_abandoned: false,
         };
         let server = ServerConfig {
-            name: PROVIDER.to_owned(),
+            id: Server::Provider,
             concurrency: self.concurrency,
             slowdown: self.slowdown,
             queue_capacity: self.queue_places,

@@ -22,16 +22,12 @@ pub(super) fn exhausted_quota(place: &str, runs: &[RunResult]) -> String {
         return String::new();
     };
     let ratio =
-        all().filter(|one| one.name == quota.name).map(|one| one.time_ratio).sum::<f64>() / runs.len() as f64;
+        all().filter(|one| one.id == quota.id).map(|one| one.time_ratio).sum::<f64>() / runs.len() as f64;
     if ratio < SHED_RATIO_MIN {
         return String::new();
     }
     let cause = if quota.counts_max_tokens { ", and counts the `max_tokens` of each" } else { "" };
-    format!(
-        " {place}, {} rejects calls {} of the time{cause}.",
-        quota.name,
-        Notation::Percent.number(ratio, 2)
-    )
+    format!(" {place}, {} rejects calls {} of the time{cause}.", quota.id, Notation::Percent.number(ratio, 2))
 }
 
 /// States how a search treats a backlog, or a metric that is not monotonic. Each sentence starts with a space.

@@ -1,5 +1,6 @@
 //! Sentences on deadlocks, endless posts, oversized calls and rejected requests, with their remedies.
 
+use ceiling_core::internal::Server;
 use ceiling_core::internal::{Deadlock, Renewal};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_model::internal::{Counted, Models, Quota};
@@ -108,10 +109,10 @@ pub fn against_deadlock(scenario: &Model, deadlock: &Deadlock) -> String {
 
 fn of_oversized_calls(study: &Study<'_>, cell: &CellResult) -> Option<String> {
     let count = Notation::Plain.number(positive(cell, MetricKey::OversizedCalls)?, 2);
-    let rejects = |server: &str| {
+    let rejects = |server: &Server| {
         let models = ModelSummary::of_cell(cell);
         models.iter().any(|model| {
-            server.strip_prefix("model ") == Some(model.name) && model.unanswered_attempts > Some(0.0)
+            *server == Server::Model(model.name.to_owned()) && model.unanswered_attempts > Some(0.0)
         })
     };
     let mut servers = study.loaded.scenario.hosted().filter(|(server, _)| rejects(server));

@@ -1,5 +1,6 @@
 //! Selects the types of resource that reports show.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::ResourceKind;
 
 use super::Study;
@@ -8,12 +9,11 @@ use super::Study;
 pub(super) const VISIBLE_MIN: f64 = 0.01;
 
 /// The resource types that reach [`VISIBLE_MIN`] in any run, in order of first appearance.
-pub(super) fn resource_types<'a>(study: &Study<'a>) -> Vec<(ResourceKind, &'a str)> {
-    let mut types: Vec<(ResourceKind, &str)> = Vec::new();
-    for load in study.cells.iter().flat_map(|cell| &cell.runs).flat_map(|run| run.summary.figures.resources())
-    {
-        if load.busy_ratio >= VISIBLE_MIN && !types.iter().any(|(_, name)| *name == load.sort()) {
-            types.push((load.kind, load.sort()));
+pub(super) fn resource_types<'a>(study: &Study<'a>) -> Vec<(ResourceKind, &'a ResourceId)> {
+    let mut types: Vec<(ResourceKind, &ResourceId)> = Vec::new();
+    for load in study.cells.iter().flat_map(|cell| &cell.runs).flat_map(|run| run.summary.figures.loads()) {
+        if load.busy_ratio >= VISIBLE_MIN && !types.iter().any(|(_, id)| **id == load.id) {
+            types.push((load.kind, &load.id));
         }
     }
     types

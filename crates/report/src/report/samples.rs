@@ -1,5 +1,6 @@
 //! Studies with invented results, for testing reports.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{
     Figures, KindTraffic, MetricKey, OutcomeSpread, PathCount, Propagation, ResourceKind, ResourceLoad,
     RunCounts, RunStatus, RunSummary, TimelineBin,
@@ -172,8 +173,8 @@ fn summary(topology: usize, run: Run) -> RunSummary {
     }
     figures.set(MetricKey::HubCpu, (topology < 2).then_some(busy_ratio));
     let hub =
-        ResourceLoad { kind: ResourceKind::Coordinator, name: "hub".to_owned(), busy_ratio, wait_s: None };
-    figures.set_resources(vec![hub]);
+        ResourceLoad::new(ResourceKind::Coordinator, ResourceId::Coordinator("hub".to_owned()), busy_ratio);
+    figures.set_loads(vec![hub]);
     let amounts = |kinds: &[(&'static str, f64)]| {
         let traffic = |(kind, count): &(&'static str, f64)| KindTraffic {
             kind,

@@ -1,5 +1,6 @@
 //! A scenario with the results of its cells, which is the input of all reports.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
@@ -106,10 +107,10 @@ impl<'a> Study<'a> {
         SamplingError::widened(estimate, error)
     }
 
-    /// The peak utilization among the resources of type `sort` in a cell; `None` without data.
-    pub(super) fn utilization(&self, cell: &CellResult, sort: &str) -> Option<Estimate> {
-        let estimate = cell.busy_share(sort)?;
-        let resource = cell.runs[0].summary.figures.resources().iter().find(|load| load.sort() == sort);
+    /// The peak utilization among the instances of a resource in a cell; `None` without data.
+    pub(super) fn utilization(&self, cell: &CellResult, id: &ResourceId) -> Option<Estimate> {
+        let estimate = cell.utilization_of(id)?;
+        let resource = cell.runs[0].summary.figures.loads().iter().find(|load| load.id == *id);
         let Some((sampling, resource)) = SamplingError::of(&self.loaded.scenario).zip(resource) else {
             return Some(estimate);
         };

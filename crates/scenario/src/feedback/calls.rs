@@ -1,5 +1,6 @@
 //! The feedback loops of model calls.
 
+use ceiling_core::internal::Server;
 use ceiling_core::kernel::SimDuration;
 use ceiling_model::internal::{LoopKind, ModelConfig, Models, PROVIDER, Route};
 
@@ -44,7 +45,7 @@ impl<'a> Called<'a> {
         let model = &models.list[index];
         let table =
             if index < loaded.file.model.len() { format!("model[{index}]") } else { PROVIDER.to_owned() };
-        let has_own_server = models.servers[usize::from(model.server)].name != PROVIDER;
+        let has_own_server = models.servers[usize::from(model.server)].id != Server::Provider;
         let balancer = loaded.file.route.iter().position(|route| route.models.contains(&model.name));
         Called {
             models,

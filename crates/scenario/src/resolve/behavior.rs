@@ -50,10 +50,12 @@ pub(super) fn behavior(
 ) -> Option<(Behavior, Option<Recording>)> {
     let context = &mut Context { file, findings, files };
     let models = models::models(context, provider);
+    let mut pools = Vec::new();
     let bodies = match &file.recording {
         Some(written) => {
             let plan = workload.as_mut().map(|workload| &mut *workload.plan);
-            recording::bodies(context, written, models.as_ref().and_then(Option::as_ref), plan).map(Some)
+            recording::bodies(context, written, models.as_ref().and_then(Option::as_ref), plan, &mut pools)
+                .map(Some)
         }
         None => bodies::bodies(context, models.as_ref()),
     };
@@ -71,7 +73,8 @@ pub(super) fn behavior(
         hosting::check_recorded_calls(context, models, bodies.as_ref());
     }
     let recording = file.recording.as_ref().zip(bodies.as_mut());
-    let recording = recording.and_then(|(written, bodies)| recording::recording(written, bodies, plan));
+    let recording =
+        recording.and_then(|(written, bodies)| recording::recording(written, bodies, plan, pools));
     let sessions = sessions.or_else(|| {
         recording::sessions(context, &recording.as_ref()?.replay, plan, hosting::has_servers(file))
     });

@@ -3,10 +3,10 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::quantities::{Positive, Share, listed};
 use ceiling_core::random::Distribution;
 use ceiling_model::coordination::CoordinationVisitor;
+use ceiling_model::internal::DATABASE;
 use ceiling_model::swarm::{Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 
 use super::samplers::with_samplers;
@@ -106,8 +106,8 @@ fn database_target(file: &ScenarioFile, name: &str) -> Result<FaultTarget, Mista
     };
     let name = match name.split_once(' ').map(|(_, number)| number.parse::<u32>()) {
         // A single instance has no number.
-        None | Some(Ok(0)) => ResourceLoad::DATABASE.to_owned(),
-        Some(Ok(number)) if number < count => format!("{} {number}", ResourceLoad::DATABASE),
+        None | Some(Ok(0)) => DATABASE.to_owned(),
+        Some(Ok(number)) if number < count => format!("{DATABASE} {number}"),
         Some(_) => {
             let error = Mistake::new(format!("not every topology with a database has a `{name}`"));
             return Err(error.help(format!("use `database`, or a number below {count}")));

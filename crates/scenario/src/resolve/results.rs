@@ -3,7 +3,6 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::random::{Distribution, Sampler};
 use ceiling_model::internal::{DatabaseConfig, ResultConfig, ResultGrowth};
 
@@ -74,10 +73,6 @@ fn database_error(file: &ScenarioFile, written: DatabaseFile, has_work: bool, pa
     }
     if written.per_host && file.hosts.is_none() {
         return error(".per_host", "`per_host` needs hosts", "add them:\n[hosts]\ncount = 4\ncores = 8");
-    }
-    if file.resource.iter().any(|resource| resource.name == ResourceLoad::DATABASE) {
-        let help = "rename that resource, for example to \"connections\"";
-        return error("", "a `[[resource]]` is also named `database`", help);
     }
     None
 }

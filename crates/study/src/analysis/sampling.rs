@@ -133,17 +133,16 @@ impl<'a> SamplingError<'a> {
     /// What a request takes of a resource, in any unit.
     fn demand(self, resource: &ResourceLoad, request: &ReplayedRequest) -> f64 {
         let Models { servers, quotas, .. } = self.models;
-        if let Some(index) = quotas.iter().position(|quota| quota.name == resource.name) {
+        if let Some(index) = quotas.iter().position(|quota| quota.id == resource.id) {
             let uses = |model: &ModelConfig| model.quotas.contains(&(index as u16));
             return self.replay.total(request, |op| self.charge(op, quotas[index].counts, uses));
         }
-        let laws = &self.scenario.workload.held.laws;
         let total = |amount: &dyn Fn(&ReplayOp) -> f64| self.replay.total(request, amount);
         match resource.kind {
             ResourceKind::ProviderCalls => total(&|op| match op {
                 ReplayOp::Call { route, time, .. }
-                    if resource.server().or(resource.hosting_server())
-                        == Some(&servers[usize::from(self.models.first_of(*route).server)].name) =>
+                    if resource.id.server()
+                        == Some(&servers[usize::from(self.models.first_of(*route).server)].id) =>
                 {
                     time.as_s()
                 }
@@ -151,7 +150,7 @@ impl<'a> SamplingError<'a> {
             }),
             ResourceKind::Held => total(&|op| match op {
                 ReplayOp::Acquire { resource: index, held }
-                    if laws[usize::from(*index)].name == resource.name =>
+                    if self.scenario.pool_id(usize::from(*index)) == resource.id =>
                 {
                     held.as_s()
                 }

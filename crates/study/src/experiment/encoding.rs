@@ -63,6 +63,7 @@ fn kind_named(name: &str) -> Option<&'static str> {
 
 #[cfg(test)]
 mod tests {
+    use ceiling_core::internal::ResourceId;
     use ceiling_core::kernel::{SimDuration, SimTime};
     use ceiling_core::metrics::MetricKey;
     use ceiling_core::metrics::*;
@@ -72,13 +73,8 @@ mod tests {
 
     fn run() -> RunResult {
         let mut figures = Figures::default();
-        let name = "gate (reviewers)".to_owned();
-        figures.set_resources(vec![ResourceLoad {
-            kind: ResourceKind::Gate,
-            name,
-            busy_ratio: 0.3,
-            wait_s: Some(0.2),
-        }]);
+        let gate = ResourceLoad::new(ResourceKind::Gate, ResourceId::Gate("reviewers".to_owned()), 0.3);
+        figures.set_loads(vec![ResourceLoad { wait_s: Some(0.2), ..gate }]);
         figures.set(MetricKey::ALL[0], 0.1 + 0.2);
         figures.set(MetricKey::ALL[MetricKey::ALL.len() - 1], -0.0);
         let mut observations = [const { None }; Metric::PERCENTILES.len()];

@@ -5,7 +5,7 @@
 //!
 //! With a quota that is never restored, a result holds only for the scenario's `duration`.
 
-use ceiling_core::internal::Renewal;
+use ceiling_core::internal::{Renewal, ResourceId};
 use ceiling_core::metrics::{MetricKey, ResourceLoad, RunSummary};
 use ceiling_model::internal::Quota;
 use ceiling_scenario::Model;
@@ -16,23 +16,23 @@ const SPENT_ATTEMPT_COUNT: f64 = 0.01;
 /// The long quotas of a scenario.
 #[derive(Clone, Debug, Default)]
 pub struct LongQuotas {
-    /// The names of those that are restored.
-    pub restored: Vec<String>,
-    /// The names of those that are never restored.
-    pub never_restored: Vec<String>,
+    /// Those that are restored.
+    pub restored: Vec<ResourceId>,
+    /// Those that are never restored.
+    pub never_restored: Vec<ResourceId>,
 }
 
 impl LongQuotas {
     /// Lists the long quotas. A backlog may use up an allowance, so there are none if it is the only work.
     pub fn of(scenario: &Model) -> LongQuotas {
         let models = scenario.behavior.models.as_ref().filter(|_| !scenario.lasts_until_done());
-        let names = |is_wanted: fn(&Quota) -> bool| {
+        let ids = |is_wanted: fn(&Quota) -> bool| {
             let quotas = models.iter().flat_map(|models| &models.quotas);
-            quotas.filter(|quota| is_wanted(quota)).map(|quota| quota.name.clone()).collect()
+            quotas.filter(|quota| is_wanted(quota)).map(|quota| quota.id.clone()).collect()
         };
         LongQuotas {
-            restored: names(|quota| quota.renewal != Renewal::Never && quota.long_period().is_some()),
-            never_restored: names(|quota| quota.renewal == Renewal::Never),
+            restored: ids(|quota| quota.renewal != Renewal::Never && quota.long_period().is_some()),
+            never_restored: ids(|quota| quota.renewal == Renewal::Never),
         }
     }
 
@@ -46,11 +46,11 @@ impl LongQuotas {
         let value = |metric| run.figures.value(metric);
         let is_unused = |load: &ResourceLoad| {
             load.busy_ratio == 0.0
-                && self.restored.iter().chain(&self.never_restored).any(|name| *name == load.name)
+                && self.restored.iter().chain(&self.never_restored).any(|id| *id == load.id)
         };
         let is_stopped = value(MetricKey::Throughput) == Some(0.0)
             && run.counts.in_progress + run.counts.released > 0
-            && run.figures.resources().iter().any(is_unused);
+            && run.figures.loads().iter().any(is_unused);
         let is_rejecting = value(MetricKey::OversizedCalls) > Some(SPENT_ATTEMPT_COUNT);
         is_stopped || (is_rejecting && !self.never_restored.is_empty())
     }

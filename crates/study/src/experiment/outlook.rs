@@ -125,7 +125,7 @@ impl Outlook {
         let project = |resource: ResourceLoad| Projected {
             // Equal databases differ only by chance.
             resource: match resource.is_database() {
-                true => ResourceLoad { name: resource.sort().to_owned(), ..resource.clone() },
+                true => ResourceLoad { instance: None, ..resource.clone() },
                 false => resource.clone(),
             },
             level: allowed_utilization(sample.scenario, &resource),
@@ -170,7 +170,7 @@ impl Outlook {
 
     /// Removes `resource` from the next limits, because the answer names it as the bottleneck.
     pub(crate) fn set_reached(&mut self, resource: &ResourceLoad) {
-        self.resources.retain(|one| one.resource.sort() != resource.sort());
+        self.resources.retain(|one| one.resource.id != resource.id);
     }
 
     /// Lets each demand per task follow its trend since the runs of a `lighter` load, if it rises.
@@ -180,7 +180,7 @@ impl Outlook {
             return;
         }
         for one in &mut self.resources {
-            let earlier = lighter.resources.iter().find(|other| other.resource.sort() == one.resource.sort());
+            let earlier = lighter.resources.iter().find(|other| other.resource.id == one.resource.id);
             let Some(earlier) = earlier else { continue };
             let utilization_factor = one.resource.busy_ratio / earlier.resource.busy_ratio;
             one.grows_with_agents &= utilization_factor < libm::pow(factor, GROWTH_EXPONENT_MIN);

@@ -87,9 +87,7 @@ impl QueueLoad {
         for (period, values, lead) in std::iter::once(whole).chain(periods.into_iter().map(of_period)) {
             // The only period of a run has the load of the whole window, apart from rounding.
             if mean(&values) - lead >= self.resource.busy_ratio * (1.0 - 1e-6) && mean(&values) > 0.0 {
-                let is_one = uses.iter().flatten().all(|used| used.resource.name == first.resource.name);
-                self.resource.name =
-                    if is_one { &first.resource.name } else { first.resource.sort() }.to_owned();
+                self.resource.instance = common_instance(uses.iter().flatten().map(|used| &used.resource));
                 self.resource.busy_ratio = mean(&values);
                 (self.members, self.period, self.values) = (first.members.clone(), period, values);
             }
@@ -102,17 +100,15 @@ pub fn queue_loads(runs: &[RunResult]) -> Vec<QueueLoad> {
     let all = || runs.iter().map(|run| &run.summary.figures);
     let of_resource = |first: &ResourceLoad| {
         let same: Vec<&ResourceLoad> =
-            all().flat_map(Figures::resources).filter(|load| load.sort() == first.sort()).collect();
+            all().flat_map(Figures::loads).filter(|load| load.id == first.id).collect();
         let values: Vec<f64> = same.iter().map(|load| load.busy_ratio).collect();
-        let name = if same.iter().all(|load| load.name == first.name) { &first.name } else { first.sort() };
-        let resource =
-            ResourceLoad { kind: first.kind, name: name.to_owned(), busy_ratio: mean(&values), wait_s: None };
-        let is_own = |used: &&QueueUse| used.resource.sort() == first.sort();
+        let instance = common_instance(same.into_iter());
+        let resource = ResourceLoad { instance, busy_ratio: mean(&values), wait_s: None, ..first.clone() };
+        let is_own = |used: &&QueueUse| used.resource.id == first.id;
         let members =
             distinct(all().flat_map(|run| &run.queues().queues).filter(is_own).map(|used| &used.members));
         let lasting = if members.is_empty() { values.clone() } else { vec![0.0] };
-        let fractions =
-            all().flat_map(|run| &run.queues().own_fractions).filter(|(name, _)| *name == first.name);
+        let fractions = all().flat_map(|run| &run.queues().own_fractions).filter(|(id, _)| *id == first.id);
         let fractions: Vec<f64> = fractions.map(|(_, fraction)| *fraction).collect();
         let own_fraction = (!fractions.is_empty()).then(|| mean(&fractions));
         let mut load = QueueLoad { resource, members: None, period: None, values, lasting, own_fraction };
@@ -126,8 +122,14 @@ pub fn queue_loads(runs: &[RunResult]) -> Vec<QueueLoad> {
     all().take(1).flat_map(shared_resources).map(of_resource).collect()
 }
 
-/// Returns the bottleneck: the resource with the highest load in any period. It is labeled by its name if all runs
-/// agree, and otherwise by its type.
+/// The instance of `loads`, if all have the same.
+fn common_instance<'a>(mut loads: impl Iterator<Item = &'a ResourceLoad>) -> Option<u32> {
+    let first = loads.next()?.instance?;
+    loads.all(|load| load.instance == Some(first)).then_some(first)
+}
+
+/// Returns the bottleneck: the resource with the highest load in any period. It has an instance only if all runs
+/// agree on it.
 pub fn fullest_resource(runs: &[RunResult]) -> Option<ResourceLoad> {
     QueueLoad::fullest(&queue_loads(runs)).map(|load| load.resource.clone())
 }
@@ -161,7 +163,7 @@ fn whole_utilization(run: &Figures, metric: MetricKey) -> Option<f64> {
     let covered = shared_resources(run).filter(|load| covers(metric, load));
     let highest = covered.map(|load| load.busy_ratio).reduce(f64::max);
     let has_unshared =
-        run.resources().iter().any(|load| covers(metric, load) && run.queues().unshared.contains(&load.name));
+        run.loads().iter().any(|load| covers(metric, load) && run.queues().unshared.contains(&load.id));
     let has_models = run.value(MetricKey::CallsInService).is_some();
     match metric {
         _ if has_unshared => Some(highest.unwrap_or(0.0)),
@@ -179,7 +181,7 @@ fn whole_utilization(run: &Figures, metric: MetricKey) -> Option<f64> {
 }
 
 fn shared_resources(run: &Figures) -> impl Iterator<Item = &ResourceLoad> {
-    run.resources().iter().filter(|load| !run.queues().unshared.contains(&load.name))
+    run.loads().iter().filter(|load| !run.queues().unshared.contains(&load.id))
 }
 
 /// Whether a utilization metric applies to a resource.

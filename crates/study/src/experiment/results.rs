@@ -1,5 +1,6 @@
 //! The results of runs and cells, and estimates over their replicates.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{Metric, MetricKey, ResourceLoad, RunStatus, RunSummary};
 
 use super::Cell;
@@ -25,7 +26,7 @@ pub struct CellResult {
     pub runs: Vec<RunResult>,
 }
 
-/// The methods of version 0.1.0, which take a [`Metric`].
+/// The methods of version 0.1.0, which take a [`Metric`] or the name of a resource.
 #[doc(hidden)]
 impl CellResult {
     pub fn estimate(&self, metric: Metric) -> Option<Estimate> {
@@ -34,6 +35,19 @@ impl CellResult {
 
     pub fn figures(&self, metric: Metric) -> Vec<f64> {
         self.values_of(metric.into())
+    }
+
+    pub fn busy_share(&self, sort: &str) -> Option<Estimate> {
+        self.utilization_of(self.resource_named(sort)?)
+    }
+
+    pub fn wait_for(&self, sort: &str) -> Option<Estimate> {
+        self.wait_at(self.resource_named(sort)?)
+    }
+
+    fn resource_named(&self, name: &str) -> Option<&ResourceId> {
+        let loads = self.runs.first()?.summary.figures.loads();
+        loads.iter().map(|load| &load.id).find(|id| id.to_string() == name)
     }
 }
 
@@ -80,31 +94,28 @@ impl CellResult {
         })
     }
 
-    /// Returns the load on the fullest queue of type `sort` in its worst period, with its 95 % interval. Returns `None` if the cell
-    /// is unstable or any run lacks such a resource.
+    /// Returns the load on the fullest queue of a resource in its worst period, with its 95 % interval. Returns `None` if the cell
+    /// is unstable or any run lacks the resource.
     #[doc(hidden)]
-    pub fn busy_share(&self, sort: &str) -> Option<Estimate> {
-        let whole = self.estimate_of_resource(sort, |load| Some(load.busy_ratio))?;
-        let worst =
-            super::queues::queue_loads(&self.runs).into_iter().find(|load| load.resource.sort() == sort);
+    pub fn utilization_of(&self, id: &ResourceId) -> Option<Estimate> {
+        let whole = self.estimate_of_resource(id, |load| Some(load.busy_ratio))?;
+        let worst = super::queues::queue_loads(&self.runs).into_iter().find(|load| load.resource.id == *id);
         Some(worst.and_then(|load| load.estimate()).unwrap_or(whole))
     }
 
-    /// Returns the mean wait to acquire a lock or pool unit of type `sort`, in seconds, with its 95 % interval.
+    /// Returns the mean wait to acquire a lock or a unit of a pool, in seconds, with its 95 % interval.
     #[doc(hidden)]
-    pub fn wait_for(&self, sort: &str) -> Option<Estimate> {
-        self.estimate_of_resource(sort, |load| load.wait_s)
+    pub fn wait_at(&self, id: &ResourceId) -> Option<Estimate> {
+        self.estimate_of_resource(id, |load| load.wait_s)
     }
 
     fn estimate_of_resource(
         &self,
-        sort: &str,
+        id: &ResourceId,
         value: impl Fn(&ResourceLoad) -> Option<f64>,
     ) -> Option<Estimate> {
-        let run_value = |run: &RunResult| {
-            let loads = run.summary.figures.resources().iter().filter(|load| load.sort() == sort);
-            loads.filter_map(&value).reduce(f64::max)
-        };
+        let run_value =
+            |run: &RunResult| value(run.summary.figures.loads().iter().find(|load| load.id == *id)?);
         let is_stable = self.status() != RunStatus::Unstable;
         let ratios = self.runs.iter().map(run_value).collect::<Option<Vec<f64>>>();
         ratios.filter(|_| is_stable).and_then(|ratios| Estimate::of(&ratios))

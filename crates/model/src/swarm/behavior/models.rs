@@ -1,6 +1,6 @@
 //! The models that agents call: their servers, latency, prices and prompt caches.
 
-use ceiling_core::internal::{ByToken, Renewal};
+use ceiling_core::internal::{ByToken, Renewal, Server};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
 use ceiling_serving::FleetConfig;
@@ -68,8 +68,8 @@ pub struct ModelConfig {
 /// The server of one or more models. It has a station.
 #[derive(Clone, Debug)]
 pub struct ServerConfig {
-    /// The name in reports: `provider`, or `model` and the model's name.
-    pub name: String,
+    /// The provider, or the model that has a server of its own.
+    pub id: Server,
     /// The maximum number of calls in service at the same time. `None` means unlimited.
     pub concurrency: Option<u32>,
     /// The time that each additional concurrent call adds to every call, as a fraction of a single call's duration.

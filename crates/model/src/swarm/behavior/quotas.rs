@@ -1,6 +1,6 @@
 //! Quotas, and the rules by which a provider counts a call against them.
 
-use ceiling_core::internal::{ByToken, Renewal};
+use ceiling_core::internal::{ByToken, Renewal, ResourceId};
 use ceiling_core::kernel::SimDuration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -14,8 +14,8 @@ const LONG_PERIOD_S_MIN: f64 = 120.0;
 /// A limit on the requests, tokens or cost of one or more models.
 #[derive(Clone, Debug)]
 pub struct Quota {
-    /// The name in reports, such as `model gpt (tokens)`.
-    pub name: String,
+    /// The quota as a resource.
+    pub id: ResourceId,
     /// The scenario key that sets the limit.
     pub key: String,
     /// What the quota counts.

@@ -1,10 +1,12 @@
 //! The configuration of the work that follows each result: its growth with the conversation, and the database that saves it.
 
 use ceiling_core::kernel::SimDuration;
-use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::random::Sampler;
 
 use crate::swarm::{Discipline, StationShape};
+
+/// The name of the stations of a database, and of the target of its faults.
+pub const DATABASE: &str = "database";
 
 /// The work for each result that a topology's strategies do not hold.
 #[derive(Clone, Debug, Default)]
@@ -61,6 +63,6 @@ impl DatabaseConfig {
 
     pub(in crate::swarm) fn shape(&self) -> StationShape {
         let (cores, discipline) = (self.cores.ceil() as u32, Discipline::Fifo);
-        StationShape { name: ResourceLoad::DATABASE, cores, discipline, places: None, send: None }
+        StationShape { name: DATABASE, cores, discipline, places: None, send: None }
     }
 }

@@ -51,6 +51,8 @@ pub struct MeteredQueue {
     pub of: Metered,
     /// The name of its first station in reports, if it consists of stations.
     pub name: String,
+    /// The number of that station, if its resource has several.
+    pub instance: Option<u32>,
     /// The number of its stations.
     pub station_count: u32,
     /// The cores, agents or units of those stations.
@@ -97,6 +99,7 @@ impl Meter {
             let queue = &mut meter.queues[index];
             if queue.station_count == 0 {
                 queue.name = engine.stations.name(station);
+                queue.instance = engine.stations.instance(station);
             }
             queue.station_count += 1;
             queue.unit_count += f64::from(unit_count);
@@ -115,6 +118,7 @@ impl Meter {
             queues.push(MeteredQueue {
                 of,
                 name: String::new(),
+                instance: None,
                 station_count: 0,
                 unit_count: 0.0,
                 faults: Vec::new(),

@@ -9,6 +9,8 @@ use crate::swarm::{AgentId, StationId};
 pub struct BusyStation {
     /// The name of the station in reports.
     pub name: String,
+    /// Its number, if its resource has several stations.
+    pub instance: Option<u32>,
     /// The utilization, from 0 to 1.
     pub busy_ratio: f64,
     /// The part of the system that the station belongs to.
@@ -18,33 +20,34 @@ pub struct BusyStation {
 /// The part of the system that a station belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StationOwner {
-    /// The coordination plane.
-    Coordination,
-    /// The learning plane.
-    Learning,
+    /// The coordination strategy, with its name for such stations.
+    Coordination(&'static str),
+    /// The learning strategy, with its name for such stations.
+    Learning(&'static str),
     /// The database.
     Database,
     /// A model server, if it limits the number of concurrent calls.
     Provider,
-    /// An agent, or a host of agents.
+    /// An agent.
     Agent,
+    /// A host of agents.
+    Host,
 }
 
 impl Stations {
     /// The most utilized station of each name, or the first such station on a tie. The planes' stations come first in
     /// the result. Model slots, gates and model servers with unlimited concurrency are excluded.
     pub(in crate::swarm) fn busiest(&self, account: &StationTotals) -> Vec<BusyStation> {
-        let candidates = (account.coordinators.iter().map(|totals| (StationOwner::Coordination, totals)))
-            .chain(account.stores.iter().map(|totals| (StationOwner::Learning, totals)))
-            .chain(account.databases.iter().map(|totals| (StationOwner::Database, totals)));
-        let mut busiest: Vec<(&'static str, BusyStation)> = Vec::new();
-        for (index, (owner, totals)) in candidates.enumerate() {
-            let (name, busy_ratio) = (self.base_name(index), totals.utilisation(self.window));
-            let station = || BusyStation { name: self.name(self.coordinator(index)), busy_ratio, owner };
-            match busiest.iter_mut().find(|(known, _)| *known == name) {
-                Some((_, known)) if busy_ratio > known.busy_ratio => *known = station(),
+        let services = account.coordinators.iter().chain(&account.stores).chain(&account.databases);
+        let mut busiest: Vec<BusyStation> = Vec::new();
+        for (index, totals) in services.enumerate() {
+            let owner = self.owner(index, account);
+            let busy_ratio = totals.utilisation(self.window);
+            let station = || self.busy_station(self.coordinator(index), owner, busy_ratio);
+            match busiest.iter_mut().find(|known| known.owner == owner) {
+                Some(known) if busy_ratio > known.busy_ratio => *known = station(),
                 Some(_) => (),
-                None => busiest.push((name, station())),
+                None => busiest.push(station()),
             }
         }
         let window_ns = self.window.length().as_ns() as f64;
@@ -52,16 +55,30 @@ impl Stations {
         let inboxes = account.inbox_busy_ns.iter().enumerate().rev();
         let (agent, busy_ns) =
             inboxes.max_by_key(|(_, busy_ns)| **busy_ns).expect("a run has at least one agent");
-        let inbox: StationId = AgentId(agent as u32).inbox();
-        let (name, busy_ratio) = (self.name(inbox), *busy_ns as f64 / window_ns);
-        let inbox = BusyStation { name, busy_ratio, owner: StationOwner::Agent };
+        let inbox = self.busy_station(
+            AgentId(agent as u32).inbox(),
+            StationOwner::Agent,
+            *busy_ns as f64 / window_ns,
+        );
         let servers = self.model_servers().zip(&account.model_servers);
-        let servers =
-            servers.filter(|(_, totals)| totals.cores < u32::MAX).map(|(station, totals)| BusyStation {
-                name: self.name(station),
-                busy_ratio: totals.utilisation(self.window),
-                owner: StationOwner::Provider,
-            });
-        busiest.into_iter().map(|(_, station)| station).chain(servers).chain([inbox]).collect()
+        let servers = servers.filter(|(_, totals)| totals.cores < u32::MAX).map(|(station, totals)| {
+            self.busy_station(station, StationOwner::Provider, totals.utilisation(self.window))
+        });
+        busiest.into_iter().chain(servers).chain([inbox]).collect()
+    }
+
+    /// The owner of the service at `index`. Coordinators come first, then stores, then databases.
+    fn owner(&self, index: usize, account: &StationTotals) -> StationOwner {
+        if index < account.coordinators.len() {
+            StationOwner::Coordination(self.base_name(index))
+        } else if index < account.coordinators.len() + account.stores.len() {
+            StationOwner::Learning(self.base_name(index))
+        } else {
+            StationOwner::Database
+        }
+    }
+
+    fn busy_station(&self, station: StationId, owner: StationOwner, busy_ratio: f64) -> BusyStation {
+        BusyStation { name: self.name(station), instance: self.instance(station), busy_ratio, owner }
     }
 }

@@ -77,7 +77,7 @@ impl Stations {
             places: None,
             send: None,
         };
-        let named = servers.iter().map(|server| (server.name.clone(), server.shape()));
+        let named = servers.iter().map(|server| (server.id.to_string(), server.shape()));
         let named = named.chain(tools.iter().map(|name| (name.clone(), tool)));
         let named = named.chain(parts.held.laws.iter().map(|config| (config.name.clone(), config.shape())));
         let (names, shapes): (Vec<String>, Vec<StationShape>) = named.unzip();

@@ -296,12 +296,12 @@ fn own_size(found: &FoundCeiling) -> String {
 /// Mentions agents that are highly utilized at any agent count, because each agent adds its own closed-loop clients.
 fn constant_utilization(found: &FoundCeiling) -> String {
     let largest = found.evaluations.iter().rfind(|one| Some(one.value) <= found.holds_at);
-    let loads = largest.and_then(|one| one.runs.first()).map(|run| run.summary.figures.resources());
+    let loads = largest.and_then(|one| one.runs.first()).map(|run| run.summary.figures.loads());
     let loads = loads.unwrap_or_default().iter().filter(|load| !load.is_limit());
     let peak = loads.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio));
     peak.filter(|load| load.busy_ratio >= UTILIZATION_MIN).map_or_else(String::new, |load| {
         let utilization = Notation::Percent.number(load.busy_ratio, 2);
-        format!(" Utilization of the {} is {utilization} at any agent count.", load.name)
+        format!(" Utilization of the {} is {utilization} at any agent count.", load.name())
     })
 }
 

@@ -10,15 +10,15 @@ use crate::report::run_answer::DEFAULT_UTILIZATION_LIMIT;
 
 /// The most utilized resource at the ceiling, such as `hub CPU`, with its worst period.
 pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
-    let name = found.station.clone()?;
+    let resource = found.bottleneck.clone()?;
     let queues = found.nearest_evaluation().map_or_else(Vec::new, |nearest| queue_loads(&nearest.runs));
-    let Some(mut load) = QueueLoad::fullest(&queues).cloned() else { return Some(name) };
+    let Some(mut load) = QueueLoad::fullest(&queues).cloned() else { return Some(resource.name()) };
     // A steady stand-in has no periods, but the runs that confirm its result do.
     let confirmed = found.check().and_then(|check| check.judgement.bottleneck.as_ref());
-    if let Some(confirmed) = confirmed.filter(|one| one.resource.sort() == load.resource.sort()) {
+    if let Some(confirmed) = confirmed.filter(|one| one.resource.id == load.resource.id) {
         load.period = confirmed.period.clone().or(load.period);
     }
-    load.resource.name = name;
+    load.resource = resource;
     Some(phrases::bottleneck(&load))
 }
 

@@ -103,8 +103,8 @@ fn cores(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
 
 fn bar(study: &CeilingStudy<'_>, row: &CeilingRow) -> IntervalBar {
     let (found, colour) = (&row.found, Colour::Topology(study.loaded.file.color_index(row.topology)));
-    let at =
-        found.station.as_ref().map(|station| format!(", {station}")).unwrap_or_default() + &cores(study, row);
+    let at = found.bottleneck_name().map(|station| format!(", {station}")).unwrap_or_default()
+        + &cores(study, row);
     if let Some(check) = found.check().filter(|check| !check.judgement.violations.is_empty()) {
         let value = format!("{}{}", exact(check.value), study.unit());
         return IntervalBar::absent(format!("the work fails at {value}"), colour);

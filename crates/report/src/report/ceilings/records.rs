@@ -49,7 +49,7 @@ pub fn ceilings(study: &CeilingStudy<'_>) -> Dataset {
             row.found.broke_first.as_ref().map(|first| first.text().to_owned()).unwrap_or_default()
         })
         .text("station", "The bottleneck at the ceiling.", |row| {
-            row.found.station.clone().unwrap_or_default()
+            row.found.bottleneck_name().unwrap_or_default()
         })
         .truth(
             "latency_is_lower_bound",

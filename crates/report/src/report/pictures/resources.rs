@@ -2,6 +2,7 @@
 //! reaches the top first is the bottleneck.
 
 use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Size, Unit};
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_study::experiment::CellResult;
 use ceiling_wording::phrases::limit_label;
@@ -17,17 +18,17 @@ use crate::report::resource_types::{VISIBLE_MIN, resource_types};
 const DARK_PARTS: [usize; 10] = [3, 2, 1, 6, 5, 10, 14, 7, 9, 12];
 
 pub(super) fn resources(study: &Study<'_>) -> Option<Chart> {
-    let sorts = resource_types(study);
-    let panels = study.topologies().into_iter().map(|topology| panel(study, topology, &sorts));
+    let types = resource_types(study);
+    let panels = study.topologies().into_iter().map(|topology| panel(study, topology, &types));
     let lines = lines_over(agents(), panels)?.side_by_side().with_keys(unsettled_key(&study.cells));
     let size = Size::WIDE.with_room_for(lines.panels.len());
     Some(Chart::lines(heading(study, "Which resource saturates first?"), lines).with_size(size))
 }
 
-fn panel(study: &Study<'_>, topology: usize, sorts: &[(ResourceKind, &str)]) -> Panel {
-    let line = |(index, (_, sort)): (usize, &(ResourceKind, &str))| {
-        let points: Vec<Point> = study.of_topology(topology).map(|cell| point(study, cell, sort)).collect();
-        Series::new(*sort, Colour::Part(DARK_PARTS[index % DARK_PARTS.len()])).with_points(points)
+fn panel(study: &Study<'_>, topology: usize, types: &[(ResourceKind, &ResourceId)]) -> Panel {
+    let line = |(index, (_, id)): (usize, &(ResourceKind, &ResourceId))| {
+        let points: Vec<Point> = study.of_topology(topology).map(|cell| point(study, cell, id)).collect();
+        Series::new(id.to_string(), Colour::Part(DARK_PARTS[index % DARK_PARTS.len()])).with_points(points)
     };
     let is_visible = |series: &Series| {
         series.points.iter().any(|point| point.value().is_some_and(|value| value >= VISIBLE_MIN))
@@ -35,7 +36,7 @@ fn panel(study: &Study<'_>, topology: usize, sorts: &[(ResourceKind, &str)]) -> 
     let axis = Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0);
     Panel::new(study.loaded.scenario.topologies[topology].name.clone(), axis)
         .about(study.colour(topology))
-        .with_series(sorts.iter().enumerate().map(line).filter(is_visible))
+        .with_series(types.iter().enumerate().map(line).filter(is_visible))
         .with_guides(guides(study))
 }
 
@@ -49,10 +50,10 @@ fn guides(study: &Study<'_>) -> Vec<Guide> {
     limits(study.loaded, MetricKey::BusiestResource).into_iter().chain(of_some).collect()
 }
 
-/// The highest utilization among the resources of one type.
-fn point(study: &Study<'_>, cell: &CellResult, sort: &str) -> Point {
+/// The highest utilization among the instances of a resource.
+fn point(study: &Study<'_>, cell: &CellResult, id: &ResourceId) -> Point {
     let agent_count = f64::from(cell.cell.agent_count);
-    match study.utilization(cell, sort) {
+    match study.utilization(cell, id) {
         _ if cell.status() == RunStatus::Unstable => Point::absent(agent_count, status_label(cell)),
         Some(estimate) => marked(clamp_fraction(with_estimate(agent_count, estimate)), cell),
         None => Point::missing(agent_count),

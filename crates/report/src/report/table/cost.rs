@@ -88,7 +88,7 @@ fn is_over_quota(cell: &CellResult) -> bool {
         matches!(load.kind, ResourceKind::ProviderTokens | ResourceKind::ProviderRequests)
             && load.busy_ratio > 1.02
     };
-    cell.runs.iter().any(|run| run.summary.figures.resources().iter().any(is_over))
+    cell.runs.iter().any(|run| run.summary.figures.loads().iter().any(is_over))
 }
 
 /// The columns that have a value.

@@ -1,6 +1,7 @@
 //! The utilization table, which is shown if there are resources other than stations: shared agents, human gates, locks,
 //! pools or the model provider.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_study::internal::queue_loads;
 use ceiling_wording::columns::width;
@@ -28,25 +29,27 @@ pub(super) fn utilization(study: &Study<'_>) -> Option<String> {
         return None;
     }
     let has_gates = types.iter().any(|(kind, _)| *kind == ResourceKind::Gate);
-    let has_wait = |name: &&str| study.cells.iter().any(|cell| cell.wait_for(name).is_some());
-    let held: Vec<&str> = types.iter().map(|(_, name)| *name).filter(has_wait).collect();
+    let has_wait = |id: &&ResourceId| study.cells.iter().any(|cell| cell.wait_at(id).is_some());
+    let held: Vec<&ResourceId> = types.iter().map(|(_, id)| *id).filter(has_wait).collect();
     let has_models = study.loaded.scenario.behavior.models.is_some();
     // The limits of named models have long names, so "utilization" is then written once.
-    let names = types.iter().map(|(_, name)| match has_models && *name != "agents" {
-        true => (*name).to_owned(),
-        false => format!("utilization of {name}"),
+    let names = types.iter().map(|(_, id)| {
+        match has_models && !matches!(id, ResourceId::Agents(None) | ResourceId::Workers) {
+            true => id.to_string(),
+            false => format!("utilization of {id}"),
+        }
     });
     let heading = [if has_models { "utilization" } else { "topology" }, study.size_noun()]
         .into_iter()
         .map(str::to_owned)
         .chain(names);
     let heading = heading.chain(has_gates.then(|| "wait at gate".to_owned()));
-    let waits = held.iter().map(|name| format!("wait for {name}"));
+    let waits = held.iter().map(|id| format!("wait for {id}"));
     let heading = heading.chain(waits).chain([String::new()]).collect();
     let rows = study.cells.iter().map(|cell| {
-        let utilizations = types.iter().map(|(_, name)| (study.utilization(cell, name), Notation::Percent));
+        let utilizations = types.iter().map(|(_, id)| (study.utilization(cell, id), Notation::Percent));
         let wait = has_gates.then(|| (cell.estimate_of(MetricKey::GateWaitMean), Notation::Seconds));
-        let waits = held.iter().map(|name| (cell.wait_for(name), Notation::Seconds));
+        let waits = held.iter().map(|id| (cell.wait_at(id), Notation::Seconds));
         let field = |(estimate, notation): (Option<_>, Notation)| {
             estimate.map_or_else(|| "–".to_owned(), |estimate| notation.short_estimate(estimate))
         };
@@ -91,13 +94,8 @@ mod tests {
         let mut sample = Sample::without_problems();
         assert_eq!(utilization(&sample.study()), None);
         for run in sample.cells.iter_mut().flat_map(|cell| &mut cell.runs) {
-            let gate = ResourceLoad {
-                kind: ResourceKind::Gate,
-                name: "gate (editors)".to_owned(),
-                busy_ratio: 0.5,
-                wait_s: None,
-            };
-            run.summary.figures.set_resources(vec![gate]);
+            let gate = ResourceLoad::new(ResourceKind::Gate, ResourceId::Gate("editors".to_owned()), 0.5);
+            run.summary.figures.set_loads(vec![gate]);
             run.summary.figures.set(MetricKey::GateWaitMean, 90.0);
         }
         let table = utilization(&sample.study()).expect("a gate is not a station");

@@ -3,6 +3,7 @@
 use std::num::NonZeroU32;
 
 use ceiling_core::internal::ByToken;
+use ceiling_core::internal::Server;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Share};
 use ceiling_core::random::{Distribution, Sampler};
@@ -374,7 +375,7 @@ fn server(context: &mut Context<'_>, path: &str, file: &ModelFile, has_timeout: 
         "reduce `concurrency` or `duration`: their product can be at most 584 years",
     );
     ServerConfig {
-        name: format!("model {}", file.name),
+        id: Server::Model(file.name.clone()),
         concurrency,
         slowdown,
         queue_capacity: file.queue_capacity,

@@ -2,7 +2,7 @@
 
 use std::num::NonZeroU64;
 
-use ceiling_core::internal::Renewal;
+use ceiling_core::internal::{OwnQuota, Renewal, ResourceId, Server};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Number, Positive};
 use ceiling_model::internal::{Accounting, Counted, MONEY_UNITS, Quota};
@@ -19,7 +19,7 @@ const MONEY_MAX: f64 = 1e9;
 
 /// A quota before its amounts are checked.
 struct Written {
-    name: String,
+    id: ResourceId,
     /// The path of its limit.
     key: String,
     counts: Counted,
@@ -67,7 +67,7 @@ pub(super) fn shared(context: &mut Context<'_>, index: usize, file: &QuotaFile) 
         context.reject(format!("{path}.burst"), message, "remove `burst`");
     }
     let written = Written {
-        name: format!("quota {}", file.name),
+        id: ResourceId::SharedQuota(file.name.clone()),
         key: format!("{path}.limit"),
         counts: file.counts,
         limit: file.limit.get(),
@@ -84,23 +84,13 @@ pub(super) fn own(context: &mut Context<'_>, path: &str, file: &ModelFile) -> Ve
     let (minutely, daily) = (rules.resets_each_minute == Some(true), rules.resets_each_day == Some(true));
     let amount = |limit: Option<NonZeroU64>| limit.map(|limit| limit.get() as f64);
     let limits = [
-        ("requests_per_minute", "requests", Counted::Requests, amount(file.requests_per_minute)),
-        ("tokens_per_minute", "tokens", Counted::Tokens, amount(file.tokens_per_minute)),
-        (
-            "input_tokens_per_minute",
-            "input tokens",
-            Counted::InputTokens,
-            amount(file.input_tokens_per_minute),
-        ),
-        (
-            "output_tokens_per_minute",
-            "output tokens",
-            Counted::OutputTokens,
-            amount(file.output_tokens_per_minute),
-        ),
-        ("requests_per_day", "requests per day", Counted::Requests, amount(file.requests_per_day)),
-        ("tokens_per_day", "tokens per day", Counted::Tokens, amount(file.tokens_per_day)),
-        ("budget_per_day", "budget", Counted::Cost, file.budget_per_day.map(Positive::get)),
+        (OwnQuota::Requests, Counted::Requests, amount(file.requests_per_minute)),
+        (OwnQuota::Tokens, Counted::Tokens, amount(file.tokens_per_minute)),
+        (OwnQuota::InputTokens, Counted::InputTokens, amount(file.input_tokens_per_minute)),
+        (OwnQuota::OutputTokens, Counted::OutputTokens, amount(file.output_tokens_per_minute)),
+        (OwnQuota::RequestsPerDay, Counted::Requests, amount(file.requests_per_day)),
+        (OwnQuota::TokensPerDay, Counted::Tokens, amount(file.tokens_per_day)),
+        (OwnQuota::Budget, Counted::Cost, file.budget_per_day.map(Positive::get)),
     ];
     let window = rules.request_window.unwrap_or(MINUTE);
     if window.is_zero() || window > MINUTE {
@@ -112,19 +102,19 @@ pub(super) fn own(context: &mut Context<'_>, path: &str, file: &ModelFile) -> Ve
         );
     }
     let mut quotas = Vec::new();
-    for (key, label, counts, limit) in limits {
+    for (own, counts, limit) in limits {
         let Some(limit) = limit else { continue };
-        let is_daily = key.ends_with("day");
+        let is_daily = own.is_daily();
         let written = Written {
-            name: format!("model {} ({label})", file.name),
-            key: format!("{path}.{key}"),
+            id: ResourceId::Quota(Server::Model(file.name.clone()), own),
+            key: format!("{path}.{}", own.key()),
             counts,
             limit,
             burst: None,
             period: Some(if is_daily { DAY } else { MINUTE }),
             resets: if is_daily { daily || counts == Counted::Cost } else { minutely },
         };
-        let is_windowed = key == "requests_per_minute" && window < MINUTE;
+        let is_windowed = own == OwnQuota::Requests && window < MINUTE;
         quotas.push(quota(context, if is_windowed { within(written, window) } else { written }));
     }
     quotas
@@ -144,7 +134,7 @@ fn within(quota: Written, window: SimDuration) -> Written {
 }
 
 fn quota(context: &mut Context<'_>, written: Written) -> Quota {
-    let Written { name, key, counts, limit, burst, period, resets } = written;
+    let Written { id, key, counts, limit, burst, period, resets } = written;
     let (scale, max) = if counts == Counted::Cost { (MONEY_UNITS, MONEY_MAX) } else { (1.0, COUNT_MAX) };
     let units = |amount: f64| (amount.min(max) * scale).round() as u128;
     let capacity = units(burst.unwrap_or(limit));
@@ -158,5 +148,5 @@ fn quota(context: &mut Context<'_>, written: Written) -> Quota {
         Some(period) if resets => Renewal::FixedWindow(period),
         Some(period) => Renewal::Continuous { amount: units(limit), period },
     };
-    Quota { name, key, counts, capacity, renewal, allows_debt: false }
+    Quota { id, key, counts, capacity, renewal, allows_debt: false }
 }

@@ -3,6 +3,7 @@
 use std::num::NonZeroU32;
 use std::sync::Arc;
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{HELP_SEPARATOR, Number};
 use ceiling_core::random::Distribution;
@@ -20,12 +21,14 @@ use crate::recording::Recording;
 /// The name of the body, and of the step that runs its subagents.
 const BODY: &str = "subagent";
 
-/// Builds the one body that replays the requests. Returns `None` if an error prevents that.
+/// Builds the one body that replays the requests, and lists the identities of the plan's locks and pools in `pools`.
+/// Returns `None` if an error prevents that.
 pub(super) fn bodies(
     context: &mut Context<'_>,
     file: &RecordingFile,
     models: Option<&Models>,
     plan: Option<&mut WorkloadPlan>,
+    pools: &mut Vec<ResourceId>,
 ) -> Option<Bodies> {
     check_other_tables(context)?;
     let requests = match context.files.recorded_requests(&file.file) {
@@ -55,7 +58,7 @@ pub(super) fn bodies(
         context.reject(PROVIDER, "`[provider]` has no effect: the recording has no model calls", help);
     }
     let (plan, are_calls) = (plan?, file.jobs && context.file.provider.is_some());
-    let limits = Limits::resolve(context, file, &requests, &mut plan.held.laws);
+    let limits = Limits::resolve(context, file, &requests, &mut plan.held.laws, pools);
     let tools = requests.span_names(|kind| kind != RowKind::Model);
     let index =
         |names: &[&str], name: &str| names.iter().position(|known| *known == name).unwrap_or(0) as u16;
@@ -156,13 +159,19 @@ pub(super) fn sessions(
 }
 
 /// Describes the recording of `bodies`. Their subagents then run in process until a run has spare agents.
-pub(super) fn recording(file: &RecordingFile, bodies: &mut Bodies, plan: &WorkloadPlan) -> Option<Recording> {
+pub(super) fn recording(
+    file: &RecordingFile,
+    bodies: &mut Bodies,
+    plan: &WorkloadPlan,
+    pools: Vec<ResourceId>,
+) -> Option<Recording> {
     Some(Recording {
         replay: Arc::clone(bodies.replay()?),
         peak_call_count: file.peak_calls.unwrap_or(0),
         has_spare_agents: false,
         has_jobs: file.jobs,
         worker_pool: plan.held.laws.len().checked_sub(1).filter(|_| !file.workers.is_empty()),
+        pools,
         names: bodies.tools.iter().filter_map(|tool| Some(tool.strip_prefix("tool ")?.to_owned())).collect(),
         assumed_agent_count: file.assumed_agents.map(NonZeroU32::get),
         subagent: bodies.list[0].subagent.take(),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ceiling_core::internal::ResourceId;
 use ceiling_model::internal::{Lanes, NameUse, RecordedRequests};
 use ceiling_model::swarm::ResourceLaw;
 
@@ -24,20 +25,24 @@ pub(super) struct Limits<'f> {
 
 impl<'f> Limits<'f> {
     /// Adds a resource to `laws` for each further replica. The workers are the last resource, if they are one.
+    /// `pools` gets the identity of each resource.
     pub(super) fn resolve(
         context: &mut Context<'_>,
         file: &'f RecordingFile,
         requests: &RecordedRequests,
         laws: &mut Vec<ResourceLaw>,
+        pools: &mut Vec<ResourceId>,
     ) -> Limits<'f> {
         let spans = requests.span_names(|_| true);
         let holds = resources(context, "holds", &file.holds, ("span", &spans));
-        let divided = divide(context, file, laws);
+        pools.extend(laws.iter().map(|law| ResourceId::pool(&law.name)));
+        let divided = divide(context, file, laws, pools);
         let lanes = |first: u16| divided.get(&first).copied().unwrap_or(Lanes { first, second: 0, count: 1 });
         let workers = (&file.workers[..], laws.len() as u16);
         if !file.workers.is_empty() {
             check_workers(context, file, &spans);
             laws.push(ResourceLaw { name: "agents".to_owned(), units: 1, asks_again: None, kills: false });
+            pools.push(ResourceId::Workers);
         }
         Limits {
             holds: holds.into_iter().map(|(name, first)| (name, lanes(first))).collect(),
@@ -82,6 +87,7 @@ fn divide(
     context: &mut Context<'_>,
     file: &RecordingFile,
     laws: &mut Vec<ResourceLaw>,
+    pools: &mut Vec<ResourceId>,
 ) -> BTreeMap<u16, Lanes> {
     const AT: &str = "recording.replicas";
     let mut divided = BTreeMap::new();
@@ -99,14 +105,17 @@ fn divide(
             context.reject(AT, format!("`{name}` cannot have replicas"), "name it only in `recording.holds`");
         }
         let (whole, count) = (laws[usize::from(first)].clone(), count.get());
+        let id = |number: u16| ResourceId::Pool { name: name.clone(), replica: Some(number) };
         let part = |number: u16| ResourceLaw {
-            name: format!("{name} (replica {number})"),
+            name: id(number).to_string(),
             units: whole.units.div_ceil(count.into()),
             ..whole.clone()
         };
         divided.insert(first, Lanes { first, second: laws.len() as u16, count });
         laws[usize::from(first)] = part(1);
         laws.extend((2..=count).map(part));
+        pools[usize::from(first)] = id(1);
+        pools.extend((2..=count).map(id));
     }
     divided
 }

@@ -2,7 +2,8 @@
 //!
 //! The capacity is extrapolated from the throughput per agent and the growth of reuse, and has no interval.
 
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::internal::{ResourceId, ServerLimit};
+use ceiling_core::metrics::MetricKey;
 
 use super::evaluation::Evaluation;
 use super::found::FoundCeiling;
@@ -34,13 +35,11 @@ impl FoundCeiling {
     #[doc(hidden)]
     pub fn saturation(&self) -> Option<f64> {
         let mean = self.estimate.filter(|_| self.violation().is_none())?.mean;
-        let station = self.station.as_deref()?;
         // Calls slow down as they fill a replica's memory or slots, so these cannot be extrapolated.
-        if station.ends_with(ResourceLoad::KV_CACHE) || station.ends_with(ResourceLoad::SLOTS) {
-            return self
-                .peak()
-                .map(|peak| peak.top.value)
-                .filter(|_| station.ends_with(ResourceLoad::KV_CACHE));
+        match self.bottleneck.as_ref()?.id.server_limit() {
+            Some(ServerLimit::KvCache) => return self.peak().map(|peak| peak.top.value),
+            Some(ServerLimit::Slots) => return None,
+            _ => (),
         }
         // Posts add more than proportional load with every agent.
         let has_posts = |one: &Evaluation| one.first().figures.value(MetricKey::BranchingFactor).is_some();
@@ -95,11 +94,11 @@ impl FoundCeiling {
     /// With reuse, tasks get shorter as the swarm grows, and their demand changes. So both are taken near the ceiling, and
     /// follow their trend in the throughput from there. Returns `None` without reuse.
     fn capacity_with_reuse(&self, mean: f64, is_near: impl Fn(&Evaluation) -> bool) -> Option<f64> {
-        let name = self.station.as_deref()?;
+        let id = &self.bottleneck.as_ref()?.id;
         let near = self.evaluations.iter().filter(|one| is_near(one)).max_by_key(|one| one.runs.len())?;
         near.first().figures.value(MetricKey::Solves)?;
         let light = self.evaluations.iter().rfind(|one| one.value <= LIGHT_RATIO * mean);
-        let (near, light) = (Operation::of(near, name)?, light.and_then(|one| Operation::of(one, name)));
+        let (near, light) = (Operation::of(near, id)?, light.and_then(|one| Operation::of(one, id)));
         let exponent = |of: fn(&Operation) -> f64| {
             let slope = |light: &Operation| {
                 libm::log(of(&near) / of(light)) / libm::log(near.throughput_hz / light.throughput_hz)
@@ -124,7 +123,7 @@ impl FoundCeiling {
         is_selected: impl Fn(&Evaluation) -> bool,
         term: impl Fn(f64, f64, f64) -> f64,
     ) -> Option<(f64, f64)> {
-        let name = self.station.as_deref()?;
+        let id = &self.bottleneck.as_ref()?.id;
         let is_precise = |one: &Evaluation| {
             let is_confirmation =
                 || self.nearest_evaluation().is_some_and(|nearest| nearest.value == one.value);
@@ -134,8 +133,7 @@ impl FoundCeiling {
         let mut totals = (0.0, 0.0);
         for one in selected {
             let queues = queue_loads(&one.runs);
-            let queue =
-                queues.iter().find(|queue| queue.resource.name == name || queue.resource.sort() == name);
+            let queue = queues.iter().find(|queue| queue.resource.id == *id);
             let throughputs =
                 one.runs.iter().filter_map(|run| run.summary.figures.value(MetricKey::Throughput));
             for (load, throughput) in queue.into_iter().flat_map(|queue| &queue.values).zip(throughputs) {
@@ -160,10 +158,10 @@ struct Operation {
 }
 
 impl Operation {
-    fn of(evaluation: &Evaluation, bottleneck: &str) -> Option<Operation> {
+    fn of(evaluation: &Evaluation, bottleneck: &ResourceId) -> Option<Operation> {
         let mean = |metric| Some(pooled_estimate(&evaluation.runs, metric)?.mean);
         let mut resources = queue_loads(&evaluation.runs).into_iter().map(|queue| queue.resource);
-        let resource = resources.find(|one| one.name == bottleneck || one.sort() == bottleneck)?;
+        let resource = resources.find(|one| one.id == *bottleneck)?;
         Some(Operation {
             agent_count: evaluation.value,
             is_closed: mean(MetricKey::OfferedLoad).is_none(),

@@ -297,8 +297,8 @@ pub(super) fn search(
     let estimate = crossed.as_ref().and_then(Crossed::estimate).map(|estimate| with_bias(estimate, question));
     let target = estimate.map(|estimate| estimate.mean).or(breaks_at);
     let run_count = crossed.as_ref().map_or(0, |crossed| crossed.per_replicate.len());
-    let station = target.and_then(|target| fullest_resource(&nearest(&evaluations, target, run_count)?.runs));
-    let station = station.map(|bottleneck| bottleneck.name);
+    let bottleneck =
+        target.and_then(|target| fullest_resource(&nearest(&evaluations, target, run_count)?.runs));
     Ok(FoundCeiling {
         is_need: false,
         too_many: None,
@@ -306,7 +306,7 @@ pub(super) fn search(
         broke_first: crossed.as_ref().map(|crossed| criterion(crossed, question)),
         per_replicate: crossed.map_or_else(Vec::new, |crossed| crossed.per_replicate),
         estimate,
-        station,
+        bottleneck,
         ending,
         holds_at,
         breaks_at,
@@ -379,7 +379,7 @@ mod tests {
         let found = found(&["ceiling.precision=2 %"]);
         let Estimate { mean, half_width, .. } = found.estimate.expect("it breaks");
         assert!((mean - 27.8).abs() < 1.0 && half_width.is_some_and(|half| half <= 0.02 * mean), "{mean}");
-        assert_eq!((found.ending, found.station.as_deref()), (Ending::Precise, Some("hub")));
+        assert_eq!((found.ending, found.bottleneck_name().as_deref()), (Ending::Precise, Some("hub")));
         assert_eq!(
             found.broke_first.map(|first| first.to_string()),
             Some("busiest resource <= 80 %".to_owned())

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use ceiling_core::internal::Exhausted;
+use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_scenario::Limit;
 
@@ -65,8 +66,8 @@ pub struct FoundCeiling {
     pub estimate: Option<Estimate>,
     /// The criterion that is violated first.
     pub broke_first: Option<Criterion>,
-    /// The bottleneck at the ceiling: its name if all replicates agree, and otherwise its type.
-    pub station: Option<String>,
+    /// The bottleneck at the ceiling. It has an instance only if all replicates agree on it.
+    pub bottleneck: Option<ResourceLoad>,
     /// Whether the result is the smallest sufficient agent count instead of the largest supported one. This is the case
     /// if the workload does not grow with the agent count.
     pub is_need: bool,
@@ -122,6 +123,11 @@ impl Ending {
 }
 
 impl FoundCeiling {
+    /// The name of the bottleneck in result files.
+    pub fn bottleneck_name(&self) -> Option<String> {
+        self.bottleneck.as_ref().map(ResourceLoad::name)
+    }
+
     /// Rounds the estimate to the largest supported agent count or, if `is_need` is set, to the smallest sufficient
     /// one.
     pub fn whole(&self) -> Option<u64> {
@@ -228,7 +234,7 @@ mod tests {
             per_replicate: vec![mean - 1.0, mean + 1.0],
             estimate: Some(Estimate { mean, half_width: Some(5.0), count: 2 }),
             broke_first: None,
-            station: None,
+            bottleneck: None,
             is_need,
             too_many: None,
             ending: Ending::Precise,

@@ -315,7 +315,7 @@ impl LengthChoice<'_> {
     fn precise_window_ratio(&self) -> f64 {
         let is_busy_inbox =
             |load: &ResourceLoad| load.kind == ResourceKind::Inbox && load.busy_ratio >= BUSY_INBOX_RATIO;
-        if self.references.iter().flat_map(|run| run.figures.resources()).any(is_busy_inbox) {
+        if self.references.iter().flat_map(|run| run.figures.loads()).any(is_busy_inbox) {
             return 1.0;
         }
         let Volume { event_count, workflow_count } = self.volume;
@@ -360,7 +360,7 @@ pub(super) fn start_up(run: &RunSummary) -> Option<StartUp> {
 
 /// Returns `true` if a resource that can limit the agent count is close to 100 % utilization.
 pub(super) fn is_saturated(run: &RunSummary) -> bool {
-    run.figures.resources().iter().any(|load| load.is_limit() && load.busy_ratio >= SATURATED_RATIO)
+    run.figures.loads().iter().any(|load| load.is_limit() && load.busy_ratio >= SATURATED_RATIO)
 }
 
 /// Returns `true` if the provider rejects many calls although nothing is saturated. Callers that are rejected together

@@ -51,7 +51,7 @@ pub(super) fn overloads(runs: &[RunResult], quotas: &LongQuotas) -> Option<Vec<f
         .filter(|_| is_metered && offered.is_some())
         .map(|queue| queue.lasting.clone());
     let long =
-        queues.iter().filter(|queue| offered.is_none() && quotas.restored.contains(&queue.resource.name));
+        queues.iter().filter(|queue| offered.is_none() && quotas.restored.contains(&queue.resource.id));
     let long = long.map(|queue| queue.lasting.iter().map(|ratio| ratio / OVERLOADED_RATIO).collect());
     let all = offered
         .iter()
@@ -76,7 +76,7 @@ pub(super) fn has_non_agent_bottleneck(run: &RunResult) -> bool {
     if let Some(deadlock) = run.summary.figures.deadlock() {
         return deadlock.resource.is_some();
     }
-    let loads = run.summary.figures.resources();
+    let loads = run.summary.figures.loads();
     let is_external = |load: &ResourceLoad| {
         use ResourceKind::{Agents, Gate, Held, ProviderCalls, ProviderRequests, ProviderTokens};
         let is_of_work =

@@ -166,7 +166,7 @@ impl PeakSearch<'_> {
         Ok(FoundCeiling {
             estimate: Some(Estimate { mean, half_width, ..peak.top.throughput_hz }),
             broke_first: Some(limit.cloned().map_or(Criterion::Stability, Criterion::Limit)),
-            station: Some(peak.cache.name.clone()),
+            bottleneck: Some(peak.cache.clone()),
             ending: Ending::NoCurve,
             breaks_at: Some(peak.top.value),
             ..found

@@ -103,9 +103,9 @@ impl Evaluations<'_> {
         let runs = self.further_runs(&scenario, &Evaluation::new(value, agent_count, length), 1)?;
         let probed = limiting_loads(&runs[0]);
         let is_shown = |load: &ResourceLoad| {
-            probed.iter().any(|other| {
-                other.sort() == load.sort() && other.busy_ratio >= LOAD_RATIO_MIN * load.busy_ratio
-            })
+            probed
+                .iter()
+                .any(|other| other.id == load.id && other.busy_ratio >= LOAD_RATIO_MIN * load.busy_ratio)
         };
         let are_valid = !loads.is_empty() && loads.iter().all(is_shown);
         Ok(*self.are_probes_valid.insert(are_valid))
@@ -114,7 +114,7 @@ impl Evaluations<'_> {
 
 /// Returns the loads of the resources that can limit the agent count.
 fn limiting_loads(run: &RunResult) -> Vec<ResourceLoad> {
-    run.summary.figures.resources().iter().filter(|load| load.is_limit()).cloned().collect()
+    run.summary.figures.loads().iter().filter(|load| load.is_limit()).cloned().collect()
 }
 
 #[cfg(test)]

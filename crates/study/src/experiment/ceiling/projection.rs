@@ -52,8 +52,7 @@ impl Evaluations<'_> {
         let has_constant_cost =
             cost_s(last)? <= COST_GROWTH_MAX * cost_s(before)? && scenario.behavior.reuse.scan.is_zero();
         let project = |load: &ResourceLoad| {
-            let earlier =
-                limits(before).find(|other| other.sort() == load.sort()).map_or(0.0, |one| one.busy_ratio);
+            let earlier = limits(before).find(|other| other.id == load.id).map_or(0.0, |one| one.busy_ratio);
             let measured = libm::log(load.busy_ratio / earlier) / libm::log(value / before.value);
             let exponent = if has_constant_cost && measured <= SLOW_EXPONENT_MAX {
                 1.0
@@ -73,12 +72,12 @@ impl Evaluations<'_> {
         let (one, (scenario, agent_count)) =
             (self.measured().find(|one| one.value == value)?, self.variable.at(value)?);
         let run = one.first();
-        let bottleneck = ResourceLoad::fullest(run.figures.resources())?;
+        let bottleneck = ResourceLoad::fullest(run.figures.loads())?;
         let is_central = matches!(bottleneck.kind, ResourceKind::Coordinator | ResourceKind::Store);
         // Each replicate has its own population of queries, and its own most utilized station among several.
         let coordination = &scenario.topologies[self.topology].coordination;
         let is_drawn = coordination.coordinator_count(agent_count) > 1
-            || bottleneck.name != bottleneck.sort()
+            || bottleneck.instance.is_some()
             || scenario.behavior.reuse.queries.is_some();
         let count = run.figures.value(MetricKey::Throughput)? * (one.closes_s(&scenario) - run.warm_up_s);
         (is_central && !is_drawn && count > 0.0).then_some(count)
@@ -87,7 +86,7 @@ impl Evaluations<'_> {
 
 /// The loads that can limit the agent count in the first run.
 fn limits(one: &Evaluation) -> impl Iterator<Item = &ResourceLoad> {
-    one.first().figures.resources().iter().filter(|load| load.is_limit())
+    one.first().figures.loads().iter().filter(|load| load.is_limit())
 }
 
 impl FoundCeiling {

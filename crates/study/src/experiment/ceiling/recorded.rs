@@ -32,7 +32,7 @@ impl FoundCeiling {
             per_replicate: Vec::new(),
             estimate: None,
             broke_first: None,
-            station: None,
+            bottleneck: None,
             is_need: false,
             too_many: None,
             ending: Ending::HoldsThroughout,

@@ -1,5 +1,6 @@
 //! What a reader must know about a verdict, although it does not change the verdict.
 
+use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_model::workload::ArrivalPlan;
@@ -42,7 +43,7 @@ pub enum Caveat {
     /// A deadlock is possible, but did not occur in this many simulated seconds.
     NoDeadlockSeen(f64),
     /// The quota with this name is never restored.
-    NeverRestored(String),
+    NeverRestored(ResourceId),
     /// Admission control rejects this fraction of the requests.
     Rejected(f64),
     /// A fallback answers this fraction of the calls.

@@ -84,7 +84,7 @@ impl Headlines {
         };
         let of_resources = self.resources.iter().map(|(resource, closeness)| {
             let busy_ratio = |run: &RunResult| {
-                let own = run.summary.figures.resources().iter().find(|one| one.sort() == resource.sort());
+                let own = run.summary.figures.loads().iter().find(|one| one.id == resource.id);
                 own.map(|one| one.busy_ratio).filter(|ratio| *ratio > 0.0)
             };
             (*closeness, busy_ratio(base).zip(busy_ratio(varied)).map_or(1.0, |(old, new)| new / old))

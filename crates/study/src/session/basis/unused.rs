@@ -188,6 +188,6 @@ fn are_same(one: Option<&RunResult>, other: Option<&RunResult>) -> bool {
         let mut own = MetricKey::ALL
             .iter()
             .filter(|metric| !matches!(metric, MetricKey::Speedup | MetricKey::RelativeCost));
-        own.all(|metric| one.value(*metric) == other.value(*metric)) && one.resources() == other.resources()
+        own.all(|metric| one.value(*metric) == other.value(*metric)) && one.loads() == other.loads()
     })
 }

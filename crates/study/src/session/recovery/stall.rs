@@ -1,6 +1,7 @@
 //! Chooses what stalls and for how long, and finds the scenarios that a stall cannot test.
 
 use ceiling_core::internal::Renewal;
+use ceiling_core::internal::{ResourceId, Server};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_model::coordination::CoordinationVisitor;
@@ -51,7 +52,7 @@ pub(super) fn obstacle(scenario: &Model, cell: Cell, stall: &Stall, runs: &[RunR
     let has_end = matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_))
         || scenario.is_one_job()
         || quotas.any(|quota| quota.renewal == Renewal::Never);
-    let mut resources = runs.iter().flat_map(|run| run.summary.figures.resources());
+    let mut resources = runs.iter().flat_map(|run| run.summary.figures.loads());
     let has_target = match &stall.target {
         target if target.is_database() => resources.any(ResourceLoad::is_database),
         target @ FaultTarget::Coordinator(name) if target.is_coordinator() => {
@@ -92,25 +93,20 @@ fn has_station(names: &[&str], wanted: &str) -> bool {
 }
 
 fn station_of(scenario: &Model, resource: &ResourceLoad) -> Option<FaultTarget> {
-    let named = |name: &str| FaultTarget::Coordinator(Some(name.to_owned()));
-    let workload = &scenario.workload;
-    match resource.kind {
-        ResourceKind::Store if !resource.is_database() => Some(FaultTarget::Store),
-        ResourceKind::Coordinator | ResourceKind::Store => Some(named(&resource.name)),
-        ResourceKind::Inbox => Some(FaultTarget::Agents(1.0)),
-        ResourceKind::Gate => {
-            let index =
-                workload.gates.iter().position(|gate| resource.name == format!("gate ({})", gate.name))?;
+    let named = |name: String| FaultTarget::Coordinator(Some(name));
+    match &resource.id {
+        ResourceId::Store(_) => Some(FaultTarget::Store),
+        ResourceId::Coordinator(_) | ResourceId::Database => Some(named(resource.name())),
+        ResourceId::Inbox | ResourceId::Host => Some(FaultTarget::Agents(1.0)),
+        ResourceId::Gate(name) => {
+            let index = scenario.workload.gates.iter().position(|gate| gate.name == *name)?;
             Some(FaultTarget::Gate(index as u32))
         }
-        ResourceKind::Held if workload.held.laws.iter().any(|pool| pool.name == resource.name) => {
-            Some(named(&format!("resource {}", resource.name)))
-        }
-        ResourceKind::Held if resource.name.ends_with("(serial part)") => {
-            Some(FaultTarget::Coordinator(None))
-        }
+        pool @ ResourceId::Pool { .. } => Some(named(format!("resource {pool}"))),
+        ResourceId::SerialPart => Some(FaultTarget::Coordinator(None)),
         _ if models(scenario)?.servers.len() == 1 => None,
-        _ => resource.server().or(resource.hosting_server()).map(named).filter(FaultTarget::is_model),
+        ResourceId::Server(server @ Server::Model(_), _) => Some(named(server.to_string())),
+        _ => None,
     }
 }
 

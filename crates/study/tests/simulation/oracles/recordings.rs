@@ -77,7 +77,7 @@ fn comparison(sweep: &Sweep, label: &str, theory: f64, value: impl Fn(&RunSummar
 
 fn utilization(sweep: &Sweep, resource: &str, theory: f64) -> Comparison {
     comparison(sweep, resource, theory, |summary| {
-        let loads = summary.figures.resources();
+        let loads = summary.figures.loads();
         loads.iter().find(|load| load.name == resource).unwrap_or_else(|| panic!("{loads:?}")).busy_ratio
     })
 }

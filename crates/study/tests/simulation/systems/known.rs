@@ -27,7 +27,7 @@ fn assert_matches(name: &str, truth: Truth) {
     let capacities: Vec<f64> = sweep
         .summaries()
         .map(|summary| {
-            let resources = summary.figures.resources();
+            let resources = summary.figures.loads();
             let bottleneck =
                 resources.iter().max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio));
             let bottleneck = bottleneck.expect("the system has resources");

@@ -21,7 +21,6 @@ use std::collections::BinaryHeap;
 use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
-use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::stations::{JobId, VisitTable, Window};
 
 use super::Engine;
@@ -183,13 +182,14 @@ impl Hosts {
     pub(in crate::swarm) fn busiest(&self, window: Window) -> BusyStation {
         let hosts = self.used.iter().map(|host| host.busy_ns).enumerate().rev();
         let (index, busy_ns) = hosts.max_by_key(|(_, busy_ns)| *busy_ns).unwrap_or_default();
-        let name = ResourceLoad::HOST;
+        let instance = (self.count != 1).then_some(index as u32);
         let busy_ratio = busy_ns as f64 / f64::from(self.config.cores) / window.length().as_ns() as f64;
         BusyStation {
-            name: if self.count == 1 { name.to_owned() } else { format!("{name} {index}") },
+            name: instance.map_or_else(|| "host".to_owned(), |number| format!("host {number}")),
+            instance,
             // The time that a crash has returned may be used on the other side of an edge of the window.
             busy_ratio: busy_ratio.min(1.0),
-            owner: StationOwner::Agent,
+            owner: StationOwner::Host,
         }
     }
 }

@@ -22,13 +22,23 @@ impl Stations {
         self.services[index].shape.name
     }
 
-    /// The name of the service at `index`. Services with the same name are numbered from zero.
-    fn service_name(&self, index: usize) -> String {
-        let name = self.services[index].shape.name;
-        let has_same_name = |other: &&Service| other.shape.name == name;
-        if self.services.iter().filter(has_same_name).count() == 1 {
-            return name.to_owned();
+    /// The number of an inbox, or of a service if several have its name.
+    pub(in crate::swarm) fn instance(&self, station: StationId) -> Option<u32> {
+        match self.service_index(station) {
+            Some(index) => self.service_number(index),
+            None => self.is_inbox(station).then_some(station.0 / 2),
         }
-        format!("{name} {}", self.services[..index].iter().filter(has_same_name).count())
+    }
+
+    fn service_name(&self, index: usize) -> String {
+        let name = self.base_name(index);
+        self.service_number(index).map_or_else(|| name.to_owned(), |number| format!("{name} {number}"))
+    }
+
+    /// Services with the same name are numbered from zero.
+    fn service_number(&self, index: usize) -> Option<u32> {
+        let has_same_name = |other: &&Service| other.shape.name == self.base_name(index);
+        let has_others = self.services.iter().filter(has_same_name).nth(1).is_some();
+        has_others.then(|| self.services[..index].iter().filter(has_same_name).count() as u32)
     }
 }
