@@ -1,10 +1,13 @@
-//! Checks that renaming roles, steps, task kinds, resources, models and bodies changes neither the events nor the metrics.
+//! Checks that renaming roles, steps, task kinds, resources, models and bodies changes neither the events, nor the metrics,
+//! nor the numbers of the answer. The new names look like each other, and like those of other resources.
 
 use std::collections::BTreeMap;
 
-use ceiling_core::metrics::{Figures, MetricKey};
-use ceiling_scenario::ScenarioFile;
+use ceiling_core::metrics::{Figures, MetricKey, RunSummary};
 use ceiling_scenario::internal::ActionFile;
+use ceiling_scenario::{Model, ScenarioFile};
+use ceiling_study::experiment::RunResult;
+use ceiling_study::internal::{Sample, Support, judge, queue_loads};
 
 use super::{ModelTrial, file_of, resolved, run_like};
 
@@ -25,13 +28,48 @@ pub(in crate::fuzz) fn check(trial: &ModelTrial<'_>) -> Result<(), String> {
         return Ok(());
     }
     rename(&mut file, Maps::KeepOrder);
-    let (before, after) = (trial.summary, run_like(trial, &resolved(&file, trial)?, 0)?);
+    let renamed = resolved(&file, trial)?;
+    let before = trial.summary;
+    let after = run_like(trial, &renamed, 0)?;
     if (before.digest, before.counts, before.status) != (after.digest, after.counts, after.status) {
         return Err("renaming changed the events of the run".to_owned());
     }
     let mut pairs =
         [(&before.figures, &after.figures)].into_iter().chain(before.groups.iter().zip(&after.groups));
-    pairs.try_for_each(|(before, after)| same_metrics(before, after))
+    pairs.try_for_each(|(before, after)| same_metrics(before, after))?;
+    let agent_count = trial.request.agent_count;
+    let old_answer = Judged::of(&trial.loaded.scenario, agent_count, before);
+    let new_answer = Judged::of(&renamed, agent_count, &after);
+    if old_answer != new_answer {
+        return Err(format!("the answer is {old_answer:?}, but {new_answer:?} after renaming"));
+    }
+    Ok(())
+}
+
+/// What an answer takes from a run, without names.
+#[derive(Debug, PartialEq)]
+struct Judged {
+    support: Support,
+    /// The utilization of the bottleneck.
+    bottleneck_ratio: Option<f64>,
+    /// The utilization of each queue in its worst period, as bits, because some are not numbers.
+    queue_ratios: Vec<u64>,
+}
+
+impl Judged {
+    fn of(scenario: &Model, agent_count: u32, summary: &RunSummary) -> Judged {
+        let runs = [RunResult { replicate: 0, summary: summary.clone(), wall_ns: 0 }];
+        let judgement =
+            judge(Sample { scenario, topology: 0, agent_count, runs: &runs, solo_throughput_hz: None });
+        Judged {
+            support: judgement.support(),
+            bottleneck_ratio: judgement.bottleneck.map(|queue| queue.resource.busy_ratio),
+            queue_ratios: queue_loads(&runs)
+                .iter()
+                .map(|queue| queue.resource.busy_ratio.to_bits())
+                .collect(),
+        }
+    }
 }
 
 fn same_metrics(before: &Figures, after: &Figures) -> Result<(), String> {
@@ -56,12 +94,12 @@ pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
     let keeps_steps = maps == Maps::KeepOrder && has_choices(file);
     // The table of a recording names its models, so they keep their names.
     let callees = match file.recording {
-        Some(_) => Names::replace("callee", std::iter::empty::<&mut String>(), false),
+        Some(_) => Names::replace(std::iter::empty::<&mut String>(), false),
         None => rename_models(file),
     };
     let ScenarioFile { role, resource, workload, body, recording, fault, recovery, .. } = file;
-    let roles = Names::replace("role", role.iter_mut().map(|role| &mut role.name), false);
-    let resources = Names::replace("resource", resource.iter_mut().map(|one| &mut one.name), false);
+    let roles = Names::replace(role.iter_mut().map(|role| &mut role.name), false);
+    let resources = Names::replace(resource.iter_mut().map(|one| &mut one.name), false);
     let stalled = recovery.iter_mut().flat_map(|recovery| &mut recovery.of);
     for target in fault.iter_mut().map(|fault| &mut fault.of).chain(stalled) {
         callees.update_target("model ", target);
@@ -72,7 +110,7 @@ pub(super) fn rename(file: &mut ScenarioFile, maps: Maps) {
     let steps =
         workload.workflow.iter_mut().flat_map(|workflow| &mut workflow.step).map(|step| &mut step.name);
     let bodies = body.iter_mut().map(|body| &mut body.name);
-    let work = Names::replace("work", kinds.chain(steps).chain(bodies), keeps_steps);
+    let work = Names::replace(kinds.chain(steps).chain(bodies), keeps_steps);
     for body in body {
         roles.update(&mut body.role);
         visit_actions(&mut body.actions, &|action| {
@@ -108,8 +146,8 @@ fn rename_models(file: &mut ScenarioFile) -> Names {
     let ScenarioFile { model, route, quota, .. } = file;
     let names =
         model.iter_mut().map(|model| &mut model.name).chain(route.iter_mut().map(|route| &mut route.name));
-    let callees = Names::replace("callee", names, false);
-    let quotas = Names::replace("quota", quota.iter_mut().map(|quota| &mut quota.name), false);
+    let callees = Names::replace(names, false);
+    let quotas = Names::replace(quota.iter_mut().map(|quota| &mut quota.name), false);
     for model in model {
         callees.update(&mut model.fallback);
         quotas.update(&mut model.quotas);
@@ -128,12 +166,22 @@ fn visit_actions(actions: &mut [ActionFile], act: &dyn Fn(&mut ActionFile)) {
     }
 }
 
+/// Returns `count` names in alphabetical order: those of built-in resources, and some that differ only by their number.
+fn lookalikes(count: usize) -> Vec<String> {
+    const FIRST: [&str; 6] =
+        ["admission", "table 000", "table 001", "agents", "database", "provider (calls)"];
+    let numbered = (2..).map(|number| format!("table {number:03}"));
+    let mut names: Vec<String> = FIRST.map(str::to_owned).into_iter().chain(numbered).take(count).collect();
+    names.sort_unstable();
+    names
+}
+
 /// The new name for each old one.
 struct Names(BTreeMap<String, String>);
 
 impl Names {
     /// Replaces the names where they are defined. Equal names stay equal.
-    fn replace<'a>(prefix: &str, names: impl Iterator<Item = &'a mut String>, keeps_order: bool) -> Names {
+    fn replace<'a>(names: impl Iterator<Item = &'a mut String>, keeps_order: bool) -> Names {
         let names: Vec<&mut String> = names.collect();
         let mut sorted: Vec<String> = names.iter().map(|name| String::clone(name)).collect();
         sorted.sort_unstable();
@@ -141,8 +189,8 @@ impl Names {
         if !keeps_order {
             sorted.reverse();
         }
-        let ranked = sorted.into_iter().enumerate();
-        let new = Names(ranked.map(|(rank, name)| (name, format!("{prefix}{rank:03}"))).collect());
+        let new_names = lookalikes(sorted.len());
+        let new = Names(sorted.into_iter().zip(new_names).collect());
         new.update(names);
         new
     }

@@ -40,6 +40,7 @@ mod import_queries;
 mod large_scenarios;
 #[cfg(target_os = "linux")]
 mod memory;
+mod names;
 mod one_judge;
 mod output_directory;
 mod overwriting;
