@@ -78,7 +78,7 @@ fn comparison(sweep: &Sweep, label: &str, theory: f64, value: impl Fn(&RunSummar
 fn utilization(sweep: &Sweep, resource: &str, theory: f64) -> Comparison {
     comparison(sweep, resource, theory, |summary| {
         let loads = summary.figures.loads();
-        loads.iter().find(|load| load.name == resource).unwrap_or_else(|| panic!("{loads:?}")).busy_ratio
+        loads.iter().find(|load| load.name() == resource).unwrap_or_else(|| panic!("{loads:?}")).busy_ratio
     })
 }
 
@@ -150,7 +150,7 @@ fn each_phase_has_the_utilization_and_the_latency_of_its_window() {
         let in_phase = |summary: &RunSummary| {
             let queues = &summary.figures.queues().queues;
             let pool =
-                queues.iter().find(|queue| queue.resource.name == "pool").expect("the pool is metered");
+                queues.iter().find(|queue| queue.resource.name() == "pool").expect("the pool is metered");
             let used = pool.periods.iter().find(|used| used.period.phase.as_deref() == Some(phase));
             f64::from(used.expect("each window can have the peak").ratios[0])
         };

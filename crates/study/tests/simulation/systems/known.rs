@@ -31,7 +31,7 @@ fn assert_matches(name: &str, truth: Truth) {
             let bottleneck =
                 resources.iter().max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio));
             let bottleneck = bottleneck.expect("the system has resources");
-            assert_eq!(bottleneck.name, truth.bottleneck);
+            assert_eq!(bottleneck.name(), truth.bottleneck);
             summary.figures.value(MetricKey::Throughput).expect("the run is complete") / bottleneck.busy_ratio
         })
         .collect();
