@@ -51,6 +51,8 @@ impl fmt::Display for Criterion {
     }
 }
 
+/// Programs build this type with a struct literal, so it cannot have a private field. The newer fields of the current type
+/// travel in the first evaluation, which can. A search without evaluations has none of them.
 #[derive(Clone, Debug)]
 pub struct FoundCeiling {
     pub per_replicate: Vec<f64>,
@@ -100,10 +102,13 @@ impl Released for FoundCeiling {
     type Current = current::FoundCeiling;
 
     fn to_current(&self) -> current::FoundCeiling {
+        let rest = self.evaluations.iter().find_map(|one| one.rest_of_search.as_deref());
+        let known =
+            rest.and_then(|rest| rest.bottleneck.clone()).filter(|one| Some(one.name()) == self.station);
         current::FoundCeiling {
             per_replicate: self.per_replicate.clone(),
             estimate: self.estimate,
-            bottleneck: self.bottleneck(),
+            bottleneck: known.or_else(|| self.bottleneck()),
             is_need: self.is_need,
             ending: self.ending,
             holds_at: self.holds_at,
@@ -114,10 +119,16 @@ impl Released for FoundCeiling {
             broke_first: self.broke_first.to_current(),
             too_many: self.too_many.to_current(),
             unmeasured: self.unmeasured.to_current(),
+            ..rest.cloned().unwrap_or_else(current::FoundCeiling::unknown)
         }
     }
 
     fn try_from_current(current: &current::FoundCeiling) -> Result<FoundCeiling, TooNew> {
+        let mut evaluations: Vec<Evaluation> = Released::try_from_current(&current.evaluations)?;
+        if let Some(first) = evaluations.first_mut() {
+            let rest = current::FoundCeiling { evaluations: Vec::new(), too_many: None, ..current.clone() };
+            first.rest_of_search = Some(Box::new(rest));
+        }
         Ok(FoundCeiling {
             per_replicate: current.per_replicate.clone(),
             estimate: current.estimate,
@@ -128,7 +139,7 @@ impl Released for FoundCeiling {
             breaks_at: current.breaks_at,
             is_censored: current.is_censored,
             event_count: current.event_count,
-            evaluations: Released::try_from_current(&current.evaluations)?,
+            evaluations,
             broke_first: Released::try_from_current(&current.broke_first)?,
             too_many: Released::try_from_current(&current.too_many)?,
             unmeasured: Released::try_from_current(&current.unmeasured)?,
@@ -158,6 +169,8 @@ pub struct Evaluation {
     pub runs: Vec<RunResult>,
     /// The private fields. Its runs are empty.
     rest: current::Evaluation,
+    /// In the first evaluation: the result of the search, for the fields that [`FoundCeiling`] lacks.
+    rest_of_search: Option<Box<current::FoundCeiling>>,
 }
 
 impl Evaluation {
@@ -171,8 +184,9 @@ impl Released for Evaluation {
 
     fn to_current(&self) -> current::Evaluation {
         let mut current = self.rest.clone();
-        (current.value, current.agent_count, current.runs) =
-            (self.value, self.agent_count, self.runs.clone());
+        current.value = self.value;
+        current.agent_count = self.agent_count;
+        current.runs.clone_from(&self.runs);
         current
     }
 
@@ -183,6 +197,7 @@ impl Released for Evaluation {
             agent_count: rest.agent_count,
             runs: std::mem::take(&mut rest.runs),
             rest,
+            rest_of_search: None,
         })
     }
 }

@@ -94,3 +94,20 @@ fn a_provider_gives_the_same_run_on_the_way_through_a_frozen_type() {
     let direct = Model::from_text(&format!("{BASE}{keys}")).expect("the scenario is valid");
     assert_eq!(digest(&Model::from(scenario)), digest(&direct));
 }
+
+/// The frozen result has no field for the check or the basis. The deciding default comes from the basis.
+#[test]
+fn a_search_keeps_its_check_and_its_basis_on_the_way_through_a_frozen_type() {
+    let keys = "ceiling = { limits = ['mean latency < 12 s'], precision = '10 %' }";
+    let study = Study::from_text(&format!("{}{keys}", BASE.replace("10 ms", "500 ms")), ".");
+    let study = study.expect("the scenario is valid");
+    let direct = study.find_ceilings().expect("the search succeeds").table().to_csv();
+    let frozen = study.find().expect("the search succeeds");
+    assert_eq!(coordination_ceiling::report::ceilings_csv(&frozen), direct);
+
+    // Without its evaluations, the same result has lost them.
+    let mut bare = frozen;
+    bare.ceilings[0].found.evaluations.clear();
+    let has_basis = |csv: Vec<u8>| String::from_utf8_lossy(&csv).contains("default of");
+    assert!(has_basis(direct) && !has_basis(coordination_ceiling::report::ceilings_csv(&bare)));
+}

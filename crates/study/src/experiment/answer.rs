@@ -187,7 +187,7 @@ impl FoundCeiling {
             breaks_at: self.breaks_at,
         };
         let (capacity, outlook) = (self.capacity(), self.outlook().cloned());
-        let basis = self.basis().cloned().unwrap_or_default();
+        let basis = self.basis.clone();
         Answer { verdict, load, ceiling, is_need: self.is_need, capacity, judgement, outlook, basis }
     }
 }

@@ -91,8 +91,7 @@ impl Study {
             event_count: found.event_count,
             execution,
         };
-        let basis = subject.basis()?;
-        found.set_basis(basis);
+        found.basis = subject.basis()?;
         Ok(())
     }
 

@@ -55,15 +55,12 @@ impl Session<'_> {
             let topology = &loaded.scenario.topologies[topologies[index]].name;
             self.watcher.on_stage(Stage::SearchStarted { topology, number: index + 1, count });
             let mut row = self.study.search_topology(loaded, topologies[index], searched, &self.execution)?;
-            let recovery = self.study.recovery_at_ceiling(
+            row.found.basis.recovery = self.study.recovery_at_ceiling(
                 (loaded, row.topology),
                 searched,
                 &row.found,
                 &self.execution,
             )?;
-            if let Some(check) = row.found.check_mut() {
-                check.basis.recovery = recovery;
-            }
             let done_count = done.fetch_add(1, Ordering::Relaxed) + 1;
             self.watcher.on_stage(Stage::SearchDone { topology, done_count, count });
             Ok(row)

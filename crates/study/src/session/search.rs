@@ -36,7 +36,7 @@ impl Study {
             let cell = Cell { topology, agent_count: loaded.scenario.agent_counts[0] };
             row.found.judge_own_load(&loaded.scenario, cell, value, execution)?;
         }
-        let remedy = row.found.check_mut().and_then(|check| check.remedy.as_mut());
+        let remedy = row.found.remedy.as_mut();
         if let Some(remedy) =
             remedy.filter(|remedy| remedy.enough.is_empty() && remedy.deadlocked.is_of_agents())
         {

@@ -32,10 +32,6 @@ pub struct Check {
     pub judgement: Judgement,
     /// The scenario's own load, if it has only one, with the judgement unless it is too large to simulate.
     pub own: Option<(f64, Option<Judgement>)>,
-    /// What the result rests on.
-    pub basis: Basis,
-    /// The changes that avoid a deadlock at the scenario's own agent count, or else at `value`.
-    pub remedy: Option<Remedy>,
     /// The violation at the next agent count, if it is known without a run.
     pub beyond: Option<Violation>,
 }
@@ -45,11 +41,8 @@ pub(super) type OriginalScenario<'a> = &'a dyn Fn(f64) -> Option<(Model, u32)>;
 
 impl FoundCeiling {
     /// Returns the result of verifying the reported value.
-    ///
-    /// It is stored in the first evaluation, because a new field would break code that builds this type with a struct
-    /// literal.
     pub fn check(&self) -> Option<&Check> {
-        self.evaluations.first()?.check.as_deref()
+        self.check.as_deref()
     }
 
     /// The most serious violation at the reported value.
@@ -57,30 +50,14 @@ impl FoundCeiling {
         self.check()?.judgement.violations.first()
     }
 
-    /// What the result rests on.
+    /// What the reported value rests on, if there is such a value.
     pub fn basis(&self) -> Option<&Basis> {
-        Some(&self.check()?.basis)
-    }
-
-    pub(crate) fn set_basis(&mut self, basis: Basis) {
-        if let Some(check) = self.check_mut() {
-            check.basis = basis;
-        }
+        self.check.is_some().then_some(&self.basis)
     }
 
     /// The changes that avoid a deadlock, if the scenario has one as written.
     pub fn remedy(&self) -> Option<&Remedy> {
-        self.check()?.remedy.as_ref()
-    }
-
-    pub(crate) fn check_mut(&mut self) -> Option<&mut Check> {
-        self.evaluations.first_mut()?.check.as_deref_mut()
-    }
-
-    pub(super) fn set_remedy(&mut self, remedy: Option<Remedy>) {
-        if let Some(check) = self.check_mut() {
-            check.remedy = remedy;
-        }
+        self.remedy.as_deref()
     }
 
     /// Ends a search that has met all criteria up to the end of its range at `value`, the next one, which has a `violation`.
@@ -88,9 +65,10 @@ impl FoundCeiling {
         if self.is_need || self.ending != Ending::HoldsThroughout {
             return;
         }
-        (self.breaks_at, self.broke_first, self.ending) =
-            (Some(value), Some(Criterion::Stability), Ending::WholeNumbers);
-        if let Some(check) = self.check_mut() {
+        self.breaks_at = Some(value);
+        self.broke_first = Some(Criterion::Stability);
+        self.ending = Ending::WholeNumbers;
+        if let Some(check) = &mut self.check {
             check.beyond = Some(violation);
         }
     }
@@ -187,7 +165,7 @@ impl FoundCeiling {
         // If no value meets the limits, late work is only a consequence of the violated limit.
         judgement.violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
         judgement.outlook = self.outlook_at(value, topology, question, original);
-        self.evaluations[0].check = Some(Box::new(Check { value, judgement, ..Check::default() }));
+        self.check = Some(Box::new(Check { value, judgement, ..Check::default() }));
         Ok(self)
     }
 
@@ -207,8 +185,7 @@ impl FoundCeiling {
             .then(|| runs_of_cell(scenario, cell, 0..scenario.replicate_count, execution))
             .transpose()?;
         let own = Some((value, runs.map(|runs| judged(scenario, cell.topology, cell.agent_count, &runs))));
-        self.evaluations[0].check.get_or_insert_with(|| Box::new(Check { value, ..Check::default() })).own =
-            own;
+        self.check.get_or_insert_with(|| Box::new(Check { value, ..Check::default() })).own = own;
         Ok(())
     }
 

@@ -6,10 +6,7 @@ use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_scenario::Model;
 
 use super::arrivals::WindowArrivals;
-use super::check::Check;
 use super::length::{LONG_EVENT_COUNT, Length, Volume};
-use super::paired::Anchor;
-use super::peak::Peak;
 use crate::experiment::RunResult;
 use crate::experiment::deadlock::DeadlockedRuns;
 
@@ -29,30 +26,12 @@ pub struct Evaluation {
     pub(super) length: Length,
     /// The [surplus](WindowArrivals::surplus) of the first runs.
     surpluses: Vec<f64>,
-    /// The verification of the search's result. Only the first evaluation of a search has it.
-    pub(super) check: Option<Box<Check>>,
-    /// The peak of the throughput. Only the first evaluation of a search has it.
-    pub(super) peak: Option<Box<Peak>>,
-    /// Set if this is the anchor of the search's crossing.
-    pub(super) anchor: Option<Box<Anchor>>,
-    /// Whether the search has projected these runs to a larger value.
-    pub(super) is_projected_from: bool,
 }
 
 impl Evaluation {
     /// An evaluation without runs.
     pub(super) fn new(value: f64, agent_count: u32, length: Length) -> Self {
-        Evaluation {
-            value,
-            agent_count,
-            runs: Vec::new(),
-            length,
-            surpluses: Vec::new(),
-            check: None,
-            peak: None,
-            anchor: None,
-            is_projected_from: false,
-        }
+        Evaluation { value, agent_count, runs: Vec::new(), length, surpluses: Vec::new() }
     }
 
     /// Returns the end of the measurement window in seconds. The search may have chosen a different one from the

@@ -119,7 +119,7 @@ fn find(
         found = find_in(above)?;
         found.event_count += search.event_count;
     }
-    found.set_remedy(remedy);
+    found.remedy = remedy.map(Box::new);
     Ok(found)
 }
 
@@ -279,14 +279,9 @@ pub(super) fn search(
     let Search { mut crossed, holds_at, mut breaks_at, crossing, projected_from, .. } = search;
     let is_result =
         |crossing: &Crossing| crossed.as_ref().is_some_and(|one| one.per_replicate == crossing.per_replicate);
-    let mut anchor = crossing.filter(is_result).and_then(|crossing| Anchor::of(&mut criteria, &crossing));
+    let anchor = crossing.filter(is_result).and_then(|crossing| Anchor::of(&mut criteria, &crossing));
     let event_count = criteria.evaluations.event_count.get();
-    let mut evaluations = criteria.evaluations.into_all();
-    // The runs with the fewest agents, to which an efficiency refers, sort before the other runs at their value.
-    for one in evaluations.iter_mut().rev() {
-        one.anchor = anchor.take_if(|anchor| anchor.value == one.value).map(Box::new);
-        one.is_projected_from = Some(one.value) == projected_from;
-    }
+    let evaluations = criteria.evaluations.into_all();
     // Runs that exceed their budget show nothing about the limits.
     let is_exhausted = |one: &Evaluation| Some(one.value) == breaks_at && one.exhausted().is_some();
     if crossed.as_ref().and_then(Crossed::estimate).is_none() && evaluations.iter().any(is_exhausted) {
@@ -300,8 +295,6 @@ pub(super) fn search(
     let bottleneck =
         target.and_then(|target| fullest_resource(&nearest(&evaluations, target, run_count)?.runs));
     Ok(FoundCeiling {
-        is_need: false,
-        too_many: None,
         is_censored: crossed.as_ref().is_some_and(|crossed| is_lower_bound(crossed, question)),
         broke_first: crossed.as_ref().map(|crossed| criterion(crossed, question)),
         per_replicate: crossed.map_or_else(Vec::new, |crossed| crossed.per_replicate),
@@ -313,6 +306,9 @@ pub(super) fn search(
         unmeasured,
         event_count,
         evaluations,
+        projected_from,
+        anchor: anchor.map(Box::new),
+        ..FoundCeiling::unknown()
     })
 }
 

@@ -8,10 +8,14 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_scenario::Limit;
 
 use super::super::RunResult;
+use super::check::Check;
 use super::evaluation::Evaluation;
+use super::paired::Anchor;
+use super::peak::Peak;
 use super::remedy::Remedy;
 use crate::analysis::{Estimate, ScalabilityLaw};
 use crate::experiment::FailedWork;
+use crate::experiment::basis::Basis;
 
 /// A condition that must hold up to the ceiling.
 #[derive(Clone, Debug, PartialEq)]
@@ -89,6 +93,18 @@ pub struct FoundCeiling {
     pub event_count: u64,
     /// All evaluations, sorted by value and agent count.
     pub evaluations: Vec<Evaluation>,
+    /// The verification of the reported value, if there is such a value.
+    pub check: Option<Box<Check>>,
+    /// What the result rests on, with its recovery from a stall. It is empty until a session fills it.
+    pub basis: Basis,
+    /// The peak of the throughput, if a KV cache collapses beyond it.
+    pub peak: Option<Box<Peak>>,
+    /// The changes that avoid a deadlock at the scenario's own agent count, or else at the reported value.
+    pub remedy: Option<Box<Remedy>>,
+    /// The largest simulated value, if `holds_at` is projected from it.
+    pub projected_from: Option<f64>,
+    /// The scores near the crossing, from which a search in a modified scenario can start.
+    pub anchor: Option<Box<Anchor>>,
 }
 
 impl Criterion {
@@ -126,6 +142,11 @@ impl FoundCeiling {
     /// The name of the bottleneck in result files.
     pub fn bottleneck_name(&self) -> Option<String> {
         self.bottleneck.as_ref().map(ResourceLoad::name)
+    }
+
+    /// The largest simulated value, if [`FoundCeiling::holds_at`] is projected from it.
+    pub fn projected_from(&self) -> Option<f64> {
+        self.projected_from
     }
 
     /// Rounds the estimate to the largest supported agent count or, if `is_need` is set, to the smallest sufficient
@@ -233,17 +254,9 @@ mod tests {
         FoundCeiling {
             per_replicate: vec![mean - 1.0, mean + 1.0],
             estimate: Some(Estimate { mean, half_width: Some(5.0), count: 2 }),
-            broke_first: None,
-            bottleneck: None,
             is_need,
-            too_many: None,
             ending: Ending::Precise,
-            holds_at: None,
-            breaks_at: None,
-            is_censored: false,
-            unmeasured: Vec::new(),
-            event_count: 0,
-            evaluations: Vec::new(),
+            ..FoundCeiling::unknown()
         }
     }
 

@@ -54,7 +54,7 @@ pub fn find_ceiling_beside(
     let references = &known.per_replicate;
     let mut found = search(&variable, topology, question, range, execution, |search| {
         search.references.clone_from(references);
-        if let Some(anchor) = &nearest.anchor
+        if let Some(anchor) = known.anchor.as_deref().filter(|anchor| anchor.value == nearest.value)
             && let Some(ending) = search.follow(anchor)?
         {
             return Ok(ending);
@@ -106,7 +106,8 @@ fn nearest(known: &FoundCeiling) -> Option<&Evaluation> {
     };
     let distance = |one: &&Evaluation| (one.value - ceiling).abs();
     let sizes = known.evaluations.iter().filter(is_enough);
-    let anchored = sizes.clone().find(|one| one.anchor.is_some() && known.peak().is_none());
+    let anchor = known.anchor.as_ref().filter(|_| known.peak.is_none());
+    let anchored = anchor.and_then(|anchor| sizes.clone().find(|one| one.value == anchor.value));
     anchored.or_else(|| sizes.min_by(|one, other| distance(one).total_cmp(&distance(other))))
 }
 

@@ -36,7 +36,7 @@ const FEW_PRECISION_RATIO: f64 = 0.25;
 
 /// The scores of a finished search at the value near its crossing where it has all replicates.
 #[derive(Clone, Debug)]
-pub(super) struct Anchor {
+pub struct Anchor {
     pub(super) value: f64,
     /// The index of the limit that is crossed, and its score in each replicate.
     limit: usize,

@@ -50,9 +50,9 @@ pub struct Peak {
 }
 
 impl FoundCeiling {
-    /// The peak of the throughput, if a KV cache collapses beyond it. Like the check, it is stored in the first evaluation.
+    /// The peak of the throughput, if a KV cache collapses beyond it.
     pub fn peak(&self) -> Option<&Peak> {
-        self.evaluations.first()?.peak.as_deref()
+        self.peak.as_deref()
     }
 
     /// Whether the peak has set the ceiling.
@@ -91,13 +91,12 @@ impl PeakSearch<'_> {
             None => search(range)?,
         };
         if peak.is_some() || Level::first_thrashing(&scan.levels).is_some() {
-            let check = found.evaluations.first_mut().and_then(|first| first.check.take());
             let mut scanned = scan.evaluations.into_all();
             scanned.retain(|one| found.evaluations.iter().all(|known| known.value != one.value));
             found.evaluations.append(&mut scanned);
             found.evaluations.sort_by(|one, other| one.value.total_cmp(&other.value));
-            (found.evaluations[0].check, found.evaluations[0].peak) = (check, peak.map(Box::new));
         }
+        found.peak = peak.map(Box::new);
         found.event_count += event_count;
         Ok(found)
     }

@@ -8,7 +8,6 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use super::bracket::{Bracket, LAST_STEP_MAX, STEP_MAX};
 use super::evaluation::Evaluation;
 use super::evaluations::Evaluations;
-use super::found::FoundCeiling;
 use super::length::RunSize;
 use super::objective::{FAR_LOAD, Objective};
 use super::variable::Range;
@@ -89,18 +88,11 @@ fn limits(one: &Evaluation) -> impl Iterator<Item = &ResourceLoad> {
     one.first().figures.loads().iter().filter(|load| load.is_limit())
 }
 
-impl FoundCeiling {
-    /// The largest simulated value, if [`FoundCeiling::holds_at`] is projected from it.
-    pub fn projected_from(&self) -> Option<f64> {
-        self.evaluations.iter().find(|one| one.is_projected_from).map(|one| one.value)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::super::find::find_ceiling_and_law;
     use super::super::fixtures::{SINGLE_THREADED, hubs};
-    use super::super::found::{Ending, SizeVerdict};
+    use super::super::found::{Ending, FoundCeiling, SizeVerdict};
     use super::*;
 
     fn find(settings: &[&str]) -> FoundCeiling {

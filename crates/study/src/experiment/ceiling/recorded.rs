@@ -7,6 +7,7 @@ use ceiling_scenario::Model;
 use super::evaluation::Evaluation;
 use super::found::{Criterion, Ending, FoundCeiling};
 use crate::analysis::sampling::SamplingError;
+use crate::experiment::basis::Basis;
 use crate::experiment::deadlock::may_deadlock;
 use crate::experiment::extrapolation::Extrapolation;
 use crate::experiment::{fullest_resource, pooled_estimate};
@@ -42,6 +43,12 @@ impl FoundCeiling {
             unmeasured: Vec::new(),
             event_count: 0,
             evaluations: Vec::new(),
+            check: None,
+            basis: Basis::default(),
+            peak: None,
+            remedy: None,
+            projected_from: None,
+            anchor: None,
         }
     }
 
