@@ -84,6 +84,24 @@ sections! {
     ]
 }
 
+sections! {
+    v0_4_0, "tests/released/0.4.0", [
+        new_flags_exist,
+        scenario_keys_are_read,
+        run_gives_a_range,
+        find_names_deciding_defaults,
+        run_reports_a_cache,
+        run_tests_recovery,
+        a_stored_recovery_is_compared,
+        plan_requires_recovery,
+        plan_reads_a_plain_table,
+        a_stored_table_is_planned,
+        import_maps_columns,
+        stored_results_are_read,
+        stored_runs_are_resumed_or_repeated,
+    ]
+}
+
 fn repeat(release: &str, section: &str) {
     let sandbox = tempfile::tempdir().expect("a temporary directory");
     let (directory, source) = (sandbox.path(), in_repository(release));
