@@ -55,6 +55,23 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     }
 }
 
+#[test]
+fn the_first_command_of_the_readme_ends_with_the_chart_that_the_readme_shows() {
+    let readme = fs::read_to_string(in_repository("README.md")).expect("there is a README");
+    let command = readme.lines().find(|line| line.starts_with("cargo run ")).expect("it has a first command");
+    let arguments = command.split_whitespace().skip_while(|word| *word != "--").skip(1);
+    let arguments: Vec<&str> = arguments.take_while(|word| *word != "#").collect();
+    let ["run", scenario] = arguments[..] else { panic!("{command}") };
+
+    // The checks need 10,000 agents. `shipped_checks.rs` judges them on the committed runs.
+    let sandbox = Sandbox::with("");
+    let path = in_repository(scenario);
+    let small = ["--agents", "10,30", "--set", "expect=[]", "--set", "claim=[]"];
+    let output = sandbox.ceiling(&[&["run", path.to_str().expect("a UTF-8 path")], &small[..]].concat());
+    let chart = output.stderr.split_whitespace().last().expect("it prints notes").replace('\\', "/");
+    assert!(readme.contains(&format!("]({chart})")) && sandbox.path(&chart).is_file(), "{}", output.stderr);
+}
+
 /// The scenario's header states this result.
 #[test]
 fn agents_without_a_hub_have_the_same_ceiling_on_one_core() {
