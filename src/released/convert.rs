@@ -99,11 +99,13 @@ macro_rules! forward {
 }
 
 /// Declares a frozen struct, its conversions, and methods that forward to the current struct. The conversions clone the
-/// fields before the `;`, and convert those after it.
+/// fields before the `;`, and convert those after it. A second `;` precedes the fields that only the current struct has.
 macro_rules! released_struct {
     (
         $(#[$attribute:meta])*
-        $name:ident = $current:path { $($same:ident: $same_type:ty),* ; $($other:ident: $other_type:ty),* }
+        $name:ident = $current:path {
+            $($same:ident: $same_type:ty),* ; $($other:ident: $other_type:ty),* $(; $($newer:ident),*)?
+        }
         $($methods:tt)*
     ) => {
         $(#[$attribute])*
@@ -113,7 +115,11 @@ macro_rules! released_struct {
             type Current = $current;
 
             fn to_current(&self) -> $current {
-                $current { $($same: self.$same.clone(),)* $($other: self.$other.to_current(),)* }
+                $current {
+                    $($same: self.$same.clone(),)*
+                    $($other: self.$other.to_current(),)*
+                    $($($newer: Default::default(),)*)?
+                }
             }
 
             fn try_from_current(current: &$current) -> Result<$name, $crate::released::TooNew> {

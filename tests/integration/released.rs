@@ -5,6 +5,7 @@
 //! released library, among them its examples. Those of 0.1.0 are at its top, and a later release has a directory for what
 //! it added, with the data that it wrote in `stored`. Add files there as needed, but never change one to make a test pass.
 
+mod baselines;
 mod commands;
 mod conversions;
 mod examples;

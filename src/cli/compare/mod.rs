@@ -106,6 +106,13 @@ fn outcome(
         ComparisonVerdict::Regressed => Err(Failure::regression(format!("{new} regressed against {base}"))
             .help(format!("if the change is intended, update the baseline by replacing {base} with {new}"))),
         ComparisonVerdict::Incomplete
+            if let Some(unknown) = report.metrics.as_ref().and_then(Comparison::requested_unknown) =>
+        {
+            let older = if unknown.is_of_baseline { base } else { new };
+            Err(Failure::no_baseline(format!("{older} has no values of `{}`", unknown.metric.name()))
+                .help("an older version wrote these results; rerun their scenario with this version"))
+        }
+        ComparisonVerdict::Incomplete
             if report.metrics.as_ref().is_some_and(|metrics| !metrics.unmeasured().is_empty()) =>
         {
             Err(Failure::no_baseline(report.sentence()).help("omit that `--metric`; a cost needs prices"))

@@ -36,7 +36,7 @@ pub use closed_form::{ClosedForm, FiniteSource, OpenQueue, saturation_agents, sa
 pub use closed_form_ceiling::closed_form_ceiling;
 pub use comparison::{
     CellComparison, Change, Comparison, ComparisonVerdict, Gate, Incomparable, Missing, OneSided, Pair,
-    PairedStudy, Standing, StudyComparison,
+    PairedStudy, Standing, StudyComparison, UnknownMetric,
 };
 pub use crossing::LocalCurves;
 pub use interval::Estimate;

@@ -1,6 +1,6 @@
 //! The results of a study as read from its files, for comparison with another study.
 
-use ceiling_core::metrics::{Metric, RunStatus};
+use ceiling_core::metrics::{Metric, MetricKey, RunStatus};
 use csv::StringRecord;
 
 /// The recorded results of one scenario.
@@ -65,6 +65,11 @@ impl RecordedStudy {
     /// Returns the index of the column called `name`.
     pub fn column(&self, name: &str) -> Option<usize> {
         self.columns.iter().position(|column| column == name)
+    }
+
+    /// Whether the table has a column for `metric`.
+    pub(super) fn has(&self, metric: MetricKey) -> bool {
+        self.column(metric.name()).is_some()
     }
 }
 

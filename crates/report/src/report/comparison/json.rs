@@ -62,6 +62,7 @@ fn study(study: &StudyComparison) -> Value {
             "new_version": paired.versions[1],
             "only_in_base": missing(paired, true),
             "only_in_new": missing(paired, false),
+            "unknown_metrics": paired.unknown.iter().map(|one| one.metric.name()).collect::<Vec<&str>>(),
             "cells": paired.cells.iter().map(|each| cell(each, paired)).collect::<Vec<Value>>(),
         }),
     }

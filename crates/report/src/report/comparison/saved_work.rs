@@ -69,7 +69,7 @@ impl SavedWork {
     pub fn with_own_load(self, own: Option<(f64, &[RunResult])>) -> SavedWork {
         let own_load = own.map(|(load, runs)| {
             let column = |metric: MetricKey| {
-                let value = |run: &RunResult| run.summary.figures.value(metric).filter(|one| one.is_finite());
+                let value = |run: &RunResult| saved_value(run, metric).filter(|one| one.is_finite());
                 Some((metric.name().to_owned(), runs.iter().map(value).collect::<Option<Vec<f64>>>()?))
             };
             // A percentile of a few short runs is too noisy for a gate.
@@ -90,7 +90,7 @@ impl SavedWork {
         let (before, after) = (base.own_load.as_ref()?, self.own_load.as_ref()?);
         let of_metric = |metric: MetricKey| {
             let new = after.metrics.get(metric.name())?;
-            let implied = metric.is_loss().then(|| vec![0.0; new.len()]);
+            let implied = is_omitted_as_zero(metric).then(|| vec![0.0; new.len()]);
             let base = before.metrics.get(metric.name()).or(implied.as_ref())?;
             let count = base.len().min(new.len());
             gate.failing_change(metric, &base[..count], &new[..count])
@@ -98,6 +98,22 @@ impl SavedWork {
         let changes = Gate::metrics_of_topologies().into_iter().filter_map(of_metric);
         let worst = changes.rev().max_by_key(|change| change.standing);
         worst.filter(|_| before.load == after.load).map(|change| (after.load, change))
+    }
+}
+
+/// Whether an absent value of `metric` means zero. That holds for the losses of 0.4.0, the first release to save any.
+/// The absence of a later loss must mean "unknown", because an older release may have written the results.
+fn is_omitted_as_zero(metric: MetricKey) -> bool {
+    metric.is_loss() && metric <= MetricKey::StaleAnswers
+}
+
+/// The value to save. A loss that cannot happen is an explicit zero, unless its absence says that.
+fn saved_value(run: &RunResult, metric: MetricKey) -> Option<f64> {
+    let figures = &run.summary.figures;
+    if metric.is_loss() && !is_omitted_as_zero(metric) {
+        metric.value_or_implied(|own| figures.value(own))
+    } else {
+        figures.value(metric)
     }
 }
 

@@ -1,8 +1,9 @@
 //! The verdict and the notes of a comparison, as sentences.
 
+use ceiling_core::quantities::listed;
 use ceiling_numbers::{counted, counted_as, exact_percent};
 use ceiling_study::analysis::{
-    CellKey, Change, Comparison, ComparisonVerdict, Incomparable, PairedStudy, Standing,
+    CellKey, Change, Comparison, ComparisonVerdict, Incomparable, PairedStudy, Standing, UnknownMetric,
 };
 use ceiling_wording::phrases::agents;
 
@@ -32,6 +33,9 @@ pub(super) fn verdict(comparison: &Comparison) -> String {
     };
     match comparison.verdict() {
         ComparisonVerdict::NoBaseline => "no comparable baseline".to_owned(),
+        ComparisonVerdict::Incomplete if let Some(unknown) = comparison.requested_unknown() => {
+            format!("incomplete: {}", unknown_clause(&[unknown]))
+        }
         ComparisonVerdict::Incomplete if let Some(metric) = comparison.unmeasured().first() => {
             format!("incomplete: the results have no {}", metric.spoken())
         }
@@ -160,6 +164,13 @@ fn study_notes(name: &str, paired: &PairedStudy) -> Vec<String> {
             "{name}: the baseline is from version {base}, and the new results are from version {new}"
         ));
     }
+    for is_of_baseline in [true, false] {
+        let of_side = paired.unknown.iter().filter(|one| one.is_of_baseline == is_of_baseline);
+        let unknown: Vec<UnknownMetric> = of_side.copied().collect();
+        if !unknown.is_empty() {
+            notes.push(format!("not compared: {name}: {}", unknown_clause(&unknown)));
+        }
+    }
     let only_new = || paired.missing.iter().filter(|missing| !missing.is_in_baseline);
     notes.extend(only_new().take(MISSING_SHOWN_MAX).map(|missing| {
         let cell = cell_label(&missing.key, &paired.axes);
@@ -177,6 +188,14 @@ fn study_notes(name: &str, paired: &PairedStudy) -> Vec<String> {
         ));
     }
     notes
+}
+
+/// Names metrics that the same side lacks.
+fn unknown_clause(unknown: &[UnknownMetric]) -> String {
+    let side = if unknown.iter().all(|one| one.is_of_baseline) { "the baseline" } else { "the new results" };
+    let metrics: Vec<String> = unknown.iter().map(|one| one.metric.spoken()).collect();
+    let names: Vec<&str> = metrics.iter().map(String::as_str).collect();
+    format!("the version that wrote {side} did not measure {}", listed(&names, "or"))
 }
 
 /// Further missing cells are counted instead of listed.

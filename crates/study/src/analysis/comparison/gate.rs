@@ -56,6 +56,12 @@ impl Gate {
         Gate::with_service_level(&[Throughput, TaskLatencyMean, TaskLatencyP99, Cost])
     }
 
+    /// Whether the metrics are one of the default sets, and not the user's choice.
+    pub(super) fn has_default_metrics(&self) -> bool {
+        [Gate::HEADLINE.to_vec(), Gate::usual_metrics(), Gate::metrics_of_topologies()]
+            .contains(&self.metrics)
+    }
+
     fn with_service_level(first: &[MetricKey]) -> Vec<MetricKey> {
         let losses = MetricKey::ALL.iter().filter(|metric| metric.is_loss());
         first.iter().chain(&Gate::SERVICE_LEVEL).chain(losses).copied().collect()

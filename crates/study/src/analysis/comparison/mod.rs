@@ -9,12 +9,14 @@ mod change;
 mod gate;
 mod holm;
 mod paired;
+mod releases;
 #[cfg(test)]
 mod tests;
 
 pub use change::{Change, OneSided, Standing};
 pub use gate::Gate;
 pub use paired::{CellComparison, Incomparable, Missing, PairedStudy};
+pub use releases::UnknownMetric;
 
 use ceiling_core::metrics::MetricKey;
 
@@ -27,7 +29,7 @@ pub enum ComparisonVerdict {
     Identical,
     /// Something changed, but nothing got worse by more than the gate allows.
     Within,
-    /// The new results lack cells of the baseline.
+    /// The new results lack cells of the baseline, or a requested metric has no values to compare.
     Incomplete,
     /// There is nothing to compare with.
     NoBaseline,
@@ -85,7 +87,8 @@ impl Comparison {
             Err(_) => Some(ComparisonVerdict::NoBaseline),
         };
         let of_unmeasured = (!self.unmeasured().is_empty()).then(|| self.gate.verdict_of_missing());
-        let worst = self.studies.iter().filter_map(for_study).chain(of_unmeasured).max();
+        let of_unknown = self.requested_unknown().map(|_| ComparisonVerdict::Incomplete);
+        let worst = self.studies.iter().filter_map(for_study).chain(of_unmeasured).chain(of_unknown).max();
         match worst {
             Some(worst) if self.cells().next().is_some() => worst,
             _ => ComparisonVerdict::NoBaseline,
@@ -95,16 +98,26 @@ impl Comparison {
     /// The metrics that the user has asked for, but that neither side has or implies.
     #[doc(hidden)]
     pub fn unmeasured(&self) -> Vec<MetricKey> {
-        let usual = [Gate::HEADLINE.to_vec(), Gate::usual_metrics(), Gate::metrics_of_topologies()];
-        if usual.contains(&self.gate.metrics) || self.cells().next().is_none() {
+        if self.gate.has_default_metrics() || self.cells().next().is_none() {
             return Vec::new();
         }
         let is_nowhere = |metric: &MetricKey| {
             metric.value_or_implied(|key| (key == MetricKey::Throughput).then_some(1.0)).is_none()
                 && self.changes().all(|change| change.metric != *metric)
                 && self.cells().flat_map(|cell| &cell.one_sided).all(|one| one.metric != *metric)
+                && self.unknown().all(|one| one.metric != *metric)
         };
         self.gate.metrics.iter().copied().filter(is_nowhere).collect()
+    }
+
+    /// The first metric that the user has asked for, but that is newer than the release that wrote one side.
+    #[doc(hidden)]
+    pub fn requested_unknown(&self) -> Option<UnknownMetric> {
+        self.unknown().next().filter(|_| !self.gate.has_default_metrics())
+    }
+
+    fn unknown(&self) -> impl Iterator<Item = UnknownMetric> {
+        self.paired().flat_map(|(_, study)| study.unknown.iter().copied())
     }
 
     /// How many cells of the baseline the new results lack.

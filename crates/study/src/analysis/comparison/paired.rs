@@ -7,6 +7,7 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use super::ComparisonVerdict;
 use super::change::{Change, OneSided, Standing};
 use super::gate::Gate;
+use super::releases::UnknownMetric;
 use crate::analysis::recorded::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
 
 /// Two studies that could be compared.
@@ -26,6 +27,8 @@ pub struct PairedStudy {
     pub missing: Vec<Missing>,
     /// The verdict to give if the new results lack a cell of the baseline.
     pub verdict_of_missing: ComparisonVerdict,
+    /// The metrics that one side's release did not have. Of the default ones, only those that the other side has.
+    pub unknown: Vec<UnknownMetric>,
 }
 
 /// A cell that only one of the two studies has.
@@ -144,6 +147,9 @@ pub(super) fn pair(
     };
     let (in_base, in_new) = (by_key(base), by_key(new));
     let columns = Columns::of(base, new, gate);
+    let unknown = gate.metrics.iter().filter_map(|metric| UnknownMetric::of(*metric, base, new));
+    let is_missed =
+        |one: &UnknownMetric| !gate.has_default_metrics() || base.has(one.metric) || new.has(one.metric);
     let mut paired = PairedStudy {
         scenario: new.scenario.clone(),
         seed: new.seed,
@@ -152,6 +158,7 @@ pub(super) fn pair(
         cells: Vec::new(),
         missing: Vec::new(),
         verdict_of_missing: gate.verdict_of_missing(),
+        unknown: unknown.filter(is_missed).collect(),
     };
     for cell in &base.cells {
         let other = in_new.get(&cell.key).map(|index| &new.cells[*index]);
@@ -169,7 +176,7 @@ pub(super) fn pair(
 struct Columns {
     /// The indices of each column that both sides have.
     common: Vec<[usize; 2]>,
-    /// The metrics that are compared.
+    /// The metrics of the gate that both sides could measure.
     metrics: Vec<MetricKey>,
     /// For each side, the index of each metric that it has.
     indices: [BTreeMap<MetricKey, usize>; 2],
@@ -187,7 +194,8 @@ impl Columns {
                 .filter_map(|(index, name)| Some((MetricKey::named(name)?, index)))
                 .collect()
         });
-        Columns { common: common.collect(), metrics: gate.metrics.clone(), indices }
+        let known = gate.metrics.iter().filter(|metric| UnknownMetric::of(**metric, base, new).is_none());
+        Columns { common: common.collect(), metrics: known.copied().collect(), indices }
     }
 
     /// Compares the two sides of a cell. Returns `None` if they have no replicate in common.
@@ -200,9 +208,7 @@ impl Columns {
             self.metrics.iter().filter_map(|metric| Some((*metric, self.values(*metric, &pairs)?))).collect();
         let one_sided =
             metric_values.iter().filter_map(|(metric, [base, new])| OneSided::of(*metric, base, new));
-        // A baseline of an older release has no wrong answers by reuse, which is no difference in the results.
-        let is_newer = |one: &OneSided| one.metric == MetricKey::WrongByReuse && one.figure_counts[0] == 0;
-        let one_sided: Vec<OneSided> = one_sided.filter(|one| !is_newer(one)).collect();
+        let one_sided: Vec<OneSided> = one_sided.collect();
         let is_gone = |metric: MetricKey| {
             let mut gone = one_sided.iter().filter(|one| one.standing() == Standing::Regressed);
             gone.any(|one| one.metric == metric)
