@@ -218,7 +218,7 @@ impl<'a> Raises<'a> {
         let raise = |(row, demand): (&'a LimitRow, &crate::headroom::Demand)| {
             let written = row.setting.as_ref()?;
             let needed =
-                written.value * demand.at(trial.load * survey.pace.hz_per_load) / level.unwrap_or(0.95);
+                written.value * demand.curve.at(trial.load * survey.pace.hz_per_load) / level.unwrap_or(0.95);
             // Closed-loop clients send less while they wait, so they may need less.
             let floor = match (level, survey.runner.is_closed()) {
                 (None, true) => 0.0,

@@ -2,10 +2,9 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
-use ceiling_study::internal::{Outlook, allowed_utilization};
+use ceiling_study::internal::Outlook;
 use ceiling_wording::outlook::{needs, next_limit};
 
-use crate::headroom::Demand;
 use crate::point::Point;
 use crate::survey::{LIGHT_RATIO, Survey};
 
@@ -24,13 +23,9 @@ pub(crate) fn paces<'a>(usable: impl Iterator<Item = &'a Point>, reference: &Poi
 
 /// The limits after the bottleneck, and the needs of the load that the target offers.
 pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
-    let limit = |demand: &Demand| {
-        let level = allowed_utilization(survey.runner.scenario(), &demand.resource);
-        Some((demand.resource.clone(), demand.throughput_at(level)?))
-    };
-    let next = survey.demands.iter().skip(1).filter_map(limit);
+    let next = survey.demands.iter().skip(1).map(|demand| (demand.resource.clone(), demand.curve));
     let outlook = survey.reference().judgement.outlook.clone()?;
-    Some(outlook.with_limits(survey.target * survey.pace.hz_per_load, next))
+    Some(outlook.with_curves(survey.runner.scenario(), survey.target * survey.pace.hz_per_load, next))
 }
 
 /// The sentences on the next limit, and on the resources without a limit.

@@ -5,7 +5,7 @@ use ceiling_scenario::Model;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{Cell, RunResult, pooled_estimate};
 use ceiling_study::internal::{
-    Doubt, Extrapolation, Judgement, LimitCheck, QueueLoad, Sample, Standing, judge, queue_loads,
+    Doubt, Extrapolation, Judgement, LimitCheck, QueueLoad, Sample, Standing, Usage, judge, queue_loads,
 };
 
 use crate::runner::peak_to_mean;
@@ -98,6 +98,16 @@ impl Point {
 
     pub(crate) fn utilization(&self, resource: &ResourceLoad) -> f64 {
         self.resources.iter().find(|own| own.id == resource.id).map_or(0.0, |own| own.busy_ratio)
+    }
+
+    /// The utilizations at the offered requests per second.
+    pub(crate) fn usage(&self) -> Usage {
+        Usage { load: self.offered_hz(), resources: self.resources.clone() }
+    }
+
+    /// The requests per second in the peak phase, including those that fail.
+    pub(crate) fn offered_hz(&self) -> f64 {
+        self.throughput_hz / (1.0 - self.failure_ratio()).max(0.01)
     }
 
     /// The fraction of the requests that are lost, abandoned or rejected.

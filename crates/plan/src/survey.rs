@@ -74,7 +74,7 @@ impl<'a> Survey<'a> {
             _ if runner.axis.key.is_some() => 1.0,
             Some(hz) => hz * runner.scenario().peak_load().unwrap_or(1.0) / light.load,
             None if light.throughput_hz == 0.0 => 1.0 / runner.scenario().workflow_s_max(),
-            None => light.throughput_hz / (1.0 - light.failure_ratio()).max(0.01) / light.load,
+            None => light.offered_hz() / light.load,
         };
         let counts = light.runs[0].summary.counts;
         let request_count = hz_per_load * light.load * light.model.closes_at(light.cell.agent_count).as_s();
@@ -363,7 +363,7 @@ impl<'a> Survey<'a> {
         let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.id == demand.resource.id);
         let measured = self.measured_at(load).filter(|_| is_served && !is_of_peak && self.runner.is_closed());
         measured.map_or_else(
-            || demand.at(load * self.pace.hz_per_load),
+            || demand.curve.at(load * self.pace.hz_per_load),
             |point| point.utilization(&demand.resource),
         )
     }

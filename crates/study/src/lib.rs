@@ -13,6 +13,7 @@ pub mod session;
 #[cfg(feature = "experiment")]
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::analysis::demand_curve::DemandCurve;
     pub use crate::analysis::sampling::SamplingError;
     pub use crate::experiment::answer::{Answer, Bounds};
     pub use crate::experiment::basis::{AnswerRange, Basis, DecidingDefault, Headline, RangedInput};
@@ -21,6 +22,7 @@ pub mod internal {
     pub use crate::experiment::ceiling::recorded::is_steady_replay;
     pub use crate::experiment::ceiling::remedy::{Remedy, Slots};
     pub use crate::experiment::deadlock::{DeadlockedRuns, may_deadlock};
+    pub use crate::experiment::demand::{Trend, Usage};
     pub use crate::experiment::encoding::{decoded, encoded};
     pub use crate::experiment::extrapolation::Extrapolation;
     pub use crate::experiment::failed_work::FailedWork;

@@ -15,6 +15,8 @@ mod closed_form;
 mod closed_form_ceiling;
 mod comparison;
 mod crossing;
+#[cfg(feature = "experiment")]
+pub(crate) mod demand_curve;
 mod interval;
 mod overload;
 mod pooled;

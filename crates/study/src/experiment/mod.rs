@@ -19,6 +19,7 @@ pub(crate) mod basis;
 pub(crate) mod ceiling;
 mod cell_status;
 pub(crate) mod deadlock;
+pub(crate) mod demand;
 pub(crate) mod encoding;
 mod evidence;
 pub(crate) mod execute;

@@ -1,7 +1,6 @@
 //! What the ledger of one load says beyond its verdict: the rate, the next limits, the needs and the causes of the CPU time.
 //!
-//! By the utilization law, a resource's utilization is its demand per task times the throughput. So each resource reaches
-//! its requirement at a throughput that needs no further run.
+//! The [curve](DemandCurve) of each resource gives the throughput at which it reaches its requirement, without a further run.
 
 use ceiling_core::internal::Payer;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
@@ -9,27 +8,17 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
 use super::RunResult;
+use super::demand::{Trend, Usage};
 use super::judgement::Sample;
 use super::plateau::Plateau;
 use super::queues::{QueueLoad, covers};
+use crate::analysis::demand_curve::DemandCurve;
 
 /// A projection gives no agent count beyond this multiple of the simulated one.
 const AGENTS_FACTOR_MAX: f64 = 10.0;
 
 /// The bottleneck is no *next* limit if it reaches its requirement within this multiple of the throughput.
 const REACHED_FACTOR_MAX: f64 = 1.05;
-
-/// Two runs show a trend if their throughputs differ by at least this factor.
-const TREND_FACTOR_MIN: f64 = 1.5;
-
-/// The demand per task grows with the load if it rises by more than this factor between two runs.
-const GROWTH_FACTOR_MIN: f64 = 1.15;
-
-/// The demand on a store is logarithmic if a doubling of the throughput adds at most this fraction.
-const INDEX_RISE_MAX: f64 = 0.15;
-
-/// A resource whose number grows with the agents is a limit if its utilization grows at least with this power of the throughput.
-const GROWTH_EXPONENT_MIN: f64 = 0.75;
 
 /// The projections from the runs at one load.
 #[derive(Clone, Debug, Default)]
@@ -40,7 +29,8 @@ pub struct Outlook {
     pub cpu_fractions: Vec<(String, f64)>,
     /// Set if more agents complete hardly more work, although no resource is saturated.
     pub plateau: Option<Plateau>,
-    simulated_hz: f64,
+    /// The utilizations at the simulated throughput.
+    usage: Usage,
     /// The simulated agents, if the throughput is proportional to their number.
     agent_count: Option<f64>,
     resources: Vec<Projected>,
@@ -56,16 +46,8 @@ struct Projected {
     level: f64,
     /// Whether its capacity grows with the agents, as that of their inboxes does.
     grows_with_agents: bool,
-    trend: Trend,
-}
-
-/// How the demand per task rises with the throughput. Each number is its relative rise when the throughput doubles.
-#[derive(Clone, Copy, Debug)]
-enum Trend {
-    Constant,
-    /// As the search of an index does with the outcomes that it holds.
-    Logarithmic(f64),
-    Linear(f64),
+    /// Its utilization over the throughput.
+    curve: DemandCurve,
 }
 
 /// A resource that the load will bring to its requirement.
@@ -98,40 +80,7 @@ impl Outlook {
         let bottleneck = QueueLoad::fullest(queues).map(|queue| &queue.resource);
         let is_saturated =
             bottleneck.is_some_and(|resource| resource.busy_ratio >= ResourceLoad::SATURATION_MIN);
-        let is_at_provider = bottleneck.is_some_and(|resource| resource.kind >= ResourceKind::ProviderCalls);
-        // Work holds agents and pools while it waits for a saturated resource, so only their own demand can be projected.
-        // That of agents excludes only the waits for a provider.
-        let demand = |queue: &QueueLoad| {
-            let resource = queue.resource.clone();
-            if !is_saturated || !matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held) {
-                return Some(resource);
-            }
-            let fraction = queue.own_fraction.filter(|_| is_at_provider || resource.is_admission())?;
-            Some(ResourceLoad { busy_ratio: fraction * resource.busy_ratio.min(1.0), ..resource })
-        };
-        // The replicas of a self-hosted model slow down as they fill, so their load is not proportional.
-        // Neither is the load in the worst period of a fault, which the mean throughput does not reflect, nor
-        // one with a CPU time that was measured by load.
-        let is_projected = |resource: &ResourceLoad| {
-            sample.scenario.faults.is_empty()
-                && resource.is_limit()
-                && resource.busy_ratio > 0.0
-                && resource.hosting_server().is_none()
-                && sample
-                    .scenario
-                    .curves_at(&sample.scenario.topologies[sample.topology], resource)
-                    .is_empty()
-        };
-        let project = |resource: ResourceLoad| Projected {
-            // Equal databases differ only by chance.
-            resource: match resource.is_database() {
-                true => ResourceLoad { instance: None, ..resource.clone() },
-                false => resource.clone(),
-            },
-            level: allowed_utilization(sample.scenario, &resource),
-            grows_with_agents: grows_with_agents(sample, &resource),
-            trend: Trend::Constant,
-        };
+        let usage = Usage::beyond_bottleneck(simulated_hz, sample, queues);
         // With reuse, an agent gets faster as the swarm grows.
         let is_proportional =
             sample.scenario.grows_with_agents() && sample.scenario.knowledge.is_none() && !is_saturated;
@@ -139,9 +88,13 @@ impl Outlook {
             throughput_hz: simulated_hz,
             cpu_fractions: bottleneck.map_or_else(Vec::new, |resource| cpu_fractions(sample, resource)),
             plateau: None,
-            simulated_hz,
             agent_count: is_proportional.then_some(sample.agent_count.into()),
-            resources: queues.iter().filter_map(demand).filter(is_projected).map(project).collect(),
+            resources: usage
+                .resources
+                .iter()
+                .map(|resource| Projected::of(sample, &usage, resource))
+                .collect(),
+            usage,
             unlimited: unlimited(sample),
         };
         if let Some(reached) = bottleneck
@@ -152,20 +105,21 @@ impl Outlook {
         Some(outlook)
     }
 
-    /// The outlook of a caller that has projected the `limits` itself, at `throughput_hz`.
+    /// The outlook at `throughput_hz` of a caller that has measured the `curves` of the next limits itself.
     #[must_use]
-    pub fn with_limits(
+    pub fn with_curves(
         self,
+        scenario: &Model,
         throughput_hz: f64,
-        limits: impl Iterator<Item = (ResourceLoad, f64)>,
+        curves: impl Iterator<Item = (ResourceLoad, DemandCurve)>,
     ) -> Outlook {
-        let project = |(resource, limit_hz): (ResourceLoad, f64)| Projected {
-            level: resource.busy_ratio * limit_hz / self.simulated_hz,
+        let resources = curves.map(|(resource, curve)| Projected {
+            level: allowed_utilization(scenario, &resource),
             resource,
             grows_with_agents: false,
-            trend: Trend::Constant,
-        };
-        Outlook { throughput_hz, resources: limits.map(project).collect(), ..self }
+            curve,
+        });
+        Outlook { throughput_hz, resources: resources.collect(), ..self }
     }
 
     /// Removes `resource` from the next limits, because the answer names it as the bottleneck.
@@ -175,47 +129,28 @@ impl Outlook {
 
     /// Lets each demand per task follow its trend since the runs of a `lighter` load, if it rises.
     pub(crate) fn follow_trend(&mut self, lighter: &Outlook) {
-        let factor = self.simulated_hz / lighter.simulated_hz;
-        if factor < TREND_FACTOR_MIN {
-            return;
-        }
         for one in &mut self.resources {
-            let earlier = lighter.resources.iter().find(|other| other.resource.id == one.resource.id);
-            let Some(earlier) = earlier else { continue };
-            let utilization_factor = one.resource.busy_ratio / earlier.resource.busy_ratio;
-            one.grows_with_agents &= utilization_factor < libm::pow(factor, GROWTH_EXPONENT_MIN);
-            let rise_ratio = 1.0 - factor / utilization_factor;
-            let is_index = one.resource.kind == ResourceKind::Store && !one.resource.is_database();
-            let per_doubling_ratio = rise_ratio / libm::log2(factor);
-            if is_index && (0.0..=INDEX_RISE_MAX).contains(&per_doubling_ratio) {
-                one.trend = Trend::Logarithmic(per_doubling_ratio);
-            } else if utilization_factor > GROWTH_FACTOR_MIN * factor {
-                one.trend = Trend::Linear(rise_ratio / (1.0 - 1.0 / factor));
-            }
+            one.grows_with_agents &= self.usage.is_spread(&one.resource, &lighter.usage) != Some(false);
+            one.curve = self.usage.curve(&one.resource, &lighter.usage, Trend::Rising);
         }
     }
 
     /// The limits other than the one that is reached, the nearest first. A plateau leaves them without a basis.
     pub fn next_limits(&self) -> Vec<NextLimit> {
-        let limit = |one: &Projected| {
-            let factor = one.factor();
-            NextLimit {
-                resource: one.resource.clone(),
-                throughput_hz: factor * self.simulated_hz,
-                agent_count: self
-                    .agent_count
-                    .filter(|_| factor <= AGENTS_FACTOR_MAX)
-                    .map(|count| factor * count),
-            }
-        };
-        let mut all: Vec<NextLimit> = self
-            .resources
-            .iter()
-            .filter(|one| !one.grows_with_agents && self.plateau.is_none())
-            .map(limit)
-            .collect();
+        let limiting = self.resources.iter().filter(|one| !one.grows_with_agents && self.plateau.is_none());
+        let mut all: Vec<NextLimit> = limiting.filter_map(|one| self.limit_of(one)).collect();
         all.sort_by(|one, other| one.throughput_hz.total_cmp(&other.throughput_hz));
         all
+    }
+
+    fn limit_of(&self, projected: &Projected) -> Option<NextLimit> {
+        let throughput_hz = projected.curve.reaches(projected.level).filter(|hz| *hz > 0.0)?;
+        let factor = throughput_hz / self.usage.load;
+        Some(NextLimit {
+            resource: projected.resource.clone(),
+            throughput_hz,
+            agent_count: self.agent_count.filter(|_| factor <= AGENTS_FACTOR_MAX).map(|count| factor * count),
+        })
     }
 
     /// The cores that each resource without a limit keeps busy.
@@ -225,19 +160,16 @@ impl Outlook {
 }
 
 impl Projected {
-    /// The multiple `f` of the throughput at which the utilization reaches its level.
-    fn factor(&self) -> f64 {
-        let proportional = self.level / self.resource.busy_ratio;
-        match self.trend {
-            Trend::Constant => proportional,
-            // Iterates f × (1 + rise × log₂ f) = proportional, which converges quickly.
-            Trend::Logarithmic(rise) => (0..8)
-                .fold(proportional, |factor, _| proportional / (1.0 + rise * libm::log2(factor.max(1.0)))),
-            // Solves f × (1 + rise × (f − 1)) = proportional.
-            Trend::Linear(rise) => {
-                2.0 * proportional
-                    / (1.0 - rise + ((1.0 - rise) * (1.0 - rise) + 4.0 * rise * proportional).sqrt())
-            }
+    fn of(sample: Sample<'_>, usage: &Usage, resource: &ResourceLoad) -> Projected {
+        Projected {
+            // Equal databases differ only by chance.
+            resource: match resource.is_database() {
+                true => ResourceLoad { instance: None, ..resource.clone() },
+                false => resource.clone(),
+            },
+            level: allowed_utilization(sample.scenario, resource),
+            grows_with_agents: grows_with_agents(sample, resource),
+            curve: usage.proportional(resource),
         }
     }
 }

@@ -15,8 +15,9 @@ use crate::experiment::queues::queue_loads;
 /// Runs within this relative distance of the reported value stand for it.
 const NEAR_RATIO: f64 = 0.1;
 
-/// Runs below this fraction of the nearest show the trend of a demand.
-const LIGHTER_RATIO: f64 = 0.6;
+/// Up to this fraction of the ceiling, queueing is negligible: under the default requirement, the bottleneck is idle more
+/// than half of the time. Such a load is also far enough from the ceiling to show the trend of a demand.
+pub(super) const LIGHT_RATIO: f64 = 0.6;
 
 impl FoundCeiling {
     /// The throughput, the next limits and the needs at the ceiling or, without one, at the last value that was simulated.
@@ -47,10 +48,9 @@ impl FoundCeiling {
         };
         let scenario = model_at(nearest.value)?;
         let mut outlook = outlook_of(nearest, &scenario)?;
-        let is_of_agents = self.evaluations.iter().all(|one| one.value == f64::from(one.agent_count));
+        let is_of_agents = self.is_over_agents();
         if is_of_agents && scenario.grows_with_agents() {
-            let lighter = self.evaluations.iter().rfind(|one| one.value <= LIGHTER_RATIO * nearest.value);
-            lighter
+            self.lighter_than(nearest.value)
                 .and_then(|one| outlook_of(one, &scenario))
                 .inspect(|lighter| outlook.follow_trend(lighter));
             let loads: Vec<_> = self.evaluations.iter().map(|one| (one.agent_count, &one.runs[..])).collect();
@@ -71,6 +71,16 @@ impl FoundCeiling {
             .filter(|_| is_of_bottleneck)
             .inspect(|one| outlook.set_reached(one));
         Some(outlook)
+    }
+
+    /// Whether the searched value is the number of agents.
+    pub(super) fn is_over_agents(&self) -> bool {
+        self.evaluations.iter().all(|one| one.value == f64::from(one.agent_count))
+    }
+
+    /// The evaluation from which a demand at `value` takes its trend.
+    pub(super) fn lighter_than(&self, value: f64) -> Option<&Evaluation> {
+        self.evaluations.iter().rfind(|one| one.value <= LIGHT_RATIO * value)
     }
 
     /// The evaluation with the most runs among those near `value`, or else the nearest one.

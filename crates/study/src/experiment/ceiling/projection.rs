@@ -1,7 +1,6 @@
 //! Decides when a search over the agent count may skip large runs, by extrapolating the loads of small ones.
 //!
-//! It may if utilization would stay below half its requirement even if it grew with the agents or, where a task's cost
-//! grows, with their square.
+//! It may if the [upper bound](Usage::upper_bound) of every utilization stays below half its requirement.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 
@@ -11,13 +10,7 @@ use super::evaluations::Evaluations;
 use super::length::RunSize;
 use super::objective::{FAR_LOAD, Objective};
 use super::variable::Range;
-
-/// A utilization that grows at most with this power of the agent count belongs to a resource whose count grows with the agents,
-/// such as an inbox. The most utilized of these can hide one whose load is proportional to the agent count.
-const SLOW_EXPONENT_MAX: f64 = 0.75;
-
-/// A utilization may have a part that grows with this power if it grows faster, or if the cost of a task may grow.
-const FAST_EXPONENT: f64 = 2.0;
+use crate::experiment::demand::Usage;
 
 /// The CPU time per task counts as constant if it grows by at most this factor between two agent counts.
 const COST_GROWTH_MAX: f64 = 1.25;
@@ -41,7 +34,7 @@ pub(super) fn shortcut(objective: &dyn Objective, range: Range, value: f64, load
 }
 
 impl Evaluations<'_> {
-    /// A high estimate of the peak utilization at `target`, from the runs at `value` and at the next smaller value.
+    /// An upper bound on the peak utilization at `target`, from the runs at `value` and at the next smaller value.
     pub(super) fn projected_utilization(&self, value: f64, target: f64) -> Option<f64> {
         let (scenario, _) = self.variable.at(target)?;
         let last = self.measured().find(|one| one.value == value)?;
@@ -50,19 +43,11 @@ impl Evaluations<'_> {
         let cost_s = |one: &Evaluation| one.first().figures.value(MetricKey::CoordinationCpu);
         let has_constant_cost =
             cost_s(last)? <= COST_GROWTH_MAX * cost_s(before)? && scenario.behavior.reuse.scan.is_zero();
-        let project = |load: &ResourceLoad| {
-            let earlier = limits(before).find(|other| other.id == load.id).map_or(0.0, |one| one.busy_ratio);
-            let measured = libm::log(load.busy_ratio / earlier) / libm::log(value / before.value);
-            let exponent = if has_constant_cost && measured <= SLOW_EXPONENT_MAX {
-                1.0
-            } else {
-                measured.max(FAST_EXPONENT)
-            };
-            load.busy_ratio * libm::pow(target / value, exponent)
-        };
-        let may_grow =
-            |load: &&ResourceLoad| !(load.is_of_agents() && self.variable.has_constant_agent_utilization());
-        limits(last).filter(may_grow).map(project).reduce(f64::max)
+        let usage = first_usage(last);
+        let lighter = first_usage(before);
+        let are_agents_constant = self.variable.has_constant_agent_utilization();
+        let growing = usage.resources.iter().filter(|one| !(one.is_of_agents() && are_agents_constant));
+        growing.map(|one| usage.upper_bound(one, &lighter, has_constant_cost).at(target)).reduce(f64::max)
     }
 
     /// The workflows in the window of the first run at `value`, if the bottleneck is a central station whose load differs
@@ -83,9 +68,10 @@ impl Evaluations<'_> {
     }
 }
 
-/// The loads that can limit the agent count in the first run.
-fn limits(one: &Evaluation) -> impl Iterator<Item = &ResourceLoad> {
-    one.first().figures.loads().iter().filter(|load| load.is_limit())
+/// The resources that can limit the agent count in the first run.
+fn first_usage(one: &Evaluation) -> Usage {
+    let limits = one.first().figures.loads().iter().filter(|load| load.is_limit());
+    Usage { load: one.value, resources: limits.cloned().collect() }
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Projects an answer to the ends of a preset's range from the ledger, without a run.
 //!
-//! A key's share of a resource's demand is its effect on that resource's utilization.
+//! A key's share of a resource's demand says by how much it scales that resource's curve.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
@@ -8,9 +8,10 @@ use ceiling_scenario::internal::{HubPresets, ResultFile};
 
 use super::{Searched, Subject};
 use crate::experiment::basis::Headline;
+use crate::experiment::demand::Usage;
 use crate::experiment::judgement::Support;
 use crate::experiment::outlook::{allowed_utilization, cpu_fractions};
-use crate::experiment::queues::{SATURATED_RATIO, queue_loads};
+use crate::experiment::queues::SATURATED_RATIO;
 use crate::experiment::{Criterion, pooled_estimate};
 
 /// Below this utilization, a preset's CPU time changes no ceiling and no latency.
@@ -19,40 +20,25 @@ const UTILIZATION_MIN: f64 = 0.1;
 impl Subject<'_> {
     /// The answer with a preset's CPU times at the `end` of their range. Returns `None` if only runs can tell.
     pub(super) fn by_shares(&self, central: Headline, end: usize) -> Option<Headline> {
-        let (sample, presets) = (self.sample(self.nearest), HubPresets::all());
-        let scenario = sample.scenario;
-        let has_database =
-            self.loaded.file.result_of(self.topology).is_some_and(ResultFile::has_preset_database);
-        // For the resource nearest to its limit: its utilization as a multiple of the allowed one.
-        let (mut old, mut new, mut own_ratio, mut is_saturated) = (0.0_f64, 0.0_f64, 0.0_f64, false);
-        for resource in
-            queue_loads(sample.runs).into_iter().map(|queue| queue.resource).filter(ResourceLoad::is_limit)
-        {
-            let added = |(key, fraction): (String, f64)| match key.as_str() {
-                "workload.result.cpu" => fraction * (presets.cpu_factors[end] - 1.0),
-                "workload.result.database_cpu" if has_database => {
-                    fraction * (presets.database_factors[end] - 1.0)
-                }
-                _ => 0.0,
-            };
-            let added_ratio: f64 = cpu_fractions(sample, &resource).into_iter().map(added).sum();
-            let closeness = resource.busy_ratio / allowed_utilization(scenario, &resource);
-            (old, new) = (old.max(closeness), new.max(closeness * (1.0 + added_ratio)));
-            own_ratio = own_ratio.max(resource.busy_ratio * added_ratio.abs());
-            is_saturated |= resource.busy_ratio >= SATURATED_RATIO;
-        }
+        // The loads of the curves are multiples of the simulated one.
+        let usage = Usage::of(1.0, self.nearest.runs);
+
+        // Where curves do not give the answer, they can still show that the preset does not matter.
+        let is_saturated = usage.resources.iter().any(|one| one.busy_ratio >= SATURATED_RATIO);
         if !self.follows_utilization() || (is_saturated && self.ceiling.is_none()) {
-            return (own_ratio < UTILIZATION_MIN).then_some(central);
+            let mut changes = usage.resources.iter().map(|one| one.busy_ratio * self.added_ratio(one, end));
+            return changes.all(|change| change.abs() < UTILIZATION_MIN).then_some(central);
         }
-        if old == 0.0 {
-            return Some(central);
-        }
-        let factor = old / new;
+
+        // The answer moves with the load at which the first resource reaches its requirement.
+        let Some(old) = self.first_limit(&usage, |_| 1.0) else { return Some(central) };
+        let new = self.first_limit(&usage, |resource| 1.0 + self.added_ratio(resource, end))?;
+        let factor = new / old;
         let ceiling = central
             .ceiling
             .map(|ceiling| ceiling * factor * (1.0 + self.station_fraction() * (1.0 / factor - 1.0)));
-        let holds = ceiling.map_or(new <= 1.0, |ceiling| self.reported.value <= ceiling);
-        let held = central.ceiling.map_or(old <= 1.0, |ceiling| self.reported.value <= ceiling);
+        let holds = ceiling.map_or(new >= 1.0, |ceiling| self.reported.value <= ceiling);
+        let held = central.ceiling.map_or(old >= 1.0, |ceiling| self.reported.value <= ceiling);
         let support = match (held, holds) {
             (true, false) => Support::Unsupported,
             (false, true) => Support::Supported,
@@ -64,6 +50,34 @@ impl Subject<'_> {
             throughput_hz: central.throughput_hz.map(|hz| hz * factor),
             ..central
         })
+    }
+
+    /// The lowest load at which a resource reaches its requirement, with `factor` times its demand.
+    fn first_limit(&self, usage: &Usage, factor: impl Fn(&ResourceLoad) -> f64) -> Option<f64> {
+        let scenario = self.sample(self.nearest).scenario;
+        let limits = usage.resources.iter().filter_map(|resource| {
+            usage
+                .proportional(resource)
+                .scaled(factor(resource))
+                .reaches(allowed_utilization(scenario, resource))
+        });
+        limits.reduce(f64::min)
+    }
+
+    /// The relative change of the demand on `resource` if the preset's CPU times are at the `end` of their range.
+    fn added_ratio(&self, resource: &ResourceLoad, end: usize) -> f64 {
+        let presets = HubPresets::all();
+        let has_database =
+            self.loaded.file.result_of(self.topology).is_some_and(ResultFile::has_preset_database);
+        let fractions = cpu_fractions(self.sample(self.nearest), resource).into_iter();
+        let added = fractions.map(|(key, fraction)| match key.as_str() {
+            "workload.result.cpu" => fraction * (presets.cpu_factors[end] - 1.0),
+            "workload.result.database_cpu" if has_database => {
+                fraction * (presets.database_factors[end] - 1.0)
+            }
+            _ => 0.0,
+        });
+        added.sum()
     }
 
     /// Whether only utilization limits a load that the searched variable multiplies.
