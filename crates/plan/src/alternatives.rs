@@ -4,10 +4,11 @@ use ceiling_core::internal::Server;
 use ceiling_core::metrics::ResourceKind;
 use ceiling_model::swarm::Assignment;
 use ceiling_scenario::internal::RouterFile;
+use ceiling_study::experiment::what_if::{Bisection, Bracket};
 use ceiling_study::session::StudyError;
 
 use crate::changes::{Change, Trial};
-use crate::runner::Variant;
+use crate::runner::Proposal;
 use crate::sharing::Sharing;
 use crate::survey::Survey;
 use crate::verdict::Verdict;
@@ -18,13 +19,13 @@ const LIFETIMES_MIN: [u32; 5] = [10, 15, 30, 60, 1_440];
 const OTHER_COUNT_MAX: usize = 12;
 
 /// The steps of one change, from the smallest to the largest. Each has a clause that describes it.
-type Ladder = Vec<(String, Variant)>;
+type Ladder = Vec<(String, Proposal)>;
 
 const CACHE: &str = "share outcomes through a cache";
 
 /// For each change that applies: its smallest step that reaches the target, or else its largest.
 pub(crate) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Vec<Change>, StudyError> {
-    let shared_cache = sharing.and_then(Sharing::cache).map(|variant| (CACHE.to_owned(), variant.clone()));
+    let shared_cache = sharing.and_then(Sharing::cache).map(|proposal| (CACHE.to_owned(), proposal.clone()));
     let singles = in_process(survey)
         .into_iter()
         .chain(affinity(survey))
@@ -32,26 +33,31 @@ pub(crate) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Ve
         .chain(topologies(survey))
         .chain(shared_cache)
         .map(|step| vec![step]);
-    let (trial, mut changes) = (Trial::of(survey), Vec::new());
+    let trial = Trial::of(survey);
+    let mut changes = Vec::new();
     for mut ladder in [subagent_caps(survey), lifetimes(survey)].into_iter().chain(singles) {
-        let Some(mut step) = ladder.pop() else { continue };
-        let Some(is_enough) = trial.passes(&step.1)? else { continue };
-        if !is_enough && step.0 == CACHE && sharing.is_some_and(Sharing::is_understated) {
+        let Some(largest) = ladder.last() else { continue };
+        let Some(is_enough) = trial.passes(&largest.1)? else { continue };
+        if !is_enough && largest.0 == CACHE && sharing.is_some_and(Sharing::is_understated) {
             continue;
         }
-        while let Some(smaller) = ladder.pop().filter(|_| is_enough) {
-            if trial.passes(&smaller.1)? != Some(true) {
-                break;
-            }
-            step = smaller;
-        }
+        let index = if is_enough { smallest_enough(&trial, &ladder)? } else { ladder.len() - 1 };
+        let step = ladder.swap_remove(index);
         changes.push(trial.change(step.0, step.1, if is_enough { Verdict::Yes } else { Verdict::No })?);
     }
     Ok(changes)
 }
 
-fn with(settings: Vec<String>) -> Variant {
-    Variant { settings, ..Variant::default() }
+/// The index of the smallest step that reaches the target, if the largest does.
+fn smallest_enough(trial: &Trial<'_>, ladder: &Ladder) -> Result<usize, StudyError> {
+    let all = Bracket { passes: (ladder.len() - 1) as f64, fails: -1.0 };
+    let found =
+        Bisection::WHOLE_NUMBERS.narrow(all, |index| trial.is_enough(&ladder[index as usize].1).map(Some))?;
+    Ok(found.passes as usize)
+}
+
+fn with(settings: Vec<String>) -> Proposal {
+    Proposal { settings, ..Proposal::default() }
 }
 
 fn subagent_caps(survey: &Survey<'_>) -> Ladder {
@@ -67,7 +73,7 @@ fn subagent_caps(survey: &Survey<'_>) -> Ladder {
 }
 
 /// Keeps all subagents with their parents, if these have waited for agents in a deadlock.
-fn in_process(survey: &Survey<'_>) -> Option<(String, Variant)> {
+fn in_process(survey: &Survey<'_>) -> Option<(String, Proposal)> {
     let spawns = survey.runner.study.base().file.spawns();
     let settings: Vec<String> = spawns.iter().map(|(path, _)| format!("{path}.in_process=true")).collect();
     let what = "run each subagent in its parent's process (`in_process = true`)".to_owned();
@@ -98,7 +104,7 @@ fn lifetimes(survey: &Survey<'_>) -> Ladder {
 }
 
 /// Routes by prefix affinity at the self-hosted models that have several replicas and another router.
-fn affinity(survey: &Survey<'_>) -> Option<(String, Variant)> {
+fn affinity(survey: &Survey<'_>) -> Option<(String, Proposal)> {
     let models = survey.runner.study.base().file.model.iter().enumerate();
     let blind = models.filter(|(_, model)| {
         model
@@ -112,7 +118,7 @@ fn affinity(survey: &Survey<'_>) -> Option<(String, Variant)> {
 }
 
 /// Sends the calls that the bottleneck's model rejects to each other model.
-fn fallbacks(survey: &Survey<'_>) -> Vec<(String, Variant)> {
+fn fallbacks(survey: &Survey<'_>) -> Vec<(String, Proposal)> {
     let (loaded, Some(bottleneck)) = (survey.runner.study.base(), survey.bottleneck()) else {
         return Vec::new();
     };
@@ -135,12 +141,13 @@ fn fallbacks(survey: &Survey<'_>) -> Vec<(String, Variant)> {
 }
 
 /// The scenario's other topologies, and late binding if work waits for particular agents.
-fn topologies(survey: &Survey<'_>) -> Vec<(String, Variant)> {
-    let (all, own) = (&survey.runner.scenario().topologies, survey.runner.topology);
+fn topologies(survey: &Survey<'_>) -> Vec<(String, Proposal)> {
+    let all = &survey.runner.scenario().topologies;
+    let own = survey.runner.topology;
     let other = |index: usize| {
         (
             format!("use the topology {}", all[index].name),
-            Variant { topology: Some(index), ..Variant::default() },
+            Proposal { topology: Some(index), ..Proposal::default() },
         )
     };
     let waits_for_agents = survey.bottleneck().is_some_and(|resource| resource.kind == ResourceKind::Agents);

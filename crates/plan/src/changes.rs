@@ -1,6 +1,7 @@
 //! Finds the smallest limits with which the system reaches the target.
 
 use ceiling_core::metrics::ResourceKind;
+use ceiling_study::experiment::what_if::{Bisection, Bracket, Scale};
 use ceiling_study::internal::{Answer, Caveat, Doubt, Judgement, Support};
 use ceiling_study::session::StudyError;
 use ceiling_wording::caveats::sentence;
@@ -11,7 +12,7 @@ use crate::headroom::LimitRow;
 use crate::load::{Unit, times};
 use crate::performance::Performance;
 use crate::point::Point;
-use crate::runner::{Pace, Variant};
+use crate::runner::{Pace, Proposal};
 use crate::setting::Setting;
 use crate::survey::Survey;
 use crate::verdict::Verdict;
@@ -76,9 +77,9 @@ impl<'a> Trial<'a> {
         Trial { survey, load: if survey.runner.axis.unit == Unit::Rate { load } else { load.ceil() } }
     }
 
-    fn run_at(&self, variant: &Variant, load: f64) -> Result<Option<Point>, StudyError> {
+    fn run_at(&self, proposal: &Proposal, load: f64) -> Result<Option<Point>, StudyError> {
         let runner = self.survey.runner;
-        runner.run(variant, load, Some(self.pace()), runner.replicate_count.min(REPLICATE_COUNT_MAX))
+        runner.run(proposal, load, Some(self.pace()), runner.replicate_count.min(REPLICATE_COUNT_MAX))
     }
 
     /// The capacity of a variant is not known.
@@ -86,33 +87,39 @@ impl<'a> Trial<'a> {
         Pace { capacity_hz: f64::INFINITY, ..self.survey.pace }
     }
 
-    pub(crate) fn passes(&self, variant: &Variant) -> Result<Option<bool>, StudyError> {
+    pub(crate) fn passes(&self, proposal: &Proposal) -> Result<Option<bool>, StudyError> {
         // An overloaded run is expensive, and one is enough to reject a variant.
-        let first = self.survey.runner.run(variant, self.load, Some(self.pace()), 1)?;
+        let first = self.survey.runner.run(proposal, self.load, Some(self.pace()), 1)?;
         if first.is_some_and(|point| {
             point.throughput_hz == 0.0 || !point.is_steady() && point.peak_utilization() > 0.98
         }) {
             return Ok(Some(false));
         }
-        let Some(point) = self.run_at(variant, self.load)? else { return Ok(None) };
-        Ok(Some(self.holds(&point) && self.is_before_peak(variant)? && self.is_confirmed(variant)?))
+        let Some(point) = self.run_at(proposal, self.load)? else { return Ok(None) };
+        Ok(Some(self.holds(&point) && self.is_before_peak(proposal)? && self.is_confirmed(proposal)?))
+    }
+
+    /// Like [`Trial::passes`]. A proposal that is too large to simulate is not known to be enough.
+    pub(crate) fn is_enough(&self, proposal: &Proposal) -> Result<bool, StudyError> {
+        Ok(self.passes(proposal)? == Some(true))
     }
 
     /// Whether a plan of the variant would find no requirement violated at the target, also within the margin of error.
-    fn is_confirmed(&self, variant: &Variant) -> Result<bool, StudyError> {
-        let point = self.survey.runner.run_as_written(variant, self.survey.target, self.pace())?;
+    fn is_confirmed(&self, proposal: &Proposal) -> Result<bool, StudyError> {
+        let point = self.survey.runner.run_as_written(proposal, self.survey.target, self.pace())?;
         Ok(point.is_none_or(|point| point.judgement.exceeded().is_none()))
     }
 
     /// Whether throughput still rises at the load of which a requirement on utilization allows this one.
-    fn is_before_peak(&self, variant: &Variant) -> Result<bool, StudyError> {
+    fn is_before_peak(&self, proposal: &Proposal) -> Result<bool, StudyError> {
         let Some(level) = self.survey.peak().and(self.survey.runner.utilization_max()) else {
             return Ok(true);
         };
-        let (upper, is_rate) = (self.load / level.min(1.0), self.survey.runner.axis.unit == Unit::Rate);
+        let upper = self.load / level.min(1.0);
+        let is_rate = self.survey.runner.axis.unit == Unit::Rate;
         let lower = upper * (1.0 - PEAK_STEP_RATIO);
         let [lower, upper] = if is_rate { [lower, upper] } else { [lower.floor(), upper.ceil()] };
-        let points = self.run_at(variant, lower)?.zip(self.run_at(variant, upper)?);
+        let points = self.run_at(proposal, lower)?.zip(self.run_at(proposal, upper)?);
         Ok(points.is_none_or(|(lower, upper)| upper.throughput_hz >= lower.throughput_hz))
     }
 
@@ -130,14 +137,14 @@ impl<'a> Trial<'a> {
     pub(crate) fn change(
         &self,
         what: String,
-        variant: Variant,
+        proposal: Proposal,
         reaches_target: Verdict,
     ) -> Result<Change, StudyError> {
         let target = self.survey.target;
         let mut point = None;
         if reaches_target == Verdict::Yes {
-            let written = self.survey.runner.run_as_written(&variant, target, self.pace())?;
-            point = if written.is_some() { written } else { self.run_at(&variant, target)? };
+            let written = self.survey.runner.run_as_written(&proposal, target, self.pace())?;
+            point = if written.is_some() { written } else { self.run_at(&proposal, target)? };
         }
         // The trials may have used a stand-in.
         let fails = point.as_ref().is_some_and(|point| point.judgement.support() == Support::Unsupported);
@@ -147,8 +154,8 @@ impl<'a> Trial<'a> {
         let topologies = &self.survey.runner.scenario().topologies;
         Ok(Change {
             what,
-            topology: variant.topology.map(|index| topologies[index].name.clone()),
-            settings: variant.settings,
+            topology: proposal.topology.map(|index| topologies[index].name.clone()),
+            settings: proposal.settings,
             reaches_target,
             remark,
             at_target: point.map(|point| Performance::of(self.survey, target, Some(&point))),
@@ -179,7 +186,7 @@ pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
     if let Some(obstacle) = obstacle {
         let change = trial.change(
             "higher limits do not reach the target".to_owned(),
-            Variant::default(),
+            Proposal::default(),
             Verdict::No,
         )?;
         return Ok(Some(Change { remark: Some(obstacle), ..change }));
@@ -205,7 +212,7 @@ pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
         let factor = times(ceiling_numbers::rounded(load / survey.today, 2));
         Some(format!("The next limit, {}, saturates at {factor} today's load.", row.label))
     });
-    let change = trial.change(what, raises.variant(), reaches_target)?;
+    let change = trial.change(what, raises.proposal(), reaches_target)?;
     let remark =
         change.remark.clone().into_iter().chain(next).reduce(|first, next| format!("{first} {next}"));
     Ok(Some(Change { remark, ..change }))
@@ -248,10 +255,10 @@ impl<'a> Raises<'a> {
         self.0.iter().flatten().filter(|raise| raise.new != *raise.written)
     }
 
-    fn variant(&self) -> Variant {
-        Variant {
+    fn proposal(&self) -> Proposal {
+        Proposal {
             settings: self.changed().map(|raise| raise.new.assignment()).collect(),
-            ..Variant::default()
+            ..Proposal::default()
         }
     }
 
@@ -262,9 +269,9 @@ impl<'a> Raises<'a> {
         rows: &[LimitRow],
     ) -> Result<(Verdict, Option<String>), StudyError> {
         for round in 0.. {
-            let Some(point) = trial.run_at(&self.variant(), trial.load)? else { break };
+            let Some(point) = trial.run_at(&self.proposal(), trial.load)? else { break };
             let holds = trial.holds(&point);
-            if holds && trial.is_before_peak(&self.variant())? && trial.is_confirmed(&self.variant())? {
+            if holds && trial.is_before_peak(&self.proposal())? && trial.is_confirmed(&self.proposal())? {
                 return Ok((Verdict::Yes, None));
             }
             let cache = trial.survey.found.peak().filter(|_| holds).map(|peak| &peak.cache);
@@ -293,27 +300,28 @@ impl<'a> Raises<'a> {
     /// Lowers each raised limit by bisection, as far as the runs pass.
     fn lower(&mut self, trial: &Trial<'_>) -> Result<(), StudyError> {
         for index in 0..self.0.len() {
-            for _ in 0..BISECTION_COUNT_MAX {
-                let Some(raise) = &self.0[index] else { break };
-                let candidate = match raise.floor < raise.written.value && index > 0 {
-                    true => raise.written.clone(),
-                    false => raise.new.at_least(
-                        raise.floor.max(raise.written.value).midpoint(raise.new.value)
-                            - raise.new.half_step(),
-                    ),
-                };
-                if candidate.value >= raise.new.value || candidate.value <= raise.floor {
-                    break;
-                }
-                let (too_low, mut lowered) =
-                    (Raise { floor: candidate.value, ..raise.clone() }, Raises(self.0.clone()));
-                lowered.0[index] = Some(Raise { new: candidate, ..raise.clone() });
-                match trial.passes(&lowered.variant())? {
-                    Some(true) => *self = lowered,
-                    _ => self.0[index] = Some(too_low),
-                }
-            }
+            let Some(raise) = self.0[index].clone() else { continue };
+            let written = raise.written.value;
+            let bisection = Bisection {
+                scale: Scale::LinearFrom(written),
+                allowed: &|value| Some(raise.new.at_least(value - raise.new.half_step()).value),
+                // Once the first limit is raised, a later one may suffice as it is.
+                first: (raise.floor < written && index > 0).then_some(written),
+                test_count_max: BISECTION_COUNT_MAX,
+            };
+            let found =
+                bisection.narrow(Bracket { passes: raise.new.value, fails: raise.floor }, |value| {
+                    self.set(index, value);
+                    trial.is_enough(&self.proposal()).map(Some)
+                })?;
+            self.set(index, found.passes);
         }
         Ok(())
+    }
+
+    fn set(&mut self, index: usize, value: f64) {
+        if let Some(raise) = &mut self.0[index] {
+            raise.new.value = value;
+        }
     }
 }

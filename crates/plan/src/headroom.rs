@@ -104,7 +104,7 @@ pub(crate) struct LimitRow {
 
 /// A row for each of the survey's demands.
 pub(crate) fn rows(survey: &Survey<'_>) -> Vec<LimitRow> {
-    let study = &survey.runner.study;
+    let study = survey.runner.study;
     let defaults = study.loaded.defaults(study.base(), survey.runner.topology);
     let row = |demand: &Demand| {
         let setting = Setting::of(survey.runner, &demand.resource);

@@ -190,7 +190,8 @@ impl CapacityPlan {
         execution: &Execution<'_>,
         on_stage: &dyn Fn(&str),
     ) -> Result<CapacityPlan, RequestError> {
-        let runner = Runner::new(study, request, execution)?;
+        let prepared = runner::prepared(study, request)?;
+        let runner = Runner::new(study, &prepared, request, execution)?;
         let survey = Survey::of(&runner, request, on_stage)?;
         let limits = headroom::rows(&survey);
         let mut answer = survey.answer();

@@ -3,6 +3,7 @@
 use ceiling_scenario::Measure;
 use ceiling_scenario::internal::is_of_recovery;
 use ceiling_study::experiment::Cell;
+use ceiling_study::experiment::what_if::Budget;
 use ceiling_study::internal::{Answer, Judgement, Recovery, Support};
 use ceiling_study::session::{RecoveryBudget, RecoveryRequest, Study, StudyError};
 use ceiling_wording::recovery::{finding, sentences};
@@ -18,13 +19,13 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Result<Option<R
     let Some(point) = survey.at(survey.target).filter(|_| holds) else { return Ok(None) };
     let setting = runner.axis.assignment(survey.target);
     let agent_count = if setting.is_some() { runner.axis.agent_count } else { survey.target as u32 };
-    let budget = match is_required(&runner.study, runner.topology_name()) {
+    let budget = match is_required(runner.study, runner.topology_name()) {
         true => RecoveryBudget::Required,
-        false => RecoveryBudget::OfSearch(survey.found.event_count),
+        false => RecoveryBudget::OfSearch(Budget::after(survey.found.event_count)),
     };
     let cell = Cell { topology: runner.topology, agent_count };
     let request = RecoveryRequest { loaded: runner.study.base(), cell, setting, runs: &point.runs, budget };
-    let recovery = runner.study.recovery(&request, runner.execution).map_err(StudyError::Search)?;
+    let recovery = runner.study.recovery(&request, runner.execution()).map_err(StudyError::Search)?;
     // If the real system may have further limits, only a collapse is a finding.
     Ok(recovery.filter(|one| answer.verdict == Support::Supported || one.collapse().is_some()))
 }

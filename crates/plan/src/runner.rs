@@ -1,14 +1,15 @@
 //! Runs a scenario at one load, for about as long as a plan needs.
 
-use std::cell::RefCell;
-use std::num::NonZeroU32;
-
 use ceiling_core::internal::Exhausted;
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Limit, Model};
-use ceiling_study::experiment::{Cell, Execution, Plan, execute};
+use ceiling_study::experiment::what_if::{
+    Budget, Edit, Effort, Part, Traffic, Variant, VariantRuns, WARM_UP_CYCLE_COUNT, WINDOW_CYCLE_COUNT,
+    Window,
+};
+use ceiling_study::experiment::{Cell, Execution, Plan};
 use ceiling_study::internal::{Doubt, LongQuotas, SamplingError, is_steady_replay};
 use ceiling_study::session::{RequestError, Study, StudyError};
 
@@ -22,10 +23,6 @@ const REQUEST_COUNT: f64 = 2_000.0;
 const LONG_REQUEST_COUNT: f64 = 2.0 * REQUEST_COUNT;
 /// A window is not shortened below this, so that a quota per minute takes effect.
 const WINDOW_S_MIN: f64 = 300.0;
-/// A load is not simulated if two runs would take more events.
-const EVENT_COUNT_MAX: f64 = 40e6;
-/// The scenario runs as written if all its replicates take at most this many events, or a tenth of them in a quick plan.
-const WRITTEN_EVENT_COUNT_MAX: f64 = 30e6;
 /// The replicates of a quick plan.
 const QUICK_REPLICATE_COUNT: u32 = 3;
 /// The replicates of a replay that run first. The sampling error of a typical recording is larger than theirs.
@@ -39,7 +36,9 @@ const SEARCH_USER_COUNT: f64 = 15.0;
 /// Runs a scenario and its variants.
 pub(crate) struct Runner<'a> {
     /// The scenario at today's load, without its checks, and with the replicates that run first.
-    pub(crate) study: Study,
+    pub(crate) study: &'a Study,
+    /// The topology of that scenario, from which all variants derive.
+    pub(crate) original: Variant<'a>,
     pub(crate) axis: LoadAxis,
     /// The load that needs a verdict.
     pub(crate) target: f64,
@@ -51,15 +50,12 @@ pub(crate) struct Runner<'a> {
     horizon: Horizon,
     /// The replicates of `ceiling run`.
     written_replicate_count: u32,
-    /// The latest result of [`Runner::run_as_written`], which a change needs twice.
-    last_written: RefCell<Option<(Variant, Point)>>,
     pub(crate) is_quick: bool,
-    pub(crate) execution: &'a Execution<'a>,
 }
 
-/// A change to the scenario.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Variant {
+/// A change to the scenario, which becomes a [`Variant`] at each load.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Proposal {
     /// Overrides in the syntax of `--set`.
     pub(crate) settings: Vec<String>,
     /// Another topology.
@@ -78,64 +74,72 @@ pub(crate) struct Pace {
     pub(crate) events_per_request: f64,
 }
 
+/// The scenario at today's load, without its checks, and with the length and the replicates of a plan's first runs.
+pub(crate) fn prepared(study: &Study, request: &PlanRequest) -> Result<Study, RequestError> {
+    if study.loaded.combination_count() > 1 {
+        return Err(study.sweep_error("a plan needs a single system, but this scenario has a sweep"));
+    }
+    let scenario = &study.base().scenario;
+    let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
+    let today = format!("agents=[{}]", axis.agent_count);
+    let mut sources = study.sources().clone().with_overrides(["expect=[]", "claim=[]", &today]);
+
+    // A replay's duration suits its recorded rate, but a search by latency spends its runs near the capacity.
+    let is_oversized = scenario.recording.is_some() && !scenario.ceiling.is_of_busy_shares();
+    let ratio = match axis.key {
+        _ if request.is_quick => QUICK_WINDOW_RATIO,
+        Some(_) => SEARCH_WINDOW_RATIO,
+        None => (SEARCH_USER_COUNT / f64::from(axis.agent_count)).min(1.0),
+    };
+    let is_shortened =
+        (request.is_quick || is_oversized) && is_stationary(scenario) && scenario.peak_load().is_none();
+    if let Some(warm_up_s) = scenario.horizon.warm_up.filter(|_| is_shortened).map(SimDuration::as_s) {
+        let window_s = scenario.closes_at(axis.agent_count).as_s() - warm_up_s;
+        let window_s = (ratio * window_s).max(shortest_window_s(window_s, warm_up_s));
+        sources = sources.with_override(&format!("duration={}ms", (1e3 * (warm_up_s + window_s)).ceil()));
+    }
+
+    let is_chosen =
+        study.sources().changes().any(|(_, change)| change.trim_start().starts_with("replicates"));
+    let first_count = match is_steady_replay(scenario) && !is_chosen {
+        true => written_replicate_count(scenario).min(FIRST_REPLICATE_COUNT),
+        false => written_replicate_count(scenario),
+    };
+    Ok(study.with_sources(sources.with_override(&format!("replicates={first_count}")))?)
+}
+
 impl<'a> Runner<'a> {
+    /// `study` must be the result of [`prepared`] for `written`.
     pub(crate) fn new(
-        study: &Study,
+        written: &Study,
+        study: &'a Study,
         request: &PlanRequest,
-        execution: &'a Execution<'a>,
+        execution: &Execution<'a>,
     ) -> Result<Self, RequestError> {
-        if study.loaded.combination_count() > 1 {
-            return Err(study.sweep_error("a plan needs a single system, but this scenario has a sweep"));
-        }
-        let scenario = &study.base().scenario;
+        let scenario = &written.base().scenario;
         let selected = Plan::new(scenario, request.topology.as_slice()).map_err(StudyError::Plan)?;
-        let axis = LoadAxis::of(study.base(), request.report.as_ref())?;
-        let today = format!("agents=[{}]", axis.agent_count);
-        let sources = study.sources().clone().with_overrides(["expect=[]", "claim=[]", &today]);
-        // A replay's duration suits its recorded rate, but a search by latency spends its runs near the capacity.
-        let is_oversized = scenario.recording.is_some() && !scenario.ceiling.is_of_busy_shares();
-        let ratio = match axis.key {
-            _ if request.is_quick => QUICK_WINDOW_RATIO,
-            Some(_) => SEARCH_WINDOW_RATIO,
-            None => (SEARCH_USER_COUNT / f64::from(axis.agent_count)).min(1.0),
-        };
-        let is_shortened =
-            (request.is_quick || is_oversized) && is_stationary(scenario) && scenario.peak_load().is_none();
-        let sources = match scenario.horizon.warm_up.filter(|_| is_shortened).map(SimDuration::as_s) {
-            Some(warm_up_s) => {
-                let window_s = scenario.closes_at(axis.agent_count).as_s() - warm_up_s;
-                let window_s = (ratio * window_s).max(window_s.min(WINDOW_S_MIN.max(2.0 * warm_up_s)));
-                sources.with_override(&format!("duration={}ms", (1e3 * (warm_up_s + window_s)).ceil()))
-            }
-            None => sources,
-        };
-        let replicate_count =
-            if request.is_quick { QUICK_REPLICATE_COUNT } else { scenario.replicate_count.max(2) };
-        // A single run has no interval, to which the error of a recording could be added.
-        let written_replicate_count =
-            scenario.replicate_count.max(if scenario.recording.is_some() { 2 } else { 1 });
-        let is_chosen =
-            study.sources().changes().any(|(_, change)| change.trim_start().starts_with("replicates"));
-        let first_count = match is_steady_replay(scenario) && !is_chosen {
-            true => written_replicate_count.min(FIRST_REPLICATE_COUNT),
-            false => written_replicate_count,
-        };
-        let sources = sources.with_override(&format!("replicates={first_count}"));
-        let (study, topology) = (study.with_sources(sources)?, selected.cells[0].topology);
-        let (has_several_counts, horizon) = (scenario.agent_counts.len() > 1, scenario.horizon);
+        let topology = selected.cells[0].topology;
+        let axis = LoadAxis::of(written.base(), request.report.as_ref())?;
         Ok(Runner {
             study,
+            original: study.variant(study.base(), topology, execution),
             target: axis.load(request.target)?,
             axis,
             topology,
-            replicate_count,
-            has_several_counts,
-            horizon,
-            written_replicate_count,
-            last_written: RefCell::default(),
+            replicate_count: if request.is_quick {
+                QUICK_REPLICATE_COUNT
+            } else {
+                scenario.replicate_count.max(2)
+            },
+            has_several_counts: scenario.agent_counts.len() > 1,
+            horizon: scenario.horizon,
+            written_replicate_count: written_replicate_count(scenario),
             is_quick: request.is_quick,
-            execution,
         })
+    }
+
+    pub(crate) fn execution(&self) -> &Execution<'a> {
+        self.original.execution()
     }
 
     pub(crate) fn scenario(&self) -> &Model {
@@ -161,89 +165,65 @@ impl<'a> Runner<'a> {
     /// Runs a variant at a load. Returns `None` if the variant or the load is invalid, or would take too long.
     pub(crate) fn run(
         &self,
-        variant: &Variant,
+        proposal: &Proposal,
         load: f64,
         pace: Option<Pace>,
         replicate_count: u32,
     ) -> Result<Option<Point>, StudyError> {
-        let Some((model, agent_count)) = self.model(variant, load) else { return Ok(None) };
-        let mut model = model.as_searched(&model.ceiling).into_owned();
-        let event_count = pace.map(|pace| self.resize(&mut model, variant, load, pace));
-        let affordable_count = event_count.map_or(f64::MAX, |count| EVENT_COUNT_MAX / count);
+        let variant = self.variant(proposal, load).edited(Edit::AsSearched);
+        let Some(mut model) = variant.runnable() else { return Ok(None) };
+        let event_count = pace.map(|pace| self.resize(&mut model, proposal, load, pace));
+        let affordable_count =
+            event_count.map_or(f64::MAX, |count| Budget::INITIAL.of(Part::PlanLoad) / count);
         if affordable_count < 2.0 {
             return Ok(None);
         }
+
         // Fewer long runs measure as many requests, but the target needs all for its verdict.
         let warm_up_s = model.horizon.warm_up.unwrap_or_default().as_s();
-        let window_ratio = 1.0 - warm_up_s / model.closes_at(agent_count).as_s();
+        let window_ratio = 1.0 - warm_up_s / model.closes_at(variant.cell().agent_count).as_s();
         let measured = pace.zip(event_count).filter(|_| load != self.target);
         let request_count =
             measured.map_or(0.0, |(pace, count)| window_ratio * count / pace.events_per_request);
         let enough_count = (f64::from(replicate_count) * LONG_REQUEST_COUNT / request_count) as u32;
         let enough_count = enough_count.max(model.replicate_count).max(FIRST_REPLICATE_COUNT);
         model.replicate_count = replicate_count.min(affordable_count as u32).min(enough_count);
-        self.execute(model, variant, load, agent_count, event_count).map(Some)
+        point(&variant, &model, load, event_count)
     }
 
     /// Runs the scenario at a load as `ceiling run` does, but a steady replay only until the verdict at the target is clear. Returns `None` if
     /// that would take too long.
     pub(crate) fn run_as_written(
         &self,
-        variant: &Variant,
+        proposal: &Proposal,
         load: f64,
         pace: Pace,
     ) -> Result<Option<Point>, StudyError> {
-        if let Some((known, point)) = &*self.last_written.borrow()
-            && (known, point.load) == (variant, load)
-        {
-            return Ok(Some(point.clone()));
-        }
-        let Some((mut model, agent_count)) = self.model(variant, load) else { return Ok(None) };
+        let variant = self.variant(proposal, load);
+        let Some(mut model) = variant.runnable() else { return Ok(None) };
+        let agent_count = variant.cell().agent_count;
         model.horizon = self.horizon;
         let offered_hz = load * pace.hz_per_load / peak_to_mean(&model);
         let hz = if self.is_closed() { offered_hz.min(pace.capacity_hz) } else { offered_hz };
         let event_count =
             (hz * model.closes_at(agent_count).as_s() + f64::from(agent_count)) * pace.events_per_request;
-        let event_count_max = WRITTEN_EVENT_COUNT_MAX * if self.is_quick { 0.1 } else { 1.0 };
-        if event_count * f64::from(self.written_replicate_count) > event_count_max {
+        let part = if self.is_quick { Part::QuickWrittenLoad } else { Part::WrittenLoad };
+        if event_count * f64::from(self.written_replicate_count) > Budget::INITIAL.of(part) {
             return Ok(None);
         }
-        let mut point = self.execute(model.clone(), variant, load, agent_count, Some(event_count))?;
-        if load == self.target && model.replicate_count < self.written_replicate_count && !point.is_clear() {
-            model.replicate_count = self.written_replicate_count;
-            point = self.execute(model, variant, load, agent_count, Some(event_count))?;
-        }
-        self.last_written.replace(Some((variant.clone(), point.clone())));
-        Ok(Some(point))
-    }
 
-    fn execute(
-        &self,
-        mut model: Model,
-        variant: &Variant,
-        load: f64,
-        agent_count: u32,
-        event_count: Option<f64>,
-    ) -> Result<Point, StudyError> {
-        // An overloaded run may retry calls without end.
-        let event_count_max =
-            event_count.map_or(EVENT_COUNT_MAX, |count| 20.0 * count + 2e6).min(EVENT_COUNT_MAX) as u64;
-        let has_own_budget = event_count_max < model.budget.events;
-        model.budget.events = model.budget.events.min(event_count_max);
-        let cell = Cell { topology: variant.topology.unwrap_or(self.topology), agent_count };
-        let cells = execute(&Plan { scenario: &model, cells: vec![cell] }, self.execution)
-            .map_err(StudyError::Search)?;
-        let point = Point::of(load, model, cell, cells.into_iter().flat_map(|cell| cell.runs).collect());
-        let is_over_budget = point.judgement.doubt == Some(Doubt::OverBudget(Exhausted::Events));
-        Ok(Point {
-            is_cut_off: has_own_budget && is_over_budget && point.judgement.violations.is_empty(),
-            ..point
-        })
+        let first = point(&variant, &model, load, Some(event_count))?;
+        let has_more = load == self.target && model.replicate_count < self.written_replicate_count;
+        if !has_more || first.as_ref().is_none_or(Point::is_clear) {
+            return Ok(first);
+        }
+        model.replicate_count = self.written_replicate_count;
+        point(&variant, &model, load, Some(event_count))
     }
 
     /// The expected events of one run of the unchanged scenario.
     pub(crate) fn event_count(&self, load: f64, pace: Pace) -> f64 {
-        self.resize(&mut self.scenario().clone(), &Variant::default(), load, pace)
+        self.resize(&mut self.scenario().clone(), &Proposal::default(), load, pace)
     }
 
     /// The first limit that the recorded requests violate even if nothing waits, with their latency in seconds.
@@ -256,49 +236,81 @@ impl<'a> Runner<'a> {
         })
     }
 
-    /// The scenario at a load, and its number of agents.
-    fn model(&self, variant: &Variant, load: f64) -> Option<(Model, u32)> {
-        let settings: Vec<String> =
-            variant.settings.iter().cloned().chain(self.axis.assignment(load)).collect();
-        let sources = self.study.sources().clone().with_overrides(settings.iter().map(String::as_str));
-        let changed = if settings.is_empty() { None } else { Some(self.study.with_sources(sources).ok()?) };
-        let scenario = &changed.as_ref().unwrap_or(&self.study).base().scenario;
-        let agent_count = if self.axis.key.is_some() {
-            scenario.agent_counts[0]
-        } else {
-            NonZeroU32::new(load as u32)?.get()
+    fn variant(&self, proposal: &Proposal, load: f64) -> Variant<'a> {
+        let variant = self.original.with(&proposal.settings).with(self.axis.assignment(load));
+        // If the load is a rate, the proposal may set the agents.
+        let agent_count = match variant.loaded() {
+            Some(loaded) if self.axis.key.is_some() => loaded.scenario.agent_counts[0],
+            _ => load as u32,
         };
-        scenario.can_hold(agent_count).then(|| (scenario.clone(), agent_count))
+        variant.in_cell(Cell { topology: proposal.topology.unwrap_or(self.topology), agent_count })
     }
 
     /// Fits the length of a run to the load, and returns the expected number of its events.
-    fn resize(&self, model: &mut Model, variant: &Variant, load: f64, pace: Pace) -> f64 {
+    fn resize(&self, model: &mut Model, proposal: &Proposal, load: f64, pace: Pace) -> f64 {
         let offered_hz = load * pace.hz_per_load;
         let hz = if self.is_closed() { offered_hz.min(pace.capacity_hz) } else { offered_hz };
-        let written_s = model.closes_at(self.axis.agent_count).as_s();
-        let mut warm_up_s = model.horizon.warm_up.map_or(0.0, SimDuration::as_s);
-        let mut window_s = written_s - warm_up_s;
-        let is_resizable = is_stationary(self.scenario()) && model.workload.phases.is_empty();
-        if is_resizable {
-            let longest_s = if model.recording.is_some() { 10.0 * window_s } else { window_s };
-            let request_count =
-                if self.is_quick { QUICK_WINDOW_RATIO * REQUEST_COUNT } else { REQUEST_COUNT };
-            window_s = (request_count / hz).clamp(window_s.min(WINDOW_S_MIN.max(2.0 * warm_up_s)), longest_s);
-        }
+        let written_warm_up_s = model.horizon.warm_up.map_or(0.0, SimDuration::as_s);
+        let written_s = model.closes_at(self.axis.agent_count).as_s() - written_warm_up_s;
+
         // Beyond the capacity, each closed-loop client waits for all others.
         let is_saturated = hz < offered_hz;
-        if is_saturated {
-            let cycle_s = model.workload.arrivals.client_count(load as u32) as f64 / hz;
-            (warm_up_s, window_s) = (warm_up_s.max(3.0 * cycle_s), window_s.max(5.0 * cycle_s));
-        }
-        warm_up_s = warm_up_s.max(variant.warm_up_count / hz);
+        let cycle_s =
+            if is_saturated { model.workload.arrivals.client_count(load as u32) as f64 / hz } else { 0.0 };
+        let warm_up_s = written_warm_up_s.max(WARM_UP_CYCLE_COUNT * cycle_s).max(proposal.warm_up_count / hz);
+
+        let is_resizable = is_stationary(self.scenario()) && model.workload.phases.is_empty();
+        let window_s = Traffic { throughput_hz: hz, cycle_s }.window_s(Window {
+            task_count: if self.is_quick { QUICK_WINDOW_RATIO * REQUEST_COUNT } else { REQUEST_COUNT },
+            min_s: if is_resizable { shortest_window_s(written_s, written_warm_up_s) } else { written_s },
+            max_s: if is_resizable && model.recording.is_some() { 10.0 * written_s } else { written_s },
+            cycle_count: WINDOW_CYCLE_COUNT,
+        });
+
         let event_count = hz * (warm_up_s + window_s) * pace.events_per_request;
-        if (is_resizable || is_saturated || variant.warm_up_count > 0.0) && event_count < EVENT_COUNT_MAX {
+        if (is_resizable || is_saturated || proposal.warm_up_count > 0.0)
+            && event_count < Budget::INITIAL.of(Part::PlanLoad)
+        {
             model.horizon.warm_up = Some(SimDuration::from_s(warm_up_s));
             model.horizon.duration = Some(SimDuration::from_s(warm_up_s + window_s));
         }
         event_count
     }
+}
+
+/// Runs `variant` with the timing and the replicates of `sized`. One run is expected to take `event_count` events.
+fn point(
+    variant: &Variant<'_>,
+    sized: &Model,
+    load: f64,
+    event_count: Option<f64>,
+) -> Result<Option<Point>, StudyError> {
+    // An overloaded run may retry calls without end.
+    let overrun = event_count.map_or(f64::INFINITY, |count| Budget::overrun(count, Part::PlanOverrun));
+    let event_count_max = overrun.min(Budget::INITIAL.of(Part::PlanLoad)) as u64;
+    let effort =
+        Effort { horizon: Some(sized.horizon), event_count_max, ..Effort::of_count(sized.replicate_count) };
+    let Some(VariantRuns { scenario, cell, runs }) = variant.run(&effort).map_err(StudyError::Search)? else {
+        return Ok(None);
+    };
+
+    let point = Point::of(load, scenario, cell, runs);
+    let has_own_budget = event_count_max < sized.budget.events;
+    let is_over_budget = point.judgement.doubt == Some(Doubt::OverBudget(Exhausted::Events));
+    Ok(Some(Point {
+        is_cut_off: has_own_budget && is_over_budget && point.judgement.violations.is_empty(),
+        ..point
+    }))
+}
+
+/// The replicates of `ceiling run`. A single run has no interval, to which the error of a recording could be added.
+fn written_replicate_count(scenario: &Model) -> u32 {
+    scenario.replicate_count.max(if scenario.recording.is_some() { 2 } else { 1 })
+}
+
+/// The length to which a window may be shortened.
+fn shortest_window_s(window_s: f64, warm_up_s: f64) -> f64 {
+    window_s.min(WINDOW_S_MIN.max(2.0 * warm_up_s))
 }
 
 /// Whether a longer or a shorter window measures the same system.

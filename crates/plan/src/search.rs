@@ -1,15 +1,12 @@
 //! Searches for the ceiling, as precisely as a plan needs it.
 
 use ceiling_scenario::CeilingFile;
-use ceiling_study::experiment::{Criterion, Ending, FoundCeiling, find_ceiling};
+use ceiling_study::experiment::what_if::{Budget, Part, SearchEffort};
+use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
 use ceiling_study::session::{Searched, StudyError};
 
 use crate::runner::Runner;
 
-/// The events of a search, unless the scenario sets them.
-const EVENT_COUNT: u64 = 100_000_000;
-/// A replay first gets only this many. Its sampling error is larger than what further replicates would remove.
-const REPLAY_EVENT_COUNT: u64 = 8_000_000;
 /// The precision for a replay by utilization, and by another requirement.
 const REPLAY_PRECISIONS: (f64, f64) = (0.015, 0.03);
 const QUICK_PRECISION: f64 = 0.04;
@@ -22,7 +19,7 @@ impl Runner<'_> {
         let mut found = self.search_ceiling()?;
         let subject = (self.study.base(), self.topology);
         self.study
-            .add_basis(subject, &self.searched(), &mut found, self.execution)
+            .add_basis(subject, &self.searched(), &mut found, self.execution())
             .map_err(StudyError::Search)?;
         Ok(found)
     }
@@ -34,33 +31,34 @@ impl Runner<'_> {
     fn search_ceiling(&self) -> Result<FoundCeiling, StudyError> {
         if let Some((limit, _)) = self.unreachable_limit() {
             let broke_first = Some(Criterion::Limit(limit.clone()));
-            let (ending, breaks_at) = (Ending::NeverHolds, Some(0.0));
-            return Ok(FoundCeiling { ending, breaks_at, broke_first, ..FoundCeiling::unknown() });
+            return Ok(FoundCeiling {
+                ending: Ending::NeverHolds,
+                breaks_at: Some(0.0),
+                broke_first,
+                ..FoundCeiling::unknown()
+            });
         }
-        let (question, default) = (&self.scenario().ceiling, CeilingFile::default());
+        let question = &self.scenario().ceiling;
+        let default = CeilingFile::default();
         let has_budget = question.event_count_max != default.events_max;
-        let event_count = if has_budget { question.event_count_max } else { EVENT_COUNT };
+        let event_count = if has_budget { f64::INFINITY } else { Budget::INITIAL.of(Part::PlanSearch) };
         let is_replay = self.scenario().recording.is_some() && question.precision == default.precision.get();
         if self.is_quick {
-            return self.search_within(event_count, question.precision.max(QUICK_PRECISION));
+            return self.search_within(event_count, QUICK_PRECISION);
         } else if !is_replay {
             return self.search_within(event_count, question.precision);
         } else if question.is_of_busy_shares() || has_budget {
             return self.search_within(event_count, REPLAY_PRECISIONS.0);
         }
-        let found = self.search_within(REPLAY_EVENT_COUNT, REPLAY_PRECISIONS.1)?;
+        let found = self.search_within(Budget::INITIAL.of(Part::ReplaySearch), REPLAY_PRECISIONS.1)?;
         match found.ending == Ending::BudgetSpent && found.estimate.is_none() {
             true => self.search_within(event_count, ROUGH_PRECISION),
             false => Ok(found),
         }
     }
 
-    fn search_within(&self, event_count_max: u64, precision: f64) -> Result<FoundCeiling, StudyError> {
-        let mut loaded = self.study.base().clone();
-        let question = &mut loaded.scenario.ceiling;
-        (question.event_count_max, question.precision) = (event_count_max, precision);
-        let row =
-            self.study.search_with(find_ceiling, &loaded, self.topology, &self.searched(), self.execution);
-        Ok(row.map_err(StudyError::Search)?.found)
+    fn search_within(&self, event_count: f64, precision: f64) -> Result<FoundCeiling, StudyError> {
+        let effort = SearchEffort { precision, ..SearchEffort::within(event_count) };
+        self.original.search(&self.searched(), effort).map_err(StudyError::Search)
     }
 }

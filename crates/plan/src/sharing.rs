@@ -16,7 +16,7 @@ use serde::Serialize;
 
 use crate::QueryFit;
 use crate::point::Point;
-use crate::runner::{Variant, peak_to_mean};
+use crate::runner::{Proposal, peak_to_mean};
 use crate::survey::Survey;
 
 /// Below this fraction of identical requests, nothing is simulated.
@@ -77,7 +77,7 @@ pub(crate) struct Saving {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) wrong_ratio: Option<f64>,
     #[serde(skip)]
-    variant: Variant,
+    proposal: Proposal,
 }
 
 pub(crate) const CACHE: &str = "shared cache";
@@ -98,7 +98,8 @@ const TOO_LARGE: &str = "The savings could not be simulated.";
 /// The override that makes a reuse as long as a recorded model call, unless the user has set its duration. It is at
 /// most half a request, because an agent reuses an outcome only if that saves time.
 fn reuse_time(survey: &Survey<'_>) -> Option<String> {
-    let (study, replay) = (&survey.runner.study, &survey.runner.scenario().recording.as_ref()?.replay);
+    let study = survey.runner.study;
+    let replay = &survey.runner.scenario().recording.as_ref()?.replay;
     let calls_s =
         replay.mean_total(|op| if let ReplayOp::Call { time, .. } = op { time.as_s() } else { 0.0 });
     let call_s = calls_s / replay.mean_total(|op| op.is_call().into());
@@ -163,13 +164,13 @@ fn load(survey: &Survey<'_>) -> f64 {
 fn savings(
     survey: &Survey<'_>,
     strategies: &[(&'static str, &str)],
-    requests: &Variant,
+    requests: &Proposal,
     relative_work: Option<[f64; 2]>,
 ) -> Result<Vec<Saving>, StudyError> {
     let (runner, warm_up_count) = (survey.runner, requests.warm_up_count);
     let replicate_count = runner.replicate_count.min(REPLICATE_COUNT_MAX);
-    let run = |variant: &Variant| runner.run(variant, load(survey), Some(survey.pace), replicate_count);
-    let Some(plain) = run(&Variant { warm_up_count, ..Variant::default() })? else { return Ok(Vec::new()) };
+    let run = |proposal: &Proposal| runner.run(proposal, load(survey), Some(survey.pace), replicate_count);
+    let Some(plain) = run(&Proposal { warm_up_count, ..Proposal::default() })? else { return Ok(Vec::new()) };
     let (daily_cost, mut savings) = (survey.performance(survey.target).cost_per_day, Vec::new());
     for (strategy, learning) in strategies {
         let mut settings = vec![format!("topology[{}].learning.{learning}", runner.topology)];
@@ -180,9 +181,9 @@ fn savings(
             (*strategy == CACHE && has_own_memory).then(|| format!("topology[{}].memory=0", runner.topology)),
         );
         settings.extend(requests.settings.iter().cloned().chain(reuse_time(survey)));
-        let variant = Variant { settings, topology: None, warm_up_count };
-        if let Some(point) = run(&variant)? {
-            let saving = Saving::of(strategy, variant, &point, &plain, relative_work);
+        let proposal = Proposal { settings, topology: None, warm_up_count };
+        if let Some(point) = run(&proposal)? {
+            let saving = Saving::of(strategy, proposal, &point, &plain, relative_work);
             let saved_per_day_at_target =
                 saving.cost_saved_ratio.zip(daily_cost).map(|(ratio, cost)| ratio * cost);
             savings.push(Saving { saved_per_day_at_target, ..saving });
@@ -215,7 +216,7 @@ impl Sharing {
         if let Some(repetition) = repetition.filter(|_| obstacle.is_none()) {
             on_stage("simulating shared outcomes");
             let warm_up_count = VISIT_COUNT * PROBLEM_COUNT / repetition.identical_ratio;
-            let requests = Variant { settings: vec![repetition.problems()], topology: None, warm_up_count };
+            let requests = Proposal { settings: vec![repetition.problems()], topology: None, warm_up_count };
             all = savings(survey, exact, &requests, relative_work.ok())?;
             all.iter_mut().for_each(|saving| saving.wrong_ratio = None);
         }
@@ -235,7 +236,7 @@ impl Sharing {
                 on_stage("simulating similar queries");
                 let (settings, warm_up_count) =
                     (fit.settings(hz(load(survey))).to_vec(), 2.0 * fit.requests_per_lifetime);
-                let requests = Variant { settings, topology: None, warm_up_count };
+                let requests = Proposal { settings, topology: None, warm_up_count };
                 let of_fit = savings(survey, similar, &requests, Some([1.0; 2]))?;
                 let remark = if of_fit.is_empty() { TOO_LARGE } else { ASSUMED_OF_FIT };
                 all.extend(of_fit);
@@ -251,19 +252,19 @@ impl Sharing {
     }
 
     /// The scenario with a shared cache, if requests repeat.
-    pub(crate) fn cache(&self) -> Option<&Variant> {
+    pub(crate) fn cache(&self) -> Option<&Proposal> {
         let is_average = self.relative_work.ok()?.iter().all(|ratio| *ratio >= RELATIVE_WORK_MIN);
         self.savings
             .iter()
             .find(|saving| is_average && saving.strategy == CACHE)
-            .map(|saving| &saving.variant)
+            .map(|saving| &saving.proposal)
     }
 }
 
 impl Saving {
     fn of(
         strategy: &'static str,
-        variant: Variant,
+        proposal: Proposal,
         point: &Point,
         plain: &Point,
         relative_work: Option<[f64; 2]>,
@@ -282,7 +283,7 @@ impl Saving {
             cost_saved_ratio: saved(MetricKey::CostPerRequest, 1),
             saved_per_day_at_target: None,
             wrong_ratio: point.mean(MetricKey::WrongByReuse),
-            variant,
+            proposal,
         }
     }
 }

@@ -3,6 +3,7 @@
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_import::summary::ImportSummary;
 use ceiling_study::experiment::FoundCeiling;
+use ceiling_study::experiment::what_if::{Budget, Part};
 use ceiling_study::internal::{Answer, Doubt};
 use ceiling_study::session::{RequestError, StudyError};
 use ceiling_wording::phrases;
@@ -12,7 +13,7 @@ use crate::headroom::Demand;
 use crate::outlook;
 use crate::performance::{Interval, Performance};
 use crate::point::Point;
-use crate::runner::{Pace, Runner, Variant};
+use crate::runner::{Pace, Proposal, Runner};
 
 /// Up to this utilization, requests hardly wait.
 pub(crate) const LIGHT_RATIO: f64 = 0.35;
@@ -25,13 +26,7 @@ pub(crate) const FAILURE_RATIO_MAX: f64 = 0.01;
 const CURVE_RATIOS: [f64; 9] = [0.1, 0.3, 0.55, 0.75, 0.87, 0.95, 1.1, 1.4, 2.0];
 /// From this multiple of the capacity upward, a load gets only two runs.
 pub(crate) const HOPELESS_RATIO: f64 = 1.15;
-/// Such a load still runs as written if one run takes at most this many events, and no quota makes its calls retry.
-const HOPELESS_EVENT_COUNT_MAX: f64 = 200_000.0;
 const CURVE_REPLICATE_COUNT: u32 = 3;
-/// The curve omits a load at which one run takes more events.
-const CURVE_EVENT_COUNT_MAX: f64 = 2e6;
-/// The curve ends at a load at which retries double the events of a run, and raise them above this.
-const RETRYING_EVENT_COUNT_MAX: f64 = 150_000.0;
 
 /// The measurements of the unchanged system.
 pub(crate) struct Survey<'a> {
@@ -59,7 +54,7 @@ impl<'a> Survey<'a> {
         on_stage("searching for the ceiling");
         // If an import has found no limit, a search would only find the end of its range.
         let is_fitted = request.report.is_some() && runner.scenario().recording.is_none();
-        let probe = if is_fitted { runner.run(&Variant::default(), today, None, 1)? } else { None };
+        let probe = if is_fitted { runner.run(&Proposal::default(), today, None, 1)? } else { None };
         let has_no_limit = probe.is_some_and(|point| point.resources.is_empty());
         let found = if has_no_limit { FoundCeiling::unknown() } else { runner.search()? };
         on_stage("simulating today's load and the target");
@@ -110,14 +105,17 @@ impl<'a> Survey<'a> {
         for ratio in CURVE_RATIOS.into_iter().filter(|ratio| is_closed || *ratio < 1.0) {
             let scale = self.capacity().map_or(self.today.max(self.target), |capacity| capacity.value);
             let load = self.runner.axis.unit.nearest(ratio * scale);
-            let is_cheap = self.runner.event_count(load, self.pace) <= CURVE_EVENT_COUNT_MAX;
+            let is_cheap = self.runner.event_count(load, self.pace) <= Budget::INITIAL.of(Part::CurveRun);
             if load != self.today && load != self.target && is_cheap {
                 self.add(load, if is_quick { 2 } else { CURVE_REPLICATE_COUNT })?;
                 self.measure_demands();
             }
             let event_count = self.at(load).map_or(0.0, |point| point.runs[0].summary.counts.events as f64);
             if ratio > 1.0
-                && event_count > RETRYING_EVENT_COUNT_MAX.max(2.0 * self.runner.event_count(load, self.pace))
+                && event_count
+                    > Budget::INITIAL
+                        .of(Part::RetryingRun)
+                        .max(2.0 * self.runner.event_count(load, self.pace))
             {
                 break;
             }
@@ -132,9 +130,10 @@ impl<'a> Survey<'a> {
         let is_hopeless = !runner.is_closed()
             && self.sustained(load) * self.pace.hz_per_load > HOPELESS_RATIO * self.pace.capacity_hz;
         let is_cheap = !is_hopeless
-            || !self.is_limited_by_quota() && runner.event_count(load, self.pace) <= HOPELESS_EVENT_COUNT_MAX;
+            || !self.is_limited_by_quota()
+                && runner.event_count(load, self.pace) <= Budget::INITIAL.of(Part::HopelessRun);
         match is_cheap
-            .then(|| runner.run_as_written(&Variant::default(), load, self.pace))
+            .then(|| runner.run_as_written(&Proposal::default(), load, self.pace))
             .transpose()?
             .flatten()
         {
@@ -218,7 +217,7 @@ impl<'a> Survey<'a> {
         if self.at(load).is_some_and(|point| point.runs.len() >= replicate_count as usize) {
             return Ok(());
         }
-        if let Some(point) = self.runner.run(&Variant::default(), load, Some(self.pace), replicate_count)? {
+        if let Some(point) = self.runner.run(&Proposal::default(), load, Some(self.pace), replicate_count)? {
             self.insert(point);
         }
         Ok(())
@@ -378,7 +377,8 @@ fn light_point(runner: &Runner<'_>, start: f64) -> Result<Point, RequestError> {
     let least = if runner.axis.key.is_some() { 0.0 } else { runner.scenario().agent_count_min().into() };
     let (mut load, mut best): (f64, Option<Point>) = (runner.axis.unit.nearest(start).max(least), None);
     for _ in 0..LOWERING_COUNT_MAX {
-        let point = runner.run(&Variant::default(), load, None, 2)?.filter(|point| point.throughput_hz > 0.0);
+        let point =
+            runner.run(&Proposal::default(), load, None, 2)?.filter(|point| point.throughput_hz > 0.0);
         let utilization = point.as_ref().map_or(1.0, Point::peak_utilization);
         // The agents of a load that grows with their number are equally busy at any load.
         let is_constant = best.as_ref().is_some_and(|last| {
@@ -392,7 +392,7 @@ fn light_point(runner: &Runner<'_>, start: f64) -> Result<Point, RequestError> {
         load = runner.axis.unit.nearest(load / 3.0).max(least);
     }
     // If no request completes at any load, the runs at today's load show why.
-    let today = || runner.run(&Variant::default(), runner.axis.today, None, 2).transpose();
+    let today = || runner.run(&Proposal::default(), runner.axis.today, None, 2).transpose();
     let point = best.map(Ok).or_else(today).transpose()?;
     point.ok_or_else(|| {
         RequestError::usage("this scenario cannot run at its own load", "use `ceiling run` to see why")

@@ -10,6 +10,7 @@ use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::Metric;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment as current;
+use ceiling_study::experiment::what_if::Variant;
 pub use ceiling_study::experiment::{
     Cell, CellResult, Clock, Ending, Execution, ExperimentError, FileHash, FoundCrossover, Keeper, Keeping,
     Key, MemoryCache, Observer, Piece, PlanError, RunCache, RunResult, SOURCES_BLAKE3, SizeVerdict,
@@ -156,8 +157,15 @@ pub fn sensitivity(
     mut read: impl FnMut(&Variation) -> Option<Scenario>,
     execution: &Execution<'_>,
 ) -> Outcome<Sensitivity> {
-    let read = |variation: &Variation| read(variation).to_current();
-    released(current::sensitivity(&scenario.to_current(), topology, parameters, read, execution))
+    let original = scenario.to_current();
+    let question = original.ceiling.clone();
+    let cell = Cell { topology, agent_count: original.agent_counts[0] };
+    let varied = |variation: &Variation| {
+        let mut varied = read(variation).to_current()?;
+        varied.ceiling = question.clone();
+        Some(Variant::of_model(varied, cell, execution))
+    };
+    released(current::sensitivity(&Variant::of_model(original, cell, execution), parameters, varied))
 }
 
 fn released<T: Released>(outcome: Outcome<T::Current>) -> Outcome<T> {

@@ -3,7 +3,8 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::internal::Spelling;
 use ceiling_scenario::{Loaded, Model, Parameter};
-use ceiling_study::experiment::{Cell, Plan, execute};
+use ceiling_study::experiment::what_if::{Budget, Effort, Part, Text, Variant};
+use ceiling_study::experiment::{Cell, pooled_estimate};
 use ceiling_study::session::{Study, execution};
 use serde_json::{Value, json};
 
@@ -13,8 +14,7 @@ const COUNT: usize = 8;
 /// The largest agent count at which parameters are tested.
 const AGENT_COUNT_MAX: u32 = 100;
 
-/// Testing stops after this many events or this many runs, because the user is waiting.
-const EVENT_COUNT_MAX: u64 = 2_000_000;
+/// Testing stops after this many parameters, because each needs a load while the user is waiting.
 const TRIED_COUNT_MAX: usize = 30;
 
 /// The least effect of a slider: the relative change of the headline values per relative change of the parameter.
@@ -30,29 +30,34 @@ const SKIPPED_KEYS: [&str; 6] = ["result.history", ".cv", ".sigma", ".lower", ".
 pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
     let loaded = study.base();
     let written = toml::Value::Table(loaded.as_toml().parse().unwrap_or_default());
-    let (mut event_count, mut tried_count) = (0, 0);
-    let mut bases = vec![None; loaded.scenario.topologies.len()];
+    let sizes = &loaded.scenario.agent_counts;
+    let agent_count = sizes.iter().copied().filter(|size| *size <= AGENT_COUNT_MAX).max().unwrap_or(sizes[0]);
+    let original = study.variant(loaded, 0, &execution()).in_text(Text::Resolved);
+
+    let mut tried_count = 0;
     let mut found: Vec<(f64, usize, Parameter)> = Vec::new();
     for (topology, parameter) in candidates(loaded, &written) {
-        if event_count > EVENT_COUNT_MAX || tried_count >= TRIED_COUNT_MAX {
+        if original.spent_event_count() as f64 > Budget::INITIAL.of(Part::Sliders)
+            || tried_count >= TRIED_COUNT_MAX
+        {
             break;
         }
         if found.iter().any(|(.., known)| known.path == parameter.path) {
             continue;
         }
-        let base = bases[topology]
-            .get_or_insert_with(|| headline_values(&loaded.scenario, topology, &mut event_count));
-        let effect = base.zip(trial(&parameter)).and_then(|(base, (assignment, change))| {
-            tried_count += 1;
-            let varied = study.with_assignment(loaded, &assignment)?;
-            let values = headline_values(&varied.scenario, topology, &mut event_count)?;
-            let changes = values.iter().zip(base).map(|(new, old)| relative_change(*new, old));
-            Some(changes.sum::<f64>() / change)
-        });
-        found.extend(
-            effect.filter(|effect| *effect >= EFFECT_MIN).map(|effect| (effect, topology, parameter)),
-        );
+        let unchanged = original.in_cell(Cell { topology, agent_count });
+        let Some((base, (assignment, change))) = headline_values(&unchanged).zip(trial(&parameter)) else {
+            continue;
+        };
+        tried_count += 1;
+        let Some(values) = headline_values(&unchanged.with([assignment])) else { continue };
+        let effect =
+            values.iter().zip(base).map(|(new, old)| relative_change(*new, old)).sum::<f64>() / change;
+        if effect >= EFFECT_MIN {
+            found.push((effect, topology, parameter));
+        }
     }
+
     found.sort_by(|(one, ..), (other, ..)| other.total_cmp(one));
     found.truncate(COUNT);
     let to_json = |(_, topology, Parameter { path, label, text, .. }): &(f64, usize, Parameter)| {
@@ -145,15 +150,9 @@ fn along<'a>(root: &'a toml::Value, path: &'a str) -> impl Iterator<Item = &'a t
 }
 
 /// Runs one replicate, and returns its mean latency, throughput and peak utilization.
-fn headline_values(scenario: &Model, topology: usize, event_count: &mut u64) -> Option<[f64; 3]> {
-    let mut scenario = scenario.clone();
-    scenario.replicate_count = 1;
-    let sizes = &scenario.agent_counts;
-    let agent_count = sizes.iter().copied().filter(|size| *size <= AGENT_COUNT_MAX).max().unwrap_or(sizes[0]);
-    let plan = Plan { scenario: &scenario, cells: vec![Cell { topology, agent_count }] };
-    let cells = execute(&plan, &execution()).ok()?;
-    *event_count += cells[0].runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
-    let mean = |metric| cells[0].estimate_of(metric).map(|estimate| estimate.mean);
+fn headline_values(variant: &Variant<'_>) -> Option<[f64; 3]> {
+    let runs = variant.run(&Effort::of_count(1)).ok()??.runs;
+    let mean = |metric| pooled_estimate(&runs, metric).map(|estimate| estimate.mean);
     Some([
         mean(MetricKey::TaskLatencyMean)?,
         mean(MetricKey::Throughput)?,

@@ -51,6 +51,8 @@ mod start;
 mod sweep_plan;
 pub(crate) mod threads;
 mod trial;
+#[doc(hidden)]
+pub mod what_if;
 mod work;
 
 pub use ceiling::{

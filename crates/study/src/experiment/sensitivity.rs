@@ -1,10 +1,10 @@
 //! One-at-a-time sensitivity analysis of a topology's ceiling.
 
-use ceiling_scenario::{CeilingQuestion, Model, Parameter, Variation};
+use ceiling_scenario::{Parameter, Variation};
 
-use super::ceiling::find_ceiling_beside;
 use super::pool::{search_each, thread_count};
-use super::{Execution, ExperimentError, FoundBeside, FoundCeiling, find_ceiling};
+use super::what_if::{Budget, Part, SearchEffort, Searched, Variant};
+use super::{ExperimentError, FoundBeside, FoundCeiling};
 
 /// The ceiling of a topology, and its ceilings under parameter variations.
 #[derive(Clone, Debug)]
@@ -26,47 +26,49 @@ pub struct Tried {
     pub found: Vec<(Variation, Option<FoundBeside>)>,
 }
 
-/// The event budget of a search that begins at a known ceiling, as a multiple of the events of the first search.
-const VARIATION_BUDGET_FACTOR: u64 = 6;
-
 /// The variations of at least this many parameters are searched in parallel.
 const PARALLEL_PARAMETER_COUNT_MIN: usize = 8;
 
-/// Finds the ceiling of a topology with each parameter slightly lowered and raised, using the same seeds. `read`
-/// returns the scenario for a variation, or `None` if it is invalid.
+/// Finds the ceiling of `original` with each parameter slightly lowered and raised, using the same seeds. `varied`
+/// returns the variant for a variation, or `None` if it is known to be invalid.
 ///
 /// # Errors
 /// Returns an error if a run fails.
-pub fn sensitivity(
-    scenario: &Model,
-    topology: usize,
+pub fn sensitivity<'a>(
+    original: &Variant<'a>,
     parameters: Vec<Parameter>,
-    mut read: impl FnMut(&Variation) -> Option<Model>,
-    execution: &Execution<'_>,
+    mut varied: impl FnMut(&Variation) -> Option<Variant<'a>>,
 ) -> Result<Sensitivity, ExperimentError> {
-    // The searches below vary the agent count, which is not the load of an open replay.
-    let is_open_replay = scenario.recording.is_some() && !scenario.grows_with_agents();
-    if is_open_replay || scenario.replays_without_limit(&scenario.topologies[topology]) {
+    let topology = original.cell().topology;
+    if !has_ceiling_in_agents(original) {
         return Ok(Sensitivity { topology, base: FoundCeiling::unknown(), tried: Vec::new() });
     }
-    let mut base = find_ceiling(scenario, topology, &scenario.ceiling, execution)?;
-    let event_count_max = base.event_count.saturating_mul(VARIATION_BUDGET_FACTOR);
-    let question = &CeilingQuestion { event_count_max, ..scenario.ceiling.clone() };
+    let base = original.search(&Searched::Agents, SearchEffort::FULL)?;
+    let effort = SearchEffort::within(Budget::after(base.event_count).of(Part::Sensitivity));
     let parameters: Vec<Parameter> = parameters.into_iter().filter(|_| base.estimate.is_some()).collect();
-    let mut tried = Vec::new();
+
     // Each scenario may hold a recording, so only a few are loaded at a time.
+    let execution = original.execution();
+    let mut tried = Vec::new();
     for parameters in parameters.chunks(thread_count(execution).max(PARALLEL_PARAMETER_COUNT_MIN)) {
-        let varied: Vec<Option<Model>> =
-            parameters.iter().flat_map(|one| &one.variations).map(&mut read).collect();
-        let find = |varied: &Model| find_ceiling_beside(varied, topology, question, &base, execution);
-        let mut found =
-            search_each(execution, varied.len(), |index| varied[index].as_ref().map(find).transpose())?
-                .into_iter();
+        let variants: Vec<Option<Variant<'_>>> =
+            parameters.iter().flat_map(|one| &one.variations).map(&mut varied).collect();
+        let found = search_each(execution, variants.len(), |index| {
+            variants[index].as_ref().map_or(Ok(None), |variant| variant.search_beside(&base, effort))
+        })?;
+        let mut found = found.into_iter();
         tried.extend(parameters.iter().map(|parameter| Tried {
             parameter: parameter.clone(),
             found: parameter.variations.iter().cloned().zip(&mut found).collect(),
         }));
     }
-    base.add_measurement_error(scenario);
     Ok(Sensitivity { topology, base, tried })
+}
+
+/// The searches vary the agent count, which is not the load of an open replay.
+fn has_ceiling_in_agents(variant: &Variant<'_>) -> bool {
+    variant.scenario().is_some_and(|scenario| {
+        let is_open_replay = scenario.recording.is_some() && !scenario.grows_with_agents();
+        !is_open_replay && !scenario.replays_without_limit(&scenario.topologies[variant.cell().topology])
+    })
 }

@@ -9,15 +9,15 @@ mod defaults;
 mod effect;
 mod ranges;
 mod shares;
-mod short_runs;
 mod unused;
 
-use ceiling_scenario::{Loaded, Model};
+use ceiling_scenario::Loaded;
 
 use super::{Searched, Study};
 use crate::experiment::basis::Basis;
 use crate::experiment::judgement::{Sample, SupportedSizes};
 use crate::experiment::pool::search_each;
+use crate::experiment::what_if::{Budget, Variant};
 use crate::experiment::{CellResult, Execution, ExperimentError, FollowUp, FoundCeiling, RunResult};
 
 /// With more topologies, no defaults and no keys without an effect are sought. Loading the scenario would take too long.
@@ -40,9 +40,10 @@ struct Subject<'a> {
     throughput_hz: Option<f64>,
     /// The search for it.
     found: Option<&'a FoundCeiling>,
-    /// The events that the answer has taken.
-    event_count: u64,
-    execution: &'a Execution<'a>,
+    /// The budget after the events that the answer has taken.
+    budget: Budget,
+    /// The unchanged scenario.
+    original: &'a Variant<'a>,
 }
 
 /// The runs at one value of the searched variable.
@@ -51,15 +52,6 @@ struct Load<'a> {
     value: f64,
     agent_count: u32,
     runs: &'a [RunResult],
-}
-
-/// The text to which a variation of a scenario applies its overrides.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Text {
-    /// The user's own, in which other values follow the changed ones.
-    AsWritten,
-    /// One that has all defaults, so that each can be changed.
-    Resolved,
 }
 
 impl Study {
@@ -88,8 +80,8 @@ impl Study {
             ceiling: found.answer().ceiling.value.or(enough),
             throughput_hz: found.outlook().map(|outlook| outlook.throughput_hz),
             found: Some(found),
-            event_count: found.event_count,
-            execution,
+            budget: Budget::after(found.event_count),
+            original: &self.variant(loaded, topology, execution),
         };
         found.basis = subject.basis()?;
         Ok(())
@@ -140,31 +132,24 @@ impl Study {
         let states_ceiling = !self.base().scenario.is_one_job();
         let narrowed = sizes.found.filter(|_| states_ceiling);
         let runs = cells.iter().flat_map(|cell| &cell.runs);
+        let event_count = runs.map(|run| run.summary.counts.events).sum::<u64>()
+            + found.map_or(0, |found| found.event_count);
+        let topology = size.cell.cell.topology;
         let subject = Subject {
             study: self,
             loaded: self.base(),
-            topology: size.cell.cell.topology,
+            topology,
             searched: &Searched::Agents,
             reported,
             nearest: narrowed.and_then(Load::nearest).unwrap_or(reported),
             ceiling: answer.ceiling.value.filter(|_| states_ceiling),
             throughput_hz: answer.outlook.map(|outlook| outlook.throughput_hz),
             found: narrowed,
-            event_count: runs.map(|run| run.summary.counts.events).sum::<u64>()
-                + found.map_or(0, |found| found.event_count),
-            execution,
+            budget: Budget::after(event_count),
+            original: &self.variant(self.base(), topology, execution),
         };
-        let recovery = self.recovery_of_cells(&sizes, subject.event_count, execution)?;
+        let recovery = self.recovery_of_cells(&sizes, subject.budget, execution)?;
         Ok(Basis { recovery, ..subject.basis()? })
-    }
-
-    /// Loads `loaded` with further overrides. Returns `None` if the result is invalid.
-    pub(super) fn varied(&self, loaded: &Loaded, text: Text, assignments: &[String]) -> Option<Loaded> {
-        let sources = match text {
-            Text::AsWritten if self.loaded.axes().is_empty() => self.sources().clone(),
-            _ => self.resolved_without_checks(loaded)?,
-        };
-        self.loaded.load_variation(sources.with_overrides(assignments.iter().map(String::as_str)))
     }
 }
 
@@ -189,26 +174,14 @@ impl<'a> Subject<'a> {
         Ok(Basis { defaults, constant, range, recovery: None })
     }
 
-    /// The scenario at `value` of the searched variable, with further overrides.
-    fn model_at(&self, value: f64, text: Text, assignments: &[String]) -> Option<Model> {
-        let of_load = match self.searched {
-            Searched::Load(key) | Searched::Need(key, _)
-                if !ceiling_scenario::VariedKey::is_size(&key.key) =>
-            {
-                Some(key.assignment(value))
-            }
-            _ => None,
-        };
-        let all: Vec<String> = assignments.iter().cloned().chain(of_load).collect();
-        if all.is_empty() {
-            return Some(self.loaded.scenario.clone());
-        }
-        let ceiling = self.loaded.scenario.ceiling.clone();
-        Some(Model { ceiling, ..self.study.varied(self.loaded, text, &all)?.scenario })
+    /// The scenario at `load`, with further overrides.
+    fn variant_at(&self, load: Load<'_>, settings: &[String]) -> Variant<'a> {
+        self.original.with(settings).with(self.searched.setting(load.value)).with_agents(load.agent_count)
     }
 
     fn sample(&self, load: Load<'a>) -> Sample<'a> {
-        let (scenario, topology) = (&self.loaded.scenario, self.topology);
+        let scenario = &self.loaded.scenario;
+        let topology = self.topology;
         Sample {
             scenario,
             topology,

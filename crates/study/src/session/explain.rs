@@ -1,8 +1,9 @@
 //! The two steps of an explanation: the runs that break down latency, and the sensitivity of the ceilings.
 
-use ceiling_scenario::{Loaded, Variation};
+use ceiling_scenario::Loaded;
 
 use super::{Session, Stage, StudyError};
+use crate::experiment::what_if::Text;
 use crate::experiment::{CellResult, ExperimentError, Plan, Sensitivity, execute, sensitivity};
 
 impl Session<'_> {
@@ -24,17 +25,17 @@ impl Session<'_> {
         loaded: &Loaded,
         cells: &[CellResult],
     ) -> Result<Vec<Sensitivity>, ExperimentError> {
-        let read =
-            |variation: &Variation| Some(self.study.with_assignment(loaded, &variation.assignment)?.scenario);
-        let of_topology = |cells: &[CellResult]| {
-            let topology = cells[0].cell.topology;
-            let parameters = loaded.file.parameters(topology);
-            self.watcher.on_stage(Stage::SensitivityStarted {
-                topology: &loaded.scenario.topologies[topology].name,
-                parameter_count: parameters.len(),
-            });
-            sensitivity(&loaded.scenario, topology, parameters, read, &self.execution)
-        };
-        cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).map(of_topology).collect()
+        let topologies = cells.chunk_by(|one, other| one.cell.topology == other.cell.topology);
+        topologies.map(|cells| self.sensitivity(loaded, cells[0].cell.topology)).collect()
+    }
+
+    fn sensitivity(&self, loaded: &Loaded, topology: usize) -> Result<Sensitivity, ExperimentError> {
+        let parameters = loaded.file.parameters(topology);
+        self.watcher.on_stage(Stage::SensitivityStarted {
+            topology: &loaded.scenario.topologies[topology].name,
+            parameter_count: parameters.len(),
+        });
+        let original = self.study.variant(loaded, topology, &self.execution).in_text(Text::Resolved);
+        sensitivity(&original, parameters, |variation| Some(original.with([&variation.assignment])))
     }
 }

@@ -21,6 +21,8 @@ pub use find::{FindRequest, FoundCeilings};
 pub use recovery::{RecoveryBudget, RecoveryRequest};
 pub use run::{RunSettings, Runs};
 pub use search::crossovers;
-pub use searched::{CeilingRow, CrossoverRow, Searched};
+pub use searched::{CeilingRow, CrossoverRow};
 pub use study::{Study, StudyError, TraceRecord, topologies_named};
 pub use variable::{RequestError, knob_range, metric_named};
+
+pub use crate::experiment::what_if::Searched;

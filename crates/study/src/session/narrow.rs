@@ -8,14 +8,9 @@ use ceiling_core::metrics::MetricKey;
 use super::{Searched, Study};
 use crate::experiment::ceiling::check::differs_from_search;
 use crate::experiment::pool::search_each;
-use crate::experiment::{CellResult, Execution, ExperimentError, FoundCeiling, find_ceiling};
+use crate::experiment::what_if::{Budget, Part, SearchEffort};
+use crate::experiment::{CellResult, Execution, ExperimentError, FoundCeiling};
 use crate::internal::{Caveat, SizeJudgement, Support, SupportedSizes, is_of_speedup};
-
-/// A search may simulate as many events as the runs of its topology did, or this multiple up to [`SMALL_EVENT_COUNT`].
-const SMALL_FACTOR: u64 = 40;
-const SMALL_EVENT_COUNT: u64 = 4_000_000;
-/// The events that any search may simulate.
-const EVENT_COUNT_MIN: u64 = 1_000_000;
 
 /// If all agent counts are supported, the search goes at most this multiple beyond the largest.
 const BEYOND_FACTOR: u64 = 10;
@@ -39,7 +34,7 @@ impl Study {
         results: &[Vec<CellResult>],
         execution: &Execution<'_>,
     ) -> Result<Vec<(usize, FoundCeiling)>, ExperimentError> {
-        let (base, mut searches) = (self.base(), Vec::new());
+        let base = self.base();
         let only_finishes =
             base.scenario.workload.backlog.is_some() && base.scenario.ceiling.is_of_busy_shares();
         if Searched::load_of(base) != Searched::Agents
@@ -48,6 +43,7 @@ impl Study {
         {
             return Ok(Vec::new());
         }
+        let mut searches = Vec::new();
         for cells in results[0].chunk_by(|one, other| one.cell.topology == other.cell.topology) {
             let sizes = SupportedSizes::of(&base.scenario, cells);
             let Some((start, agent_count_max, event_count_max)) = range(&sizes, cells) else { continue };
@@ -59,20 +55,17 @@ impl Study {
             {
                 continue;
             }
-            searches.push((cells[0].cell.topology, start, agent_count_max, event_count_max));
+            let effort = SearchEffort {
+                event_count_max,
+                agent_count_max,
+                start: Some(start.into()),
+                ..SearchEffort::FULL
+            };
+            searches.push((cells[0].cell.topology, effort));
         }
         search_each(execution, searches.len(), |index| {
-            let (topology, start, agent_count_max, event_count_max) = searches[index];
-            // A copy holds all topologies, so only the running searches may have one.
-            let mut loaded = base.clone();
-            let question = &mut loaded.scenario.ceiling;
-            question.agent_count_max = question.agent_count_max.min(agent_count_max);
-            question.event_count_max = question.event_count_max.min(event_count_max);
-            loaded.scenario.agent_counts = vec![start.min(question.agent_count_max)];
-            Ok((
-                topology,
-                self.search_with(find_ceiling, &loaded, topology, &Searched::Agents, execution)?.found,
-            ))
+            let (topology, effort) = searches[index];
+            Ok((topology, self.variant(base, topology, execution).search(&Searched::Agents, effort)?))
         })
     }
 }
@@ -80,9 +73,10 @@ impl Study {
 /// The agent count at which a search starts, the largest that it may try, and its events. Returns `None` if a search
 /// cannot add to the runs, or would cost too much.
 fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, u64)> {
-    let event_count: u64 = cells.iter().map(cell_events).sum();
-    let budget = event_count.max((SMALL_FACTOR * event_count).clamp(EVENT_COUNT_MIN, SMALL_EVENT_COUNT));
-    let (reported, largest) = (sizes.reported()?, cells.last()?);
+    let whole = Budget::after(cells.iter().map(cell_events).sum());
+    let budget = whole.of(Part::Narrowing).max(whole.of(Part::SmallNarrowing)) as u64;
+    let reported = sizes.reported()?;
+    let largest = cells.last()?;
     // More runs of the same kind would not remove a doubt, end posts, or make failing work succeed.
     let is_settled = |size: &&SizeJudgement<'_>| {
         size.judgement.doubt.is_some()

@@ -4,15 +4,15 @@ mod collapse;
 mod stall;
 mod test;
 
-use ceiling_scenario::{Loaded, Measure, Model, Statement, VariedKey};
+use ceiling_scenario::{Loaded, Measure, Statement};
 
 pub use self::test::{RecoveryBudget, RecoveryRequest};
-use super::basis::Text;
 use super::{Searched, Study};
 use crate::experiment::execute::runs_of_cell;
 use crate::experiment::judgement::{Sample, Support, SupportedSizes, judge};
 use crate::experiment::recovery::Recovery;
 use crate::experiment::ruling::Ruling;
+use crate::experiment::what_if::Budget;
 use crate::experiment::{self, Cell, Execution, ExperimentError, FoundCeiling, SweepPlan};
 
 impl Study {
@@ -30,20 +30,19 @@ impl Study {
             return Ok(None);
         };
         let counts = &loaded.scenario.agent_counts;
-        let (agent_count, setting) = match searched {
-            Searched::Load(key) | Searched::Need(key, _) if !VariedKey::is_size(&key.key) => {
-                (counts[0], Some(key.assignment(check.value)))
-            }
+        let setting = searched.setting(check.value);
+        let agent_count = match setting {
+            Some(_) => counts[0],
             // The fewest agents would limit the calls in progress, and so hide a collapse of the scenario's own agents.
-            _ if found.is_need => (counts.iter().copied().fold(check.value as u32, u32::max), None),
-            _ => (found.projected_from().unwrap_or(check.value) as u32, None),
+            None if found.is_need => counts.iter().copied().fold(check.value as u32, u32::max),
+            None => found.projected_from().unwrap_or(check.value) as u32,
         };
         let request = RecoveryRequest {
             loaded,
             cell: Cell { topology, agent_count },
             setting,
             runs: &nearest.runs,
-            budget: RecoveryBudget::OfSearch(found.event_count),
+            budget: RecoveryBudget::OfSearch(Budget::after(found.event_count)),
         };
         self.recovery(&request, execution)
     }
@@ -52,18 +51,19 @@ impl Study {
     pub(super) fn recovery_of_cells(
         &self,
         sizes: &SupportedSizes<'_>,
-        event_count: u64,
+        budget: Budget,
         execution: &Execution<'_>,
     ) -> Result<Option<Recovery>, ExperimentError> {
-        let (loaded, Some(largest)) = (self.base(), sizes.largest()) else { return Ok(None) };
+        let Some(largest) = sizes.largest() else { return Ok(None) };
         // The answer states the narrowed ceiling, so a smaller count that recovers would mislead.
         let ceiling = sizes.found.filter(|_| sizes.grows).and_then(|found| {
             let count = found.whole().filter(|_| found.estimate.is_some())?;
             Some((count as u32, &found.best_near(count as f64)?.runs))
         });
         let (agent_count, runs) = ceiling.unwrap_or((largest.agent_count(), &largest.cell.runs));
-        let (cell, budget) = (Cell { agent_count, ..largest.cell.cell }, RecoveryBudget::OfRun(event_count));
-        self.recovery(&RecoveryRequest { loaded, cell, setting: None, runs, budget }, execution)
+        let cell = Cell { agent_count, ..largest.cell.cell };
+        let budget = RecoveryBudget::OfRun(budget);
+        self.recovery(&RecoveryRequest { loaded: self.base(), cell, setting: None, runs, budget }, execution)
     }
 
     /// Rules on the requirements on recovery whose topologies are in `plan`.
@@ -104,14 +104,5 @@ impl Study {
         let recovery =
             if load.support() == Support::Unsupported { None } else { self.recovery(&request, execution)? };
         Ok(Ruling::of_recovery(statement, agent_count, load, recovery))
-    }
-
-    /// The scenario of a request with further overrides, before its stall. Returns `None` if they are invalid.
-    fn before_stall(&self, request: &RecoveryRequest<'_>, settings: &[String]) -> Option<Model> {
-        let all: Vec<String> = request.setting.iter().chain(settings).cloned().collect();
-        Some(match all.is_empty() {
-            true => request.loaded.scenario.before_stall(),
-            false => self.varied(request.loaded, Text::AsWritten, &all)?.scenario.before_stall(),
-        })
     }
 }

@@ -1,17 +1,17 @@
 //! Loads a scenario and its input files.
 
 use std::collections::BTreeMap;
-use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_scenario::document::{Mistakes, Sources};
-use ceiling_scenario::{ArrivalsFile, FilesIn, Loaded, LoadedSweep, Model};
+use ceiling_scenario::{FilesIn, Loaded, LoadedSweep, Model};
 use ceiling_tables::internal::reopen;
 use ceiling_tables::source::SourceError;
 use thiserror::Error;
 
-use crate::experiment::{ExperimentError, FileHash, Plan, PlanError, SweepError};
+use crate::experiment::what_if::{Original, Text, Variant};
+use crate::experiment::{Cell, Execution, ExperimentError, FileHash, Plan, PlanError, SweepError};
 
 /// A loaded scenario that is ready to run.
 #[derive(Clone)]
@@ -132,34 +132,28 @@ impl Study {
     /// Fails if an input file has changed since the study was loaded.
     pub fn at(&self, combination: usize) -> Result<Study, StudyError> {
         let loaded = self.loaded.combination(combination);
-        self.with_sources(self.resolved(&loaded).unwrap_or_else(|| self.sources.clone()))
+        self.with_sources(self.original(&loaded).resolved().unwrap_or_else(|| self.sources.clone()))
     }
 
     /// Applies one more override to `loaded`, a combination of this study. Returns `None` if the result is invalid.
     pub fn with_assignment(&self, loaded: &Loaded, assignment: &str) -> Option<Loaded> {
-        let sources = self.resolved_without_checks(loaded)?.with_override(assignment);
-        Loaded::from_sources(sources, &loaded.scenario.name, &mut self.input_files.clone()).ok()
+        self.original(loaded).with(Text::Resolved, &[assignment.to_owned()])
     }
 
-    /// Like [`Study::resolved`]. The checks may refer to agent counts and sweep values that a combination does not have.
-    pub(super) fn resolved_without_checks(&self, loaded: &Loaded) -> Option<Sources> {
-        let mut without_checks = loaded.clone();
-        without_checks.file.require.clear();
-        without_checks.file.expect.clear();
-        without_checks.file.claim.clear();
-        without_checks.file.range.clear();
-        self.resolved(&without_checks)
+    /// The unchanged variant of a topology of `loaded`, a combination of this study, at its first agent count. Every
+    /// what-if question derives its variants from this one.
+    pub fn variant<'a>(
+        &'a self,
+        loaded: &'a Loaded,
+        topology: usize,
+        execution: &Execution<'a>,
+    ) -> Variant<'a> {
+        let cell = Cell { topology, agent_count: loaded.scenario.agent_counts[0] };
+        Variant::of(self.original(loaded), cell, execution)
     }
 
-    /// Serializes a resolved scenario. The resolved form names its trace without a directory, so this restores the
-    /// path.
-    fn resolved(&self, loaded: &Loaded) -> Option<Sources> {
-        let sources = Sources::from_text(self.sources.name(), loaded.as_toml());
-        let ArrivalsFile::Trace(trace) = &loaded.file.workload.arrivals else { return Some(sources) };
-        let is_same_trace =
-            |file: &&String| Path::new(file.as_str()).file_name() == trace.file.as_ref().map(OsStr::new);
-        let file = self.loaded.traces().iter().find(is_same_trace)?;
-        Some(sources.with_override(&format!("workload.arrivals.trace.file={file:?}")))
+    fn original<'a>(&'a self, loaded: &'a Loaded) -> Original<'a> {
+        Original { sources: &self.sources, sweep: &self.loaded, loaded }
     }
 
     /// The scenario's text and overrides.

@@ -17,4 +17,5 @@ mod schedule;
 mod staggered_start;
 mod sweep;
 mod systems;
+mod what_if;
 mod workflows;

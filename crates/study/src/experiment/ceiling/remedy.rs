@@ -1,12 +1,12 @@
 //! Searches for the units of resources, and the agents, with which a scenario no longer deadlocks.
 
 use ceiling_core::metrics::RunStatus;
-use ceiling_scenario::Model;
+use ceiling_scenario::{Horizon, Model};
 
 use super::found::FoundCeiling;
 use crate::experiment::deadlock::DeadlockedRuns;
-use crate::experiment::execute::runs_of_cell;
-use crate::experiment::judgement::{Sample, Violation, judge};
+use crate::experiment::judgement::{Violation, judge};
+use crate::experiment::what_if::{Bisection, Bracket, Edit, Effort, Variant};
 use crate::experiment::{Cell, Execution, ExperimentError};
 
 /// The minimum number of runs that confirm a remedy.
@@ -76,14 +76,23 @@ impl RemedySearch<'_> {
         let units = resources.map(|law| Slots { resource: Some(law.name.clone()), count: law.units });
         let agents = Slots { resource: None, count: self.cell.agent_count };
         let written: Vec<Slots> = std::iter::once(agents).chain(units).collect();
-        let Trial::Deadlocked(deadlocked) = self.trial(&written, self.run_count())? else { return Ok(None) };
-        let mut amounts = self.doubled(written.clone(), deadlocked.clone())?;
+        let original = &Variant::of_model(self.scenario.clone(), self.cell, self.execution);
+        let Trial::Deadlocked(deadlocked) = self.trial(original, &written, self.run_count())? else {
+            return Ok(None);
+        };
+        let mut amounts = self.doubled(original, written.clone(), deadlocked.clone())?;
         for (index, slots) in written.iter().enumerate().take(amounts.len()) {
-            self.lower(&mut amounts, index, slots.count)?;
+            self.lower(original, &mut amounts, index, slots.count)?;
         }
         amounts.retain(|slots| !written.contains(slots));
-        let (agent_count, run_count) = (self.cell.agent_count, self.run_count());
-        Ok(Some(Remedy { agent_count, deadlocked, enough: amounts, run_count, in_process: None }))
+        let agent_count = self.cell.agent_count;
+        Ok(Some(Remedy {
+            agent_count,
+            deadlocked,
+            enough: amounts,
+            run_count: self.run_count(),
+            in_process: None,
+        }))
     }
 
     fn run_count(&self) -> u32 {
@@ -93,6 +102,7 @@ impl RemedySearch<'_> {
     /// Returns amounts with which no run deadlocks, or nothing.
     fn doubled(
         &mut self,
+        original: &Variant<'_>,
         mut amounts: Vec<Slots>,
         mut deadlocked: DeadlockedRuns,
     ) -> Result<Vec<Slots>, ExperimentError> {
@@ -102,7 +112,7 @@ impl RemedySearch<'_> {
                 |slots: &&mut Slots| slots.resource == deadlocked.first.resource && slots.count < max;
             let Some(slots) = amounts.iter_mut().find(is_short) else { break };
             slots.count = slots.count.saturating_mul(2).min(max);
-            match self.confirmed(&amounts)? {
+            match self.confirmed(original, &amounts)? {
                 Trial::Passed => return Ok(amounts),
                 Trial::Deadlocked(next) => deadlocked = next,
                 Trial::Undecided => break,
@@ -113,55 +123,56 @@ impl RemedySearch<'_> {
 
     /// Lowers one amount as far as the runs pass, but not below `min`, which is tried first. An undecided trial
     /// counts as failed, so the result is sufficient, but may not be minimal.
-    fn lower(&mut self, amounts: &mut [Slots], index: usize, mut min: u32) -> Result<(), ExperimentError> {
-        let (mut enough, mut next) = (amounts[index].count, min);
-        while min < enough {
-            amounts[index].count = next;
-            match self.confirmed(amounts)? {
-                Trial::Passed => enough = next,
-                Trial::Deadlocked(_) | Trial::Undecided => min = next + 1,
-            }
-            next = min.midpoint(enough);
-        }
-        amounts[index].count = enough;
+    fn lower(
+        &mut self,
+        original: &Variant<'_>,
+        amounts: &mut [Slots],
+        index: usize,
+        min: u32,
+    ) -> Result<(), ExperimentError> {
+        let bracket = Bracket { passes: amounts[index].count.into(), fails: f64::from(min) - 1.0 };
+        let bisection = Bisection { first: Some(min.into()), ..Bisection::WHOLE_NUMBERS };
+        let found = bisection.narrow(bracket, |count| {
+            amounts[index].count = count as u32;
+            self.confirmed(original, amounts).map(|trial| Some(matches!(trial, Trial::Passed)))
+        })?;
+        amounts[index].count = found.passes as u32;
         Ok(())
     }
 
     /// Tries one run, which often fails, before all of them.
-    fn confirmed(&mut self, amounts: &[Slots]) -> Result<Trial, ExperimentError> {
-        match self.trial(amounts, 1)? {
-            Trial::Passed => self.trial(amounts, self.run_count()),
+    fn confirmed(&mut self, original: &Variant<'_>, amounts: &[Slots]) -> Result<Trial, ExperimentError> {
+        match self.trial(original, amounts, 1)? {
+            Trial::Passed => self.trial(original, amounts, self.run_count()),
             failed => Ok(failed),
         }
     }
 
     /// Runs the scenario with `amounts`: the agents, and then the units of each resource.
-    fn trial(&mut self, amounts: &[Slots], run_count: u32) -> Result<Trial, ExperimentError> {
-        let cell = Cell { agent_count: amounts[0].count, ..self.cell };
-        if self.event_count >= self.event_count_max || !self.scenario.can_hold(cell.agent_count) {
+    fn trial(
+        &mut self,
+        original: &Variant<'_>,
+        amounts: &[Slots],
+        run_count: u32,
+    ) -> Result<Trial, ExperimentError> {
+        if self.event_count >= self.event_count_max {
             return Ok(Trial::Undecided);
         }
-        let scenario = self.scenario.changed(|model| {
-            for (law, slots) in model.workload.held.laws.iter_mut().zip(&amounts[1..]) {
-                law.units = slots.count;
-            }
-            // A deadlock does not depend on the warm-up, so pilot runs are not needed.
-            model.horizon.warm_up.get_or_insert_default();
-        });
-        let runs = runs_of_cell(&scenario, cell, 0..run_count, self.execution)?;
-        self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
-        let is_cut_off = runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
-        let sample = Sample {
-            scenario: &scenario,
-            topology: cell.topology,
-            agent_count: cell.agent_count,
-            runs: &runs,
-            solo_throughput_hz: None,
+        let units = amounts[1..].iter().map(|slots| slots.count).collect();
+        let variant = original.with_agents(amounts[0].count).edited(Edit::Units(units));
+        // A deadlock does not depend on the warm-up, so pilot runs are not needed.
+        let own = self.scenario.horizon;
+        let horizon = Some(Horizon { warm_up: Some(own.warm_up.unwrap_or_default()), ..own });
+        let Some(done) = variant.run(&Effort { horizon, ..Effort::of_replicates(0..run_count) })? else {
+            return Ok(Trial::Undecided);
         };
+        self.event_count += done.event_count();
+
+        let is_cut_off = done.runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
         let is_late = |violation: &Violation| matches!(violation, Violation::Late { .. });
-        Ok(match DeadlockedRuns::of(&runs) {
+        Ok(match DeadlockedRuns::of(&done.runs) {
             Some(deadlocked) => Trial::Deadlocked(deadlocked),
-            None if is_cut_off || !judge(sample).violations.iter().all(is_late) => Trial::Undecided,
+            None if is_cut_off || !judge(done.sample()).violations.iter().all(is_late) => Trial::Undecided,
             None => Trial::Passed,
         })
     }

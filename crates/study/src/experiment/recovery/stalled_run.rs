@@ -18,6 +18,7 @@ use ceiling_sim::{RunError, RunRequest};
 
 use super::Stall;
 use crate::experiment::Cell;
+use crate::experiment::what_if::{TASK_COUNT_MIN, Traffic, Window};
 
 /// The shortest period, and the shortest default stall.
 pub(crate) const PERIOD_MIN: SimDuration = SimDuration::from_ms(300_000);
@@ -36,8 +37,8 @@ const DRIFT_FACTORS_MAX: [f64; 2] = [1.5, 4.0];
 /// An early end needs a latency within this multiple.
 const CALM_LATENCY_FACTOR_MAX: f64 = 1.3;
 
-/// A *span* is long enough to show the state of a run: it has this many tasks, mean latencies and seconds.
-const SPAN_TASK_COUNT: f64 = 200.0;
+/// A *span* is long enough to show the state of a run: it has enough tasks, and this many cycles, mean latencies and seconds.
+const SPAN_CYCLE_COUNT: f64 = 2.0;
 const SPAN_LATENCY_COUNT: f64 = 5.0;
 const SPAN_S_MIN: f64 = 60.0;
 
@@ -118,8 +119,12 @@ impl StalledRun {
             ArrivalPlan::Bursts { every, .. } => every.as_s(),
             _ => scenario.behavior.sessions.as_ref().map_or(0.0, |sessions| sessions.think.mean()),
         };
-        let spans_s = [SPAN_TASK_COUNT / throughput_hz, SPAN_LATENCY_COUNT * latency_s, 2.0 * cycle_s];
-        let span_s = spans_s.into_iter().fold(SPAN_S_MIN, f64::max);
+        let span_s = Traffic { throughput_hz, cycle_s }.window_s(Window {
+            task_count: TASK_COUNT_MIN,
+            min_s: SPAN_S_MIN.max(SPAN_LATENCY_COUNT * latency_s),
+            max_s: f64::INFINITY,
+            cycle_count: SPAN_CYCLE_COUNT,
+        });
         let period_s = stall.duration.max(PERIOD_MIN).as_s();
         let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
         let pause_count = if is_open { scenario.behavior.session_turns_mean() - 1.0 } else { 0.0 };

@@ -37,8 +37,10 @@ impl Trials<'_> {
         run: &StalledRun,
         effort: Effort,
     ) -> Result<Option<bool>, ExperimentError> {
-        let (left_before, mut verdicts) = (self.left_count, Vec::new());
-        let (mut next, mut batch_count) = (0, 1);
+        let left_before = self.left_count;
+        let mut verdicts = Vec::new();
+        let mut next = 0;
+        let mut batch_count = 1;
         loop {
             let replicates = next..(next + batch_count).min(RUN_COUNT);
             next = replicates.end;
@@ -88,7 +90,8 @@ impl Trials<'_> {
         if allowance.total == 0 {
             return Ok(Vec::new());
         }
-        let (&Execution { observer, clock, job_count, .. }, piece) = (self.execution, run.cell.piece(false));
+        let &Execution { observer, clock, job_count, .. } = self.execution;
+        let piece = run.cell.piece(false);
         observer.on_started(&vec![piece; replicates.len()]);
         let one = |replicate| {
             observer.on_piece_started(piece);

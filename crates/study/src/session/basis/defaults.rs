@@ -7,20 +7,13 @@ use ceiling_numbers::with_separators;
 use ceiling_scenario::internal::{Input, InputKind};
 
 use super::effect::{DECIDING_RATIO, Headlines};
-use super::short_runs::ShortRuns;
-use super::{Searched, Subject, Text};
+use super::{Searched, Subject};
 use crate::experiment::basis::DecidingDefault;
+use crate::experiment::what_if::{Edit, Effort, Part, Text, Variant};
 use crate::experiment::{ExperimentError, RunResult, fullest_resource};
 
 /// An answer names at most this many defaults.
 const NAMED_COUNT_MAX: usize = 2;
-
-/// A short run takes this fraction of the events of the answer, but at least [`EVENT_COUNT_MIN`].
-const EVENT_RATIO: f64 = 1.0 / 400.0;
-const EVENT_COUNT_MIN: f64 = 4_000.0;
-
-/// Reuse builds up slowly, so its runs get at least this many events.
-const REUSE_EVENT_COUNT_MIN: f64 = 40_000.0;
 
 /// No defaults are sought if the shortest run that resembles the scenario takes more than this multiple of the wanted events.
 const OVERRUN_FACTOR_MAX: f64 = 50.0;
@@ -42,7 +35,7 @@ const CONSTANT_COUNT_MAX: usize = 16;
 struct Pairs<'a> {
     subject: &'a Subject<'a>,
     headlines: &'a Headlines,
-    short: ShortRuns<'a>,
+    effort: Effort,
     base: RunResult,
 }
 
@@ -64,12 +57,13 @@ impl Subject<'_> {
         if scenario.recording.is_some() && !(is_of_cpu && self.ceiling.is_some()) {
             return Ok((Vec::new(), None));
         }
-        let least = if scenario.knowledge.is_some() { REUSE_EVENT_COUNT_MIN } else { EVENT_COUNT_MIN };
-        let event_count = (EVENT_RATIO * self.event_count as f64).max(least);
+        let part = if scenario.knowledge.is_some() { Part::DefaultWithReuse } else { Part::Default };
+        let event_count = self.budget.of(part);
         let headlines = Headlines::of(self);
         let Some(pairs) = Pairs::of(self, &headlines, event_count, 0)? else { return Ok((Vec::new(), None)) };
         let defaults = self.defaults();
-        let (mut candidates, constants) = (pairs.candidates(&defaults)?, self.constants(&defaults));
+        let mut candidates = pairs.candidates(&defaults)?;
+        let constants = self.constants(&defaults);
         let mut constant = pairs.overturning(&constants)?;
         if candidates.is_empty() && constant.is_none() {
             return Ok((Vec::new(), None));
@@ -87,6 +81,11 @@ impl Subject<'_> {
             DecidingDefault { key: input.key.clone(), value: described(input, &defaults), effect: *effect }
         });
         Ok((named.collect(), constant))
+    }
+
+    /// The steady load that is nearest to the ceiling, with other values of defaults.
+    fn with_defaults(&self, assignments: &[String]) -> Variant<'_> {
+        self.variant_at(self.nearest, assignments).in_text(Text::Resolved).edited(Edit::AsSearched)
     }
 
     /// The defaults of the topology, except one that a search varies or that has a range.
@@ -117,18 +116,17 @@ impl<'a> Pairs<'a> {
         event_count: f64,
         replicate: u32,
     ) -> Result<Option<Self>, ExperimentError> {
-        let Some(scenario) = subject.model_at(subject.nearest.value, Text::Resolved, &[]) else {
+        let unchanged = subject.with_defaults(&[]);
+        let short = unchanged.shortened(subject.nearest.runs, event_count, replicate);
+        let Some(short) = short.filter(|short| short.event_count <= OVERRUN_FACTOR_MAX * event_count) else {
             return Ok(None);
         };
-        let scenario = scenario.as_searched(&scenario.ceiling).into_owned();
-        let short =
-            ShortRuns::of(&scenario, subject.topology, subject.nearest, event_count, subject.execution);
-        let Some(mut short) = short.filter(|short| short.event_count <= OVERRUN_FACTOR_MAX * event_count)
-        else {
-            return Ok(None);
-        };
-        short.replicate = replicate;
-        Ok(short.run(scenario)?.map(|base| Pairs { subject, headlines, short, base }))
+        Ok(unchanged.run_once(&short.effort)?.map(|base| Pairs {
+            subject,
+            headlines,
+            effort: short.effort,
+            base,
+        }))
     }
 
     /// The defaults that may decide, the largest effect first.
@@ -175,11 +173,7 @@ impl<'a> Pairs<'a> {
         if assignments.is_empty() {
             return Ok(Some(0.0));
         }
-        let Some(scenario) = self.subject.model_at(self.subject.nearest.value, Text::Resolved, assignments)
-        else {
-            return Ok(None);
-        };
-        let run = self.short.run(scenario.as_searched(&scenario.ceiling).into_owned())?;
+        let run = self.subject.with_defaults(assignments).run_once(&self.effort)?;
         Ok(run.map(|run| self.headlines.effect(&self.base, &run)))
     }
 

@@ -4,24 +4,19 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::Loaded;
 use ceiling_scenario::internal::{HubPresets, ResultFile};
-use ceiling_scenario::{CeilingQuestion, Loaded, Model, VariedKey};
 
-use super::{Searched, Subject, Text};
+use super::{Searched, Subject};
 use crate::experiment::basis::{AnswerRange, Corner, Headline, RangedInput};
-use crate::experiment::execute::runs_of_cell;
 use crate::experiment::judgement::{Sample, Support, judge};
-use crate::experiment::{
-    Cell, Ending, ExperimentError, FoundCeiling, RunResult, VariedScenario, find_ceiling, find_enough_agents,
-    find_load, find_need, pooled_estimate,
-};
-use crate::session::search::question_of;
+use crate::experiment::what_if::{Edit, Effort, Part, SearchEffort};
+use crate::experiment::{Ending, ExperimentError, FoundCeiling, RunResult, pooled_estimate};
 
 /// A search at an end goes at most this multiple beyond the central ceiling.
 const BEYOND_FACTOR: f64 = 10.0;
 
-/// It gets at most twice the events of the first search, or this many, and this precision.
-const EVENT_COUNT_MIN: u64 = 4_000_000;
+/// A range is printed with two digits, so this precision suffices.
 const PRECISION: f64 = 0.02;
 
 impl Subject<'_> {
@@ -94,17 +89,13 @@ impl Subject<'_> {
     ) -> Result<Headline, ExperimentError> {
         let assignments: Vec<String> =
             moved.iter().flat_map(|(input, end)| self.assignments(input, *end)).collect();
-        let measured_end = moved.iter().find(|(input, _)| matches!(input, RangedInput::Measured { .. }));
-        let read = |value: f64| {
-            let scenario = self.model_at(value, Text::AsWritten, &assignments)?;
-            Some(match measured_end {
-                Some((_, end)) => scenario.at_measured_end(*end),
-                None => scenario,
-            })
-        };
-        let (topology, agent_count) = (self.topology, self.reported.agent_count);
-        let Some(scenario) = read(self.reported.value).filter(|scenario| scenario.can_hold(agent_count))
-        else {
+        let mut variant = self.variant_at(self.reported, &assignments);
+        if let Some((_, end)) = moved.iter().find(|(input, _)| matches!(input, RangedInput::Measured { .. }))
+        {
+            variant = variant.edited(Edit::MeasuredEnd(*end));
+        }
+        let replicate_count = (self.reported.runs.len() as u32).min(self.loaded.scenario.replicate_count);
+        let Some(done) = variant.run(&Effort::of_replicates(0..replicate_count))? else {
             return Ok(Headline {
                 support: Support::Unknown,
                 ceiling: None,
@@ -114,40 +105,24 @@ impl Subject<'_> {
                 wrong_ratio: None,
             });
         };
-        let replicates = 0..(self.reported.runs.len() as u32).min(scenario.replicate_count);
-        let runs = runs_of_cell(&scenario, Cell { topology, agent_count }, replicates, self.execution)?;
-        let end = headline(Sample { scenario: &scenario, runs: &runs, ..self.sample(self.reported) });
-        let Some(start) = central.ceiling else { return Ok(end) };
-        let found = self.search(scenario, &read, start)?;
+        let end = headline(done.sample());
+        let Some(central_ceiling) = central.ceiling else { return Ok(end) };
+        let found = variant.search(self.searched, self.search_effort(central_ceiling))?;
         let throughput_hz = found.estimate.and(found.outlook()).map(|outlook| outlook.throughput_hz);
         Ok(Headline { ceiling: ceiling(&found), throughput_hz, ..end })
     }
 
-    fn search(
-        &self,
-        mut scenario: Model,
-        read: &dyn Fn(f64) -> Option<Model>,
-        start: f64,
-    ) -> Result<FoundCeiling, ExperimentError> {
-        let own = question_of(&scenario);
-        let event_count_max =
-            own.event_count_max.min(EVENT_COUNT_MIN.max(2 * self.found.map_or(0, |found| found.event_count)));
-        let mut question =
-            CeilingQuestion { event_count_max, precision: own.precision.max(PRECISION), ..own };
-        let (agent_count, topology) = (self.nearest.agent_count, self.topology);
-        let varied = |key: &VariedKey| VariedScenario { read, is_whole: key.is_whole, agent_count, topology };
+    /// The effort of a search at an end, which starts at the central ceiling.
+    fn search_effort(&self, central_ceiling: f64) -> SearchEffort {
+        let effort =
+            SearchEffort { precision: PRECISION, ..SearchEffort::within(self.budget.of(Part::RangeEnd)) };
         match self.searched {
-            Searched::Agents => {
-                question.agent_count_max =
-                    question.agent_count_max.min((BEYOND_FACTOR * start.max(10.0)) as u32);
-                scenario.agent_counts = vec![self.nearest.agent_count.min(question.agent_count_max)];
-                find_ceiling(&scenario, self.topology, &question, self.execution)
-            }
-            Searched::Load(key) => find_load(varied(key), start, &question, self.execution),
-            Searched::Need(key, ends) if VariedKey::is_size(&key.key) => {
-                find_enough_agents(&scenario, self.topology, *ends, &question, self.execution)
-            }
-            Searched::Need(key, ends) => find_need(varied(key), *ends, &question, self.execution),
+            Searched::Agents => SearchEffort {
+                start: Some(self.nearest.agent_count.into()),
+                agent_count_max: (BEYOND_FACTOR * central_ceiling.max(10.0)) as u32,
+                ..effort
+            },
+            _ => SearchEffort { start: Some(central_ceiling), ..effort },
         }
     }
 
@@ -225,7 +200,7 @@ fn ceiling(found: &FoundCeiling) -> Option<f64> {
         (Some(estimate), ..) => Some(estimate.mean),
         (None, Some(holds_at), Some(_)) => Some(holds_at),
         (None, Some(holds_at), None) => Some(if found.is_need { holds_at } else { f64::INFINITY }),
-        (None, None, _) if found.ending == Ending::BudgetSpent => None,
+        (None, None, _) if found.ending == Ending::BudgetSpent || found.is_unknown() => None,
         (None, None, _) => Some(if found.is_need { f64::INFINITY } else { 0.0 }),
     }
 }

@@ -7,9 +7,9 @@ use ceiling_scenario::internal::Settings;
 
 use super::test::Test;
 use crate::experiment::deadlock::may_deadlock;
-use crate::experiment::execute::runs_of_cell;
-use crate::experiment::judgement::{Sample, Standing, judge};
+use crate::experiment::judgement::{Standing, judge};
 use crate::experiment::recovery::{Collapse, CollapseCause, Course, Cure, LoadUnit, Stall};
+use crate::experiment::what_if::{Bisection, Bracket, Effort, Scale};
 use crate::experiment::{ExperimentError, pooled_estimate};
 
 /// The search halves the load down to this fraction, and then bisects until its bounds are within this factor.
@@ -37,7 +37,8 @@ impl Test<'_> {
             collapse.cure = self.cure(&collapse)?;
         }
         if let Some(lower) = collapse.recovers_at.map(|load| self.nearest(LOWER_RATIO * load)) {
-            let (stall, serving) = (self.stall.clone(), self.serving_abandoned_calls());
+            let stall = self.stall.clone();
+            let serving = self.serving_abandoned_calls();
             let longer = Stall { duration: stall.duration.scaled(LONGER_FACTOR), ..stall.clone() };
             collapse.falls_with_longer_stall = self.seems_to_recover(lower, &[], &longer)? == Some(false);
             collapse.assumes_dropped_calls =
@@ -49,23 +50,22 @@ impl Test<'_> {
 
     /// Tests loads until the bounds are within `factor`.
     fn narrow(&mut self, bounds: &mut Collapse, factor: f64) -> Result<(), ExperimentError> {
-        loop {
-            let (low, high) = (bounds.recovers_at.unwrap_or(0.0), bounds.fails_at);
-            let next = self.nearest(if low > 0.0 { (low * high).sqrt() } else { high / 2.0 });
-            if high <= factor * low || next <= low.max(LOAD_RATIO_MIN * self.load) || next >= high {
-                return Ok(());
-            }
-            match self.recovers(next, &[])? {
-                Some(true) => bounds.recovers_at = Some(next),
-                Some(false) => bounds.fails_at = next,
-                None => return Ok(()),
-            }
-        }
+        let unit = self.unit;
+        let load_min = LOAD_RATIO_MIN * self.load;
+        let allowed = &|load| Some(nearest(unit, load)).filter(|load| *load > load_min);
+        let bisection =
+            Bisection { scale: Scale::RatioUpTo(factor), allowed, first: None, test_count_max: usize::MAX };
+        let known = Bracket { passes: bounds.recovers_at.unwrap_or(0.0), fails: bounds.fails_at };
+        let found = bisection.narrow(known, |load| self.recovers(load, &[]))?;
+        bounds.recovers_at = Some(found.passes).filter(|load| *load > 0.0);
+        bounds.fails_at = found.fails;
+        Ok(())
     }
 
     /// Switches off each loop, and then all of them.
     fn cause(&mut self, load: f64) -> Result<Option<CollapseCause>, ExperimentError> {
-        let (loops, stall) = (self.loops.clone(), self.stall.clone());
+        let loops = self.loops.clone();
+        let stall = self.stall.clone();
         let mut verdict = Some(false);
         for group in loops.chunks(1).chain((loops.len() > 1).then_some(&loops[..])) {
             let removal: Settings = group.iter().flat_map(|one| one.removal.clone()).collect();
@@ -100,16 +100,17 @@ impl Test<'_> {
 
     /// Whether the work succeeds with `settings` and no stall, and is about as quick as before.
     fn is_harmless(&self, load: f64, settings: &[String]) -> Result<bool, ExperimentError> {
-        let Some((scenario, cell)) = &self.scenario_at(load, settings) else { return Ok(false) };
-        let runs = &runs_of_cell(scenario, *cell, 0..2, self.trials.execution)?;
-        let (topology, agent_count) = (cell.topology, cell.agent_count);
-        let judgement = judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None });
+        let Some(done) = self.variant_at(load, settings).run(&Effort::of_replicates(0..2))? else {
+            return Ok(false);
+        };
+        let judgement = judge(done.sample());
         // At a ceiling, the utilization is at its limit with or without the cure.
         let mut checks = judgement.checks.iter().filter(|check| !check.limit.limited.is_busy_share());
         let latency_s_max = CURED_LATENCY_FACTOR_MAX * self.usual(load).latency_s;
         Ok(judgement.violations.is_empty()
             && checks.all(|check| check.standing != Standing::Broken)
-            && pooled_estimate(runs, MetricKey::TaskLatencyMean).is_some_and(|one| one.mean <= latency_s_max))
+            && pooled_estimate(&done.runs, MetricKey::TaskLatencyMean)
+                .is_some_and(|one| one.mean <= latency_s_max))
     }
 
     /// The settings that reverse the default of `serves_abandoned_calls`, if calls can time out.
@@ -130,7 +131,8 @@ impl Test<'_> {
         for (load, settings, has_recovered) in below.into_iter().chain([(above, &[][..], false)]).chain(cured)
         {
             let Some(run) = self.stalled_run(load, settings, &self.stall) else { continue };
-            let (ending, is_cured) = (self.trials.example(&run, has_recovered)?, !settings.is_empty());
+            let ending = self.trials.example(&run, has_recovered)?;
+            let is_cured = !settings.is_empty();
             courses.extend(ending.map(|ending| Course {
                 load,
                 is_cured,
@@ -147,6 +149,11 @@ impl Test<'_> {
     }
 
     fn nearest(&self, load: f64) -> f64 {
-        if matches!(self.unit, LoadUnit::Rate(_)) { rounded(load, 3) } else { load.round() }
+        nearest(self.unit, load)
     }
+}
+
+/// The nearest load that is tested.
+fn nearest(unit: LoadUnit, load: f64) -> f64 {
+    if matches!(unit, LoadUnit::Rate(_)) { rounded(load, 3) } else { load.round() }
 }

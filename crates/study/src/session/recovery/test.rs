@@ -1,7 +1,6 @@
 //! Sets up a test of recovery, with its budget, and runs it at any load and with any settings.
 
 use ceiling_core::metrics::{MetricKey, RunCounts};
-use ceiling_model::workload::{ArrivalPlan, OpenRate};
 use ceiling_scenario::internal::{FeedbackLoop, Usual};
 use ceiling_scenario::{Loaded, Model};
 
@@ -9,24 +8,9 @@ use super::stall;
 use crate::experiment::recovery::stalled_run::{StalledRun, Undisturbed};
 use crate::experiment::recovery::trials::{Effort, Trials};
 use crate::experiment::recovery::{LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall};
+use crate::experiment::what_if::{Budget, Edit, Part, Variant};
 use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
 use crate::session::Study;
-use crate::session::basis::Text;
-
-/// The fractions of an answer's events that go into each load, and into one run that shows no collapse.
-const LOAD_RATIO: f64 = 0.12;
-const HEALTHY_RATIO: f64 = 0.25;
-
-/// The multiple of an answer's events that goes into a collapse.
-const COLLAPSE_FACTOR: f64 = 2.0;
-
-/// Even a quick answer allows these events for each load, for one such run, and for a collapse.
-const LOAD_EVENT_COUNT_MIN: u64 = 300_000;
-const HEALTHY_EVENT_COUNT_MIN: u64 = 2_000_000;
-const COLLAPSE_EVENT_COUNT_MIN: u64 = 30_000_000;
-
-/// The events for each load if the user asks for the test.
-const REQUIRED_EVENT_COUNT: u64 = 10_000_000;
 
 /// A load whose recovery is in question.
 #[derive(Clone, Debug)]
@@ -46,17 +30,19 @@ pub struct RecoveryRequest<'a> {
 /// What a test of recovery may cost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecoveryBudget {
-    /// It follows runs with this many events, and happens only if it is cheap.
-    OfRun(u64),
-    /// It follows a search with this many events.
-    OfSearch(u64),
+    /// It follows runs, and happens only if it is cheap.
+    OfRun(Budget),
+    /// It follows a search.
+    OfSearch(Budget),
     /// The user has asked for it, so it runs even without a feedback loop, and up to `ceiling.events_max`.
     Required,
 }
 
 /// A test in progress.
 pub(super) struct Test<'a> {
-    study: &'a Study,
+    /// The request's scenario without its setting, and with it.
+    original: Variant<'a>,
+    requested: Variant<'a>,
     pub(super) request: &'a RecoveryRequest<'a>,
     pub(super) loops: Vec<FeedbackLoop>,
     pub(super) stall: Stall,
@@ -83,22 +69,31 @@ impl Study {
         let RecoveryRequest { loaded, cell, runs, .. } = *request;
         let budget =
             if loaded.scenario.recovery.is_some() { RecoveryBudget::Required } else { request.budget };
-        let (loops, is_required) = (loaded.feedback_loops(cell.topology), budget == RecoveryBudget::Required);
-        let is_wanted = is_required || !loops.is_empty();
-        let Some(scenario) = is_wanted.then(|| self.before_stall(request, &[])).flatten() else {
+        let loops = loaded.feedback_loops(cell.topology);
+        let is_required = budget == RecoveryBudget::Required;
+        if !is_required && loops.is_empty() {
             return Ok(None);
-        };
-        let (stall, (unit, load)) = (stall::chosen(&scenario, &loops, runs), load_of(&scenario, cell));
+        }
+        let original = self.variant(loaded, cell.topology, execution).in_cell(cell).edited(Edit::BeforeStall);
+        let requested = original.with(&request.setting);
+        let Some(scenario) = requested.scenario() else { return Ok(None) };
+
+        // Choose the stall, unless none can test the scenario.
+        let stall = stall::chosen(&scenario, &loops, runs);
+        let (unit, load) = load_of(&scenario, cell);
         let obstacle = stall::obstacle(&scenario, cell, &stall, runs);
         let Some(undisturbed) = undisturbed(runs).filter(|_| obstacle.is_none()) else {
             let outcome = RecoveryOutcome::Impossible(obstacle.unwrap_or(Obstacle::NoLastingLoad));
             return Ok(is_required.then_some(Recovery { stall, unit, load, outcome }));
         };
+
+        // A load that recovers from it may not recover from a stall of the models.
         let second = stall::of_models(&scenario, &loops, &stall);
         let (effort, left_count) = budget.divided(loaded.scenario.ceiling.event_count_max);
         let trials =
             Trials { topology: &loaded.scenario.topologies[cell.topology].name, execution, left_count };
-        let mut test = Test { study: self, request, loops, stall, unit, load, undisturbed, trials, effort };
+        let mut test =
+            Test { original, requested, request, loops, stall, unit, load, undisturbed, trials, effort };
         let mut outcome = test.outcome()?;
         if let (RecoveryOutcome::Recovers, Some(second)) = (&outcome, second) {
             test.stall = second;
@@ -111,28 +106,20 @@ impl Study {
 impl RecoveryBudget {
     /// The effort for the first load, and the events of the whole test.
     fn divided(self, event_count_max: u64) -> (Effort, u64) {
-        let (answer_count, healthy_count_min) = match self {
-            RecoveryBudget::OfRun(count) => (count, LOAD_EVENT_COUNT_MIN),
-            RecoveryBudget::OfSearch(count) => (count, HEALTHY_EVENT_COUNT_MIN),
+        let (budget, healthy) = match self {
+            RecoveryBudget::OfRun(budget) => (budget, Part::HealthyAfterRun),
+            RecoveryBudget::OfSearch(budget) => (budget, Part::HealthyAfterSearch),
             RecoveryBudget::Required => {
-                return (
-                    Effort { event_count: REQUIRED_EVENT_COUNT, healthy_count: event_count_max },
-                    event_count_max,
-                );
+                let event_count = Budget::INITIAL.of(Part::RequiredStalledLoad) as u64;
+                return (Effort { event_count, healthy_count: event_count_max }, event_count_max);
             }
         };
-        let part = |ratio: f64, count_min: u64| {
-            ((ratio * answer_count as f64) as u64).max(count_min).min(event_count_max)
-        };
-        let effort = Effort {
-            event_count: part(LOAD_RATIO, LOAD_EVENT_COUNT_MIN),
-            healthy_count: part(HEALTHY_RATIO, healthy_count_min),
-        };
-        (effort, part(COLLAPSE_FACTOR, COLLAPSE_EVENT_COUNT_MIN))
+        let of = |part| (budget.of(part) as u64).min(event_count_max);
+        (Effort { event_count: of(Part::StalledLoad), healthy_count: of(healthy) }, of(Part::Recovery))
     }
 }
 
-impl Test<'_> {
+impl<'a> Test<'a> {
     fn outcome(&mut self) -> Result<RecoveryOutcome, ExperimentError> {
         let Some(run) = self.stalled_run(self.load, &[], &self.stall) else {
             return Ok(RecoveryOutcome::Impossible(Obstacle::NoLastingLoad));
@@ -161,10 +148,11 @@ impl Test<'_> {
 
     /// The stall, which grows with a timer that `settings` lengthen. Otherwise any timer beyond it would pass for a cure.
     fn stall_with(&self, settings: &[String]) -> Stall {
-        let RecoveryRequest { loaded, cell, runs, .. } = *self.request;
-        let changed =
-            (!settings.is_empty()).then(|| self.study.varied(loaded, Text::AsWritten, settings)).flatten();
+        let RecoveryRequest { cell, runs, .. } = *self.request;
+        let changed = self.original.with(settings);
         let own = changed
+            .loaded()
+            .filter(|_| !settings.is_empty())
             .map(|one| stall::chosen(&one.scenario, &one.feedback_loops(cell.topology), runs).duration);
         Stall { duration: self.stall.duration.max(own.unwrap_or_default()), ..self.stall.clone() }
     }
@@ -182,8 +170,13 @@ impl Test<'_> {
     }
 
     pub(super) fn stalled_run(&self, load: f64, settings: &[String], stall: &Stall) -> Option<StalledRun> {
-        let (scenario, cell) = self.scenario_at(load, settings)?;
-        StalledRun::new(scenario, cell, stall, Undisturbed { usual: self.usual(load), ..self.undisturbed })
+        let variant = self.variant_at(load, settings);
+        StalledRun::new(
+            variant.runnable()?,
+            variant.cell(),
+            stall,
+            Undisturbed { usual: self.usual(load), ..self.undisturbed },
+        )
     }
 
     pub(super) fn usual(&self, load: f64) -> Usual {
@@ -191,18 +184,13 @@ impl Test<'_> {
         Usual { throughput_hz: usual.throughput_hz * load / self.load, ..usual }
     }
 
-    /// The scenario without a stall. Returns `None` if it cannot have this load or these settings.
-    pub(super) fn scenario_at(&self, load: f64, settings: &[String]) -> Option<(Model, Cell)> {
-        let (mut scenario, mut cell) = (self.study.before_stall(self.request, settings)?, self.request.cell);
-        match (self.unit, &mut scenario.workload.arrivals) {
-            (LoadUnit::Rate(_), ArrivalPlan::Open { rate: OpenRate::Total(hz), .. }) => {
-                *hz *= load / self.load;
-            }
-            (LoadUnit::Rate(_), ArrivalPlan::Bursts { every, .. }) => *every = every.scaled(self.load / load),
-            (LoadUnit::Rate(_), _) => return None,
-            _ => cell.agent_count = load as u32,
+    /// The scenario without a stall.
+    pub(super) fn variant_at(&self, load: f64, settings: &[String]) -> Variant<'a> {
+        let variant = self.requested.with(settings);
+        match self.unit {
+            LoadUnit::Rate(_) => variant.edited(Edit::Rate { from_hz: self.load, to_hz: load }),
+            LoadUnit::Agents | LoadUnit::Users => variant.with_agents(load as u32),
         }
-        (cell.agent_count > 0 && scenario.can_hold(cell.agent_count)).then_some((scenario, cell))
     }
 }
 

@@ -1,0 +1,119 @@
+//! The table that divides a command's budget of events among its questions.
+//!
+//! A command first spends what its answer needs. Each further question gets a multiple of that, so that a large scenario
+//! is examined as well as a small one. It also has a minimum, which costs so little time that any answer can afford it: a
+//! million events take about a tenth of a second. No search exceeds `ceiling.events_max`.
+
+/// A run may take this multiple of its expected events. Only an overloaded one needs more, for example to retry its calls.
+const OVERRUN_FACTOR: f64 = 20.0;
+
+/// The budget of one command for one topology.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Budget {
+    answer_event_count: u64,
+}
+
+/// What a part of the budget is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// The search that narrows the ceiling after `run`.
+    Narrowing,
+    /// That search after few events, if this part is larger.
+    SmallNarrowing,
+    /// The search at one corner of the inputs' ranges.
+    RangeEnd,
+    /// The search with one variation of a parameter, in `explain`.
+    Sensitivity,
+    /// One short run with other defaults.
+    Default,
+    /// One such run if agents reuse outcomes, which builds up slowly.
+    DefaultWithReuse,
+    /// The one short run in which most keys show that they have an effect.
+    FirstEffect,
+    /// All runs of full length that confirm keys without an effect. It suffices to halve and double two keys.
+    UnusedKeys,
+    /// The stalled runs at one load, if they agree.
+    StalledLoad,
+    /// Those runs if the user requires recovery.
+    RequiredStalledLoad,
+    /// One stalled run that shows no collapse, after `run`.
+    HealthyAfterRun,
+    /// One stalled run that shows no collapse, after a search.
+    HealthyAfterSearch,
+    /// All stalled runs, including those for the cause and the cure of a collapse.
+    Recovery,
+    /// All runs that choose the page's sliders, while the user waits.
+    Sliders,
+    /// The search of a plan, unless the scenario sets its events.
+    PlanSearch,
+    /// The first search of a replay's plan. Its sampling error is larger than what further replicates would remove.
+    ReplaySearch,
+    /// All runs of a plan at one load, if the plan chooses their length.
+    PlanLoad,
+    /// All runs of a plan at one load, as the scenario has them.
+    WrittenLoad,
+    /// Those runs in a quick plan.
+    QuickWrittenLoad,
+    /// One run as written far beyond the capacity.
+    HopelessRun,
+    /// One run of a plan's curve.
+    CurveRun,
+    /// One such run whose events have doubled by retries. The curve ends with the first that takes more.
+    RetryingRun,
+    /// What a paired run may take beyond its [overrun](Budget::overrun).
+    PairedOverrun,
+    /// What a run of a plan may take beyond its overrun.
+    PlanOverrun,
+}
+
+impl Part {
+    /// The multiple of the answer's events, the fewest events and the most.
+    fn row(self) -> (f64, f64, f64) {
+        const ANY: f64 = f64::INFINITY;
+        match self {
+            Part::Narrowing => (1.0, 1e6, ANY),
+            Part::SmallNarrowing => (40.0, 1e6, 4e6),
+            Part::RangeEnd => (2.0, 4e6, ANY),
+            Part::Sensitivity => (6.0, 0.0, ANY),
+            Part::Default => (1.0 / 400.0, 4e3, ANY),
+            Part::DefaultWithReuse => (1.0 / 400.0, 40e3, ANY),
+            Part::FirstEffect => (0.0, 2e3, ANY),
+            Part::UnusedKeys => (4.0, 5e6, ANY),
+            Part::StalledLoad => (0.12, 300e3, ANY),
+            Part::RequiredStalledLoad => (0.0, 10e6, ANY),
+            Part::HealthyAfterRun => (0.25, 300e3, ANY),
+            Part::HealthyAfterSearch => (0.25, 2e6, ANY),
+            Part::Recovery => (2.0, 30e6, ANY),
+            Part::Sliders | Part::CurveRun | Part::PlanOverrun => (0.0, 2e6, ANY),
+            Part::PlanSearch => (0.0, 100e6, ANY),
+            Part::ReplaySearch => (0.0, 8e6, ANY),
+            Part::PlanLoad => (0.0, 40e6, ANY),
+            Part::WrittenLoad => (0.0, 30e6, ANY),
+            Part::QuickWrittenLoad => (0.0, 3e6, ANY),
+            Part::HopelessRun => (0.0, 200e3, ANY),
+            Part::RetryingRun => (0.0, 150e3, ANY),
+            Part::PairedOverrun => (0.0, 100e3, ANY),
+        }
+    }
+}
+
+impl Budget {
+    /// The budget of a command that has no answer yet. Each part has its minimum.
+    pub const INITIAL: Budget = Budget::after(0);
+
+    /// The budget of a command whose answer has taken this many events.
+    pub const fn after(answer_event_count: u64) -> Budget {
+        Budget { answer_event_count }
+    }
+
+    /// The events for `part`.
+    pub fn of(self, part: Part) -> f64 {
+        let (factor, min, max) = part.row();
+        (factor * self.answer_event_count as f64).clamp(min, max)
+    }
+
+    /// The events after which a run stops if `expected_count` were expected. The part `beyond` covers the start of a small run.
+    pub fn overrun(expected_count: f64, beyond: Part) -> f64 {
+        OVERRUN_FACTOR * expected_count + Budget::INITIAL.of(beyond)
+    }
+}
