@@ -13,7 +13,7 @@ agents = [20]
 replicates = 3
 duration = "400 s"
 warm_up = "20 s"
-workload.solve = { exponential = { mean = "1 s" } }
+workload.task.solve = { exponential = { mean = "1 s" } }
 workload.result.cpu = "10 ms"
 topology = [{ name = "hub", coordination.hub = {} }]
 "#;
