@@ -2,6 +2,7 @@
 
 mod layers;
 mod paths;
+mod sentences;
 mod strategies;
 
 use std::fs;

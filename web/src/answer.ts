@@ -1,8 +1,11 @@
 /** The answer lines that the command printed. The page computes no verdicts of its own. */
 
-import type { Metric, Results } from "./data";
+import type { Line, Manifest, Metric, Results } from "./data";
 import { count, formatValue } from "./notation";
-import { caveat, type Cell, type Study } from "./study";
+import { caveat, type Cell, type Row, type Study } from "./study";
+
+/** The kinds of notes that rank the topologies. */
+const RANKINGS = new Set(["ranking_by_ceiling", "ranking_by_latency"]);
 
 /** States a metric at the first and the last x value of a series. */
 function endValues(study: Study, series: string, metric: Metric): string {
@@ -19,46 +22,67 @@ function agents(cell: Cell): string {
   return cell.agents === 1 ? "1 agent" : `${count(cell.agents)} agents`;
 }
 
+/** The lines of `ceiling run`. Older results have only text, in which a verdict follows the name of its topology, and its notes are indented. */
+function linesOfRuns({ answer_lines, answer, brief_answer }: Manifest, topologies: string[]): Line[] {
+  if (answer_lines) return answer_lines;
+  const brief = brief_answer?.split("\n");
+  let owner: string | undefined;
+  return (answer?.split("\n") ?? []).map((text) => {
+    const isIndented = text !== text.trimStart();
+    if (!isIndented) owner = topologies.find((name) => text.startsWith(`${name}: `));
+    const is_folded = brief !== undefined && !brief.includes(text);
+    if (owner === undefined) return { text, is_folded };
+    return { text, is_folded, topology: owner, ...(isIndented ? {} : { headline: text.slice(owner.length + 2) }) };
+  });
+}
+
+/** The verdict of a search on one topology. Older results store no answer, so they get the ceiling without a verdict. */
+function verdictOfSearch(study: Study, row: Row, ofRuns: Line[]): Line {
+  const topology = row["topology"] ?? "";
+  // If a search ends where the runs end, their answer also has the utilization at that load.
+  const isWithinRuns = !row["ceiling"] && !row["breaks_at"] && row["searched"] === "agents"
+    && Number(row["holds_at"]) === Math.max(...study.cells.map((cell) => cell.agents));
+  const supported = ofRuns.find((line) => line.topology === topology && line.is_support);
+  if (isWithinRuns && supported) return supported;
+  const ceiling = row["ceiling"]
+    ? `${count(Number(row["ceiling"]))} ${row["unit"] || row["searched"]}. Limited by "${row["broke_first"]}".`
+    : `meets all requirements up to ${count(Number(row["holds_at"]))}.`;
+  const text = row["answer"] || `${topology}: ${ceiling}`;
+  const headline = study.results.manifest.search_lines?.find((line) => line.topology === topology)?.headline;
+  return { topology, text, headline: headline ?? text.split("\n")[0]?.slice(topology.length + 2) ?? "" };
+}
+
 /** The answers of `find`, or else of `run`. Older results store no answer, so they get metric values without a verdict. */
-export function answers(study: Study, metrics: Metric[]): string[] {
-  const { answer: printed } = study.results.manifest;
+export function answers(study: Study, metrics: Metric[]): Line[] {
+  const ofRuns = linesOfRuns(study.results.manifest, study.cells.map((cell) => cell.topology));
   if (study.ceilings.length > 0) {
-    const needs = printed?.split("\n").filter((line) => line.includes(" has no limit, and needs ")) ?? [];
-    const ofCeilings = study.ceilings.map((row) => {
-      // If a search ends where the runs end, their answer also has the utilization at that load.
-      const isWithinRuns = !row["ceiling"] && !row["breaks_at"] && row["searched"] === "agents"
-        && Number(row["holds_at"]) === Math.max(...study.cells.map((cell) => cell.agents));
-      const ofRuns = printed?.split("\n").find((line) => line.startsWith(`${row["topology"]}: supports`));
-      if (isWithinRuns && ofRuns) return ofRuns;
-      if (row["answer"]) return row["answer"];
-      const [value, name] = [Number(row["ceiling"]), row["topology"]];
-      return row["ceiling"]
-        ? `${name}: ${count(value)} ${row["unit"] || row["searched"]}. Limited by "${row["broke_first"]}".`
-        : `${name}: meets all requirements up to ${count(Number(row["holds_at"]))}.`;
-    });
-    return [...ofCeilings, ...needs];
+    // Only the runs state what the resources without a limit need. Without kinds, all their general notes stay, folded.
+    const needs = ofRuns.filter((line) => (line.kind ? line.kind === "unlimited" : line.topology === undefined));
+    const verdicts = study.ceilings.map((row) => verdictOfSearch(study, row, ofRuns));
+    return [...verdicts, ...needs.map((line) => ({ ...line, is_folded: !line.kind }))];
   }
-  if (printed) return printed.split("\n");
+  if (ofRuns.length > 0) return ofRuns;
   const metric = metrics.find(({ name }) => name === (study.subject ?? "task_latency_s_mean"));
-  return metric ? study.series.map((series) => endValues(study, series, metric)).filter((sentence) => sentence !== "") : [];
+  const sentences = metric ? study.series.map((series) => endValues(study, series, metric)) : [];
+  return sentences.filter((text) => text !== "").map((text) => ({ text }));
 }
 
-/** Returns a test of whether `ceiling run` prints a line of the answer without `--verbose`. Other results show all lines. */
-export function isInBrief(study: Study): (line: string) => boolean {
-  const brief = study.ceilings.length > 0 ? undefined : study.results.manifest.brief_answer?.split("\n");
-  return (line) => brief?.includes(line) ?? true;
+/** Whether a line is a note on one topology. */
+export function isDetail(line: Line): boolean {
+  return line.topology !== undefined && line.headline === undefined;
 }
 
-/** Removes the line that ranks the topologies. An older simulator may rank them without a caveat that the command now gives. */
+/**
+ * Removes the note that ranks the topologies. An older simulator may rank them without a caveat that the command now gives.
+ * The notes of 0.4.0 have no kinds, and all stay.
+ */
 export function withoutRanking(results: Results): Results {
-  const lines = results.manifest.answer?.split("\n");
-  if (!lines) return results;
-  const answer = lines.filter((line) => !/ (times|about) as (many|fast) /.test(line) || /^[^`]+: /.test(line)).join("\n");
-  return { ...results, manifest: { ...results.manifest, answer } };
+  const lines = results.manifest.answer_lines?.filter((line) => !RANKINGS.has(line.kind ?? ""));
+  return lines ? { ...results, manifest: { ...results.manifest, answer_lines: lines } } : results;
 }
 
-/** The first sentence of the answer for a topology, without its name. It is empty unless there is exactly one answer. */
-export function briefAnswer(sentences: string[], topology: string): string {
-  const own = sentences.filter((sentence) => sentence.startsWith(`${topology}: `));
-  return own.length === 1 ? (own[0]?.slice(topology.length + 2).split(/\.\s|\.$| \(/)[0] ?? "") : "";
+/** The first clause of the verdict on a topology. It is empty unless there is exactly one verdict. */
+export function briefAnswer(lines: Line[], topology: string): string {
+  const own = lines.filter((line) => line.topology === topology && line.headline !== undefined);
+  return own.length === 1 ? (own[0]?.headline ?? "") : "";
 }

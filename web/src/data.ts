@@ -9,6 +9,21 @@ export interface Metric {
   meaning: string;
 }
 
+/** A verdict or a note of an answer. */
+export interface Line {
+  /** `verdict`, or the kind of a note. The lines of older results have none. */
+  kind?: string;
+  /** The topology that it is about, unless it is about all. */
+  topology?: string;
+  text: string;
+  /** The first clause of a verdict. */
+  headline?: string;
+  /** Whether a verdict names a supported load. */
+  is_support?: boolean;
+  /** Whether the command prints it only with `--verbose`. */
+  is_folded?: boolean;
+}
+
 export interface Manifest {
   version?: string;
   scenario?: string;
@@ -19,6 +34,10 @@ export interface Manifest {
   answer?: string;
   /** The lines of `answer` that the command prints without `--verbose`. */
   brief_answer?: string;
+  /** The verdicts and notes of `answer`. Results up to 0.4.0 have only its text. */
+  answer_lines?: Line[];
+  /** The verdicts of `ceiling find`. */
+  search_lines?: Line[];
   /** The `--set` overrides, one per line. */
   overrides?: string;
   /** The unit of the rates in the answer, such as `/h`. Unset means per second. */

@@ -151,7 +151,7 @@ export class Live {
     if (answer.mistakes === STOPPED || (answer.mistakes && earlier) || this.showErrors(answer.mistakes)) return undefined;
     const computed = answer["results"] as Results;
     const own = this.isOutdated ? withoutRanking(computed) : computed;
-    const results = earlier ? { ...earlier.results, tables: { ...earlier.results.tables, ...own.tables } } : own;
+    const results = earlier ? withSearch(earlier.results, own) : own;
     const line = `ceiling ${ask} ${this.contents?.name ?? "scenario"}.toml${set.map((change) => ` --set ${quoted(change)}`).join("")}`;
     const command = earlier ? `${earlier.command}; ${line}` : line;
     keepingInPlace(this.tuning.contains(document.activeElement) ? this.tuning : this.element, () => this.show(results, command));
@@ -193,4 +193,9 @@ export class Live {
     const isCopied = await navigator.clipboard?.writeText(address).then(() => true, () => false);
     this.status.textContent = isCopied ? "link copied" : "copy the link from the address bar: it now contains the scenario";
   }
+}
+
+/** Adds the tables and the verdicts of a search to the results of the runs before it. */
+function withSearch(runs: Results, { tables, manifest: { search_lines = [] } }: Results): Results {
+  return { ...runs, manifest: { ...runs.manifest, search_lines }, tables: { ...runs.tables, ...tables } };
 }

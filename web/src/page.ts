@@ -3,10 +3,10 @@
 import { Agreement, type Subject } from "./agreement/agreement";
 import { checkResults, contradicts } from "./agreement/evidence";
 import { Animation } from "./animation/section";
-import { answers, briefAnswer, isInBrief } from "./answer";
+import { answers, briefAnswer, isDetail } from "./answer";
 import { ceilings, isOfKnob } from "./ceilings";
 import { cost } from "./cost";
-import { type PageData, type Results, unpacked, unpackedText } from "./data";
+import { type Line, type PageData, type Results, unpacked, unpackedText } from "./data";
 import { button, choice, h, saveAs, section, sentence } from "./dom";
 import { explore, type View } from "./explore";
 import { searchedLatency, timeline, utilization } from "./history";
@@ -89,7 +89,7 @@ class Page {
       this.show(first, "", false);
       await this.load(textOf(first));
     } else if (this.data.watches) {
-      this.title(PLAYGROUND_TITLE, ["Running an example …"]);
+      this.title(PLAYGROUND_TITLE, [{ text: "Running an example …" }]);
       await this.load(this.data.scenario);
     } else {
       await this.tryOut(this.data.scenario, "Running an example …");
@@ -98,10 +98,10 @@ class Page {
   }
 
   private async tryOut(text: string, status: string): Promise<void> {
-    this.title(PLAYGROUND_TITLE, [status]);
+    this.title(PLAYGROUND_TITLE, [{ text: status }]);
     await this.load(text);
     await this.live.tryOut();
-    if (this.live.hasErrors && !this.shown.hasChildNodes()) this.title(PLAYGROUND_TITLE, ["The scenario did not run: see the errors below."]);
+    if (this.live.hasErrors && !this.shown.hasChildNodes()) this.title(PLAYGROUND_TITLE, [{ text: "The scenario did not run: see the errors below." }]);
   }
 
   private compareWith(results: Results | undefined): void {
@@ -139,14 +139,15 @@ class Page {
     await this.live.load(text);
   }
 
-  /** Shows the question and its answer. The `notes` stay folded. */
-  private title(question: string, sentences: string[], notes: string[] = [], ...further: HTMLElement[]): void {
+  /** Shows the question and its answer. The notes that the command leaves to `--verbose` stay folded. */
+  private title(question: string, lines: Line[], ...further: HTMLElement[]): void {
     document.title = question;
     const selects = () => [...this.head.querySelectorAll("select")];
     const focused = selects().findIndex((select) => select === document.activeElement);
-    const paragraph = (text: string) => h("p", { class: text.startsWith(" ") ? "answer detail" : "answer" }, ...sentence(text));
+    const paragraph = (line: Line) => h("p", { class: isDetail(line) ? "answer detail" : "answer" }, ...sentence(line.text));
+    const notes = lines.filter((line) => line.is_folded);
     const folded = notes.length > 0 ? [h("details", {}, h("summary", {}, "More notes"), ...notes.map(paragraph))] : [];
-    const banner = h("div", { class: "banner" }, ...sentences.map(paragraph), ...folded);
+    const banner = h("div", { class: "banner" }, ...lines.filter((line) => !line.is_folded).map(paragraph), ...folded);
     this.head.replaceChildren(h("h1", {}, question), ...further, banner);
     selects()[focused]?.focus();
   }
@@ -160,11 +161,10 @@ class Page {
     const metrics = withRateUnit(this.data.metrics, results.manifest.rate_unit);
     const sweep = study.sweep.controls(() => this.show(results, command, isLive));
     const opening = [...this.choices(results, isLive), ...overrides(results), ...sweep];
-    const sentences = answers(study, metrics);
-    const isShown = isInBrief(study);
-    this.title(results.question || results.name, sentences.filter(isShown), sentences.filter((line) => !isShown(line)), ...opening);
-    this.live.setAnswer(sentences.filter(isShown));
-    this.animate(results, sentences);
+    const lines = answers(study, metrics);
+    this.title(results.question || results.name, lines, ...opening);
+    this.live.setAnswer(lines.filter((line) => !line.is_folded).map((line) => line.text));
+    this.animate(results, lines);
     const hasRuns = study.cells.length > 0;
     const found = [
       ...figure(results),
@@ -207,10 +207,10 @@ class Page {
   }
 
   /** Shows the animation, unless the scenario reads a file. */
-  private animate({ manifest }: Results, sentences: string[]): void {
+  private animate({ manifest }: Results, lines: Line[]): void {
     const text = manifest.resolved_scenario ?? "";
     this.watched.hidden = !text || Boolean(manifest.trace) || /^file = /m.test(text);
-    if (!this.watched.hidden) this.animation.load(text, (topology) => briefAnswer(sentences, topology));
+    if (!this.watched.hidden) this.animation.load(text, (topology) => briefAnswer(lines, topology));
   }
 
   /** The inputs of the results, and the command that reproduces them. */

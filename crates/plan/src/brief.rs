@@ -1,13 +1,14 @@
 //! Formats a plan for one screen: the verdict, the notes that matter most, and a small table.
 
 use ceiling_numbers::rough_percent;
-use ceiling_wording::columns::aligned;
-use ceiling_wording::form::{Form, Rank};
+use ceiling_study::internal::{Note, Rank, StoredCaveat, StoredHeading};
+use ceiling_wording::columns::{aligned, word_count};
+use ceiling_wording::form::Form;
 use ceiling_wording::notation::Notation;
+use ceiling_wording::verdict::VerdictText;
 
 use crate::performance::Performance;
 use crate::sections::{cost, or_missing};
-use crate::unknowns::Unknown;
 use crate::{CapacityPlan, Verdict};
 
 /// The lines of a plan, with its table and its footer.
@@ -29,39 +30,67 @@ pub fn plan_brief(plan: &CapacityPlan) -> String {
 }
 
 fn form(plan: &CapacityPlan) -> Form {
-    let mut form = Form::default();
-    let added_count = if plan.recovery.is_some() { 3 } else { 0 };
-    let is_long = plan.answer().split(' ').count() + added_count > VERDICT_WORD_COUNT_MAX;
-    form.add_verdict(&plan.answer().replacen(". ", ".\n  ", usize::from(is_long)));
-    if let Some(recovery) = &plan.recovery {
-        ceiling_wording::recovery::add_notes(&mut form, recovery, plan.is_recovery_asked);
+    let mut form = Form::new(plan.terms.clone());
+    form.add_verdict(None, statement(plan));
+    if let Some(recovery) = plan.recovery.as_ref().filter(|_| !plan.wording.cited.has_recovery) {
+        form.add_recovery(recovery, plan.is_recovery_asked);
     }
-    let mut add = |rank: Rank, line: &str| form.add(rank, line);
-    plan.input_lines().lines().for_each(|line| add(Rank::Warning, line));
-    let is_stated = |text: &str| plan.answer().to_lowercase().contains(&text.to_lowercase());
-    for one in plan.thresholds().iter().filter(|one| one.holds == Verdict::No && !is_stated(&one.observed)) {
-        add(Rank::Result, &format!("The requirement \"{}\" fails: {}.", one.limit, one.observed));
-    }
-    let changes = plan.what_to_change().sentences;
+    form.add(plan.notes_on_input());
+    let failed = plan.thresholds().iter().filter(|one| one.holds == Verdict::No && !one.is_cited);
+    form.add(
+        failed
+            .map(|one| Note::FailedRequirement { limit: one.limit.clone(), observed: one.observed.clone() }),
+    );
+
+    // Only the first change is part of the result.
+    let changes = plan.notes_on_changes();
     let is_needed = plan.verdict() != Verdict::Yes || changes.len() > 1;
-    for (index, sentence) in changes.iter().enumerate().filter(|_| is_needed) {
-        add(if index == 0 || plan.table.is_some() { Rank::Result } else { Rank::Hint }, sentence);
+    for (index, note) in changes.into_iter().enumerate().filter(|_| is_needed) {
+        form.add_as(if index == 0 || plan.table.is_some() { Rank::Result } else { Rank::Hint }, [note]);
     }
-    plan.outlook_lines.iter().for_each(|line| add(Rank::Outlook, line));
-    plan.basis_lines.iter().for_each(|line| add(Rank::Basis, line));
-    // A change that gives no yes leaves the first of these as the next step.
-    let is_about_failures = |text: &str| text.contains(" requests failed");
-    let has_failures = is_about_failures(&plan.input_lines());
-    let unknowns = plan.unknowns.iter().enumerate();
-    let is_new =
-        |(index, one): &(usize, &Unknown)| *index == 0 || !(has_failures && is_about_failures(&one.what));
-    for (index, unknown) in unknowns.filter(is_new) {
-        add(if index == 0 { Rank::Basis } else { Rank::Hint }, &unknown.what);
-        if index == 0 && !plan.answer().contains(&unknown.measure) {
-            add(Rank::Basis, &unknown.recommendation());
+
+    // A plan asks about its target, so what the ceiling rests on and what follows it matter less.
+    for note in plan.notes.iter().cloned() {
+        match note {
+            Note::Plateau { .. } => form.add_as(Rank::Outlook, [note]),
+            Note::InStep { .. } | Note::RangeOfCostAndTime { .. } => form.add_as(Rank::Basis, [note]),
+            _ => form.add([note]),
         }
     }
+    add_unknowns(&mut form, plan);
     form
+}
+
+fn statement(plan: &CapacityPlan) -> VerdictText {
+    let heading = VerdictText::of_values(plan.wording.heading.clone());
+    let added_count = if plan.recovery.is_some() { 3 } else { 0 };
+    match word_count(plan.answer()) + added_count > VERDICT_WORD_COUNT_MAX {
+        true => heading.with_notes([Note::RestOfVerdict { text: plan.wording.reason.clone() }]),
+        false => heading + " " + &plan.wording.reason,
+    }
+}
+
+/// Adds what is not known, unless an earlier line states it. The way to settle the first is the next step.
+fn add_unknowns(form: &mut Form, plan: &CapacityPlan) {
+    let cited = &plan.wording.cited;
+    let has_failures = plan.input.iter().any(StoredCaveat::is_about_failures);
+    for (index, unknown) in plan.unknowns.iter().enumerate() {
+        let gap = &unknown.gap;
+        let is_cited = cited.gap.as_ref().is_some_and(|cited| cited.is_same(gap));
+        let is_of_input = unknown.imported().is_some_and(|caveat| {
+            caveat.heading == StoredHeading::Input
+                || (index > 0 && has_failures && caveat.is_about_failures())
+        });
+        if !is_cited && !is_of_input {
+            form.add_as(
+                if index == 0 { Rank::Basis } else { Rank::Hint },
+                [Note::Unknown { gap: gap.clone() }],
+            );
+        }
+        if index == 0 && !(is_cited && cited.has_measure) {
+            form.add([Note::NextStep { gap: gap.clone() }]);
+        }
+    }
 }
 
 /// Today's load, the target and the target after the first change, with the columns that have values.

@@ -2,14 +2,16 @@
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_study::experiment::what_if::{Bisection, Bracket, Scale};
-use ceiling_study::internal::{Answer, Caveat, Doubt, Judgement, Support};
+use ceiling_study::internal::{Answer, Doubt, Judgement, Note, Support};
 use ceiling_study::session::StudyError;
-use ceiling_wording::caveats::sentence;
-use ceiling_wording::phrases;
+use ceiling_wording::gaps::times;
+use ceiling_wording::notes::words;
+use ceiling_wording::reasons::reason;
 use serde::Serialize;
 
 use crate::headroom::LimitRow;
-use crate::load::{Unit, times};
+use crate::load::Unit;
+use crate::names;
 use crate::performance::Performance;
 use crate::point::Point;
 use crate::runner::{Pace, Proposal};
@@ -149,8 +151,8 @@ impl<'a> Trial<'a> {
         // The trials may have used a stand-in.
         let fails = point.as_ref().is_some_and(|point| point.judgement.support() == Support::Unsupported);
         let (reaches_target, point) = if fails { (Verdict::No, None) } else { (reaches_target, point) };
-        let caveats = point.iter().flat_map(|point| &point.judgement.caveats);
-        let remark = caveats.filter(|one| matches!(one, Caveat::NoDeadlockSeen(_))).map(sentence).next();
+        let unseen = point.iter().flat_map(|point| Note::of_unseen(&point.judgement.caveats)).next();
+        let remark = unseen.map(|note| words(&note, &names::terms(self.survey)));
         let topologies = &self.survey.runner.scenario().topologies;
         Ok(Change {
             what,
@@ -288,7 +290,8 @@ impl<'a> Raises<'a> {
             let raise = self.0.iter_mut().flatten().find(|raise| key == Some(&raise.new.key));
             let Some(raise) = raise else {
                 let too_near = cache.map(|_| "the target is too near the peak of the throughput".to_owned());
-                let reason = too_near.unwrap_or_else(|| phrases::reason(&point.judgement));
+                let reason =
+                    too_near.unwrap_or_else(|| reason(&point.judgement, &names::terms(trial.survey)));
                 return Ok((Verdict::No, Some(format!("With them, {reason}."))));
             };
             raise.floor = raise.new.value;

@@ -1,17 +1,19 @@
-//! Words the five checks of a forecast, and what the target needs.
+//! The five checks of a forecast, and what the target needs.
 
 use ceiling_model::internal::Counted;
 use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
 use ceiling_study::internal::{
-    Answer, CheckedLoad, Doubt, ForecastChecks, Need, NeedSubject, Reach, Support, contesting,
+    Answer, CheckedLoad, Doubt, ForecastChecks, Gap, LoadTest, Need, NeedSubject, Note, OpenQuotas, Reach,
+    StoredCaveat, StoredHeading, Support, Unreached, contesting,
 };
 use ceiling_wording::forecast::{self, CHECKS};
-use ceiling_wording::phrases::integer;
+use ceiling_wording::gaps::OpenQuestion;
+use ceiling_wording::phrases::sentence_case;
 use serde::Serialize;
 
 use crate::load::Unit;
+use crate::names;
 use crate::survey::Survey;
-use crate::unknowns::Unknown;
 
 /// The outcome of one check.
 #[derive(Clone, Debug, Serialize)]
@@ -39,15 +41,15 @@ pub(crate) struct NeedRow {
 pub(crate) struct Evidence {
     pub(crate) checks: Vec<Check>,
     needs: Vec<NeedRow>,
-    /// Sentences on what the target needs, and on the defaults that this exceeds.
+    /// What the target needs, and the defaults that this exceeds.
     #[serde(skip)]
-    pub(crate) demands: Vec<String>,
+    pub(crate) demands: Vec<Note>,
     /// A sentence on how the provider counts tokens.
     #[serde(skip)]
     pub(crate) token_rule: Option<String>,
     /// What decides an unknown verdict: the first failed check, or a limit that may be higher.
     #[serde(skip)]
-    pub(crate) decisive: Option<Unknown>,
+    pub(crate) decisive: Option<Gap>,
     /// Whether the scenario does not reproduce its input, so that its numbers mean nothing.
     #[serde(skip)]
     pub(crate) is_contradicted: bool,
@@ -56,7 +58,7 @@ pub(crate) struct Evidence {
     pub(crate) is_mocked: bool,
     /// The quotas on which a yes depends.
     #[serde(skip)]
-    pub(crate) open_quotas: Option<String>,
+    pub(crate) open_quotas: OpenQuotas,
 }
 
 impl Evidence {
@@ -68,21 +70,26 @@ impl Evidence {
         };
         let failure = |check: EvidenceCheck| match &all.reach {
             Reach::Missed(need) if check == EvidenceCheck::Reached => Some(unreached(survey, &all, need)),
-            Reach::Mocked if check == EvidenceCheck::Reached => Some(mocked(survey, &all)),
+            Reach::Mocked if check == EvidenceCheck::Reached => {
+                Some(Gap::MockedProvider { quotas: open_quotas(survey, &all) })
+            }
             _ => all.failures.iter().find(|(own, _)| *own == check).map(|(_, caveat)| of_caveat(caveat)),
         };
         let outcome = |(check, name, shown): (EvidenceCheck, &'static str, &str)| {
             let is_stated = check == EvidenceCheck::Reached && all.reach == Reach::Stated;
             let shown =
                 if is_stated { "not seen, but you state that there is no other limit" } else { shown };
-            let (passes, Unknown { what, measure }) =
-                failure(check).map_or((true, Unknown::new(shown, "")), |one| (false, one));
-            Check { name, passes, finding: what, remedy: (!passes).then_some(measure) }
+            match failure(check).map(|gap| OpenQuestion::sentences(&gap, &names::terms(survey))) {
+                Some(OpenQuestion { what, measure }) => {
+                    Check { name, passes: false, finding: what, remedy: Some(measure) }
+                }
+                None => Check { name, passes: true, finding: sentence_case(shown) + ".", remedy: None },
+            }
         };
         let contested = judgement.filter(|one| one.doubt == Some(Doubt::MayBeHigher)).and_then(|one| {
             contesting(scenario, one.bottleneck.as_ref().map(|load| &load.resource), one.exceeds_capacity())
         });
-        let needs = forecast::needs(&all).map(|needs| format!("The target needs {needs}, on average."));
+        let needs = (!all.needs.is_empty()).then(|| Note::NeedsOfTarget { checks: Box::new(all.clone()) });
         Evidence {
             checks: CHECKS.map(outcome).to_vec(),
             needs: all.needs.iter().map(NeedRow::new).collect(),
@@ -118,51 +125,32 @@ fn is_misfit((_, caveat): &(EvidenceCheck, CaveatFile)) -> bool {
     caveat.fails == Some(EvidenceCheck::Reproduces) && (caveat.overestimates || caveat.underestimates)
 }
 
-fn of_caveat(caveat: &CaveatFile) -> Unknown {
-    Unknown::of_warning(caveat.text.trim_start_matches("Assumed: "))
+/// A caveat that decides is stated as a finding, and not as an assumption.
+fn of_caveat(caveat: &CaveatFile) -> Gap {
+    Gap::Imported {
+        caveat: StoredCaveat { heading: StoredHeading::Warning, ..StoredCaveat::read(&caveat.text) },
+    }
 }
 
-/// The quotas that the target needs, and that are neither stated nor tested, such as `410 calls and 300,000 tokens a minute`.
-fn open_quotas(survey: &Survey<'_>, checks: &ForecastChecks) -> Option<String> {
+/// The quotas that the target needs, and that are neither stated nor tested.
+fn open_quotas(survey: &Survey<'_>, checks: &ForecastChecks) -> OpenQuotas {
     let performance = survey.performance(survey.target);
-    let amount = |counts: &Counted| {
-        let (count, noun) = match counts {
-            Counted::Requests => (performance.calls_per_minute?, "calls"),
-            _ => (performance.tokens_per_minute?, "tokens"),
-        };
-        Some(format!(
-            "{} {noun}",
-            integer(ceiling_numbers::rounded((count / checks.utilization_max).ceil(), 3))
-        ))
+    let is_open = |is_of_calls: bool| {
+        checks.unstated_quotas.iter().any(|counts| (*counts == Counted::Requests) == is_of_calls)
     };
-    let amounts: Vec<String> = checks.unstated_quotas.iter().filter_map(amount).collect();
-    (!amounts.is_empty()).then(|| format!("{} a minute", amounts.join(" and ")))
+    OpenQuotas {
+        call_count: performance
+            .calls_per_minute
+            .filter(|_| is_open(true))
+            .map(|count| count / checks.utilization_max),
+        token_count: performance
+            .tokens_per_minute
+            .filter(|_| is_open(false))
+            .map(|count| count / checks.utilization_max),
+    }
 }
 
-/// The condition on the provider, which a probe has not tested.
-fn mocked(survey: &Survey<'_>, checks: &ForecastChecks) -> Unknown {
-    let quotas = open_quotas(survey, checks).unwrap_or_else(|| "that load".to_owned());
-    Unknown::new(
-        &format!("the probe's mock has no quota, so it cannot show if your provider allows {quotas}"),
-        "state its quota with `--set provider.requests_per_minute=N` and `--set provider.tokens_per_minute=N`, \
-         or pass `--no-other-limits` if it has none",
-    )
-}
-
-fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Unknown {
-    let wanted = forecast::amount_of(need, (need.count / checks.utilization_max).ceil(), checks);
-    let seen = match need.reached.floor() {
-        0.0 => "the recording does not show that".to_owned(),
-        count if survey.has_no_limit() && need.subject == NeedSubject::Requests => {
-            format!("it was seen to sustain only {count}")
-        }
-        count => format!("it was seen to handle only {}", integer(count)),
-    };
-    let start = if survey.has_no_limit() { "no limit seen: " } else { "" };
-    let target = match survey.runner.axis.unit {
-        Unit::Rate => format!("--rate {}", ceiling_numbers::rounded(survey.target, 3)),
-        Unit::Users | Unit::Agents => format!("--users {}", survey.target),
-    };
+fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Gap {
     let scenario = survey.runner.scenario();
     let has_few_spans = scenario
         .recording
@@ -171,25 +159,20 @@ fn unreached(survey: &Survey<'_>, checks: &ForecastChecks, need: &Need) -> Unkno
     let probed = scenario.origin.written.reached.as_ref().and_then(|reached| reached.probe_clients);
     let wanted_clients = checks.needs.first().map_or(0.0, |requests| requests.count / checks.utilization_max);
     let test = match probed {
-        Some(count) if f64::from(count) >= wanted_clients => {
-            format!("a probe with {count} clients has not shown more, so record the real system at that load")
-        }
-        None if has_few_spans => "record or test the system at that load".to_owned(),
-        _ => format!(
-            "run `ceiling probe RECORDING {target} --url URL -- APPLICATION` against a mock model, and plan with both files"
-        ),
+        Some(count) if f64::from(count) >= wanted_clients => LoadTest::AfterProbe(count),
+        None if has_few_spans => LoadTest::Recording,
+        _ if survey.runner.axis.unit == Unit::Rate => LoadTest::ProbeAtRate(survey.target),
+        _ => LoadTest::ProbeWithUsers(survey.target),
     };
-    let statement = match survey.has_no_limit() {
-        true if survey.runner.scenario().origin.written.no_other_limits => {
-            "state a limit with `--workers`, `--pool` or `--set provider.concurrency=N`, without which `--no-other-limits` has no effect"
-        }
-        true => "state a limit with `--workers`, `--pool` or `--set provider.concurrency=N`",
-        false => "pass `--no-other-limits` if the known limits are all",
+    let unreached = Unreached {
+        need: need.clone(),
+        wanted_count: (need.count / checks.utilization_max).ceil(),
+        has_one_model: forecast::has_one_model(checks),
+        has_no_limit: survey.has_no_limit(),
+        states_all_limits: scenario.origin.written.no_other_limits,
+        test,
     };
-    Unknown::new(
-        &format!("{start}to keep a margin, the system must handle {wanted} at once, but {seen}"),
-        &format!("{test}, or {statement}"),
-    )
+    Gap::Unreached { unreached: Box::new(unreached) }
 }
 
 /// How the first model with a quota on tokens counts them.

@@ -35,12 +35,15 @@ mod verdict;
 mod view;
 mod waterfall;
 
-use ceiling_import::summary::{INPUT, ImportSummary};
+use ceiling_import::summary::ImportSummary;
+use ceiling_numbers::RateUnit;
+use ceiling_scenario::Model;
 use ceiling_study::experiment::Execution;
-use ceiling_study::internal::Recovery;
+use ceiling_study::internal::{Answer, Basis, NamedLoad, Note, Recovery, StoredCaveat};
 use ceiling_study::session::{RequestError, Study};
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::phrases::limit_label;
+use ceiling_wording::terms::Terms;
 use serde::{Deserialize, Serialize};
 
 pub use self::brief::plan_brief;
@@ -64,6 +67,7 @@ use self::survey::Survey;
 use self::table::TableView;
 use self::unknowns::Unknown;
 pub use self::verdict::Verdict;
+use self::verdict::Wording;
 use self::waterfall::Waterfall;
 
 /// What a plan is asked.
@@ -122,15 +126,18 @@ pub struct CapacityPlan {
     /// The rows and the forecast, if the plan rests on measurements instead of runs.
     #[serde(skip_serializing_if = "Option::is_none")]
     table: Option<TableView>,
-    /// The failures, losses and guesses in the input, as clauses.
+    /// The parts of `answer`, and what it cites.
     #[serde(skip)]
-    input_lines: Vec<String>,
-    /// The sentences on the next limit, and on the resources without a limit.
+    wording: Wording,
+    /// The nouns and units of the notes.
     #[serde(skip)]
-    outlook_lines: Vec<String>,
-    /// The sentences on the ranges of the inputs.
+    terms: Terms,
+    /// The failures, losses and guesses in the input.
     #[serde(skip)]
-    basis_lines: Vec<String>,
+    input: Vec<StoredCaveat>,
+    /// The notes on the next limit, on the resources without a limit, and on the ranges of the inputs.
+    #[serde(skip)]
+    notes: Vec<Note>,
     /// The test of recovery at the target.
     #[serde(skip)]
     recovery: Option<Recovery>,
@@ -207,13 +214,12 @@ impl CapacityPlan {
         if !evidence.is_contradicted {
             answer.basis.recovery = recovery::at_target(&survey, &answer)?;
         }
-        let plain = |line: String| {
-            ceiling_wording::phrases::in_own_noun(runner.scenario(), names::plain(&survey, &line))
-        };
+        let wording = verdict::wording(&survey, &answer, &evidence);
+        let rate_unit = RateUnit::for_throughputs(answer.outlook.iter().map(|outlook| outlook.throughput_hz));
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
         let plan = CapacityPlan {
             verdict: answer.verdict.into(),
-            answer: plain(verdict::text(&survey, &answer, &evidence)),
+            answer: wording.text(),
             scenario: runner.scenario().name.clone(),
             topology: runner.topology_name().to_owned(),
             unit: runner.axis.unit,
@@ -228,14 +234,14 @@ impl CapacityPlan {
                 .bottleneck()
                 .map(|one| names::in_system(&survey, one, names::of_limit(one))),
             cost_per_request: at_target.cost_per_request,
-            thresholds: requirement_rows::at_target(&survey, &answer),
+            thresholds: requirement_rows::at_target(&survey, &answer, &wording.cited),
             requirements: runner.scenario().question(),
             work: ceiling_report::internal::SavedWork::at_ceiling(&survey.found, runner.scenario())
                 .with_own_load(survey.at(survey.target).map(|point| (point.load, &point.runs[..])))
                 .with_recovery(Some(&answer.basis)),
             unknowns: unknowns::of(&survey, &answer, &evidence, &at_target),
             curve: survey.points.iter().map(|point| survey.performance(point.load)).collect(),
-            answers: [AnswerRecord::of(runner.topology_name(), &answer)],
+            answers: [AnswerRecord::of(runner.scenario(), runner.topology_name(), &answer)],
             utilization_max: runner.utilization_max(),
             latency_limits: requirement_rows::on_latency(runner.scenario()),
             has_periods: survey.at(survey.target).unwrap_or(survey.reference()).has_periods(),
@@ -246,9 +252,10 @@ impl CapacityPlan {
             diagram: diagram::nodes(&survey, &limits),
             waterfalls: waterfall::typical_and_slow(&survey),
             request: request.clone(),
-            input_lines: unknowns::of_input(&survey),
-            outlook_lines: answer.outlook.iter().flat_map(outlook::sentences).map(plain).collect(),
-            basis_lines: unknowns::of_ranges(&answer),
+            input: unknowns::of_input(runner.scenario(), survey.report),
+            notes: notes(&answer, runner.scenario()),
+            terms: Terms { rate_unit, ..names::terms(&survey) },
+            wording,
             recovery: answer.basis.recovery,
             is_recovery_asked: recovery::is_required(study, runner.topology_name())
                 || runner.scenario().recovery.is_some(),
@@ -277,13 +284,7 @@ impl CapacityPlan {
                 (Verdict::Unknown, "the scenario does not reproduce its input".to_owned());
         }
         self.limits.iter_mut().for_each(|limit| limit.saturates_at = None);
-        CapacityPlan {
-            curve: Vec::new(),
-            changes: Vec::new(),
-            outlook_lines: Vec::new(),
-            basis_lines: Vec::new(),
-            ..self
-        }
+        CapacityPlan { curve: Vec::new(), changes: Vec::new(), notes: Vec::new(), ..self }
     }
 
     /// The overrides of the first change that reaches the target.
@@ -294,10 +295,11 @@ impl CapacityPlan {
 
     /// The lines that state the failures, losses and guesses in the input.
     pub fn input_lines(&self) -> String {
-        self.input_lines
-            .iter()
-            .map(|clause| format!("{INPUT}{}.\n", clause.replace(char::is_control, " ")))
-            .collect()
+        self.words(&self.notes_on_input()).into_iter().map(|line| line + "\n").collect()
+    }
+
+    fn notes_on_input(&self) -> Vec<Note> {
+        self.input.iter().map(|caveat| Note::Input { clause: caveat.what.clone() }).collect()
     }
 
     /// The names of the scenario and of its topology.
@@ -331,6 +333,23 @@ impl CapacityPlan {
     }
 }
 
+/// What follows the bottleneck, and then what the ceiling rests on. The verdict says if its range reverses it, and the
+/// deciding defaults are among the unknowns.
+fn notes(answer: &Answer, scenario: &Model) -> Vec<Note> {
+    let own = answer
+        .notes_on_verdict(scenario)
+        .into_iter()
+        .filter(|note| !matches!(note, Note::OppositeVerdict { .. }));
+    let (mut notes, rest): (Vec<Note>, Vec<Note>) =
+        own.partition(|note| matches!(note, Note::NextLimit { .. } | Note::Plateau { .. }));
+    notes.extend(
+        answer.outlook.iter().flat_map(|outlook| Note::of_needs(&[("", outlook)], NamedLoad::Target, None)),
+    );
+    notes.extend(rest);
+    notes.extend(Note::of_bases(&[&Basis { defaults: Vec::new(), ..answer.basis.clone() }]));
+    notes
+}
+
 /// The higher limits and the other topologies that were tried at the target.
 fn confirmed_changes(
     survey: &Survey<'_>,
@@ -339,9 +358,6 @@ fn confirmed_changes(
 ) -> Result<Vec<Change>, RequestError> {
     let mut changes = Vec::from_iter(changes::raised_limits(survey, limits)?);
     changes.extend(alternatives::tried(survey, sharing)?);
-    for change in &mut changes {
-        change.remark = change.remark.as_deref().map(|remark| names::plain(survey, remark));
-    }
     Ok(changes)
 }
 

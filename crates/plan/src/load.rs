@@ -7,6 +7,7 @@ use ceiling_scenario::{Loaded, VariedKey};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::session::RequestError;
 use ceiling_wording::basis::Ranged;
+use ceiling_wording::gaps::times;
 use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::amount;
 use serde::{Deserialize, Serialize};
@@ -194,9 +195,4 @@ impl LoadAxis {
             false => format!("{} ({} today)", self.unit.format(load), times(load / self.today)),
         }
     }
-}
-
-/// Formats a factor: `1.2 ×`.
-pub(crate) fn times(factor: f64) -> String {
-    format!("{} ×", integer(ceiling_numbers::rounded(factor, 3)))
 }

@@ -3,6 +3,7 @@
 use ceiling_core::internal::{OwnQuota, ResourceId, Server, ServerLimit};
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_wording::phrases;
+use ceiling_wording::terms::Terms;
 
 use crate::survey::Survey;
 
@@ -13,8 +14,11 @@ fn has_workers(survey: &Survey<'_>) -> bool {
 
 /// The `label` of a resource's limit or size, in the words of the surveyed system.
 pub(crate) fn in_system(survey: &Survey<'_>, resource: &ResourceLoad, label: String) -> String {
-    let is_of_all_agents = matches!(resource.id, ResourceId::Agents(None) | ResourceId::Workers);
-    if is_of_all_agents && has_workers(survey) { "workers".to_owned() } else { label }
+    if is_of_all_agents(resource) && has_workers(survey) { "workers".to_owned() } else { label }
+}
+
+fn is_of_all_agents(resource: &ResourceLoad) -> bool {
+    matches!(resource.id, ResourceId::Agents(None) | ResourceId::Workers)
 }
 
 /// The name of a resource's limit: `calls at once`, `tokens per minute of large`.
@@ -59,19 +63,14 @@ pub(crate) fn of_size(resource: &ResourceLoad, key: &str) -> String {
     }
 }
 
-/// Restates, in the words of a plan, the phrases that it shares with other commands.
-pub(crate) fn plain(survey: &Survey<'_>, text: &str) -> String {
-    let of_points = survey.points.iter().flat_map(|point| &point.resources);
-    let resources = survey.demands.iter().map(|demand| &demand.resource).chain(of_points);
-    let text = text
-        .replace("the limit \"", "the requirement \"")
-        .replace("a limit on the latency", "a requirement on the latency");
-    let text = if has_workers(survey) {
-        text.replace(": agents", ": workers").replace("(agents", "(workers")
-    } else {
-        text
-    };
-    resources.fold(text, |text, resource| text.replace(&phrases::resource(resource), &of_limit(resource)))
+/// The terms of a plan, in which limits have their plain names.
+pub(crate) fn terms(survey: &Survey<'_>) -> Terms {
+    let name_of = if has_workers(survey) { of_limit_with_workers } else { of_limit };
+    Terms { name_of, ..Terms::of(survey.runner.scenario()) }
+}
+
+fn of_limit_with_workers(resource: &ResourceLoad) -> String {
+    if is_of_all_agents(resource) { "workers".to_owned() } else { of_limit(resource) }
 }
 
 #[cfg(test)]

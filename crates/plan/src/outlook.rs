@@ -1,9 +1,7 @@
 //! The pace of closed-loop clients, and what it projects: the next limits and the needs at the target.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::RateUnit;
 use ceiling_study::internal::Outlook;
-use ceiling_wording::outlook::{needs, next_limit};
 
 use crate::point::Point;
 use crate::survey::{LIGHT_RATIO, Survey};
@@ -26,10 +24,4 @@ pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
     let next = survey.demands.iter().skip(1).map(|demand| (demand.resource.clone(), demand.curve));
     let outlook = survey.reference().judgement.outlook.clone()?;
     Some(outlook.with_curves(survey.runner.scenario(), survey.target * survey.pace.hz_per_load, next))
-}
-
-/// The sentences on the next limit, and on the resources without a limit.
-pub(crate) fn sentences(outlook: &Outlook) -> Vec<String> {
-    let next = next_limit(outlook, RateUnit::for_throughputs(std::iter::once(outlook.throughput_hz)));
-    next.into_iter().chain(needs(&[("", outlook.clone())], " at the target")).collect()
 }

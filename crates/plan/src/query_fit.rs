@@ -3,7 +3,9 @@
 use ceiling_core::internal::{AnswerMix, QueryMix};
 use ceiling_core::kernel::SimDuration;
 use ceiling_scenario::Loaded;
-use ceiling_wording::sharing::threshold_warning;
+use ceiling_wording::gaps::warning;
+use ceiling_wording::sharing::gap_of_threshold;
+use ceiling_wording::terms::Terms;
 use serde::Serialize;
 
 /// The fitted queries of a scenario that `ceiling import` has written.
@@ -50,7 +52,9 @@ impl QueryFit {
             lifetime_s: loaded.file.knowledge.time_to_live.map(SimDuration::as_s),
             requests_per_lifetime: 0.0,
             remark: "",
-            warnings: caveats.chain(threshold_warning(&loaded.scenario)).collect(),
+            warnings: caveats
+                .chain(gap_of_threshold(&loaded.scenario).map(|gap| warning(&gap, &Terms::default())))
+                .collect(),
         })
     }
 

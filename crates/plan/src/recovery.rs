@@ -7,8 +7,10 @@ use ceiling_study::experiment::what_if::Budget;
 use ceiling_study::internal::{Answer, Judgement, Recovery, Support};
 use ceiling_study::session::{RecoveryBudget, RecoveryRequest, Study, StudyError};
 use ceiling_wording::recovery::{finding, sentences};
+use ceiling_wording::verdict::Claim;
 
 use crate::survey::Survey;
+use crate::verdict::{Cited, Wording};
 use crate::{CapacityPlan, Threshold, Verdict};
 
 /// Tests the target, unless it fails without a stall.
@@ -45,20 +47,17 @@ impl CapacityPlan {
         let untested = "Only a target that holds in a simulation is tested for recovery";
         let support = self.recovery.as_ref().map_or(Support::Unknown, Recovery::support);
         let observed = self.recovery.as_ref().map_or(untested.to_owned(), finding);
-        let start = match (support, self.verdict) {
-            (Support::Unsupported, Verdict::Yes) => Some("No: the system does not meet"),
-            (Support::Unknown, Verdict::Yes) => Some("Unknown: the system may or may not meet"),
-            _ => None,
-        };
-        if let Some(start) = start {
+        let overrules = self.verdict == Verdict::Yes && support != Support::Supported;
+        if overrules {
+            let requirement = format!("the requirement \"recovers\" at {}", self.unit.format(self.target));
             let reason = self.recovery.as_ref().map_or(format!("{untested}."), sentences);
-            self.answer = format!(
-                "{start} the requirement \"recovers\" at {}. {reason}",
-                self.unit.format(self.target)
-            );
+            let cited = Cited { has_recovery: true, ..Cited::default() };
+            self.wording = Wording::new(&Claim::OnRequirement(support, requirement), reason, cited);
+            self.answer = self.wording.text();
             self.answers[0].overrule(support, &observed);
             self.verdict = support.into();
         }
-        self.thresholds.push(Threshold { limit: "recovers".to_owned(), holds: support.into(), observed });
+        self.thresholds
+            .push(Threshold { is_cited: overrules, ..Threshold::new("recovers", support.into(), observed) });
     }
 }

@@ -1,6 +1,6 @@
 //! Words the answer's verdict on each requirement at the target. It decides nothing.
 
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::rough_percent;
 use ceiling_scenario::{Limit, Model};
 use ceiling_study::experiment::Criterion;
@@ -8,11 +8,12 @@ use ceiling_study::internal::{Answer, Doubt, LimitCheck, Standing, Support, Viol
 use ceiling_wording::metrics::{unit_written_in, value};
 use ceiling_wording::phrases;
 use ceiling_wording::phrases::limit_label;
+use ceiling_wording::reasons::Ground;
 use serde::Serialize;
 
-use crate::names::plain;
+use crate::names;
 use crate::survey::Survey;
-use crate::verdict::Verdict;
+use crate::verdict::{Cited, Verdict};
 
 /// One requirement, and what the target does to it.
 #[derive(Clone, Debug, Serialize)]
@@ -23,6 +24,15 @@ pub struct Threshold {
     pub holds: Verdict,
     /// The value at the target, in words.
     pub observed: String,
+    /// Whether the verdict of the plan gives that value as its reason.
+    #[serde(skip)]
+    pub(crate) is_cited: bool,
+}
+
+impl Threshold {
+    pub(crate) fn new(limit: impl Into<String>, holds: Verdict, observed: impl Into<String>) -> Threshold {
+        Threshold { limit: limit.into(), holds, observed: observed.into(), is_cited: false }
+    }
 }
 
 /// From this utilization upward, a run may show less than the load needs.
@@ -39,7 +49,8 @@ pub(crate) fn on_latency(scenario: &Model) -> Vec<(String, f64)> {
     scenario.ceiling.limits.iter().filter(is_shown).map(|limit| (limit.text.clone(), limit.level)).collect()
 }
 
-pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Vec<Threshold> {
+pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer, cited: &Cited) -> Vec<Threshold> {
+    let ground = answer.judgement.as_ref().filter(|_| cited.has_runs).map(Ground::of);
     let question = &survey.runner.scenario().ceiling;
     let of_limits = question.limits.iter().map(|limit| {
         let support = survey.found.support_of(answer, limit);
@@ -47,13 +58,38 @@ pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Vec<Threshold> 
             limit: limit_label(&limit.text),
             holds: support.into(),
             observed: observed(survey, answer, limit, support),
+            is_cited: ground.is_some_and(|ground| cites(ground, survey, limit, support)),
         }
     });
     // Closed-loop clients wait for their responses, so their queues cannot grow.
     let is_asked =
         question.is_stability_asked && (!survey.runner.is_closed() || survey.is_overloaded(survey.target));
-    let all = of_limits.chain(is_asked.then(|| stability(survey, answer))).chain(failures(answer));
-    all.map(|one| Threshold { observed: plain(survey, &one.observed), ..one }).collect()
+    let failures = failures(survey, answer)
+        .map(|one| Threshold { is_cited: matches!(ground, Some(Ground::Violations(_))), ..one });
+    of_limits.chain(is_asked.then(|| stability(survey, answer))).chain(failures).collect()
+}
+
+/// Whether the reason for a verdict has what is [`observed`] of `limit`. A utilization there is that of other runs.
+fn cites(ground: Ground<'_>, survey: &Survey<'_>, limit: &Limit, support: Support) -> bool {
+    let violations: Vec<&Violation> = match ground {
+        Ground::Violations(all) => phrases::stated(all).collect(),
+        _ => Vec::new(),
+    };
+    if is_unbounded(survey, limit, support) {
+        let quotas = [ResourceKind::ProviderTokens, ResourceKind::ProviderRequests];
+        return violations.iter().any(
+            |one| matches!(one, Violation::LastingOverload(load) if !quotas.contains(&load.resource.kind)),
+        );
+    }
+    let is_own = |check: &LimitCheck| check.limit.text == limit.text;
+    limit.figure().is_some_and(|metric| metric != MetricKey::BusiestResource)
+        && (matches!(ground, Ground::Broken(check) if is_own(check))
+            || violations.iter().any(|one| matches!(one, Violation::Limit(check) if is_own(check))))
+}
+
+/// Whether `limit` is on a latency that has no steady value at the target.
+fn is_unbounded(survey: &Survey<'_>, limit: &Limit, support: Support) -> bool {
+    limit.limited.is_of_latency() && support != Support::Supported && survey.is_overloaded(survey.target)
 }
 
 fn observed(survey: &Survey<'_>, answer: &Answer, limit: &Limit, support: Support) -> String {
@@ -69,12 +105,7 @@ fn observed(survey: &Survey<'_>, answer: &Answer, limit: &Limit, support: Suppor
             };
             peak_utilization(survey, by_runs).unwrap_or_else(|| without_queue.to_owned())
         }
-        _ if limit.limited.is_of_latency()
-            && support != Support::Supported
-            && survey.is_overloaded(survey.target) =>
-        {
-            return "grows without bound".to_owned();
-        }
+        _ if is_unbounded(survey, limit, support) => return "grows without bound".to_owned(),
         metric => match check.zip(metric) {
             Some((check, metric)) => {
                 value(metric, check.value.mean, unit_written_in(&limit.text).unwrap_or_default())
@@ -96,7 +127,7 @@ fn observed(survey: &Survey<'_>, answer: &Answer, limit: &Limit, support: Suppor
 fn peak_utilization(survey: &Survey<'_>, check: Option<&LimitCheck>) -> Option<String> {
     let measured = check
         .filter(|check| check.value.mean < SATURATED_RATIO)
-        .and_then(|check| Some((check.value.mean, phrases::bottleneck(check.queue.as_ref()?))));
+        .and_then(|check| Some((check.value.mean, names::terms(survey).bottleneck(check.queue.as_ref()?))));
     let needed = survey
         .demands
         .iter()
@@ -122,22 +153,14 @@ fn stability(survey: &Survey<'_>, answer: &Answer) -> Threshold {
         (_, Some(doubt)) if doubt.is_of_scenario() => "the real limits may differ",
         _ => "not measured",
     };
-    Threshold {
-        limit: Criterion::Stability.text().to_owned(),
-        holds: support.into(),
-        observed: observed.to_owned(),
-    }
+    Threshold::new(Criterion::Stability.text(), support.into(), observed)
 }
 
 /// The work that fails at the target in a way that no requirement covers.
-fn failures(answer: &Answer) -> Option<Threshold> {
+fn failures(survey: &Survey<'_>, answer: &Answer) -> Option<Threshold> {
     let judgement = answer.judgement.as_ref()?;
     let all = judgement.violations.iter();
     let others: Vec<Violation> = all.filter(|one| !one.is_overload()).cloned().collect();
-    let observed = phrases::violations(&others);
-    (!others.is_empty()).then(|| Threshold {
-        limit: "work succeeds".to_owned(),
-        holds: judgement.support().into(),
-        observed,
-    })
+    let observed = phrases::violations(&others, &names::terms(survey));
+    (!others.is_empty()).then(|| Threshold::new("work succeeds", judgement.support().into(), observed))
 }

@@ -3,8 +3,11 @@
 use ceiling_import::summary::Compared;
 use ceiling_numbers::rough_percent;
 use ceiling_study::analysis::Estimate;
+use ceiling_study::internal::{Note, StoredHeading, Unchanged};
+use ceiling_wording::gaps::times;
 use ceiling_wording::notation::{Notation, money};
-use ceiling_wording::phrases::integer;
+use ceiling_wording::notes::words;
+use ceiling_wording::phrases::{integer, sentence_case};
 use ceiling_wording::replay::amount;
 use serde::Serialize;
 
@@ -12,9 +15,10 @@ use crate::CapacityPlan;
 use crate::changes::Change;
 use crate::evidence::Check;
 use crate::headroom::{LimitRow, Source};
-use crate::load::{Unit, times};
+use crate::load::Unit;
 use crate::performance::{Interval, Performance};
-use crate::verdict::{Verdict, sentence_case};
+use crate::unknowns::Unknown;
+use crate::verdict::Verdict;
 
 const MISSING: &str = "–";
 
@@ -154,11 +158,10 @@ impl CapacityPlan {
             .chain(
                 self.recovery
                     .iter()
-                    .map(ceiling_wording::recovery::sentences)
-                    .filter(|text| !self.answer.contains(text)),
+                    .filter(|_| !self.wording.cited.has_recovery)
+                    .map(ceiling_wording::recovery::sentences),
             )
-            .chain(self.outlook_lines.clone())
-            .chain(self.basis_lines.clone());
+            .chain(self.words(&self.notes));
         let sentences = sentences.chain(self.evidence.token_rule.clone()).collect();
         Section::new("Limits, by headroom", &header, self.limits.iter().map(row).collect(), sentences)
     }
@@ -211,66 +214,72 @@ impl CapacityPlan {
 
     /// The section that follows the verdict.
     pub fn what_to_change(&self) -> Section {
+        let title = if self.table.is_some() { "What the measurements show" } else { "What to change" };
+        Section::of_sentences(title, self.words(&self.notes_on_changes()))
+    }
+
+    pub(crate) fn words(&self, notes: &[Note]) -> Vec<String> {
+        notes.iter().map(|note| words(note, &self.terms)).collect()
+    }
+
+    /// The changes that were tried, and what the target needs.
+    pub(crate) fn notes_on_changes(&self) -> Vec<Note> {
         if let Some(table) = &self.table {
-            return Section::of_sentences("What the measurements show", table.sentences.clone());
+            return table.notes.clone();
         }
-        let sentence = |change: &Change| {
-            let outcome = match change.reaches_target {
-                Verdict::Yes if !self.evidence.checks.is_empty() => {
-                    " This is enough in the simulation, if there is no other limit."
-                }
-                Verdict::Yes => " A run confirms that this reaches the target.",
-                Verdict::Unknown => " This is an estimate, because the target is too large to simulate.",
-                Verdict::No => "",
-            };
-            let remark = change.remark.as_ref().map(|remark| format!(" {remark}")).unwrap_or_default();
-            format!("{}.{outcome}{remark}", sentence_case(&change.what))
-        };
         let is_listed = |change: &&Change| change.reaches_target != Verdict::No || change.remark.is_some();
         let (listed, others): (Vec<&Change>, Vec<&Change>) = self.changes.iter().partition(is_listed);
-        let mut sentences: Vec<String> = listed.into_iter().map(sentence).collect();
+        let mut notes = Vec::from_iter(listed.into_iter().map(|change| Note::Change {
+            what: change.what.clone(),
+            reaches: change.reaches_target.into(),
+            is_forecast: !self.evidence.checks.is_empty(),
+            remark: change.remark.clone(),
+        }));
         if !others.is_empty() {
-            let others: Vec<&str> = others.iter().map(|change| change.what.as_str()).collect();
-            sentences.push(format!("Not enough alone: {}.", others.join("; ")));
-        }
-        if sentences.is_empty() {
-            sentences.push(match self.verdict {
-                _ if self.evidence.is_contradicted => {
-                    "The plan gives no numbers, because they would contradict its input.".to_owned()
-                }
-                _ if self.recovery.as_ref().is_some_and(|recovery| recovery.collapse().is_some()) => {
-                    "Without a stall, no known limit needs to change.".to_owned()
-                }
-                Verdict::Yes => "Nothing needs to change.".to_owned(),
-                Verdict::No => "No setting that was tried reaches the target.".to_owned(),
-                Verdict::Unknown => self
-                    .needs()
-                    .filter(|_| self.limits.is_empty() && !self.evidence.is_mocked)
-                    .unwrap_or_else(|| "No known limit needs to change.".to_owned()),
+            notes.push(Note::InsufficientChanges {
+                changes: others.iter().map(|change| change.what.clone()).collect(),
             });
         }
-        sentences.extend(self.evidence.demands.iter().cloned());
-        Section::of_sentences("What to change", sentences)
+        if notes.is_empty() {
+            notes.push(self.without_changes());
+        }
+        notes.extend(self.evidence.demands.iter().cloned());
+        notes
+    }
+
+    fn without_changes(&self) -> Note {
+        let cause = match self.verdict {
+            _ if self.evidence.is_contradicted => Unchanged::Contradicted,
+            _ if self.recovery.as_ref().is_some_and(|recovery| recovery.collapse().is_some()) => {
+                Unchanged::HoldsWithoutStall
+            }
+            Verdict::Yes => Unchanged::Holds,
+            Verdict::No => Unchanged::Unreached,
+            Verdict::Unknown => {
+                match self.needed_quotas().filter(|_| self.limits.is_empty() && !self.evidence.is_mocked) {
+                    Some(note) => return note,
+                    None => Unchanged::KnownLimitsHold,
+                }
+            }
+        };
+        Note::NoChange { cause }
     }
 
     /// What the models must allow at the target, so that they stay within the requirement on utilization.
-    fn needs(&self) -> Option<String> {
-        let (performance, level) = (&self.at_target, self.utilization_max.unwrap_or(1.0));
-        let least = |value: f64| integer(ceiling_numbers::rounded((value / level).ceil(), 3));
-        let tokens = performance.tokens_per_minute.map(|tokens| format!(" and {} tokens", least(tokens)));
-        Some(format!(
-            "To stay within {} utilization, the models must allow at least {} calls at once, and {} requests{} per minute.",
-            rough_percent(level),
-            least(performance.calls_at_once?),
-            least(performance.calls_per_minute?),
-            tokens.unwrap_or_default()
-        ))
+    fn needed_quotas(&self) -> Option<Note> {
+        Some(Note::NeededQuotas {
+            level: self.utilization_max.unwrap_or(1.0),
+            calls_at_once: self.at_target.calls_at_once?,
+            calls_per_minute: self.at_target.calls_per_minute?,
+            tokens_per_minute: self.at_target.tokens_per_minute,
+        })
     }
 
     pub(crate) fn what_is_unknown(&self) -> Section {
-        let mut sentences: Vec<String> = self.unknowns.iter().map(|unknown| unknown.what.clone()).collect();
+        let mut sentences: Vec<String> =
+            self.unknowns.iter().map(|unknown| unknown.words.what.clone()).collect();
         sentences.push(match self.unknowns.first() {
-            Some(first) => first.recommendation(),
+            Some(first) => words(&Note::NextStep { gap: first.gap.clone() }, &self.terms),
             None => {
                 "The plan covers only the limits above. To test it, record the system at the target load."
                     .to_owned()
@@ -308,11 +317,14 @@ impl CapacityPlan {
 
     /// Everything that is unknown or assumed, with the way to check it.
     pub(crate) fn assumptions(&self) -> Section {
-        let unknowns =
-            self.unknowns.iter().map(|unknown| vec![unknown.what.clone(), unknown.measure.clone()]);
+        let unknowns = self
+            .unknowns
+            .iter()
+            .map(|unknown| vec![unknown.words.what.clone(), unknown.words.measure.clone()]);
         let assumed = self.request.report.iter().flat_map(|report| &report.assumed);
-        let assumed =
-            assumed.filter(|one| self.unknowns.iter().all(|unknown| !unknown.what.contains(&one.what)));
+        let listed = self.unknowns.iter().filter_map(Unknown::imported);
+        let listed: Vec<_> = listed.filter(|caveat| caveat.heading == StoredHeading::Assumed).collect();
+        let assumed = assumed.filter(|one| listed.iter().all(|caveat| caveat.what != one.what));
         let assumed =
             assumed.map(|one| vec![format!("Assumed: {}.", one.what), sentence_case(&one.measure) + "."]);
         let most_helpful = self.what_is_unknown().sentences.pop().into_iter().collect();

@@ -6,14 +6,13 @@ use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::experiment::what_if::{Budget, Part};
 use ceiling_study::internal::{Answer, Doubt};
 use ceiling_study::session::{RequestError, StudyError};
-use ceiling_wording::phrases;
 
 use crate::PlanRequest;
 use crate::headroom::Demand;
-use crate::outlook;
 use crate::performance::{Interval, Performance};
 use crate::point::Point;
 use crate::runner::{Pace, Proposal, Runner};
+use crate::{names, outlook};
 
 /// Up to this utilization, requests hardly wait.
 pub(crate) const LIGHT_RATIO: f64 = 0.35;
@@ -205,7 +204,8 @@ impl<'a> Survey<'a> {
         let queue = points
             .filter_map(|point| point.queue(resource))
             .find(|queue| queue.period.is_some() || queue.members.is_some());
-        queue.map_or_else(|| phrases::resource(resource), phrases::bottleneck)
+        let terms = names::terms(self);
+        queue.map_or_else(|| terms.resource(resource), |queue| terms.bottleneck(queue))
     }
 
     pub(crate) fn bottleneck_label(&self) -> Option<String> {

@@ -3,24 +3,26 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_import::summary::INPUT;
 use ceiling_report::internal::SavedWork;
 use ceiling_scenario::VariedKey;
 use ceiling_scenario::internal::TableColumn;
 use ceiling_study::analysis::ScalingTable;
-use ceiling_study::internal::Support;
+use ceiling_study::internal::{Gap, Note};
 use ceiling_study::session::{RequestError, Study};
 use ceiling_wording::answer::AnswerRecord;
-use ceiling_wording::scaling_table;
+use ceiling_wording::phrases::sentence_case;
+use ceiling_wording::scaling_table::label;
+use ceiling_wording::terms::Terms;
+use ceiling_wording::verdict::Claim;
 use serde::Serialize;
 
 use crate::evidence::Evidence;
 use crate::load::{LoadAxis, Unit};
 use crate::performance::{Interval, Performance};
 use crate::sections::or_missing;
-use crate::table_verdict::{NOT_MEASURED, UNSATURATED, judge, label, with_range};
-use crate::unknowns::Unknown;
-use crate::verdict::sentence_case;
+use crate::table_verdict::{NOT_MEASURED, UNSATURATED, judge, with_range};
+use crate::unknowns::{Unknown, of_input};
+use crate::verdict::{Cited, Wording};
 use crate::{CapacityPlan, PlanRequest, Section, Threshold, Verdict, requirement_rows};
 
 /// The number of points of the forecast's line.
@@ -48,7 +50,7 @@ pub(crate) struct TableView {
     /// From the last row onward: the agents, and the low end, the estimate and the high end.
     forecast: Vec<[f64; 4]>,
     #[serde(skip)]
-    pub(crate) sentences: Vec<String>,
+    pub(crate) notes: Vec<Note>,
     #[serde(skip)]
     pub(crate) comparison: Section,
 }
@@ -103,18 +105,14 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
     let thresholds = thresholds_at(target);
     let (verdict, deciding) = overall(&thresholds);
     let bounds @ [holds_at, breaks_at] = bounds(table, |size| overall(&thresholds_at(size)).0);
-    let (support, heading) = match verdict {
-        Verdict::Yes => (Support::Supported, "Yes: the system supports"),
-        Verdict::No => (Support::Unsupported, "No: the system does not support"),
-        Verdict::Unknown => (Support::Unknown, "Unknown: the system may or may not support"),
-    };
     let reason = deciding.map_or("no requirement is set", |one| &one.observed);
+    let claim = Claim::OnTarget(verdict.into(), axis.with_scale(target));
+    let wording = Wording::new(&claim, sentence_case(reason) + ".", Cited::default());
     let (least, most) = table.ceiling();
-    let input_lines = scenario.origin.caveats.iter().filter_map(|one| one.text.strip_prefix(INPUT));
     let topology = scenario.topologies[0].name.clone();
     Ok(Some(CapacityPlan {
         verdict,
-        answer: format!("{heading} {}. {}.", axis.with_scale(target), sentence_case(reason)),
+        answer: wording.text(),
         scenario: scenario.name.clone(),
         unit: axis.unit,
         today,
@@ -133,13 +131,15 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         at_target: performance(table, target),
         changes: Vec::new(),
         sharing: None,
-        unknowns: unknowns(study, table, deciding, target),
+        unknowns: Vec::from_iter(
+            gap(study, table, deciding, target).map(|gap| Unknown::new(gap, &Terms::default())),
+        ),
         curve: table.sizes().iter().map(|size| performance(table, *size)).collect(),
-        answers: [AnswerRecord::without_runs(&topology, support, target, bounds)],
+        answers: [AnswerRecord::without_runs(&topology, verdict.into(), target, bounds)],
         table: Some(view(table, &axis, target)),
-        input_lines: input_lines.map(|clause| clause.trim_end_matches('.').to_owned()).collect(),
-        outlook_lines: Vec::new(),
-        basis_lines: Vec::new(),
+        input: of_input(scenario, None),
+        notes: Vec::new(),
+        terms: Terms::default(),
         recovery: None,
         is_recovery_asked: false,
         bottleneck_label: None,
@@ -150,8 +150,12 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         diagram: Vec::new(),
         waterfalls: Vec::new(),
         request: request.clone(),
+        thresholds: thresholds
+            .iter()
+            .map(|one| Threshold { is_cited: one.observed == reason, ..one.clone() })
+            .collect(),
         topology,
-        thresholds,
+        wording,
     }))
 }
 
@@ -202,37 +206,22 @@ fn performance(table: &ScalingTable, size: f64) -> Performance {
     }
 }
 
-fn unknowns(study: &Study, table: &ScalingTable, deciding: Option<&Threshold>, target: f64) -> Vec<Unknown> {
+/// What keeps the rows from deciding, or from confirming the default requirement.
+fn gap(study: &Study, table: &ScalingTable, deciding: Option<&Threshold>, target: f64) -> Option<Gap> {
     if !is_unchanged(study, &[]) {
-        let what = "the changes to the scenario have no effect, because the measurements do not show what limits the system";
-        return vec![Unknown::new(what, "measure the changed system")];
+        return Some(Gap::ChangedSystem);
     }
-    let Some(deciding) = deciding.filter(|one| one.holds != Verdict::Yes || one.limit == UNSATURATED) else {
-        return Vec::new();
-    };
+    let deciding = deciding?;
     let column = table.columns().keys().next_back().copied().unwrap_or(table.basis());
-    let example = match column {
-        TableColumn::Throughput => "throughput >= 10 /s".to_owned(),
-        TableColumn::Makespan => "backlog done < 1 h".to_owned(),
-        _ => format!("{} < 5 s", label(column)),
-    };
-    let by_column = format!("state a requirement on a column, such as `--require \"{example}\"`");
     let is_row = table.sizes().contains(&target);
-    let unknown = match deciding.holds {
-        Verdict::Unknown if !is_row && deciding.observed != NOT_MEASURED => Unknown::new(
-            "no row has the target load",
-            &format!("run a load test with {}", Unit::Users.format(target)),
-        ),
-        _ if deciding.limit == UNSATURATED => Unknown::new(
-            "the table has no utilization, so the plan asks whether more users add throughput",
-            &by_column,
-        ),
-        Verdict::Unknown => {
-            Unknown::new(&format!("the requirement \"{}\" has no column", deciding.limit), &by_column)
+    match deciding.holds {
+        Verdict::Unknown if !is_row && deciding.observed != NOT_MEASURED => {
+            Some(Gap::NoRow { user_count: target.floor() })
         }
-        _ => return Vec::new(),
-    };
-    vec![unknown]
+        _ if deciding.limit == UNSATURATED => Some(Gap::NoUtilization { column }),
+        Verdict::Unknown => Some(Gap::NoColumn { limit: deciding.limit.clone(), column }),
+        _ => None,
+    }
 }
 
 /// What `compare` gates besides the verdict.
@@ -290,8 +279,11 @@ fn view(table: &ScalingTable, axis: &LoadAxis, target: f64) -> TableView {
             .map(|(size, value)| [*size, *value])
             .collect(),
         forecast: (0..=FORECAST_POINT_COUNT).map(step).filter_map(point).collect(),
-        sentences: if table.has_trend() && !basis.is_latency() {
-            scaling_table::sentences(table, "users").to_vec()
+        notes: if table.has_trend() && !basis.is_latency() {
+            vec![
+                Note::TableCeiling { table: Box::new(table.clone()) },
+                Note::TableShape { table: Box::new(table.clone()) },
+            ]
         } else {
             Vec::new()
         },

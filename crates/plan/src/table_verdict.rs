@@ -7,6 +7,7 @@ use ceiling_study::analysis::ScalingTable;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::limit_label;
 use ceiling_wording::replay::amount;
+use ceiling_wording::scaling_table::label;
 
 use crate::load::Unit;
 use crate::{Threshold, Verdict};
@@ -43,12 +44,7 @@ pub(crate) fn judge(table: &ScalingTable, limit: &Limit, size: f64) -> Threshold
         false => throughput(table, limit, column, size),
     });
     let (holds, observed) = judged.unwrap_or((Verdict::Unknown, NOT_MEASURED.to_owned()));
-    Threshold { limit: limit_label(&limit.text), holds, observed }
-}
-
-/// The name of a column in a sentence.
-pub(crate) fn label(column: TableColumn) -> &'static str {
-    ["throughput", "makespan", "mean latency", "p50 latency", "p95 latency", "p99 latency"][column as usize]
+    Threshold::new(limit_label(&limit.text), holds, observed)
 }
 
 pub(crate) fn formatted(column: TableColumn, value: f64) -> String {
@@ -62,10 +58,12 @@ pub(crate) fn formatted(column: TableColumn, value: f64) -> String {
 /// A value with its range, or only the range unless it `is_trusted`.
 pub(crate) fn with_range(column: TableColumn, values: [f64; 3], is_trusted: bool) -> String {
     let [low, middle, high] = values.map(|value| formatted(column, value));
+    // Two rates share their unit.
+    let start = if column == TableColumn::Throughput { amount(values[0]) } else { low.clone() };
     match is_trusted {
         _ if low == high => middle,
-        true => format!("{middle} ({} to {high})", low.trim_end_matches(" /s")),
-        false => format!("{} to {high}", low.trim_end_matches(" /s")),
+        true => format!("{middle} ({start} to {high})"),
+        false => format!("{start} to {high}"),
     }
 }
 
@@ -83,7 +81,7 @@ fn saturation(table: &ScalingTable, size: f64) -> Threshold {
         _ if size <= least => (Verdict::Yes, "throughput grows up to there".to_owned()),
         _ => (Verdict::Unknown, outside(table, size)),
     };
-    Threshold { limit: UNSATURATED.to_owned(), holds, observed }
+    Threshold::new(UNSATURATED, holds, observed)
 }
 
 fn users(size: f64) -> String {

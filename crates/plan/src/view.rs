@@ -10,6 +10,8 @@ impl CapacityPlan {
         let labels: Vec<_> = self.limits.iter().map(|limit| (&limit.label, &limit.size_label)).collect();
         json!({
             "plan": self,
+            "heading": self.wording.heading,
+            "reason": self.wording.reason,
             "loads": self.loads(),
             "utilization_max": self.utilization_max,
             "latency_limits": self.latency_limits,
@@ -17,7 +19,7 @@ impl CapacityPlan {
             "diagram": self.diagram,
             "waterfalls": self.waterfalls,
             "headroom": self.headroom(),
-        "checks": self.checks(),
+            "checks": self.checks(),
             "comparison": self.comparison(),
             "changes": self.what_to_change(),
             "sharing": self.sharing_outcomes(),

@@ -29,6 +29,13 @@ pub mod internal {
     pub use crate::experiment::judgement::*;
     pub use crate::experiment::long_quotas::LongQuotas;
     pub use crate::experiment::machine::{address_space_bytes_max, peak_memory_bytes, physical_memory_bytes};
+    pub use crate::experiment::note::Note;
+    pub use crate::experiment::note::facts::{
+        Lead, MissingCost, NamedLoad, Rival, Saved, Speedup, Unchanged, UnequalWork, WayToLimit,
+    };
+    pub use crate::experiment::note::gap::{Gap, LoadTest, Narrowing, OpenQuotas, Unreached};
+    pub use crate::experiment::note::stored::{INPUT, REQUESTS_FAILED, StoredCaveat, StoredHeading};
+    pub use crate::experiment::note::table::{Effect, Rank};
     pub use crate::experiment::outlook::{NextLimit, Outlook, Unlimited, allowed_utilization};
     pub use crate::experiment::plan::whole_names;
     pub use crate::experiment::plateau::Plateau;

@@ -1,17 +1,18 @@
 //! The JSON form of an answer, which is the same for every command.
 
 use ceiling_core::internal::Period;
+use ceiling_scenario::Model;
 use ceiling_study::internal::{
-    Answer, AnswerRange, Judgement, LimitCheck, NextLimit, Outlook, QueueLoad, RangedInput, Standing,
+    Answer, AnswerRange, Judgement, LimitCheck, NextLimit, Note, Outlook, QueueLoad, RangedInput, Standing,
     Support, Unlimited,
 };
 use serde::Serialize;
 
-use crate::basis::in_step;
-use crate::caveats::sentence;
-use crate::outlook::plateau;
-use crate::phrases::{self, limit_label, reason, violations};
+use crate::notes::{NoteRecord, words};
+use crate::phrases::{self, limit_label, violations};
+use crate::reasons::reason;
 use crate::recovery::RecoveryRecord;
+use crate::terms::Terms;
 
 /// An [`Answer`] with its texts.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -39,6 +40,7 @@ pub struct AnswerRecord {
     saving: Option<SavingRecord>,
     #[serde(skip_serializing_if = "Option::is_none")]
     recovery: Option<RecoveryRecord>,
+    notes: Vec<NoteRecord>,
 }
 
 /// What a topology saves by reuse, against the same topology without any.
@@ -123,9 +125,9 @@ struct CaveatRecord {
 
 impl AnswerRecord {
     /// Words the answer for the topology with this name.
-    pub fn of(topology: &str, answer: &Answer) -> AnswerRecord {
+    pub fn of(scenario: &Model, topology: &str, answer: &Answer) -> AnswerRecord {
         let judgement = answer.judgement.as_ref();
-        let caveats = judgement.iter().flat_map(|one| &one.caveats);
+        let terms = Terms::of(scenario);
         let of_queue = |load: &QueueLoad| QueueRecord {
             queue: phrases::queue(load),
             period: period(load.period.as_ref()),
@@ -143,14 +145,13 @@ impl AnswerRecord {
             key: resource.key(),
         };
         let cpu_fractions = outlook.into_iter().flat_map(|one| one.cpu_fractions.clone());
-        let of_plateau = outlook
-            .and_then(|one| one.plateau)
-            .map(|one| CaveatRecord { kind: "unknown_cause", text: plateau(one) });
         AnswerRecord {
             topology: topology.to_owned(),
             verdict: name(answer.verdict),
             load: answer.load,
-            reason: judgement.filter(|one| one.support() == answer.verdict).map(reason),
+            reason: judgement
+                .filter(|one| one.support() == answer.verdict)
+                .map(|one| reason(one, &Terms::default())),
             is_needed: answer.is_need,
             ceiling: answer.ceiling.value,
             half_width: answer.ceiling.half_width,
@@ -159,17 +160,7 @@ impl AnswerRecord {
             capacity: answer.capacity,
             bottleneck: judgement.and_then(|one| one.bottleneck.as_ref()).map(of_queue),
             checks: judgement.map_or_else(Vec::new, checks),
-            caveats: caveats
-                .map(|caveat| CaveatRecord { kind: caveat.name(), text: sentence(caveat) })
-                .chain(of_plateau)
-                .chain(
-                    answer
-                        .basis
-                        .constant
-                        .iter()
-                        .map(|key| CaveatRecord { kind: "in_step", text: in_step(key) }),
-                )
-                .collect(),
+            caveats: caveats(answer),
             throughput_hz: outlook.map(|one| one.throughput_hz),
             next_limits: outlook.into_iter().flat_map(Outlook::next_limits).map(of_limit).collect(),
             unlimited: outlook.into_iter().flat_map(Outlook::needs).map(of_need).collect(),
@@ -183,6 +174,7 @@ impl AnswerRecord {
                 .collect(),
             saving: None,
             recovery: answer.basis.recovery.as_ref().map(RecoveryRecord::of),
+            notes: answer.notes(scenario).iter().map(|note| NoteRecord::of(note, &terms)).collect(),
         }
     }
 
@@ -209,6 +201,7 @@ impl AnswerRecord {
         (self.ceiling, self.half_width, self.holds_at, self.breaks_at) = (None, None, None, None);
         (self.capacity, self.throughput_hz, self.range) = (None, None, None);
         self.next_limits.clear();
+        self.notes.retain(|note| self.caveats.iter().any(|caveat| caveat.kind == note.kind));
     }
 
     /// Replaces the verdict, because a further requirement decides it.
@@ -251,6 +244,16 @@ pub(crate) fn name(verdict: Support) -> &'static str {
     }
 }
 
+/// The caveats of the runs, a plateau without a known cause, and constant durations that decide.
+fn caveats(answer: &Answer) -> Vec<CaveatRecord> {
+    let of_runs = answer.judgement.iter().flat_map(|one| &one.caveats).map(Note::from);
+    let plateau =
+        answer.outlook.as_ref().and_then(|one| one.plateau).map(|plateau| Note::Plateau { plateau });
+    let in_step = answer.basis.constant.clone().map(|key| Note::InStep { key });
+    let all = of_runs.chain(plateau).chain(in_step);
+    all.map(|note| CaveatRecord { kind: note.kind(), text: words(&note, &Terms::default()) }).collect()
+}
+
 /// The requirements that every scenario has, whether the runs suffice, and each limit.
 fn checks(judgement: &Judgement) -> Vec<CheckRecord> {
     let general = |check: &str, holds: Support, observed: String| CheckRecord {
@@ -281,12 +284,12 @@ fn checks(judgement: &Judgement) -> Vec<CheckRecord> {
             half_width: check.value.half_width,
             queue: check.queue.as_ref().map(phrases::queue),
             period: period(check.period.as_ref()),
-            ..general(&limit_label(&check.limit.text), holds, phrases::measured(check))
+            ..general(&limit_label(&check.limit.text), holds, phrases::measured(check, &Terms::default()))
         }
     };
     let evidence = judgement.doubt.map_or(Support::Supported, |_| Support::Unknown);
     let first = [
-        general("work succeeds", succeeds, violations(&judgement.violations)),
+        general("work succeeds", succeeds, violations(&judgement.violations, &Terms::default())),
         general("enough evidence", evidence, judgement.doubt.map(phrases::doubt).unwrap_or_default()),
     ];
     first.into_iter().chain(judgement.checks.iter().map(of_limit)).collect()

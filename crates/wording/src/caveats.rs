@@ -5,23 +5,11 @@ use ceiling_study::internal::{BeyondMeasured, Caveat};
 
 use crate::basis::seconds;
 use crate::notation::Notation;
-use crate::phrases::{agents, duration, limit_label, overload};
-
-/// The caveats that qualify a verdict, each after `separator`. Those of an import have [lines of their own](crate::replay::caveats).
-pub fn sentences(separator: &str, caveats: &[Caveat]) -> String {
-    let own =
-        caveats.iter().filter(|caveat| !matches!(caveat, Caveat::Imported(_) | Caveat::NoDeadlockSeen(_)));
-    own.flat_map(|caveat| [separator.to_owned(), sentence(caveat)]).collect()
-}
-
-/// Indented lines on what did not happen in the runs, and so is no part of a verdict.
-pub fn details(caveats: &[Caveat]) -> String {
-    let unseen = caveats.iter().filter(|caveat| matches!(caveat, Caveat::NoDeadlockSeen(_)));
-    unseen.flat_map(|caveat| ["\n  ".to_owned(), sentence(caveat)]).collect()
-}
+use crate::phrases::{duration, limit_label, overload};
+use crate::terms::Terms;
 
 /// States a caveat. A last sentence says what to do, if anything can be done.
-pub fn sentence(caveat: &Caveat) -> String {
+pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
     let percent = |ratio: &f64| Notation::Percent.number(*ratio, 2);
     match caveat {
         Caveat::ShortRuns(bias) => format!(
@@ -32,7 +20,7 @@ pub fn sentence(caveat: &Caveat) -> String {
         Caveat::YoungSessions => "The runs are short relative to the sessions, which all start at their first turn, so the \
                                   load may be too low. Increase `duration` and `warm_up`."
             .to_owned(),
-        Caveat::Overloaded(load) => format!("The requirements allow that {}.", overload(load)),
+        Caveat::Overloaded(load) => format!("The requirements allow that {}.", overload(load, terms)),
         Caveat::Outage(Some(ratio)) => format!("Faults reduce availability to {}.", Notation::Percent.number(*ratio, 3)),
         Caveat::Outage(None) => "Utilization does not show how long work waits in an outage. To size for that, require a latency.".to_owned(),
         Caveat::Pooled(limit) => format!("The requirement \"{}\" is judged over all phases and faults together.", limit_label(&limit.text)),
@@ -54,7 +42,7 @@ pub fn sentence(caveat: &Caveat) -> String {
             Notation::Plain.level(*factor)
         ),
         Caveat::OwnLimits(name) => format!("The model `{name}` has its own server or quota, in place of that of `[provider]`."),
-        Caveat::BeyondMeasured(beyond) => beyond_measured(beyond),
+        Caveat::BeyondMeasured(beyond) => beyond_measured(beyond, terms),
         Caveat::SearchesGrow => "Searches still get slower during these runs, because their memory is not yet full, so the ceiling \
                                  is too high. Lower its `capacity`, or increase `warm_up`."
             .to_owned(),
@@ -63,10 +51,10 @@ pub fn sentence(caveat: &Caveat) -> String {
 }
 
 /// States what the measurements of a CPU time leave open.
-fn beyond_measured(BeyondMeasured { curve, load }: &BeyondMeasured) -> String {
+fn beyond_measured(BeyondMeasured { curve, load }: &BeyondMeasured, terms: &Terms) -> String {
     let named = |value: f64| match curve.is_by_rate {
         true => RateUnit::fitting(*load).format(value),
-        false => agents(rounded(value, 3).round()),
+        false => terms.count(rounded(value, 3).round()),
     };
     let measured = match curve.loads() {
         (lowest, highest) if lowest == highest => format!("at {}", named(highest)),

@@ -53,6 +53,11 @@ pub fn wrapped(text: &str, width_max: usize) -> String {
     result
 }
 
+/// The length of `text` in words.
+pub fn word_count(text: &str) -> usize {
+    text.split(' ').count()
+}
+
 /// The width of `text` in terminal columns. A CJK character takes two.
 pub fn width(text: &str) -> usize {
     UnicodeWidthStr::width(text)

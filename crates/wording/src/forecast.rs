@@ -4,7 +4,7 @@ use ceiling_model::internal::{Accounting, MaxTokensRule};
 use ceiling_numbers::counted;
 use ceiling_scenario::Model;
 use ceiling_scenario::internal::EvidenceCheck;
-use ceiling_study::internal::{ForecastChecks, Need, NeedSubject};
+use ceiling_study::internal::{ForecastChecks, Need, NeedSubject, Note};
 
 use crate::phrases::integer;
 
@@ -71,9 +71,7 @@ pub fn failure(check: EvidenceCheck) -> &'static str {
 }
 
 /// Formats `count` of a need's subject: `80 requests`, ``11 `search` calls``.
-pub fn amount_of(need: &Need, count: f64, checks: &ForecastChecks) -> String {
-    let is_only_model =
-        checks.needs.iter().filter(|one| matches!(one.subject, NeedSubject::Model(_))).count() == 1;
+pub(crate) fn amount_of(need: &Need, count: f64, is_only_model: bool) -> String {
     match &need.subject {
         NeedSubject::Requests => counted(count, "request"),
         NeedSubject::Model(_) if is_only_model => counted(count, "model call"),
@@ -83,16 +81,25 @@ pub fn amount_of(need: &Need, count: f64, checks: &ForecastChecks) -> String {
     }
 }
 
-/// Lists what a load needs: ``80 requests, 27 model calls and 11 `search` calls at once``.
-pub fn needs(checks: &ForecastChecks) -> Option<String> {
-    let amount = |need: &Need| amount_of(need, need.count.round().max(1.0), checks);
-    let all: Vec<String> = checks.needs.iter().take(NEED_COUNT_MAX).map(amount).collect();
-    let (last, others) = all.split_last()?;
-    Some(format!("{}{}{last} at once", others.join(", "), if others.is_empty() { "" } else { " and " }))
+/// Whether the load needs exactly one model, which then needs no name.
+pub fn has_one_model(checks: &ForecastChecks) -> bool {
+    checks.needs.iter().filter(|one| matches!(one.subject, NeedSubject::Model(_))).count() == 1
 }
 
-/// A sentence for each default of the recorded frameworks that the load exceeds, unless the system was seen to exceed it too.
-pub fn exceeded_defaults(scenario: &Model, checks: &ForecastChecks) -> Vec<String> {
+/// States what the target needs, such as ``80 requests, 27 model calls and 11 `search` calls``.
+pub(crate) fn needs(checks: &ForecastChecks) -> String {
+    let amount = |need: &Need| amount_of(need, need.count.round().max(1.0), has_one_model(checks));
+    let mut all: Vec<String> = checks.needs.iter().take(NEED_COUNT_MAX).map(amount).collect();
+    let last = all.pop().unwrap_or_default();
+    format!(
+        "The target needs {}{}{last} at once, on average.",
+        all.join(", "),
+        if all.is_empty() { "" } else { " and " }
+    )
+}
+
+/// A note for each default of the recorded frameworks that the load exceeds, unless the system was seen to exceed it too.
+pub fn exceeded_defaults(scenario: &Model, checks: &ForecastChecks) -> Vec<Note> {
     let is_exceeded = |default: &&FrameworkDefault| {
         let is_limited = |need: &&Need| match need.subject {
             NeedSubject::Requests => !default.is_of_calls,
@@ -112,7 +119,7 @@ pub fn exceeded_defaults(scenario: &Model, checks: &ForecastChecks) -> Vec<Strin
     FRAMEWORK_DEFAULTS
         .iter()
         .filter(is_exceeded)
-        .map(|one| format!("By default, {} ({}).", one.what, one.source))
+        .map(|one| Note::ExceededDefault { what: one.what, source: one.source })
         .collect()
 }
 

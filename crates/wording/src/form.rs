@@ -1,37 +1,25 @@
-//! The form of an answer: a verdict for each topology, and as many notes as fit a few lines.
+//! The form of an answer: a verdict for each topology, and as many notes as fit a few lines. It chooses them by
+//! their types, and only measures their text.
+
+use ceiling_study::internal::{Note, Rank, Recovery};
+use serde::Serialize;
 
 use crate::columns::wrapped;
+use crate::notes::NoteRecord;
+use crate::recovery::in_brief;
+use crate::terms::Terms;
+use crate::verdict::{Claim, VerdictText};
 
 /// The most columns of a line.
 pub const WIDTH: usize = 100;
 
-/// The importance of a note. If not all notes fit, those of a later rank are left to `--verbose`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Rank {
-    /// The verdict may be wrong, or may not last. The form assigns this rank to a note that starts with `Warning:`.
-    Alarm,
-    /// It qualifies the verdict, or says how to make the work succeed.
-    Warning,
-    /// It is part of what the scenario asks.
-    Result,
-    /// It says what the answer rests on.
-    Basis,
-    /// It compares the topologies.
-    Ranking,
-    /// It names a resource without a limit, or the next limit.
-    Outlook,
-    /// It helps to read the answer.
-    Hint,
-    /// It appears only in the full answer.
-    Detail,
-}
-
+/// A note with its place in the answer.
 #[derive(Clone, Debug)]
-struct Note {
+struct Entry {
     /// The index of its verdict, or `None` if it is about all.
     owner: Option<usize>,
     rank: Rank,
-    text: String,
+    record: NoteRecord,
     /// Whether it continues the line of the note before it.
     is_sequel: bool,
 }
@@ -39,8 +27,30 @@ struct Note {
 /// The verdicts of an answer with their notes.
 #[derive(Clone, Debug, Default)]
 pub struct Form {
-    verdicts: Vec<String>,
-    notes: Vec<Note>,
+    terms: Terms,
+    /// Each with the name of its topology, if the line starts with that.
+    verdicts: Vec<(Option<String>, VerdictText)>,
+    notes: Vec<Entry>,
+}
+
+/// A line of an answer, as the page reads it.
+#[derive(Clone, Debug, Serialize)]
+pub struct LineRecord {
+    /// `verdict`, or the kind of a note.
+    kind: &'static str,
+    /// The topology that it is about, unless it is about all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    topology: Option<String>,
+    text: String,
+    /// The first clause of a verdict.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    headline: Option<String>,
+    /// Whether a verdict names a supported load.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_support: bool,
+    /// Whether the short form omits it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_folded: bool,
 }
 
 /// The part of an answer that fits.
@@ -53,61 +63,103 @@ pub struct Brief {
     /// The omitted notes, apart from details.
     pub omitted_count: usize,
     has_omitted_warning: bool,
+    /// The indices of the notes that fit.
+    shown: Vec<usize>,
 }
 
 impl Form {
-    /// Starts the next verdict. Any further lines of `text` become warnings.
-    pub fn add_verdict(&mut self, text: &str) {
-        let (first, rest) = text.split_once("\n  ").unwrap_or((text, ""));
-        self.verdicts.push(first.to_owned());
-        self.add(Rank::Warning, rest);
+    /// An empty answer that is worded in these terms.
+    pub fn new(terms: Terms) -> Form {
+        Form { terms, ..Form::default() }
     }
 
-    /// Appends a short sentence to the last verdict.
-    pub fn extend_verdict(&mut self, sentence: &str) {
-        self.verdicts.last_mut().into_iter().for_each(|verdict| verdict.extend([" ", sentence]));
+    /// Starts the next verdict, after the name of its `topology` if it has one.
+    pub fn add_verdict(&mut self, topology: Option<&str>, mut statement: VerdictText) {
+        let notes = std::mem::take(&mut statement.notes);
+        self.verdicts.push((topology.map(str::to_owned), statement));
+        self.add(notes);
     }
 
-    /// Adds each indented line of `text` as a note to the last verdict.
-    pub fn add(&mut self, rank: Rank, text: &str) {
-        let owner = self.verdicts.len().checked_sub(1);
-        for line in text.split("\n  ").filter(|line| !line.is_empty()) {
-            let rank = if line.starts_with("Warning:") { Rank::Alarm } else { rank };
-            self.push(Note { owner, rank, text: line.to_owned(), is_sequel: false });
+    /// Adds a test of recovery to the last verdict. Unless it `is_asked` for, only a collapse gets more than three words.
+    pub fn add_recovery(&mut self, recovery: &Recovery, is_asked: bool) {
+        if let Some(((_, verdict), sentence)) =
+            self.verdicts.last_mut().zip(in_brief(recovery).filter(|_| !is_asked))
+        {
+            verdict.rest.extend([" ", sentence]);
         }
+        self.add(Note::of_recovery(recovery, is_asked));
     }
 
-    /// Adds a note to the last verdict that no other note displaces, and a `sequel` on the same line if that fits too.
-    pub fn add_alarm(&mut self, text: &str, sequel: &str) {
-        let count = self.notes.len();
-        self.add(Rank::Alarm, text);
-        if let Some(first) = self.notes.get(count).filter(|_| !sequel.is_empty()) {
-            self.notes.push(Note {
-                owner: first.owner,
-                rank: Rank::Warning,
-                text: sequel.to_owned(),
-                is_sequel: true,
-            });
+    /// Adds notes to the last verdict.
+    pub fn add(&mut self, notes: impl IntoIterator<Item = Note>) {
+        let owner = self.verdicts.len().checked_sub(1);
+        notes.into_iter().for_each(|note| self.push(owner, note.rank(), &note));
+    }
+
+    /// Like [`Form::add`], for a question in which the notes have another `rank`. An alarm remains one.
+    pub fn add_as(&mut self, rank: Rank, notes: impl IntoIterator<Item = Note>) {
+        let owner = self.verdicts.len().checked_sub(1);
+        for note in notes {
+            self.push(owner, if note.rank() == Rank::Alarm { Rank::Alarm } else { rank }, &note);
         }
     }
 
     /// Adds notes about all verdicts.
-    pub fn add_common(&mut self, rank: Rank, texts: impl IntoIterator<Item = String>) {
-        texts.into_iter().for_each(|text| self.push(Note { owner: None, rank, text, is_sequel: false }));
+    pub fn add_common(&mut self, notes: impl IntoIterator<Item = Note>) {
+        notes.into_iter().for_each(|note| self.push(None, note.rank(), &note));
     }
 
-    /// Skips a note that its verdict or an earlier note already says.
-    fn push(&mut self, note: Note) {
-        let clause = note.text.trim_start_matches("Warning: ").trim_end_matches('.').to_lowercase();
-        let says_it = |text: &String| text.to_lowercase().contains(&clause);
-        if note.owner.and_then(|index| self.verdicts.get(index)).is_some_and(says_it) {
+    /// Adds notes about all verdicts that only the full answer has.
+    pub fn add_common_details(&mut self, notes: impl IntoIterator<Item = Note>) {
+        notes.into_iter().for_each(|note| self.push(None, Rank::Detail, &note));
+    }
+
+    /// Skips a note that its verdict states, or that would repeat an earlier line.
+    fn push(&mut self, owner: Option<usize>, rank: Rank, note: &Note) {
+        if let (Note::FailsWithMore { agent_count }, Some(index)) = (note, owner)
+            && self.verdicts[index].1.failing_counts.contains(agent_count)
+        {
             return;
         }
-        let mut own = self.notes.iter_mut().rev().take_while(|known| known.owner == note.owner);
-        match own.find(|known| says_it(&known.text)) {
-            Some(known) => known.rank = known.rank.min(note.rank),
-            None => self.notes.push(note),
+        let record = NoteRecord::of(note, &self.terms);
+        let mut own = self.notes.iter_mut().rev().take_while(|known| known.owner == owner);
+        match own.find(|known| known.record.text == record.text) {
+            Some(known) => known.rank = known.rank.min(rank),
+            None => self.notes.push(Entry { owner, rank, record, is_sequel: note.is_sequel() }),
         }
+    }
+
+    /// All verdicts and notes in the order of [`Form::full`], for the page.
+    pub fn lines(&self) -> Vec<LineRecord> {
+        let notes = self.merged();
+        let shown = self.brief().shown;
+        let mut lines = Vec::new();
+        for owner in (0..self.verdicts.len()).map(Some).chain([None]) {
+            let verdict = owner.map(|index| &self.verdicts[index]);
+            let topology = verdict.and_then(|(topology, _)| topology.clone());
+            lines.extend(verdict.map(|verdict @ (_, statement)| LineRecord {
+                kind: "verdict",
+                topology: topology.clone(),
+                text: line_of(verdict),
+                headline: Some(statement.headline.clone()),
+                is_support: statement.claim.as_ref().is_some_and(Claim::is_support),
+                is_folded: false,
+            }));
+            for (index, note) in notes.iter().enumerate().filter(|(_, note)| note.owner == owner) {
+                match lines.last_mut().filter(|_| note.is_sequel) {
+                    Some(line) => line.text.extend([" ", &note.record.text]),
+                    None => lines.push(LineRecord {
+                        kind: note.record.kind,
+                        topology: topology.clone(),
+                        text: note.record.text.clone(),
+                        headline: None,
+                        is_support: false,
+                        is_folded: !shown.contains(&index),
+                    }),
+                }
+            }
+        }
+        lines
     }
 
     /// All verdicts and notes, each on one line.
@@ -131,14 +183,15 @@ impl Form {
         // An alarm with a sequel keeps its own line against all but warnings.
         let sharing_below = if notes.iter().any(|note| note.is_sequel) { Rank::Result } else { Rank::Hint };
         let fitting = |shown: &[usize], last: Rank| {
-            let shown: Vec<&Note> = shown.iter().map(|index| &notes[*index]).collect();
+            let shown: Vec<&Entry> = shown.iter().map(|index| &notes[*index]).collect();
             let mut texts = SEPARATORS
                 .into_iter()
                 .take(if last < sharing_below { SEPARATORS.len() } else { 1 })
                 .map(|separators| wrapped(&self.text(&shown, separators), WIDTH));
             texts.find(|text| text.lines().count() <= line_count)
         };
-        let (mut shown, mut omitted) = (Vec::new(), Vec::new());
+        let mut shown = Vec::new();
+        let mut omitted = Vec::new();
         for index in ranked {
             let mut more = [&shown[..], &[index]].concat();
             more.sort_unstable();
@@ -159,25 +212,27 @@ impl Form {
             lines,
             omitted_count: omitted.len(),
             has_omitted_warning: omitted.iter().any(|rank| *rank <= Rank::Warning),
+            shown,
         }
     }
 
     /// The notes, in which one that every verdict has stands once, for all.
-    fn merged(&self) -> Vec<Note> {
-        let count =
-            |text: &str| self.notes.iter().filter(|note| note.owner.is_some() && note.text == text).count();
-        let is_general = |note: &&Note| {
+    fn merged(&self) -> Vec<Entry> {
+        let count = |text: &str| {
+            self.notes.iter().filter(|note| note.owner.is_some() && note.record.text == text).count()
+        };
+        let is_general = |note: &&Entry| {
             note.owner == Some(0)
                 && matches!(note.rank, Rank::Alarm | Rank::Warning | Rank::Hint | Rank::Detail)
         };
         let has_sequel = |index: usize| self.notes[index..].iter().take(2).any(|note| note.is_sequel);
         let single = self.notes.iter().enumerate().filter(|(index, _)| !has_sequel(*index));
-        let general = single.map(|(_, note)| note).filter(is_general).map(|note| note.text.as_str());
+        let general = single.map(|(_, note)| note).filter(is_general).map(|note| note.record.text.as_str());
         let general: Vec<&str> =
             general.filter(|text| self.verdicts.len() > 1 && count(text) == self.verdicts.len()).collect();
-        let merge = |note: &Note| match note.owner {
-            Some(index) if general.contains(&note.text.as_str()) => {
-                (index == 0).then(|| Note { owner: None, ..note.clone() })
+        let merge = |note: &Entry| match note.owner {
+            Some(index) if general.contains(&note.record.text.as_str()) => {
+                (index == 0).then(|| Entry { owner: None, ..note.clone() })
             }
             _ => Some(note.clone()),
         };
@@ -185,20 +240,32 @@ impl Form {
     }
 
     /// `separators` precede the notes of a verdict, and stand between the common ones.
-    fn text(&self, notes: &[&Note], separators: [&str; 2]) -> String {
-        let mut lines = self.verdicts.clone();
+    fn text(&self, notes: &[&Entry], separators: [&str; 2]) -> String {
+        let mut lines: Vec<String> = self.verdicts.iter().map(line_of).collect();
         let mut common = Vec::new();
         for note in notes {
             match note.owner {
                 Some(index) => {
-                    lines[index].extend([if note.is_sequel { " " } else { separators[0] }, &note.text]);
+                    lines[index]
+                        .extend([if note.is_sequel { " " } else { separators[0] }, &note.record.text]);
                 }
-                None => common.push(note.text.as_str()),
+                None => common.push(note.record.text.as_str()),
             }
         }
         lines.extend((!common.is_empty()).then(|| common.join(separators[1])));
         lines.into_iter().map(|line| line + "\n").collect()
     }
+}
+
+impl LineRecord {
+    /// Whether it is a verdict, and no note.
+    pub fn is_verdict(&self) -> bool {
+        self.headline.is_some()
+    }
+}
+
+fn line_of((topology, statement): &(Option<String>, VerdictText)) -> String {
+    topology.as_ref().map(|name| format!("{name}: ")).unwrap_or_default() + &statement.text()
 }
 
 impl Brief {
@@ -217,37 +284,64 @@ impl Brief {
 
 #[cfg(test)]
 mod tests {
+    use ceiling_study::internal::Caveat;
+
     use super::*;
+
+    fn form_of(topologies: &[&str], notes: &[Note]) -> Form {
+        let mut form = Form::default();
+        for name in topologies {
+            form.add_verdict(
+                Some(name),
+                VerdictText::of_values("yes.".to_owned()).with_notes(notes.to_vec()),
+            );
+        }
+        form
+    }
+
+    fn repeated(word: &str, count: usize) -> [Note; 1] {
+        [Note::RestOfVerdict { text: vec![word; count].join(" ") }]
+    }
 
     #[test]
     fn notes_of_a_later_rank_yield_and_the_footer_counts_them() {
-        let mut form = Form::default();
-        form.add_verdict("a: yes.");
-        form.add(Rank::Hint, &format!("\n  {}", "hint ".repeat(50).trim_end()));
-        form.add(Rank::Warning, &format!("\n  {}", "warn ".repeat(60).trim_end()));
-        form.add_common(Rank::Detail, ["A detail.".to_owned()]);
+        let mut form = form_of(&["a"], &[]);
+        form.add_as(Rank::Hint, repeated("hint", 50));
+        form.add(repeated("warn", 60));
+        form.add_common_details(repeated("detail", 1));
         let brief = form.brief();
         assert!(
             brief.text.lines().count() <= 5 && brief.text.contains("warn") && !brief.text.contains("hint")
         );
         assert_eq!(brief.footer("the rest"), "`--verbose` prints 1 more note, and the rest.\n");
-        assert!(form.full().contains("hint") && form.full().ends_with("\nA detail.\n"));
+        assert!(form.full().contains("hint") && form.full().ends_with("\ndetail\n"));
+        let folded: Vec<bool> = form.lines().iter().map(|line| line.is_folded).collect();
+        assert_eq!(folded, [false, true, false, true]);
     }
 
     #[test]
     fn an_alarm_stays_if_its_sequel_does_not_fit() {
-        let mut form = Form::default();
-        form.add_verdict("a: yes.");
-        form.add_alarm("It collapses.", "cure ".repeat(40).trim_end());
-        assert_eq!(form.within(2).text, "a: yes.\n  It collapses.\n");
-        assert!(form.brief().text.contains("It collapses. cure"));
+        let mut form = form_of(&["a"], &[]);
+        form.add_as(Rank::Alarm, repeated("alarm", 1));
+        form.add(repeated("cure", 40));
+        form.notes[1].is_sequel = true;
+        assert_eq!(form.within(2).text, "a: yes.\n  alarm\n");
+        assert!(form.brief().text.contains("alarm cure"));
     }
 
     #[test]
     fn a_warning_stands_once() {
-        let mut form = Form::default();
-        form.add_verdict("a: yes.\n  The runs are short.\n  Warning: the runs are short.");
-        form.add_verdict("b: no.\n  The runs are short.");
-        assert_eq!(form.full(), "a: yes.\nb: no.\nThe runs are short.\n");
+        let note = Note::from(&Caveat::Rejected(0.5));
+        let form = form_of(&["a", "b"], &[note.clone(), note.clone()]);
+        assert_eq!(
+            form.full(),
+            format!("a: yes.\nb: yes.\n{}\n", crate::notes::words(&note, &Terms::default()))
+        );
+    }
+
+    #[test]
+    fn every_kind_of_note_has_its_own_name() {
+        let names: std::collections::BTreeSet<&str> = Note::kinds().chain(["verdict"]).collect();
+        assert_eq!(names.len(), Note::kinds().count() + 1);
     }
 }

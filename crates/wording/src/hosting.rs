@@ -1,65 +1,47 @@
-//! The sentences about self-hosted models: the collapse of a KV cache, and what a fitted server leaves unknown.
+//! The sentences about self-hosted models: the collapse of a KV cache, and which gaps a fitted server has.
 
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::RunResult;
-use ceiling_study::internal::{Extrapolation, Level};
+use ceiling_study::internal::{Extrapolation, Gap, Level};
 
-use crate::notation::Notation;
 use crate::replay::amount;
+use crate::terms::Terms;
 
 /// The interval of a forecast is stated from this multiple of the measured load upward.
 const DISTANCE_MIN: f64 = 1.2;
-/// Something that a self-hosted model leaves unknown, and what would settle it. Both are clauses.
-pub struct OpenQuestion {
-    /// What is unknown.
-    pub what: String,
-    /// What would settle it.
-    pub measure: &'static str,
+
+/// Why a collapse cannot be forecast, for each model to which that applies.
+pub fn gaps_of_parameters(scenario: &Model) -> impl Iterator<Item = Gap> {
+    scenario.hosted().filter_map(|(name, hosting)| match hosting.fleet.kv_tokens {
+        _ if hosting.is_prefill_guessed => Some(Gap::GuessedPrefill { server: name.to_string() }),
+        None => Some(Gap::UnsizedKvCache { server: name.to_string() }),
+        Some(_) => None,
+    })
 }
 
-impl OpenQuestion {
-    /// The question about any peak.
-    pub fn of_peak() -> OpenQuestion {
-        let what = "the position of the peak is approximate, and real servers have collapsed with fewer sessions than \
-                    such a model predicts";
-        OpenQuestion { what: what.to_owned(), measure: "confirm it with a load test of whole sessions" }
-    }
+/// The gap of `runs` that go beyond the load at which a server was measured.
+pub fn gap_of_extrapolation(runs: &[RunResult]) -> Option<Gap> {
+    let distance = Extrapolation::of(runs).filter(|distance| distance.load_ratio >= DISTANCE_MIN)?;
+    Some(Gap::ExtrapolatedServer { distance })
+}
 
-    /// Why a collapse cannot be forecast, for each model to which that applies.
-    pub fn of_parameters(scenario: &Model) -> impl Iterator<Item = OpenQuestion> {
-        scenario.hosted().filter_map(|(name, hosting)| match hosting.fleet.kv_tokens {
-            _ if hosting.is_prefill_guessed => Some(OpenQuestion {
-                what: format!("the prefill cost of {name} is a guess, so it is unknown whether and where throughput collapses"),
-                measure: "import a load test with uncached prompts",
-            }),
-            None => Some(OpenQuestion {
-                what: format!("the KV cache of {name} has no size, so the scenario cannot collapse and may be too optimistic"),
-                measure: "set `server.kv_tokens` to the \"GPU KV cache size\" in the server's log",
-            }),
-            Some(_) => None,
-        })
-    }
+pub(crate) fn peak(top: Level, beyond: Level, is_located: bool, is_exceeded: bool, terms: &Terms) -> String {
+    let remark = match (is_located, is_exceeded) {
+        (false, _) => " `ceiling find` locates the peak.",
+        (true, true) => " The requirements allow a load beyond the peak, at which less work gets done.",
+        (true, false) => "",
+    };
+    collapse(top, beyond, |value| terms.load(value)) + remark
+}
 
-    /// The doubt about `runs` that go beyond the load at which a server was measured.
-    pub fn of_extrapolation(runs: &[RunResult]) -> Option<OpenQuestion> {
-        let Extrapolation { load_ratio, factor } = Extrapolation::of(runs)?;
-        let what = format!(
-            "at this load a server has {} times the most calls at once with which it was measured, so its latency may be {} \
-             lower to {} higher (90 % interval)",
-            Notation::Plain.number(load_ratio, 2),
-            Notation::Percent.number(1.0 - 1.0 / factor, 2),
-            Notation::Percent.number(factor - 1.0, 2)
-        );
-        (load_ratio >= DISTANCE_MIN)
-            .then_some(OpenQuestion { what, measure: "import a heavier load test too" })
-    }
-
-    /// The doubt as an indented line.
-    pub fn line(&self) -> String {
-        let (first, rest) = self.measure.split_at(1);
-        format!("\n  Warning: {}. {}{rest}.", self.what, first.to_uppercase())
-    }
+pub(crate) fn thrashing(level: &Level, terms: &Terms) -> String {
+    format!(
+        "Throughput has no clear peak, but the KV cache overflows: at {}, cache hits have fallen to {:.0} %. Limit \
+         \"cache hits\" or \"p95 TTFT\" to stay below that load.",
+        terms.load(level.value),
+        100.0 * level.hit_ratio
+    )
 }
 
 /// States where throughput peaks, and how it collapses. `load` formats the value of a level.
@@ -94,9 +76,4 @@ pub fn collapse(top: Level, beyond: Level, load: impl Fn(f64) -> String) -> Stri
         percent(beyond.throughput_hz.mean / top.throughput_hz.mean),
         load(beyond.value)
     )
-}
-
-/// The indented lines of [`OpenQuestion::of_parameters`].
-pub fn of_parameters(scenario: &Model) -> String {
-    OpenQuestion::of_parameters(scenario).map(|question| question.line()).collect()
 }

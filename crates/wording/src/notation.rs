@@ -53,6 +53,12 @@ impl Notation {
         format!("{}{symbol}", significant(value * factor, digits))
     }
 
+    /// Formats two values in the unit that suits the higher: `26 to 83 ms`.
+    pub fn range(self, [lowest, highest]: [f64; 2], digits: usize) -> String {
+        let (factor, _) = self.unit(highest);
+        format!("{} to {}", significant(lowest * factor, digits), self.number(highest, digits))
+    }
+
     /// Formats the level of a limit or bound, without trailing zeros.
     pub fn level(self, value: f64) -> String {
         let (factor, symbol) = self.unit(value);
@@ -102,6 +108,12 @@ pub fn money(estimate: Estimate) -> String {
     }
 }
 
+/// Formats a value without an interval: an integer in full, and anything else with three significant digits.
+pub fn exact(value: f64) -> String {
+    let is_whole = value == libm::round(value);
+    with_separators(&if is_whole { value.to_string() } else { Notation::Plain.number(value, 3) })
+}
+
 fn is_nonzero(number: &str) -> bool {
     number.contains(|digit| ('1'..='9').contains(&digit))
 }
@@ -142,6 +154,11 @@ mod tests {
         let formatted =
             [(119.0, 1.2), (119.0, 0.2), (27.84, 0.26), (2.5, 0.001), (123_456.0, 1_234.4)].map(format);
         assert_eq!(formatted, ["119 ± 1", "119 ± 1", "27.8 ± 0.3", "2.50 ± 0.01", "123,456 ± 1,234"]);
+    }
+
+    #[test]
+    fn integers_have_no_decimals_and_thousands_are_grouped() {
+        assert_eq!([1.0, 2.5, 248.3, 100_000.0].map(exact), ["1", "2.50", "248", "100,000"]);
     }
 
     #[test]

@@ -1,25 +1,20 @@
 //! The phrases from which the answers of `run`, `find` and `explain` are assembled.
 
-use ceiling_core::internal::ResourceId;
-use ceiling_core::internal::{Deadlock, Exhausted, Period};
+use ceiling_core::internal::{Deadlock, Exhausted, Period, ResourceId};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_numbers::{counted, percent, with_separators};
-use ceiling_scenario::Model;
-use ceiling_study::internal::{
-    DeadlockedRuns, Doubt, FailedWork, Judgement, LimitCheck, QueueLoad, Standing, Support, Violation,
-};
+use ceiling_study::internal::{DeadlockedRuns, Doubt, FailedWork, LimitCheck, QueueLoad, Violation};
 
 use crate::metrics::{phrase, unit_written_in, value};
 use crate::notation::Notation;
+use crate::terms::Terms;
 
 /// The assumption behind [`Doubt::AssumedRetries`], and what settles it.
-pub const ASSUMED_RETRIES: &str =
+pub(crate) const ASSUMED_RETRIES: &str =
     "the load saturates a quota, and the scenario assumes that rejected calls are retried until they succeed";
 /// See [`ASSUMED_RETRIES`].
-pub const STATE_RETRIES: &str = "state your client's attempts, as in `--set provider.retry.max_attempts=3`";
-
-/// The utilization from which a lock or a pool is named beside work that has failed.
-const FULL_POOL_RATIO: f64 = 0.9;
+pub(crate) const STATE_RETRIES: &str =
+    "state your client's attempts, as in `--set provider.retry.max_attempts=3`";
 
 /// Formats a number of agents: `1 agent`, `100,000 agents`.
 pub fn agents(count: impl Into<f64>) -> String {
@@ -36,10 +31,13 @@ pub fn limit_label(text: &str) -> String {
     text.replace("busiest resource", "peak utilization")
 }
 
-/// Formats a number of agents with its verb: `1 agent is`, `2 agents are`.
-pub fn agents_are(count: impl Into<f64>) -> String {
-    let count = count.into();
-    format!("{} {}", agents(count), if count == 1.0 { "is" } else { "are" })
+/// Starts a clause with a capital letter, unless it starts with a name such as `p95`.
+pub fn sentence_case(clause: &str) -> String {
+    let mut first_word = clause.bytes().take_while(|byte| *byte != b' ').peekable();
+    match first_word.peek().is_some() && first_word.all(|byte| byte.is_ascii_lowercase() || byte == b'\'') {
+        true => clause[..1].to_ascii_uppercase() + &clause[1..],
+        false => clause.to_owned(),
+    }
 }
 
 /// The name of a resource: `hub CPU`, `provider (tokens)`.
@@ -72,29 +70,21 @@ pub fn bottleneck(load: &QueueLoad) -> String {
     queue(load) + &period(load.period.as_ref())
 }
 
-fn utilization(load: &QueueLoad, ratio: f64) -> String {
-    format!("{} at {} utilization{}", queue(load), percent(ratio), period(load.period.as_ref()))
+pub(crate) fn utilization(load: &QueueLoad, ratio: f64, terms: &Terms) -> String {
+    format!("{} at {} utilization{}", terms.queue(load), percent(ratio), period(load.period.as_ref()))
 }
 
 /// States that a queue gets more work than it can serve in its worst period.
-pub(crate) fn overload(load: &QueueLoad) -> String {
+pub(crate) fn overload(load: &QueueLoad, terms: &Terms) -> String {
     let ratio = Notation::Percent.number(load.resource.busy_ratio, 3);
-    let (name, period) = (queue(load), period(load.period.as_ref()));
-    let (verb, owner) = if name.contains("agents") { ("are", "their") } else { ("is", "its") };
-    format!("{name} {verb} overloaded{period} (offered {ratio} of {owner} capacity)")
-}
-
-/// Replaces `agents` after each number in `text`, if the scenario's agent count is a number of users.
-pub fn in_own_noun(scenario: &Model, text: String) -> String {
-    if !scenario.agents_are_users() || scenario.recording.is_some() {
-        return text;
-    }
-    let mut parts = text.split(" agent");
-    let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |done, part| {
-        let noun = if done.ends_with(|last: char| last.is_ascii_digit()) { " user" } else { " agent" };
-        done + noun + part
-    })
+    let period = period(load.period.as_ref());
+    let is_plural = match &load.members {
+        // A run stores only the name of the members that a fault sets apart.
+        Some(name) => name.contains("agents"),
+        None => matches!(load.resource.id, ResourceId::Agents(_) | ResourceId::Workers),
+    };
+    let (verb, owner) = if is_plural { ("are", "their") } else { ("is", "its") };
+    format!("{} {verb} overloaded{period} (offered {ratio} of {owner} capacity)", terms.queue(load))
 }
 
 /// States how much work failed, and how: `12 % of the work is abandoned`.
@@ -133,8 +123,8 @@ pub fn cause_of_deadlock(deadlock: &Deadlock) -> String {
 }
 
 /// Joins the violations into one clause.
-pub fn violations(all: &[Violation]) -> String {
-    stated(all).map(violation).collect::<Vec<_>>().join("; ")
+pub fn violations(all: &[Violation], terms: &Terms) -> String {
+    stated(all).map(|one| violation(one, terms)).collect::<Vec<_>>().join("; ")
 }
 
 /// The violations that [`violations`] states.
@@ -153,7 +143,7 @@ pub fn stated(all: &[Violation]) -> impl Iterator<Item = &Violation> {
     all.iter().filter(move |one| !has_root_cause || is_root_cause(one))
 }
 
-fn violation(violation: &Violation) -> String {
+fn violation(violation: &Violation, terms: &Terms) -> String {
     let brief = |ratio: f64| Notation::Percent.number(ratio, 2);
     match violation {
         Violation::Outage { target, is_down, from, stopped_ratio } => {
@@ -169,9 +159,12 @@ fn violation(violation: &Violation) -> String {
         Violation::Deadlock(deadlocked) => deadlock(deadlocked),
         Violation::LastingOverload(load) => match load.resource.kind {
             ResourceKind::ProviderTokens | ResourceKind::ProviderRequests => {
-                format!("{} is used faster than it is restored, so this load cannot last", load.resource.id)
+                format!(
+                    "{} is used faster than it is restored, so this load cannot last",
+                    terms.resource(&load.resource)
+                )
             }
-            _ => format!("{}, and its queue grows without bound", overload(load)),
+            _ => format!("{}, and its queue grows without bound", overload(load, terms)),
         },
         Violation::Runaway(factor) => {
             format!(
@@ -201,8 +194,8 @@ fn violation(violation: &Violation) -> String {
         }
         Violation::LostUpdates(ratio) => format!("{} of the updates are lost", brief(*ratio)),
         Violation::NoSteadyState => "the system is overloaded and has no steady state".to_owned(),
-        Violation::Overload(load) => overload(load),
-        Violation::Limit(check) => broken(check),
+        Violation::Overload(load) => overload(load, terms),
+        Violation::Limit(check) => broken(check, terms),
     }
 }
 
@@ -218,9 +211,9 @@ pub fn duration(seconds: f64) -> String {
 }
 
 /// States the value of a limited metric: `hub CPU at 96.2 % utilization`, `task latency (p99) of 31.0 s`.
-pub fn measured(check: &LimitCheck) -> String {
+pub fn measured(check: &LimitCheck, terms: &Terms) -> String {
     match (&check.queue, check.limit.figure()) {
-        (Some(load), _) => utilization(load, check.value.mean),
+        (Some(load), _) => utilization(load, check.value.mean, terms),
         (None, Some(metric)) => {
             let rate_unit = unit_written_in(&check.limit.text).unwrap_or_default();
             format!(
@@ -234,82 +227,8 @@ pub fn measured(check: &LimitCheck) -> String {
     }
 }
 
-fn broken(check: &LimitCheck) -> String {
-    format!("{} violates the requirement \"{}\"", measured(check), limit_label(&check.limit.text))
-}
-
-/// The reason for a verdict, as a clause.
-pub fn reason(judgement: &Judgement) -> String {
-    let peak = judgement.bottleneck.as_ref().map(|load| utilization(load, load.resource.busy_ratio));
-    if let Some(cause) = judgement.doubt.filter(|doubt| doubt.outweighs_violation()) {
-        return doubt(cause);
-    }
-    if let Some(first) = judgement.violations.first() {
-        let is_full_pool = |load: &QueueLoad| {
-            load.resource.kind == ResourceKind::Held && load.resource.busy_ratio >= FULL_POOL_RATIO
-        };
-        let is_caused = match first {
-            Violation::NoSteadyState => true,
-            Violation::Failed(_) => judgement.bottleneck.as_ref().is_some_and(is_full_pool),
-            _ => false,
-        };
-        let cause = peak.filter(|_| is_caused).map(|peak| format!(" ({peak})"));
-        return violations(&judgement.violations) + &cause.unwrap_or_default();
-    }
-    let borderline = judgement.first(Standing::Borderline);
-    let doubted = judgement.doubt.filter(|doubt| borderline.is_none() || !doubt.is_of_scenario());
-    match (judgement.first(Standing::Broken), doubted, borderline) {
-        (Some(check), ..) => {
-            let (own, behind) = (check.queue.as_ref(), judgement.bottleneck.as_ref());
-            let is_in_front = own.zip(behind).is_some_and(|(own, behind)| {
-                own.resource.kind == ResourceKind::Agents && own.resource.id != behind.resource.id
-            });
-            broken(check)
-                + &peak
-                    .filter(|_| is_in_front)
-                    .map(|peak| format!(" (bottleneck: {peak})"))
-                    .unwrap_or_default()
-        }
-        (None, Some(Doubt::NearSaturation), _) => {
-            format!("{} ({})", doubt(Doubt::NearSaturation), peak.unwrap_or_default())
-        }
-        (None, Some(cause), _) => doubt(cause),
-        (None, None, Some(check)) => {
-            let limit = limit_label(&check.limit.text);
-            format!("{} is within the margin of error of the requirement \"{limit}\"", measured(check))
-        }
-        (None, None, None) => {
-            let is_used = |check: &&LimitCheck| check.queue.is_some() || !check.limit.limited.is_busy_share();
-            let values: Vec<String> = judgement.checks.iter().filter(is_used).map(measured).collect();
-            match values.is_empty() {
-                true if judgement.checks.is_empty() && peak.is_none() => {
-                    "no requirement is violated".to_owned()
-                }
-                true => peak.unwrap_or_else(|| "no shared resource is in use".to_owned()),
-                false => values.join(", "),
-            }
-        }
-    }
-}
-
-/// What decides a requirement at a load, besides its value. `is_of_ceiling` says that the requirement is on the ceiling.
-pub fn cause_of_ruling(load: &Judgement, is_of_ceiling: bool) -> String {
-    match (load.support(), load.violations.first()) {
-        (Support::Unsupported, Some(first)) if !first.is_overload() => {
-            format!("the work fails: {}", reason(load))
-        }
-        (Support::Supported, _) if is_of_ceiling => String::new(),
-        (support, first)
-            if is_of_ceiling || first.is_some() || (support == Support::Unknown && load.doubt.is_some()) =>
-        {
-            reason(load)
-        }
-        _ => load
-            .checks
-            .first()
-            .map(|check| period(check.period.as_ref()).trim().to_owned())
-            .unwrap_or_default(),
-    }
+pub(crate) fn broken(check: &LimitCheck, terms: &Terms) -> String {
+    format!("{} violates the requirement \"{}\"", measured(check, terms), limit_label(&check.limit.text))
 }
 
 /// States why the runs cannot decide, as a clause.
@@ -360,34 +279,4 @@ pub fn doubt(doubt: Doubt) -> String {
         }
         Doubt::NoDeadline => "the backlog has no `deadline`".to_owned(),
     }
-}
-
-/// States the verdict on one agent count as a clause: `supports 10 agents (hub CPU at 4.0 % utilization)`. `grows` is
-/// `true` if the load grows with the agent count.
-pub fn verdict(judgement: &Judgement, agent_count: u32, grows: bool) -> String {
-    let (size, reason) = (agents(agent_count), reason(judgement));
-    let fails = judgement.violations.first().is_some_and(|first| !first.is_overload());
-    // More agents would relieve neither a coordinator that is overloaded, nor a database or a log's partitions.
-    let is_elsewhere = judgement.bottleneck.as_ref().is_some_and(|QueueLoad { resource, .. }| {
-        (resource.kind == ResourceKind::Coordinator && resource.busy_ratio >= 1.0)
-            || resource.is_database()
-            || matches!(resource.id, ResourceId::Consumers(_))
-    });
-    match (judgement.support(), judgement.doubt) {
-        (Support::Supported, _) if grows => format!("supports {size} ({reason})"),
-        (Support::Supported, _) => format!("{} enough ({reason})", agents_are(agent_count)),
-        (Support::Unknown, Some(Doubt::DoneAfterWindow(_))) => format!("with {size}, {reason}"),
-        (Support::Unknown, _) => format!("undecided for {size}: {reason}"),
-        (Support::Unsupported, _) if fails => failing(&size, &reason),
-        (Support::Unsupported, _) if grows => format!("does not support {size}: {reason}"),
-        (Support::Unsupported, _) if is_elsewhere => {
-            format!("does not support the load with {size}: {reason}")
-        }
-        (Support::Unsupported, _) => format!("{} not enough: {reason}", agents_are(agent_count)),
-    }
-}
-
-/// States that the work fails at an agent count or a setting, and why.
-pub fn failing(setting: &str, violations: &str) -> String {
-    format!("the work fails with {setting}: {violations}")
 }

@@ -8,7 +8,6 @@ use ceiling_study::internal::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::form::{Form, Rank};
 use crate::phrases::{agents, integer};
 
 /// A [`Recovery`] in the JSON of an answer, and in saved results.
@@ -62,53 +61,46 @@ impl RecoveryRecord {
     }
 }
 
-/// Adds the notes on a test of recovery to the last verdict. Unless the user `has_asked`, only a collapse gets more than
-/// three words.
-pub fn add_notes(form: &mut Form, recovery: &Recovery, has_asked: bool) {
-    match &recovery.outcome {
-        RecoveryOutcome::Collapses(collapse) => {
-            let [result, more] = of_collapse(recovery, collapse);
-            form.add_alarm(&result, more.trim_start());
-            let options =
-                collapse.cure.iter().flat_map(|cure| &cure.settings).map(|one| format!("--set '{one}'"));
-            let options = Some(options.collect::<Vec<_>>().join(" ")).filter(|options| !options.is_empty());
-            form.add(
-                Rank::Detail,
-                &options.map(|all| format!("Try that cure with `{all}`.")).unwrap_or_default(),
-            );
-        }
-        _ if has_asked => form.add(Rank::Alarm, &sentences(recovery)),
-        outcome => {
-            let recovers = matches!(outcome, RecoveryOutcome::Recovers);
-            form.extend_verdict(if recovers { "Recovers from stalls." } else { "Recovery is untested." });
-            form.add(Rank::Detail, &sentences(recovery));
-        }
+/// The result of a test that the user has not asked for, in a sentence that can end a verdict. A collapse needs a note.
+pub(crate) fn in_brief(recovery: &Recovery) -> Option<&'static str> {
+    match recovery.outcome {
+        RecoveryOutcome::Collapses(_) => None,
+        RecoveryOutcome::Recovers => Some("Recovers from stalls."),
+        _ => Some("Recovery is untested."),
     }
 }
 
 /// The result of the test, with the cause and the cure of a collapse.
 pub fn sentences(recovery: &Recovery) -> String {
-    recovery
-        .collapse()
-        .map_or_else(|| finding(recovery) + ".", |collapse| of_collapse(recovery, collapse).concat())
+    [result(recovery)].into_iter().chain(after_collapse(recovery)).collect::<Vec<_>>().join(" ")
 }
 
-/// The sentence on the recovery ceiling and its cause, and those that follow it.
-fn of_collapse(recovery: &Recovery, collapse: &Collapse) -> [String; 2] {
-    let clauses: Vec<&str> = causes(collapse).into_iter().map(|(_, clause)| clause).collect();
+/// The sentence on the result of the test, with the cause of a collapse.
+pub(crate) fn result(recovery: &Recovery) -> String {
+    let clauses: Vec<&str> =
+        recovery.collapse().into_iter().flat_map(causes).map(|(_, clause)| clause).collect();
     let cause =
         if clauses.is_empty() { String::new() } else { format!(", because {}", clauses.join(", and ")) };
-    let longer = if collapse.falls_with_longer_stall { " Longer stalls lower that." } else { "" };
+    format!("{}{cause}.", finding(recovery))
+}
+
+/// The sentences that follow the result if the system collapses.
+pub(crate) fn after_collapse(recovery: &Recovery) -> Vec<String> {
+    let Some(collapse) = recovery.collapse() else { return Vec::new() };
+    let longer = collapse.falls_with_longer_stall.then(|| "Longer stalls lower that.".to_owned());
+    let assumed = collapse
+        .assumes_dropped_calls
+        .then(|| "This assumes `accounting.serves_abandoned_calls = false`.".to_owned());
     let cure = collapse
         .cure
         .as_ref()
-        .map(|cure| format!(" With `{}`, it recovers at {}.", change(cure), load(recovery.unit, cure.load)));
-    let assumed = if collapse.assumes_dropped_calls {
-        " This assumes `accounting.serves_abandoned_calls = false`."
-    } else {
-        ""
-    };
-    [format!("{}{cause}.", finding(recovery)), format!("{longer}{assumed}{}", cure.unwrap_or_default())]
+        .map(|cure| format!("With `{}`, it recovers at {}.", change(cure), load(recovery.unit, cure.load)));
+    [longer, assumed, cure].into_iter().flatten().collect()
+}
+
+pub(crate) fn cure_options(settings: &[String]) -> String {
+    let options: Vec<String> = settings.iter().map(|one| format!("--set '{one}'")).collect();
+    format!("Try that cure with `{}`.", options.join(" "))
 }
 
 /// The result of the test, as a sentence without its period.
@@ -197,7 +189,11 @@ fn target(target: &FaultTarget) -> String {
         FaultTarget::Agents(_) => "the agents".to_owned(),
         FaultTarget::Coordinator(Some(name)) if name.contains(' ') => name.clone(),
         FaultTarget::Coordinator(Some(name)) => format!("the {name}"),
-        other => other.subject().trim_end_matches(" is").to_owned(),
+        FaultTarget::Coordinator(None) => "the coordinator".to_owned(),
+        FaultTarget::Store => "the store".to_owned(),
+        FaultTarget::Gate(_) => "the human gate".to_owned(),
+        FaultTarget::Agent(number) => format!("agent {number}"),
+        FaultTarget::Wire => "the network".to_owned(),
     }
 }
 

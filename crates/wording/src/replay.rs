@@ -7,10 +7,12 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::{counted, with_separators};
 use ceiling_scenario::Model;
 use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
-use ceiling_study::internal::{Doubt, Judgement, Support};
+use ceiling_study::internal::{Caveat, Doubt, Gap, Judgement, Note, Support, WayToLimit};
 
 use crate::notation::Notation;
-use crate::phrases::reason;
+use crate::reasons::reason;
+use crate::terms::Terms;
+use crate::verdict::{Claim, VerdictText};
 
 /// The load of a replay: `6 users`, `1.20 requests/s`, or `1.20 requests/s with 16 workers`.
 pub fn load(scenario: &Model, agent_count: u32) -> String {
@@ -42,113 +44,119 @@ pub fn amount(value: f64) -> String {
 }
 
 /// States the verdict on the load at one agent count as a clause.
-pub fn verdict(scenario: &Model, judgement: &Judgement, agent_count: u32) -> String {
-    let (load, reason) = (load(scenario, agent_count), reason(judgement));
+pub fn verdict(scenario: &Model, judgement: &Judgement, agent_count: u32) -> VerdictText {
+    let load = load(scenario, agent_count);
+    let reason = reason(judgement, &Terms::of(scenario));
     match judgement.support() {
-        Support::Unsupported => format!("does not support {load}: {reason}"),
-        Support::Unknown if judgement.doubt == Some(Doubt::NoLimitKnown) => no_limit(scenario),
-        Support::Supported => format!("supports {load} ({reason})"),
-        Support::Unknown => format!("undecided for {load}: {reason}"),
+        Support::Unsupported => Claim::DoesNotSupport(load).because(&reason),
+        Support::Unknown if judgement.doubt == Some(Doubt::NoLimitKnown) => no_limit(scenario).into(),
+        Support::Supported => Claim::Supports(load).with_evidence(&reason),
+        Support::Unknown => Claim::UndecidedFor(load).because(&reason),
     }
 }
 
-/// States as a clause that the capacity is unknown.
-pub fn no_limit(scenario: &Model) -> String {
-    match scenario.recording.as_ref().map_or(0, |recording| recording.peak_call_count) {
-        0 => "no limit seen; capacity unknown".to_owned(),
-        count => format!("no limit seen up to {} at once; capacity unknown", counted(count, "call")),
-    }
+/// The claim that the capacity is unknown.
+pub fn no_limit(scenario: &Model) -> Claim {
+    Claim::NoLimitSeen(scenario.recording.as_ref().map_or(0, |recording| recording.peak_call_count))
 }
 
-/// Indented lines on what the scenario's load at `agent_count` needs if nothing waits, and on the keys that set limits.
-pub fn needs_without_limit(scenario: &Model, agent_count: u32) -> String {
-    let Some(recording) = &scenario.recording else { return String::new() };
+/// The notes on what the scenario's load at `agent_count` needs if nothing waits, and on the keys that set limits.
+pub fn needs_without_limit(scenario: &Model, agent_count: u32) -> Vec<Note> {
+    let Some(recording) = &scenario.recording else { return Vec::new() };
     let rate_hz = match &scenario.workload.arrivals {
         ArrivalPlan::Closed { think, .. } => {
             f64::from(agent_count) / (think.mean() + recording.replay.mean(|request| request.latency.as_s()))
         }
         arrivals => arrivals.rate_hz(agent_count).unwrap_or(0.0),
     };
-    let advice = match recording.replay.has(ReplayOp::is_call) {
-        _ if recording.has_jobs && !scenario.counts_users() => "Set the number of workers with `--agents N`.",
-        true => {
-            "Find the application's limit with `ceiling probe`, or set a known one, as with `--set provider.concurrency=N`."
-        }
-        false => {
-            "Find the application's limit with `ceiling probe`, or import again with `--workers N` or `--pool NAME=N`."
-        }
+    let way = match recording.replay.has(ReplayOp::is_call) {
+        _ if recording.has_jobs && !scenario.counts_users() => WayToLimit::Workers,
+        true => WayToLimit::Provider,
+        false => WayToLimit::Import,
     };
-    format!(
-        "{}\n  {advice}{}",
-        needs(scenario, &recording.replay, &load(scenario, agent_count), rate_hz),
-        caveats(scenario, None)
-    )
+    let demand = demand(scenario, &recording.replay, load(scenario, agent_count), rate_hz);
+    demand.into_iter().chain([Note::WayToLimit { way }]).chain(caveats(scenario, None)).collect()
 }
 
-/// Indented lines that follow an answer: what the models must provide at `load`, and the caveats that apply. The
-/// throughput at `load` is `factor` times that of `runs`.
-pub fn notes(scenario: &Model, load: &str, runs: &[RunResult], factor: f64) -> String {
+/// The notes that follow an answer: what the models must provide at `load`, and the caveats that apply. The throughput
+/// at `load` is `factor` times that of `runs`.
+pub fn notes(scenario: &Model, load: String, runs: &[RunResult], factor: f64) -> Vec<Note> {
     let Some(recording) = &scenario.recording else { return caveats(scenario, None) };
     let rate_hz = pooled_estimate(runs, MetricKey::Throughput).map_or(0.0, |rate_hz| factor * rate_hz.mean);
-    let mut text = needs(scenario, &recording.replay, load, rate_hz);
+    let mut notes = Vec::from_iter(demand(scenario, &recording.replay, load, rate_hz));
     if scenario.exceeds_recorded_calls(rate_hz)
         && !scenario.origin.written.no_other_limits
         && scenario.origin.written.reached.is_none()
     {
-        text += &format!(
-            "\n  Warning: this assumes that the models have no limit, which the recording shows only up to {} at \
-             once. Set `provider.concurrency`, `provider.requests_per_minute` or `provider.tokens_per_minute`.",
-            counted(recording.peak_call_count, "call")
-        );
+        notes.push(Gap::UnlimitedModels { peak_call_count: recording.peak_call_count }.into());
     }
-    text + &unpriced_cache(scenario, &recording.replay) + &caveats(scenario, fullest_resource(runs).as_ref())
+    notes.extend(unpriced_cache(scenario, &recording.replay).map(Note::from));
+    notes.extend(caveats(scenario, fullest_resource(runs).as_ref()));
+    notes
 }
 
-/// An indented line with what `rate_hz` requests per second need of the models. It is empty if they need nothing.
-fn needs(scenario: &Model, replay: &Replay, load: &str, rate_hz: f64) -> String {
-    let per_second = |amount: fn(f64, f64) -> f64| {
-        rate_hz
-            * replay.mean_total(|op| match op {
-                ReplayOp::Call { time, tokens, .. } => {
-                    amount(time.as_s(), tokens.values().map(f64::from).iter().sum())
-                }
-                _ => 0.0,
-            })
-    };
-    let (calls, tokens) = (60.0 * per_second(|_, _| 1.0), 60.0 * per_second(|_, tokens| tokens));
-    if calls == 0.0 {
-        return String::new();
-    }
-    let tokens = if tokens > 0.0 { format!(" and {} tokens", amount(tokens)) } else { String::new() };
+/// What `rate_hz` requests per second need of the models, if anything.
+fn demand(scenario: &Model, replay: &Replay, load: String, rate_hz: f64) -> Option<Note> {
+    let calls_per_minute = 60.0 * (rate_hz * per_request(replay, |_, _| 1.0));
+    let tokens_per_minute = 60.0 * (rate_hz * per_request(replay, |_, tokens| tokens));
     // The calls of a self-hosted model do not take their recorded time.
-    let at_once = match scenario.hosted().next() {
-        Some(_) => String::new(),
-        None => format!("{} calls at once on average, and ", amount(per_second(|time_s, _| time_s))),
-    };
-    format!("\n  With {load}, the models get {at_once}{} requests{tokens} per minute.", amount(calls))
+    let calls_at_once =
+        scenario.hosted().next().is_none().then(|| rate_hz * per_request(replay, |time_s, _| time_s));
+    (calls_per_minute != 0.0).then_some(Note::ModelDemand {
+        load,
+        calls_at_once,
+        calls_per_minute,
+        tokens_per_minute,
+    })
 }
 
-/// An indented line if recorded cache hits are billed like new input.
-pub fn unpriced_cache(scenario: &Model, replay: &Replay) -> String {
-    let Some(models) = &scenario.behavior.models else { return String::new() };
+/// The mean sum of an `amount` over the calls of a request. It gets the seconds and the tokens of each.
+fn per_request(replay: &Replay, amount: fn(f64, f64) -> f64) -> f64 {
+    replay.mean_total(|op| match op {
+        ReplayOp::Call { time, tokens, .. } => {
+            amount(time.as_s(), tokens.values().map(f64::from).iter().sum())
+        }
+        _ => 0.0,
+    })
+}
+
+pub(crate) fn model_demand(load: &str, at_once: Option<f64>, calls: f64, tokens: f64) -> String {
+    let tokens = if tokens > 0.0 { format!(" and {} tokens", amount(tokens)) } else { String::new() };
+    let at_once = at_once.map(|count| format!("{} calls at once on average, and ", amount(count)));
+    format!(
+        "With {load}, the models get {}{} requests{tokens} per minute.",
+        at_once.unwrap_or_default(),
+        amount(calls)
+    )
+}
+
+pub(crate) fn way_to_limit(way: WayToLimit) -> &'static str {
+    match way {
+        WayToLimit::Workers => "Set the number of workers with `--agents N`.",
+        WayToLimit::Provider => {
+            "Find the application's limit with `ceiling probe`, or set a known one, as with `--set provider.concurrency=N`."
+        }
+        WayToLimit::Import => {
+            "Find the application's limit with `ceiling probe`, or import again with `--workers N` or `--pool NAME=N`."
+        }
+    }
+}
+
+/// The gap if recorded cache hits are billed like new input.
+pub fn unpriced_cache(scenario: &Model, replay: &Replay) -> Option<Gap> {
+    let models = scenario.behavior.models.as_ref()?;
     let model = replay.ops.iter().find_map(|op| match op {
         ReplayOp::Call { route, tokens, .. } if tokens.cache_read > 0 => Some(models.first_of(*route))
             .filter(|model| {
                 model.prices.is_some_and(|prices| prices.input > 0 && prices.cache_read == prices.input)
             }),
         _ => None,
-    });
-    model.map_or_else(String::new, |model| {
-        format!(
-            "\n  Warning: the cost is too high if cached tokens are cheaper. Set `prices_per_million.cache_read` for \
-             the model `{}`.",
-            model.name
-        )
-    })
+    })?;
+    Some(Gap::UnpricedCache { model: model.name.clone() })
 }
 
-/// The import's warnings, and its assumptions about `bottleneck`, as indented lines.
-pub fn caveats(scenario: &Model, bottleneck: Option<&ResourceLoad>) -> String {
+/// The import's warnings, and its assumptions about `bottleneck`.
+pub fn caveats(scenario: &Model, bottleneck: Option<&ResourceLoad>) -> Vec<Note> {
     let relevant = scenario.origin.caveats.iter().filter(|caveat| caveat.applies(bottleneck));
-    relevant.map(|caveat| format!("\n  {}", caveat.text.replace(char::is_control, " "))).collect()
+    relevant.map(|caveat| Note::Caveat { caveat: Caveat::Imported(caveat.text.clone()) }).collect()
 }

@@ -1,11 +1,9 @@
-//! The warnings about a similarity threshold at which the model of reuse is wrong or unchecked.
+//! Finds a similarity threshold at which the model of reuse is wrong or unchecked.
 
 use std::ops::RangeInclusive;
 
-use ceiling_numbers::rough_percent;
 use ceiling_scenario::Model;
-
-use crate::phrases::integer;
+use ceiling_study::internal::Gap;
 
 const SIGNATURE_BIT_COUNT: u32 = 64;
 /// The numbers of stored outcomes for which chance matches are computed.
@@ -15,25 +13,19 @@ const CHANCE_RATIO_MIN: f64 = 0.01;
 /// The cosines at which the generator was compared with real queries.
 const CHECKED_COSINES: RangeInclusive<f64> = 0.75..=0.95;
 
-/// The warning about the threshold of a scenario, if it has one.
-pub fn threshold_warning(scenario: &Model) -> Option<String> {
+/// The gap of the threshold of a scenario, if it has one.
+pub fn gap_of_threshold(scenario: &Model) -> Option<Gap> {
     chance_matches(scenario).or_else(|| unchecked_threshold(scenario))
 }
 
 /// Warns if the random signatures of unrelated problems can match.
-fn chance_matches(scenario: &Model) -> Option<String> {
+fn chance_matches(scenario: &Model) -> Option<Gap> {
     let policy = scenario.knowledge.as_ref().filter(|_| scenario.behavior.reuse.queries.is_none())?.policy;
     let of_pair = chance_within(policy.distance_max()?);
     let among = |count: u32| (count, 1.0 - libm::pow(1.0 - of_pair, count.into()));
     let (count, ratio) =
         OUTCOME_COUNTS.map(among).into_iter().find(|(_, ratio)| *ratio >= CHANCE_RATIO_MIN)?;
-    Some(format!(
-        "Warning: at `knowledge.threshold` = {}, unrelated problems match by chance (one of {} outcomes with probability \
-         {}), and such a reuse does not count as wrong. Raise the threshold, or use `[workload.queries]`.",
-        policy.similarity_min,
-        integer(count),
-        rough_percent(ratio)
-    ))
+    Some(Gap::ChanceMatches { threshold: policy.similarity_min, outcome_count: count, ratio })
 }
 
 /// The probability that two random signatures differ in at most `distance` bits.
@@ -45,16 +37,10 @@ fn chance_within(distance: u32) -> f64 {
 }
 
 /// Warns if generated queries are matched at a cosine that no fit has seen.
-fn unchecked_threshold(scenario: &Model) -> Option<String> {
+fn unchecked_threshold(scenario: &Model) -> Option<Gap> {
     let cosine = scenario.knowledge.as_ref()?.policy.similarity_min;
-    (scenario.behavior.reuse.queries.is_some() && !CHECKED_COSINES.contains(&cosine)).then(|| {
-        format!(
-            "Warning: reuse at `knowledge.threshold` = {cosine} is an extrapolation. Use a cosine from {} to {}, at \
-             which the queries follow real ones.",
-            CHECKED_COSINES.start(),
-            CHECKED_COSINES.end()
-        )
-    })
+    (scenario.behavior.reuse.queries.is_some() && !CHECKED_COSINES.contains(&cosine))
+        .then_some(Gap::UncheckedThreshold { cosine, checked: CHECKED_COSINES.into_inner().into() })
 }
 
 #[cfg(test)]

@@ -79,18 +79,17 @@ pub(in crate::cli) fn write_results(
             eprint(format_args!("{note}"));
         }
         note_missing_glyphs(&input.loaded);
-        let mut see =
-            page.as_ref().map(|page| format!("; the page is {}", page.display())).unwrap_or_default();
-        if files.iter().any(|file| file.name == OVERVIEW_CHART) {
-            see += &format!("; the chart is {}", folder.path().join(OVERVIEW_CHART).display());
-        }
-        let line = format!(
-            "wrote {} files to {}{see}",
+        let mut clauses = vec![format!(
+            "wrote {} files to {}",
             files.len() + usize::from(page.is_ok()),
             folder.path().display()
-        );
+        )];
+        clauses.extend(page.iter().map(|page| format!("the page is {}", page.display())));
+        if files.iter().any(|file| file.name == OVERVIEW_CHART) {
+            clauses.push(format!("the chart is {}", folder.path().join(OVERVIEW_CHART).display()));
+        }
         // A path must not be broken at its spaces.
-        eprint(if width(&line) > WIDTH { line.replace("; the ", ";\n    the ") } else { line });
+        eprint(clauses.join(if width(&clauses.join("; ")) > WIDTH { ";\n    " } else { "; " }));
     }
     match page {
         Ok(page) if *opens_page => show(&page)?,

@@ -5,7 +5,9 @@ use std::path::PathBuf;
 use ceiling_numbers::counted_ungrouped;
 use ceiling_scenario::StatementKind;
 use ceiling_study::experiment::SweepPlan;
-use ceiling_wording::sharing::threshold_warning;
+use ceiling_wording::gaps::warning;
+use ceiling_wording::sharing::gap_of_threshold;
+use ceiling_wording::terms::Terms;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load_each};
@@ -29,9 +31,9 @@ pub(in crate::cli) fn check(options: &CheckOptions) -> Outcome {
     load_each(&options.scenarios, &options.changes, &[], |path, input| {
         note_trace_issues(&input);
         warn_of_unused_keys(input.unread_keys());
-        threshold_warning(&input.loaded.base().scenario)
-            .iter()
-            .for_each(|warning| eprint(format_args!("{warning}")));
+        if let Some(gap) = gap_of_threshold(&input.loaded.base().scenario) {
+            eprint(warning(&gap, &Terms::default()));
+        }
         print(&format!("{}: valid, {}\n", path.display(), run_count_text(&input)?))
     })
 }

@@ -9,6 +9,7 @@ use ceiling_import::queries::{self, QueryImport};
 use ceiling_import::{Import, ImportError};
 use ceiling_tables::files_below;
 use ceiling_tables::internal::reason;
+use ceiling_tables::source::SourceError;
 use clap::Args;
 
 use crate::cli::terminal::exit::Failure;
@@ -159,7 +160,7 @@ pub(in crate::cli) fn all_files(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failu
 pub(in crate::cli) fn failure(error: &ImportError) -> Failure {
     let failure = match error {
         ImportError::Scenario(_) => Failure::internal(error),
-        ImportError::File { message, .. } if message.starts_with("there is no such file") => {
+        ImportError::File { message, .. } if message.starts_with(&SourceError::Missing.to_string()) => {
             Failure::input_output(error)
         }
         _ => Failure::invalid(error),

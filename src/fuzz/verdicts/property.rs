@@ -80,7 +80,7 @@ struct Answers {
 impl Answers {
     fn of(study: Study) -> Result<Answers, Failed> {
         let found = study.search_topology(study.base(), 0, &Searched::Agents, &alone())?.found;
-        Ok(Answers { run: of_run(&study)?, find: record(&found.answer()), study })
+        Ok(Answers { run: of_run(&study)?, find: record(&study, &found.answer()), study })
     }
 
     fn disagreement(&self) -> Result<Option<String>, Failed> {
@@ -122,7 +122,10 @@ fn failure_in_longer_runs(study: &Study) -> Result<Option<String>, Failed> {
 fn of_run(study: &Study) -> Result<Value, Failed> {
     let scenario = &study.base().scenario;
     let cells = execute(&Plan::new(scenario, &[])?, &alone())?;
-    Ok(record(&SupportedSizes::of(scenario, &cells).answer().ok_or("the scenario has no agent count")?))
+    Ok(record(
+        study,
+        &SupportedSizes::of(scenario, &cells).answer().ok_or("the scenario has no agent count")?,
+    ))
 }
 
 #[cfg(feature = "traces")]
@@ -134,8 +137,8 @@ fn of_plan(study: &Study) -> Result<Value, Failed> {
 }
 
 /// The answer about the scenario's load. A plateau is left out, because a search finds it among other loads.
-fn record(answer: &Answer) -> Value {
-    let mut record = json!(AnswerRecord::of("system", answer));
+fn record(study: &Study, answer: &Answer) -> Value {
+    let mut record = json!(AnswerRecord::of(&study.base().scenario, "system", answer));
     if let Some(caveats) = record["caveats"].as_array_mut() {
         caveats.retain(|caveat| caveat["kind"] != "unknown_cause");
     }

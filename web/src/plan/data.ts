@@ -94,6 +94,9 @@ export interface Question {
 
 export interface PlanView {
   plan: Plan;
+  /** The first sentence of the plan's answer, and the others. The simulator of 0.4.0 gives neither. */
+  heading?: string;
+  reason?: string;
   /** Today's load, the target, the ceiling and the capacity. */
   loads: [name: string, value: string, remark: string][];
   utilization_max: number | null;

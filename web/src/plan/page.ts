@@ -20,8 +20,7 @@ function worded({ title, table: rows, text_column_count, sentences }: Section, .
   return section(title, ...before, ...(isText ? [...paragraphs, cells] : [cells, ...paragraphs]));
 }
 
-function verdict({ plan }: PlanView): HTMLElement {
-  const [, heading = plan.answer, reason = ""] = /^(.*?\.) (.*)$/.exec(plan.answer) ?? [];
+function verdict({ plan, heading = plan.answer, reason = "" }: PlanView): HTMLElement {
   return h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason)));
 }
 

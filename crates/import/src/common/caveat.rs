@@ -1,6 +1,7 @@
 //! A warning or an assumption of an import.
 
 use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_study::internal::StoredCaveat;
 
 /// A warning or an assumption, which the scenario stores so that every answer can repeat it.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -37,8 +38,6 @@ impl ImportCaveat {
 
     /// The caveat as sentences.
     pub(crate) fn text(&self) -> String {
-        let heading = if self.about.is_some() && self.fails.is_none() { "Assumed" } else { "Warning" };
-        let (first, rest) = self.remedy.split_at(1);
-        format!("{heading}: {}. {}{rest}.", self.what, first.to_uppercase())
+        StoredCaveat::text(self.about.is_some() && self.fails.is_none(), &self.what, &self.remedy)
     }
 }

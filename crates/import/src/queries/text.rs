@@ -97,7 +97,10 @@ impl FittedQueries {
 
 /// Such as `45 % (38 to 52)`.
 fn interval(estimate: Estimate) -> String {
-    let low = rough_percent(estimate.low).replace(" %", "");
-    let high = rough_percent(estimate.high).replace(" %", "");
+    let [low, high] = [estimate.low, estimate.high].map(|ratio| match ratio {
+        0.0 => "0".to_owned(),
+        ..0.1 => format!("{:.1}", 100.0 * ratio),
+        _ => format!("{:.0}", 100.0 * ratio),
+    });
     format!("{} ({low} to {high})", rough_percent(estimate.ratio))
 }

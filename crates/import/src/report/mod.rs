@@ -3,6 +3,7 @@
 mod summary;
 
 use ceiling_numbers::RateUnit;
+use ceiling_study::internal::INPUT;
 use ceiling_wording::scaling_table;
 use serde_json::{Value, json};
 
@@ -12,7 +13,6 @@ use crate::limits::hosted::FittedServer;
 use crate::read::record::Record;
 use crate::requests::{HOLDOUT_WORKFLOWS_MIN, WorkKind};
 use crate::scenario::{ImportedScenario, Parameter};
-use crate::summary::INPUT;
 use crate::system::System;
 
 /// The result of an import.
@@ -35,8 +35,9 @@ pub struct Imported {
 pub fn told(imported: &Imported) -> String {
     let Imported { record, system, scenario, backtest } = imported;
     let rate_unit = rate_unit(imported);
-    let table_lines =
-        system.plain_table().map(|table| scaling_table::sentences(&table, "agents").join("\n") + "\n");
+    let table_lines = system.plain_table().map(|table| {
+        format!("{}\n{}\n", scaling_table::ceiling(&table, "agent"), scaling_table::shape(&table, "agent"))
+    });
     let mut text = table_lines.unwrap_or_else(|| system.headline());
     text.extend(system.origin.warnings.iter().map(|clause| format!("{INPUT}{clause}.\n")));
     text.extend(system.warning().map(|warning| warning + "\n"));

@@ -1,10 +1,11 @@
 //! Writes what the import has seen and assumed, so that it survives a copy of the scenario.
 
+use ceiling_study::internal::INPUT;
+
 use super::Writer;
 use crate::common::{ImportCaveat, quoted};
 use crate::limits::Evidence;
 use crate::requests::WorkKind;
-use crate::summary::INPUT;
 
 impl Writer<'_> {
     pub(super) fn origin(&mut self) {

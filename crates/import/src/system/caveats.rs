@@ -2,6 +2,7 @@
 
 use ceiling_model::internal::{Counted, RowKind};
 use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_study::internal::REQUESTS_FAILED;
 
 use super::deck::Deck;
 use super::structure::Structure;
@@ -74,7 +75,7 @@ fn overload(deck: &Deck) -> Option<ImportCaveat> {
 
 fn failures(limits: &[Limit], structure: &Structure) -> Option<ImportCaveat> {
     let Structure { request_count, failed_count, rejected_count, .. } = *structure;
-    let failed = format!("{failed_count} of the {request_count} recorded requests failed");
+    let failed = format!("{failed_count} of the {request_count} recorded{REQUESTS_FAILED}");
     let rejects = |limit: &Limit| limit.retry.is_some() || limit.evidence == Evidence::Rejections;
     if rejected_count > 0 && !limits.iter().any(rejects) {
         let what = format!(

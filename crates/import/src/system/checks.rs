@@ -2,6 +2,7 @@
 
 use ceiling_scenario::internal::EvidenceCheck;
 use ceiling_study::analysis::Estimate;
+use ceiling_study::internal::REQUESTS_FAILED;
 
 use super::reached::failure_ratio;
 use super::{Deck, Structure};
@@ -90,7 +91,7 @@ fn failures(requests: &Requests, peak: &Recording) -> Option<ImportCaveat> {
     let depends_on_load = succeeded.mean().zip(failed.mean()).is_some_and(is_higher);
     let pct = 100.0 * ratio;
     let when = if depends_on_load { ", mostly under load" } else { "" };
-    let what = format!("{pct:.0} % of the requests failed{when}, and the replay forecasts no such failures");
+    let what = format!("{pct:.0} % of the{REQUESTS_FAILED}{when}, and the replay forecasts no such failures");
     let caveat =
         ImportCaveat::warning(what, "find their cause, and record again").failing(EvidenceCheck::Reproduces);
     (depends_on_load && ratio >= LOAD_FAILURE_RATIO_MIN || ratio >= thresholds::FAILURE_RATIO_MAX.get())

@@ -21,10 +21,15 @@ impl System {
 
     /// Returns the plural noun for the system's units of work, such as "jobs".
     pub fn work_name(&self) -> &'static str {
+        self.work_nouns()[1]
+    }
+
+    /// That noun in the singular and in the plural.
+    fn work_nouns(&self) -> [&'static str; 2] {
         match self.kind {
-            _ if self.origin.are_runs => "runs",
-            WorkKind::Jobs => "jobs",
-            WorkKind::Workflows | WorkKind::Requests => "requests",
+            _ if self.origin.are_runs => ["run", "runs"],
+            WorkKind::Jobs => ["job", "jobs"],
+            WorkKind::Workflows | WorkKind::Requests => ["request", "requests"],
         }
     }
 
@@ -33,7 +38,7 @@ impl System {
         if let Some(table) = self.plain_table() {
             return format!("A table of {} agent counts, up to {}.", table.sizes().len(), table.last_size());
         }
-        let work = counted_ungrouped(self.structure.request_count, self.work_name().trim_end_matches('s'));
+        let work = counted_ungrouped(self.structure.request_count, self.work_nouns()[0]);
         let job_count: usize = self.structure.jobs.iter().map(|(_, seconds)| seconds.count()).sum();
         let per_run = ceiling_numbers::rounded(job_count as f64 / self.structure.replayed_count as f64, 2);
         let work = if self.origin.are_runs { format!("{work} of {per_run} jobs") } else { work };
@@ -79,9 +84,9 @@ impl System {
         for caveat in &self.caveats {
             let check = caveat.fails.or(caveat.overestimates.then_some(EvidenceCheck::Consistent));
             all.extend(check.map(|check| format!("fails {check:?}")));
-            if caveat.what.contains("overloaded") {
-                all.insert("overloaded".to_owned());
-            }
+        }
+        if self.origin.has_overload {
+            all.insert("overloaded".to_owned());
         }
         Vec::from_iter(all).join("; ")
     }

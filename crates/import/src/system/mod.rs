@@ -27,6 +27,7 @@ use crate::limits::{Limits, Subject};
 use crate::read::record::Record;
 use crate::requests::load::{Arrivals, Load, Profile, Schedule};
 use crate::requests::{Label, ModelUse, WorkKind, Workload};
+use ceiling_study::internal::REQUESTS_FAILED;
 
 /// The value of `agents` that stands for as many agents as open arrivals need.
 pub(crate) const ASSUMED_AGENT_COUNT: u32 = 10_000;
@@ -86,6 +87,8 @@ pub(crate) struct Origin {
     pub(crate) busy_s: f64,
     pub(crate) are_runs: bool,
     pub(crate) has_queue_times: bool,
+    /// Whether the system was overloaded during any recording.
+    pub(crate) has_overload: bool,
     /// The number of requests for which each recorded one stands.
     pub(crate) weight: f64,
     pub(crate) reached: ReachedFile,
@@ -124,7 +127,7 @@ impl System {
         caveats.extend(checks::of_input(record));
         caveats.extend(caveats::of(workload, &deck, &limits, &structure));
         caveats.extend(checks::failed(workload, &load, &deck, &structure));
-        let failed = format!("{} of {} requests failed", structure.failed_count, structure.request_count);
+        let failed = format!("{} of {}{REQUESTS_FAILED}", structure.failed_count, structure.request_count);
         let has_failures = structure.failed_count > 0 && workload.kind != WorkKind::Requests;
         let losses = has_failures.then_some(failed).into_iter().chain(record.losses());
         let origin = Origin {
@@ -132,6 +135,7 @@ impl System {
             busy_s: windows::busy_s(&phases, &deck, &structure.latencies),
             are_runs: workload.are_runs,
             has_queue_times: workload.has_queue_times,
+            has_overload: deck.strains.iter().any(|strain| strain.is_overloaded),
             weight: workload.recordings[load.peak_index].weight,
             reached: reached::measure(workload, &load, &limits, &structure, &caveats),
             frameworks: record.frameworks.iter().map(|name| (*name).to_owned()).collect(),

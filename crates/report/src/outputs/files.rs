@@ -15,8 +15,8 @@ use crate::report::rate_unit::manifest_value;
 use crate::report::run_answer::form;
 use crate::report::{
     CeilingStudy, Dataset, OutputFile, Study as Cells, SweepStudy, ceilings, crossings, crossovers,
-    decisions, evaluations, explanation, groups, propagation, run_answers, runs, sensitivity, summary,
-    synthesis_paths, timeline, timing, verdicts, with_manifest, with_text,
+    decisions, evaluations, explanation, groups, propagation, runs, sensitivity, summary, synthesis_paths,
+    timeline, timing, verdicts, with_manifest, with_text,
 };
 #[cfg(feature = "charts")]
 use crate::report::{
@@ -44,8 +44,10 @@ pub fn run_files(
     let files = with_value(files, CEILINGS_KEY, serde_json::json!(runs.saved_ceilings()));
     let files = with_value(files, REQUIREMENTS_KEY, runs.loaded.base().scenario.question().into());
     let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());
-    let files = with_text(files, "brief_answer", form(runs, false).brief().lines.trim_end());
-    Ok((with_overrides(study, with_text(files, "answer", run_answers(runs).trim_end())), note))
+    let form = form(runs, false);
+    let files = with_value(files, "answer_lines", serde_json::json!(form.lines()));
+    let files = with_text(files, "brief_answer", form.brief().lines.trim_end());
+    Ok((with_overrides(study, with_text(files, "answer", form.full().trim_end())), note))
 }
 
 /// The files of `ceiling find`.
@@ -66,6 +68,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
         )
     });
     let files = with_value(files, WORK_KEY, work.collect());
+    let files = with_value(files, "search_lines", serde_json::json!(found.verdict_lines()));
     Ok(with_overrides(study, with_value(files, REQUIREMENTS_KEY, scenario.question().into())))
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, NoFiles};
 use serde::Serialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 use toml::Table;
 
 use crate::outputs::Results;
@@ -100,7 +100,7 @@ impl Shown {
         self.figure = self.figure.take().or(other.figure);
         self.narrow_figure = self.narrow_figure.take().or(other.narrow_figure);
         self.recovery_figure = other.recovery_figure.or(self.recovery_figure.take());
-        for key in ["answer", "brief_answer", "rate_unit"] {
+        for key in ["answer", "brief_answer", "answer_lines", "search_lines", "rate_unit"] {
             if let Some(value) = other.manifest.get(key) {
                 self.manifest[key] = value.clone();
             }
@@ -125,8 +125,10 @@ impl Shown {
         let timeline = ("timeline.csv", results.study().dataset(&timeline).to_csv());
         let tables = [summary, timeline].into_iter().chain(verdicts).chain(models);
         let mut shown = Shown::of_study(&results.study().first(), tables);
-        shown.manifest["answer"] = results.answer().trim_end().into();
-        shown.manifest["brief_answer"] = form(&results.study(), false).brief().lines.trim_end().into();
+        let form = form(&results.study(), false);
+        shown.manifest["answer"] = form.full().trim_end().into();
+        shown.manifest["brief_answer"] = form.brief().lines.trim_end().into();
+        shown.manifest["answer_lines"] = json!(form.lines());
         if let Some(unit) = manifest_value(results.study().rate_unit()) {
             shown.manifest["rate_unit"] = unit.into();
         }
@@ -144,10 +146,12 @@ impl Shown {
     /// Uses the results of a search.
     pub fn from_search(study: &CeilingStudy<'_>) -> Shown {
         let runs = Study { loaded: study.loaded, cells: &[], found: &[] };
-        Shown::of_study(
+        let mut shown = Shown::of_study(
             &runs,
             [("ceilings.csv", ceilings_csv(study)), ("evaluations.csv", evaluations_csv(study))],
-        )
+        );
+        shown.manifest["search_lines"] = json!(study.verdict_lines());
+        shown
     }
 
     fn of_study(study: &Study<'_>, tables: impl IntoIterator<Item = (&'static str, Vec<u8>)>) -> Shown {

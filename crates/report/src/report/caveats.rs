@@ -1,15 +1,10 @@
 //! The sentences that follow an answer on a quota that rejects calls, and on what a search has left out.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::RateUnit;
 use ceiling_scenario::Model;
 use ceiling_study::experiment::RunResult;
-use ceiling_study::internal::Outlook;
-use ceiling_study::internal::may_deadlock;
-use ceiling_wording::form::{Form, Rank};
+use ceiling_study::internal::{Answer, Note, may_deadlock};
 use ceiling_wording::notation::Notation;
-use ceiling_wording::outlook::next_limit;
-use ceiling_wording::phrases::in_own_noun;
 
 /// A quota is named if it rejects calls for this fraction of the time.
 const SHED_RATIO_MIN: f64 = 0.01;
@@ -50,15 +45,10 @@ pub(super) fn assumptions(scenario: &Model) -> &'static str {
     }
 }
 
-/// An indented line on the next limit, or on a plateau without a known cause. One job has no rate to project.
-fn next_line(scenario: &Model, outlook: Option<&Outlook>, unit: RateUnit) -> String {
-    let sentence =
-        outlook.filter(|_| scenario.workload.backlog.is_none()).and_then(|one| next_limit(one, unit));
-    sentence.map(|sentence| format!("\n  {sentence}")).unwrap_or_default()
-}
-
-/// Adds the next limit to the last verdict of `form`. A plateau without a known cause is a warning.
-pub(super) fn add_next_limit(form: &mut Form, scenario: &Model, outlook: Option<&Outlook>, unit: RateUnit) {
-    let rank = if outlook.is_some_and(|one| one.plateau.is_some()) { Rank::Warning } else { Rank::Outlook };
-    form.add(rank, &in_own_noun(scenario, next_line(scenario, outlook, unit)));
+/// The notes on a verdict that precede those of the command, and those that follow them.
+pub(super) fn notes_on_verdict(answer: &Answer, scenario: &Model) -> [Vec<Note>; 2] {
+    // A backlog has no rate to project.
+    let outlook = answer.outlook.clone().filter(|_| scenario.workload.backlog.is_none());
+    let notes = Answer { outlook, ..answer.clone() }.notes_on_verdict(scenario);
+    notes.into_iter().partition(|note| !note.is_closing()).into()
 }

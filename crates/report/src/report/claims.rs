@@ -141,12 +141,9 @@ fn row(judged: &Judged<'_>, topologies: &[&str]) -> String {
 
 /// The mark, the statement, its condition, the measurement and the explanation.
 fn fields(judged: &Judged<'_>, topologies: &[&str]) -> [String; 5] {
-    let VerdictFields { mark, setting, found, bounds } = VerdictFields::of(judged, RateUnit::PerSecond);
-    let is_exact = judged.statement.bounds.lower == judged.statement.bounds.upper;
-    let bounds = match bounds.split_once(", ") {
-        Some((lower, _)) if is_exact => lower.replace('≥', "="),
-        _ => bounds,
-    };
+    let VerdictFields { mark, setting, found, bounds, exact } =
+        VerdictFields::of(judged, RateUnit::PerSecond);
+    let bounds = exact.map_or(bounds, |level| format!("= {level}"));
     let setting = if setting.is_empty() { setting } else { format!(" ({setting})") };
     let why = judged.statement.why.as_deref().unwrap_or_default();
     let bounds = format!("{} {bounds}", measured(judged.statement, topologies));

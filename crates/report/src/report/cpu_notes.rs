@@ -3,15 +3,13 @@
 
 use ceiling_core::internal::Payer;
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{counted, rounded};
 use ceiling_scenario::Loaded;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::{RunResult, pooled_estimate};
-use ceiling_study::internal::Support;
-use ceiling_wording::form::{Form, Rank};
-use ceiling_wording::notation::Notation;
-use ceiling_wording::outlook::{core_count, needs};
-use ceiling_wording::phrases::{agents, integer};
+use ceiling_study::internal::{NamedLoad, Note, Outlook, Support, UnequalWork};
+use ceiling_wording::form::Form;
+use ceiling_wording::notes::words;
+use ceiling_wording::terms::Terms;
 
 use super::{Study, SweepStudy};
 
@@ -31,56 +29,63 @@ pub(super) type Side<'a> = (usize, &'a [RunResult]);
 impl SweepStudy<'_> {
     /// Adds the notes on CPU. Those of a sweep describe its first combination, or the first in which the work is unequal.
     pub(super) fn add_cpu_notes(&self, form: &mut Form) {
-        let (mut hubs, mut cores, mut unequal, mut index) = (Vec::new(), None, None, 0);
         let mut unlimited = Vec::new();
+        let mut hubs: Vec<(String, Note)> = Vec::new();
+        let mut cores = None;
+        let mut unequal = None;
+        let mut index = 0;
         self.visit(|_, study| {
-            let setting = if self.is_swept() {
-                format!(" (at {})", self.loaded.short_words(index))
-            } else {
-                String::new()
-            };
+            let at = self.combination(index);
             index += 1;
             if index == 1 {
-                unlimited = needs_of(study, &setting);
+                unlimited = needs_of(study, at.as_deref());
             }
             let first_cells =
                 study.topologies().into_iter().filter_map(|topology| study.of_topology(topology).next());
             let first_runs: Vec<Side<'_>> =
                 first_cells.map(|cell| (cell.cell.topology, &cell.runs[..])).collect();
             for note in measured_hubs(study.loaded, &first_runs) {
-                hubs.extend((!hubs.contains(&note) && hubs.len() < 2 * HUB_COUNT_MAX).then_some(note));
+                // Most combinations would repeat a line.
+                let line = words(&note, &Terms::default());
+                if hubs.len() < 2 * HUB_COUNT_MAX && hubs.iter().all(|(known, _)| *known != line) {
+                    hubs.push((line, note));
+                }
             }
             let Some(count) = unequal.is_none().then(|| compared_count(study)).flatten() else { return };
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == count);
             let sides: Vec<Side<'_>> = cells.map(|cell| (cell.cell.topology, &cell.runs[..])).collect();
             if index == 1 {
-                cores = cores_note(study.loaded, &format!("with {}{setting}", agents(count)), &sides);
+                cores = cores_note(study.loaded, Some(count), at.clone(), &sides);
             }
-            unequal = unequal_work(study.loaded, &setting, &sides);
+            unequal = unequal_work(study.loaded, at, &sides);
         });
-        form.add_common(Rank::Outlook, unlimited);
-        hubs.into_iter().for_each(|(rank, note)| form.add_common(rank, [note]));
-        form.add_common(Rank::Detail, cores);
+        form.add_common(unlimited);
+        form.add_common(hubs.into_iter().map(|(_, note)| note));
+        form.add_common(cores);
         // A cache is compared by its cost, and is meant to do work that the other side does not.
-        form.add_common(if self.first().has_saving() { Rank::Detail } else { Rank::Ranking }, unequal);
+        match self.first().has_saving() {
+            true => form.add_common_details(unequal),
+            false => form.add_common(unequal),
+        }
     }
 }
 
-/// The sentences on the resources without a limit, at the load that the answer of each topology is about.
-fn needs_of(study: &Study<'_>, setting: &str) -> Vec<String> {
+/// The notes on the resources without a limit, at the load that the answer of each topology is about.
+fn needs_of(study: &Study<'_>, at: Option<&str>) -> Vec<Note> {
     // The CPU times of an imported table only stand for its rows.
     if study.loaded.scenario.origin.written.table.is_some() && study.loaded.scenario.recording.is_none() {
         return Vec::new();
     }
-    let named = |topology: usize| {
-        Some((
-            study.loaded.scenario.topologies[topology].name.as_str(),
-            study.supported_sizes(topology).outlook()?,
-        ))
-    };
-    let is_supported = |topology: usize| study.supported_sizes(topology).last().is_some();
-    let place = if study.topologies().into_iter().all(is_supported) { " at the supported load" } else { "" };
-    needs(&study.topologies().into_iter().filter_map(named).collect::<Vec<_>>(), &format!("{place}{setting}"))
+    let all = study.topologies().into_iter().map(|topology| (topology, study.supported_sizes(topology)));
+    let all: Vec<_> =
+        all.map(|(topology, sizes)| (topology, sizes.outlook(), sizes.last().is_some())).collect();
+    let topologies = &study.loaded.scenario.topologies;
+    let outlooks: Vec<(&str, &Outlook)> = all
+        .iter()
+        .filter_map(|(topology, outlook, _)| Some((topologies[*topology].name.as_str(), outlook.as_ref()?)))
+        .collect();
+    let are_supported = all.iter().all(|(.., is_supported)| *is_supported);
+    Note::of_needs(&outlooks, if are_supported { NamedLoad::Supported } else { NamedLoad::OfVerdict }, at)
 }
 
 /// The largest agent count that all topologies support, or else the one with the best chance. A saturated topology does
@@ -113,24 +118,22 @@ pub(super) fn busy_cores(loaded: &Loaded, (topology, runs): Side<'_>) -> Option<
     Estimate::of(&cores).filter(|_| loaded.file.hub_of(topology).is_none_or(|hub| hub.supervisor.is_none()))
 }
 
-/// Lists the busy cores of the compared topologies. `place` is such as `with 100 agents`.
-pub(super) fn cores_note(loaded: &Loaded, place: &str, sides: &[Side<'_>]) -> Option<String> {
-    let of_side = |side: &Side<'_>| {
-        Some(format!(
-            "{} in `{}`",
-            core_count(busy_cores(loaded, *side)?.mean),
-            loaded.scenario.topologies[side.0].name
-        ))
-    };
-    let all: Vec<String> = sides.iter().filter_map(of_side).collect();
+/// Lists the busy cores of the compared topologies, at one agent count or else near their answers.
+pub(super) fn cores_note(
+    loaded: &Loaded,
+    agent_count: Option<u32>,
+    at: Option<String>,
+    sides: &[Side<'_>],
+) -> Option<Note> {
+    let name = |topology: usize| loaded.scenario.topologies[topology].name.clone();
+    let cores: Vec<(f64, String)> =
+        sides.iter().filter_map(|side| Some((busy_cores(loaded, *side)?.mean, name(side.0)))).collect();
     let has_database = loaded.scenario.cpu.iter().any(|cpu| !cpu.database.is_zero());
-    let database = if has_database { ", including a separate database" } else { "" };
-    (sides.len() > 1 && !all.is_empty())
-        .then(|| format!("Busy cores in total {place}{database}: {}.", all.join(", ")))
+    (sides.len() > 1 && !cores.is_empty()).then_some(Note::BusyCores { agent_count, at, cores, has_database })
 }
 
 /// Names the topologies with the most and the least coordination work per task, if they differ much.
-pub(super) fn unequal_work(loaded: &Loaded, setting: &str, sides: &[Side<'_>]) -> Option<String> {
+pub(super) fn unequal_work(loaded: &Loaded, at: Option<String>, sides: &[Side<'_>]) -> Option<Note> {
     let work = |(topology, runs): &Side<'_>| {
         let of_runs = runs.iter().map(|run| run.summary.figures.cpu().cpu_s(&[Payer::Database]));
         let database_s = of_runs.sum::<f64>() / runs.len() as f64;
@@ -142,65 +145,47 @@ pub(super) fn unequal_work(loaded: &Loaded, setting: &str, sides: &[Side<'_>]) -
     if heavy_s < UNEQUAL_FACTOR * light_s || heavy_s < light_s + UNEQUAL_S {
         return None;
     }
-    let (file, time) = (&loaded.file, |seconds: f64| Notation::Seconds.number(seconds, 2));
-    let [heavy_name, light_name] = [heavy, light].map(|topology| &file.topology[topology].name);
+    let file = &loaded.file;
+    let name = |topology: usize| file.topology[topology].name.clone();
     let is_left_out = file.hub_of(light).is_none() && file.result_of(light).is_none();
-    let result_s = file.hub_result_s(heavy).filter(|result_s| is_left_out && *result_s >= UNEQUAL_S);
-    let cause = result_s.map(|result_s| {
-        format!(
-            "\n  Nobody does the hub's {} per result in `{light_name}`. To compare the same work, state it in `[workload.result]`.",
-            time(result_s)
-        )
-    });
     let is_own = |index: &usize| file.result_of(*index).is_some() && !file.does_stated_work(*index);
-    let own = [heavy, light].into_iter().find(is_own).map(|index| &file.topology[index].name);
-    let cause =
-        cause.or(own.map(|name| format!("\n  The hub of `{name}` replaces the stated work with its own.")));
-    Some(format!(
-        "The coordination work per task is unequal{setting}: {} in `{heavy_name}`, but {} in `{light_name}`.{}",
-        time(heavy_s),
-        if light_s > 0.0 { time(light_s) } else { "none".to_owned() },
-        cause.unwrap_or_default()
-    ))
+    let work = UnequalWork {
+        heavy: (name(heavy), heavy_s),
+        light: (name(light), light_s),
+        omitted_s: file.hub_result_s(heavy).filter(|result_s| is_left_out && *result_s >= UNEQUAL_S),
+        with_own_work: [heavy, light].into_iter().find(is_own).map(name),
+    };
+    Some(Note::UnequalWork { work, at })
 }
 
 /// A note on each measured orchestrator whose work one of the `sides` does, and one if its result has other model calls.
-pub(super) fn measured_hubs(loaded: &Loaded, sides: &[Side<'_>]) -> Vec<(Rank, String)> {
-    let of_side = |(topology, runs): &Side<'_>| {
-        let (preset, history) = loaded.measured_hub(*topology)?;
-        let time = |seconds: f64| Notation::Seconds.number(seconds, 2);
-        let database = loaded.scenario.cpu_of(&loaded.scenario.topologies[*topology])?.database;
-        let database =
-            (!database.is_zero()).then(|| format!(" (and {} in a database)", time(database.as_s())));
+pub(super) fn measured_hubs(loaded: &Loaded, sides: &[Side<'_>]) -> Vec<Note> {
+    let mut named = Vec::new();
+    let mut notes = Vec::new();
+    for (topology, runs) in sides {
+        let Some((preset, history)) = loaded.measured_hub(*topology) else { continue };
+        let Some(cpu) = loaded.scenario.cpu_of(&loaded.scenario.topologies[*topology]) else { continue };
+        if named.contains(&(&preset.name, history)) {
+            continue;
+        }
+        named.push((&preset.name, history));
+        notes.push(Note::MeasuredHub {
+            label: preset.label.clone(),
+            date: preset.date.clone(),
+            cpu_s: preset.cpu_at(history).as_s(),
+            database_s: (!cpu.database.is_zero()).then(|| cpu.database.as_s()),
+            history,
+            is_measured: preset.covers(history),
+        });
         let calls = calls_per_result(runs)
             .filter(|calls| (calls / f64::from(preset.calls) - 1.0).abs() > CALLS_RATIO_MAX);
-        let mismatch = calls.map(|calls| {
-            format!(
-                "A result of the preset `{}` has {}, but a step here makes {}.",
-                preset.name,
-                counted(preset.calls, "model call"),
-                integer(rounded(calls, 2))
-            )
-        });
-        let source = format!(
-            "A result takes {} of CPU{}: {}, {} messages, {} {}.",
-            time(preset.cpu_at(history).as_s()),
-            database.unwrap_or_default(),
-            preset.label,
-            integer(history),
-            if preset.covers(history) { "measured" } else { "extrapolated from" },
-            preset.date,
-        );
-        Some([(Rank::Detail, source)].into_iter().chain(mismatch.map(|note| (Rank::Hint, note))))
-    };
-    let mut notes: Vec<(_, Option<(&str, u32)>)> = Vec::new();
-    for side in sides {
-        let preset = loaded.measured_hub(side.0).map(|(preset, history)| (preset.name.as_str(), history));
-        if notes.iter().all(|(_, known)| *known != preset) {
-            notes.extend(of_side(side).map(|note| (note, preset)));
-        }
+        notes.extend(calls.map(|own_count| Note::OtherCallsThanPreset {
+            preset: preset.name.clone(),
+            preset_count: preset.calls,
+            own_count,
+        }));
     }
-    notes.into_iter().flat_map(|(own, _)| own).collect()
+    notes
 }
 
 /// The model calls of a step. One without a body counts as one call.

@@ -1,12 +1,14 @@
 //! The latency breakdown of `ceiling explain`, as a table, CSV and JSON.
 
 use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::SupportedSizes;
+use ceiling_study::internal::{Note, SupportedSizes};
 use ceiling_wording::answer::AnswerRecord;
-use ceiling_wording::caveats::sentences;
+use ceiling_wording::form::Form;
 use ceiling_wording::notation::Notation;
-use ceiling_wording::phrases::{in_own_noun, verdict};
+use ceiling_wording::notes::inline;
 use ceiling_wording::replay::caveats;
+use ceiling_wording::terms::Terms;
+use ceiling_wording::verdict::VerdictText;
 use serde_json::{Value, json};
 
 use super::Study;
@@ -14,7 +16,7 @@ use super::dataset::Dataset;
 use super::latency_components::{LatencyPart, latency_components, sentence};
 use super::models::with_models;
 use super::records::of_cells;
-use super::remedies::{Answer, with_remedies};
+use super::remedies::Draft;
 use super::run_answer::{of_backlog, of_replay};
 use super::table::{cost, grouped};
 
@@ -43,17 +45,25 @@ pub fn explanation_table(study: &Study<'_>) -> String {
 /// States whether the cell's topology supports its agent count.
 fn verdict_of(study: &Study<'_>, cell: &CellResult) -> String {
     let scenario = &study.loaded.scenario;
+    let mut form = Form::new(Terms::of(scenario));
+    form.add_verdict(Some(study.topology_name(cell)), statement(study, cell));
+    form.full().trim_end().to_owned()
+}
+
+fn statement(study: &Study<'_>, cell: &CellResult) -> VerdictText {
+    let scenario = &study.loaded.scenario;
     let sizes = SupportedSizes::of(scenario, [cell]);
     if scenario.recording.is_some() {
-        return format!("{}: {}", study.topology_name(cell), of_replay(scenario, &sizes.all[0], None));
+        return of_replay(scenario, &sizes.all[0], None);
     }
-    let clause = verdict(&sizes.all[0].judgement, cell.cell.agent_count, scenario.grows_with_agents());
-    let answer =
-        Answer::about(format!("{clause}.{}", sentences(" ", &sizes.all[0].judgement.caveats)), &sizes.all);
+    let terms = &Terms::of(scenario);
+    let judgement = &sizes.all[0].judgement;
+    let clause = VerdictText::of_count(judgement, cell.cell.agent_count, scenario.grows_with_agents(), terms);
+    let draft =
+        Draft::about(clause + "." + &inline(&Note::of_caveats(&judgement.caveats), terms), &sizes.all);
     let has_deadline = scenario.workload.backlog.is_some_and(|backlog| backlog.deadline.is_some());
-    let answer = of_backlog(study, &sizes).filter(|_| !has_deadline).unwrap_or(answer);
-    let text = with_remedies(answer, study, cell.cell.topology, "") + &caveats(scenario, None);
-    format!("{}: {}", study.topology_name(cell), in_own_noun(scenario, text))
+    let draft = of_backlog(study, &sizes).filter(|_| !has_deadline).unwrap_or(draft);
+    draft.with_remedies(study, cell.cell.topology, None).with_notes(caveats(scenario, None))
 }
 
 fn row(study: &Study<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> {
@@ -107,7 +117,7 @@ pub fn explanation_json(study: &Study<'_>) -> Value {
             "sentence": sentence(study, cell),
             "parts": latency_components(study, cell).into_iter().map(part).collect::<Vec<Value>>(),
             "verdict": verdict_of(study, cell),
-            "answer": SupportedSizes::of(&study.loaded.scenario, [cell]).answer().map(|answer| AnswerRecord::of(study.topology_name(cell), &answer)),
+            "answer": SupportedSizes::of(&study.loaded.scenario, [cell]).answer().map(|answer| AnswerRecord::of(&study.loaded.scenario, study.topology_name(cell), &answer)),
         });
         with_models(object, study, cell)
     };

@@ -3,12 +3,10 @@
 use ceiling_core::metrics::{Better, MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
-use ceiling_wording::metrics::phrase;
+use ceiling_study::internal::Note;
+use ceiling_wording::notes::comparison::MARGIN_RATIO;
 
 use super::{Study, SweepStudy};
-
-/// A topology is worse than the best only if its value differs by this fraction, and by more than the noise.
-pub(super) const MARGIN_RATIO: f64 = 0.02;
 
 /// The best topologies at one agent count.
 pub(super) struct Ranking {
@@ -52,8 +50,8 @@ impl SweepStudy<'_> {
         MetricKey::from_words(self.loaded.sweep()?.best.as_ref()?)
     }
 
-    /// A sentence that counts the cases in which each topology is the only best one.
-    pub(super) fn ranking_note(&self) -> Option<String> {
+    /// Counts the cases in which each topology is the only best one.
+    pub(super) fn ranking_note(&self) -> Option<Note> {
         let (metric, first) = (self.ranking_metric()?, self.first());
         let mut rankings = Vec::new();
         self.visit(|_, study| {
@@ -68,14 +66,9 @@ impl SweepStudy<'_> {
         });
         let wins = first.topologies().into_iter().map(|topology| {
             let count = rankings.iter().filter(|ranking| ranking.best == [topology]).count();
-            format!("`{}` in {count}", first.loaded.scenario.topologies[topology].name)
+            (first.loaded.scenario.topologies[topology].name.clone(), count)
         });
         let tie_count = rankings.iter().filter(|ranking| ranking.best.len() > 1).count();
-        let wins = wins.collect::<Vec<_>>().join(", ");
-        Some(format!(
-            "Best by {} in {} cases: {wins}, and a tie in {tie_count}.",
-            phrase(metric),
-            rankings.len()
-        ))
+        Some(Note::RankingOfSweep { metric, case_count: rankings.len(), wins: wins.collect(), tie_count })
     }
 }

@@ -1,39 +1,22 @@
 //! What a topology saves by reuse, against the same topology without any, and the best setting of a sweep.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::significant;
 use ceiling_scenario::{Limit, Statement, Subject};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{AnswerRange, Support, SupportedSizes};
+use ceiling_study::internal::{AnswerRange, Note, Rival, Saved, Support, SupportedSizes};
 use ceiling_wording::answer::SavingRecord;
-use ceiling_wording::notation::{Notation, money};
+use ceiling_wording::notation::money;
+use ceiling_wording::notes::reuse::{SAME_RATIO, period, saving};
+use ceiling_wording::verdict::{Claim, VerdictText};
 
 use super::{Study, SweepStudy};
-
-/// A smaller relative change of the latency or the saving is stated as none.
-const SAME_RATIO: f64 = 0.01;
 
 /// The effect of reuse at one agent count.
 #[derive(Clone, Debug)]
 pub(super) struct Saving {
     pub(super) agent_count: u32,
-    /// The money that it saves in the `period`.
-    pub(super) amount: Estimate,
-    /// The lowest and the highest amount, and fraction of wrong answers, within the ranges of the inputs.
-    amounts: Option<[f64; 2]>,
-    wrong_ratios: Option<[f64; 2]>,
-    /// `a day` or `a request`.
-    pub(super) period: &'static str,
-    /// The fraction of the cost that it saves.
-    ratio: f64,
-    /// The mean latency without reuse, and with it.
-    latencies_s: [f64; 2],
-    /// The fractions of all answers that reuse makes wrong, and that are stale. The first is unknown without labels.
-    pub(super) wrong_ratio: Option<f64>,
-    stale_ratio: Option<f64>,
-    /// What else than a change of the facts makes a reuse wrong.
-    other_cause: &'static str,
+    pub(super) saved: Saved,
     /// The verdict on all requirements.
     pub(super) support: Support,
     /// The first requirement on wrong answers, and the verdict on it.
@@ -67,7 +50,7 @@ impl Saving {
         let before = mean(other.cell, MetricKey::CostPerRequest).filter(|cost| *cost > 0.0)?;
         // Faster agents may do more work, so both sides are charged for the requests of the reference.
         let daily = mean(other.cell, MetricKey::CostPerDay).filter(|_| study.has_daily_cost());
-        let (factor, period) = daily.map_or((1.0, "a request"), |cost| (cost / before, "a day"));
+        let factor = daily.map_or(1.0, |cost| cost / before);
         let is_of_wrong_answers = |limit: &&Limit| {
             matches!(
                 limit.figure(),
@@ -78,14 +61,13 @@ impl Saving {
         let [range, other_range] =
             [topology, reference].map(|one| study.supported_sizes(one).basis?.range.as_ref());
         let shifts = range.zip(other_range).and_then(|(own, other)| shifts_of_saving(own, other));
-        Some(Saving {
-            agent_count: own.agent_count(),
+        let saved = Saved {
             amount: Estimate {
                 mean: factor * each.mean,
                 half_width: each.half_width.map(|half| factor * half),
                 ..each
             },
-            period,
+            is_daily: daily.is_some(),
             amounts: shifts.map(|ends| ends.map(|shift| factor * (each.mean + shift))),
             wrong_ratios: range.and_then(|range| range.of(|headline| headline.wrong_ratio)),
             ratio: each.mean / before,
@@ -95,50 +77,29 @@ impl Saving {
             ],
             wrong_ratio: mean(own.cell, MetricKey::WrongByReuse),
             stale_ratio: mean(own.cell, MetricKey::StaleAnswers),
-            other_cause: other_cause(study),
+            has_false_matches: scenario.behavior.reuse.queries.is_some(),
+            has_errors: study.loaded.file.knowledge.error_rate.get() > 0.0,
+        };
+        Some(Saving {
+            agent_count: own.agent_count(),
+            saved,
             support: own.judgement.support(),
             limit: limit.map(|limit| (limit.clone(), own.judgement.support_of(limit))),
         })
     }
 
-    /// Such as `saves 181 a day (67 %); 3.5 % of the answers are wrong.`
-    pub(super) fn sentence(&self) -> String {
-        let percent = |ratio: f64| Notation::Percent.number(ratio, 2);
-        let amount = money(Estimate { mean: self.amount.mean.abs(), ..self.amount });
-        let (verb, more) = if self.amount.mean < 0.0 { ("costs", " more") } else { ("saves", "") };
-        let wrong = match (self.wrong_ratio, self.stale_ratio) {
-            _ if let Some([lowest, highest]) =
-                self.wrong_ratios.map(|ends| ends.map(percent)).filter(|[one, other]| one != other) =>
-            {
-                format!("{lowest} to {highest} of the answers are wrong")
-            }
-            (Some(wrong), _) => format!("{} of the answers are wrong", percent(wrong)),
-            (None, Some(stale)) => format!("at least {} of the answers are wrong", percent(stale)),
-            (None, None) => "its wrong answers are unknown".to_owned(),
-        };
-        let is_wider = |[lowest, highest]: &[f64; 2]| Some((highest - lowest) / 2.0) > self.amount.half_width;
-        if let Some([lowest, highest]) = self.amounts.filter(is_wider) {
-            let [central, lowest, highest] =
-                [self.amount.mean, lowest, highest].map(|value| significant(value, 2));
-            return format!("saves about {central} {} ({lowest} to {highest}); {wrong}.", self.period);
-        }
-        if self.amount.half_width > Some(self.amount.mean.abs()) {
-            let amount = money(self.amount);
-            return format!("has no clear saving ({amount} {}); {wrong}.", self.period);
-        }
-        format!("{verb} {amount}{more} {} ({}); {wrong}.", self.period, percent(self.ratio.abs()))
-    }
-
     /// The numbers for programs.
     pub(super) fn record(&self) -> SavingRecord {
+        let Saved { amount, amounts, is_daily, ratio, wrong_ratio, stale_ratio, .. } = self.saved;
+        let per = if is_daily { "day" } else { "request" };
         SavingRecord {
-            amount: self.amount.mean,
-            half_width: self.amount.half_width,
-            range: self.amounts,
-            per: self.period.trim_start_matches("a "),
-            ratio: self.ratio,
-            wrong_ratio: self.wrong_ratio,
-            stale_ratio: self.stale_ratio,
+            amount: amount.mean,
+            half_width: amount.half_width,
+            range: amounts,
+            per,
+            ratio,
+            wrong_ratio,
+            stale_ratio,
         }
     }
 
@@ -151,36 +112,9 @@ impl Saving {
         }
     }
 
-    /// An indented line on the latency, and on the causes of the wrong answers.
-    pub(super) fn details(&self) -> String {
-        let percent = |ratio: f64| Notation::Percent.number(ratio, 2);
-        let [before, after] = self.latencies_s.map(|time_s| Notation::Seconds.number(time_s, 2));
-        let latency = match self.latencies_s[1] / self.latencies_s[0] - 1.0 {
-            change if change.abs() < SAME_RATIO => format!("stays at {before}"),
-            ..0.0 => format!("falls from {before} to {after}"),
-            _ => format!("rises from {before} to {after}"),
-        };
-        let causes = match (self.wrong_ratio, self.stale_ratio) {
-            (Some(wrong), Some(stale)) => {
-                format!(
-                    " {} of the answers are stale, and {} are {}.",
-                    percent(stale),
-                    percent(wrong - stale),
-                    self.other_cause
-                )
-            }
-            (None, Some(_)) => String::new(),
-            (_, None) => " No fact changes; set `knowledge.changes` if yours do.".to_owned(),
-        };
-        format!("\n  Mean latency {latency}.{causes}")
-    }
-}
-
-fn other_cause(study: &Study<'_>) -> &'static str {
-    match (study.loaded.scenario.behavior.reuse.queries, study.loaded.file.knowledge.error_rate.get() > 0.0) {
-        (Some(_), false) => "false matches",
-        (Some(_), true) => "false matches or copied errors",
-        (None, _) => "copied errors",
+    /// The note on the latency, and on the causes of the wrong answers.
+    pub(super) fn details(&self, rival: Option<Rival>) -> Note {
+        Note::SavingDetails { saved: Box::new(self.saved), rival: rival.map(Box::new) }
     }
 }
 
@@ -220,46 +154,38 @@ impl SweepStudy<'_> {
         self.is_swept() && keys.all(|key| SETTINGS.contains(&key.as_str()))
     }
 
-    /// The verdict that names the best setting, and its details.
-    pub(super) fn best_setting(&self, topology: usize) -> Option<(String, String)> {
+    /// The verdict that names the best setting, with its details.
+    pub(super) fn best_setting(&self, topology: usize) -> Option<VerdictText> {
         let all = Some(self).filter(|study| study.tunes_reuse())?.savings(topology);
         let setting = |index: &usize| self.loaded.short_words(*index);
-        let Some((index, saving)) = best(&all) else {
-            let wrong = |saving: &Saving| saving.wrong_ratio.unwrap_or(0.0);
-            let (index, saving) =
-                all.iter().min_by(|one, other| wrong(&one.1).total_cmp(&wrong(&other.1)))?;
-            let verdict = format!(
-                "no setting is shown to meet the requirements. With {}, it {}",
+        let Some((index, own)) = best(&all) else {
+            let wrong = |own: &Saving| own.saved.wrong_ratio.unwrap_or(0.0);
+            let (index, own) = all.iter().min_by(|one, other| wrong(&one.1).total_cmp(&wrong(&other.1)))?;
+            let verdict = Claim::NoSettingShown.then(&format!(
+                "With {}, it {}",
                 setting(index),
-                saving.sentence()
-            );
-            return Some((verdict, saving.details()));
+                saving(&own.saved).text()
+            ));
+            return Some(verdict.with_notes([own.details(None)]));
         };
-        let condition = match &saving.limit {
-            Some((limit, _)) => format!("within \"{}\"", limit.text),
-            None => "without a limit on wrong answers".to_owned(),
-        };
-        let verdict = format!("the best setting {condition} is {}. It {}", setting(index), saving.sentence());
-        let undecided =
-            largest(&all, Support::Unknown).filter(|(_, other)| other.amount.mean > saving.amount.mean);
-        let rival = undecided.map(|(index, other)| {
-            format!(" Add replicates to decide on {}, which {}", setting(index), other.sentence())
-        });
-        Some((verdict, saving.details() + &rival.unwrap_or_default()))
+        let claim =
+            Claim::BestSetting(setting(index), own.limit.as_ref().map(|(limit, _)| limit.text.clone()));
+        let undecided = largest(&all, Support::Unknown)
+            .filter(|(_, other)| other.saved.amount.mean > own.saved.amount.mean);
+        let rival = undecided.map(|(index, other)| Rival { at: setting(index), saved: other.saved });
+        Some(claim.then(&format!("It {}", saving(&own.saved).text())).with_notes([own.details(rival)]))
     }
 
     /// The cost of `topology`, if it reuses nothing, and so is the same at every setting of a cache.
-    pub(super) fn cost_without_reuse(&self, topology: usize) -> Option<String> {
+    pub(super) fn cost_without_reuse(&self, topology: usize) -> Option<VerdictText> {
         let first = Some(self).filter(|study| study.tunes_reuse())?.first();
         let scenario = &first.loaded.scenario;
-        let (metric, period) = match first.has_daily_cost() {
-            true => (MetricKey::CostPerDay, "a day"),
-            false => (MetricKey::CostPerRequest, "a request"),
-        };
+        let is_daily = first.has_daily_cost();
+        let metric = if is_daily { MetricKey::CostPerDay } else { MetricKey::CostPerRequest };
         let saving = first.topologies().into_iter().find_map(|other| Saving::of(&first, other))?;
         let cell = first.of_topology(topology).find(|cell| cell.cell.agent_count == saving.agent_count)?;
         let cost = cell.estimate_of(metric).filter(|_| !scenario.reuses(&scenario.topologies[topology]))?;
-        Some(format!("costs {} {period}.", money(cost)))
+        Some(VerdictText::of_values(format!("costs {} {}", money(cost), period(is_daily))) + ".")
     }
 }
 
@@ -279,5 +205,5 @@ pub(super) fn best(all: &[(usize, Saving)]) -> Option<&(usize, Saving)> {
 
 fn largest(all: &[(usize, Saving)], support: Support) -> Option<&(usize, Saving)> {
     let own = all.iter().filter(|(_, saving)| saving.support == support);
-    own.max_by(|one, other| one.1.amount.mean.total_cmp(&other.1.amount.mean))
+    own.max_by(|one, other| one.1.saved.amount.mean.total_cmp(&other.1.saved.amount.mean))
 }

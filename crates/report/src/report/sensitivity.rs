@@ -5,7 +5,9 @@ use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::{Estimate, could_be_zero, elasticity, relative_change};
 use ceiling_study::experiment::{Ending, FoundBeside, FoundCeiling, Sensitivity, Tried};
 use ceiling_wording::notation::ceiling_estimate;
-use ceiling_wording::phrases::{agents, failing, limit_label, violations};
+use ceiling_wording::phrases::{agents, limit_label, violations};
+use ceiling_wording::terms::Terms;
+use ceiling_wording::verdict::Claim;
 use serde_json::{Value, json};
 
 use super::Study;
@@ -238,7 +240,9 @@ fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
     let limit = limit.unwrap_or_default();
     let bottleneck = bottleneck(base).map(|name| format!(" Bottleneck: {name}.")).unwrap_or_default();
     if let Some(check) = base.check().filter(|check| !check.judgement.violations.is_empty()) {
-        let failure = failing(&agents(check.value), &violations(&check.judgement.violations));
+        let failure = Claim::Fails(agents(check.value))
+            .because(&violations(&check.judgement.violations, &Terms::default()))
+            .text();
         return format!("{failure}. The changes in the ceiling consider only the requirements.");
     }
     if let Some((deadlocked, count)) =

@@ -4,11 +4,12 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{RateUnit, exact_percent};
 use ceiling_scenario::{Axis, SweptValue};
 use ceiling_wording::metrics::{phrase, value};
+use ceiling_wording::notes::comparison::MARGIN_RATIO;
 use ceiling_wording::phrases::integer;
 
 use super::Study;
 use super::charts::{Heading, Tile, TileChart};
-use super::ranking::{MARGIN_RATIO, Ranking};
+use super::ranking::Ranking;
 
 /// The title of a panel, and its study at each value of the axis, if that was run.
 pub(super) type BestPanel<'a> = (String, Vec<Option<Study<'a>>>);

@@ -1,6 +1,7 @@
 //! The chart of a sweep over the settings of a cache: its saving against its wrong answers.
 
 use ceiling_wording::notation::Notation;
+use ceiling_wording::notes::reuse::period;
 
 use super::SweepStudy;
 use super::charts::{Axis, Chart, Colour, Guide, Heading, LineChart, Panel, Point, Series, Size, Unit};
@@ -15,8 +16,8 @@ pub(super) fn saving_against_wrong_answers(
 ) -> Option<Chart> {
     let topologies = study.first().topologies().into_iter().filter(|_| study.tunes_reuse());
     let all = topologies.map(|topology| study.savings(topology)).find(|all| !all.is_empty())?;
-    let first = Some(&all[0].1).filter(|saving| saving.wrong_ratio.is_some())?;
-    let point = |saving: &Saving| Some(Point::at(saving.wrong_ratio?, saving.amount.mean));
+    let first = Some(&all[0].1).filter(|saving| saving.saved.wrong_ratio.is_some())?;
+    let point = |saving: &Saving| Some(Point::at(saving.saved.wrong_ratio?, saving.saved.amount.mean));
     let series = panels.iter().enumerate().map(|(number, panel)| {
         let own =
             panel.combinations.iter().filter_map(|own| all.iter().find(|(index, _)| Some(*index) == *own));
@@ -37,7 +38,7 @@ pub(super) fn saving_against_wrong_answers(
         let label = format!("best: {}", values.join(", "));
         Some(Series::new(label, Colour::Guide).with_points([point(saving)?]))
     });
-    let y = Axis::linear(format!("saving {}", first.period), Unit::Count).covering(0.0, 0.0);
+    let y = Axis::linear(format!("saving {}", period(first.saved.is_daily)), Unit::Count).covering(0.0, 0.0);
     let x = Axis::linear("wrong answers", Unit::Ratio).covering(0.0, 0.0);
     let panel = Panel::new("", y).with_series(series.chain(chosen)).with_guides(limit);
     let title =
@@ -48,7 +49,7 @@ pub(super) fn saving_against_wrong_answers(
 /// Such as `threshold = 0.9, 0.85, 0.8`: the values of the first axis by rising wrong answers.
 fn order_of_points(study: &SweepStudy<'_>, panels: &[SweepPanel], all: &[(usize, Saving)]) -> String {
     let axis = &study.loaded.axes()[x_of(study.loaded.axes())];
-    let wrong = |own: &Option<usize>| all.iter().find(|(index, _)| Some(*index) == *own)?.1.wrong_ratio;
+    let wrong = |own: &Option<usize>| all.iter().find(|(index, _)| Some(*index) == *own)?.1.saved.wrong_ratio;
     let total = |index: usize| {
         panels.iter().filter_map(|panel| wrong(&panel.combinations[index])).reduce(|sum, one| sum + one)
     };

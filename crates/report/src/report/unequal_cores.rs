@@ -8,8 +8,7 @@ use ceiling_core::metrics::ResourceKind;
 use ceiling_model::swarm::Source;
 use ceiling_scenario::{Loaded, Model};
 use ceiling_study::experiment::FoundCeiling;
-use ceiling_study::internal::{QueueLoad, Support, queue_loads};
-use ceiling_wording::phrases::{agents, in_own_noun, integer};
+use ceiling_study::internal::{Note, QueueLoad, Support, queue_loads};
 
 use super::Study;
 
@@ -17,21 +16,20 @@ use super::Study;
 const LIMITING_UTILIZATION_MIN: f64 = 0.1;
 
 /// The cores that may process results in the topologies whose work for each result is stated.
-pub(super) struct UnequalCores<'a> {
-    loaded: &'a Loaded,
+pub(super) struct UnequalCores {
     /// The largest simulated count, unless a topology has other cores at its ceiling, because its hosts grow with the agents.
     agent_count: Option<u32>,
     /// The names of the topologies, by their number of cores.
-    names_by_cores: BTreeMap<u32, Vec<&'a str>>,
+    names_by_cores: BTreeMap<u32, Vec<String>>,
 }
 
-impl<'a> UnequalCores<'a> {
+impl UnequalCores {
     /// Returns `None` if the cores are equal, or limit no topology.
-    pub(super) fn of(study: &'a Study<'_>) -> Option<Self> {
+    pub(super) fn of(study: &Study<'_>) -> Option<Self> {
         let loaded = study.loaded;
         let largest = *loaded.scenario.agent_counts.last()?;
         let mut agent_count = Some(largest);
-        let mut names_by_cores: BTreeMap<u32, Vec<&str>> = BTreeMap::new();
+        let mut names_by_cores: BTreeMap<u32, Vec<String>> = BTreeMap::new();
         let mut is_limiting = false;
         for topology in study.topologies() {
             let sizes = study.supported_sizes(topology);
@@ -44,7 +42,7 @@ impl<'a> UnequalCores<'a> {
             if cores_for_results(loaded, topology, largest) != Some(cores) {
                 agent_count = None;
             }
-            names_by_cores.entry(cores).or_default().push(&loaded.scenario.topologies[topology].name);
+            names_by_cores.entry(cores).or_default().push(loaded.scenario.topologies[topology].name.clone());
             let unsupported = sizes.all.iter().filter(|size| size.judgement.support() != Support::Supported);
             let at_ceiling = found.filter(|_| ceiling.is_some()).and_then(FoundCeiling::nearest_evaluation);
             let queues_at_ceiling = at_ceiling.map_or_else(Vec::new, |nearest| queue_loads(&nearest.runs));
@@ -53,26 +51,26 @@ impl<'a> UnequalCores<'a> {
                 .chain(QueueLoad::fullest(&queues_at_ceiling))
                 .any(|bottleneck| processes_results(loaded, topology, bottleneck));
         }
-        (is_limiting && names_by_cores.len() > 1).then_some(Self { loaded, agent_count, names_by_cores })
+        (is_limiting && names_by_cores.len() > 1).then_some(Self { agent_count, names_by_cores })
     }
 
     /// The fewest and the most cores: `1 to 128`.
     #[cfg(feature = "charts")]
     pub(super) fn range(&self) -> String {
         let ends = [self.names_by_cores.keys().next(), self.names_by_cores.keys().next_back()];
-        ends.into_iter().flatten().map(|cores| integer(*cores)).collect::<Vec<_>>().join(" to ")
+        ends.into_iter()
+            .flatten()
+            .map(|cores| ceiling_wording::phrases::integer(*cores))
+            .collect::<Vec<_>>()
+            .join(" to ")
     }
 
-    /// Such as `with 300 agents: 1 in hub; 300 in independent`. `list` joins the names of topologies.
-    pub(super) fn text(&self, list: impl Fn(&[&str]) -> String) -> String {
-        let groups = self.names_by_cores.iter();
-        let groups: Vec<String> =
-            groups.map(|(cores, names)| format!("{} in {}", integer(*cores), list(names))).collect();
-        let load = match self.agent_count {
-            Some(count) => format!("with {}", in_own_noun(&self.loaded.scenario, agents(count))),
-            None => "at the supported loads".to_owned(),
-        };
-        format!("{load}: {}", groups.join("; "))
+    /// The warning of an answer.
+    pub(super) fn note(self) -> Note {
+        Note::UnequalCores {
+            agent_count: self.agent_count,
+            names_by_cores: self.names_by_cores.into_iter().collect(),
+        }
     }
 }
 

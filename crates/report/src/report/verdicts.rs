@@ -6,7 +6,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Statement, StatementKind, Subject};
 use ceiling_study::analysis::{Estimate, Judgement, Side, Verdict};
 use ceiling_study::internal::Ruling;
-use ceiling_wording::phrases;
+use ceiling_wording::reasons;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -49,7 +49,7 @@ impl<'a> Judged<'a> {
                 combination_verdict = combination_verdict.max(judgement.verdict);
                 if judgement.is_worse_than(&worst.judgement) {
                     let cause =
-                        load.map(|load| phrases::cause_of_ruling(&load, statement.measure.is_searched()));
+                        load.map(|load| reasons::cause_of_ruling(&load, statement.measure.is_searched()));
                     let cause = recovery.as_ref().map(ceiling_wording::recovery::clause).or(cause);
                     let (combination, cause) = (combination.clone(), cause.unwrap_or_default());
                     worst = Judged { judgement, agent_counts, combination, cause, ..worst };

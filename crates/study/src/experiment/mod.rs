@@ -31,6 +31,7 @@ pub(crate) mod long_quotas;
 pub(crate) mod machine;
 mod memory;
 mod memory_cache;
+pub(crate) mod note;
 pub(crate) mod outlook;
 pub(crate) mod plan;
 pub(crate) mod plateau;

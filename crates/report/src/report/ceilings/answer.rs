@@ -3,27 +3,26 @@
 use std::borrow::Cow;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{RateUnit, significant};
+use ceiling_numbers::significant;
 use ceiling_scenario::{Limit, Model};
 use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
-use ceiling_study::internal::{Basis, Doubt, Support, Violation, is_of_cost};
+use ceiling_study::internal::{Basis, Doubt, Note, Support, Violation, is_of_cost};
 use ceiling_study::session::{CeilingRow, Searched};
-use ceiling_wording::basis;
-use ceiling_wording::caveats::{details, sentences};
-use ceiling_wording::form::{Form, Rank};
+use ceiling_wording::form::Form;
 use ceiling_wording::notation::{Notation, ceiling_estimate};
-use ceiling_wording::phrases::{
-    agents, agents_are, doubt, failing, in_own_noun, integer, limit_label, reason, violations,
-};
-use ceiling_wording::sharing::threshold_warning;
+use ceiling_wording::phrases::{doubt, integer, limit_label, violations};
+use ceiling_wording::reasons::reason;
+use ceiling_wording::sharing::gap_of_threshold;
+use ceiling_wording::terms::Terms;
+use ceiling_wording::verdict::{Claim, VerdictText};
 
-use super::cause::{cause, cause_with};
+use super::cause::{Unit, cause, cause_with};
 use super::deadlock::remedy;
 use super::notes::{add_cpu_notes, add_recovery, projection, quota_of_backlog, rate, too_little_throughput};
 use super::value::{CeilingValue, counts_users};
 use super::{CeilingStudy, exact, hosted, in_agents, replayed};
-use crate::report::caveats::{add_next_limit, assumptions, exhausted_quota};
-use crate::report::cost_note::cost_line;
+use crate::report::caveats::{assumptions, exhausted_quota, notes_on_verdict};
+use crate::report::cost_note::cost_note;
 
 /// Agents that are not a bottleneck are mentioned if their utilization reaches this value.
 const UTILIZATION_MIN: f64 = 0.8;
@@ -37,128 +36,116 @@ const BUDGET_EXHAUSTED: &str =
 
 /// States how many agents each topology supports or needs, and names its bottleneck.
 pub(super) fn form(study: &CeilingStudy<'_>) -> Form {
-    let (scenario, mut form) = (&study.loaded.scenario, Form::default());
+    let mut form = Form::new(study.terms());
     for row in &study.ceilings {
-        add_topology(&mut form, study, row);
-        form.add(Rank::Result, &in_own_noun(scenario, cost(study, &row.found).unwrap_or_default()));
-        form.add(
-            Rank::Result,
-            &row.found
-                .basis()
-                .map(|basis| basis::cost_and_time(basis, scenario.is_one_job()))
-                .unwrap_or_default(),
-        );
-        form.add(
-            Rank::Detail,
-            &row.found.check().map(|check| details(&check.judgement.caveats)).unwrap_or_default(),
-        );
+        let closing = add_topology(&mut form, study, row);
+        form.add(cost(study, &row.found));
+        form.add(closing);
+        form.add(row.found.check().into_iter().flat_map(|check| Note::of_unseen(&check.judgement.caveats)));
     }
     let bases: Vec<&Basis> = study.ceilings.iter().filter_map(|row| row.found.basis()).collect();
-    form.add_common(Rank::Basis, basis::sentences(&bases));
-    form.add_common(Rank::Warning, threshold_warning(scenario));
+    form.add_common(Note::of_bases(&bases));
+    form.add_common(gap_of_threshold(&study.loaded.scenario).map(Note::from));
     add_cpu_notes(study, &mut form);
     form
 }
 
-/// An indented line with the cost at the simulated value that is nearest to the answer, if the scenario has named
+/// The cost at the simulated value that is nearest to the answer, if the scenario has named
 /// models or bodies.
-fn cost(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
+fn cost(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<Note> {
     let scenario = &study.loaded.scenario;
     scenario.behavior.models.as_ref()?;
     let holding = found.holds_at.filter(|_| found.estimate.is_none());
     let holding = found.evaluations.iter().find(|one| Some(one.value) == holding);
     let nearest = holding.or_else(|| found.nearest_evaluation())?;
-    let agents = agents(nearest.agent_count);
-    let setting = match &study.searched {
-        _ if study.is_of_replayed_load() => study.replayed_load(nearest.value),
-        Searched::Agents => agents,
-        Searched::Load(key) | Searched::Need(key, _) => {
-            format!("{agents} and {} = {}{}", key.key, exact(nearest.value), study.unit())
-        }
+    let terms = study.terms();
+    let load = match study.searched == Searched::Agents || study.is_of_replayed_load() {
+        true => terms.load(nearest.value),
+        false => format!("{} and {}", terms.count(nearest.agent_count), terms.load(nearest.value)),
     };
     // A backlog is paid for once, and the load of a peak phase does not last all day.
     let has_daily_cost = scenario.workload.backlog.is_none() && matches!(study.scenario(), Cow::Borrowed(_));
-    cost_line(&setting, &nearest.runs, has_daily_cost)
+    cost_note(load, &nearest.runs, has_daily_cost)
 }
 
 /// The answer for one topology.
 pub(super) fn answer(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
-    let mut form = Form::default();
+    let mut form = Form::new(study.terms());
     add_topology(&mut form, study, row);
-    basis::sentences(&Vec::from_iter(row.found.basis()))
-        .iter()
-        .for_each(|sentence| form.add(Rank::Basis, sentence));
-    threshold_warning(&study.loaded.scenario).iter().for_each(|warning| form.add(Rank::Warning, warning));
+    form.add(Note::of_bases(&Vec::from_iter(row.found.basis())));
+    form.add(gap_of_threshold(&study.loaded.scenario).map(Note::from));
     form.full().trim_end().to_owned()
 }
 
-fn add_topology(form: &mut Form, study: &CeilingStudy<'_>, row: &CeilingRow) {
-    let (scenario, found) = (&study.loaded.scenario, &row.found);
-    form.add_verdict(&in_own_noun(scenario, verdict(study, row)));
+/// Adds the verdict on a topology with its notes. Returns those that close it.
+fn add_topology(form: &mut Form, study: &CeilingStudy<'_>, row: &CeilingRow) -> Vec<Note> {
+    let scenario = &study.loaded.scenario;
+    let found = &row.found;
+    form.add_verdict(Some(study.name(row.topology)), verdict(study, found));
     add_recovery(form, scenario, found);
-    form.add(Rank::Warning, too_little_throughput(found));
-    form.add(Rank::Result, &quota_of_backlog(scenario, found).unwrap_or_default());
-    form.add(
-        Rank::Warning,
-        &found.basis().map(|basis| basis::warnings(basis, found.answer().verdict)).unwrap_or_default(),
-    );
-    add_next_limit(form, scenario, found.outlook(), study.rate_unit());
-    form.add(
-        Rank::Warning,
-        &in_own_noun(scenario, hosted::notes(study, found) + &replayed::notes_at_ceiling(study, found)),
-    );
+    form.add(too_little_throughput(found));
+    form.add(quota_of_backlog(scenario, found));
+    let [opening, closing] = notes_on_verdict(&found.answer(), scenario);
+    form.add(opening);
+    form.add(hosted::notes(study, found));
+    form.add(replayed::notes_at_ceiling(study, found));
+    closing
 }
 
-fn verdict(study: &CeilingStudy<'_>, row: &CeilingRow) -> String {
-    let (name, found) = (study.name(row.topology), &row.found);
+fn verdict(study: &CeilingStudy<'_>, found: &FoundCeiling) -> VerdictText {
+    let scenario = &study.loaded.scenario;
+    let terms = &study.terms();
     if found.is_unknown() {
-        return format!("{name}: {}", replayed::unknown(study));
+        return replayed::unknown(study);
     }
     if let Some(failure) = failure(study, found) {
-        return format!("{name}: {failure}");
+        return failure;
     }
     if found.unmeasured.iter().any(is_of_cost) && found.holds_at.is_some() {
-        return format!("{name}: undecided: {}.", doubt(Doubt::NoPrices));
+        return Claim::Undecided.because(&doubt(Doubt::NoPrices)) + ".";
     }
-    let answer = match &study.searched {
+
+    // The result of the search, after any doubt about it.
+    let result = match &study.searched {
         _ if study.is_of_replayed_load() => replayed::supported(study, found),
         Searched::Agents if found.is_need => {
-            needed(&study.loaded.scenario, found, found.basis()) + &own_size(found)
+            needed(scenario, found, found.basis(), terms) + &own_size(found, terms)
         }
-        Searched::Agents => supported(study, found) + &own_size(found) + &constant_utilization(found),
-        Searched::Load(key) => supported_load(study, &key.key, found),
-        Searched::Need(key, _) => enough(study, &key.key, found),
+        Searched::Agents => {
+            supported(study, found, terms) + &own_size(found, terms) + &constant_utilization(found)
+        }
+        Searched::Load(key) => supported_load(study, &key.key, found, terms),
+        Searched::Need(key, _) => enough(study, &key.key, found, terms),
     };
     let judgement = found.check().map(|check| &check.judgement);
-    let unconfirmed = judgement.and_then(|one| one.doubt).map(|cause| match cause.is_of_scenario() {
-        true => format!("undecided: {}. Judged only by the known limits: ", doubt(cause)),
-        false => {
-            format!(
-                "it is unknown whether the work succeeds: {}. Judged only by the requirements: ",
-                doubt(cause)
-            )
+    let mut verdict = match judgement.and_then(|one| one.doubt) {
+        Some(cause) if cause.is_of_scenario() => {
+            Claim::Undecided.because(&doubt(cause)).and(". Judged only by the known limits: ", result)
         }
-    });
+        Some(cause) => {
+            Claim::MayFail.because(&doubt(cause)).and(". Judged only by the requirements: ", result)
+        }
+        None => result,
+    };
+
+    // What the search leaves open, and the remedies.
     let is_of_failures = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.figure() == Some(MetricKey::GivenUp));
     let nearest = found.nearest_evaluation().filter(|_| found.holds_at.is_some() && is_of_failures);
-    format!("{name}: {}{answer}", unconfirmed.unwrap_or_default())
-        + &near_limit(found)
-        + &cut_off(found)
-        + assumptions(&study.loaded.scenario)
-        + &nearest.map(|one| exhausted_quota("Near that value", &one.runs)).unwrap_or_default()
-        + &remedy(study, found)
-        + &judgement
-            .filter(|_| found.holds_at.is_some())
-            .map(|one| sentences("\n  ", &one.caveats))
-            .unwrap_or_default()
+    verdict += &near_limit(found, terms);
+    verdict += &cut_off(found);
+    verdict += assumptions(scenario);
+    verdict += &nearest.map(|one| exhausted_quota("Near that value", &one.runs)).unwrap_or_default();
+    verdict += &remedy(study, found);
+    let caveats = judgement.filter(|_| found.holds_at.is_some()).into_iter().flat_map(|one| &one.caveats);
+    verdict.with_notes(Note::of_caveats(caveats))
 }
 
 /// A sentence on the limit that the runs do not confirm at a reported value without an interval.
-fn near_limit(found: &FoundCeiling) -> String {
+fn near_limit(found: &FoundCeiling, terms: &Terms) -> String {
     let is_whole = found.holds_at.is_some() && found.estimate.is_none_or(|one| one.half_width.is_none());
     let judgement = found.check().map(|check| &check.judgement);
     let judgement = judgement.filter(|one| is_whole && one.doubt.is_none() && one.exceeded().is_some());
-    judgement.map(|one| format!(" That value is not confirmed: {}.", reason(one))).unwrap_or_default()
+    judgement.map(|one| format!(" That value is not confirmed: {}.", reason(one, terms))).unwrap_or_default()
 }
 
 /// A sentence on the budget that kept the search from a result. It is empty if there is none.
@@ -174,19 +161,13 @@ fn cut_off(found: &FoundCeiling) -> String {
 
 /// The violations at the reported value as a clause; empty if the work succeeds there.
 pub(super) fn violation(found: &FoundCeiling) -> String {
-    found.check().map(|check| violations(&check.judgement.violations)).unwrap_or_default()
+    found.check().map(|check| violations(&check.judgement.violations, &Terms::default())).unwrap_or_default()
 }
 
 /// The answer if the work fails at the reported value, with a limit that would make the search account for the failure.
-pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<String> {
+pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<VerdictText> {
     let check = found.check().filter(|check| !check.judgement.violations.is_empty())?;
-    let setting = match &study.searched {
-        _ if study.is_of_replayed_load() => study.replayed_load(check.value),
-        Searched::Agents => agents(check.value),
-        Searched::Load(key) | Searched::Need(key, _) => {
-            format!("{} = {}{}", key.key, exact(check.value), study.unit())
-        }
-    };
+    let terms = &study.terms();
     let is_deadlock = matches!(check.judgement.violations[0], Violation::Deadlock(_));
     let origin = match (&found.broke_first, found.holds_at) {
         _ if is_deadlock && found.remedy().is_some() => String::new(),
@@ -204,38 +185,35 @@ pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<
         format!(" To make the search avoid this, add the requirement \"{} <= 1 %\".", metric.words().0)
     });
     let advice = advice.unwrap_or_default() + &remedy(study, found);
-    Some(format!("{}.{origin}{advice}", failing(&setting, &violation(found))))
+    let verdict =
+        Claim::Fails(terms.load(check.value)).because(&violations(&check.judgement.violations, terms));
+    Some(verdict + "." + &origin + &advice)
 }
 
-/// The verdict of a search in which no limit was violated.
-fn all_holds(study: &CeilingStudy<'_>) -> &'static str {
+/// The claim of a search in which no limit was violated.
+fn all_holds(study: &CeilingStudy<'_>, up_to: String) -> Claim {
     let limits = &study.loaded.scenario.ceiling.limits;
     let covers_all_resources = |limit: &Limit| {
         matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
     };
-    if limits.iter().any(covers_all_resources) { "no bottleneck" } else { "meets all requirements" }
+    if limits.iter().any(covers_all_resources) { Claim::NoBottleneck(up_to) } else { Claim::MeetsAll(up_to) }
 }
 
-fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
-    let cause = cause(found, " agents");
-    match (found.estimate, found.holds_at, found.breaks_at) {
-        (Some(_), ..) => supported_estimate(&study.loaded.scenario, found, found.basis(), study.rate_unit()),
+fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling, terms: &Terms) -> VerdictText {
+    let cause = cause(found, Unit::of_count(terms), terms);
+    match (found.estimate, found.holds_at.map(|count| terms.count(count)), found.breaks_at) {
+        (Some(_), ..) => supported_estimate(&study.loaded.scenario, found, found.basis(), terms),
         (None, Some(holds_at), None) if found.ending == Ending::BudgetSpent => {
-            format!("supports at least {}{}.", agents(holds_at), projection(found))
+            Claim::SupportsAtLeast(holds_at + &projection(found)) + "."
         }
         (None, Some(holds_at), None) => {
-            format!(
-                "{} up to the search limit of {}{}.",
-                all_holds(study),
-                agents(holds_at),
-                projection(found)
-            )
+            all_holds(study, format!("the search limit of {holds_at}{}", projection(found))) + "."
         }
         (None, Some(holds_at), Some(breaks_at)) => {
-            format!("supports {}, but not {}. {cause}", agents(holds_at), integer(breaks_at))
+            Claim::SupportsOnly(holds_at, integer(breaks_at)).then(&cause)
         }
-        (None, None, Some(breaks_at)) => format!("does not support {}. {cause}", agents(breaks_at)),
-        (None, None, None) => "undecided.".to_owned(),
+        (None, None, Some(breaks_at)) => Claim::DoesNotSupport(terms.count(breaks_at)).then(&cause),
+        (None, None, None) => Claim::Undecided + ".",
     }
 }
 
@@ -244,11 +222,11 @@ pub(in crate::report) fn narrowed(
     scenario: &Model,
     found: &FoundCeiling,
     basis: Option<&Basis>,
-    unit: RateUnit,
-) -> String {
+    terms: &Terms,
+) -> VerdictText {
     match found.is_need {
-        false => supported_estimate(scenario, found, basis, unit),
-        true => needed(scenario, &FoundCeiling { too_many: None, ..found.clone() }, basis),
+        false => supported_estimate(scenario, found, basis, terms),
+        true => needed(scenario, &FoundCeiling { too_many: None, ..found.clone() }, basis, terms),
     }
 }
 
@@ -256,16 +234,16 @@ fn supported_estimate(
     scenario: &Model,
     found: &FoundCeiling,
     basis: Option<&Basis>,
-    unit: RateUnit,
-) -> String {
-    let Some(value) = CeilingValue::of_agents(scenario, found, basis) else { return String::new() };
-    let noun = if counts_users(scenario) { " users" } else { " agents" };
-    let cause = cause_with(found, noun, value.is_ranged());
-    format!("supports {}{}. {cause}", value.with_unit(noun), rate(found, unit, value.is_ranged()))
+    terms: &Terms,
+) -> VerdictText {
+    let Some(value) = CeilingValue::of_agents(scenario, found, basis) else { return VerdictText::default() };
+    let unit = if counts_users(scenario) { Unit::Users } else { Unit::Agents };
+    Claim::Supports(value.with_unit(unit.text()) + &rate(found, terms.rate_unit, value.is_ranged()))
+        .then(&cause_with(found, unit, terms, value.is_ranged()))
 }
 
 /// The verdict on the scenario's agent count, if it has only one, as with `--agents 200`.
-fn own_size(found: &FoundCeiling) -> String {
+fn own_size(found: &FoundCeiling, terms: &Terms) -> String {
     let answer = found.answer();
     let is_own = found.check().is_some_and(|check| check.own.is_some())
         && found.holds_at.is_some()
@@ -276,7 +254,7 @@ fn own_size(found: &FoundCeiling) -> String {
     let verdict = match (answer.verdict, &answer.judgement) {
         (Support::Supported, _) => "within the requirements".to_owned(),
         (Support::Unsupported, Some(one)) if !one.violations.iter().all(Violation::is_overload) => {
-            format!("not supported: {}", reason(one))
+            format!("not supported: {}", reason(one, terms))
         }
         (Support::Unsupported, _) => if is_few { "too few" } else { "too many" }.to_owned(),
         // The answer starts with the doubt at the ceiling.
@@ -286,11 +264,11 @@ fn own_size(found: &FoundCeiling) -> String {
         {
             return String::new();
         }
-        (Support::Unknown, Some(one)) if one.doubt.is_some() => format!("undecided: {}", reason(one)),
+        (Support::Unknown, Some(one)) if one.doubt.is_some() => format!("undecided: {}", reason(one, terms)),
         (Support::Unknown, Some(_)) => "within the margin of error".to_owned(),
         (Support::Unknown, None) => "undecided".to_owned(),
     };
-    format!(" {} {verdict}.", agents_are(size))
+    format!(" {} {verdict}.", terms.count_is(size))
 }
 
 /// Mentions agents that are highly utilized at any agent count, because each agent adds its own closed-loop clients.
@@ -306,46 +284,49 @@ fn constant_utilization(found: &FoundCeiling) -> String {
 }
 
 /// The answer if the load is fixed, so that the search is for the fewest agents.
-fn needed(scenario: &Model, found: &FoundCeiling, basis: Option<&Basis>) -> String {
+fn needed(scenario: &Model, found: &FoundCeiling, basis: Option<&Basis>, terms: &Terms) -> VerdictText {
     let ranged = CeilingValue::of_agents(scenario, found, basis).filter(CeilingValue::is_ranged);
+    let unit = Unit::of_count(terms);
     let need = match (found.estimate, found.holds_at, found.breaks_at) {
         _ if let Some(value) = ranged => {
-            format!("needs {}. {}", value.with_unit(" agents"), cause_with(found, " agents", true))
+            Claim::Needs(value.with_unit(unit.text())).then(&cause_with(found, unit, terms, true))
         }
         (Some(estimate), ..) => {
             let is_whole = estimate.half_width.is_none();
             let whole = found.whole().filter(|whole| !is_whole && *whole <= ROUNDED_MAX);
             let whole = whole.map_or_else(String::new, |whole| format!(" ({whole} when rounded up)"));
-            let noun = if is_whole && estimate.mean == 1.0 { "agent" } else { "agents" };
+            let plural = if is_whole && estimate.mean == 1.0 { "" } else { "s" };
             let estimate =
                 if is_whole { exact(estimate.mean) } else { ceiling_estimate(in_agents(found, estimate)) };
-            format!("needs {estimate} {noun}{whole}. {}", cause(found, " agents"))
+            Claim::Needs(format!("{estimate} {}{plural}{whole}", terms.noun()))
+                .then(&cause(found, unit, terms))
         }
-        (None, Some(holds_at), None) => format!("{} enough.", agents_are(holds_at)),
+        (None, Some(holds_at), None) => Claim::Enough(terms.count_is(holds_at)) + ".",
         (None, Some(holds_at), Some(breaks_at)) if holds_at - breaks_at <= 1.0 && found.has_deadlocked() => {
-            format!("needs {}. {}", agents(holds_at), cause(found, " agents"))
+            Claim::Needs(terms.count(holds_at)).then(&cause(found, unit, terms))
         }
         (None, Some(holds_at), Some(breaks_at)) => {
-            format!("needs between {} and {}.", integer(breaks_at), agents(holds_at))
+            Claim::NeedsBetween(integer(breaks_at), terms.count(holds_at)) + "."
         }
         (None, None, Some(breaks_at)) if found.ending == Ending::BudgetSpent => {
-            format!("needs more than {}. {}", agents(breaks_at), cause(found, ""))
+            Claim::NeedsMoreThan(terms.count(breaks_at)).then(&cause(found, Unit::Other(""), terms))
         }
-        (None, None, None) if found.ending == Ending::BudgetSpent => "undecided.".to_owned(),
-        (None, None, _) => format!("no number of agents meets the requirements. {}", cause(found, "")),
+        (None, None, None) if found.ending == Ending::BudgetSpent => Claim::Undecided + ".",
+        (None, None, _) => {
+            Claim::NoneMeets("number of agents".to_owned()).then(&cause(found, Unit::Other(""), terms))
+        }
     };
     let too_many = found.too_many.as_ref().map(|too_many| match (too_many.estimate, too_many.ending) {
-        (Some(estimate), _) => {
-            let estimate = ceiling_estimate(in_agents(too_many, estimate));
-            format!(
-                " With more than {estimate} agents, a requirement is violated again. {}",
-                cause(too_many, " agents")
-            )
-        }
+        (Some(estimate), _) => format!(
+            " With more than {}{}, a requirement is violated again. {}",
+            ceiling_estimate(in_agents(too_many, estimate)),
+            unit.text(),
+            cause(too_many, unit, terms)
+        ),
         (None, Ending::HoldsThroughout) if too_many.failed_work().is_none() => {
             format!(
                 " The requirements are still met at the search limit of {}.",
-                agents(too_many.holds_at.unwrap_or_default())
+                terms.count(too_many.holds_at.unwrap_or_default())
             )
         }
         _ => String::new(),
@@ -354,25 +335,27 @@ fn needed(scenario: &Model, found: &FoundCeiling, basis: Option<&Basis>) -> Stri
 }
 
 /// The answer of a search with `--over`.
-fn supported_load(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling) -> String {
-    let (agents, unit) = (agents(study.loaded.scenario.agent_counts[0]), study.unit());
-    let (cause, value) = (cause(found, &unit), |value: f64| format!("{key} = {}{unit}", exact(value)));
-    match (found.estimate, found.holds_at.map(value), found.breaks_at.map(value)) {
+fn supported_load(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling, terms: &Terms) -> VerdictText {
+    let agents = terms.count(study.loaded.scenario.agent_counts[0]);
+    let unit = study.unit();
+    let cause = cause(found, Unit::Other(&unit), terms);
+    let at = |value: f64| format!("{} with {agents}", terms.load(value));
+    match (found.estimate, found.holds_at.map(at), found.breaks_at) {
         (Some(estimate), ..) => {
-            let verb = if found.breaks_at < found.holds_at { "needs" } else { "supports" };
-            format!("{verb} {key} = {} with {agents}. {cause}", study.value(found, estimate).short(&unit))
+            let claim = if found.breaks_at < found.holds_at { Claim::Needs } else { Claim::Supports };
+            claim(format!("{key} = {} with {agents}", study.value(found, estimate).short(&unit))).then(&cause)
         }
-        (None, Some(holds_at), None) => format!("{} up to {holds_at} with {agents}.", all_holds(study)),
+        (None, Some(holds_at), None) => all_holds(study, holds_at) + ".",
         (None, Some(holds_at), Some(breaks_at)) => {
-            format!("supports {holds_at} with {agents}, but not {breaks_at}. {cause}")
+            Claim::SupportsOnly(holds_at, terms.load(breaks_at)).then(&cause)
         }
-        (None, None, Some(breaks_at)) => format!("does not support {breaks_at} with {agents}. {cause}"),
-        (None, None, None) => "undecided.".to_owned(),
+        (None, None, Some(breaks_at)) => Claim::DoesNotSupport(at(breaks_at)).then(&cause),
+        (None, None, None) => Claim::Undecided + ".",
     }
 }
 
 /// The answer of a search with `--knob`.
-fn enough(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling) -> String {
+fn enough(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling, terms: &Terms) -> VerdictText {
     let unit = study.unit();
     let crossing = found.estimate.filter(|_| !found.per_replicate.is_empty()).map(ceiling_estimate);
     let ends = found.basis().and_then(|basis| basis.range.as_ref()?.ceilings());
@@ -383,16 +366,20 @@ fn enough(study: &CeilingStudy<'_>, key: &str, found: &FoundCeiling) -> String {
         }
         _ => unit,
     };
+    let cause = cause(found, Unit::Other(&unit), terms);
+    let setting_is = |value: String| format!("{key} = {value}{unit} is");
     match crossing.or_else(|| found.reported_setting().map(exact)) {
-        Some(value) if found.breaks_at > found.holds_at => format!("{key} can be as high as {value}{unit}."),
-        Some(value) if found.ending == Ending::HoldsThroughout => {
-            format!("{key} = {value}{unit} is enough. All requirements are met over the whole range.")
+        Some(value) if found.breaks_at > found.holds_at => {
+            Claim::AsHighAs(key.to_owned(), value + &unit) + "."
         }
-        Some(value) => format!("{key} = {value}{unit} is enough."),
+        Some(value) if found.ending == Ending::HoldsThroughout => {
+            Claim::Enough(setting_is(value)).then("All requirements are met over the whole range.")
+        }
+        Some(value) => Claim::Enough(setting_is(value)) + ".",
         None if found.ending == Ending::BudgetSpent => match found.breaks_at.map(exact) {
-            Some(value) => format!("{key} = {value}{unit} is not enough. {}", cause(found, &unit)),
-            None => "undecided.".to_owned(),
+            Some(value) => Claim::NotEnough(setting_is(value)).then(&cause),
+            None => Claim::Undecided + ".",
         },
-        None => format!("no value of {key} in this range meets the requirements. {}", cause(found, &unit)),
+        None => Claim::NoneMeets(format!("value of {key} in this range")).then(&cause),
     }
 }

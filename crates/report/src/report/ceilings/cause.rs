@@ -3,10 +3,41 @@
 use ceiling_study::experiment::{Criterion, FoundCeiling};
 use ceiling_study::internal::{QueueLoad, queue_loads};
 use ceiling_wording::notation::Notation;
-use ceiling_wording::phrases::{self, agents, deadlock, limit_label, violations};
+use ceiling_wording::phrases::{self, deadlock, limit_label, violations};
+use ceiling_wording::terms::Terms;
 
 use super::exact;
 use crate::report::run_answer::DEFAULT_UTILIZATION_LIMIT;
+
+/// The unit of the loads in a cause.
+#[derive(Clone, Copy)]
+pub(super) enum Unit<'a> {
+    Agents,
+    /// Users, who are whole numbers.
+    Users,
+    /// That of a key after a space, or none.
+    Other(&'a str),
+}
+
+impl<'a> Unit<'a> {
+    /// The unit of an agent count in these terms.
+    pub(super) fn of_count(terms: &Terms) -> Self {
+        if terms.has_users { Unit::Users } else { Unit::Agents }
+    }
+
+    /// Its text, which follows a number.
+    pub(super) fn text(self) -> &'a str {
+        match self {
+            Unit::Agents => " agents",
+            Unit::Users => " users",
+            Unit::Other(unit) => unit,
+        }
+    }
+
+    pub(super) fn format(self, load: f64) -> String {
+        exact(if matches!(self, Unit::Users) { load.floor() } else { load }) + self.text()
+    }
+}
 
 /// The most utilized resource at the ceiling, such as `hub CPU`, with its worst period.
 pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
@@ -23,19 +54,22 @@ pub(in crate::report) fn bottleneck(found: &FoundCeiling) -> Option<String> {
 }
 
 /// A sentence that names the bottleneck and its capacity, or else the first limit to be violated.
-pub(super) fn cause(found: &FoundCeiling, unit: &str) -> String {
-    cause_with(found, unit, found.basis().and_then(|basis| basis.range.as_ref()?.ceilings()).is_some())
+pub(super) fn cause(found: &FoundCeiling, unit: Unit<'_>, terms: &Terms) -> String {
+    cause_with(found, unit, terms, found.basis().and_then(|basis| basis.range.as_ref()?.ceilings()).is_some())
 }
 
 /// Like [`cause`]. If the ceiling `is_ranged`, a single capacity would be too precise.
-pub(super) fn cause_with(found: &FoundCeiling, unit: &str, is_ranged: bool) -> String {
+pub(super) fn cause_with(found: &FoundCeiling, unit: Unit<'_>, terms: &Terms, is_ranged: bool) -> String {
     let capacity = found.capacity().filter(|_| !is_ranged);
     if let Some((deadlocked, value)) = found.deadlocked().zip(found.breaks_at) {
-        let value = if matches!(unit, " agents" | " users") { agents(value) } else { exact(value) + unit };
+        let value = match unit {
+            Unit::Agents | Unit::Users => terms.count(value),
+            Unit::Other(unit) => exact(value) + unit,
+        };
         return format!("At {value}, {}.", deadlock(&deadlocked));
     }
     if let Some((beyond, value)) = found.check().and_then(|check| check.beyond.clone()).zip(found.breaks_at) {
-        return format!("At {}, {}.", agents(value), violations(&[beyond]));
+        return format!("At {}, {}.", terms.count(value), violations(&[beyond], terms));
     }
     let name = bottleneck(found);
     let bottleneck = name.as_deref().unwrap_or("unknown");
@@ -51,9 +85,7 @@ pub(super) fn cause_with(found: &FoundCeiling, unit: &str, is_ranged: bool) -> S
                 (false, true) => ("above ", " with fewer agents"),
                 (false, false) => ("above ", ""),
             };
-            let capacity =
-                capacity.map(|capacity| if unit == " users" { capacity.floor() } else { capacity });
-            let capacity = capacity.map(|capacity| format!("; saturates at {}{unit}", exact(capacity)));
+            let capacity = capacity.map(|capacity| format!("; saturates at {}", unit.format(capacity)));
             if is_crossing && is_ranged && limit.level == DEFAULT_UTILIZATION_LIMIT {
                 return format!("Bottleneck: {bottleneck}.");
             }

@@ -2,7 +2,8 @@
 
 use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::internal::{Remedy, Slots, Violation};
-use ceiling_wording::phrases::{agents, deadlock, integer};
+use ceiling_wording::phrases::{deadlock, integer};
+use ceiling_wording::terms::Terms;
 
 use super::{CeilingStudy, bottleneck};
 
@@ -14,14 +15,15 @@ pub(super) fn remedy(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
             && found.violation().is_none()
             && remedy.enough_agents().is_some()
     };
+    let terms = &study.terms();
     let mut text = String::new();
     if let Some(remedy) = found.remedy().filter(|remedy| !is_answered(remedy)) {
         let is_stated = matches!(found.violation(), Some(Violation::Deadlock(_)))
             && found.check().is_some_and(|check| check.value == f64::from(remedy.agent_count));
         if !is_stated {
-            text += &format!(" With {}, {}.", agents(remedy.agent_count), deadlock(&remedy.deadlocked));
+            text += &format!(" With {}, {}.", terms.count(remedy.agent_count), deadlock(&remedy.deadlocked));
         }
-        text += &enough(remedy);
+        text += &enough(remedy, terms);
     }
     let is_near = found.deadlocked().is_some() && found.holds_at.is_some();
     let has_remedy = found.remedy().is_some_and(|remedy| !remedy.enough.is_empty());
@@ -32,7 +34,7 @@ pub(super) fn remedy(study: &CeilingStudy<'_>, found: &FoundCeiling) -> String {
     text
 }
 
-fn enough(remedy: &Remedy) -> String {
+fn enough(remedy: &Remedy, terms: &Terms) -> String {
     if let Some(found) = &remedy.in_process {
         let bottleneck = bottleneck(found).map(|name| format!(" (bottleneck: {name})")).unwrap_or_default();
         let count = found.whole().map(|whole| whole as f64).or(found.holds_at).unwrap_or_default();
@@ -43,7 +45,7 @@ fn enough(remedy: &Remedy) -> String {
         };
         return format!(
             " With `in_process = true` in every `spawn`, the system {verb} {}{bottleneck}.",
-            agents(count)
+            terms.count(count)
         );
     }
     if remedy.enough.is_empty() {
@@ -53,7 +55,7 @@ fn enough(remedy: &Remedy) -> String {
     }
     let amount = |slots: &Slots| match &slots.resource {
         Some(name) => format!("{} units of `{name}`", integer(slots.count)),
-        None => agents(slots.count),
+        None => terms.count(slots.count),
     };
     let setting = |slots: &Slots| match &slots.resource {
         Some(name) => format!("`resource.{name}.units = {}`", slots.count),

@@ -15,13 +15,14 @@ mod value;
 
 use std::borrow::Cow;
 
-use ceiling_numbers::with_separators;
 use ceiling_scenario::{Loaded, Model};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
 use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::session::{CeilingRow, CrossoverRow, FoundCeilings, Searched};
 use ceiling_wording::answer::AnswerRecord;
-use ceiling_wording::notation::Notation;
+use ceiling_wording::form::LineRecord;
+use ceiling_wording::notation::exact;
+use ceiling_wording::terms::{Axis, Terms};
 
 pub(super) use answer::narrowed;
 pub(super) use cause::bottleneck;
@@ -59,14 +60,30 @@ impl<'a> CeilingStudy<'a> {
     pub fn answers(&self) -> Vec<AnswerRecord> {
         self.ceilings
             .iter()
-            .map(|row| AnswerRecord::of(self.name(row.topology), &row.found.answer()))
+            .map(|row| AnswerRecord::of(&self.loaded.scenario, self.name(row.topology), &row.found.answer()))
             .collect()
+    }
+
+    /// The verdict on each topology, for the page.
+    pub(crate) fn verdict_lines(&self) -> Vec<LineRecord> {
+        answer::form(self).lines().into_iter().filter(LineRecord::is_verdict).collect()
     }
 
     /// The answer for a topology if the work does not succeed at the reported value.
     #[cfg(feature = "files")]
     pub fn failure(&self, row: &CeilingRow) -> Option<String> {
-        answer::failure(self, &row.found)
+        answer::failure(self, &row.found).map(|verdict| verdict.text())
+    }
+
+    /// The nouns and units of the answer.
+    fn terms(&self) -> Terms {
+        let axis = match &self.searched {
+            Searched::Agents if self.is_of_replayed_load() => Axis::Users,
+            Searched::Agents => Axis::Count,
+            Searched::Load(key) if self.is_of_replayed_load() => Axis::Requests(key.unit.clone()),
+            Searched::Load(key) | Searched::Need(key, _) => Axis::Key(key.key.clone(), self.unit()),
+        };
+        Terms { axis, rate_unit: self.rate_unit(), ..Terms::of(&self.loaded.scenario) }
     }
 
     /// The scenario as it was searched.
@@ -135,21 +152,5 @@ pub(super) fn in_agents(found: &FoundCeiling, estimate: Estimate) -> Estimate {
     match found.whole() {
         Some(whole) if estimate.mean >= WHOLE_MIN => Estimate { mean: whole as f64, ..estimate },
         _ => estimate,
-    }
-}
-
-/// Formats a value without an interval: an integer in full, and anything else with three significant digits.
-fn exact(value: f64) -> String {
-    let is_whole = value == libm::round(value);
-    with_separators(&if is_whole { value.to_string() } else { Notation::Plain.number(value, 3) })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn integers_have_no_decimals_and_thousands_are_grouped() {
-        assert_eq!([1.0, 2.5, 248.3, 100_000.0].map(exact), ["1", "2.50", "248", "100,000"]);
     }
 }

@@ -1,25 +1,21 @@
 //! Notes on the runs behind the answers of a search.
 
 use ceiling_core::metrics::{MetricKey, ResourceKind};
-use ceiling_numbers::{RateUnit, rough_percent, rounded};
+use ceiling_numbers::{RateUnit, rounded};
 use ceiling_scenario::Model;
 use ceiling_study::experiment::{Criterion, FoundCeiling, pooled_estimate};
-use ceiling_study::internal::{Support, queue_loads};
-use ceiling_wording::form::{Form, Rank};
-use ceiling_wording::metrics::value;
-use ceiling_wording::outlook::{needs, tasks};
-use ceiling_wording::phrases::{agents, integer, resource};
-use ceiling_wording::recovery;
+use ceiling_study::internal::{NamedLoad, Note, Support, queue_loads};
+use ceiling_wording::form::Form;
+use ceiling_wording::outlook::tasks;
+use ceiling_wording::phrases::integer;
 
 use super::CeilingStudy;
 use crate::report::cpu_notes::{Side, cores_note, measured_hubs, unequal_work};
 
 /// Adds the notes on CPU, from the runs that are nearest to each answer.
 pub(super) fn add_cpu_notes(study: &CeilingStudy<'_>, form: &mut Form) {
-    let outlooks = study
-        .ceilings
-        .iter()
-        .filter_map(|row| Some((study.name(row.topology), row.found.outlook()?.clone())));
+    let outlooks =
+        study.ceilings.iter().filter_map(|row| Some((study.name(row.topology), row.found.outlook()?)));
     let nearest = study
         .ceilings
         .iter()
@@ -30,16 +26,16 @@ pub(super) fn add_cpu_notes(study: &CeilingStudy<'_>, form: &mut Form) {
         study.ceilings.iter().all(|row| row.topology != *topology || row.found.projected_from().is_none())
     };
     let near: Vec<Side<'_>> = sides.iter().copied().filter(is_near).collect();
-    form.add_common(Rank::Outlook, needs(&outlooks.collect::<Vec<_>>(), ""));
-    measured_hubs(study.loaded, &sides).into_iter().for_each(|(rank, note)| form.add_common(rank, [note]));
-    form.add_common(Rank::Detail, cores_note(study.loaded, "near each topology's answer", &near));
-    let is_of_cache =
-        study.loaded.scenario.behavior.reuse.returns_answers && study.loaded.scenario.has_prices();
-    form.add_common(Rank::Result, is_of_cache.then(|| "`ceiling run` states what a cache saves.".to_owned()));
-    form.add_common(
-        if is_of_cache { Rank::Detail } else { Rank::Ranking },
-        unequal_work(study.loaded, "", &sides),
-    );
+    form.add_common(Note::of_needs(&outlooks.collect::<Vec<_>>(), NamedLoad::OfVerdict, None));
+    form.add_common(measured_hubs(study.loaded, &sides));
+    form.add_common(cores_note(study.loaded, None, None, &near));
+    let unequal = unequal_work(study.loaded, None, &sides);
+    if study.loaded.scenario.behavior.reuse.returns_answers && study.loaded.scenario.has_prices() {
+        form.add_common([Note::SavingNeedsRun]);
+        form.add_common_details(unequal);
+    } else {
+        form.add_common(unequal);
+    }
 }
 
 /// Marks a value that was not simulated.
@@ -59,14 +55,9 @@ pub(super) fn rate(found: &FoundCeiling, unit: RateUnit, is_ranged: bool) -> Str
 }
 
 /// A warning if the search has ended at once, because its fewest agents complete too little.
-pub(super) fn too_little_throughput(found: &FoundCeiling) -> &'static str {
+pub(super) fn too_little_throughput(found: &FoundCeiling) -> Option<Note> {
     let is_of_throughput = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.figure() == Some(MetricKey::Throughput) && !limit.relation.is_upper());
-    match is_of_throughput && found.holds_at.is_none() && !found.is_need {
-        true => {
-            "Warning: more agents may meet it. A ceiling is an upper bound; `--knob agents=1..10000` finds the fewest agents."
-        }
-        false => "",
-    }
+    (is_of_throughput && found.holds_at.is_none() && !found.is_need).then_some(Note::TooLittleThroughput)
 }
 
 /// Adds whether the reported load recovers from a stall.
@@ -74,25 +65,17 @@ pub(super) fn add_recovery(form: &mut Form, scenario: &Model, found: &FoundCeili
     if let Some(tested) = found.basis().and_then(|basis| basis.recovery.as_ref()) {
         // Three words would seem to be about the stated load, which is another one here.
         let is_of_other_load = found.projected_from().is_some() && tested.support() == Support::Supported;
-        recovery::add_notes(form, tested, scenario.recovery.is_some() || is_of_other_load);
+        form.add_recovery(tested, scenario.recovery.is_some() || is_of_other_load);
     }
 }
 
 /// The time for a backlog near the answer, with the utilization of its fullest quota, if it has one.
-pub(super) fn quota_of_backlog(scenario: &Model, found: &FoundCeiling) -> Option<String> {
+pub(super) fn quota_of_backlog(scenario: &Model, found: &FoundCeiling) -> Option<Note> {
     let nearest = found.nearest_evaluation().filter(|_| scenario.is_one_job())?;
     let loads = queue_loads(&nearest.runs).into_iter().map(|load| load.resource);
     let quotas =
         loads.filter(|one| matches!(one.kind, ResourceKind::ProviderTokens | ResourceKind::ProviderRequests));
     let quota = quotas.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))?;
-    let time = value(
-        MetricKey::BacklogDoneMax,
-        pooled_estimate(&nearest.runs, MetricKey::BacklogDoneMax)?.mean,
-        RateUnit::PerSecond,
-    );
-    let (count, used) = (agents(nearest.agent_count), rough_percent(quota.busy_ratio.min(1.0)));
-    Some(format!(
-        "With {count}, the backlog takes {time}, and uses {used} of the quota of {}.",
-        resource(&quota)
-    ))
+    let time_s = pooled_estimate(&nearest.runs, MetricKey::BacklogDoneMax)?.mean;
+    Some(Note::QuotaOfBacklog { agent_count: nearest.agent_count, time_s, quota })
 }

@@ -63,7 +63,10 @@ impl CeilingValue {
 
     /// For a table or a chart: `245 ± 2`, or `250 (100 to 330)`.
     pub(in crate::report) fn short(&self, unit: &str) -> String {
-        self.with_unit(unit).trim_start_matches("about ").to_owned()
+        match self {
+            Self::Estimated(_) => self.with_unit(unit),
+            Self::Ranged(ranged) => ranged.short(unit),
+        }
     }
 
     pub(super) fn is_ranged(&self) -> bool {

@@ -10,22 +10,38 @@ use crate::report::markdown_text::{escaped, truncated};
 /// Returns the verdict, the changes and the notes as GitHub-flavored Markdown of at most `bytes_max` bytes. Lines that
 /// do not fit are counted instead. Changes within the threshold are collapsed.
 pub fn comparison_markdown(comparison: &Comparison, bytes_max: usize) -> String {
-    let mut text = format!("### {} ceiling: {}\n", mark(comparison.verdict()), escaped(&verdict(comparison)));
+    heading(comparison) + &changes_markdown(comparison, bytes_max)
+}
+
+fn heading(comparison: &Comparison) -> String {
+    format!("### {} ceiling: {}\n", mark(comparison.verdict()), escaped(&verdict(comparison)))
+}
+
+/// What follows the heading, which counts against `bytes_max`.
+pub(super) fn changes_markdown(comparison: &Comparison, bytes_max: usize) -> String {
+    let heading_bytes = heading(comparison).len();
+    let mut text = String::new();
     let listed = |lines: Vec<String>| -> Vec<String> {
         lines.into_iter().map(|line| format!("- {}\n", escaped(&line))).collect()
     };
-    let lacking = truncated(&listed(lacking(comparison)), (bytes_max / 4).saturating_sub(text.len()), "note");
+    let lacking =
+        truncated(&listed(lacking(comparison)), (bytes_max / 4).saturating_sub(heading_bytes), "note");
     if !lacking.is_empty() {
         text += &format!("\n{lacking}");
     }
     // Notes get at most half of the space, so that changes always fit.
-    let notes = truncated(&listed(notes(comparison)), (bytes_max / 2).saturating_sub(text.len()), "note");
+    let notes = truncated(
+        &listed(notes(comparison)),
+        (bytes_max / 2).saturating_sub(heading_bytes + text.len()),
+        "note",
+    );
     let has_studies = comparison.studies.len() > 1;
     let rows = rows(comparison);
     let (worse, within): (Vec<&Row<'_>>, Vec<&Row<'_>>) =
         rows.iter().partition(|row| row.standing() >= Standing::Unproven);
     let lines = |rows: Vec<&Row<'_>>| rows.iter().map(|row| line(row, has_studies)).collect::<Vec<String>>();
-    let available_bytes = |text: &str| bytes_max.saturating_sub(text.len() + notes.len() + FRAME_BYTES);
+    let available_bytes =
+        |text: &str| bytes_max.saturating_sub(heading_bytes + text.len() + notes.len() + FRAME_BYTES);
     if !worse.is_empty() {
         text += TABLE_HEADER;
         text += &truncated(&lines(worse), available_bytes(&text), "change");

@@ -7,9 +7,10 @@ use serde_json::{Value, json};
 use super::annotations::comparison_annotations;
 use super::ceiling_change::CeilingChange;
 use super::json::{document, name};
-use super::markdown::{comparison_markdown, mark};
+use super::markdown::{changes_markdown, mark};
 use super::question::Questions;
 use super::saved_ceilings::SavedCeilings;
+use super::table::changes_table;
 use super::{comparison_table, junit, sentences};
 use crate::report::junit::{Case, CaseOutcome, Suite, report};
 use crate::report::markdown_text::{escaped, truncated};
@@ -158,8 +159,7 @@ impl ComparisonReport {
         let lines: String = self.lines().into_iter().map(|line| line + "\n").collect();
         match &self.metrics {
             Some(metrics) if self.verdict_of_metrics().is_some() => {
-                let table = comparison_table(metrics);
-                format!("{lines}{}\n{}", self.sentence(), table.split_once('\n').map_or("", |(_, rest)| rest))
+                format!("{lines}{}\n{}", self.sentence(), changes_table(metrics))
             }
             Some(metrics) => {
                 format!(
@@ -182,8 +182,8 @@ impl ComparisonReport {
         let metrics = self
             .metrics
             .as_ref()
-            .map(|metrics| comparison_markdown(metrics, bytes_max.saturating_sub(head.len())));
-        head + metrics.as_ref().and_then(|text| text.split_once('\n')).map_or("", |(_, rest)| rest)
+            .map(|metrics| changes_markdown(metrics, bytes_max.saturating_sub(head.len())));
+        head + &metrics.unwrap_or_default()
     }
 
     /// JUnit XML, with a test case for each ceiling and each cell.

@@ -48,14 +48,14 @@ pub(super) fn verdict(comparison: &Comparison) -> String {
         ComparisonVerdict::Within => format!("no regression: {}", no_regression()),
         ComparisonVerdict::Regressed => {
             let statuses = comparison.cells().filter(|cell| cell.has_worse_status()).count();
-            let statuses = counted_as(statuses, "cell with a worse status", "cells with a worse status");
-            let changes = format!(
-                "{} worse than the {threshold} threshold",
-                counted(count(Standing::Regressed) + count(Standing::Unproven), "change")
-            );
+            let changes = count(Standing::Regressed) + count(Standing::Unproven);
             let gone: usize = comparison.cells().map(|cell| cell.gone().count()).sum();
-            let gone = counted_as(gone, "metric with missing values", "metrics with missing values");
-            let parts = [statuses, gone, changes].into_iter().filter(|part| !part.starts_with("0 "));
+            let parts = [
+                (statuses, counted_as(statuses, "cell with a worse status", "cells with a worse status")),
+                (gone, counted_as(gone, "metric with missing values", "metrics with missing values")),
+                (changes, format!("{} worse than the {threshold} threshold", counted(changes, "change"))),
+            ];
+            let parts = parts.into_iter().filter(|(count, _)| *count > 0).map(|(_, part)| part);
             let mut regressed =
                 format!("regressed: {} in {extent}", parts.collect::<Vec<String>>().join(" and "));
             if let undecided_count @ 1.. = count(Standing::Unproven) {

@@ -11,8 +11,13 @@ const ROWS_MAX: usize = 20;
 
 /// The verdict, the worst changes, and the notes.
 pub fn comparison_table(comparison: &Comparison) -> String {
+    verdict(comparison) + "\n" + &changes_table(comparison)
+}
+
+/// What follows the line of the verdict.
+pub(super) fn changes_table(comparison: &Comparison) -> String {
     let rows = rows(comparison);
-    let mut text = verdict(comparison) + "\n";
+    let mut text = String::new();
     let lacking: String = lacking(comparison).into_iter().map(|line| line + "\n").collect();
     if !lacking.is_empty() {
         text += &format!("\n{lacking}");

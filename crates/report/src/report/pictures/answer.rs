@@ -51,10 +51,7 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
         [_, .., largest] if topology_count > LINE_COUNT_MAX => {
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == largest);
             let cells: Vec<CellResult> = cells.cloned().collect();
-            Some(as_bars(
-                headline(&Study { loaded, cells: &cells, found: &[] })?,
-                &super::size(study, largest),
-            ))
+            Some(as_bars(study, headline(&Study { loaded, cells: &cells, found: &[] })?, largest))
         }
         _ => headline(study),
     }
@@ -89,7 +86,8 @@ fn headline(study: &Study<'_>) -> Option<Chart> {
         panel.guides.extend(marks(study, &findings));
     }
     let lines = lines_over(agents(), [convert_panel(rate_unit, panel)])?.with_keys(run_keys(study));
-    let title = format!("{}{} by number of agents", subject.caption(), subject.group_suffix(study.loaded));
+    let title =
+        format!("{}{}{}", subject.caption(), subject.group_suffix(study.loaded), super::by_count(study));
     Some(Chart::lines(with_question_as_title(heading(study, &title)), lines))
 }
 

@@ -25,6 +25,6 @@ pub(super) fn latency(study: &Study<'_>) -> Option<Chart> {
         Panel::new(title, y).with_series(series)
     });
     let lines = lines_over(agents(), panels)?.side_by_side().with_keys(keys(study, has_closed_form));
-    let heading = heading(study, "Task latency by number of agents");
+    let heading = heading(study, &format!("Task latency{}", super::by_count(study)));
     Some(Chart::lines(heading, lines).with_size(Size::WIDE))
 }

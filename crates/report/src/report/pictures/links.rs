@@ -25,7 +25,7 @@ pub(super) fn links(study: &Study<'_>) -> Option<Chart> {
 }
 
 fn chart_heading(study: &Study<'_>) -> Heading {
-    let heading = heading(study, "Communication links by number of agents");
+    let heading = heading(study, &format!("Communication links{}", super::by_count(study)));
     with_error(heading, study, MetricKey::LinksError)
 }
 

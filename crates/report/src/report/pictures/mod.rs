@@ -179,9 +179,7 @@ fn charts(study: &Study<'_>) -> Vec<(&'static str, Chart)> {
     let learning = LEARNING_CHARTS.into_iter().filter(|_| study.has_problems());
     let all = CHARTS.into_iter().chain(learning);
     let fitting = |name, chart| match study.loaded.scenario.agent_counts[..] {
-        [agent_count] if AS_BARS.contains(&name) => {
-            single_agent_count::as_bars(chart, &size(study, agent_count))
-        }
+        [agent_count] if AS_BARS.contains(&name) => single_agent_count::as_bars(study, chart, agent_count),
         _ => chart,
     };
     all.filter_map(|(name, picture)| Some((name, in_users(study, fitting(name, picture(study)?))))).collect()
@@ -191,8 +189,16 @@ fn charts(study: &Study<'_>) -> Vec<(&'static str, Chart)> {
 fn size(study: &Study<'_>, agent_count: u32) -> String {
     match study.loaded.scenario.recording {
         Some(_) => ceiling_wording::replay::load(&study.loaded.scenario, agent_count),
-        None => ceiling_numbers::counted(agent_count, study.size_noun().trim_end_matches('s')),
+        None => ceiling_numbers::counted(
+            agent_count,
+            if study.loaded.scenario.agents_are_users() { "user" } else { "agent" },
+        ),
     }
+}
+
+/// The end of the title of a chart that has the agent count on its x axis.
+fn by_count(study: &Study<'_>) -> String {
+    format!(" by number of {}", study.size_noun())
 }
 
 /// Relabels the agent count of a chart if it is the number of users.
@@ -204,9 +210,6 @@ fn in_users(study: &Study<'_>, mut chart: Chart) -> Chart {
             Body::Map(_) => None,
         };
         label.into_iter().filter(|label| *label == "agents").for_each(|label| *label = "users".to_owned());
-        for text in [&mut chart.heading.title, &mut chart.heading.subtitle] {
-            *text = text.replace("number of agents", "number of users");
-        }
     }
     chart
 }

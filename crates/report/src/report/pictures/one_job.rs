@@ -4,7 +4,9 @@ use ceiling_charts::{Axis, Bar, Chart, Colour, Guide, Measure, Panel, Part, Poin
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::experiment::CellResult;
 
+use ceiling_study::internal::CostBasis;
 use ceiling_wording::metrics::TIME_USES;
+use ceiling_wording::notes::one_job::cost_noun;
 use ceiling_wording::phrases;
 
 use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
@@ -12,7 +14,7 @@ use super::heading;
 use super::latency_breakdown::bars_of_cells;
 use crate::report::Study;
 use crate::report::remedies::status_label;
-use crate::report::run_answer::one_job::{cost_noun, helpful_count_max};
+use crate::report::run_answer::one_job::helpful_count_max;
 
 /// The index of the color of each use of time, in the order of [`TIME_USES`].
 const USE_COLORS: [usize; 5] = [6, 1, 2, 5, 0];
@@ -25,7 +27,7 @@ pub(super) fn speedup(study: &Study<'_>) -> Option<Chart> {
     let ideal = [first, last].map(|count| Point::at(count.into(), f64::from(count) / f64::from(fewest)));
     let mut speedups = topology_series(study, MetricKey::Speedup);
     speedups.push(Series::new("linear scaling", Colour::Ideal).with_points(ideal).dotted());
-    let cost = cost_noun(compared).unwrap_or("cost");
+    let cost = CostBasis::of(compared).map_or("cost", cost_noun);
     let mut ends: Vec<Option<u32>> =
         study.topologies().into_iter().map(|index| helpful_count_max(study, index)).collect();
     ends.dedup();
@@ -44,7 +46,7 @@ pub(super) fn speedup(study: &Study<'_>) -> Option<Chart> {
         Panel::new(cost, cost_axis).with_series(costs),
     ];
     let lines = lines_over(agents(), panels)?.side_by_side().with_own_ranges().with_keys(run_keys(study));
-    let title = format!("Speed-up and {cost} of the job by number of agents");
+    let title = format!("Speed-up and {cost} of the job{}", super::by_count(study));
     Some(Chart::lines(heading(study, &title), lines).with_size(Size::WIDE))
 }
 

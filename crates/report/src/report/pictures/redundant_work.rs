@@ -18,7 +18,7 @@ pub(super) fn redundant_work(study: &Study<'_>) -> Option<Chart> {
         panel("simultaneous duplicates", MetricKey::ConcurrentDuplicates),
         reuse(study),
     ];
-    side_by_side(study, panels, "Redundant work and reuse by number of agents")
+    side_by_side(study, panels, &format!("Redundant work and reuse{}", super::by_count(study)))
 }
 
 pub(super) fn sharing(study: &Study<'_>) -> Option<Chart> {

@@ -3,13 +3,12 @@
 use ceiling_charts::{Body, Chart, Heading};
 
 use super::by_agent_count::agents;
+use super::{by_count, size};
+use crate::report::Study;
 use crate::report::panel_bars::{grouped_bars, single_bars};
 
-/// The title suffix that is replaced by the agent count.
-const TITLE_SUFFIX: &str = " by number of agents";
-
-/// Converts the chart to bars if its x axis is the agent count and all panels share a y axis. `size` names that count.
-pub(super) fn as_bars(chart: Chart, size: &str) -> Chart {
+/// Converts the chart to bars if its x axis is the agent count and all panels share a y axis.
+pub(super) fn as_bars(study: &Study<'_>, chart: Chart, agent_count: u32) -> Chart {
     let Body::Lines(lines) = &chart.body else { return chart };
     let bars = match &lines.panels[..] {
         _ if lines.x != agents() => return chart,
@@ -19,7 +18,9 @@ pub(super) fn as_bars(chart: Chart, size: &str) -> Chart {
         }
         _ => return chart,
     };
+    let size = size(study, agent_count);
     let Heading { title, subtitle, source } = chart.heading;
-    let [title, subtitle] = [title, subtitle].map(|text| text.replace(TITLE_SUFFIX, &format!(", {size}")));
+    let [title, subtitle] =
+        [title, subtitle].map(|text| text.replace(&by_count(study), &format!(", {size}")));
     Chart::intervals(Heading { title, subtitle, source: format!("{source} · {size}") }, bars)
 }

@@ -25,6 +25,10 @@ pub(super) struct Finding {
     pub(super) is_bounded: bool,
     /// The ceiling as text: `≈ 200`, `1,000 to 3,000`, or `3,000 or more`.
     pub(super) summary: String,
+    /// The same with its noun: `220 agents (95 to 290)`.
+    pub(super) with_noun: String,
+    /// Whether no count is supported, and some is undecided.
+    pub(super) is_undecided: bool,
     /// The bottleneck, or the limit that is violated first.
     pub(super) cause: Option<String>,
     /// The limit that an estimated ceiling reaches.
@@ -40,23 +44,27 @@ impl Finding {
         let Bounds { value: estimate, holds_at: last, breaks_at: until, .. } =
             sizes.answer().map(|answer| answer.ceiling).unwrap_or_default();
         let is_unknown = sizes.all.iter().any(|size| size.judgement.support() == Support::Unknown);
-        let summary = match (estimate, last, until) {
-            (Some(mean), ..) => {
-                let found =
-                    sizes.found.and_then(|found| CeilingValue::of_agents(scenario, found, sizes.basis));
-                let ranged =
-                    || CeilingValue::ranged(Estimate { mean, half_width: None, count: 1 }, sizes.basis, true);
-                found.or_else(ranged).map_or_else(|| format!("≈ {}", integer(mean)), |value| value.short(""))
-            }
-            (None, Some(last), Some(until)) => {
-                format!("{} to {}", integer(last.min(until)), integer(last.max(until)))
-            }
-            (None, Some(last), None) => {
-                format!("{} or {}", integer(last), if grows { "more" } else { "fewer" })
-            }
-            (None, None, _) if is_unknown => "undecided".to_owned(),
-            (None, None, _) => none_supported(&sizes.all, grows),
-        };
+        let [summary, with_noun] =
+            ["", &format!(" {}", study.size_noun())].map(|noun| match (estimate, last, until) {
+                (Some(mean), ..) => {
+                    let found =
+                        sizes.found.and_then(|found| CeilingValue::of_agents(scenario, found, sizes.basis));
+                    let ranged = || {
+                        CeilingValue::ranged(Estimate { mean, half_width: None, count: 1 }, sizes.basis, true)
+                    };
+                    found
+                        .or_else(ranged)
+                        .map_or_else(|| format!("≈ {}{noun}", integer(mean)), |value| value.short(noun))
+                }
+                (None, Some(last), Some(until)) => {
+                    format!("{} to {}{noun}", integer(last.min(until)), integer(last.max(until)))
+                }
+                (None, Some(last), None) => {
+                    format!("{} or {}{noun}", integer(last), if grows { "more" } else { "fewer" })
+                }
+                (None, None, _) if is_unknown => "undecided".to_owned(),
+                (None, None, _) => none_supported(&sizes.all, grows, noun),
+            });
         // The chart marks the supported count, so a failure must name the count at which it occurs.
         let failure = next.filter(|next| fails(next) && last.is_some() && scenario.behavior.models.is_some());
         let failure = failure.map(|next| format!("the work fails with {}", integer(next.agent_count())));
@@ -74,6 +82,8 @@ impl Finding {
             until: until.filter(|_| estimate.is_none()),
             is_bounded: estimate.is_some() || until.is_some(),
             summary,
+            with_noun,
+            is_undecided: is_unknown && estimate.or(last).is_none(),
             limit: limit.filter(|_| estimate.is_some()).cloned(),
             range: sizes
                 .basis
@@ -133,11 +143,15 @@ impl Finding {
 }
 
 /// Describes the ceiling if no agent count is supported: `fewer than 10`, or `none`.
-fn none_supported(sizes: &[SizeJudgement<'_>], grows: bool) -> String {
+fn none_supported(sizes: &[SizeJudgement<'_>], grows: bool, noun: &str) -> String {
     match if grows { sizes.first() } else { sizes.last() } {
         // More agents need not help.
         Some(size) if !fails(size) && size.agent_count() > 1 => {
-            format!("{} {}", if grows { "fewer than" } else { "none up to" }, integer(size.agent_count()))
+            format!(
+                "{} {}{noun}",
+                if grows { "fewer than" } else { "none up to" },
+                integer(size.agent_count())
+            )
         }
         _ => "none".to_owned(),
     }

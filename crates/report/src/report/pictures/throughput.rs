@@ -21,7 +21,7 @@ pub(super) fn throughput(study: &Study<'_>) -> Option<Chart> {
     let y = Axis::log("throughput", Unit::Named("tasks/s".to_owned()));
     let panel = convert_panel(study.rate_unit(), Panel::new("", y).with_series(series));
     let lines = lines_over(agents(), [panel])?.with_keys(keys);
-    Some(Chart::lines(heading(study, "Throughput by number of agents"), lines))
+    Some(Chart::lines(heading(study, &format!("Throughput{}", super::by_count(study))), lines))
 }
 
 /// Linear scaling from the best topology at the smallest agent count. Agents that learn from each other can exceed it,

@@ -5,10 +5,11 @@ use ceiling_numbers::{RateUnit, percent};
 use ceiling_scenario::{Limit, Loaded};
 use ceiling_study::internal::{SizeJudgement, SupportedSizes};
 use ceiling_wording::metrics::value;
-use ceiling_wording::phrases::{agents, agents_are, resource, verdict};
+use ceiling_wording::terms::Terms;
+use ceiling_wording::verdict::{Claim, VerdictText};
 
 use crate::report::Study;
-use crate::report::remedies::Answer;
+use crate::report::remedies::Draft;
 
 /// A resource counts as saturated from this utilization upward.
 const SATURATED: f64 = 0.95;
@@ -32,64 +33,76 @@ pub(super) fn time_of_backlog(
     study: &Study<'_>,
     sizes: &SupportedSizes<'_>,
     end: MetricKey,
-) -> Option<Answer> {
+) -> Option<Draft> {
     let deadline = study.loaded.scenario.workload.backlog?.deadline;
-    let (first, last) = (sizes.all.first()?, sizes.all.last()?);
+    let first = sizes.all.first()?;
+    let last = sizes.all.last()?;
+    let terms = &Terms::of(&study.loaded.scenario);
     let outcome = |size| outcome(study, size, end);
-    let text = match (deadline, sizes.smallest()) {
+    let verdict = match (deadline, sizes.smallest()) {
         (Some(deadline), Some(enough)) => {
-            let fewer = sizes.below().map(|fewer| format!("; {}", outcome(fewer))).unwrap_or_default();
-            let count = agents_are(enough.agent_count());
-            format!("{count} enough for a deadline of {deadline}: {}{fewer}", outcome(enough))
+            let claim = Claim::Enough(terms.count_is(enough.agent_count()))
+                .qualified(&format!(" for a deadline of {deadline}"));
+            sizes
+                .below()
+                .into_iter()
+                .fold(claim.and(": ", outcome(enough)), |all, fewer| all.and("; ", outcome(fewer)))
         }
         (Some(deadline), None) if last.judgement.violations.is_empty() && last.judgement.doubt.is_none() => {
-            format!("none of the simulated agent counts meets the deadline of {deadline}: {}", outcome(last))
+            VerdictText::from(Claim::MissesDeadline(deadline)).and(": ", outcome(last))
         }
         (Some(_), None) => outcome(last),
         (None, _) if sizes.all.len() == 1 => outcome(first),
-        (None, _) => format!("{}; {}", outcome(first), outcome(last)),
+        (None, _) => outcome(first).and("; ", outcome(last)),
     };
     let described = match (deadline, sizes.smallest()) {
         (Some(_), Some(enough)) => [Some(enough), sizes.below()],
         (Some(_), None) => [Some(last), None],
         (None, _) => [Some(first), Some(last)],
     };
-    Some(Answer::about(format!("{text}.{}", other_bottleneck(last)), described.into_iter().flatten()))
+    Some(Draft::about(verdict + "." + &other_bottleneck(last, terms), described.into_iter().flatten()))
 }
 
 /// States when the backlog is finished with one agent count.
-pub(super) fn outcome(study: &Study<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> String {
-    let (cell, count) = (size.cell, size.agent_count());
+pub(super) fn outcome(study: &Study<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> VerdictText {
+    let cell = size.cell;
+    let count = size.agent_count();
+    let terms = &Terms::of(&study.loaded.scenario);
+    let verdict = VerdictText::of_count(&size.judgement, count, false, terms);
     let Some(after) = cell.estimate_of(end).map(|time| value(end, time.mean, RateUnit::PerSecond)) else {
-        return verdict(&size.judgement, count, false);
+        return verdict;
     };
     let is_one = count == 1;
     let time = match end {
         MetricKey::CaughtUp if study.has_caught_up(cell) => {
-            format!("{} {} up after {after}", agents(count), if is_one { "catches" } else { "catch" })
+            format!("{} {} up after {after}", terms.count(count), if is_one { "catches" } else { "catch" })
         }
-        MetricKey::CaughtUp => format!("{} still catching up after {after}", agents_are(count)),
+        MetricKey::CaughtUp => format!("{} still catching up after {after}", terms.count_is(count)),
         _ if cell.status() == RunStatus::Complete => {
-            format!("with {}, the backlog is done after {after}", agents(count))
+            format!("with {}, the backlog is done after {after}", terms.count(count))
         }
-        _ => format!("with {}, the backlog is not done after {after}", agents(count)),
+        _ => format!("with {}, the backlog is not done after {after}", terms.count(count)),
     };
     let violations = &size.judgement.violations;
     match violations.iter().all(|one| one.metric() == Some(MetricKey::LateStarts)) {
-        true if violations.is_empty() => time,
-        true => format!("{} ({time})", verdict(&size.judgement, count, false)),
-        false => verdict(&size.judgement, count, false),
+        true if violations.is_empty() => VerdictText::of_values(time),
+        true => verdict + &format!(" ({time})"),
+        false => verdict,
     }
 }
 
 /// A sentence, with a leading space, on a saturated resource that more agents would not relieve. Empty if there is
 /// none.
-fn other_bottleneck(size: &SizeJudgement<'_>) -> String {
+fn other_bottleneck(size: &SizeJudgement<'_>, terms: &Terms) -> String {
     let bottleneck = size.judgement.bottleneck.as_ref().map(|queue| &queue.resource);
     let saturated =
         bottleneck.filter(|load| load.busy_ratio >= SATURATED && load.kind != ResourceKind::Agents);
     saturated.map_or_else(String::new, |load| {
-        let (count, utilization) = (agents(size.agent_count()), percent(load.busy_ratio.min(1.0)));
-        format!(" Bottleneck at {count}: {} ({utilization} utilization).", resource(load))
+        let utilization = percent(load.busy_ratio.min(1.0));
+        format!(
+            " Bottleneck at {}: {} ({utilization} utilization).",
+            terms.count(size.agent_count()),
+            terms.resource(load)
+        )
     })
 }

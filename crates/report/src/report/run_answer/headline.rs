@@ -1,13 +1,14 @@
 //! The answer that reports the headline metric at both ends of the agent counts or of a sweep.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::RateUnit;
 use ceiling_study::internal::{SizeJudgement, Violation};
 use ceiling_wording::metrics::{phrase, value};
-use ceiling_wording::phrases::{agents, failing, stated, violations};
+use ceiling_wording::phrases::{stated, violations};
+use ceiling_wording::terms::Terms;
+use ceiling_wording::verdict::{Claim, VerdictText};
 
 use crate::report::headline_metric::HeadlineMetric;
-use crate::report::remedies::Answer;
+use crate::report::remedies::Draft;
 use crate::report::{Study, SweepStudy};
 
 /// The headline metric at one agent count or one sweep value.
@@ -15,23 +16,21 @@ struct Point {
     /// Such as `12.0 s with 10 agents`. `None` if the runs have no value for the metric.
     value: Option<String>,
     /// A clause on the violations at this point, if there are any.
-    failure: Option<Answer>,
+    failure: Option<Draft>,
 }
 
 /// Reports the metric at the smallest and the largest agent count, preceded by the first violation if there is one.
 ///
 /// For a sweep, it reports the first and the last value of the first axis, at the largest agent count. The other axes
 /// stay at their first values unless they are zipped.
-pub(super) fn ends(swept: &SweepStudy<'_>, topology: usize, headline: &HeadlineMetric) -> Option<Answer> {
-    let (first, rate_unit) = (swept.first(), swept.rate_unit());
+pub(super) fn ends(swept: &SweepStudy<'_>, topology: usize, headline: &HeadlineMetric) -> Option<Draft> {
+    let first = swept.first();
+    let terms = &swept.terms();
     let points = match swept.is_swept() {
-        true => over_sweep(swept, topology, headline, rate_unit),
+        true => over_sweep(swept, topology, headline, terms),
         false => {
             let sizes = first.supported_sizes(topology);
-            let point = |size: &SizeJudgement<'_>| {
-                point(size, headline, rate_unit, "with", &agents(size.agent_count()))
-            };
-            sizes.all.iter().map(point).collect()
+            sizes.all.iter().map(|size| point(size, headline, terms, None)).collect()
         }
     };
     let failure = points.iter().find_map(|point| point.failure.as_ref());
@@ -40,14 +39,14 @@ pub(super) fn ends(swept: &SweepStudy<'_>, topology: usize, headline: &HeadlineM
     let values = if from == to { (*from).to_owned() } else { format!("{from}, and {to}") };
     let cells: Vec<_> = first.of_topology(topology).collect();
     let largest = cells.last().filter(|_| swept.is_swept() && cells.len() > 1);
-    let size = largest.map(|cell| format!(" with {}", agents(cell.cell.agent_count))).unwrap_or_default();
-    let rest = format!("{}{size} is {values}.", headline.group_suffix(first.loaded));
+    let size =
+        largest.map(|cell| format!(" with {}", terms.count(cell.cell.agent_count))).unwrap_or_default();
+    let rest = format!("{}{size} is {values}", headline.group_suffix(first.loaded));
     Some(match failure {
-        Some(failure) => Answer {
-            text: format!("{}. {}{rest}", failure.text, headline.capitalized_label()),
-            stated: failure.stated.clone(),
-        },
-        None => Answer { text: format!("{}{rest}", phrase(headline.metric)), stated: Vec::new() },
+        Some(failure) => {
+            failure.clone().map(|own| own + &format!(". {}{rest}.", headline.capitalized_label()))
+        }
+        None => Draft::about(VerdictText::of_values(format!("{}{rest}", phrase(headline.metric))) + ".", []),
     })
 }
 
@@ -55,7 +54,7 @@ fn over_sweep(
     swept: &SweepStudy<'_>,
     topology: usize,
     headline: &HeadlineMetric,
-    rate_unit: RateUnit,
+    terms: &Terms,
 ) -> Vec<Point> {
     let (mut points, mut others) = (Vec::new(), None);
     swept.visit(|values, study: &Study<'_>| {
@@ -75,19 +74,16 @@ fn over_sweep(
                 .supported_sizes(topology)
                 .all
                 .last()
-                .map(|size| point(size, headline, rate_unit, "at", &setting)),
+                .map(|size| point(size, headline, terms, Some(&setting))),
         );
     });
     points
 }
 
-fn point(
-    size: &SizeJudgement<'_>,
-    headline: &HeadlineMetric,
-    rate_unit: RateUnit,
-    preposition: &str,
-    setting: &str,
-) -> Point {
+/// The point at one agent count, or `at` one combination of a sweep.
+fn point(size: &SizeJudgement<'_>, headline: &HeadlineMetric, terms: &Terms, at: Option<&str>) -> Point {
+    let preposition = if at.is_some() { "at" } else { "with" };
+    let setting = at.map_or_else(|| terms.count(size.agent_count()), str::to_owned);
     let estimate = headline
         .cells(std::slice::from_ref(size.cell))
         .first()
@@ -99,11 +95,14 @@ fn point(
     Point {
         value: estimate
             .map(|estimate| {
-                format!("{} {preposition} {setting}", value(headline.metric, estimate.mean, rate_unit))
+                format!("{} {preposition} {setting}", value(headline.metric, estimate.mean, terms.rate_unit))
             })
             .or_else(|| is_endless.then(|| format!("unknown (did not recover) {preposition} {setting}"))),
-        failure: (!others.is_empty()).then(|| Answer {
-            text: failing(setting, &violations(&others)),
+        failure: (!others.is_empty()).then(|| Draft {
+            statement: VerdictText {
+                failing_counts: Vec::from_iter(at.is_none().then_some(size.agent_count())),
+                ..Claim::Fails(setting).because(&violations(&others, terms))
+            },
             stated: stated(&others).cloned().collect(),
         }),
     }

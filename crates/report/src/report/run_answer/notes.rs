@@ -3,15 +3,13 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
+use ceiling_study::internal::{MissingCost, Note};
 
 use crate::report::table::unpriced_models;
 use crate::report::{Study, SweepStudy};
 
-/// A note lists at most this many steps.
-const NAME_COUNT_MAX: usize = 3;
-
 /// Says what is missing if the cost is unknown or incomplete, although the scenario has prices or is one job with tokens.
-pub(super) fn of_cost(study: &Study<'_>) -> Option<String> {
+pub(super) fn of_cost(study: &Study<'_>) -> Option<Note> {
     let scenario = &study.loaded.scenario;
     let is_measured =
         study.cells.iter().flat_map(|cell| &cell.runs).any(|run| run.summary.counts.completed > 0);
@@ -21,46 +19,35 @@ pub(super) fn of_cost(study: &Study<'_>) -> Option<String> {
     let has = |metric| {
         study.cells.iter().any(|cell| cell.estimate_of(metric).is_some_and(|tokens| tokens.mean > 0.0))
     };
-    let (has_input, has_output) = (has(MetricKey::InputTokens), has(MetricKey::OutputTokens));
-    if !scenario.has_prices() {
-        let note = "The cost is unknown, because there are no prices. Set `workload.prices`.";
-        return (scenario.is_one_job() && (has_input || has_output)).then(|| note.to_owned());
-    }
-    if let Some(clause) = unpriced_models(study) {
-        return Some(format!("The cost is unknown, because {clause}."));
-    }
-    let mut names = scenario.work_without_tokens();
-    let more = names.split_off(names.len().min(NAME_COUNT_MAX)).len();
-    names.extend((more > 0).then(|| format!("{more} more")));
-    let effect = if study.has_values(MetricKey::Cost) { "incomplete" } else { "unknown" };
-    let keys = if scenario.behavior.bodies.is_some() {
-        "`output`"
+    let [has_input, has_output] = [MetricKey::InputTokens, MetricKey::OutputTokens].map(has);
+    let names = scenario.work_without_tokens();
+    let cause = if !scenario.has_prices() {
+        (scenario.is_one_job() && (has_input || has_output)).then_some(MissingCost::Prices)?
+    } else if let Some((names, are_declared)) = unpriced_models(study) {
+        MissingCost::PricesOfModels { names, are_declared }
+    } else if names.is_empty() {
+        (has_input != has_output).then_some(if has_input {
+            MissingCost::Output
+        } else {
+            MissingCost::Input
+        })?
     } else {
-        "`input` and `output`, or `workload.tokens`"
+        let is_partly_known = study.has_values(MetricKey::Cost);
+        MissingCost::Tokens { names, is_partly_known, has_bodies: scenario.behavior.bodies.is_some() }
     };
-    let missing = if has_input { "output" } else { "input" };
-    match names.is_empty() {
-        true => (has_input != has_output)
-            .then(|| format!("The cost includes no {missing} tokens, because the scenario states none.")),
-        false => Some(format!(
-            "The cost is {effect}, because token counts are missing for {}. Set {keys}.",
-            names.join(", ")
-        )),
-    }
+    Some(Note::MissingCost { cause })
 }
 
 /// Says that a sweep omits the range of a preset.
-pub(super) fn of_swept_preset(study: &SweepStudy<'_>) -> Option<String> {
+pub(super) fn of_swept_preset(study: &SweepStudy<'_>) -> Option<Note> {
     let first = study.first();
     let has_preset =
         first.topologies().into_iter().any(|topology| first.loaded.measured_hub(topology).is_some());
-    (study.is_swept() && has_preset).then(|| {
-        "The sweep uses a preset's central CPU time. `ceiling find` gives each ceiling its range.".to_owned()
-    })
+    (study.is_swept() && has_preset).then_some(Note::SweptPreset)
 }
 
-/// An indented line if a backlog or admitted work waits at busy agents, although the scenario does not ask for that.
-pub(super) fn of_binding(study: &Study<'_>, topology: usize) -> Option<String> {
+/// A note if a backlog or admitted work waits at busy agents, although the scenario does not ask for that.
+pub(super) fn of_binding(study: &Study<'_>, topology: usize) -> Option<Note> {
     let (scenario, written) = (&study.loaded.scenario, &study.loaded.file.topology[topology]);
     let has_own_agents =
         matches!(scenario.workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, .. })
@@ -75,12 +62,8 @@ pub(super) fn of_binding(study: &Study<'_>, topology: usize) -> Option<String> {
         cell.cell.agent_count > 1
             && cell.estimate_of(MetricKey::WaitForAgentMean).is_some_and(|wait| wait.mean > 0.0)
     });
-    let remedy = match written.coordination.assignments().contains(&Assignment::AnyIdle) {
-        true => "set `assignment = \"any_idle\"`",
-        false => "use `shared_list` or `work_queue`",
-    };
-    (is_shared && is_bound && waits)
-        .then(|| format!("\n  Each job waits for an agent that is chosen in advance, even if others are idle. To avoid that, {remedy}."))
+    let has_idle_assignment = written.coordination.assignments().contains(&Assignment::AnyIdle);
+    (is_shared && is_bound && waits).then_some(Note::EarlyBinding { has_idle_assignment })
 }
 
 fn has_coordinator(study: &Study<'_>, topology: usize) -> bool {
@@ -88,7 +71,7 @@ fn has_coordinator(study: &Study<'_>, topology: usize) -> bool {
 }
 
 /// Says that a verdict of "no" by the scenario's own limits does not fail a run that has other requirements.
-pub(super) fn of_exit_code(study: &Study<'_>) -> Option<String> {
+pub(super) fn of_exit_code(study: &Study<'_>) -> Option<Note> {
     let required: Vec<_> =
         study.loaded.statements.iter().filter_map(ceiling_scenario::Statement::limit).collect();
     let is_ungated = |topology: usize| {
@@ -96,6 +79,5 @@ pub(super) fn of_exit_code(study: &Study<'_>) -> Option<String> {
         let exceeded = sizes.reported().and_then(|size| size.judgement.exceeded());
         exceeded.is_some_and(|check| !required.iter().any(|limit| limit.is_equivalent(&check.limit)))
     };
-    (!required.is_empty() && study.topologies().into_iter().any(is_ungated))
-        .then(|| "Only the requirements below the table decide the exit code.".to_owned())
+    (!required.is_empty() && study.topologies().into_iter().any(is_ungated)).then_some(Note::UngatedVerdict)
 }

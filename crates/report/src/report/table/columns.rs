@@ -94,7 +94,7 @@ const BINDING: Column = Column::new("binding delay", binding)
 /// The columns for a scenario with a backlog. Backlog columns without data are omitted.
 pub(super) fn columns_of_backlog(study: &Study<'_>) -> Vec<Column> {
     let has_data = |column: &Column| study.cells.iter().any(|cell| (column.field)(study, cell).is_some());
-    let of_coordination = COLUMNS.into_iter().filter(|column| !column.heading.starts_with('p'));
+    let of_coordination = COLUMNS.into_iter().filter(|column| !["p50", "p99"].contains(&column.heading));
     BACKLOG.into_iter().chain([LATE_STARTS]).filter(has_data).chain(of_coordination).collect()
 }
 

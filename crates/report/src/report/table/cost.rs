@@ -4,10 +4,11 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
 use ceiling_numbers::price;
 use ceiling_study::experiment::CellResult;
 use ceiling_wording::notation::{Notation, count, money};
+use ceiling_wording::notes;
 
 use super::grouped;
 use crate::report::Study;
-use crate::report::cost_note::failed_requests;
+use crate::report::cost_note::failed_ratio;
 use crate::report::models::{MODELS, ModelSummary, TOKEN_LABELS};
 
 /// A longer table, or one without named models or bodies, shows only the largest agent count of each topology.
@@ -120,23 +121,20 @@ fn names(study: &Study<'_>, is_listed: fn(&ModelSummary<'_>) -> bool) -> Vec<Str
     Vec::from_iter(models.map(|model| model.name.to_owned()).collect::<std::collections::BTreeSet<String>>())
 }
 
-/// A clause on the models that have tokens but no prices, if there are any.
-pub(in crate::report) fn unpriced_models(study: &Study<'_>) -> Option<String> {
+/// The models that lack prices, if there are any, and whether each has a `[[model]]`.
+pub(in crate::report) fn unpriced_models(study: &Study<'_>) -> Option<(Vec<String>, bool)> {
     let unpriced = names(study, |model| model.has_tokens() && model.cost.is_none());
     let is_named = |name: &String| study.loaded.file.model.iter().any(|model| model.name == *name);
-    let remedy = if unpriced.iter().all(is_named) {
-        "`prices_per_million` in `[[model]]`"
-    } else {
-        "`workload.prices`"
-    };
-    (!unpriced.is_empty())
-        .then(|| format!("there are no prices for `{}`; set {remedy}", unpriced.join("`, `")))
+    let are_declared = unpriced.iter().all(is_named);
+    (!unpriced.is_empty()).then_some((unpriced, are_declared))
 }
 
 /// A line for the models that lack prices, and one for those that lack token counts.
 fn gaps(study: &Study<'_>, is_priced: bool) -> String {
     let mut text = unpriced_models(study)
-        .map(|clause| format!("the cost is unknown, because {clause}\n"))
+        .map(|(names, are_declared)| {
+            format!("the cost is unknown, because {}\n", notes::cost::unpriced_models(&names, are_declared))
+        })
         .unwrap_or_default();
     let uncounted = names(study, |model| !model.has_tokens() && model.calls > Some(0.0));
     if is_priced && !uncounted.is_empty() {
@@ -151,7 +149,8 @@ fn gaps(study: &Study<'_>, is_priced: bool) -> String {
 impl Study<'_> {
     /// The percentage of failed requests with which the cost of a cell is marked, if the scenario has named models.
     pub(in crate::report) fn failed_requests(&self, cell: &CellResult) -> Option<String> {
-        failed_requests(&cell.runs).filter(|_| self.loaded.scenario.behavior.models.is_some())
+        let ratio = failed_ratio(&cell.runs).filter(|_| self.loaded.scenario.behavior.models.is_some())?;
+        Some(Notation::Percent.number(ratio, 2))
     }
 
     /// Whether a cost per day is meaningful. It is not for a backlog, which is paid for once.

@@ -44,7 +44,7 @@ pub(in crate::report) fn verdicts(judged: &[Judged<'_>], rate_unit: RateUnit) ->
 
 /// The fields of a row: the mark, the statement, the setting, the measured value, the bounds and the margin.
 fn row(judged: &Judged<'_>, rate_unit: RateUnit) -> Vec<String> {
-    let VerdictFields { mark, setting, found, bounds } = VerdictFields::of(judged, rate_unit);
+    let VerdictFields { mark, setting, found, bounds, .. } = VerdictFields::of(judged, rate_unit);
     let (statement, judgement) = (judged.statement, &judged.judgement);
     let margin = margin(judgement, statement.measure.is_searched(), notation(statement, rate_unit));
     vec![mark.to_string(), statement.says.clone(), setting, found, bounds, margin]
@@ -60,6 +60,8 @@ pub(in crate::report) struct VerdictFields {
     pub(in crate::report) found: String,
     /// The bounds that the value must meet.
     pub(in crate::report) bounds: String,
+    /// Their level, if both are the same.
+    pub(in crate::report) exact: Option<String>,
 }
 
 impl VerdictFields {
@@ -82,6 +84,11 @@ impl VerdictFields {
             setting: settings.collect::<Vec<String>>().join(", "),
             found: found(judgement, statement.measure.is_searched(), notation),
             bounds: statement.bounds.words(|level| notation.level(level)),
+            exact: statement
+                .bounds
+                .lower
+                .filter(|lower| Some(*lower) == statement.bounds.upper)
+                .map(|bound| notation.level(bound.level)),
         }
     }
 }

@@ -10,6 +10,8 @@ use super::{BeyondMeasured, LimitCheck, Sample, Standing};
 use crate::analysis::{start_up_bias, work_bias};
 use crate::experiment::deadlock::{DeadlockedRuns, may_deadlock};
 use crate::experiment::long_quotas::LongQuotas;
+use crate::experiment::note::stored::{StoredCaveat, StoredHeading};
+use crate::experiment::note::table::{Effect, Rank};
 use crate::experiment::queues::QueueLoad;
 use crate::experiment::session_start::SessionStart;
 
@@ -66,32 +68,71 @@ pub enum Caveat {
     Imported(String),
 }
 
+/// Gives each kind of caveat its name, and lists the names.
+macro_rules! names {
+    ($($variant:ident => $name:literal,)*) => {
+        impl Caveat {
+            pub(crate) const NAMES: &[&str] = &[$($name),*];
+
+            /// The name of the caveat's kind in JSON.
+            pub fn name(&self) -> &'static str {
+                match self {
+                    $(Caveat::$variant { .. } => $name,)*
+                }
+            }
+        }
+    };
+}
+
+names! {
+    ShortRuns => "short_runs",
+    YoungSessions => "young_sessions",
+    Overloaded => "overloaded",
+    Outage => "outage",
+    Pooled => "pooled",
+    NoDeadlockSeen => "no_deadlock_seen",
+    NeverRestored => "never_restored",
+    Rejected => "rejected",
+    Fallbacks => "fallbacks",
+    SkippedSubagents => "skipped_subagents",
+    DroppedMessages => "dropped_messages",
+    CutCascades => "cut_cascades",
+    SustainedPosts => "sustained_posts",
+    OwnLimits => "own_limits",
+    BeyondMeasured => "beyond_measured",
+    SearchesGrow => "searches_grow",
+    Imported => "imported",
+}
+
 impl Caveat {
     /// Whether the caveat also matters for a load that is not supported. Most only weaken a "yes".
     pub fn qualifies_no(&self) -> bool {
         matches!(self, Caveat::BeyondMeasured(_))
     }
 
-    /// The name of the caveat's kind in JSON.
-    pub fn name(&self) -> &'static str {
+    /// Its importance in the short form of an answer.
+    pub(crate) fn rank(&self) -> Rank {
         match self {
-            Caveat::ShortRuns(_) => "short_runs",
-            Caveat::YoungSessions => "young_sessions",
-            Caveat::Overloaded(_) => "overloaded",
-            Caveat::Outage(_) => "outage",
-            Caveat::Pooled(_) => "pooled",
-            Caveat::NoDeadlockSeen(_) => "no_deadlock_seen",
-            Caveat::NeverRestored(_) => "never_restored",
-            Caveat::Rejected(_) => "rejected",
-            Caveat::Fallbacks(_) => "fallbacks",
-            Caveat::SkippedSubagents(_) => "skipped_subagents",
-            Caveat::DroppedMessages(_) => "dropped_messages",
-            Caveat::CutCascades(_) => "cut_cascades",
-            Caveat::SustainedPosts(_) => "sustained_posts",
-            Caveat::OwnLimits(_) => "own_limits",
-            Caveat::BeyondMeasured(_) => "beyond_measured",
-            Caveat::SearchesGrow => "searches_grow",
-            Caveat::Imported(_) => "imported",
+            Caveat::Imported(text) if StoredCaveat::read(text).heading == StoredHeading::Warning => {
+                Rank::Alarm
+            }
+            Caveat::NoDeadlockSeen(_) => Rank::Detail,
+            _ => Rank::Warning,
+        }
+    }
+
+    /// How far it may move the answer.
+    pub(crate) fn effect(&self) -> Effect {
+        match self {
+            Caveat::ShortRuns(ratio)
+            | Caveat::Rejected(ratio)
+            | Caveat::Fallbacks(ratio)
+            | Caveat::SkippedSubagents(ratio)
+            | Caveat::DroppedMessages(ratio)
+            | Caveat::CutCascades(ratio) => Effect::Ratio(*ratio),
+            Caveat::Outage(Some(availability)) => Effect::Ratio(1.0 - availability),
+            Caveat::NoDeadlockSeen(_) | Caveat::NeverRestored(_) => Effect::Verdict,
+            _ => Effect::Unknown,
         }
     }
 }

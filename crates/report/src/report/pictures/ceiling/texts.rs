@@ -7,7 +7,8 @@ use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::AnswerRange;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::tasks;
-use ceiling_wording::phrases::{agents, in_own_noun, integer, limit_label};
+use ceiling_wording::phrases::{agents, integer, limit_label};
+use ceiling_wording::terms::Terms;
 
 use super::super::supported::Finding;
 use crate::report::Study;
@@ -31,7 +32,7 @@ fn by_completed_work(study: &Study<'_>, findings: &[Finding]) -> Option<String> 
     let cause = least.cause.as_ref().filter(|_| study.loaded.scenario.grows_with_agents())?;
     let same = all.iter().filter(|(one, hz)| one.cause == least.cause && *hz <= SAME_FACTOR_MAX * least_hz);
     let subject = match same.count() {
-        1 => format!("{} supports {}", least.name, with_noun(&least.summary, study.size_noun())),
+        1 => format!("{} supports {}", least.name, least.with_noun),
         count => format!("{count} topologies reach their ceiling at {}", tasks(*least_hz, study.rate_unit())),
     };
     Some(format!("{subject}. Cause: {cause}"))
@@ -57,23 +58,14 @@ fn by_agent_count(study: &Study<'_>, findings: &[Finding]) -> String {
 /// What is known about the ceiling of a topology, or about the agents that it needs.
 fn statement(study: &Study<'_>, finding: &Finding) -> String {
     let (grows, noun) = (study.loaded.scenario.grows_with_agents(), study.size_noun());
-    let summary = with_noun(&finding.summary, noun);
+    let summary = &finding.with_noun;
     match finding.at.zip(finding.until).map(|(at, until)| (integer(at), integer(until))) {
         Some((at, until)) if grows => format!("supports {at} {noun}, but not {until}"),
         Some((at, until)) => format!("{at} {noun} are enough, but not {until}"),
         None if grows => format!("ceiling: {summary}"),
-        None if finding.at.is_none() && finding.summary == "undecided" => summary,
+        None if finding.is_undecided => summary.clone(),
         None if finding.at.is_none() => "no count that ran is enough".to_owned(),
         None => format!("needs {summary}"),
-    }
-}
-
-/// Puts the noun before a range in parentheses: `220 agents (95 to 290)`.
-fn with_noun(summary: &str, noun: &str) -> String {
-    match summary.split_once(" (") {
-        Some((value, range)) => format!("{value} {noun} ({range}"),
-        None if summary.contains(|one: char| one.is_ascii_digit()) => format!("{summary} {noun}"),
-        None => summary.to_owned(),
     }
 }
 
@@ -130,6 +122,7 @@ fn time_of_job(cell: &CellResult) -> Option<String> {
 /// States what the chart rests on: the measured hub, any unequal cores, the databases, the queries and the hosts.
 pub(super) fn subtitle(study: &Study<'_>) -> String {
     let (file, scenario) = (&study.loaded.file, &study.loaded.scenario);
+    let terms = Terms::of(scenario);
     let hub_of = |topology| study.loaded.measured_hub(topology);
     let name_of = |topology| hub_of(topology).map(|(preset, history)| (&preset.name, history));
     let result = hub_of(0).filter(|_| (1..file.topology.len()).all(|other| name_of(other) == name_of(0)));
@@ -156,19 +149,18 @@ pub(super) fn subtitle(study: &Study<'_>) -> String {
         )
     });
     let forecast = agents_at_end_of_data(study).map(|count| match count > 0.0 {
-        true => format!("reuse is a forecast beyond {}", agents(rounded(count, 1))),
+        true => format!("reuse is a forecast beyond {}", terms.count(rounded(count, 1))),
         false => "reuse is a forecast".to_owned(),
     });
     let hosts = scenario.behavior.hosts.map(|hosts| match hosts.agents_each {
-        Some(each) => format!("hosts: {} for {} each", counted(hosts.cores, "core"), agents(each)),
+        Some(each) => format!("hosts: {} for {} each", counted(hosts.cores, "core"), terms.count(each)),
         None => format!("hosts: {} × {}", hosts.fixed_count, counted(hosts.cores, "core")),
     });
     let quota = (file.provider.is_none() && file.model.is_empty()).then(|| "no model quota".to_owned());
     let has_presets = result.is_some() || queries.is_some();
     let parts: Vec<String> =
         [result, cores, database, hosts, queries, forecast, quota].into_iter().flatten().collect();
-    let facts =
-        (!parts.is_empty()).then(|| in_own_noun(scenario, format!("Simulated: {}", parts.join(" · "))));
+    let facts = (!parts.is_empty()).then(|| format!("Simulated: {}", parts.join(" · ")));
     // The question describes a scenario that has no presets.
     format!("{} {}", if has_presets { "" } else { &scenario.question }, facts.unwrap_or_default())
 }

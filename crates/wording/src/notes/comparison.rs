@@ -1,0 +1,133 @@
+//! Words the ranking of topologies, and what makes their comparison unfair.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_core::quantities::listed;
+use ceiling_study::internal::{Lead, UnequalWork};
+
+use crate::basis::Ranged;
+use crate::metrics::phrase;
+use crate::notation::{Notation, ceiling_estimate};
+use crate::outlook::core_count;
+use crate::phrases::{agents, integer};
+use crate::terms::Terms;
+
+/// A topology is worse than the best only if its value differs by this fraction, and by more than the noise.
+pub const MARGIN_RATIO: f64 = 0.02;
+
+/// A ranking compares the best topology with at most this many others.
+const OTHER_COUNT_MAX: usize = 3;
+
+/// A ratio within its interval of 1 is a tie only up to this distance. A larger one is merely uncertain.
+const TIE_RATIO_MAX: f64 = 0.1;
+
+pub(super) fn by_ceiling(best: &str, leads: &[Lead], is_partial: bool) -> String {
+    let clauses = leads.iter().enumerate().map(|(index, lead)| {
+        format!("{} as many{} as `{}`", factor(lead), if index == 0 { " tasks" } else { "" }, lead.over)
+    });
+    let scope = if is_partial { "Among those with a ceiling" } else { "At its ceiling" };
+    format!("{scope}, `{best}` completes {}.{}", joined(clauses.collect()), reversal(leads))
+}
+
+pub(super) fn by_latency(best: &str, leads: &[Lead], load: &str, is_of_backlog: bool) -> String {
+    let clauses = leads.iter().map(|lead| {
+        format!(
+            "{}{} as fast as `{}`",
+            if lead.is_lower_bound { "at least " } else { "" },
+            factor(lead),
+            lead.over
+        )
+    });
+    let measure = if is_of_backlog { "the time for the backlog" } else { "mean latency" };
+    format!("By {measure} with {load}, `{best}` is {}.{}", joined(clauses.collect()), reversal(leads))
+}
+
+/// Joins the comparisons with the other topologies, which are in order of rank.
+fn joined(mut clauses: Vec<String>) -> String {
+    let omitted_count = clauses.split_off(clauses.len().min(OTHER_COUNT_MAX)).len();
+    let last = clauses.pop().unwrap_or_default();
+    let all = if clauses.is_empty() { last } else { format!("{} and {last}", clauses.join(", ")) };
+    if omitted_count > 0 { format!("{all}; the table has {omitted_count} more") } else { all }
+}
+
+/// A ratio of at least 1: `about`, `2.00 ± 0.03 times`, or `2 (1.4 to 3.1) times`.
+fn factor(&Lead { ratio, range, .. }: &Lead) -> String {
+    let range = range.filter(|[lowest, highest]| highest / lowest > 1.0 + 2.0 * MARGIN_RATIO);
+    match range.and_then(|ends| Ranged::of(ratio, ends, false)) {
+        Some(Ranged { value, ends }) if value == "1" => format!("about ({ends} times)"),
+        Some(Ranged { value, ends }) => format!("{value} ({ends}) times"),
+        None if ratio.mean - 1.0 <= ratio.half_width.unwrap_or(0.0).clamp(MARGIN_RATIO, TIE_RATIO_MAX) => {
+            "about".to_owned()
+        }
+        None => format!("{} times", ceiling_estimate(ratio)),
+    }
+}
+
+/// A sentence, after a space, if another topology leads somewhere within the range of the inputs.
+fn reversal(leads: &[Lead]) -> &'static str {
+    let mut ranges = leads.iter().filter_map(|lead| lead.range);
+    match ranges.any(|[lowest, highest]| lowest < 1.0 - MARGIN_RATIO && highest > 1.0 + MARGIN_RATIO) {
+        true => " The order differs within the range.",
+        false => "",
+    }
+}
+
+pub(super) fn of_sweep(
+    metric: MetricKey,
+    case_count: usize,
+    wins: &[(String, usize)],
+    tie_count: usize,
+) -> String {
+    let wins: Vec<String> = wins.iter().map(|(name, count)| format!("`{name}` in {count}")).collect();
+    format!(
+        "Best by {} in {case_count} cases: {}, and a tie in {tie_count}.",
+        phrase(metric),
+        wins.join(", ")
+    )
+}
+
+pub(super) fn unequal_cores(
+    agent_count: Option<u32>,
+    names_by_cores: &[(u32, Vec<String>)],
+    terms: &Terms,
+) -> String {
+    let mut groups = Vec::new();
+    for (cores, names) in names_by_cores {
+        let names: Vec<&str> = names.iter().map(String::as_str).collect();
+        groups.push(format!("{} in {}", integer(*cores), listed(&names, "and")));
+    }
+    let load = agent_count
+        .map_or("at the supported loads".to_owned(), |count| format!("with {}", terms.count(count)));
+    format!("The cores that process results are unequal {load}: {}.", groups.join("; "))
+}
+
+pub(super) fn unequal_work(work: &UnequalWork, at: &str) -> String {
+    let UnequalWork { heavy: (heavy, heavy_s), light: (light, light_s), omitted_s, with_own_work } = work;
+    let time = |seconds: f64| Notation::Seconds.number(seconds, 2);
+    let cause = match (omitted_s, with_own_work) {
+        (Some(result_s), _) => format!(
+            "\n  Nobody does the hub's {} per result in `{light}`. To compare the same work, state it in `[workload.result]`.",
+            time(*result_s)
+        ),
+        (None, Some(name)) => format!("\n  The hub of `{name}` replaces the stated work with its own."),
+        (None, None) => String::new(),
+    };
+    format!(
+        "The coordination work per task is unequal{at}: {} in `{heavy}`, but {} in `{light}`.{cause}",
+        time(*heavy_s),
+        if *light_s > 0.0 { time(*light_s) } else { "none".to_owned() },
+    )
+}
+
+pub(super) fn busy_cores(
+    agent_count: Option<u32>,
+    at: &str,
+    cores: &[(f64, String)],
+    has_database: bool,
+) -> String {
+    let load = agent_count
+        .map_or("near each topology's answer".to_owned(), |count| format!("with {}", agents(count)));
+    let database = if has_database { ", including a separate database" } else { "" };
+    let all: Vec<String> =
+        cores.iter().map(|(count, name)| format!("{} in `{name}`", core_count(*count))).collect();
+    format!("Busy cores in total {load}{at}{database}: {}.", all.join(", "))
+}

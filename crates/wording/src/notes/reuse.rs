@@ -1,0 +1,131 @@
+//! Words what reuse saves, and what those results rest on.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_numbers::{rough_percent, rounded, significant};
+use ceiling_study::analysis::Estimate;
+use ceiling_study::internal::{Rival, Saved};
+
+use crate::notation::{Notation, money};
+use crate::phrases::{agents, integer};
+use crate::verdict::VerdictText;
+
+/// A smaller relative change of the latency or the saving is stated as none.
+pub const SAME_RATIO: f64 = 0.01;
+
+fn percent(ratio: f64) -> String {
+    Notation::Percent.number(ratio, 2)
+}
+
+/// The period of an amount of money: `a day` or `a request`.
+pub fn period(is_daily: bool) -> &'static str {
+    if is_daily { "a day" } else { "a request" }
+}
+
+/// Such as `saves 181 a day (67 %); 3.5 % of the answers are wrong.`
+pub fn saving(saved: &Saved) -> VerdictText {
+    VerdictText::of_values(amount(saved)) + &format!("; {}.", wrong_answers(saved))
+}
+
+fn amount(saved: &Saved) -> String {
+    let period = period(saved.is_daily);
+    let is_wider = |[lowest, highest]: &[f64; 2]| Some((highest - lowest) / 2.0) > saved.amount.half_width;
+    if let Some([lowest, highest]) = saved.amounts.filter(is_wider) {
+        let [central, lowest, highest] =
+            [saved.amount.mean, lowest, highest].map(|value| significant(value, 2));
+        return format!("saves about {central} {period} ({lowest} to {highest})");
+    }
+    if saved.amount.half_width > Some(saved.amount.mean.abs()) {
+        return format!("has no clear saving ({} {period})", money(saved.amount));
+    }
+    let amount = money(Estimate { mean: saved.amount.mean.abs(), ..saved.amount });
+    let (verb, more) = if saved.amount.mean < 0.0 { ("costs", " more") } else { ("saves", "") };
+    format!("{verb} {amount}{more} {period} ({})", percent(saved.ratio.abs()))
+}
+
+fn wrong_answers(saved: &Saved) -> String {
+    let range = saved.wrong_ratios.map(|ends| ends.map(percent)).filter(|[one, other]| one != other);
+    match (range, saved.wrong_ratio, saved.stale_ratio) {
+        (Some([lowest, highest]), ..) => format!("{lowest} to {highest} of the answers are wrong"),
+        (None, Some(wrong), _) => format!("{} of the answers are wrong", percent(wrong)),
+        (None, None, Some(stale)) => format!("at least {} of the answers are wrong", percent(stale)),
+        (None, None, None) => "its wrong answers are unknown".to_owned(),
+    }
+}
+
+pub(super) fn details(saved: &Saved, rival: Option<&Rival>) -> String {
+    let [before, after] = saved.latencies_s.map(|time_s| Notation::Seconds.number(time_s, 2));
+    let latency = match saved.latencies_s[1] / saved.latencies_s[0] - 1.0 {
+        change if change.abs() < SAME_RATIO => format!("stays at {before}"),
+        ..0.0 => format!("falls from {before} to {after}"),
+        _ => format!("rises from {before} to {after}"),
+    };
+    let other_cause = match (saved.has_false_matches, saved.has_errors) {
+        (true, false) => "false matches",
+        (true, true) => "false matches or copied errors",
+        (false, _) => "copied errors",
+    };
+    let causes = match (saved.wrong_ratio, saved.stale_ratio) {
+        (Some(wrong), Some(stale)) => {
+            format!(
+                " {} of the answers are stale, and {} are {other_cause}.",
+                percent(stale),
+                percent(wrong - stale)
+            )
+        }
+        (None, Some(_)) => String::new(),
+        (_, None) => " No fact changes; set `knowledge.changes` if yours do.".to_owned(),
+    };
+    let rival = rival.map(|rival| {
+        format!(" Add replicates to decide on {}, which {}", rival.at, saving(&rival.saved).text())
+    });
+    format!("Mean latency {latency}.{causes}{}", rival.unwrap_or_default())
+}
+
+pub(super) fn at_count(load: &str, ratio: f64, wrong_ratio: Option<f64>) -> String {
+    let wrong = wrong_ratio.map(|wrong| format!(", which makes {} of all answers wrong", percent(wrong)));
+    format!("With {load}, {} of the steps reuse an outcome{}.", percent(ratio), wrong.unwrap_or_default())
+}
+
+pub(super) fn full_buckets(evictions: &[(f64, String, u32)], at: &str) -> String {
+    let all = evictions.iter().map(|(ratio, name, count)| {
+        format!("{} of the steps in `{name}` with {}", rough_percent(*ratio), agents(*count))
+    });
+    format!(
+        "Full buckets limit reuse{at}: they have evicted the match of {}. Increase `bucket_packets`.",
+        all.collect::<Vec<_>>().join(", ")
+    )
+}
+
+pub(super) fn growing(lifetime: Option<SimDuration>, at: &str) -> String {
+    let advice = match lifetime {
+        Some(lifetime) => {
+            format!("an outcome lives for {lifetime}. For the steady value, set `warm_up` to twice that")
+        }
+        None => {
+            "outcomes never expire. Set `knowledge.time_to_live`, and a `warm_up` of twice that".to_owned()
+        }
+    };
+    format!("Reuse is still growing during these runs{at}, because {advice}.")
+}
+
+pub(super) fn forecast(agent_count: f64, sample_count: u32, at: &str) -> String {
+    let subject = match agent_count > 0.0 {
+        true => format!("Beyond about {}, reuse", agents(rounded(agent_count, 1))),
+        false => "Reuse".to_owned(),
+    };
+    format!(
+        "{subject} is a forecast{at}: the lifetime of an outcome spans more than the {} real queries.",
+        integer(sample_count)
+    )
+}
+
+pub(super) fn unknown_answers(has_labels: bool, at: &str) -> String {
+    match has_labels {
+        true => {
+            format!("Avoidable work is unknown{at}, because the queries have no fitted number of `answers`.")
+        }
+        false => format!(
+            "Wrong answers and avoidable work are unknown{at}, because the queries have no answer labels."
+        ),
+    }
+}

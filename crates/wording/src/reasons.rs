@@ -1,0 +1,109 @@
+//! Chooses the reason for a verdict, and words it.
+
+use ceiling_core::metrics::ResourceKind;
+use ceiling_study::internal::{Doubt, Judgement, LimitCheck, QueueLoad, Standing, Support, Violation};
+
+use crate::phrases::{broken, doubt, limit_label, measured, period, utilization, violations};
+use crate::terms::Terms;
+
+/// The utilization from which a lock or a pool is named beside work that has failed.
+const FULL_POOL_RATIO: f64 = 0.9;
+
+/// What a verdict gives as its reason.
+#[derive(Clone, Copy, Debug)]
+pub enum Ground<'a> {
+    /// The runs cannot decide.
+    Doubt(Doubt),
+    /// The work fails.
+    Violations(&'a [Violation]),
+    /// A requirement is violated.
+    Broken(&'a LimitCheck),
+    /// A value is within the margin of error of its requirement.
+    Borderline(&'a LimitCheck),
+    /// All requirements hold.
+    Values,
+}
+
+impl<'a> Ground<'a> {
+    /// The first of those that applies.
+    pub fn of(judgement: &'a Judgement) -> Ground<'a> {
+        if let Some(cause) = judgement.doubt.filter(|doubt| doubt.outweighs_violation()) {
+            return Ground::Doubt(cause);
+        }
+        if !judgement.violations.is_empty() {
+            return Ground::Violations(&judgement.violations);
+        }
+        let borderline = judgement.first(Standing::Borderline);
+        let doubted = judgement.doubt.filter(|doubt| borderline.is_none() || !doubt.is_of_scenario());
+        let broken = judgement.first(Standing::Broken).map(Ground::Broken);
+        broken.or(doubted.map(Ground::Doubt)).or(borderline.map(Ground::Borderline)).unwrap_or(Ground::Values)
+    }
+}
+
+/// The reason for a verdict, as a clause.
+pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
+    let bottleneck = judgement.bottleneck.as_ref();
+    let peak = bottleneck.map(|load| utilization(load, load.resource.busy_ratio, terms));
+    match Ground::of(judgement) {
+        Ground::Doubt(Doubt::NearSaturation) => {
+            format!("{} ({})", doubt(Doubt::NearSaturation), peak.unwrap_or_default())
+        }
+        Ground::Doubt(cause) => doubt(cause),
+        Ground::Violations(all) => {
+            let is_caused = match all[0] {
+                Violation::NoSteadyState => true,
+                Violation::Failed(_) => bottleneck.is_some_and(is_full_pool),
+                _ => false,
+            };
+            let cause = peak.filter(|_| is_caused).map(|peak| format!(" ({peak})"));
+            violations(all, terms) + &cause.unwrap_or_default()
+        }
+        Ground::Broken(check) => {
+            let is_in_front = check.queue.as_ref().zip(bottleneck).is_some_and(|(own, behind)| {
+                own.resource.kind == ResourceKind::Agents && own.resource.id != behind.resource.id
+            });
+            let cause = peak.filter(|_| is_in_front).map(|peak| format!(" (bottleneck: {peak})"));
+            broken(check, terms) + &cause.unwrap_or_default()
+        }
+        Ground::Borderline(check) => {
+            let limit = limit_label(&check.limit.text);
+            format!("{} is within the margin of error of the requirement \"{limit}\"", measured(check, terms))
+        }
+        Ground::Values => {
+            let is_used = |check: &&LimitCheck| check.queue.is_some() || !check.limit.limited.is_busy_share();
+            let values: Vec<String> =
+                judgement.checks.iter().filter(is_used).map(|check| measured(check, terms)).collect();
+            match values.is_empty() {
+                true if judgement.checks.is_empty() && peak.is_none() => {
+                    "no requirement is violated".to_owned()
+                }
+                true => peak.unwrap_or_else(|| "no shared resource is in use".to_owned()),
+                false => values.join(", "),
+            }
+        }
+    }
+}
+
+fn is_full_pool(load: &QueueLoad) -> bool {
+    load.resource.kind == ResourceKind::Held && load.resource.busy_ratio >= FULL_POOL_RATIO
+}
+
+/// What decides a requirement at a load, besides its value. `is_of_ceiling` says that the requirement is on the ceiling.
+pub fn cause_of_ruling(load: &Judgement, is_of_ceiling: bool) -> String {
+    match (load.support(), load.violations.first()) {
+        (Support::Unsupported, Some(first)) if !first.is_overload() => {
+            format!("the work fails: {}", reason(load, &Terms::default()))
+        }
+        (Support::Supported, _) if is_of_ceiling => String::new(),
+        (support, first)
+            if is_of_ceiling || first.is_some() || (support == Support::Unknown && load.doubt.is_some()) =>
+        {
+            reason(load, &Terms::default())
+        }
+        _ => load
+            .checks
+            .first()
+            .map(|check| period(check.period.as_ref()).trim().to_owned())
+            .unwrap_or_default(),
+    }
+}
