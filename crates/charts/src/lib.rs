@@ -49,6 +49,11 @@ pub fn render_svg(chart: &Chart) -> Result<String, ChartError> {
     svg::render(&lay_out(chart)?, &chart.heading.title)
 }
 
+/// Returns a rendered chart as it would be if its source line began with `replacement` instead of `start`.
+pub fn svg_with_source_start(rendered: &str, start: &str, replacement: &str) -> String {
+    svg::with_source_start(rendered, start, replacement)
+}
+
 /// Renders a chart as a PNG at twice its nominal size. The output is deterministic.
 pub fn render_png(chart: &Chart) -> Result<Vec<u8>, ChartError> {
     png_image::render(&lay_out(chart)?)

@@ -2,6 +2,9 @@
 
 use std::fs;
 
+use ceiling_report::internal::with_version;
+use ceiling_report::report::OutputFile;
+
 use super::{GOOD, Sandbox};
 
 const CLAIM: &str = r#"
@@ -84,7 +87,11 @@ fn another_version_number_alone_is_no_difference() {
     let read = |name: &str| fs::read_to_string(sandbox.path("results/small").join(name)).expect(name);
     let mut manifest = read("manifest.json").replace(own, "0.0.9");
     for name in sandbox.names("results/small").iter().filter(|name| name.ends_with(".svg")) {
-        let (chart, older) = (read(name), read(name).replace(&format!("ceiling {own}"), "ceiling 0.0.9"));
+        // The width of the footer changes with its text.
+        let chart = read(name);
+        let file = OutputFile { name: name.clone(), bytes: chart.clone().into_bytes() };
+        let older =
+            String::from_utf8(with_version(vec![file], "0.0.9").remove(0).bytes).expect("SVG is text");
         let [hash, older_hash] = [&chart, &older].map(|text| blake3::hash(text.as_bytes()).to_hex());
         assert_ne!(hash, older_hash, "{name} names the version");
         manifest = manifest.replace(hash.as_str(), &older_hash);

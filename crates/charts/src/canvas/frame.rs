@@ -11,7 +11,7 @@ pub(crate) const SUBTITLE_PX: f64 = 15.5;
 pub(crate) const PANEL_TITLE_PX: f64 = 16.0;
 pub(crate) const LABEL_PX: f64 = 15.0;
 pub(crate) const TICK_PX: f64 = 14.5;
-const SOURCE_PX: f64 = 11.5;
+pub(crate) const SOURCE_PX: f64 = 11.5;
 
 const MARGIN_PX: f64 = 30.0;
 const LINE_HEIGHT: f64 = 1.3;

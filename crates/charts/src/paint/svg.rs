@@ -2,8 +2,9 @@
 
 use plotters::backend::SVGBackend;
 
+use crate::canvas::frame::SOURCE_PX;
 use crate::canvas::scene::{Mark, Scene};
-use crate::canvas::typography::FAMILY;
+use crate::canvas::typography::{FAMILY, Weight, width_px};
 use crate::description::ChartError;
 use crate::paint::painter::Painter;
 
@@ -67,15 +68,39 @@ fn with_widths(body: &str, scene: &Scene) -> String {
     let mut result = pieces.next().unwrap_or_default().to_owned();
     for (piece, text) in pieces.zip(texts) {
         let width = match text.text.chars().count() >= FITTED_LENGTH_MIN {
-            true => format!(
-                "textLength=\"{:.0}\" lengthAdjust=\"spacingAndGlyphs\" ",
-                text.area().width() * f64::from(UNITS_PER_PX)
-            ),
+            true => format!("{} lengthAdjust=\"spacingAndGlyphs\" ", text_length(text.area().width())),
             false => String::new(),
         };
         result.extend(["<text ", &width, piece]);
     }
     result
+}
+
+/// Replaces the `start` of the source line in a rendered chart, and gives that line the width of its new text.
+pub(crate) fn with_source_start(svg: &str, start: &str, replacement: &str) -> String {
+    let lines = svg.split_inclusive('\n');
+    lines
+        .map(|line| changed_source_line(line, start, replacement).unwrap_or_else(|| line.to_owned()))
+        .collect()
+}
+
+/// Returns `None` unless `line` is a text with a width that begins with `start`.
+fn changed_source_line(line: &str, start: &str, replacement: &str) -> Option<String> {
+    let (_, after_length) = line.strip_prefix("<text textLength=")?.split_once(' ')?;
+    let (attributes, content) = after_length.split_once('>')?;
+    let (rest, end) = content.strip_prefix(&escaped(start))?.split_once('<')?;
+    let width = width_px(&format!("{replacement}{}", unescaped(rest)), SOURCE_PX, Weight::Regular);
+    Some(format!("<text {} {attributes}>{}{rest}<{end}", text_length(width), escaped(replacement)))
+}
+
+fn text_length(width_px: f64) -> String {
+    format!("textLength=\"{:.0}\"", width_px * f64::from(UNITS_PER_PX))
+}
+
+/// Undoes the escapes of plotters.
+fn unescaped(text: &str) -> String {
+    let entities = [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&apos;", "'"), ("&amp;", "&")];
+    entities.iter().fold(text.to_owned(), |text, (entity, character)| text.replace(entity, character))
 }
 
 fn escaped(text: &str) -> String {
@@ -103,6 +128,21 @@ mod tests {
         let svg = render(&scene, "").expect("the scene is drawn");
         let fitted: Vec<&str> = svg.lines().filter(|line| line.contains("textLength=\"9")).collect();
         assert!(matches!(fitted[..], [line] if line.ends_with(">a longer label</text>")), "{svg}");
+    }
+
+    #[test]
+    fn a_changed_source_line_is_as_if_it_had_been_rendered() {
+        let with = |start: &str| {
+            let mut scene = Scene::new(960, 540);
+            let source = format!("{start} · \"a\" & <b> · it's");
+            scene.text(Text::new("a longer label", Position::new(10.0, 20.0), 15.0, TITLE));
+            scene.text(Text::new(source, Position::new(30.0, 500.0), SOURCE_PX, TITLE));
+            render(&scene, "").expect("the scene is drawn")
+        };
+        assert_eq!(
+            with_source_start(&with("version 0.10.0"), "version 0.10.0", "version 1"),
+            with("version 1")
+        );
     }
 
     #[test]

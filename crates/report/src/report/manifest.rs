@@ -125,14 +125,24 @@ pub(crate) fn with_value(mut files: Vec<OutputFile>, key: &str, value: Value) ->
 /// Returns `files` as `version` of the program would write the same results: with that number in the footers of the SVG
 /// charts, and in the manifest.
 pub fn with_version(mut files: Vec<OutputFile>, version: &str) -> Vec<OutputFile> {
-    let [own, other] =
-        [env!("CARGO_PKG_VERSION"), version].map(|version| format!(">{CHART_FOOTER}{version} "));
     let mut hashes = Map::new();
     for chart in files.iter_mut().filter(|file| file.name.ends_with(".svg")) {
-        chart.bytes = String::from_utf8_lossy(&chart.bytes).replace(&own, &other).into_bytes();
+        chart.bytes = chart_of_version(&String::from_utf8_lossy(&chart.bytes), version).into_bytes();
         hashes.extend([hash_entry(&chart.name, &chart.bytes)]);
     }
     with_text(with_value(files, CHARTS, hashes.into()), "version", version)
+}
+
+#[cfg(feature = "charts")]
+fn chart_of_version(svg: &str, version: &str) -> String {
+    let own = format!("{CHART_FOOTER}{} ", env!("CARGO_PKG_VERSION"));
+    ceiling_charts::svg_with_source_start(svg, &own, &format!("{CHART_FOOTER}{version} "))
+}
+
+/// This build draws no charts.
+#[cfg(not(feature = "charts"))]
+fn chart_of_version(svg: &str, _version: &str) -> String {
+    svg.to_owned()
 }
 
 /// Whether two resolved scenarios are the same apart from their expectations and claims, and so have the same runs.
