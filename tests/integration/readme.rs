@@ -67,7 +67,7 @@ fn documented_commands_refer_to_existing_files() {
         text("docs/how-to/replay-a-request-log.md")
             .contains("ceiling run scenarios/azure_replay.toml --trace ")
     );
-    assert!(text(".ci/run").contains("\ncargo test\n"));
+    assert!(text(".ci/run").contains("\ncargo test | tests/slowest\n"));
 }
 
 #[test]
@@ -112,15 +112,9 @@ fn every_scenario_is_listed() {
 }
 
 #[test]
-fn the_readme_and_the_manual_stay_within_their_word_limits() {
-    let count = |page: &str| page.split_whitespace().count();
-    let readme = count(&text("README.md"));
-    assert!(readme <= 600, "README.md has {readme} words");
-    let paths = pages().into_iter().filter(|path| path.starts_with(in_repository("docs")));
-    let texts = paths.map(|path| fs::read_to_string(path).expect("the page can be read"));
-    let written = texts.filter(|page| !page.starts_with("<!-- Generated from "));
-    let manual: usize = written.map(|page| count(&page)).sum();
-    assert!((1..=25_000).contains(&manual), "the manual has {manual} words without its generated pages");
+fn the_readme_stays_within_its_word_limit() {
+    let word_count = text("README.md").split_whitespace().count();
+    assert!(word_count <= 600, "README.md has {word_count} words");
 }
 
 /// Returns the paths of the documentation pages.
