@@ -1,6 +1,7 @@
 //! Finds the smallest limits with which the system reaches the target.
 
 use ceiling_core::metrics::ResourceKind;
+use ceiling_study::analysis::utilization::SATURATED_RATIO;
 use ceiling_study::experiment::what_if::{Bisection, Bracket, Scale};
 use ceiling_study::internal::{Answer, Doubt, Judgement, Note, Support};
 use ceiling_study::session::StudyError;
@@ -93,7 +94,7 @@ impl<'a> Trial<'a> {
         // An overloaded run is expensive, and one is enough to reject a variant.
         let first = self.survey.runner.run(proposal, self.load, Some(self.pace()), 1)?;
         if first.is_some_and(|point| {
-            point.throughput_hz == 0.0 || !point.is_steady() && point.peak_utilization() > 0.98
+            point.throughput_hz == 0.0 || !point.is_steady() && point.peak_utilization() > SATURATED_RATIO
         }) {
             return Ok(Some(false));
         }

@@ -3,6 +3,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::rough_percent;
 use ceiling_scenario::{Limit, Model};
+use ceiling_study::analysis::utilization::SATURATED_RATIO;
 use ceiling_study::experiment::Criterion;
 use ceiling_study::internal::{Answer, Doubt, LimitCheck, Standing, Support, Violation};
 use ceiling_wording::metrics::{unit_written_in, value};
@@ -34,9 +35,6 @@ impl Threshold {
         Threshold { limit: limit.into(), holds, observed: observed.into(), is_cited: false }
     }
 }
-
-/// From this utilization upward, a run may show less than the load needs.
-const SATURATED_RATIO: f64 = 0.97;
 
 const NOT_SIMULATED: &str = "too large to simulate";
 const NO_LIMIT: &str = "no limit is known";

@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_import::summary::ImportSummary;
+use ceiling_study::analysis::utilization::CONGESTED_RATIO;
 use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::experiment::what_if::{Budget, Part};
 use ceiling_study::internal::{Answer, Doubt};
@@ -382,7 +383,7 @@ fn light_point(runner: &Runner<'_>, start: f64) -> Result<Point, RequestError> {
         let utilization = point.as_ref().map_or(1.0, Point::peak_utilization);
         // The agents of a load that grows with their number are equally busy at any load.
         let is_constant = best.as_ref().is_some_and(|last| {
-            last.is_steady() && utilization < 0.9 && utilization > 0.9 * last.peak_utilization()
+            last.is_steady() && utilization < CONGESTED_RATIO && utilization > 0.9 * last.peak_utilization()
         });
         let is_light = point.as_ref().is_some_and(|point| point.is_steady() && utilization <= LIGHT_RATIO);
         best = point.or(best);

@@ -1,13 +1,11 @@
 //! Chooses the reason for a verdict, and words it.
 
 use ceiling_core::metrics::ResourceKind;
+use ceiling_study::analysis::utilization::CONGESTED_RATIO;
 use ceiling_study::internal::{Doubt, Judgement, LimitCheck, QueueLoad, Standing, Support, Violation};
 
 use crate::phrases::{broken, doubt, limit_label, measured, period, utilization, violations};
 use crate::terms::Terms;
-
-/// The utilization from which a lock or a pool is named beside work that has failed.
-const FULL_POOL_RATIO: f64 = 0.9;
 
 /// What a verdict gives as its reason.
 #[derive(Clone, Copy, Debug)]
@@ -85,7 +83,7 @@ pub fn reason(judgement: &Judgement, terms: &Terms) -> String {
 }
 
 fn is_full_pool(load: &QueueLoad) -> bool {
-    load.resource.kind == ResourceKind::Held && load.resource.busy_ratio >= FULL_POOL_RATIO
+    load.resource.kind == ResourceKind::Held && load.resource.busy_ratio >= CONGESTED_RATIO
 }
 
 /// What decides a requirement at a load, besides its value. `is_of_ceiling` says that the requirement is on the ceiling.

@@ -31,6 +31,7 @@ mod sensitivity;
 mod sharing;
 mod slope;
 mod start_up;
+pub mod utilization;
 mod verdict;
 
 pub use binding::late_binding;

@@ -9,6 +9,7 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
 use super::Estimate;
+use super::utilization::SATURATED_RATIO;
 
 /// The fewest sessions from whose differences an error is estimated.
 const SESSION_COUNT_MIN: usize = 10;
@@ -19,9 +20,6 @@ const BATCH_COUNT: usize = 20;
 /// The wait in a queue changes by about this ÷ (1 − utilization) times as much as its load. The factor is 1 for one
 /// server, and about 2 for some tens.
 const WAIT_ELASTICITY: f64 = 2.0;
-
-/// Above this utilization, the elasticity of the wait is not increased further.
-const UTILIZATION_MAX: f64 = 0.98;
 
 /// The half-widths of the 95 % intervals that the recorded requests of a scenario cause.
 #[derive(Clone, Copy, Debug)]
@@ -65,7 +63,7 @@ impl<'a> SamplingError<'a> {
     pub fn of_metric(self, metric: MetricKey, value: f64, bottleneck: Option<&ResourceLoad>) -> f64 {
         use MetricKey::*;
         let of_load = || bottleneck.map_or(0.0, |load| self.of_utilization(load));
-        let utilization = bottleneck.map_or(0.0, |load| load.busy_ratio.min(UTILIZATION_MAX));
+        let utilization = bottleneck.map_or(0.0, |load| load.busy_ratio.min(SATURATED_RATIO));
         let per_request = |counts| self.of_total(|op| self.charge(op, counts, |_| true));
         if let Some(Estimate { mean, half_width, .. }) = self.latency_without_waits(metric) {
             let of_waits = (value - mean).max(0.0) * WAIT_ELASTICITY / (1.0 - utilization);

@@ -10,6 +10,7 @@ use super::RunResult;
 use super::judgement::Sample;
 use super::queues::{QueueLoad, queue_loads};
 use crate::analysis::demand_curve::{DemandCurve, Growth, Reading, total_load};
+use crate::analysis::utilization::CONGESTED_RATIO;
 
 /// Two loads show a rise of the demand if they differ by at least this factor. Chance in the two demands is then
 /// magnified at most three times in the slope between them.
@@ -170,13 +171,12 @@ fn power(reference: Reading, lighter: Reading) -> Option<DemandCurve> {
     Some(DemandCurve::power(reference, exponent.clamp(REUSE_EXPONENT_MIN, EXPONENT_MAX)))
 }
 
-/// The resource of `queue` without the time in which work holds it and waits for a saturated `bottleneck`. Returns `None` if
+/// The resource of `queue` without the time in which work holds it and waits for a congested `bottleneck`. Returns `None` if
 /// that time is unknown. For agents, only the waits for a provider are known.
 fn own_demand(queue: &QueueLoad, bottleneck: Option<&ResourceLoad>) -> Option<ResourceLoad> {
     let resource = queue.resource.clone();
     let is_held = matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held);
-    let Some(bottleneck) = bottleneck.filter(|one| is_held && one.busy_ratio >= ResourceLoad::SATURATION_MIN)
-    else {
+    let Some(bottleneck) = bottleneck.filter(|one| is_held && one.busy_ratio >= CONGESTED_RATIO) else {
         return Some(resource);
     };
     let is_known = bottleneck.kind >= ResourceKind::ProviderCalls || resource.is_admission();

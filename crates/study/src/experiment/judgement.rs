@@ -32,7 +32,7 @@ pub use limits::{LimitCheck, Standing, is_of_cost};
 pub use needs::{Need, NeedSubject};
 pub use sizes::{SizeJudgement, SupportedSizes};
 pub use violation::Violation;
-pub(crate) use violation::{OVERLOADED_RATIO, unbounded_queues};
+pub(crate) use violation::unbounded_queues;
 
 /// A backlog of up to this fraction of all work does not distort utilization.
 const BACKLOG_RATIO_MAX: f64 = 0.05;

@@ -13,6 +13,7 @@ use super::judgement::Sample;
 use super::plateau::Plateau;
 use super::queues::{QueueLoad, covers};
 use crate::analysis::demand_curve::DemandCurve;
+use crate::analysis::utilization::CONGESTED_RATIO;
 
 /// A projection gives no agent count beyond this multiple of the simulated one.
 const AGENTS_FACTOR_MAX: f64 = 10.0;
@@ -78,12 +79,11 @@ impl Outlook {
         let simulated_hz = mean(sample.runs, |run| run.summary.figures.value(MetricKey::Throughput))
             .filter(|hz| *hz > 0.0)?;
         let bottleneck = QueueLoad::fullest(queues).map(|queue| &queue.resource);
-        let is_saturated =
-            bottleneck.is_some_and(|resource| resource.busy_ratio >= ResourceLoad::SATURATION_MIN);
+        let is_congested = bottleneck.is_some_and(|resource| resource.busy_ratio >= CONGESTED_RATIO);
         let usage = Usage::beyond_bottleneck(simulated_hz, sample, queues);
         // With reuse, an agent gets faster as the swarm grows.
         let is_proportional =
-            sample.scenario.grows_with_agents() && sample.scenario.knowledge.is_none() && !is_saturated;
+            sample.scenario.grows_with_agents() && sample.scenario.knowledge.is_none() && !is_congested;
         let mut outlook = Outlook {
             throughput_hz: simulated_hz,
             cpu_fractions: bottleneck.map_or_else(Vec::new, |resource| cpu_fractions(sample, resource)),

@@ -2,11 +2,12 @@
 //!
 //! Something then makes work wait that the ledger does not know, and the answer must not blame a resource.
 
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
 use super::{FailedWork, RunResult, fullest_resource, pooled_estimate};
+use crate::analysis::utilization::CONGESTED_RATIO;
 
 /// The throughput has stopped growing if twice the clients complete less than this multiple of the work.
 const DOUBLED_GAIN_MIN: f64 = 1.2;
@@ -49,15 +50,13 @@ impl Plateau {
     }
 }
 
-/// Whether a saturated resource explains why the `heavier` load completes only `gain` times the work.
+/// Whether a congested resource explains why the `heavier` load completes only `gain` times the work.
 ///
 /// Admission control fills up behind any other limit. So it is a cause only if the `lighter` load came near some limit.
 fn has_cause(lighter: &[RunResult], heavier: &[RunResult], gain: f64) -> bool {
-    let was_near = || {
-        fullest_resource(lighter)
-            .is_some_and(|resource| resource.busy_ratio * gain >= ResourceLoad::SATURATION_MIN)
-    };
+    let was_near =
+        || fullest_resource(lighter).is_some_and(|resource| resource.busy_ratio * gain >= CONGESTED_RATIO);
     fullest_resource(heavier).is_some_and(|resource| {
-        resource.busy_ratio >= ResourceLoad::SATURATION_MIN && (!resource.is_admission() || was_near())
+        resource.busy_ratio >= CONGESTED_RATIO && (!resource.is_admission() || was_near())
     })
 }

@@ -10,6 +10,7 @@ use ceiling_core::metrics::{Figures, MetricKey, ResourceKind, ResourceLoad, RunS
 
 use super::{RunResult, pooled_estimate};
 use crate::analysis::Estimate;
+use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 
 /// A period that the scenario does not make a peak is the worst only if it leads by this many standard errors.
 const LEAD_ERRORS_MIN: f64 = 3.0;
@@ -17,8 +18,6 @@ const LEAD_ERRORS_MIN: f64 = 3.0;
 const OBSERVATION_COUNT_MIN: f64 = 30.0;
 /// Below this load a resource is no bottleneck, even if no other can be one.
 pub(crate) const IDLE_RATIO: f64 = 0.001;
-/// From this load upward a queue is saturated.
-pub(crate) const SATURATED_RATIO: f64 = 0.99;
 
 /// The load on the fullest queue of a resource in its worst period.
 #[derive(Clone, Debug)]
@@ -53,7 +52,7 @@ impl QueueLoad {
         Estimate::of(&self.values)
     }
 
-    /// The bottleneck among `loads`, by the rule of [`ResourceLoad::fullest`]. A saturated resource competes with its own
+    /// The bottleneck among `loads`, by the rule of [`ResourceLoad::fullest`]. A congested resource competes with its own
     /// demand.
     pub fn fullest(loads: &[QueueLoad]) -> Option<&QueueLoad> {
         let mut resources: Vec<ResourceLoad> = loads.iter().map(|load| load.resource.clone()).collect();
@@ -61,8 +60,8 @@ impl QueueLoad {
         loop {
             let fullest = ResourceLoad::fullest(&resources)?;
             let index = resources.iter().position(|resource| resource == fullest)?;
-            let is_saturated = fullest.busy_ratio >= ResourceLoad::SATURATION_MIN;
-            let Some(fraction) = fractions[index].take().filter(|_| is_saturated) else {
+            let is_congested = fullest.busy_ratio >= CONGESTED_RATIO;
+            let Some(fraction) = fractions[index].take().filter(|_| is_congested) else {
                 return Some(&loads[index]);
             };
             resources[index].busy_ratio = fraction * resources[index].busy_ratio.min(1.0);

@@ -3,6 +3,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_numbers::{RateUnit, percent};
 use ceiling_scenario::{Limit, Loaded};
+use ceiling_study::analysis::utilization::CONGESTED_RATIO;
 use ceiling_study::internal::{SizeJudgement, SupportedSizes};
 use ceiling_wording::metrics::value;
 use ceiling_wording::terms::Terms;
@@ -10,9 +11,6 @@ use ceiling_wording::verdict::{Claim, VerdictText};
 
 use crate::report::Study;
 use crate::report::remedies::Draft;
-
-/// A resource counts as saturated from this utilization upward.
-const SATURATED: f64 = 0.95;
 
 /// The metric for the time at which the backlog is cleared, or `None` without a backlog.
 pub(super) fn end_of_backlog(loaded: &Loaded) -> Option<MetricKey> {
@@ -91,13 +89,13 @@ pub(super) fn outcome(study: &Study<'_>, size: &SizeJudgement<'_>, end: MetricKe
     }
 }
 
-/// A sentence, with a leading space, on a saturated resource that more agents would not relieve. Empty if there is
+/// A sentence, with a leading space, on a congested resource that more agents would not relieve. Empty if there is
 /// none.
 fn other_bottleneck(size: &SizeJudgement<'_>, terms: &Terms) -> String {
     let bottleneck = size.judgement.bottleneck.as_ref().map(|queue| &queue.resource);
-    let saturated =
-        bottleneck.filter(|load| load.busy_ratio >= SATURATED && load.kind != ResourceKind::Agents);
-    saturated.map_or_else(String::new, |load| {
+    let congested =
+        bottleneck.filter(|load| load.busy_ratio >= CONGESTED_RATIO && load.kind != ResourceKind::Agents);
+    congested.map_or_else(String::new, |load| {
         let utilization = percent(load.busy_ratio.min(1.0));
         format!(
             " Bottleneck at {}: {} ({utilization} utilization).",

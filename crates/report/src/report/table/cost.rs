@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
 use ceiling_numbers::price;
+use ceiling_study::analysis::utilization::OVERLOADED_RATIO;
 use ceiling_study::experiment::CellResult;
 use ceiling_wording::notation::{Notation, count, money};
 use ceiling_wording::notes;
@@ -87,7 +88,7 @@ fn rows_of<'a>(study: &Study<'_>, cell: &'a CellResult) -> Vec<Row<'a>> {
 fn is_over_quota(cell: &CellResult) -> bool {
     let is_over = |load: &ResourceLoad| {
         matches!(load.kind, ResourceKind::ProviderTokens | ResourceKind::ProviderRequests)
-            && load.busy_ratio > 1.02
+            && load.busy_ratio > OVERLOADED_RATIO
     };
     cell.runs.iter().any(|run| run.summary.figures.loads().iter().any(is_over))
 }

@@ -10,14 +10,12 @@ use ceiling_sim::replicate_seed;
 use super::open::station_load;
 use super::saturation::load_of_clients_on;
 use super::stations::has_only_simple_tasks;
+use crate::analysis::utilization::SATURATED_RATIO;
 
 /// The maximum and minimum number of placements to average. With fewer than the minimum, the correction would add
 /// variance.
 const PLACEMENT_COUNT_MAX: u64 = 64;
 const PLACEMENT_COUNT_MIN: u64 = 8;
-
-/// At or above this utilization, more agents do not make a station any busier.
-const SATURATED_RATIO: f64 = 0.98;
 
 /// The maximum number of random draws to spend on placements. Beyond that, adding runs is faster.
 const DRAW_COUNT_MAX: u64 = 200_000;

@@ -16,6 +16,7 @@ use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
 use ceiling_scenario::{Horizon, Model, Topology};
 
 use super::arrivals::{SETTLING_LATENCY_COUNT, starts_out_of_step};
+use crate::analysis::utilization::LEVELING_RATIO;
 use crate::analysis::{StartUp, work_bias};
 use crate::experiment::long_quotas::LongQuotas;
 use crate::experiment::session_start::SessionStart;
@@ -75,9 +76,6 @@ const TIGHT_EVENT_COUNT: f64 = 2_000_000.0;
 
 /// Up to this fraction of reused answers, the warm-up need not fill the memories of the agents.
 const NEGLIGIBLE_REUSE_RATIO: f64 = 0.003;
-
-/// At or above this utilization, latencies reflect overload rather than start-up.
-const SATURATED_RATIO: f64 = 0.93;
 
 /// At or above this utilization, an inbox may be near the limit.
 const BUSY_INBOX_RATIO: f64 = 0.3;
@@ -360,7 +358,7 @@ pub(super) fn start_up(run: &RunSummary) -> Option<StartUp> {
 
 /// Returns `true` if a resource that can limit the agent count is close to 100 % utilization.
 pub(super) fn is_saturated(run: &RunSummary) -> bool {
-    run.figures.loads().iter().any(|load| load.is_limit() && load.busy_ratio >= SATURATED_RATIO)
+    run.figures.loads().iter().any(|load| load.is_limit() && load.busy_ratio >= LEVELING_RATIO)
 }
 
 /// Returns `true` if the provider rejects many calls although nothing is saturated. Callers that are rejected together

@@ -14,6 +14,7 @@ use super::observed::{
 };
 use super::probe::LOAD_RATIO_MIN;
 use crate::analysis::Excess;
+use crate::analysis::utilization::CONGESTED_RATIO;
 
 /// A value this far from its threshold needs no more replicates. For thresholds above 1, the distance is relative.
 const CONCLUSIVE_DISTANCE: f64 = 0.2;
@@ -27,9 +28,6 @@ pub(super) const FAR_LOAD: f64 = 0.5;
 
 /// A utilization this far below its threshold is below it by more than noise.
 const CLEAR_DISTANCE: f64 = 0.05;
-
-/// The approximate utilization at which latencies start to grow quickly.
-const LATENCY_ONSET_UTILIZATION: f64 = 0.9;
 
 /// From this precision upward, a search is coarse. The sampling error of a typical recording is larger.
 const COARSE_PRECISION_MIN: f64 = 0.015;
@@ -375,7 +373,7 @@ impl Criteria<'_> {
             return None;
         }
         let levels = self.limits.iter().filter_map(utilization_threshold);
-        let level = levels.reduce(f64::min).unwrap_or(LATENCY_ONSET_UTILIZATION);
+        let level = levels.reduce(f64::min).unwrap_or(CONGESTED_RATIO);
         // A resource that has one user now may have more at the next value.
         if !runs[0].summary.figures.queues().unshared.is_empty() {
             return None;

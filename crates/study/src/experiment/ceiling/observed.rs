@@ -1,11 +1,12 @@
 //! Takes the values that a search compares with its criteria from the runs.
 
 use super::super::RunResult;
-use super::super::judgement::{OVERLOADED_RATIO, unbounded_queues};
+use super::super::judgement::unbounded_queues;
 use super::super::queues::{queue_loads, utilizations, worst_period};
 use super::super::results::values_above_zero;
 use super::length::is_saturated;
 use crate::analysis::StartUp;
+use crate::analysis::utilization::{OVERLOADED_RATIO, SATURATED_RATIO};
 use crate::experiment::long_quotas::LongQuotas;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_scenario::{Limit, Limited};
@@ -63,8 +64,7 @@ pub(super) fn overloads(runs: &[RunResult], quotas: &LongQuotas) -> Option<Vec<f
     Some(highest.into_iter().map(|load| load - 1.0).collect())
 }
 
-/// A resource counts as saturated at or above `SATURATED_RATIO`. Agents have spare capacity below `SPARE_AGENTS_RATIO`.
-const SATURATED_RATIO: f64 = 0.98;
+/// Agents have spare capacity below this utilization.
 const SPARE_AGENTS_RATIO: f64 = 0.7;
 
 /// If a backlog uses this fraction of a quota, more agents cannot finish it noticeably earlier.

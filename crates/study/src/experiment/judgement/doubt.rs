@@ -11,9 +11,10 @@ use ceiling_scenario::{Limit, Limited, Model};
 use super::violation::unbounded_queues;
 use super::{CheckedLoad, ForecastChecks, LimitCheck, Sample, is_of_cost};
 use crate::analysis::Estimate;
+use crate::analysis::utilization::SATURATED_RATIO;
 use crate::experiment::RunResult;
 use crate::experiment::outlook::{Outlook, Unlimited};
-use crate::experiment::queues::{QueueLoad, SATURATED_RATIO};
+use crate::experiment::queues::QueueLoad;
 use crate::experiment::session_start::SessionStart;
 
 /// If more than this fraction of the workflows did not finish, latencies are only lower bounds.

@@ -1,16 +1,14 @@
 //! Determines which range of the simulated agent counts a topology supports.
 
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
 
 use super::{Caveat, Judgement, Sample, Support, judge};
+use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use crate::experiment::basis::Basis;
 use crate::experiment::outlook::Outlook;
 use crate::experiment::plateau::Plateau;
 use crate::experiment::{CellResult, FoundCeiling};
-
-/// At or above this utilization, a resource is near saturation and its utilization no longer grows with the load.
-const SATURATED: f64 = 0.97;
 
 /// The ceiling is interpolated between two agent counts that differ by at most this factor.
 const INTERPOLATED_FACTOR_MAX: f64 = 2.0;
@@ -205,9 +203,7 @@ impl<'a> SupportedSizes<'a> {
         let above_hz = above.judgement.outlook.as_ref().map(|outlook| outlook.throughput_hz);
         let Some(above_hz) = above_hz.filter(|hz| *hz >= last_hz) else { return proportional_hz };
         match &above.judgement.bottleneck {
-            Some(queue) if queue.resource.busy_ratio >= ResourceLoad::SATURATION_MIN => {
-                proportional_hz.min(above_hz)
-            }
+            Some(queue) if queue.resource.busy_ratio >= CONGESTED_RATIO => proportional_hz.min(above_hz),
             _ => {
                 let fraction = (count - last_count) / (f64::from(above.agent_count()) - last_count);
                 last_hz + fraction * (above_hz - last_hz)
@@ -243,7 +239,7 @@ impl<'a> SupportedSizes<'a> {
         if high < NEAR_RATIO * limit.level {
             return None;
         }
-        if high < SATURATED && to <= INTERPOLATED_FACTOR_MAX * from {
+        if high < SATURATED_RATIO && to <= INTERPOLATED_FACTOR_MAX * from {
             return Some(from + (to - from) * (limit.level - low) / (high - low));
         }
         (limit.level <= EXTRAPOLATED_FACTOR_MAX * low).then(|| (from * limit.level / low).min(to))

@@ -25,6 +25,7 @@ use ceiling_sim::internal::is_stuck;
 
 use super::{Doubt, LimitCheck, Sample};
 use crate::analysis::Estimate;
+use crate::analysis::utilization::OVERLOADED_RATIO;
 use crate::experiment::FailedWork;
 use crate::experiment::RunResult;
 use crate::experiment::deadlock::DeadlockedRuns;
@@ -41,9 +42,6 @@ const FAULTY_STOPPED_RATIO_MIN: f64 = 0.5;
 
 /// A run must complete some work if it lasts at least this multiple of a workflow's duration without queueing.
 const WORKFLOW_TIMES_MIN: f64 = 10.0;
-
-/// A resource that throttles its callers has a load of about 1. Above this value, more work arrives than it serves.
-pub(crate) const OVERLOADED_RATIO: f64 = 1.02;
 
 /// Work counts as hung if it is unfinished after this multiple of its typical latency.
 const HUNG_TIMES_MIN: f64 = 20.0;

@@ -7,11 +7,11 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::internal::{HubPresets, ResultFile};
 
 use super::{Searched, Subject};
+use crate::analysis::utilization::SATURATED_RATIO;
 use crate::experiment::basis::Headline;
 use crate::experiment::demand::Usage;
 use crate::experiment::judgement::Support;
 use crate::experiment::outlook::{allowed_utilization, cpu_fractions};
-use crate::experiment::queues::SATURATED_RATIO;
 use crate::experiment::{Criterion, pooled_estimate};
 
 /// Below this utilization, a preset's CPU time changes no ceiling and no latency.
