@@ -79,7 +79,6 @@ mod tests {
     use super::super::find::find_ceiling_and_law;
     use super::super::fixtures::{SINGLE_THREADED, hubs};
     use super::super::found::{Ending, FoundCeiling, SizeVerdict};
-    use super::*;
 
     fn find(settings: &[&str]) -> FoundCeiling {
         let peers = "topology.near.coordination={ peer = {} }";
