@@ -4,10 +4,10 @@
 
 use std::fs;
 
-use ceiling_testing::in_repository;
+use ceiling_testing::{first_or_all, in_repository, two_forms};
 use serde_json::Value;
 
-use super::Sandbox;
+use super::{NO_SEARCH, Sandbox};
 
 fn json(case: &str, command: &str, options: &[&str]) -> Value {
     let text =
@@ -16,8 +16,10 @@ fn json(case: &str, command: &str, options: &[&str]) -> Value {
 }
 
 fn json_of(sandbox: &Sandbox, command: &str, options: &[&str]) -> Value {
+    let search: &[&str] = if command == "run" { &NO_SEARCH } else { &[] };
     let arguments =
-        [&[command, "scenario.toml", "--quiet", "--format", "json", "--out", "out"], options].concat();
+        [&[command, "scenario.toml", "--quiet", "--format", "json", "--out", "out"], search, options]
+            .concat();
     let output = sandbox.ceiling(&arguments);
     serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr))
 }
@@ -34,10 +36,14 @@ fn assert_near(value: &Value, expected: f64, ratio: f64) {
     );
 }
 
+/// A verdict is on the scenario's own load, so it needs no long search for the ceiling.
+const SHORT_SEARCH: &str = "--set=ceiling.events_max=200000";
+
 #[test]
 fn one_slow_agent_decides_for_every_command() {
     for command in ["run", "find", "plan"] {
-        let answer = answer("pooled_slow_agent", command, &[]);
+        let answer =
+            answer("pooled_slow_agent", command, &[SHORT_SEARCH, "--set=duration=900 s", "--replicates=3"]);
         assert_eq!(answer["verdict"], "no", "{command}: {answer}");
     }
 }
@@ -55,7 +61,8 @@ fn a_spike_is_measured_in_its_own_phase() {
 
 #[test]
 fn a_latency_limit_holds_in_each_phase() {
-    let answer = answer("phases_pooled_latency", "plan", &["--limit", "p95 latency < 20 s"]);
+    let options = ["--limit", "p95 latency < 20 s", SHORT_SEARCH, "--set=duration=1 h"];
+    let answer = answer("phases_pooled_latency", "plan", &options);
     assert_eq!(answer["verdict"], "no", "{answer}");
 }
 
@@ -89,12 +96,13 @@ fn mean(document: &Value, metric: &str) -> Value {
 
 #[test]
 fn a_limit_that_is_never_reached_changes_no_latency() {
+    two_forms!();
     let limits: [&[&str]; 3] = [
         &["--set", "provider.concurrency=1000"],
         &["--set", "admission.max_in_progress=1000"],
         &["--set", "admission.max_in_progress=1000", "--set", "admission.max_wait=1 s"],
     ];
-    for effect in ["speed = 0.3", "keeps_work = true"] {
+    for effect in first_or_all(["speed = 0.3", "keeps_work = true"]) {
         let fault = format!("fault = [{{ of = 'agents', mtbf = '5 s', mttr = '2 s', {effect} }}]\n");
         let sandbox = Sandbox::with(HUB.to_owned() + &fault);
         let latency = |options| mean(&json_of(&sandbox, "run", options), "task_latency_s_mean");

@@ -1,5 +1,6 @@
 //! Tests what an answer says about its basis: the ranges of its inputs, the defaults that decide, and keys without an effect.
 
+use ceiling_testing::{first_or_all, sized, two_forms};
 use serde_json::Value;
 
 use super::Sandbox;
@@ -44,17 +45,20 @@ fn assert_says(text: &str, part: &str) {
 
 #[test]
 fn a_ceiling_has_the_range_of_its_inputs_in_every_command() {
+    two_forms!();
     let range = ["range=[{ key = 'workload.result.cpu', from = '20 ms', to = '80 ms' }]"];
-    for command in ["run", "find", "plan"] {
+    for command in first_or_all(["run", "find", "plan"]) {
         assert_ends(&answer(HUB, command, &range)["range"]["ceiling"], [100.0, 400.0]);
     }
-    let printed = text(HUB, "run", &range);
-    assert!(printed.starts_with("hub: supports about 200 agents ("), "{printed}");
-    assert_says(&printed, "The range follows from `workload.result.cpu` (20 ms to 80 ms).");
-    assert_ends(
-        &answer(HUB, "run", &[range[0], "workload.result.cpu=50ms"])["range"]["ceiling"],
-        [100.0, 400.0],
-    );
+    if sized(false, true) {
+        let printed = text(HUB, "run", &range);
+        assert!(printed.starts_with("hub: supports about 200 agents ("), "{printed}");
+        assert_says(&printed, "The range follows from `workload.result.cpu` (20 ms to 80 ms).");
+        assert_ends(
+            &answer(HUB, "run", &[range[0], "workload.result.cpu=50ms"])["range"]["ceiling"],
+            [100.0, 400.0],
+        );
+    }
 }
 
 #[test]
@@ -130,8 +134,9 @@ fn an_overload_that_rests_on_an_extrapolated_cpu_time_is_undecided() {
 
 #[test]
 fn a_default_that_keeps_a_cache_from_hitting_is_named() {
+    two_forms!();
     let cached = ["agents=[10]", "workload.problems.count=20", "topology.learning.shared_store.kind=cache"];
-    for solve in ["workload.task.solve=2s", "workload.task.solve=1s"] {
+    for solve in first_or_all(["workload.task.solve=2s", "workload.task.solve=1s"]) {
         let defaults = answer(HUB, "run", &[&cached[..], &[solve]].concat())["deciding_defaults"].clone();
         assert_eq!(defaults[0]["key"], "knowledge.reuse", "{defaults}");
     }

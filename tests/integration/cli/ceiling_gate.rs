@@ -1,6 +1,6 @@
 //! Tests the default gate of `compare` on ceilings: of two runs, searches or plans, and of two topologies.
 
-use ceiling_testing::{every, in_repository, two_forms};
+use ceiling_testing::{every, first_or_all, in_repository, two_forms};
 
 use super::{CommandOutput, Sandbox};
 
@@ -84,7 +84,7 @@ const HARMLESS: [(&str, &str); 20] = [
 
 /// Runs `command` without and with `setting`, and compares the results with the default gate.
 fn compared(sandbox: &Sandbox, command: &[&str], setting: &str) -> CommandOutput {
-    sandbox.ceiling(&[command, &["--quiet", "--out", "base"]].concat());
+    sandbox.shared_results("base", &[command, &["--quiet"]].concat());
     sandbox.ceiling(&[command, &["--quiet", "--out", "new", "--set", setting]].concat());
     sandbox.ceiling(&["compare", "base", "new"])
 }
@@ -139,7 +139,8 @@ fn a_ceiling_is_judged_by_its_agents_and_by_their_work() {
 
 #[test]
 fn only_ceilings_with_the_same_requirements_are_compared() {
-    for command in ["find", "run", "plan"] {
+    two_forms!();
+    for command in first_or_all(["find", "run", "plan"]) {
         let sandbox = Sandbox::with(HUB);
         let output = compared(
             &sandbox,
@@ -177,10 +178,11 @@ fn a_verdict_that_flips_fails_the_gate() {
 
 #[test]
 fn searches_and_plans_are_compared_by_their_ceilings() {
+    two_forms!();
     let recording = in_repository("tests/data/recordings/langgraph_openinference_6users.jsonl.gz");
     let plan = ["plan", recording.to_str().expect("the path is UTF-8"), "--scale", "1"];
     let find = ["find", "scenario.toml"];
-    for (command, setting) in [(&find[..], HARMFUL[1].1), (&plan, "provider.concurrency=2")] {
+    for (command, setting) in first_or_all([(&find[..], HARMFUL[1].1), (&plan, "provider.concurrency=2")]) {
         let sandbox = Sandbox::with(HUB);
         let output = compared(&sandbox, command, setting);
         assert!(ceilings(&output).is_some_and(|(before, after)| after < before), "{output:?}");

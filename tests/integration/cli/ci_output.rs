@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use super::compare::{HIGHER_DEMAND, HUB, compare, run, with_baseline};
+use super::compare::{HIGHER_DEMAND, HUB, compare, run, shared_run, with_baseline};
 use super::{CommandOutput, Sandbox, repo_path};
 
 /// Runs `ceiling compare` with the environment of GitHub Actions. `summary` is the initial content of the step summary.
@@ -17,7 +17,7 @@ fn compare_on_github(sandbox: &Sandbox, new: &str, options: &[&str], summary: &[
 #[test]
 fn github_gets_annotations_at_the_topology_and_a_summary() {
     let sandbox = with_baseline();
-    run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
+    shared_run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let options = ["--metric", "hub CPU", "--max-increase", "3%", "--scenario", "scenario.toml"];
     let output = compare_on_github(&sandbox, "slower", &options, b"before\n");
     assert_eq!(output.code, Some(98), "{}", output.stderr);
@@ -49,7 +49,7 @@ fn github_gets_annotations_at_the_topology_and_a_summary() {
 #[test]
 fn a_step_summary_stays_within_the_size_limit_of_github() {
     let sandbox = with_baseline();
-    run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
+    shared_run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let limit = 1024 * 1024;
     let output = compare_on_github(&sandbox, "slower", &["--max-increase", "3%"], &vec![b'x'; limit - 1500]);
     assert_eq!(output.code, Some(98), "{}", output.stderr);

@@ -30,8 +30,13 @@ pub(super) const HIGHER_DEMAND: &str =
 /// Creates a sandbox with [`HUB`] as its scenario and baseline results in `base`.
 pub(super) fn with_baseline() -> Sandbox {
     let sandbox = Sandbox::with(HUB);
-    run(&sandbox, "base", &["--jobs", "1"]);
+    shared_run(&sandbox, "base", &["--jobs", "1"]);
     sandbox
+}
+
+/// Like [`run`], for results that several tests read.
+pub(super) fn shared_run(sandbox: &Sandbox, out: &str, changes: &[&str]) {
+    sandbox.shared_results(out, &[&["run", "scenario.toml", "--quiet"], changes].concat()).data();
 }
 
 pub(super) fn run(sandbox: &Sandbox, out: &str, changes: &[&str]) {
@@ -62,11 +67,11 @@ fn verdict_line(output: &CommandOutput) -> &str {
 #[test]
 fn a_slower_hub_is_a_regression_and_a_different_thread_count_is_identical() {
     let sandbox = with_baseline();
-    run(&sandbox, "threads", &["--jobs", "2"]);
+    shared_run(&sandbox, "threads", &["--jobs", "2"]);
     let output = compare(&sandbox, "threads", &["--max-increase", "3%"]);
     assert!(output.data().starts_with("hub: 107 agents, unchanged\n"), "{output:?}");
     assert_eq!(verdict_line(&output), "identical: no metric changed in 4 cells (20 pairs of runs)");
-    run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
+    shared_run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let output = compare(&sandbox, "slower", &["--max-increase", "3%"]);
     assert_eq!(output.code, Some(98), "{}", output.stdout);
     insta::assert_snapshot!(verdict_line(&output), @"regressed: 8 changes worse than the 3 % threshold in 4 cells (20 pairs of runs)");
@@ -95,7 +100,7 @@ fn a_slower_hub_is_a_regression_and_a_different_thread_count_is_identical() {
 #[test]
 fn p95_is_compared_unless_the_baseline_is_older_than_the_metric() {
     let sandbox = with_baseline();
-    run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
+    shared_run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let options = ["--max-increase", "1%", "--metric", "p95 coordination latency"];
     assert_eq!(compare(&sandbox, "slower", &options).code, Some(98));
 
@@ -179,8 +184,8 @@ fn missing_cells_are_listed_first_and_fail_without_allow_missing() {
 fn a_metric_that_loses_its_value_is_a_regression() {
     let sandbox = Sandbox::with(HUB);
     let one = ["--agents", "20", "--topology", "hub", "--replicates", "1"];
-    run(&sandbox, "base", &one);
-    run(&sandbox, "new", &one);
+    shared_run(&sandbox, "base", &one);
+    shared_run(&sandbox, "new", &one);
     let text = fs::read_to_string(sandbox.path("new/runs.csv")).expect("the result file exists");
     let mut rows: Vec<Vec<&str>> = text.lines().map(|line| line.split(',').collect()).collect();
     let column = rows[0].iter().position(|name| *name == "task_latency_s_mean").expect("the column exists");
@@ -203,7 +208,7 @@ fn a_metric_that_loses_its_value_is_a_regression() {
 #[test]
 fn a_worse_status_is_a_regression() {
     let sandbox = Sandbox::with(HUB);
-    run(&sandbox, "base", &["--agents", "20", "--replicates", "1"]);
+    shared_run(&sandbox, "base", &["--agents", "20", "--replicates", "1"]);
     run(&sandbox, "short", &["--agents", "20", "--replicates", "1", "--set", "budget.events=100"]);
     let output = compare(&sandbox, "short", &["--metric", "p99 task latency"]);
     assert_eq!(output.code, Some(98), "{}", output.stderr);
@@ -223,7 +228,7 @@ fn result_directories_are_matched_by_name() {
     let sandbox = Sandbox::with(HUB);
     let few = ["--agents", "20", "--replicates", "2"];
     for out in ["base/one", "base/two", "new/two", "new/three"] {
-        run(&sandbox, out, &few);
+        shared_run(&sandbox, out, &few);
     }
     let output = compare(&sandbox, "new", &[]);
     assert_eq!(output.code, Some(97), "{}", output.stdout);
@@ -241,7 +246,7 @@ fn result_directories_are_matched_by_name() {
 #[test]
 fn json_has_every_metric_of_every_cell() {
     let sandbox = with_baseline();
-    run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
+    shared_run(&sandbox, "slower", &["--set", HIGHER_DEMAND]);
     let output = compare(&sandbox, "slower", &["--json", "--metric", "hub CPU", "--metric", "throughput"]);
     let json: serde_json::Value = serde_json::from_str(&output.stdout).expect("valid JSON");
     let cells = json["studies"][0]["cells"].as_array().expect("a list of cells");
@@ -257,7 +262,7 @@ fn json_has_every_metric_of_every_cell() {
 #[test]
 fn an_invalid_value_in_the_results_is_reported_with_its_line() {
     let sandbox = Sandbox::with(HUB);
-    run(&sandbox, "base", &["--agents", "20", "--replicates", "1"]);
+    shared_run(&sandbox, "base", &["--agents", "20", "--replicates", "1"]);
     let runs = fs::read_to_string(sandbox.path("base/runs.csv")).expect("the result file exists");
     replace_runs(&sandbox, "base", &runs.replacen(",complete,", ",asleep,", 1));
     insta::assert_snapshot!(compare(&sandbox, "base", &[]).failure(), @"
@@ -299,7 +304,7 @@ fn invalid_options_are_rejected() {
 #[test]
 fn unwritable_report_files_are_reported() {
     let sandbox = Sandbox::with(HUB);
-    run(&sandbox, "base", &["--agents", "20", "--replicates", "1"]);
+    shared_run(&sandbox, "base", &["--agents", "20", "--replicates", "1"]);
     let output = compare(&sandbox, "base", &["--markdown", "scenario.toml/compare.md"]);
     insta::assert_snapshot!(output.code_and_stderr(), @"
     exit code: 74
@@ -318,7 +323,7 @@ fn unwritable_report_files_are_reported() {
 #[test]
 fn a_baseline_may_have_different_line_endings_and_encoding() {
     let sandbox = with_baseline();
-    run(&sandbox, "new", &[]);
+    shared_run(&sandbox, "new", &["--jobs", "2"]);
     let utf_16 = |text: &str| -> Vec<u8> {
         format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect()
     };
@@ -340,7 +345,7 @@ fn a_baseline_may_have_different_line_endings_and_encoding() {
 #[test]
 fn a_damaged_baseline_is_never_identical() {
     let sandbox = with_baseline();
-    run(&sandbox, "new", &[]);
+    shared_run(&sandbox, "new", &["--jobs", "2"]);
     let runs = fs::read_to_string(sandbox.path("base/runs.csv")).expect("the file exists");
     let truncated = runs.lines().take(12).map(|line| format!("{line}\n")).collect::<String>();
     let manifest = fs::read_to_string(sandbox.path("base/manifest.json")).expect("the file exists");

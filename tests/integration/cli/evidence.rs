@@ -1,5 +1,6 @@
 //! Tests plans of real services, whose recordings and probes `tests/data/services/README.md` describes.
 
+use ceiling_testing::{sized, two_forms};
 use serde_json::Value;
 
 use super::{Sandbox, repo_path};
@@ -16,14 +17,20 @@ fn plan(names: &[&str], options: &str) -> Value {
 
 #[test]
 fn a_probe_proves_the_application_but_not_the_provider() {
+    two_forms!();
     let files = ["node_light", "node_probe_fixed"];
     let open = plan(&files, "--scale 6 --set provider.concurrency=50");
     assert_eq!(open["verdict"], "unknown");
     assert!(open["answer"].as_str().unwrap().contains("if your provider allows 50"), "{open}");
-    // The light recording shows a pool of 4, which the newer probe has lifted.
-    let stated = plan(&files, "--scale 6 --set provider.requests_per_minute=1000");
-    assert_eq!(stated["verdict"], "yes");
-    assert!(stated["answer"].as_str().unwrap().contains("today), if your provider allows 83"), "{stated}");
+    if sized(false, true) {
+        // The light recording shows a pool of 4, which the newer probe has lifted.
+        let stated = plan(&files, "--scale 6 --set provider.requests_per_minute=1000");
+        assert_eq!(stated["verdict"], "yes");
+        assert!(
+            stated["answer"].as_str().unwrap().contains("today), if your provider allows 83"),
+            "{stated}"
+        );
+    }
 }
 
 #[test]

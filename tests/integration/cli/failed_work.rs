@@ -1,6 +1,6 @@
 //! Tests that answers never count lost, abandoned or accumulating work as completed.
 
-use super::Sandbox;
+use super::{ROUGH, Sandbox};
 
 /// A provider that serves four 2 s calls at a time, without a queue or retries. At 1 /s, the Erlang B formula predicts
 /// that 9.5 % of the calls are rejected.
@@ -14,14 +14,14 @@ const SHEDDING: &str = r#"
 "#;
 
 fn answer(sandbox: &Sandbox, command: &str, options: &[&str]) -> String {
-    let output = sandbox.ceiling(&[&[command, "scenario.toml", "--quiet"], options].concat());
+    let output = sandbox.ceiling(&[&[command, "scenario.toml", "--quiet"][..], &ROUGH, options].concat());
     output.data().lines().next().unwrap_or_default().to_owned()
 }
 
 #[test]
 fn the_answer_reports_abandoned_work() {
     let sandbox = Sandbox::with(SHEDDING);
-    let over = ["--over", "workload.arrivals.rate", "--precision", "5%"];
+    let over = ["--over", "workload.arrivals.rate"];
     for answer in [answer(&sandbox, "run", &[]), answer(&sandbox, "find", &over)] {
         assert!(
             answer.contains("% of the work is abandoned") && !answer.contains("saturates at"),

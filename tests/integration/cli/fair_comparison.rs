@@ -1,6 +1,8 @@
 //! Tests what `run` and `find` say about the work, the cores and the measured CPU times of compared topologies.
 
-use super::Sandbox;
+use ceiling_testing::{first_or_all, sized, two_forms};
+
+use super::{NO_SEARCH, Sandbox};
 
 const BUS_OR_HUB: &str = r#"
 agents = [200]
@@ -29,21 +31,25 @@ fn assert_says(text: &str, part: &str) {
 
 #[test]
 fn a_comparison_says_if_nobody_does_the_work_of_the_hub() {
-    for command in [&["run"][..], &["find", "--agents-max", "300"]] {
+    two_forms!();
+    for command in first_or_all([&["run"][..], &["find", "--agents-max", "300"]]) {
         let unequal = answer(command, &[]);
         assert_says(&unequal, "Nobody does the hub's 40 ms per result in `bus`.");
         assert_says(&unequal, "Busy cores in total");
         assert!(!answer(command, &["workload.result.cpu=40ms"]).contains("unequal"));
     }
-    // 200 agents complete 20 tasks per second.
-    assert_says(
-        &answer(&["run"], &["workload.result.cpu=100ms"]),
-        "with 200 agents: 2.0 in `hub`, 2.0 in `bus`.",
-    );
+    if sized(false, true) {
+        // 200 agents complete 20 tasks per second.
+        assert_says(
+            &answer(&["run"], &["workload.result.cpu=100ms"]),
+            "with 200 agents: 2.0 in `hub`, 2.0 in `bus`.",
+        );
+    }
 }
 
 #[test]
 fn unequal_cores_that_limit_a_topology_are_stated_and_give_no_ratio_to_the_largest_count() {
+    two_forms!();
     // One core processes 10 results per second, and 200 agents produce 20.
     let work = ["workload.result.cpu=100ms", "topology.hub.coordination.hub.cores=1"];
     let run = |settings: &[&str]| answer(&["run"], &[&work, settings].concat());
@@ -53,18 +59,20 @@ fn unequal_cores_that_limit_a_topology_are_stated_and_give_no_ratio_to_the_large
         "times as fast as `hub`.\nThe cores that process results are unequal with 200 agents",
     );
     assert_says(&one_count, "1 in `hub`; 200 in `bus`.");
-    let no_ceiling = run(&["hosts={ count = 2, cores = 64 }", "agents=[20, 200]"]);
-    assert_says(&no_ceiling, "The cores that process results are unequal with 200 agents");
-    assert_says(&no_ceiling, "1 in `hub`; 128 in `bus`.");
-    assert!(!no_ceiling.contains("times as"), "{no_ceiling}");
-    // The cores are equal, or limit neither topology.
-    for settings in [["hosts.cores=1", "agents=[20, 200]"], ["hosts.cores=8", "agents=[20]"]] {
-        let ranked = run(&settings);
-        assert!(
-            (ranked.contains("times as") || ranked.contains("about as"))
-                && !ranked.contains("are unequal with"),
-            "{ranked}"
-        );
+    if sized(false, true) {
+        let no_ceiling = run(&["hosts={ count = 2, cores = 64 }", "agents=[20, 200]"]);
+        assert_says(&no_ceiling, "The cores that process results are unequal with 200 agents");
+        assert_says(&no_ceiling, "1 in `hub`; 128 in `bus`.");
+        assert!(!no_ceiling.contains("times as"), "{no_ceiling}");
+        // The cores are equal, or limit neither topology.
+        for settings in [["hosts.cores=1", "agents=[20, 200]"], ["hosts.cores=8", "agents=[20]"]] {
+            let ranked = run(&settings);
+            assert!(
+                (ranked.contains("times as") || ranked.contains("about as"))
+                    && !ranked.contains("are unequal with"),
+                "{ranked}"
+            );
+        }
     }
 }
 
@@ -140,37 +148,40 @@ fn hosts_can_be_the_bottleneck() {
 
 #[test]
 fn a_ceiling_beyond_the_measured_loads_is_a_range() {
+    two_forms!();
     let find = |loads: &str| {
         let measured = format!("measured=[{{ key = 'topology.coordination.hub.result', {loads} }}]");
         answer(&["find", "--topology", "hub"], &["topology.hub.coordination.hub.cores=1", &measured])
     };
     // At 40 ms the ceiling is 200. The highest time is 40 ms × (agents ÷ 100)^0.35, which allows 167 agents.
     assert_says(&find("agents = [25, 100], cpu = ['80 ms', '40 ms']"), "about 200 agents (170 or more)");
-    assert_says(&find("agents = [10], cpu = ['40 ms']"), "was measured only at 10 agents");
-    let measured = "measured=[{ key = 'topology.coordination.hub.result', agents = [25, 100], cpu = ['80 ms', '40 ms'] }]";
-    for (users, verdict) in [("150", "Yes"), ("300", "Unknown")] {
-        let plan = ceiling(
-            &["plan", "--users", users, "--quiet"],
-            &["topology.hub.coordination.hub.cores=1", measured],
+    if sized(false, true) {
+        assert_says(&find("agents = [10], cpu = ['40 ms']"), "was measured only at 10 agents");
+        let measured = "measured=[{ key = 'topology.coordination.hub.result', agents = [25, 100], cpu = ['80 ms', '40 ms'] }]";
+        for (users, verdict) in [("150", "Yes"), ("300", "Unknown")] {
+            let plan = ceiling(
+                &["plan", "--users", users, "--quiet"],
+                &["topology.hub.coordination.hub.cores=1", measured],
+            );
+            assert!(plan.stdout.starts_with(verdict), "{}", plan.stdout);
+        }
+        assert_says(
+            &ceiling(&["check"], &[measured, "topology.coordination.hub.result=1ms"]).stderr,
+            "has no effect",
         );
-        assert!(plan.stdout.starts_with(verdict), "{}", plan.stdout);
+        let unsupported = [
+            "topology.hub.coordination.hub.cores=1",
+            "measured=[{ key = 'workload.result.cpu', topology = 'hub', agents = [10], cpu = ['90 ms'] }]",
+        ];
+        let no = answer(&["run"], &unsupported);
+        assert!(
+            no.contains("undecided for 200 agents")
+                && no.contains("measured only at")
+                && no.contains("Nobody does"),
+            "{no}"
+        );
+        assert!(!find("agents = [25, 400], cpu = ['40 ms', '40 ms']").contains("measured"));
     }
-    assert_says(
-        &ceiling(&["check"], &[measured, "topology.coordination.hub.result=1ms"]).stderr,
-        "has no effect",
-    );
-    let unsupported = [
-        "topology.hub.coordination.hub.cores=1",
-        "measured=[{ key = 'workload.result.cpu', topology = 'hub', agents = [10], cpu = ['90 ms'] }]",
-    ];
-    let no = answer(&["run"], &unsupported);
-    assert!(
-        no.contains("undecided for 200 agents")
-            && no.contains("measured only at")
-            && no.contains("Nobody does"),
-        "{no}"
-    );
-    assert!(!find("agents = [25, 400], cpu = ['40 ms', '40 ms']").contains("measured"));
 }
 
 #[test]
@@ -189,7 +200,8 @@ fn topologies_that_differ_only_in_their_measurements_do_not_share_cached_runs() 
 #[test]
 fn a_memory_that_is_still_filling_is_named_if_it_makes_searches_slower() {
     let run = |memory: &str| {
-        answer(&["run", "--topology", "hub"], &["workload.problems.new=1", "knowledge.scan=1us", memory])
+        let command = [&["run", "--topology", "hub", "--agents", "50"][..], &NO_SEARCH].concat();
+        answer(&command, &["workload.problems.new=1", "knowledge.scan=1us", memory])
     };
     assert_says(&run("topology.hub.learning.hub_memory={}"), "Searches still get slower");
     assert!(!run("topology.hub.learning.hub_memory.capacity=99").contains("slower"));

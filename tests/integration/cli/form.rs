@@ -1,19 +1,25 @@
 //! Tests that the answers for the bundled templates and recordings are short, and say each thing once.
 
 use std::fs;
-use std::path::PathBuf;
 
 use ceiling_testing::{in_repository, sized, two_forms};
 
 use super::Sandbox;
 
-/// The files in a directory whose names end in `suffix`. The quick form of a test takes every fourth.
-fn files(directory: &str, suffix: &str) -> Vec<String> {
+/// The files in a directory whose names end in `suffix`. The quick form of a test takes those named `quick`.
+fn files(directory: &str, suffix: &str, quick: &[&str]) -> Vec<String> {
     let paths = fs::read_dir(in_repository(directory)).unwrap().map(|entry| entry.unwrap().path());
-    let mut all: Vec<PathBuf> = paths.filter(|path| path.to_string_lossy().ends_with(suffix)).collect();
+    let mut all: Vec<String> = paths.map(|path| path.display().to_string()).collect();
+    let names = sized(quick, &[""]);
+    all.retain(|path| names.iter().any(|name| path.ends_with(&format!("{name}{suffix}"))));
     all.sort();
-    assert!(!all.is_empty(), "{directory}");
-    all.iter().step_by(sized(4, 1)).map(|path| path.display().to_string()).collect()
+    assert!(all.len() >= names.len(), "{directory}");
+    all
+}
+
+/// Options that shorten the searches of a quick form.
+fn brief() -> &'static [&'static str] {
+    sized(&["--replicates=2", "--set=ceiling.precision=10 %", "--set=ceiling.events_max=200000"], &[])
 }
 
 /// Asserts that no line is wider than 100 columns, and that no long sentence stands twice.
@@ -38,7 +44,7 @@ fn assert_is_short(text: &str, topology_count: usize) {
 #[test]
 fn the_answer_for_a_template_has_two_lines_for_each_topology_and_three_more() {
     two_forms!();
-    for path in files("scenarios/templates", ".toml") {
+    for path in files("scenarios/templates", ".toml", &["debate", "model_supervisor", "orchestrator"]) {
         let scenario: toml::Table = fs::read_to_string(&path).unwrap().parse().unwrap();
         let output = Sandbox::with("").narrow(&["run", &path, "--quiet"]);
         assert_eq!(output.stderr, "", "{path}");
@@ -49,22 +55,27 @@ fn the_answer_for_a_template_has_two_lines_for_each_topology_and_three_more() {
 #[test]
 fn the_plan_for_a_recording_fits_twenty_lines() {
     two_forms!();
-    for path in files("tests/data/recordings", ".jsonl.gz") {
+    for path in files("tests/data/recordings", ".jsonl.gz", &["agents_sdk_429"]) {
         let sandbox = Sandbox::with("");
-        let plan = sandbox.narrow(&["plan", &path, "--scale", "3", "--quiet", "--out", "out"]).stdout;
+        let plan = sandbox
+            .narrow(&[&["plan", &path, "--scale", "3", "--quiet", "--out", "out"], brief()].concat())
+            .stdout;
         assert_is_tidy(&plan);
         assert!((4..=20).contains(&plan.lines().count()), "{plan}");
         assert!(plan.lines().next().is_some_and(|line| line.split(' ').count() <= 30), "{plan}");
         sandbox.narrow(&["import", &path, "--out", "mine.toml", "--holdout", "0"]);
-        assert_is_short(sandbox.narrow(&["run", "mine.toml", "--quiet"]).data(), 1);
+        assert_is_short(sandbox.narrow(&[&["run", "mine.toml", "--quiet"], brief()].concat()).data(), 1);
     }
 }
 
 #[test]
 fn every_command_keeps_to_100_columns() {
+    two_forms!();
     let recording = in_repository("tests/data/recordings/agents_sdk_429.jsonl.gz").display().to_string();
     let sandbox = Sandbox::with("");
-    let small = "mine.toml --agents 10,30 --replicates 2";
+    let short = sized("--set ceiling.events_max=100000", "");
+    let one = sized("--topology hub", "");
+    let small = format!("mine.toml --agents 10,30 --replicates 2 {short} {one}");
     for command in [
         "init mine.toml",
         "init --example all",
@@ -73,13 +84,18 @@ fn every_command_keeps_to_100_columns() {
         &format!("run {small} --out after --verbose --set agent.send=9ms"),
         &format!("run {small} --out after --verbose --set agent.send=30ms"),
         "compare before after",
-        "find mine.toml --topology hub --verbose --precision 10%",
+        &format!("find mine.toml --topology hub --verbose --precision 10% {short}"),
         "explain mine.toml --agents 10 --no-sensitivity",
         "trace mine.toml --topology hub --agents 10",
         "import RECORDING --out imported.toml --holdout 0",
         "plan RECORDING --scale 3 --verbose --out plan",
-    ] {
-        let arguments = command.split(' ').map(|word| if word == "RECORDING" { &recording } else { word });
+    ]
+    // `the_plan_for_a_recording_fits_twenty_lines` checks the width of a plan in the quick form.
+    .into_iter()
+    .take(sized(10, usize::MAX))
+    {
+        let arguments =
+            command.split_whitespace().map(|word| if word == "RECORDING" { &recording } else { word });
         let output = sandbox.narrow(&arguments.collect::<Vec<_>>());
         let text = output.stdout + &output.stderr;
         assert!(matches!(output.code, Some(0 | 98 | 99)) && !text.is_empty(), "{command}: {text}");

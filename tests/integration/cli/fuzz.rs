@@ -17,7 +17,7 @@ fn the_output_does_not_depend_on_the_thread_count() {
 #[test]
 fn short_runs_are_checked_too() {
     two_forms!();
-    let count = sized("15", "300");
+    let count = sized("5", "300");
     let output = Sandbox::with("")
         .ceiling(&["fuzz", "--seed", "1002", "--count", count, "--events", "100", "--quiet"]);
     assert!(output.data().starts_with(&format!("all properties hold in {count} scenarios (")), "{output:?}");

@@ -8,6 +8,7 @@ agents = [4]
 replicates = 2
 duration = "600 s"
 warm_up = "20 s"
+ceiling.precision = "5 %"
 workload = { task.solve.exponential.mean = "2 s", arrivals.closed.think = "1 s" }
 topology = [{ name = "solo", coordination.independent = {} }]
 "#;
@@ -26,8 +27,8 @@ topology = [{ name = "room", coordination.peer = {} }]
 /// Runs the scenario as it is into `old`, and with `setting` into `new`.
 fn with_change(scenario: &str, setting: &str) -> Sandbox {
     let sandbox = Sandbox::with(scenario);
-    sandbox.ceiling(&["run", "scenario.toml", "--out", "old"]).data();
-    sandbox.ceiling(&["run", "scenario.toml", "--out", "new", "--set", setting]).data();
+    sandbox.shared_results("old", &["run", "scenario.toml"]).data();
+    sandbox.shared_results("new", &["run", "scenario.toml", "--set", setting]).data();
     sandbox
 }
 

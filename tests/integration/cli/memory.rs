@@ -41,12 +41,13 @@ fn a_run_that_does_not_fit_is_rejected_with_its_memory_estimate() {
     }
 }
 
+/// A sweep has no further runs for the basis of its answer, each of which would start all agents.
 #[test]
 fn runs_that_fit_only_one_at_a_time_use_one_thread() {
     let output = run_with_memory_limit(
         &Sandbox::with(QUEUE),
         450_000,
-        "run scenario.toml --agents 200000 --replicates 2 --jobs 4",
+        "run scenario.toml --agents 200000 --replicates 2 --jobs 4 --set 'sweep.axis=[{ key = \"agent.send\", values = [\"1 ms\"] }]'",
     );
     assert!(output.code == Some(0) && output.stderr.contains("using 1 of 4 threads"), "{output:?}");
 }

@@ -63,6 +63,7 @@ mod run;
 mod run_cache;
 mod semantic_cache;
 mod servers;
+mod shared;
 mod sharing;
 mod signals;
 mod spellings;
@@ -97,6 +98,12 @@ result = { exponential = { mean = "150 ms" } }
 [topology.transport]
 loss = 0.01
 "#;
+
+/// Ends each search early, for a test that needs no precise ceiling.
+const ROUGH: [&str; 2] = ["--set", "ceiling.precision=10 %"];
+
+/// Leaves no events to the search that follows a run, for a test that reads only the results of the listed agent counts.
+const NO_SEARCH: [&str; 2] = ["--set", "ceiling.events_max=1"];
 
 /// A temporary working directory for the program.
 struct Sandbox {

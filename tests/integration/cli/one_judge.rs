@@ -1,6 +1,6 @@
 //! Tests that all commands give the same verdict on a requirement, and that no screen contradicts its exit code.
 
-use ceiling_testing::{every, two_forms};
+use ceiling_testing::{first_or_all, sized, two_forms};
 use serde_json::Value;
 
 use super::Sandbox;
@@ -14,6 +14,7 @@ workload.task.solve.exponential.mean = "2 s"
 topology = [{ name = "hub", coordination.hub = { cores = 1, result = "100 ms" } }]
 "#;
 
+const ROUGH_SEARCH: &str = "ceiling.precision = \"10 %\"\n";
 const OPEN: &str = "workload.arrivals.poisson.rate = \"2 /s\"\n";
 const RUSH: &str = "workload.phase = [{ name = \"calm\", duration = \"500 s\", load = 1 }, { name = \"rush\", duration = \"100 s\", load = 2.2 }]\n";
 
@@ -51,8 +52,8 @@ fn all_commands_give_the_same_verdict_on_a_requirement() {
     two_forms!();
     let cases =
         SYSTEMS.iter().flat_map(|lines| REQUIREMENTS.map(|requirement| (lines.concat(), requirement)));
-    for (lines, requirement) in every(10, cases) {
-        let sandbox = Sandbox::with(lines.clone() + HUB);
+    for (lines, requirement) in first_or_all(cases) {
+        let sandbox = Sandbox::with([sized(ROUGH_SEARCH, ""), &lines, HUB].concat());
         let with = |command, more: &[&str]| {
             sandbox.ceiling(
                 &[&[command, "scenario.toml", "--require", requirement, "--out", command], more].concat(),
@@ -85,7 +86,12 @@ fn all_commands_give_the_same_verdict_on_a_requirement() {
 #[test]
 fn a_ceiling_is_not_reached_where_the_work_fails() {
     let run = |lines: &[&str], requirement| {
-        Sandbox::with(lines.concat() + HUB).ceiling(&["run", "scenario.toml", "--require", requirement])
+        Sandbox::with([ROUGH_SEARCH, &lines.concat(), HUB].concat()).ceiling(&[
+            "run",
+            "scenario.toml",
+            "--require",
+            requirement,
+        ])
     };
     let failing = run(SYSTEMS[2], "hub ceiling >= 10");
     assert!(failing.code == Some(99) && failing.stdout.contains("; the work fails: "), "{failing:?}");
@@ -98,7 +104,7 @@ fn a_ceiling_is_not_reached_where_the_work_fails() {
 #[test]
 fn an_expectation_in_a_file_is_about_the_whole_window() {
     let expectation = "expect = [{ topology = \"hub\", metric = \"hub CPU\", at_most = \"35 %\" }]\n";
-    let sandbox = Sandbox::with([OPEN, RUSH, expectation, HUB].concat());
+    let sandbox = Sandbox::with([ROUGH_SEARCH, OPEN, RUSH, expectation, HUB].concat());
     sandbox.ceiling(&["run", "scenario.toml"]).data();
     let required = sandbox.ceiling(&["run", "scenario.toml", "--require", "hub CPU <= 35 %"]);
     assert!(required.code == Some(99) && required.stdout.contains("in phase `rush`"), "{required:?}");

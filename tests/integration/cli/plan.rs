@@ -237,6 +237,7 @@ fn repetition_is_measured_and_only_its_counts_are_written() {
 
 #[test]
 fn a_replay_gets_all_its_replicates_only_if_the_target_is_near_a_limit() {
+    two_forms!();
     let sandbox = Sandbox::with("");
     let spans: Vec<String> = repeating_requests().0.lines().take(500).map(str::to_owned).collect();
     sandbox.write("spans.jsonl", spans.join("\n"));
@@ -252,9 +253,11 @@ fn a_replay_gets_all_its_replicates_only_if_the_target_is_near_a_limit() {
     // A request takes 4 s of the ten slots, so the utilization is 80 % at two requests per second.
     let clear = mean("1", &[]);
     assert_eq!(clear, mean("1", &["--replicates", "3"]));
-    assert_ne!(clear, mean("1", &["--replicates", "5"]));
-    assert_eq!(mean("2", &[]), mean("2", &["--replicates", "10"]));
-    assert_eq!(mean("1", &["--replicates", "1"]), mean("1", &["--replicates", "2"]));
+    if sized(false, true) {
+        assert_ne!(clear, mean("1", &["--replicates", "5"]));
+        assert_eq!(mean("2", &[]), mean("2", &["--replicates", "10"]));
+        assert_eq!(mean("1", &["--replicates", "1"]), mean("1", &["--replicates", "2"]));
+    }
 }
 
 /// Plans a replay of 100 requests of four calls, of which 30 are identical. `rest` completes its `repetition`.

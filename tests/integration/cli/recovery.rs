@@ -115,14 +115,17 @@ fn the_result_does_not_depend_on_the_threads_and_its_cure_works() {
 
 #[test]
 fn a_collapse_fails_a_run_only_if_recovery_is_required() {
+    two_forms!();
     let sandbox = Sandbox::with(SMALL);
     let run = |more: &[&str]| sandbox.ceiling(&[&["run", "scenario.toml"], more].concat());
     assert!(run(&["--require", "recovery ceiling >= 20"]).data().contains("only up to about"));
     assert!(sandbox.path("results/scenario/recovery.svg").exists());
-    assert_eq!(run(&["--require", "recovers"]).code, Some(99));
-    assert_eq!(run(&["--require", "recovery ceiling <= 20"]).code, Some(2));
-    let absent = run(&["--require", "recovers", "--set", "recovery.of=queue 7"]);
-    assert!(absent.code == Some(99) && absent.stdout.contains("no such part"), "{absent:?}");
+    if sized(false, true) {
+        assert_eq!(run(&["--require", "recovers"]).code, Some(99));
+        assert_eq!(run(&["--require", "recovery ceiling <= 20"]).code, Some(2));
+        let absent = run(&["--require", "recovers", "--set", "recovery.of=queue 7"]);
+        assert!(absent.code == Some(99) && absent.stdout.contains("no such part"), "{absent:?}");
+    }
 }
 
 #[test]
@@ -148,6 +151,7 @@ fn a_comparison_fails_if_a_change_adds_a_collapse_and_passes_if_it_removes_one()
 
 #[test]
 fn a_recovery_time_that_is_only_the_end_of_the_run_is_no_time() {
+    two_forms!();
     let stall = "[[fault]]\nof = 'provider'\nat = '2 min'\nduration = '1 min'\nkeeps_work = true\n";
     let sandbox = Sandbox::with(data("timeouts.toml") + stall);
     let [light, heavy] = ["100", "700"].map(|count| {
@@ -156,7 +160,9 @@ fn a_recovery_time_that_is_only_the_end_of_the_run_is_no_time() {
     });
     assert!(light.contains("recovery time") && !light.contains("did not recover"), "{light}");
     assert!(heavy.contains("did not recover"), "{heavy}");
-    let bounded = ["--require", "recovery_s_mean < 1 h", "--require", "abandoned <= 100 %"];
-    let arguments = ["run", "scenario.toml", "--replicates", "2", "--agents", "450"];
-    assert_eq!(sandbox.ceiling(&[&arguments[..], &bounded].concat()).code, Some(99));
+    if sized(false, true) {
+        let bounded = ["--require", "recovery_s_mean < 1 h", "--require", "abandoned <= 100 %"];
+        let arguments = ["run", "scenario.toml", "--replicates", "2", "--agents", "450"];
+        assert_eq!(sandbox.ceiling(&[&arguments[..], &bounded].concat()).code, Some(99));
+    }
 }

@@ -1,8 +1,9 @@
 //! Tests that answers name every queue, and what the ledger projects: rates, next limits and needs.
 
+use ceiling_testing::{first_or_all, sized, two_forms};
 use serde_json::Value;
 
-use super::{Sandbox, repo_path};
+use super::{NO_SEARCH, Sandbox, repo_path};
 
 const WORKERS: &str = r#"
 agents = [100, 400]
@@ -27,7 +28,7 @@ fn answer(scenario: &str, command: &str, settings: &[&str]) -> Value {
 }
 
 fn metric(scenario: &str, name: &str) -> f64 {
-    let summary = output(scenario, &["run", "--format", "csv"], &[]);
+    let summary = output(scenario, &[&["run", "--format", "csv"][..], &NO_SEARCH].concat(), &[]);
     let row = summary.lines().map(|line| line.split(',').collect::<Vec<_>>()).find(|row| row[3] == name);
     row.unwrap_or_else(|| panic!("{summary}"))[5].parse().unwrap()
 }
@@ -97,6 +98,7 @@ fn clients_that_wait_only_for_a_divided_database_saturate_it_slowly() {
         replicates = 3
         duration = "3000 s"
         warm_up = "40 s"
+        ceiling.precision = "4 %"
         workload.task.solve = "10 ms"
         workload.result = { cpu = "1 ms", database_cpu = { exponential = { mean = "1 s" } } }
         topology = [{ name = "divided", coordination.hub = {}, database = { cores = 1, count = 4 } }]
@@ -161,6 +163,7 @@ fn an_ordered_record_is_the_bottleneck() {
 
 #[test]
 fn a_kafka_partition_feeds_one_consumer() {
+    two_forms!();
     let scenario = r#"
         agents = [10]
         replicates = 2
@@ -170,21 +173,24 @@ fn a_kafka_partition_feeds_one_consumer() {
         topology = [{ name = "bus", coordination.event_spine = { profile = "kafka", partitions = 4 } }]
     "#;
     let bottleneck = |settings: &[&str]| answer(scenario, "run", settings)["bottleneck"].clone();
-    assert_eq!(bottleneck(&[])["queue"], "consumers (one per partition)");
-    assert_near(bottleneck(&[])["utilization"].clone(), 0.5, 0.03);
-    // One of five consumers has two of the six partitions.
-    let uneven = bottleneck(&["agents=[5]", "topology.coordination.event_spine.partitions=6"]);
-    assert_near(uneven["utilization"].clone(), 2.0 * 2.0 / 6.0, 0.03);
-    assert_near(bottleneck(&["topology.assignment=any_idle"])["utilization"].clone(), 0.2, 0.03);
-    // Each partition is an M/D/1 queue at 50 %.
-    assert_near(metric(scenario, "task_latency_s_mean"), 3.0, 0.05);
-    // A fifth client neither adds to what four consumers complete, nor takes from it.
-    for count in ["[4]", "[5]"] {
-        let closed =
-            scenario.replace("[10]", count).replace("poisson.rate = \"1 /s\"", "closed.think = '0 s'");
-        assert_near(metric(&closed, "throughput_hz"), 2.0, 0.01);
-        let plan = Sandbox::with(closed).ceiling(&["plan", "scenario.toml", "--agents", "8", "--quiet"]);
-        assert_says(&plan.stdout, "Bottleneck: consumers");
+    let even = bottleneck(&[]);
+    assert_eq!(even["queue"], "consumers (one per partition)");
+    assert_near(even["utilization"].clone(), 0.5, 0.03);
+    if sized(false, true) {
+        // One of five consumers has two of the six partitions.
+        let uneven = bottleneck(&["agents=[5]", "topology.coordination.event_spine.partitions=6"]);
+        assert_near(uneven["utilization"].clone(), 2.0 * 2.0 / 6.0, 0.03);
+        assert_near(bottleneck(&["topology.assignment=any_idle"])["utilization"].clone(), 0.2, 0.03);
+        // Each partition is an M/D/1 queue at 50 %.
+        assert_near(metric(scenario, "task_latency_s_mean"), 3.0, 0.05);
+        // A fifth client neither adds to what four consumers complete, nor takes from it.
+        for count in ["[4]", "[5]"] {
+            let closed =
+                scenario.replace("[10]", count).replace("poisson.rate = \"1 /s\"", "closed.think = '0 s'");
+            assert_near(metric(&closed, "throughput_hz"), 2.0, 0.01);
+            let plan = Sandbox::with(closed).ceiling(&["plan", "scenario.toml", "--agents", "8", "--quiet"]);
+            assert_says(&plan.stdout, "Bottleneck: consumers");
+        }
     }
 }
 
@@ -210,6 +216,7 @@ fn work_that_waits_too_long_for_a_pool_is_abandoned() {
 /// A conversation of n steps takes n × 20 ms + n (n − 1) ÷ 2 × 15 ms of CPU, and n × 6 s of the model.
 #[test]
 fn one_core_saturates_sooner_with_longer_conversations() {
+    two_forms!();
     let scenario = r#"
         agents = [10]
         replicates = 3
@@ -220,7 +227,7 @@ fn one_core_saturates_sooner_with_longer_conversations() {
         workload.result = { cpu = "20 ms", cpu_growth = "15 ms" }
         topology = [{ name = "hub", coordination.hub.cores = 1 }]
     "#;
-    for (step_count, agent_count) in [(10, 69.6), (40, 20.2), (160, 5.9)] {
+    for (step_count, agent_count) in first_or_all([(10, 69.6), (40, 20.2), (160, 5.9)]) {
         let answer = answer(scenario, "find", &[&format!("session.turns={step_count}")]);
         assert_near(answer["capacity"].clone(), agent_count, 0.15);
     }
@@ -290,6 +297,8 @@ fn a_plateau_without_a_saturated_resource_has_no_known_cause() {
 /// Forecasts each design of `ladder.csv` from its lightest point.
 #[test]
 fn a_real_database_is_forecast_from_its_lightest_point() {
+    two_forms!();
+    let precision = sized("5 %", "0.2 %");
     let measured = std::fs::read_to_string(repo_path("tests/data/measurements/ladder.csv")).unwrap();
     // The saturation in steps per second, and the agents at which the first utilization reached 80 %.
     let designs = [
@@ -297,7 +306,7 @@ fn a_real_database_is_forecast_from_its_lightest_point() {
         ("one_database", "database CPU", 50.15, 105.1),
         ("two_databases", "host CPU", 73.4, 148.9),
     ];
-    for (design, bottleneck, saturation_hz, ceiling) in designs {
+    for (design, bottleneck, saturation_hz, ceiling) in first_or_all(designs) {
         let row: Vec<&str> =
             measured.lines().find(|line| line.starts_with(design)).unwrap().split(',').collect();
         let (processes, databases, quota) = (row[1], row[2], if row[3].is_empty() { "2" } else { row[3] });
@@ -307,7 +316,7 @@ fn a_real_database_is_forecast_from_its_lightest_point() {
             agent = {{ send = "0 s", handle = "0 s" }}
             duration = "600 s"
             warm_up = "30 s"
-            ceiling.precision = "0.2 %"
+            ceiling.precision = "{precision}"
             hosts = {{ cores = 2, runs = "everything" }}
             workload.task.solve = {{ lognormal = {{ mean = "2 s", cv = 0.5 }} }}
             workload.result = {{ cpu = "{} ms", database_cpu = "{} ms" }}

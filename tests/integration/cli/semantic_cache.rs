@@ -1,11 +1,11 @@
 //! Tests the answers of the template `semantic_cache`.
 
-use super::Sandbox;
+use super::{NO_SEARCH, Sandbox};
 
 const TEMPLATE: &str = include_str!("../../../scenarios/templates/semantic_cache.toml");
 
 /// The template with a tenth of its time, and ten times its rate.
-const QUICK: [&str; 12] = [
+const QUICK: [&str; 14] = [
     "run",
     "scenario.toml",
     "--replicates",
@@ -18,6 +18,8 @@ const QUICK: [&str; 12] = [
     "workload.arrivals.poisson.rate=2000/h",
     "--set",
     "knowledge.time_to_live=1 h",
+    NO_SEARCH[0],
+    NO_SEARCH[1],
 ];
 
 fn number_after(text: &str, words: &str) -> f64 {

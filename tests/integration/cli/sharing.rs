@@ -9,6 +9,7 @@ agents = [20]
 replicates = 2
 duration = "400 s"
 warm_up = "200 s"
+ceiling.events_max = 100_000
 workload = { task.solve = "10 s", arrivals.closed.think = "0 s" }
 topology = [{ name = "routing", coordination.independent = {}, learning.outcome_routing = { route = "index", mode = "pull" } }]
 "#;
@@ -97,6 +98,7 @@ agents = [40]
 replicates = 2
 duration = "1500 s"
 warm_up = "50 s"
+ceiling.precision = "10 %"
 workload.arrivals.poisson.rate = "1 /s"
 workload.task.solve = "10 s"
 topology = [{ name = "today", coordination.work_queue = {} }]

@@ -1,6 +1,6 @@
 //! Teams on one job: the bill of repeated work, the speed-up, and posts that do not end.
 
-use super::Sandbox;
+use super::{NO_SEARCH, Sandbox};
 
 const TOKENS: &str = "workload.tokens = { input = 1000, output = 100 }\n\
                       workload.prices = { input_per_million = 1, output_per_million = 10 }\n";
@@ -139,7 +139,8 @@ fn work_does_not_wait_at_an_agent_that_is_in_a_turn() {
 
 /// The mean of a metric in each cell.
 fn values(sandbox: &Sandbox, options: &[&str], metric: &str) -> Vec<f64> {
-    let output = sandbox.ceiling(&[&["run", "scenario.toml", "--format", "csv"], options].concat());
+    let output =
+        sandbox.ceiling(&[&["run", "scenario.toml", "--format", "csv"][..], &NO_SEARCH, options].concat());
     let mut reader = csv::Reader::from_reader(output.stdout.as_bytes());
     let header = reader.headers().unwrap().clone();
     let column = |name: &str| header.iter().position(|one| one == name).unwrap();
