@@ -4,7 +4,7 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use ceiling_report::internal::{file_hashes, is_hash_of, with_version};
+use ceiling_report::internal::{file_hashes, is_hash_of, with_keys_of, with_version};
 use ceiling_report::report::OutputFile;
 use serde_json::Value;
 
@@ -46,6 +46,7 @@ impl SavedResults {
 
     /// Gives regenerated files the version number of these results, so that only their contents can differ.
     pub(super) fn with_own_version(&self, files: Vec<OutputFile>) -> Vec<OutputFile> {
+        let files = with_keys_of(files, &self.manifest);
         match self.manifest["version"].as_str() {
             Some(version) => with_version(files, version),
             None => files,

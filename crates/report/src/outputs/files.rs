@@ -9,7 +9,7 @@ use ceiling_study::session::{Study, StudyError};
 
 use crate::report::comparison::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
 use crate::report::comparison::saved_work::SavedWork;
-use crate::report::manifest::with_value;
+use crate::report::manifest::{ANSWER_LINES, SEARCH_LINES, with_value};
 use crate::report::models::{MODELS, models};
 use crate::report::rate_unit::manifest_value;
 use crate::report::run_answer::form;
@@ -45,7 +45,7 @@ pub fn run_files(
     let files = with_value(files, REQUIREMENTS_KEY, runs.loaded.base().scenario.question().into());
     let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());
     let form = form(runs, false);
-    let files = with_value(files, "answer_lines", serde_json::json!(form.lines()));
+    let files = with_value(files, ANSWER_LINES, serde_json::json!(form.lines()));
     let files = with_text(files, "brief_answer", form.brief().lines.trim_end());
     Ok((with_overrides(study, with_text(files, "answer", form.full().trim_end())), note))
 }
@@ -68,7 +68,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
         )
     });
     let files = with_value(files, WORK_KEY, work.collect());
-    let files = with_value(files, "search_lines", serde_json::json!(found.verdict_lines()));
+    let files = with_value(files, SEARCH_LINES, serde_json::json!(found.verdict_lines()));
     Ok(with_overrides(study, with_value(files, REQUIREMENTS_KEY, scenario.question().into())))
 }
 

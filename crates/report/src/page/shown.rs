@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use toml::Table;
 
 use crate::outputs::Results;
-use crate::report::manifest::differ_only_in_checks;
+use crate::report::manifest::{ANSWER_LINES, SEARCH_LINES, differ_only_in_checks};
 use crate::report::models::MODELS;
 use crate::report::rate_unit::manifest_value;
 use crate::report::run_answer::form;
@@ -100,7 +100,7 @@ impl Shown {
         self.figure = self.figure.take().or(other.figure);
         self.narrow_figure = self.narrow_figure.take().or(other.narrow_figure);
         self.recovery_figure = other.recovery_figure.or(self.recovery_figure.take());
-        for key in ["answer", "brief_answer", "answer_lines", "search_lines", "rate_unit"] {
+        for key in ["answer", "brief_answer", ANSWER_LINES, SEARCH_LINES, "rate_unit"] {
             if let Some(value) = other.manifest.get(key) {
                 self.manifest[key] = value.clone();
             }
@@ -128,7 +128,7 @@ impl Shown {
         let form = form(&results.study(), false);
         shown.manifest["answer"] = form.full().trim_end().into();
         shown.manifest["brief_answer"] = form.brief().lines.trim_end().into();
-        shown.manifest["answer_lines"] = json!(form.lines());
+        shown.manifest[ANSWER_LINES] = json!(form.lines());
         if let Some(unit) = manifest_value(results.study().rate_unit()) {
             shown.manifest["rate_unit"] = unit.into();
         }
@@ -150,7 +150,7 @@ impl Shown {
             &runs,
             [("ceilings.csv", ceilings_csv(study)), ("evaluations.csv", evaluations_csv(study))],
         );
-        shown.manifest["search_lines"] = json!(study.verdict_lines());
+        shown.manifest[SEARCH_LINES] = json!(study.verdict_lines());
         shown
     }
 

@@ -19,6 +19,9 @@ pub(super) const RUNS_MANIFEST: &str = "runs_manifest.json";
 /// The table that only `ceiling run` writes.
 pub(super) const RUNS: &str = "runs.csv";
 
+/// The keys of the verdicts and notes of `run`, and of the verdicts of `find`.
+pub(crate) const ANSWER_LINES: &str = "answer_lines";
+pub(crate) const SEARCH_LINES: &str = "search_lines";
 /// The key for the tables and their hashes.
 pub(super) const HASHED: &str = "files_blake3";
 
@@ -143,6 +146,19 @@ fn chart_of_version(svg: &str, version: &str) -> String {
 #[cfg(not(feature = "charts"))]
 fn chart_of_version(svg: &str, _version: &str) -> String {
     svg.to_owned()
+}
+
+/// Returns `files` without the lines of their answer in the manifest, if the `saved` manifest is older and has none.
+pub fn with_keys_of(mut files: Vec<OutputFile>, saved: &Value) -> Vec<OutputFile> {
+    if let Some(file) = files.iter_mut().find(|file| file.name == MANIFEST)
+        && let Ok(mut document) = serde_json::from_slice::<Map<String, Value>>(&file.bytes)
+    {
+        document.retain(|key, _| {
+            ![ANSWER_LINES, SEARCH_LINES].contains(&key.as_str()) || saved.get(key).is_some()
+        });
+        file.bytes = bytes(&document.into());
+    }
+    files
 }
 
 /// Whether two resolved scenarios are the same apart from their expectations and claims, and so have the same runs.
