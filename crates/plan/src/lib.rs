@@ -215,7 +215,6 @@ impl CapacityPlan {
             answer.basis.recovery = recovery::at_target(&survey, &answer)?;
         }
         let wording = verdict::wording(&survey, &answer, &evidence);
-        let rate_unit = RateUnit::for_throughputs(answer.outlook.iter().map(|outlook| outlook.throughput_hz));
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
         let plan = CapacityPlan {
             verdict: answer.verdict.into(),
@@ -254,7 +253,7 @@ impl CapacityPlan {
             request: request.clone(),
             input: unknowns::of_input(runner.scenario(), survey.report),
             notes: notes(&answer, runner.scenario()),
-            terms: Terms { rate_unit, ..names::terms(&survey) },
+            terms: terms(&survey, &answer),
             wording,
             recovery: answer.basis.recovery,
             is_recovery_asked: recovery::is_required(study, runner.topology_name())
@@ -331,6 +330,12 @@ impl CapacityPlan {
     pub fn answer(&self) -> &str {
         &self.answer
     }
+}
+
+/// The terms of the notes, with a unit that suits the throughput at the target.
+fn terms(survey: &Survey<'_>, answer: &Answer) -> Terms {
+    let rate_unit = RateUnit::for_throughputs(answer.outlook.iter().map(|outlook| outlook.throughput_hz));
+    Terms { rate_unit, ..names::terms(survey) }
 }
 
 /// What follows the bottleneck, and then what the ceiling rests on. The verdict says if its range reverses it, and the

@@ -41,6 +41,7 @@ mod large_scenarios;
 #[cfg(target_os = "linux")]
 mod memory;
 mod names;
+mod notes;
 mod one_judge;
 mod output_directory;
 mod overwriting;

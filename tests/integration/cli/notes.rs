@@ -1,0 +1,37 @@
+//! Tests that the notes of an answer reach programs and the page by their kinds.
+
+use serde_json::Value;
+
+use super::Sandbox;
+
+/// The hub's 20 to 80 ms for each result give 400 to 100 agents, a range of a factor of 4.
+const RANGED: &str = r#"
+agents = [100, 300]
+replicates = 2
+duration = "100 s"
+warm_up = "20 s"
+workload = { task.solve = { exponential = { mean = "10 s" } }, arrivals.closed.think = "0 s", result.cpu = "40 ms" }
+range = [{ key = "workload.result.cpu", from = "20 ms", to = "80 ms" }]
+ceiling.precision = "20 %"
+topology = [{ name = "hub", coordination.hub.cores = 1 }]
+"#;
+
+#[test]
+fn a_note_has_its_kind_and_effect_in_the_json_and_its_line_in_the_manifest() {
+    let sandbox = Sandbox::with(RANGED);
+    let output = sandbox.ceiling(&["run", "scenario.toml", "--quiet", "--format", "json", "--out", "out"]);
+    let document: Value = serde_json::from_str(&output.stdout).expect("the output is JSON");
+    let notes = document["answers"][0]["notes"].as_array().expect("an answer has notes");
+    let note = notes.iter().find(|note| note["kind"] == "ranged_keys").expect("the range has a note");
+    assert_eq!(note["effect"], "ratio");
+    assert!(note["effect_ratio"].as_f64().is_some_and(|ratio| (2.0..4.5).contains(&ratio)), "{note}");
+
+    let manifest = std::fs::read(sandbox.path("out/manifest.json")).expect("the run has a manifest");
+    let manifest: Value = serde_json::from_slice(&manifest).expect("a manifest is JSON");
+    let lines = manifest["answer_lines"].as_array().expect("the manifest has the lines of the answer");
+    assert!(lines[0]["kind"] == "verdict" && lines[0]["topology"] == "hub" && lines[0]["is_support"] == true);
+    assert!(lines.iter().any(|line| line["kind"] == note["kind"] && line["text"] == note["text"]));
+    let printed: Vec<&str> =
+        manifest["answer"].as_str().expect("it has the answer").lines().map(str::trim_start).collect();
+    assert_eq!(lines.iter().filter_map(|line| line["text"].as_str()).collect::<Vec<_>>(), printed);
+}
