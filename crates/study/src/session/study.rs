@@ -137,7 +137,7 @@ impl Study {
 
     /// Applies one more override to `loaded`, a combination of this study. Returns `None` if the result is invalid.
     pub fn with_assignment(&self, loaded: &Loaded, assignment: &str) -> Option<Loaded> {
-        self.original(loaded).with(Text::Resolved, &[assignment.to_owned()])
+        self.original(loaded).load(Text::Resolved, &[assignment.to_owned()])
     }
 
     /// The unchanged variant of a topology of `loaded`, a combination of this study, at its first agent count. Every

@@ -11,14 +11,12 @@ use ceiling_scenario::{CeilingQuestion, Model};
 use super::evaluation::Evaluation;
 use super::found::{Criterion, Ending, FoundCeiling};
 use super::remedy::Remedy;
+use crate::experiment::what_if::{Budget, Part};
 use crate::experiment::basis::Basis;
 use crate::experiment::deadlock::DeadlockedRuns;
 use crate::experiment::execute::runs_of_cell;
 use crate::experiment::judgement::{Caveat, Doubt, Judgement, LimitCheck, Sample, Violation, judge};
 use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
-
-/// The minimum event budget of a check. If the search used more events, the check may use as many.
-const EVENT_COUNT_MIN: f64 = 30e6;
 
 /// The fraction by which a metric may exceed its limit at the reported value.
 const BROKEN_MARGIN: f64 = 0.1;
@@ -180,7 +178,7 @@ impl FoundCeiling {
         let Some(nearest) = self.nearest_to(value) else { return Ok(()) };
         let run_event_count = nearest.volume().event_count * (value / nearest.value).max(1.0);
         let is_affordable = run_event_count * f64::from(scenario.replicate_count)
-            <= (self.event_count as f64).max(EVENT_COUNT_MIN);
+            <= Budget::after(self.event_count).of(Part::Check);
         let runs = is_affordable
             .then(|| runs_of_cell(scenario, cell, 0..scenario.replicate_count, execution))
             .transpose()?;
@@ -193,7 +191,7 @@ impl FoundCeiling {
     fn affordable_count(&self, run_event_count: f64, question: &CeilingQuestion) -> u32 {
         let run_event_count = run_event_count.max(1.0);
         let left = question.event_count_max.saturating_sub(self.event_count) as f64;
-        let wanted = (self.event_count as f64).max(EVENT_COUNT_MIN).max(run_event_count);
+        let wanted = Budget::after(self.event_count).of(Part::Check).max(run_event_count);
         (wanted.min(left) / run_event_count) as u32
     }
 }

@@ -163,10 +163,11 @@ impl RemedySearch<'_> {
         // A deadlock does not depend on the warm-up, so pilot runs are not needed.
         let own = self.scenario.horizon;
         let horizon = Some(Horizon { warm_up: Some(own.warm_up.unwrap_or_default()), ..own });
+        let spent_count = original.spent_event_count();
         let Some(done) = variant.run(&Effort { horizon, ..Effort::of_replicates(0..run_count) })? else {
             return Ok(Trial::Undecided);
         };
-        self.event_count += done.event_count();
+        self.event_count += original.spent_event_count() - spent_count;
 
         let is_cut_off = done.runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
         let is_late = |violation: &Violation| matches!(violation, Violation::Late { .. });

@@ -44,7 +44,7 @@ pub enum Caveat {
     Pooled(Limit),
     /// A deadlock is possible, but did not occur in this many simulated seconds.
     NoDeadlockSeen(f64),
-    /// The quota with this name is never restored.
+    /// This quota is never restored.
     NeverRestored(ResourceId),
     /// Admission control rejects this fraction of the requests.
     Rejected(f64),

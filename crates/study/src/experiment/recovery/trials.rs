@@ -23,7 +23,7 @@ pub(crate) struct Trials<'a> {
 
 /// How thoroughly one load is tested.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Effort {
+pub(crate) struct TrialEffort {
     /// Runs that all agree settle the load once more of them would exceed this many events.
     pub(crate) event_count: u64,
     /// The events that one run may take without a sign of a collapse.
@@ -35,7 +35,7 @@ impl Trials<'_> {
     pub(crate) fn recovers(
         &mut self,
         run: &StalledRun,
-        effort: Effort,
+        effort: TrialEffort,
     ) -> Result<Option<bool>, ExperimentError> {
         let left_before = self.left_count;
         let mut verdicts = Vec::new();

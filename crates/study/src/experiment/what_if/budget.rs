@@ -1,8 +1,8 @@
 //! The table that divides a command's budget of events among its questions.
 //!
-//! A command first spends what its answer needs. Each further question gets a multiple of that, so that a large scenario
-//! is examined as well as a small one. It also has a minimum, which costs so little time that any answer can afford it: a
-//! million events take about a tenth of a second. No search exceeds `ceiling.events_max`.
+//! A command first spends what its answer needs. Each further question has a row with a fixed number of events, of which a
+//! million take about a tenth of a second. Some rows grow with the answer's events, so that a large scenario is examined as
+//! well as a small one. A command's budget is the sum of the rows that it uses, and no search exceeds `ceiling.events_max`.
 
 /// A run may take this multiple of its expected events. Only an overloaded one needs more, for example to retry its calls.
 const OVERRUN_FACTOR: f64 = 20.0;
@@ -16,6 +16,8 @@ pub struct Budget {
 /// What a part of the budget is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
+    /// The runs that confirm the value that a search reports.
+    Check,
     /// The search that narrows the ceiling after `run`.
     Narrowing,
     /// That search after few events, if this part is larger.
@@ -71,6 +73,7 @@ impl Part {
     fn row(self) -> (f64, f64, f64) {
         const ANY: f64 = f64::INFINITY;
         match self {
+            Part::Check => (1.0, 30e6, ANY),
             Part::Narrowing => (1.0, 1e6, ANY),
             Part::SmallNarrowing => (40.0, 1e6, 4e6),
             Part::RangeEnd => (2.0, 4e6, ANY),

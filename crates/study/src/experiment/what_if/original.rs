@@ -27,14 +27,17 @@ pub(crate) struct Original<'a> {
 
 impl Original<'_> {
     /// Loads the combination with `settings`, and without its checks. Returns `None` if the result is invalid.
-    pub(crate) fn with(self, text: Text, settings: &[String]) -> Option<Loaded> {
+    pub(crate) fn load(self, text: Text, settings: &[String]) -> Option<Loaded> {
         let sources = match text {
             Text::AsWritten if self.sweep.combination_count() == 1 => self.as_written(),
             _ => self.resolved_without_checks()?,
         };
-        let mut varied =
-            self.sweep.load_variation(sources.with_overrides(settings.iter().map(String::as_str)))?;
+        self.sweep.load_variation(sources.with_overrides(settings.iter().map(String::as_str)))
+    }
 
+    /// Like [`Original::load`], but keeps the original's requirements and the bounds of its search.
+    pub(crate) fn with(self, text: Text, settings: &[String]) -> Option<Loaded> {
+        let mut varied = self.load(text, settings)?;
         // A front end may have changed the question after loading, such as to fit the agents into memory.
         let own = std::mem::replace(&mut varied.scenario.ceiling, self.loaded.scenario.ceiling.clone());
         // The deadline of a backlog is a requirement.

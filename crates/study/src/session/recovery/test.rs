@@ -6,7 +6,7 @@ use ceiling_scenario::{Loaded, Model};
 
 use super::stall;
 use crate::experiment::recovery::stalled_run::{StalledRun, Undisturbed};
-use crate::experiment::recovery::trials::{Effort, Trials};
+use crate::experiment::recovery::trials::{TrialEffort, Trials};
 use crate::experiment::recovery::{LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall};
 use crate::experiment::what_if::{Budget, Edit, Part, Variant};
 use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
@@ -51,7 +51,7 @@ pub(super) struct Test<'a> {
     pub(super) load: f64,
     undisturbed: Undisturbed,
     pub(super) trials: Trials<'a>,
-    effort: Effort,
+    effort: TrialEffort,
 }
 
 impl Study {
@@ -105,17 +105,17 @@ impl Study {
 
 impl RecoveryBudget {
     /// The effort for the first load, and the events of the whole test.
-    fn divided(self, event_count_max: u64) -> (Effort, u64) {
+    fn divided(self, event_count_max: u64) -> (TrialEffort, u64) {
         let (budget, healthy) = match self {
             RecoveryBudget::OfRun(budget) => (budget, Part::HealthyAfterRun),
             RecoveryBudget::OfSearch(budget) => (budget, Part::HealthyAfterSearch),
             RecoveryBudget::Required => {
                 let event_count = Budget::INITIAL.of(Part::RequiredStalledLoad) as u64;
-                return (Effort { event_count, healthy_count: event_count_max }, event_count_max);
+                return (TrialEffort { event_count, healthy_count: event_count_max }, event_count_max);
             }
         };
         let of = |part| (budget.of(part) as u64).min(event_count_max);
-        (Effort { event_count: of(Part::StalledLoad), healthy_count: of(healthy) }, of(Part::Recovery))
+        (TrialEffort { event_count: of(Part::StalledLoad), healthy_count: of(healthy) }, of(Part::Recovery))
     }
 }
 
@@ -143,7 +143,7 @@ impl<'a> Test<'a> {
         settings: &[String],
     ) -> Result<Option<bool>, ExperimentError> {
         let Some(run) = self.stalled_run(load, settings, &self.stall_with(settings)) else { return Ok(None) };
-        self.trials.recovers(&run, Effort { healthy_count: u64::MAX, ..self.effort })
+        self.trials.recovers(&run, TrialEffort { healthy_count: u64::MAX, ..self.effort })
     }
 
     /// The stall, which grows with a timer that `settings` lengthen. Otherwise any timer beyond it would pass for a cure.
@@ -166,7 +166,7 @@ impl<'a> Test<'a> {
     ) -> Result<Option<bool>, ExperimentError> {
         let Some(run) = self.stalled_run(load, settings, stall) else { return Ok(None) };
         self.trials
-            .recovers(&run, Effort { event_count: self.effort.event_count / 4, healthy_count: u64::MAX })
+            .recovers(&run, TrialEffort { event_count: self.effort.event_count / 4, healthy_count: u64::MAX })
     }
 
     pub(super) fn stalled_run(&self, load: f64, settings: &[String], stall: &Stall) -> Option<StalledRun> {
