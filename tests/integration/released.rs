@@ -108,3 +108,11 @@ fn a_study_still_finds_ceilings() {
 fn recorded_studies_are_still_compared() {
     study::comparison().unwrap_or_else(|error| panic!("{error}"));
 }
+
+#[test]
+fn a_varied_scenario_can_have_another_question() {
+    let text = "agents = [2]\ntopology = [{ name = \"hub\", coordination.hub = {} }]";
+    let study = coordination_ceiling::session::Study::from_text(text, ".").unwrap();
+    let varied = study.varied(study.first(), "ceiling.agents_max=77").unwrap();
+    assert_eq!(varied.ceiling.agent_count_max, 77);
+}

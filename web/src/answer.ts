@@ -1,7 +1,8 @@
 /** The answer lines that the command printed. The page computes no verdicts of its own. */
 
-import type { Line, Manifest, Metric, Results } from "./data";
+import type { Line, Metric, Results } from "./data";
 import { count, formatValue } from "./notation";
+import { storedHeadline, storedLines, withOwners } from "./stored";
 import { caveat, type Cell, type Row, type Study } from "./study";
 
 /** The kinds of notes that rank the topologies. */
@@ -22,20 +23,6 @@ function agents(cell: Cell): string {
   return cell.agents === 1 ? "1 agent" : `${count(cell.agents)} agents`;
 }
 
-/** The lines of `ceiling run`. Older results have only text, in which a verdict follows the name of its topology, and its notes are indented. */
-function linesOfRuns({ answer_lines, answer, brief_answer }: Manifest, topologies: string[]): Line[] {
-  if (answer_lines) return answer_lines;
-  const brief = brief_answer?.split("\n");
-  let owner: string | undefined;
-  return (answer?.split("\n") ?? []).map((text) => {
-    const isIndented = text !== text.trimStart();
-    if (!isIndented) owner = topologies.find((name) => text.startsWith(`${name}: `));
-    const is_folded = brief !== undefined && !brief.includes(text);
-    if (owner === undefined) return { text, is_folded };
-    return { text, is_folded, topology: owner, ...(isIndented ? {} : { headline: text.slice(owner.length + 2) }) };
-  });
-}
-
 /** The verdict of a search on one topology. Older results store no answer, so they get the ceiling without a verdict. */
 function verdictOfSearch(study: Study, row: Row, ofRuns: Line[]): Line {
   const topology = row["topology"] ?? "";
@@ -49,17 +36,18 @@ function verdictOfSearch(study: Study, row: Row, ofRuns: Line[]): Line {
     : `meets all requirements up to ${count(Number(row["holds_at"]))}.`;
   const text = row["answer"] || `${topology}: ${ceiling}`;
   const headline = study.results.manifest.search_lines?.find((line) => line.topology === topology)?.headline;
-  return { topology, text, headline: headline ?? text.split("\n")[0]?.slice(topology.length + 2) ?? "" };
+  return { topology, text, headline: headline ?? storedHeadline(text, topology) };
 }
 
 /** The answers of `find`, or else of `run`. Older results store no answer, so they get metric values without a verdict. */
 export function answers(study: Study, metrics: Metric[]): Line[] {
-  const ofRuns = linesOfRuns(study.results.manifest, study.cells.map((cell) => cell.topology));
+  const { manifest } = study.results;
+  const ofRuns = manifest.answer_lines ?? withOwners(storedLines(manifest), study.cells.map((cell) => cell.topology));
   if (study.ceilings.length > 0) {
-    // Only the runs state what the resources without a limit need. Without kinds, all their general notes stay, folded.
-    const needs = ofRuns.filter((line) => (line.kind ? line.kind === "unlimited" : line.topology === undefined));
+    // Only the runs state what the resources without a limit need.
+    const needs = ofRuns.filter((line) => line.kind === "unlimited");
     const verdicts = study.ceilings.map((row) => verdictOfSearch(study, row, ofRuns));
-    return [...verdicts, ...needs.map((line) => ({ ...line, is_folded: !line.kind }))];
+    return [...verdicts, ...needs.map((line) => ({ ...line, is_folded: false }))];
   }
   if (ofRuns.length > 0) return ofRuns;
   const metric = metrics.find(({ name }) => name === (study.subject ?? "task_latency_s_mean"));
@@ -72,13 +60,12 @@ export function isDetail(line: Line): boolean {
   return line.topology !== undefined && line.headline === undefined;
 }
 
-/**
- * Removes the note that ranks the topologies. An older simulator may rank them without a caveat that the command now gives.
- * The notes of 0.4.0 have no kinds, and all stay.
- */
+/** Removes the note that ranks the topologies. An older simulator may rank them without a caveat that the command now gives. */
 export function withoutRanking(results: Results): Results {
-  const lines = results.manifest.answer_lines?.filter((line) => !RANKINGS.has(line.kind ?? ""));
-  return lines ? { ...results, manifest: { ...results.manifest, answer_lines: lines } } : results;
+  const { manifest } = results;
+  const lines = (manifest.answer_lines ?? storedLines(manifest)).filter((line) => !RANKINGS.has(line.kind ?? ""));
+  const kept = manifest.answer_lines ? { answer_lines: lines } : { answer: lines.map((line) => line.text).join("\n") };
+  return lines.length > 0 ? { ...results, manifest: { ...manifest, ...kept } } : results;
 }
 
 /** The first clause of the verdict on a topology. It is empty unless there is exactly one verdict. */

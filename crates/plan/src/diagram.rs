@@ -8,6 +8,7 @@ use ceiling_wording::replay::amount;
 use serde::Serialize;
 
 use crate::headroom::LimitRow;
+use crate::names::is_of_all_agents;
 use crate::survey::Survey;
 
 /// The most models, and the most tools, that are shown.
@@ -69,10 +70,6 @@ pub(crate) fn nodes(survey: &Survey<'_>, rows: &[LimitRow]) -> Vec<Node> {
         });
     }
     nodes
-}
-
-fn is_of_all_agents(resource: &ResourceLoad) -> bool {
-    matches!(resource.id, ResourceId::Agents(None) | ResourceId::Workers)
 }
 
 fn activity(survey: &Survey<'_>) -> String {

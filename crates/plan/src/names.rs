@@ -17,7 +17,7 @@ pub(crate) fn in_system(survey: &Survey<'_>, resource: &ResourceLoad, label: Str
     if is_of_all_agents(resource) && has_workers(survey) { "workers".to_owned() } else { label }
 }
 
-fn is_of_all_agents(resource: &ResourceLoad) -> bool {
+pub(crate) fn is_of_all_agents(resource: &ResourceLoad) -> bool {
     matches!(resource.id, ResourceId::Agents(None) | ResourceId::Workers)
 }
 

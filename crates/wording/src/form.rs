@@ -1,5 +1,5 @@
 //! The form of an answer: a verdict for each topology, and as many notes as fit a few lines. It chooses them by
-//! their types, and only measures their text.
+//! their types, measures their text, and prints the same text only once.
 
 use ceiling_study::internal::{Note, Rank, Recovery};
 use serde::Serialize;

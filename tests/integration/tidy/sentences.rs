@@ -38,12 +38,14 @@ const FOREIGN: [&str; 8] = [
 ];
 
 /// The code that may read finished text.
-const READERS: [&str; 3] = [
+const READERS: [&str; 4] = [
     // Breaks any text into lines and columns.
     "crates/wording/src/columns.rs",
     "crates/wording/src/fit.rs",
     // The format in which the scenarios of all releases store the caveats of their imports.
     "crates/study/src/experiment/note/stored.rs",
+    // The answers that the releases up to 0.4.0 stored as text.
+    "web/src/stored.ts",
 ];
 
 /// Literals that look like prose, but are names or stored formats.

@@ -2,6 +2,7 @@
 
 import { utilizationBars } from "../bars";
 import { type Child, h, section, sentence, table } from "../dom";
+import { storedPlanAnswer } from "../stored";
 import { threshold } from "../verdicts";
 import { curves, measuredCurve } from "./curves";
 import type { Check, PlanView, Section, Verdict } from "./data";
@@ -20,7 +21,9 @@ function worded({ title, table: rows, text_column_count, sentences }: Section, .
   return section(title, ...before, ...(isText ? [...paragraphs, cells] : [cells, ...paragraphs]));
 }
 
-function verdict({ plan, heading = plan.answer, reason = "" }: PlanView): HTMLElement {
+function verdict(view: PlanView): HTMLElement {
+  const { plan } = view;
+  const { heading, reason = "" } = view.heading === undefined ? storedPlanAnswer(plan.answer) : view;
   return h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason)));
 }
 

@@ -47,8 +47,5 @@ pub(super) fn assumptions(scenario: &Model) -> &'static str {
 
 /// The notes on a verdict that precede those of the command, and those that follow them.
 pub(super) fn notes_on_verdict(answer: &Answer, scenario: &Model) -> [Vec<Note>; 2] {
-    // A backlog has no rate to project.
-    let outlook = answer.outlook.clone().filter(|_| scenario.workload.backlog.is_none());
-    let notes = Answer { outlook, ..answer.clone() }.notes_on_verdict(scenario);
-    notes.into_iter().partition(|note| !note.is_closing()).into()
+    answer.notes_on_verdict(scenario).into_iter().partition(|note| !note.is_closing()).into()
 }

@@ -11,11 +11,11 @@ use ceiling_scenario::{CeilingQuestion, Model};
 use super::evaluation::Evaluation;
 use super::found::{Criterion, Ending, FoundCeiling};
 use super::remedy::Remedy;
-use crate::experiment::what_if::{Budget, Part};
 use crate::experiment::basis::Basis;
 use crate::experiment::deadlock::DeadlockedRuns;
 use crate::experiment::execute::runs_of_cell;
 use crate::experiment::judgement::{Caveat, Doubt, Judgement, LimitCheck, Sample, Violation, judge};
+use crate::experiment::what_if::{Budget, Part};
 use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
 
 /// The fraction by which a metric may exceed its limit at the reported value.

@@ -40,10 +40,12 @@ impl Answer {
     /// The notes that `run`, `find` and `plan` print below the verdict on this topology.
     pub fn notes_on_verdict(&self, scenario: &Model) -> Vec<Note> {
         let range = self.basis.range.as_ref();
+        // A backlog has no rate to project.
+        let outlook = self.outlook.as_ref().filter(|_| scenario.workload.backlog.is_none());
         let notes = [
             self.basis.constant.clone().map(|key| Note::InStep { key }),
             range.and_then(|range| opposite_verdict(range, self.verdict)),
-            self.outlook.as_ref().and_then(next_limit),
+            outlook.and_then(next_limit),
             range.and_then(|range| cost_and_time(range, scenario.is_one_job())),
         ];
         notes.into_iter().flatten().collect()
