@@ -17,10 +17,9 @@ pub mod internal {
     pub use crate::analysis::sampling::SamplingError;
     pub use crate::experiment::answer::{Answer, Bounds};
     pub use crate::experiment::basis::{AnswerRange, Basis, DecidingDefault, Headline, RangedInput};
-    pub use crate::experiment::ceiling::collapse::Level;
-    pub use crate::experiment::ceiling::peak::Peak;
-    pub use crate::experiment::ceiling::recorded::is_steady_replay;
+    pub use crate::experiment::ceiling::collapse::{Level, Peak};
     pub use crate::experiment::ceiling::remedy::{Remedy, Slots};
+    pub use crate::experiment::ceiling::steadiness::is_steady_replay;
     pub use crate::experiment::deadlock::{DeadlockedRuns, may_deadlock};
     pub use crate::experiment::demand::{Trend, Usage};
     pub use crate::experiment::encoding::{decoded, encoded};

@@ -12,7 +12,7 @@ use ceiling_model::workload::{ArrivalPlan, Generator};
 use ceiling_scenario::Model;
 use ceiling_sim::replicate_seed;
 
-use super::length::has_constant_work;
+use super::steadiness::has_constant_work;
 
 /// After this many latencies, clients that [start out of step](starts_out_of_step) arrive at a rate that is steady within
 /// 0.1 %.

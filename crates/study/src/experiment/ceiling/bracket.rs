@@ -5,10 +5,8 @@ use super::evaluations::Halt;
 use super::length::RunSize;
 use super::objective::{Broken, FAR_LOAD, Measurement, Objective};
 use super::observed::mean;
+use super::replicates::BRIEF_REPLICATES;
 use super::variable::Range;
-
-/// The number of replicates in a brief measurement.
-pub(super) const BRIEF_REPLICATES: u32 = 4;
 
 /// Bisection stops when the bracket's width is at most this fraction of its lower end.
 const WIDTH_RATIO: f64 = 0.1;

@@ -8,10 +8,9 @@ use std::borrow::Cow;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Model};
 
+use super::ending::Ending;
 use super::evaluation::Evaluation;
-use super::found::{Criterion, Ending, FoundCeiling};
-use super::remedy::Remedy;
-use crate::experiment::basis::Basis;
+use super::found::{Check, Criterion, FoundCeiling};
 use crate::experiment::deadlock::DeadlockedRuns;
 use crate::experiment::execute::runs_of_cell;
 use crate::experiment::judgement::{Caveat, Doubt, Judgement, LimitCheck, Sample, Violation, judge};
@@ -21,43 +20,10 @@ use crate::experiment::{Cell, Execution, ExperimentError, RunResult};
 /// The fraction by which a metric may exceed its limit at the reported value.
 const BROKEN_MARGIN: f64 = 0.1;
 
-/// The result of verifying the value that a search reports.
-#[derive(Clone, Debug, Default)]
-pub struct Check {
-    /// The number of agents, or the value of the searched key.
-    pub value: f64,
-    /// The judgement at that value. It has only the violations and doubts that the search itself does not settle.
-    pub judgement: Judgement,
-    /// The scenario's own load, if it has only one, with the judgement unless it is too large to simulate.
-    pub own: Option<(f64, Option<Judgement>)>,
-    /// The violation at the next agent count, if it is known without a run.
-    pub beyond: Option<Violation>,
-}
-
 /// Returns the original scenario and its agent count at a value of the searched variable.
 pub(super) type OriginalScenario<'a> = &'a dyn Fn(f64) -> Option<(Model, u32)>;
 
 impl FoundCeiling {
-    /// Returns the result of verifying the reported value.
-    pub fn check(&self) -> Option<&Check> {
-        self.check.as_deref()
-    }
-
-    /// The most serious violation at the reported value.
-    pub fn violation(&self) -> Option<&Violation> {
-        self.check()?.judgement.violations.first()
-    }
-
-    /// What the reported value rests on, if there is such a value.
-    pub fn basis(&self) -> Option<&Basis> {
-        self.check.is_some().then_some(&self.basis)
-    }
-
-    /// The changes that avoid a deadlock, if the scenario has one as written.
-    pub fn remedy(&self) -> Option<&Remedy> {
-        self.remedy.as_deref()
-    }
-
     /// Ends a search that has met all criteria up to the end of its range at `value`, the next one, which has a `violation`.
     pub(super) fn end_at(&mut self, value: f64, violation: Violation) {
         if self.is_need || self.ending != Ending::HoldsThroughout {

@@ -18,6 +18,21 @@ const OPEN_HIT_FACTOR_MAX: f64 = 0.75;
 /// Fewer hits are no reuse that could be lost.
 const HIT_RATIO_MIN: f64 = 0.2;
 
+/// The highest throughput, and the collapse beyond it.
+#[derive(Clone, Debug)]
+pub struct Peak {
+    /// The load with the highest throughput.
+    pub top: Level,
+    /// Half the width of the loads whose throughput is about as high.
+    pub half_width: f64,
+    /// The higher load with the lowest throughput.
+    pub beyond: Level,
+    /// The KV cache that is fullest there.
+    pub cache: ResourceLoad,
+    /// Whether the ceiling is the fraction of the peak's load that a limit on utilization allows.
+    pub sets_ceiling: bool,
+}
+
 /// The results at one load.
 #[derive(Clone, Copy, Debug)]
 pub struct Level {

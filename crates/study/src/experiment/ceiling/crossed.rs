@@ -1,6 +1,6 @@
 //! The current estimate of a search, and whether it is precise enough.
 
-use super::found::Ending;
+use super::ending::Ending;
 use crate::analysis::Estimate;
 
 /// The criterion that is violated first, and its crossing.

@@ -7,12 +7,10 @@ use ceiling_core::metrics::RunStatus;
 use ceiling_scenario::Model;
 
 use super::super::{Cell, Execution, ExperimentError, RunResult};
+use super::early_run::EarlyRun;
 use super::evaluation::Evaluation;
-use super::length::{
-    Length, LengthChoice, RunSize, Volume, has_common_shocks, is_mostly_uncensored, is_throttled, start_up,
-};
-use super::look_ahead::EarlyRun;
-use super::recorded::is_steady_replay;
+use super::length::{Length, LengthChoice, RunSize, Volume, is_mostly_uncensored, is_throttled, start_up};
+use super::steadiness::{has_common_shocks, is_steady_replay};
 use super::variable::Variable;
 use crate::analysis::Excess;
 use crate::experiment::long_quotas::LongQuotas;

@@ -8,14 +8,15 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_scenario::Limit;
 
 use super::super::RunResult;
-use super::check::Check;
+use super::collapse::Peak;
+use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::paired::Anchor;
-use super::peak::Peak;
 use super::remedy::Remedy;
 use crate::analysis::{Estimate, ScalabilityLaw};
 use crate::experiment::FailedWork;
 use crate::experiment::basis::Basis;
+use crate::experiment::judgement::{Judgement, Violation};
 
 /// A condition that must hold up to the ceiling.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,26 +25,6 @@ pub enum Criterion {
     Limit(Limit),
     /// The backlog must not grow, and no run may exceed its budget.
     Stability,
-}
-
-/// How a search ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
-    /// The confidence interval reached the requested precision.
-    Precise,
-    /// The search ran out of events, or the per-run budget did not allow more agents. If there is no estimate, this
-    /// happened before any criterion was violated.
-    BudgetSpent,
-    /// All criteria hold up to the end of the range.
-    HoldsThroughout,
-    /// A criterion is violated even at the start of the range.
-    NeverHolds,
-    /// The interval is as narrow as integer values allow, so more replicates would not help.
-    WholeNumbers,
-    /// The scenario does not allow the next value.
-    OutOfRange,
-    /// A criterion is violated within the range, but no curve fitted to the nearby measurements crosses the limit.
-    NoCurve,
 }
 
 /// The verdict on an agent count, based on a search over agent counts.
@@ -107,6 +88,19 @@ pub struct FoundCeiling {
     pub anchor: Option<Box<Anchor>>,
 }
 
+/// The result of verifying the value that a search reports.
+#[derive(Clone, Debug, Default)]
+pub struct Check {
+    /// The number of agents, or the value of the searched key.
+    pub value: f64,
+    /// The judgement at that value. It has only the violations and doubts that the search itself does not settle.
+    pub judgement: Judgement,
+    /// The scenario's own load, if it has only one, with the judgement unless it is too large to simulate.
+    pub own: Option<(f64, Option<Judgement>)>,
+    /// The violation at the next agent count, if it is known without a run.
+    pub beyond: Option<Violation>,
+}
+
 impl Criterion {
     /// Returns the label used in tables and output files.
     pub fn text(&self) -> &str {
@@ -123,22 +117,37 @@ impl fmt::Display for Criterion {
     }
 }
 
-impl Ending {
-    /// Returns the name used in CSV and JSON output.
-    pub fn name(self) -> &'static str {
-        match self {
-            Ending::Precise => "precise",
-            Ending::BudgetSpent => "budget_spent",
-            Ending::HoldsThroughout => "holds_throughout",
-            Ending::NeverHolds => "never_holds",
-            Ending::WholeNumbers => "whole_numbers",
-            Ending::OutOfRange => "out_of_range",
-            Ending::NoCurve => "no_curve",
-        }
-    }
-}
-
 impl FoundCeiling {
+    /// Returns the result of verifying the reported value.
+    pub fn check(&self) -> Option<&Check> {
+        self.check.as_deref()
+    }
+
+    /// The most serious violation at the reported value.
+    pub fn violation(&self) -> Option<&Violation> {
+        self.check()?.judgement.violations.first()
+    }
+
+    /// What the reported value rests on, if there is such a value.
+    pub fn basis(&self) -> Option<&Basis> {
+        self.check.is_some().then_some(&self.basis)
+    }
+
+    /// The changes that avoid a deadlock, if the scenario has one as written.
+    pub fn remedy(&self) -> Option<&Remedy> {
+        self.remedy.as_deref()
+    }
+
+    /// The peak of the throughput, if a KV cache collapses beyond it.
+    pub fn peak(&self) -> Option<&Peak> {
+        self.peak.as_deref()
+    }
+
+    /// Whether the peak has set the ceiling.
+    pub fn is_set_by_peak(&self) -> bool {
+        self.peak().is_some_and(|peak| peak.sets_ceiling)
+    }
+
     /// The name of the bottleneck in result files.
     pub fn bottleneck_name(&self) -> Option<String> {
         self.bottleneck.as_ref().map(ResourceLoad::name)

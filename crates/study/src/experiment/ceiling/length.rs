@@ -11,11 +11,12 @@ use std::borrow::Cow;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
 use ceiling_model::internal::Estimate;
-use ceiling_model::swarm::{FaultLaw, FaultSchedule, FaultTarget};
-use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
+use ceiling_model::swarm::{FaultLaw, FaultSchedule};
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Model, Topology};
 
 use super::arrivals::{SETTLING_LATENCY_COUNT, starts_out_of_step};
+use super::steadiness::has_constant_work;
 use crate::analysis::utilization::LEVELING_RATIO;
 use crate::analysis::{StartUp, work_bias};
 use crate::experiment::long_quotas::LongQuotas;
@@ -370,24 +371,4 @@ pub(super) fn is_throttled(run: &RunSummary) -> bool {
 /// Returns `true` if nearly all tasks of a run finished.
 pub(super) fn is_mostly_uncensored(run: &RunSummary) -> bool {
     run.counts.censored <= run.counts.completed / CENSORED_ONE_IN
-}
-
-/// Returns `true` if the arrival rate and the processing speed are constant over time.
-pub(super) fn has_constant_work(scenario: &Model) -> bool {
-    let WorkloadPlan { arrivals, backlog, phases, .. } = &scenario.workload;
-    let is_uneven = matches!(arrivals, ArrivalPlan::Trace(_) | ArrivalPlan::Bursts { .. });
-    backlog.is_none() && phases.is_empty() && !is_uneven && !has_common_shocks(scenario)
-}
-
-/// Returns `true` if epochs or faults affect all workflows of a run together, so that more workflows do not improve
-/// precision.
-pub(super) fn has_common_shocks(scenario: &Model) -> bool {
-    let is_even = |fault: &FaultLaw| match &fault.schedule {
-        FaultSchedule::Once { at, lasts } => at.is_zero() && lasts.is_none(),
-        // With exponential times between failures, the failure rate is constant from the start.
-        FaultSchedule::Repeated { between, .. } => {
-            matches!(fault.target, FaultTarget::Agents(_)) && between.cv() == 1.0
-        }
-    };
-    scenario.workload.epoch.is_some() || !scenario.faults.iter().all(is_even)
 }

@@ -7,12 +7,13 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use ceiling_core::metrics::RunStatus;
-use ceiling_scenario::{Horizon, Model};
+use ceiling_scenario::Model;
 use rayon::prelude::*;
 
-use super::bracket::BRIEF_REPLICATES;
+use super::early_run::{EarlyRun, Setting};
 use super::evaluations::{Evaluations, NEIGHBOR_FACTOR_MAX};
 use super::length::Length;
+use super::replicates::BRIEF_REPLICATES;
 use crate::experiment::cell_status::set_statuses;
 use crate::experiment::execute::execute_unassessed;
 use crate::experiment::pool::{has_other_searches, in_pool, thread_count};
@@ -21,29 +22,6 @@ use crate::experiment::{Cell, Execution, ExperimentError, Plan, RunResult};
 
 /// Shorter runs are not worth starting threads for.
 const EVENT_COUNT_MIN: f64 = 50_000.0;
-
-/// A run that the search has not requested yet.
-pub(super) struct EarlyRun {
-    setting: Setting,
-    start: Start,
-    run: RunResult,
-}
-
-/// The inputs that identify a run within a search, apart from its replicate.
-#[derive(Clone, Copy, PartialEq)]
-struct Setting {
-    value: f64,
-    cell: Cell,
-    horizon: Horizon,
-    pilot_count: u32,
-}
-
-impl Setting {
-    fn of(scenario: &Model, value: f64, cell: Cell) -> Setting {
-        let pilot_count = if scenario.horizon.warm_up.is_some() { 0 } else { scenario.replicate_count };
-        Setting { value, cell, horizon: scenario.horizon, pilot_count }
-    }
-}
 
 /// The runs that the search is expected to request at one value.
 struct Expected<'a> {

@@ -3,14 +3,14 @@
 //! The known slope turns each replicate's score into a crossing. The value moves until it is so near those crossings that an
 //! error in the slope hardly matters.
 
-use super::bracket::BRIEF_REPLICATES;
 use super::crossed::Crossed;
+use super::ending::Ending;
 use super::evaluations::Halt;
-use super::found::Ending;
 use super::objective::{Criteria, Measurement, Objective};
 use super::observed::mean;
 use super::refine::{ANCHOR_RATIO_MAX, Crossing};
-use super::search::{BLOCK_REPLICATES, Search};
+use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES};
+use super::search::Search;
 use crate::analysis::{Estimate, relative_change};
 
 /// Below this value, whole numbers are too far apart to come near a crossing.

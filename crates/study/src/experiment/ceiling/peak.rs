@@ -7,13 +7,14 @@
 //! utilization allows 80 % of that load. The interval covers the loads within 2 % of the highest throughput or within
 //! its noise, but not the error of the model. `run` can support a count above the ceiling of `find`.
 
-use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Limit};
 
-use super::collapse::{Level, fullest_cache, highest};
+use super::collapse::{Level, Peak, fullest_cache, highest};
+use super::ending::Ending;
 use super::evaluations::{Evaluations, Halt};
-use super::found::{Criterion, Ending, FoundCeiling};
+use super::found::{Criterion, FoundCeiling};
 use super::variable::{Range, Variable};
 use crate::analysis::Estimate;
 use crate::experiment::{Execution, ExperimentError};
@@ -33,33 +34,6 @@ const GAP_FACTOR_MAX: f64 = 1.06;
 const OPEN_ERROR_RATIO: f64 = 0.1;
 /// A throughput within this fraction of the highest, or within its interval, may be the peak.
 const NEAR_RATIO: f64 = 0.02;
-
-/// The highest throughput, and the collapse beyond it.
-#[derive(Clone, Debug)]
-pub struct Peak {
-    /// The load with the highest throughput.
-    pub top: Level,
-    /// Half the width of the loads whose throughput is about as high.
-    pub half_width: f64,
-    /// The higher load with the lowest throughput.
-    pub beyond: Level,
-    /// The KV cache that is fullest there.
-    pub cache: ResourceLoad,
-    /// Whether the ceiling is the fraction of the peak's load that a limit on utilization allows.
-    pub sets_ceiling: bool,
-}
-
-impl FoundCeiling {
-    /// The peak of the throughput, if a KV cache collapses beyond it.
-    pub fn peak(&self) -> Option<&Peak> {
-        self.peak.as_deref()
-    }
-
-    /// Whether the peak has set the ceiling.
-    pub fn is_set_by_peak(&self) -> bool {
-        self.peak().is_some_and(|peak| peak.sets_ceiling)
-    }
-}
 
 /// A search over a variable that may add load.
 pub(super) struct PeakSearch<'a> {

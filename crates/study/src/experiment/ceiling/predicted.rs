@@ -4,12 +4,13 @@
 //! it, and give the variance between replicates. The result itself comes from the run at the ceiling.
 
 use super::crossed::Crossed;
+use super::ending::Ending;
 use super::evaluations::Halt;
-use super::found::Ending;
 use super::objective::{Measurement, Objective};
 use super::observed::mean;
 use super::refine::BEND_RATIO_MAX;
-use super::search::{Search, fewest_width_ratio};
+use super::replicates::fewest_width_ratio;
+use super::search::Search;
 use crate::analysis::Estimate;
 
 /// The agent count of the small runs, as a fraction of the first guess.

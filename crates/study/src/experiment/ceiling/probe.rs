@@ -7,7 +7,8 @@ use super::super::RunResult;
 use super::arrivals::are_memoryless;
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
-use super::length::{LONG_EVENT_COUNT, Length, has_constant_work, is_mostly_uncensored, is_throttled};
+use super::length::{LONG_EVENT_COUNT, Length, is_mostly_uncensored, is_throttled};
+use super::steadiness::has_constant_work;
 
 /// The warm-up and the window of a probe, in mean latencies.
 const LATENCY_COUNTS: (f64, f64) = (2.0, 1.0);

@@ -76,9 +76,10 @@ fn first_usage(one: &Evaluation) -> Usage {
 
 #[cfg(test)]
 mod tests {
+    use super::super::ending::Ending;
     use super::super::find::find_ceiling_and_law;
     use super::super::fixtures::{SINGLE_THREADED, hubs};
-    use super::super::found::{Ending, FoundCeiling, SizeVerdict};
+    use super::super::found::{FoundCeiling, SizeVerdict};
 
     fn find(settings: &[&str]) -> FoundCeiling {
         let peers = "topology.near.coordination={ peer = {} }";

@@ -4,26 +4,16 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
 
+use super::ending::Ending;
 use super::evaluation::Evaluation;
-use super::found::{Criterion, Ending, FoundCeiling};
+use super::found::{Criterion, FoundCeiling};
 use crate::analysis::sampling::SamplingError;
 use crate::experiment::basis::Basis;
-use crate::experiment::deadlock::may_deadlock;
 use crate::experiment::extrapolation::Extrapolation;
 use crate::experiment::{fullest_resource, pooled_estimate};
 
 /// The slope of a latency is measured over at least this fraction of the ceiling.
 const SLOPE_SPAN_MIN: f64 = 0.05;
-
-/// Whether a scenario replays a recording, and has nothing that sets a rare replicate apart from the others: no fault,
-/// no cache that can collapse, and no deadlock.
-pub fn is_steady_replay(scenario: &Model) -> bool {
-    scenario.recording.is_some()
-        && scenario.horizon.warm_up.is_some()
-        && scenario.faults.is_empty()
-        && scenario.hosted().next().is_none()
-        && !may_deadlock(scenario)
-}
 
 impl FoundCeiling {
     /// The result for a replay in which nothing has a limit, so that a search would only find the end of its range.

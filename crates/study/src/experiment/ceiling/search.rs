@@ -2,42 +2,27 @@
 
 use super::super::ExperimentError;
 use super::bracket::{
-    BRIEF_REPLICATES, Bracket, Ends, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_narrow,
-    narrow, step_by_load,
+    Bracket, Ends, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_narrow, narrow,
+    step_by_load,
 };
 use super::crossed::Crossed;
+use super::ending::Ending;
 use super::evaluations::Halt;
-use super::found::Ending;
 use super::length::RunSize;
 use super::objective::Objective;
 use super::observed::mean;
 use super::projection::shortcut;
 use super::refine::{Crossing, locate, locate_by_anchor, locate_by_proportion, measure};
+use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES, LARGE_REPLICATES};
 use super::stability::{self, StabilityCrossings};
 use super::variable::Range;
 use crate::analysis::{Estimate, relative_change};
-
-/// The number of replicates added at a time. It is fixed, so that results do not depend on the thread count.
-pub(super) const BLOCK_REPLICATES: u32 = 10;
-
-/// The number of large runs added at a time.
-pub(super) const LARGE_REPLICATES: u32 = 3;
 
 /// The relative width to which the boundary of deadlocks is bracketed, unless the values are whole.
 const DEADLOCK_WIDTH_RATIO: f64 = 0.1;
 
 /// A search for a finer precision measures the slope at the crossing, and not at smaller values.
 const PROPORTIONAL_PRECISION_MIN: f64 = 0.01;
-
-/// The fewest replicates can agree by chance, so their interval has at least this fraction of the requested width.
-const FEWEST_WIDTH_RATIO: f64 = 0.75;
-/// Large runs meet a coarser precision without luck, so the fraction is at most that of this one.
-const FEWEST_PRECISION_MAX: f64 = 0.02;
-
-/// The smallest half-width of a crossing that rests on the fewest runs, as a fraction of the crossing.
-pub(super) fn fewest_width_ratio(precision: f64) -> f64 {
-    FEWEST_WIDTH_RATIO * precision.min(FEWEST_PRECISION_MAX)
-}
 
 /// The state of a search in progress.
 pub(super) struct Search<'g> {

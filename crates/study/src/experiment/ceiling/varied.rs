@@ -6,10 +6,11 @@ use ceiling_scenario::{CeilingQuestion, Model};
 
 use super::super::{Execution, ExperimentError};
 use super::bracket::{bracket_at_ends, bracket_both_ways};
+use super::ending::Ending;
 use super::evaluations::Halt;
 use super::failure_limit::with_failure_limit;
 use super::find::search;
-use super::found::{Ending, FoundCeiling};
+use super::found::FoundCeiling;
 use super::peak::PeakSearch;
 use super::search::Search;
 use super::variable::{Range, Variable};

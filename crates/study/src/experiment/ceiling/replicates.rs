@@ -1,0 +1,20 @@
+//! The numbers of replicates that a search runs at a value, and the narrowest interval that few of them can give.
+
+/// The number of replicates in a brief measurement.
+pub(super) const BRIEF_REPLICATES: u32 = 4;
+
+/// The number of replicates added at a time. It is fixed, so that results do not depend on the thread count.
+pub(super) const BLOCK_REPLICATES: u32 = 10;
+
+/// The number of large runs added at a time.
+pub(super) const LARGE_REPLICATES: u32 = 3;
+
+/// The fewest replicates can agree by chance, so their interval has at least this fraction of the requested width.
+const FEWEST_WIDTH_RATIO: f64 = 0.75;
+/// Large runs meet a coarser precision without luck, so the fraction is at most that of this one.
+const FEWEST_PRECISION_MAX: f64 = 0.02;
+
+/// The smallest half-width of a crossing that rests on the fewest runs, as a fraction of the crossing.
+pub(super) fn fewest_width_ratio(precision: f64) -> f64 {
+    FEWEST_WIDTH_RATIO * precision.min(FEWEST_PRECISION_MAX)
+}
