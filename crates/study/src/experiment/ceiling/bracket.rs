@@ -9,7 +9,7 @@ use super::replicates::BRIEF_REPLICATES;
 use super::variable::Range;
 
 /// Bisection stops when the bracket's width is at most this fraction of its lower end.
-const WIDTH_RATIO: f64 = 0.1;
+pub(super) const WIDTH_RATIO: f64 = 0.1;
 
 /// Steps overshoot the predicted crossing by this factor, so that they bracket it.
 const STEP_MARGIN: f64 = 1.15;

@@ -8,7 +8,7 @@ use super::ending::Ending;
 use super::evaluations::Halt;
 use super::objective::{Criteria, Measurement, Objective};
 use super::observed::mean;
-use super::refine::{ANCHOR_RATIO_MAX, Crossing};
+use super::refine::{ANCHOR_RATIO_MAX, Crossing, SPREAD_RATIO};
 use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES};
 use super::search::Search;
 use crate::analysis::{Estimate, relative_change};
@@ -19,9 +19,8 @@ const VALUE_MIN: f64 = 50.0;
 /// The maximum number of times that the value moves.
 const MOVE_COUNT_MAX: usize = 5;
 
-/// From this relative distance to the anchor, the modified scenario has a slope of its own. Its ratio to the known slope must
-/// be in the range. A latency is steeper above its limit than below.
-const OWN_SLOPE_RATIO_MIN: f64 = 0.06;
+/// Beyond the values at which the known slope was measured, the modified scenario has a slope of its own. Its ratio to the
+/// known slope must be in this range. A latency is steeper above its limit than below.
 const SLOPE_RATIOS: std::ops::RangeInclusive<f64> = 0.5..=3.0;
 
 /// The score of a percentile depends slightly on the number of replicates, so crossings this near each other are the same.
@@ -109,7 +108,7 @@ impl Anchor {
     fn has_known_slope(&self, first_score: f64, value: f64, score: f64) -> bool {
         let distance = (value - self.value) / value;
         let ratio = self.slopes[self.limit].map(|slope| (score - first_score) / distance / slope);
-        distance.abs() < OWN_SLOPE_RATIO_MIN || ratio.is_some_and(|ratio| SLOPE_RATIOS.contains(&ratio))
+        distance.abs() < SPREAD_RATIO || ratio.is_some_and(|ratio| SLOPE_RATIOS.contains(&ratio))
     }
 }
 

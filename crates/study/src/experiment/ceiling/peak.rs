@@ -15,12 +15,11 @@ use super::collapse::{Level, Peak, fullest_cache, highest};
 use super::ending::Ending;
 use super::evaluations::{Evaluations, Halt};
 use super::found::{Criterion, FoundCeiling};
+use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES};
 use super::variable::{Range, Variable};
 use crate::analysis::Estimate;
 use crate::experiment::{Execution, ExperimentError};
 
-/// The fewest and the most replicates at each load.
-const REPLICATE_COUNTS: (u32, u32) = (4, 10);
 /// The most loads that are measured in each direction, and next to the peak.
 const STEP_COUNT_MAX: usize = 16;
 /// The scan ends at this multiple of the first load with `PLATEAU_RATIO` of the highest throughput.
@@ -96,7 +95,7 @@ impl PeakSearch<'_> {
             std::iter::successors(Some(range.min), |value| Some(2.0 * value)).take(STEP_COUNT_MAX);
         let min =
             if range.is_whole { lowest.find(adds_load)? } else { adds_load(&start).then_some(range.min)? };
-        let replicate_count = scenario.replicate_count.clamp(REPLICATE_COUNTS.0, REPLICATE_COUNTS.1);
+        let replicate_count = scenario.replicate_count.clamp(BRIEF_REPLICATES, BLOCK_REPLICATES);
         Some((Range { min: min.min(range.max), ..range }, replicate_count))
     }
 
@@ -239,7 +238,7 @@ impl Scan<'_> {
                 !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. })
             });
         // A collapse under open arrivals is a rare event, so it takes more runs to see.
-        let replicate_count = if is_open { REPLICATE_COUNTS.1 } else { self.replicate_count };
+        let replicate_count = if is_open { BLOCK_REPLICATES } else { self.replicate_count };
         let level = match self.evaluations.runs(value, replicate_count) {
             Ok(runs) => Level::of(value, runs, is_open),
             Err(Halt::Failed(error)) => return Err(error),

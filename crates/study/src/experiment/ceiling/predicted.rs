@@ -9,7 +9,7 @@ use super::evaluations::Halt;
 use super::objective::{Measurement, Objective};
 use super::observed::mean;
 use super::refine::BEND_RATIO_MAX;
-use super::replicates::fewest_width_ratio;
+use super::replicates::{BRIEF_REPLICATES, fewest_width_ratio};
 use super::search::Search;
 use crate::analysis::Estimate;
 
@@ -17,7 +17,7 @@ use crate::analysis::Estimate;
 const SMALL_RATIO: f64 = 1.0 / 12.0;
 
 /// The numbers of small runs to try, until they show that one large run is precise enough.
-const REPLICATE_COUNTS: [u32; 2] = [4, 8];
+const REPLICATE_COUNTS: [u32; 2] = [BRIEF_REPLICATES, 2 * BRIEF_REPLICATES];
 
 /// The large run has this multiple of the predicted ceiling, so that it usually violates the limit.
 const OVERSHOOT: f64 = 1.005;

@@ -7,11 +7,12 @@ use super::bracket::{Ends, estimate};
 use super::evaluations::Halt;
 use super::objective::{Measurement, Objective};
 use super::observed::mean;
+use super::replicates::BLOCK_REPLICATES;
 use super::variable::Range;
 use crate::analysis::LocalCurves;
 
 /// Distance of the outer values from the estimate, relative to it.
-const SPREAD_RATIO: f64 = 0.06;
+pub(super) const SPREAD_RATIO: f64 = 0.06;
 
 /// The maximum number of times that the three values are recentered on a new estimate.
 const MOVE_COUNT_MAX: usize = 8;
@@ -177,10 +178,9 @@ const NEAR_RATIO_MAX: f64 = 0.018;
 /// crossing, and stays it within twice the distance. Its runs are expensive, and its interval covers an error in the slope.
 const PROPORTIONAL_NEAR_RATIO_MAX: f64 = 0.025;
 
-/// One in `FULL_ONE_IN` replicates is measured at all three values, and at least `FULL_COUNT_MIN` if there is no
+/// One in `FULL_ONE_IN` replicates is measured at all three values, and at least a block if there is no
 /// anchor. The others differ only by an offset, so they are measured at one value near the crossing.
 const FULL_ONE_IN: u32 = 5;
-const FULL_COUNT_MIN: u32 = 10;
 
 /// How many of the replicates are measured at all three values if there is an anchor.
 fn full_count(replicate_count: u32) -> u32 {
@@ -195,7 +195,7 @@ pub(super) fn measure(
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
     let Crossing { design, anchor, is_proportional, .. } = *known;
-    let least = if anchor.is_some() { 1 } else { FULL_COUNT_MIN.min(replicate_count) };
+    let least = if anchor.is_some() { 1 } else { BLOCK_REPLICATES.min(replicate_count) };
     let full_count = if is_proportional { 1 } else { full_count(replicate_count).max(least) };
     let measurements = measure_design(objective, design, full_count)?;
     if measurements.iter().any(|measurement| measurement.is_over_budget) {

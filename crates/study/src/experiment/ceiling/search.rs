@@ -2,8 +2,8 @@
 
 use super::super::ExperimentError;
 use super::bracket::{
-    Bracket, Ends, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_narrow, narrow,
-    step_by_load,
+    Bracket, Ends, WIDTH_RATIO, bracket_by_doubling, bracket_by_load, bracket_near, holds_at, is_narrow,
+    narrow, step_by_load,
 };
 use super::crossed::Crossed;
 use super::ending::Ending;
@@ -17,9 +17,6 @@ use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES, LARGE_REPLICATES};
 use super::stability::{self, StabilityCrossings};
 use super::variable::Range;
 use crate::analysis::{Estimate, relative_change};
-
-/// The relative width to which the boundary of deadlocks is bracketed, unless the values are whole.
-const DEADLOCK_WIDTH_RATIO: f64 = 0.1;
 
 /// A search for a finer precision measures the slope at the crossing, and not at smaller values.
 const PROPORTIONAL_PRECISION_MIN: f64 = 0.01;
@@ -216,7 +213,7 @@ impl<'g> Search<'g> {
             return self.decide(&Bracket::Between { holds, breaks });
         }
         self.holds_at = Some(holds);
-        while !is_narrow(range, holds, breaks, DEADLOCK_WIDTH_RATIO) {
+        while !is_narrow(range, holds, breaks, WIDTH_RATIO) {
             let middle = range.nearest((holds + breaks) / 2.0);
             *(if holds_at(self.objective, middle, BLOCK_REPLICATES)? { &mut holds } else { &mut breaks }) =
                 middle;
