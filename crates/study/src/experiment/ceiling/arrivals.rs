@@ -16,10 +16,10 @@ use super::steadiness::has_constant_work;
 
 /// After this many latencies, clients that [start out of step](starts_out_of_step) arrive at a rate that is steady within
 /// 0.1 %.
-pub(super) const SETTLING_LATENCY_COUNT: f64 = 3.0;
+const SETTLING_LATENCY_COUNT: f64 = 3.0;
 
 /// Whether the first think time spreads the clients as later ones do: it is memoryless, and no shorter than a latency.
-pub(super) fn starts_out_of_step(think: &Sampler, latency_s: f64) -> bool {
+fn starts_out_of_step(think: &Sampler, latency_s: f64) -> bool {
     is_exponential(think) && think.mean() >= latency_s
 }
 

@@ -15,7 +15,6 @@ use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Model, Topology};
 
-use super::arrivals::{SETTLING_LATENCY_COUNT, starts_out_of_step};
 use super::steadiness::has_constant_work;
 use crate::analysis::utilization::LEVELING_RATIO;
 use crate::analysis::{StartUp, work_bias};
@@ -68,15 +67,9 @@ const PAUSE_COUNT_MAX: f64 = 20.0;
 /// The number of mean repair times after which the fraction of failed agents is steady.
 const REPAIR_COUNT: f64 = 5.0;
 
-/// A run with more events than this counts as long. It skips the drain, uses one pilot run, and is worth probing first.
+/// A run with more events than this counts as long. It uses one pilot run, and is worth probing first.
 /// With enough workflows, it is [large](RunSize::Large).
 pub(super) const LONG_EVENT_COUNT: f64 = 1_000_000.0;
-
-/// If a full-length run has more events than this, its warm-up gets no margin for effects that are known to be absent.
-const TIGHT_EVENT_COUNT: f64 = 2_000_000.0;
-
-/// Up to this fraction of reused answers, the warm-up need not fill the memories of the agents.
-const NEGLIGIBLE_REUSE_RATIO: f64 = 0.003;
 
 /// At or above this utilization, an inbox may be near the limit.
 const BUSY_INBOX_RATIO: f64 = 0.3;
@@ -218,13 +211,7 @@ pub(super) struct LengthChoice<'a> {
 
 impl LengthChoice<'_> {
     pub(super) fn length(&self) -> Length {
-        let LengthChoice { scenario, volume, .. } = *self;
-        self.custom_length().unwrap_or_else(|| {
-            // Draining tasks after the window does not affect utilization.
-            let is_long = volume.event_count >= LONG_EVENT_COUNT && scenario.workload.backlog.is_none();
-            let horizon = is_long.then_some(Horizon { drain: Some(SimDuration::ZERO), ..scenario.horizon });
-            Length { horizon, ..Length::whole(volume) }
-        })
+        self.custom_length().unwrap_or_else(|| Length::whole(self.volume))
     }
 
     /// Returns a custom length if the scenario's own is either much longer than needed or too short.
@@ -327,11 +314,7 @@ impl LengthChoice<'_> {
     /// allowance and agent memory.
     fn warm_up_s_min(&self, latency_s: f64) -> f64 {
         let scenario = self.scenario;
-        let is_tight = self.volume.event_count >= TIGHT_EVENT_COUNT && !self.references.is_empty();
         let cycles_s = match &scenario.workload.arrivals {
-            ArrivalPlan::Closed { think, .. } if is_tight && starts_out_of_step(think, latency_s) => {
-                (SETTLING_LATENCY_COUNT + 1.0) * latency_s
-            }
             ArrivalPlan::Closed { think, .. } => {
                 let think_s = think.mean() * libm::pow(think.cv(), 4.0).clamp(1.0, PAUSE_COUNT_MAX);
                 CYCLE_COUNT_MIN * (latency_s + think_s)
@@ -343,9 +326,7 @@ impl LengthChoice<'_> {
             FaultSchedule::Once { .. } => 0.0,
         });
         let provider_s = scenario.quotas_in_reach(self.agent_count).next().map(|_| PROVIDER_WARM_UP_S);
-        let reuses = |run: &&RunSummary| run.figures.value(MetricKey::Reuse) > Some(NEGLIGIBLE_REUSE_RATIO);
-        let memory = scenario.knowledge.as_ref().filter(|_| !is_tight || self.references.iter().any(reuses));
-        let memory_s = memory.and(scenario.horizon.warm_up).map(SimDuration::as_s);
+        let memory_s = scenario.knowledge.as_ref().and(scenario.horizon.warm_up).map(SimDuration::as_s);
         repairs_s.chain(provider_s).chain(memory_s).fold(cycles_s, f64::max)
     }
 }

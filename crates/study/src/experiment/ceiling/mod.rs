@@ -7,6 +7,8 @@
 //!
 //! Queueing theory only provides the first guess. A crossing is always simulated, though a large one perhaps
 //! only once. Only the absence of a distant one may be projected.
+//!
+//! A shortcut has to save a fifth of the events of some search. `benches/README.md` lists what each one saves.
 
 mod arrivals;
 mod bracket;

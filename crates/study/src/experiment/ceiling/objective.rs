@@ -9,8 +9,8 @@ use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
 use super::length::{RunSize, is_saturated};
 use super::observed::{
-    applies_to_coordinators, closed_overload, has_non_agent_bottleneck, limited_values, mean, overloads,
-    score, utilization_threshold, values_of,
+    applies_to_coordinators, has_non_agent_bottleneck, limited_values, mean, overloads, score,
+    utilization_threshold, values_of,
 };
 use super::probe::LOAD_RATIO_MIN;
 use crate::analysis::Excess;
@@ -390,8 +390,7 @@ impl Criteria<'_> {
             let growing = loads.filter(|load| load.is_limit() && !load.is_of_agents() && !is_idle(load));
             return Some(growing.map(|load| load.busy_ratio).fold(0.0, f64::max) / level);
         }
-        let offered = values_of(runs, MetricKey::OfferedLoad)
-            .map_or_else(|| closed_overload(&runs[0]), |offered| mean(&offered));
+        let offered = values_of(runs, MetricKey::OfferedLoad).map_or(0.0, |offered| mean(&offered));
         Some(busiest.max(offered) / level)
     }
 }

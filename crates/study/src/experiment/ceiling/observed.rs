@@ -4,8 +4,6 @@ use super::super::RunResult;
 use super::super::judgement::unbounded_queues;
 use super::super::queues::{queue_loads, utilizations, worst_period};
 use super::super::results::values_above_zero;
-use super::length::is_saturated;
-use crate::analysis::StartUp;
 use crate::analysis::utilization::{OVERLOADED_RATIO, SATURATED_RATIO};
 use crate::experiment::long_quotas::LongQuotas;
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
@@ -13,14 +11,6 @@ use ceiling_scenario::{Limit, Limited};
 
 /// Values are raised to at least this before taking their logarithm. It is below the clock resolution of 1 ns.
 pub(super) const VALUE_MIN: f64 = 1e-10;
-
-/// Returns an upper bound on the factor by which closed-loop clients would submit more work without the saturated
-/// resource, or zero if none is saturated. It ignores think times, because stepping too far down is cheap.
-pub(super) fn closed_overload(run: &RunResult) -> f64 {
-    let start_up = StartUp::of(&run.summary).filter(|_| is_saturated(&run.summary));
-    start_up
-        .map_or(0.0, |start_up| start_up.latency_s / (start_up.latency_s - start_up.wait_s).max(VALUE_MIN))
-}
 
 /// Returns `true` if a limit can apply to the utilization of coordinators.
 pub(super) fn applies_to_coordinators(limit: &Limit) -> bool {
