@@ -49,8 +49,8 @@ impl Results {
         CeilingStudy::new(self.study.base(), found.clone())
     }
 
-    fn cells<'a>(&'a self, cells: &'a [CellResult]) -> report::Study<'a> {
-        report::Study { loaded: self.study.base(), cells, found: &[] }
+    fn cells<'a>(&'a self, cells: &'a [CellResult]) -> report::RunStudy<'a> {
+        report::RunStudy { loaded: self.study.base(), cells, found: &[] }
     }
 
     fn output(&self) -> Result<Vec<OutputFile>, StudyError> {

@@ -6,7 +6,7 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
 use ceiling_model::swarm::Source;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_report::report::{Study, runs_csv};
+use ceiling_report::report::{RunStudy, runs_csv};
 use ceiling_scenario::LoadedSweep;
 use ceiling_scenario::document::Sources;
 use ceiling_sim::{RunRequest, TraceRequest, run, trace};
@@ -301,7 +301,7 @@ fn output_is_deterministic(trial: &ModelTrial<'_>) -> Result<(), String> {
         run.summary = RunSummary { status, is_growing, ..summary.clone() };
     }
     let bytes = |cells: &[CellResult]| {
-        let study = Study { loaded: trial.loaded, cells, found: &[] };
+        let study = RunStudy { loaded: trial.loaded, cells, found: &[] };
         runs_csv(&study, &study.kinds())
     };
     let (one, other) = (bytes(&on_one), bytes(&on_two));

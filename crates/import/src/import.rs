@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use ceiling_serving::REPLICA_COUNT_MAX;
 
-use crate::backtest::Trial;
+use crate::backtest::BacktestRun;
 use crate::error::ImportError;
 use crate::limits::thresholds::Threshold;
 use crate::limits::{self, Given, thresholds};
@@ -199,12 +199,12 @@ impl Import {
         // A timeline would lose the open questions.
         let timeline =
             if record.open_questions.is_empty() { timeline::encode(&workload, self) } else { Vec::new() };
-        let trial = Trial::fit(&mut workload, &self.given, &mut record, timeline, table_name)?;
+        let trial = BacktestRun::fit(&mut workload, &self.given, &mut record, timeline, table_name)?;
         let backtest = match &holdout {
             Some(other) => trial.against(other)?,
             None => trial.against_end(self.holdout)?,
         };
-        let Trial { mut system, scenario, .. } = trial;
+        let BacktestRun { mut system, scenario, .. } = trial;
         if holdout.is_some() && backtest.is_none() {
             let need = if workload.tests.is_empty() {
                 "at least ten completed requests or jobs"
@@ -239,7 +239,8 @@ impl Import {
             let mut workload = workload.clone();
             let mut record = record.clone();
             if is_replayed {
-                let trial = Trial::fit(&mut workload, &self.given, &mut record, Vec::new(), "times.csv")?;
+                let trial =
+                    BacktestRun::fit(&mut workload, &self.given, &mut record, Vec::new(), "times.csv")?;
                 return Ok(trial.system.findings());
             }
             let (limits, load) = limits::find(&mut workload, &self.given, &mut record)?;

@@ -15,7 +15,7 @@ use ceiling_study::session::Study;
 use ceiling_tables::internal::reopen;
 use toml::Value;
 
-use crate::backtest::Trial;
+use crate::backtest::BacktestRun;
 use crate::error::ImportError;
 use crate::import::Import;
 use crate::limits::Given;
@@ -125,7 +125,8 @@ fn refit(
     let scenario = |given: Given| {
         let mut workload = workload.clone();
         let mut record = Record { known_server, ..Record::default() };
-        Trial::fit(&mut workload, &given, &mut record, Vec::new(), table_name).map(|trial| trial.scenario)
+        BacktestRun::fit(&mut workload, &given, &mut record, Vec::new(), table_name)
+            .map(|trial| trial.scenario)
     };
     let after = scenario(later.or(&given))?;
     let before = scenario(given)?;

@@ -7,11 +7,11 @@ use ceiling_scenario::internal::RouterFile;
 use ceiling_study::experiment::what_if::{Bisection, Bracket};
 use ceiling_study::session::StudyError;
 
-use crate::changes::{Change, Trial};
+use crate::changes::{Change, TriedChange};
 use crate::runner::Proposal;
 use crate::sharing::Sharing;
 use crate::survey::Survey;
-use crate::verdict::Verdict;
+use crate::verdict::PlanVerdict;
 
 const SUBAGENT_CAPS: [u32; 9] = [64, 32, 16, 8, 6, 4, 3, 2, 1];
 const LIFETIMES_MIN: [u32; 5] = [10, 15, 30, 60, 1_440];
@@ -33,7 +33,7 @@ pub(crate) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Ve
         .chain(topologies(survey))
         .chain(shared_cache)
         .map(|step| vec![step]);
-    let trial = Trial::of(survey);
+    let trial = TriedChange::of(survey);
     let mut changes = Vec::new();
     for mut ladder in [subagent_caps(survey), lifetimes(survey)].into_iter().chain(singles) {
         let Some(largest) = ladder.last() else { continue };
@@ -43,13 +43,17 @@ pub(crate) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Ve
         }
         let index = if is_enough { smallest_enough(&trial, &ladder)? } else { ladder.len() - 1 };
         let step = ladder.swap_remove(index);
-        changes.push(trial.change(step.0, step.1, if is_enough { Verdict::Yes } else { Verdict::No })?);
+        changes.push(trial.change(
+            step.0,
+            step.1,
+            if is_enough { PlanVerdict::Yes } else { PlanVerdict::No },
+        )?);
     }
     Ok(changes)
 }
 
 /// The index of the smallest step that reaches the target, if the largest does.
-fn smallest_enough(trial: &Trial<'_>, ladder: &Ladder) -> Result<usize, StudyError> {
+fn smallest_enough(trial: &TriedChange<'_>, ladder: &Ladder) -> Result<usize, StudyError> {
     let all = Bracket { passes: (ladder.len() - 1) as f64, fails: -1.0 };
     let found =
         Bisection::WHOLE_NUMBERS.narrow(all, |index| trial.is_enough(&ladder[index as usize].1).map(Some))?;

@@ -9,7 +9,7 @@ use ceiling_wording::verdict::VerdictText;
 
 use crate::performance::Performance;
 use crate::sections::{cost, or_missing};
-use crate::{CapacityPlan, Verdict};
+use crate::{CapacityPlan, PlanVerdict};
 
 /// The lines of a plan, with its table and its footer.
 const LINE_COUNT_MAX: usize = 20;
@@ -36,7 +36,7 @@ fn form(plan: &CapacityPlan) -> Form {
         form.add_recovery(recovery, plan.is_recovery_asked);
     }
     form.add(plan.notes_on_input());
-    let failed = plan.thresholds().iter().filter(|one| one.holds == Verdict::No && !one.is_cited);
+    let failed = plan.thresholds().iter().filter(|one| one.holds == PlanVerdict::No && !one.is_cited);
     form.add(
         failed
             .map(|one| Note::FailedRequirement { limit: one.limit.clone(), observed: one.observed.clone() }),
@@ -44,7 +44,7 @@ fn form(plan: &CapacityPlan) -> Form {
 
     // Only the first change is part of the result.
     let changes = plan.notes_on_changes();
-    let is_needed = plan.verdict() != Verdict::Yes || changes.len() > 1;
+    let is_needed = plan.verdict() != PlanVerdict::Yes || changes.len() > 1;
     for (index, note) in changes.into_iter().enumerate().filter(|_| is_needed) {
         form.add_as(if index == 0 || plan.table.is_some() { Rank::Result } else { Rank::Hint }, [note]);
     }

@@ -18,7 +18,7 @@ use crate::point::Point;
 use crate::runner::{Pace, Proposal};
 use crate::setting::Setting;
 use crate::survey::Survey;
-use crate::verdict::Verdict;
+use crate::verdict::PlanVerdict;
 
 /// The most replicates of a run that confirms a change.
 const REPLICATE_COUNT_MAX: u32 = 5;
@@ -44,7 +44,7 @@ pub(crate) struct Change {
     pub(crate) settings: Vec<String>,
     pub(crate) topology: Option<String>,
     /// What a run has shown. It is unknown if the target is too large to simulate.
-    pub(crate) reaches_target: Verdict,
+    pub(crate) reaches_target: PlanVerdict,
     /// What follows, as a sentence.
     pub(crate) remark: Option<String>,
     pub(crate) at_target: Option<Performance>,
@@ -67,17 +67,17 @@ pub(crate) fn are_needed(survey: &Survey<'_>, answer: &Answer) -> bool {
 }
 
 /// Runs variants a little above the target, so that a change also holds within the margin of error.
-pub(crate) struct Trial<'a> {
+pub(crate) struct TriedChange<'a> {
     survey: &'a Survey<'a>,
     load: f64,
 }
 
-impl<'a> Trial<'a> {
+impl<'a> TriedChange<'a> {
     pub(crate) fn of(survey: &'a Survey<'a>) -> Self {
         let intervals = survey.ceiling().into_iter().chain(survey.capacity()).filter(|load| load.value > 0.0);
         let error_ratio = intervals.map(|load| 1.0 - load.lower / load.value).fold(0.0, f64::max);
         let load = survey.target / (1.0 - error_ratio.min(ERROR_RATIO_MAX) - SEARCH_ERROR_RATIO);
-        Trial { survey, load: if survey.runner.axis.unit == Unit::Rate { load } else { load.ceil() } }
+        TriedChange { survey, load: if survey.runner.axis.unit == Unit::Rate { load } else { load.ceil() } }
     }
 
     fn run_at(&self, proposal: &Proposal, load: f64) -> Result<Option<Point>, StudyError> {
@@ -102,7 +102,7 @@ impl<'a> Trial<'a> {
         Ok(Some(self.holds(&point) && self.is_before_peak(proposal)? && self.is_confirmed(proposal)?))
     }
 
-    /// Like [`Trial::passes`]. A proposal that is too large to simulate is not known to be enough.
+    /// Like [`TriedChange::passes`]. A proposal that is too large to simulate is not known to be enough.
     pub(crate) fn is_enough(&self, proposal: &Proposal) -> Result<bool, StudyError> {
         Ok(self.passes(proposal)? == Some(true))
     }
@@ -141,17 +141,17 @@ impl<'a> Trial<'a> {
         &self,
         what: String,
         proposal: Proposal,
-        reaches_target: Verdict,
+        reaches_target: PlanVerdict,
     ) -> Result<Change, StudyError> {
         let target = self.survey.target;
         let mut point = None;
-        if reaches_target == Verdict::Yes {
+        if reaches_target == PlanVerdict::Yes {
             let written = self.survey.runner.run_as_written(&proposal, target, self.pace())?;
             point = if written.is_some() { written } else { self.run_at(&proposal, target)? };
         }
         // The trials may have used a stand-in.
         let fails = point.as_ref().is_some_and(|point| point.judgement.support() == Support::Unsupported);
-        let (reaches_target, point) = if fails { (Verdict::No, None) } else { (reaches_target, point) };
+        let (reaches_target, point) = if fails { (PlanVerdict::No, None) } else { (reaches_target, point) };
         let unseen = point.iter().flat_map(|point| Note::of_unseen(&point.judgement.caveats)).next();
         let remark = unseen.map(|note| words(&note, &names::terms(self.survey)));
         let topologies = &self.survey.runner.scenario().topologies;
@@ -180,17 +180,17 @@ struct Raises<'a>(Vec<Option<Raise<'a>>>);
 
 /// Raises the limits that the target exceeds. Returns `None` if no key sets any of them.
 pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Option<Change>, StudyError> {
-    let trial = Trial::of(survey);
+    let trial = TriedChange::of(survey);
     let mut raises = Raises::estimated(&trial, rows);
     let (reaches_target, obstacle) = raises.raise_until_enough(&trial, rows)?;
-    if reaches_target == Verdict::Yes {
+    if reaches_target == PlanVerdict::Yes {
         raises.lower(&trial)?;
     }
     if let Some(obstacle) = obstacle {
         let change = trial.change(
             "higher limits do not reach the target".to_owned(),
             Proposal::default(),
-            Verdict::No,
+            PlanVerdict::No,
         )?;
         return Ok(Some(Change { remark: Some(obstacle), ..change }));
     }
@@ -223,7 +223,7 @@ pub(crate) fn raised_limits(survey: &Survey<'_>, rows: &[LimitRow]) -> Result<Op
 
 impl<'a> Raises<'a> {
     /// Sizes each limit so that its utilization is just allowed.
-    fn estimated(trial: &Trial<'_>, rows: &'a [LimitRow]) -> Self {
+    fn estimated(trial: &TriedChange<'_>, rows: &'a [LimitRow]) -> Self {
         let (survey, level) = (trial.survey, trial.survey.runner.utilization_max());
         let raise = |(row, demand): (&'a LimitRow, &crate::headroom::Demand)| {
             let written = row.setting.as_ref()?;
@@ -268,14 +268,14 @@ impl<'a> Raises<'a> {
     /// Raises the busiest resource until a run passes. Otherwise also returns a sentence on what still fails.
     fn raise_until_enough(
         &mut self,
-        trial: &Trial<'_>,
+        trial: &TriedChange<'_>,
         rows: &[LimitRow],
-    ) -> Result<(Verdict, Option<String>), StudyError> {
+    ) -> Result<(PlanVerdict, Option<String>), StudyError> {
         for round in 0.. {
             let Some(point) = trial.run_at(&self.proposal(), trial.load)? else { break };
             let holds = trial.holds(&point);
             if holds && trial.is_before_peak(&self.proposal())? && trial.is_confirmed(&self.proposal())? {
-                return Ok((Verdict::Yes, None));
+                return Ok((PlanVerdict::Yes, None));
             }
             let cache = trial.survey.found.peak().filter(|_| holds).map(|peak| &peak.cache);
             let busiest =
@@ -293,16 +293,16 @@ impl<'a> Raises<'a> {
                 let too_near = cache.map(|_| "the target is too near the peak of the throughput".to_owned());
                 let reason =
                     too_near.unwrap_or_else(|| reason(&point.judgement, &names::terms(trial.survey)));
-                return Ok((Verdict::No, Some(format!("With them, {reason}."))));
+                return Ok((PlanVerdict::No, Some(format!("With them, {reason}."))));
             };
             raise.floor = raise.new.value;
             raise.new = raise.new.at_least(raise.new.value * (1.0 + 0.04 * libm::pow(2.0, round.into())));
         }
-        Ok((Verdict::Unknown, None))
+        Ok((PlanVerdict::Unknown, None))
     }
 
     /// Lowers each raised limit by bisection, as far as the runs pass.
-    fn lower(&mut self, trial: &Trial<'_>) -> Result<(), StudyError> {
+    fn lower(&mut self, trial: &TriedChange<'_>) -> Result<(), StudyError> {
         for index in 0..self.0.len() {
             let Some(raise) = self.0[index].clone() else { continue };
             let written = raise.written.value;

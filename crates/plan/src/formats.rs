@@ -3,7 +3,7 @@
 use ceiling_report::internal::{Case, CaseOutcome, Suite, escaped_markdown as escaped, junit_report};
 use ceiling_wording::columns::aligned;
 
-use crate::{CapacityPlan, Section, Threshold, Verdict};
+use crate::{CapacityPlan, PlanVerdict, Section, Threshold};
 
 const LOADS: &str = "Load";
 const REQUIREMENTS: &str = "Requirements at the target";
@@ -16,9 +16,9 @@ pub fn plan_text(plan: &CapacityPlan) -> String {
     };
     let threshold = |one: &Threshold| {
         let holds = match one.holds {
-            Verdict::Yes => "holds",
-            Verdict::No => "fails",
-            Verdict::Unknown => "unknown",
+            PlanVerdict::Yes => "holds",
+            PlanVerdict::No => "fails",
+            PlanVerdict::Unknown => "unknown",
         };
         vec![holds.to_owned(), one.limit.clone(), one.observed.clone()]
     };
@@ -40,9 +40,9 @@ pub fn plan_json(plan: &CapacityPlan) -> String {
 /// The plan as GitHub-flavored Markdown.
 pub fn plan_markdown(plan: &CapacityPlan) -> String {
     let mark = |verdict| match verdict {
-        Verdict::Yes => "✅",
-        Verdict::No => "❌",
-        Verdict::Unknown => "⚠️",
+        PlanVerdict::Yes => "✅",
+        PlanVerdict::No => "❌",
+        PlanVerdict::Unknown => "⚠️",
     };
     let mut text = format!("### {} ceiling: {}\n", mark(plan.verdict()), escaped(plan.answer()));
     text += &markdown_section(plan.what_to_change());
@@ -72,15 +72,15 @@ fn markdown_section(section: Section) -> String {
 /// A JUnit report with a test case for the verdict and for each requirement. Only the verdict fails if it is unknown.
 pub fn plan_junit(plan: &CapacityPlan) -> String {
     let outcome = match plan.verdict() {
-        Verdict::Yes => CaseOutcome::Passed,
-        Verdict::No => CaseOutcome::Failed("no", vec![plan.answer().to_owned()]),
-        Verdict::Unknown => CaseOutcome::Failed("unknown", vec![plan.answer().to_owned()]),
+        PlanVerdict::Yes => CaseOutcome::Passed,
+        PlanVerdict::No => CaseOutcome::Failed("no", vec![plan.answer().to_owned()]),
+        PlanVerdict::Unknown => CaseOutcome::Failed("unknown", vec![plan.answer().to_owned()]),
     };
     let of_threshold = |one: &Threshold| {
         let outcome = match one.holds {
-            Verdict::Yes => CaseOutcome::Passed,
-            Verdict::No => CaseOutcome::Failed("limit", vec![one.observed.clone()]),
-            Verdict::Unknown => CaseOutcome::Skipped(format!("unknown: {}", one.observed)),
+            PlanVerdict::Yes => CaseOutcome::Passed,
+            PlanVerdict::No => CaseOutcome::Failed("limit", vec![one.observed.clone()]),
+            PlanVerdict::Unknown => CaseOutcome::Skipped(format!("unknown: {}", one.observed)),
         };
         Case { name: one.limit.clone(), outcome }
     };

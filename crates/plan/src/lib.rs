@@ -66,7 +66,7 @@ use self::sharing::Sharing;
 use self::survey::Survey;
 use self::table::TableView;
 use self::unknowns::Unknown;
-pub use self::verdict::Verdict;
+pub use self::verdict::PlanVerdict;
 use self::verdict::Wording;
 use self::waterfall::Waterfall;
 
@@ -89,7 +89,7 @@ pub struct PlanRequest {
 /// The answer to a [`PlanRequest`]. Its serialized form is the JSON of `ceiling plan`.
 #[derive(Clone, Debug, Serialize)]
 pub struct CapacityPlan {
-    verdict: Verdict,
+    verdict: PlanVerdict,
     /// The verdict and its reason, as sentences.
     answer: String,
     scenario: String,
@@ -280,7 +280,7 @@ impl CapacityPlan {
         }
         for one in &mut self.thresholds {
             (one.holds, one.observed) =
-                (Verdict::Unknown, "the scenario does not reproduce its input".to_owned());
+                (PlanVerdict::Unknown, "the scenario does not reproduce its input".to_owned());
         }
         self.limits.iter_mut().for_each(|limit| limit.saturates_at = None);
         CapacityPlan { curve: Vec::new(), changes: Vec::new(), notes: Vec::new(), ..self }
@@ -288,7 +288,7 @@ impl CapacityPlan {
 
     /// The overrides of the first change that reaches the target.
     pub fn first_change(&self) -> Option<&[String]> {
-        let mut confirmed = self.changes.iter().filter(|change| change.reaches_target == Verdict::Yes);
+        let mut confirmed = self.changes.iter().filter(|change| change.reaches_target == PlanVerdict::Yes);
         Some(&confirmed.next()?.settings[..]).filter(|settings| !settings.is_empty())
     }
 
@@ -317,7 +317,7 @@ impl CapacityPlan {
     }
 
     /// Whether the system holds at the target.
-    pub fn verdict(&self) -> Verdict {
+    pub fn verdict(&self) -> PlanVerdict {
         self.verdict
     }
 

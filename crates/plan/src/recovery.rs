@@ -11,7 +11,7 @@ use ceiling_wording::verdict::Claim;
 
 use crate::survey::Survey;
 use crate::verdict::{Cited, Wording};
-use crate::{CapacityPlan, Threshold, Verdict};
+use crate::{CapacityPlan, PlanVerdict, Threshold};
 
 /// Tests the target, unless it fails without a stall.
 pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Result<Option<Recovery>, StudyError> {
@@ -47,7 +47,7 @@ impl CapacityPlan {
         let untested = "Only a target that holds in a simulation is tested for recovery";
         let support = self.recovery.as_ref().map_or(Support::Unknown, Recovery::support);
         let observed = self.recovery.as_ref().map_or(untested.to_owned(), finding);
-        let overrules = self.verdict == Verdict::Yes && support != Support::Supported;
+        let overrules = self.verdict == PlanVerdict::Yes && support != Support::Supported;
         if overrules {
             let requirement = format!("the requirement \"recovers\" at {}", self.unit.format(self.target));
             let reason = self.recovery.as_ref().map_or(format!("{untested}."), sentences);

@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use crate::names;
 use crate::survey::Survey;
-use crate::verdict::{Cited, Verdict};
+use crate::verdict::{Cited, PlanVerdict};
 
 /// One requirement, and what the target does to it.
 #[derive(Clone, Debug, Serialize)]
@@ -22,7 +22,7 @@ pub struct Threshold {
     /// The requirement, in words.
     pub limit: String,
     /// Whether it holds at the target.
-    pub holds: Verdict,
+    pub holds: PlanVerdict,
     /// The value at the target, in words.
     pub observed: String,
     /// Whether the verdict of the plan gives that value as its reason.
@@ -31,7 +31,11 @@ pub struct Threshold {
 }
 
 impl Threshold {
-    pub(crate) fn new(limit: impl Into<String>, holds: Verdict, observed: impl Into<String>) -> Threshold {
+    pub(crate) fn new(
+        limit: impl Into<String>,
+        holds: PlanVerdict,
+        observed: impl Into<String>,
+    ) -> Threshold {
         Threshold { limit: limit.into(), holds, observed: observed.into(), is_cited: false }
     }
 }

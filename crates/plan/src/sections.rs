@@ -18,7 +18,7 @@ use crate::headroom::{LimitRow, Source};
 use crate::load::Unit;
 use crate::performance::{Interval, Performance};
 use crate::unknowns::Unknown;
-use crate::verdict::Verdict;
+use crate::verdict::PlanVerdict;
 
 const MISSING: &str = "–";
 
@@ -227,7 +227,8 @@ impl CapacityPlan {
         if let Some(table) = &self.table {
             return table.notes.clone();
         }
-        let is_listed = |change: &&Change| change.reaches_target != Verdict::No || change.remark.is_some();
+        let is_listed =
+            |change: &&Change| change.reaches_target != PlanVerdict::No || change.remark.is_some();
         let (listed, others): (Vec<&Change>, Vec<&Change>) = self.changes.iter().partition(is_listed);
         let mut notes = Vec::from_iter(listed.into_iter().map(|change| Note::Change {
             what: change.what.clone(),
@@ -253,9 +254,9 @@ impl CapacityPlan {
             _ if self.recovery.as_ref().is_some_and(|recovery| recovery.collapse().is_some()) => {
                 Unchanged::HoldsWithoutStall
             }
-            Verdict::Yes => Unchanged::Holds,
-            Verdict::No => Unchanged::Unreached,
-            Verdict::Unknown => {
+            PlanVerdict::Yes => Unchanged::Holds,
+            PlanVerdict::No => Unchanged::Unreached,
+            PlanVerdict::Unknown => {
                 match self.needed_quotas().filter(|_| self.limits.is_empty() && !self.evidence.is_mocked) {
                     Some(note) => return note,
                     None => Unchanged::KnownLimitsHold,

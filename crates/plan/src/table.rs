@@ -23,7 +23,7 @@ use crate::sections::or_missing;
 use crate::table_verdict::{NOT_MEASURED, UNSATURATED, judge, with_range};
 use crate::unknowns::{Unknown, of_input};
 use crate::verdict::{Cited, Wording};
-use crate::{CapacityPlan, PlanRequest, Section, Threshold, Verdict, requirement_rows};
+use crate::{CapacityPlan, PlanRequest, PlanVerdict, Section, Threshold, requirement_rows};
 
 /// The number of points of the forecast's line.
 const FORECAST_POINT_COUNT: u32 = 12;
@@ -66,11 +66,11 @@ pub(crate) fn contradicts(study: &Study, of_rows: &CapacityPlan, of_runs: &Capac
     let Some(table) = written.and_then(ScalingTable::new) else { return false };
     let measured = || of_rows.thresholds.iter().filter(|one| one.limit != UNSATURATED);
     let is_measured = measured().count() == of_rows.thresholds.len();
-    let is_refuted = measured().any(|one| one.holds == Verdict::No) && of_runs.verdict != Verdict::No;
-    let is_extended = of_runs.verdict == Verdict::Yes && of_runs.target > table.last_size();
+    let is_refuted = measured().any(|one| one.holds == PlanVerdict::No) && of_runs.verdict != PlanVerdict::No;
+    let is_extended = of_runs.verdict == PlanVerdict::Yes && of_runs.target > table.last_size();
     let is_too_fast = is_refuted || is_extended && table.last_to_best() < KEPT_RATIO_MIN;
     let holds_at = bounds(&table, |size| overall(&thresholds(study, &table, size)).0)[0];
-    let is_too_slow = of_rows.verdict == Verdict::Yes && of_runs.verdict != Verdict::Yes
+    let is_too_slow = of_rows.verdict == PlanVerdict::Yes && of_runs.verdict != PlanVerdict::Yes
         || of_runs.ceiling.zip(holds_at).is_some_and(|(ceiling, size)| ceiling.upper < size);
     is_too_fast && is_unchanged(study, &QUOTA_KEYS) || is_measured && is_too_slow && is_unchanged(study, &[])
 }
@@ -163,13 +163,13 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
 fn thresholds(study: &Study, table: &ScalingTable, size: f64) -> Vec<Threshold> {
     let of_limit = |limit| {
         let own = judge(table, limit, size);
-        if own.holds == Verdict::Unknown
-            || is_unchanged(study, if own.holds == Verdict::No { &QUOTA_KEYS } else { &[] })
+        if own.holds == PlanVerdict::Unknown
+            || is_unchanged(study, if own.holds == PlanVerdict::No { &QUOTA_KEYS } else { &[] })
         {
             return own;
         }
         Threshold {
-            holds: Verdict::Unknown,
+            holds: PlanVerdict::Unknown,
             observed: format!("before your changes, {}", own.observed),
             ..own
         }
@@ -178,20 +178,20 @@ fn thresholds(study: &Study, table: &ScalingTable, size: f64) -> Vec<Threshold> 
 }
 
 /// The verdict on all requirements, and the first that has it.
-fn overall(thresholds: &[Threshold]) -> (Verdict, Option<&Threshold>) {
-    let with = |verdict: Verdict| thresholds.iter().find(|one| one.holds == verdict);
-    let deciding = with(Verdict::No).or(with(Verdict::Unknown)).or(thresholds.first());
-    (deciding.map_or(Verdict::Unknown, |one| one.holds), deciding)
+fn overall(thresholds: &[Threshold]) -> (PlanVerdict, Option<&Threshold>) {
+    let with = |verdict: PlanVerdict| thresholds.iter().find(|one| one.holds == verdict);
+    let deciding = with(PlanVerdict::No).or(with(PlanVerdict::Unknown)).or(thresholds.first());
+    (deciding.map_or(PlanVerdict::Unknown, |one| one.holds), deciding)
 }
 
 /// The last row that holds before the first that fails, and that one.
-fn bounds(table: &ScalingTable, verdict_at: impl Fn(f64) -> Verdict) -> [Option<f64>; 2] {
+fn bounds(table: &ScalingTable, verdict_at: impl Fn(f64) -> PlanVerdict) -> [Option<f64>; 2] {
     let sizes = || table.sizes().iter().copied();
     let holds_at = sizes()
-        .take_while(|size| verdict_at(*size) != Verdict::No)
-        .filter(|size| verdict_at(*size) == Verdict::Yes)
+        .take_while(|size| verdict_at(*size) != PlanVerdict::No)
+        .filter(|size| verdict_at(*size) == PlanVerdict::Yes)
         .last();
-    [holds_at, sizes().find(|size| verdict_at(*size) == Verdict::No && Some(*size) > holds_at)]
+    [holds_at, sizes().find(|size| verdict_at(*size) == PlanVerdict::No && Some(*size) > holds_at)]
 }
 
 fn performance(table: &ScalingTable, size: f64) -> Performance {
@@ -215,11 +215,11 @@ fn gap(study: &Study, table: &ScalingTable, deciding: Option<&Threshold>, target
     let column = table.columns().keys().next_back().copied().unwrap_or(table.basis());
     let is_row = table.sizes().contains(&target);
     match deciding.holds {
-        Verdict::Unknown if !is_row && deciding.observed != NOT_MEASURED => {
+        PlanVerdict::Unknown if !is_row && deciding.observed != NOT_MEASURED => {
             Some(Gap::NoRow { user_count: target.floor() })
         }
         _ if deciding.limit == UNSATURATED => Some(Gap::NoUtilization { column }),
-        Verdict::Unknown => Some(Gap::NoColumn { limit: deciding.limit.clone(), column }),
+        PlanVerdict::Unknown => Some(Gap::NoColumn { limit: deciding.limit.clone(), column }),
         _ => None,
     }
 }

@@ -10,7 +10,7 @@ use ceiling_wording::replay::amount;
 use ceiling_wording::scaling_table::label;
 
 use crate::load::Unit;
-use crate::{Threshold, Verdict};
+use crate::{PlanVerdict, Threshold};
 
 /// A table has no utilization, so this stands for the default requirement.
 pub(crate) const UNSATURATED: &str = "more load adds throughput";
@@ -27,7 +27,7 @@ pub(crate) fn judge(table: &ScalingTable, limit: &Limit, size: f64) -> Threshold
         _ if CeilingFile::default().limits.contains(&limit.text) => return saturation(table, size),
         // A saturated system violates any stated utilization, but the rows cannot confirm one.
         Some(MetricKey::BusiestResource)
-            if limit.relation.is_upper() && saturation(table, size).holds == Verdict::No =>
+            if limit.relation.is_upper() && saturation(table, size).holds == PlanVerdict::No =>
         {
             return saturation(table, size);
         }
@@ -43,7 +43,7 @@ pub(crate) fn judge(table: &ScalingTable, limit: &Limit, size: f64) -> Threshold
         true => latency(table, limit, column, size),
         false => throughput(table, limit, column, size),
     });
-    let (holds, observed) = judged.unwrap_or((Verdict::Unknown, NOT_MEASURED.to_owned()));
+    let (holds, observed) = judged.unwrap_or((PlanVerdict::Unknown, NOT_MEASURED.to_owned()));
     Threshold::new(limit_label(&limit.text), holds, observed)
 }
 
@@ -72,14 +72,14 @@ fn saturation(table: &ScalingTable, size: f64) -> Threshold {
     let slowdown = table.slowdown_at(size).filter(|_| size <= table.last_size());
     let (holds, observed) = match (most, slowdown) {
         (Some(most), _) if size > most => {
-            (Verdict::No, format!("beyond {}, throughput grows by a tenth at most", users(most)))
+            (PlanVerdict::No, format!("beyond {}, throughput grows by a tenth at most", users(most)))
         }
         (_, Some(factor)) if factor <= SLOWDOWN_MAX && size > table.sizes()[0] || size <= least => {
-            (Verdict::Yes, "throughput grows up to there".to_owned())
+            (PlanVerdict::Yes, "throughput grows up to there".to_owned())
         }
-        (_, Some(_)) => (Verdict::Unknown, "throughput may have leveled off there".to_owned()),
-        _ if size <= least => (Verdict::Yes, "throughput grows up to there".to_owned()),
-        _ => (Verdict::Unknown, outside(table, size)),
+        (_, Some(_)) => (PlanVerdict::Unknown, "throughput may have leveled off there".to_owned()),
+        _ if size <= least => (PlanVerdict::Yes, "throughput grows up to there".to_owned()),
+        _ => (PlanVerdict::Unknown, outside(table, size)),
     };
     Threshold::new(UNSATURATED, holds, observed)
 }
@@ -101,19 +101,24 @@ fn throughput(
     limit: &Limit,
     column: TableColumn,
     size: f64,
-) -> Option<(Verdict, String)> {
+) -> Option<(PlanVerdict, String)> {
     let (values, is_trusted) = (table.value_at(column, size)?, table.is_trusted(size));
     let holds = match [values[0], values[2]].map(|value| limit.holds(value)) {
-        [true, true] if is_trusted => Verdict::Yes,
-        [false, false] => Verdict::No,
-        _ => Verdict::Unknown,
+        [true, true] if is_trusted => PlanVerdict::Yes,
+        [false, false] => PlanVerdict::No,
+        _ => PlanVerdict::Unknown,
     };
     let verb = if size > table.last_size() { "is forecast at" } else { "is" };
     Some((holds, format!("{} {verb} {}", label(column), with_range(column, values, is_trusted))))
 }
 
 /// Judges by `column`, or else by another percentile that bounds it.
-fn latency(table: &ScalingTable, limit: &Limit, column: TableColumn, size: f64) -> Option<(Verdict, String)> {
+fn latency(
+    table: &ScalingTable,
+    limit: &Limit,
+    column: TableColumn,
+    size: f64,
+) -> Option<(PlanVerdict, String)> {
     if let Some(values) = table.columns().get(&column) {
         return Some(latency_by_rows(table, limit, (column, values), size));
     }
@@ -122,7 +127,7 @@ fn latency(table: &ScalingTable, limit: &Limit, column: TableColumn, size: f64) 
     others.into_iter().find_map(|(other, values)| {
         let (holds, observed) = latency_by_rows(table, limit, (*other, values), size);
         let is_higher = (*other > column) == limit.relation.is_upper();
-        (holds == if is_higher { Verdict::Yes } else { Verdict::No }).then_some((holds, observed))
+        (holds == if is_higher { PlanVerdict::Yes } else { PlanVerdict::No }).then_some((holds, observed))
     })
 }
 
@@ -132,7 +137,7 @@ fn latency_by_rows(
     limit: &Limit,
     (column, values): (TableColumn, &[f64]),
     size: f64,
-) -> (Verdict, String) {
+) -> (PlanVerdict, String) {
     let row = |index: usize| {
         let (value, size) = (formatted(column, values[index]), users(table.sizes()[index]));
         format!("{} was {value} with {size}", label(column))
@@ -141,16 +146,16 @@ fn latency_by_rows(
     let is_upper = limit.relation.is_upper();
     match table.neighbors(size) {
         Some([below, above]) if below == above => {
-            (if holds(below) { Verdict::Yes } else { Verdict::No }, row(below))
+            (if holds(below) { PlanVerdict::Yes } else { PlanVerdict::No }, row(below))
         }
-        Some([_, above]) if (0..=above).all(holds) => (Verdict::Yes, row(above)),
-        Some([below, above]) if !holds(below) && !holds(above) => (Verdict::No, row(below)),
+        Some([_, above]) if (0..=above).all(holds) => (PlanVerdict::Yes, row(above)),
+        Some([below, above]) if !holds(below) && !holds(above) => (PlanVerdict::No, row(below)),
         Some([below, above]) => {
             let (value, size) = (formatted(column, values[above]), users(table.sizes()[above]));
-            (Verdict::Unknown, format!("{}, and {value} with {size}", row(below)))
+            (PlanVerdict::Unknown, format!("{}, and {value} with {size}", row(below)))
         }
-        None if size > table.last_size() && is_upper && !holds(last) => (Verdict::No, row(last)),
-        None if size < table.sizes()[0] && is_upper && holds(0) => (Verdict::Yes, row(0)),
-        None => (Verdict::Unknown, format!("{}, and latency cannot be forecast", outside(table, size))),
+        None if size > table.last_size() && is_upper && !holds(last) => (PlanVerdict::No, row(last)),
+        None if size < table.sizes()[0] && is_upper && holds(0) => (PlanVerdict::Yes, row(0)),
+        None => (PlanVerdict::Unknown, format!("{}, and latency cannot be forecast", outside(table, size))),
     }
 }

@@ -22,7 +22,7 @@ use crate::survey::Survey;
 /// Whether the system, or one of the requirements, holds at the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Verdict {
+pub enum PlanVerdict {
     /// It holds.
     Yes,
     /// It does not hold.
@@ -31,22 +31,22 @@ pub enum Verdict {
     Unknown,
 }
 
-impl From<Support> for Verdict {
-    fn from(support: Support) -> Verdict {
+impl From<Support> for PlanVerdict {
+    fn from(support: Support) -> PlanVerdict {
         match support {
-            Support::Supported => Verdict::Yes,
-            Support::Unsupported => Verdict::No,
-            Support::Unknown => Verdict::Unknown,
+            Support::Supported => PlanVerdict::Yes,
+            Support::Unsupported => PlanVerdict::No,
+            Support::Unknown => PlanVerdict::Unknown,
         }
     }
 }
 
-impl From<Verdict> for Support {
-    fn from(verdict: Verdict) -> Support {
+impl From<PlanVerdict> for Support {
+    fn from(verdict: PlanVerdict) -> Support {
         match verdict {
-            Verdict::Yes => Support::Supported,
-            Verdict::No => Support::Unsupported,
-            Verdict::Unknown => Support::Unknown,
+            PlanVerdict::Yes => Support::Supported,
+            PlanVerdict::No => Support::Unsupported,
+            PlanVerdict::Unknown => Support::Unknown,
         }
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ceiling_report::outputs;
 use ceiling_report::report::{
-    OutputFolder, Study, explanation_csv, explanation_json, explanation_table, sensitivity_json,
+    OutputFolder, RunStudy, explanation_csv, explanation_json, explanation_table, sensitivity_json,
     sensitivity_table,
 };
 use ceiling_scenario::Loaded;
@@ -91,7 +91,7 @@ pub(super) fn explain(options: &ExplainOptions) -> Outcome {
     interrupt.set_work(&progress, folder.path());
     let cells = progress.session(&input).with_cache(cache.runs()).break_down(&loaded, &options.topology)?;
     progress.finish();
-    let study = Study { loaded: &loaded, cells: &cells, found: &[] };
+    let study = RunStudy { loaded: &loaded, cells: &cells, found: &[] };
     let sensitivities = if options.no_sensitivity {
         Vec::new()
     } else {
@@ -125,7 +125,7 @@ fn fit_into_memory(loaded: &mut Loaded, options: &ExplainOptions) -> Result<usiz
 }
 
 /// Formats the results for stdout.
-fn printed_text(study: &Study<'_>, sensitivities: &[Sensitivity], options: &ExplainOptions) -> String {
+fn printed_text(study: &RunStudy<'_>, sensitivities: &[Sensitivity], options: &ExplainOptions) -> String {
     match options.format {
         Format::Table if options.no_sensitivity => explanation_table(study),
         Format::Table => format!("{}\n{}", explanation_table(study), sensitivity_table(study, sensitivities)),

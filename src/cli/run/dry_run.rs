@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ceiling_numbers::counted_ungrouped;
 use ceiling_study::experiment::SweepPlan;
-use ceiling_study::experiment::{Cell, Trials, forecast_ns};
+use ceiling_study::experiment::{Cell, Timings, forecast_ns};
 use indicatif::{HumanBytes, HumanDuration};
 
 use crate::cli::files::input::Input;
@@ -36,9 +36,9 @@ pub(in crate::cli) fn dry_run(
         let failed = |error| {
             Failure::invalid(format!("topology `{}`: {error}", scenario.topologies[cell.topology].name))
         };
-        Trials::measure(scenario, cell, wall_ns).map_err(failed)
+        Timings::measure(scenario, cell, wall_ns).map_err(failed)
     });
-    let trials: Vec<Trials> = trials.collect::<Result<_, _>>()?;
+    let trials: Vec<Timings> = trials.collect::<Result<_, _>>()?;
     let pieces = plan.cells().flat_map(|cell| {
         let trial = trials.iter().find(|trial| trial.longer.cell.topology == cell.cell.topology);
         let ns = trial.map_or(0.0, |trial| trial.run_ns(cell.cell.agent_count)) + NS_PER_RUN;

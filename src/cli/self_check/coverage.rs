@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use ceiling_report::report::{
-    Coverage, OutputFile, OutputFolder, Study, Trial, coverage_csv, coverage_table, with_manifest,
+    Coverage, CoverageSearch, OutputFile, OutputFolder, RunStudy, coverage_csv, coverage_table, with_manifest,
 };
 use ceiling_scenario::Model;
 use ceiling_study::analysis::closed_form_ceiling;
@@ -107,7 +107,7 @@ pub(in crate::cli) fn searches(
 /// Builds `coverage.csv` and its manifest.
 pub(in crate::cli) fn coverage_files(coverages: &[Coverage], input: &Input) -> Vec<OutputFile> {
     let records = OutputFile { name: "coverage.csv".to_owned(), bytes: coverage_csv(coverages) };
-    let without_cells = Study { loaded: input.loaded.base(), cells: &[], found: &[] };
+    let without_cells = RunStudy { loaded: input.loaded.base(), cells: &[], found: &[] };
     with_manifest(&without_cells, &input.traces, None, vec![records])
 }
 
@@ -117,11 +117,11 @@ fn run_trial(
     topology: usize,
     trial: u64,
     execution: &Execution<'_>,
-) -> Result<(u64, Trial), Failure> {
+) -> Result<(u64, CoverageSearch), Failure> {
     let scenario = scenario.changed(|model| model.seed = model.seed.wrapping_add(trial));
     let found = find_ceiling(&scenario, topology, &scenario.ceiling, execution);
     let found = found.map_err(|error| failed(&error, &format!("seed {}: ", scenario.seed)))?;
-    Ok((scenario.seed, Trial::from_search(&found)))
+    Ok((scenario.seed, CoverageSearch::from_search(&found)))
 }
 
 /// The closed-form ceiling of a topology. Fails if it has none.

@@ -123,7 +123,7 @@ impl Evidence {
 
 #[derive(Clone, Debug, Default)]
 pub struct Searched {
-    pub(crate) current: current::Searched,
+    pub(crate) current: current::FollowUps,
     evidence: BTreeMap<(usize, usize), Evidence>,
 }
 
@@ -133,7 +133,7 @@ impl Searched {
         plan: &SweepPlan,
         execution: &Execution<'_>,
     ) -> Result<Searched, SweepError> {
-        let current = current::Searched::for_statements(&loaded.current, &plan.current, execution)?;
+        let current = current::FollowUps::for_statements(&loaded.current, &plan.current, execution)?;
         let evidence = current.all().iter().map(|(key, one)| (*key, Evidence::from_current(one))).collect();
         Ok(Searched { current, evidence })
     }
@@ -145,25 +145,25 @@ impl Searched {
 
 released_struct! {
     #[derive(Clone, Copy, Debug, PartialEq)]
-    Trial = current::Trial { cell: Cell, ratio: f64, wall_ns: u64; }
+    Trial = current::Timing { cell: Cell, ratio: f64, wall_ns: u64; }
     fn run_ns(agent_count: u32) -> f64;
 }
 
 impl Trial {
     #[deprecated(note = "use `Trials::of`, which separates the start of a run from the rest")]
     pub fn of(scenario: &Scenario, cell: Cell, clock: Clock) -> Result<Trial, RunError> {
-        Ok(Trial::from_current(&current::Trial::measure(&scenario.to_current(), cell, clock)?))
+        Ok(Trial::from_current(&current::Timing::measure(&scenario.to_current(), cell, clock)?))
     }
 }
 
 released_struct! {
     #[derive(Clone, Copy, Debug, PartialEq)]
-    Trials = current::Trials { ; beginning: Trial, longer: Trial }
+    Trials = current::Timings { ; beginning: Trial, longer: Trial }
     fn run_ns(agent_count: u32) -> f64;
 }
 
 impl Trials {
     pub fn of(scenario: &Scenario, cell: Cell, clock: Clock) -> Result<Trials, RunError> {
-        Ok(Trials::from_current(&current::Trials::measure(&scenario.to_current(), cell, clock)?))
+        Ok(Trials::from_current(&current::Timings::measure(&scenario.to_current(), cell, clock)?))
     }
 }

@@ -68,13 +68,13 @@ impl CeilingStudy<'_> {
 
 released_struct! {
     #[derive(Clone, Copy, Debug, PartialEq)]
-    Trial = current::Trial { estimate: Option<Estimate>, ending: Ending, event_count: u64; }
+    Trial = current::CoverageSearch { estimate: Option<Estimate>, ending: Ending, event_count: u64; }
     fn covers(truth: f64) -> bool;
 }
 
 impl Trial {
     pub fn of(found: &FoundCeiling) -> Trial {
-        Trial::from_current(&current::Trial::from_search(&found.to_current()))
+        Trial::from_current(&current::CoverageSearch::from_search(&found.to_current()))
     }
 }
 

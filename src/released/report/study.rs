@@ -20,8 +20,8 @@ pub struct Study<'a> {
     reason = "a method path is not generic over the lifetime"
 )]
 impl<'a> Study<'a> {
-    pub(crate) fn with_current<T>(&self, call: impl FnOnce(&current::Study<'_>) -> T) -> T {
-        call(&current::Study { loaded: &self.loaded.to_current(), cells: self.cells, found: &[] })
+    pub(crate) fn with_current<T>(&self, call: impl FnOnce(&current::RunStudy<'_>) -> T) -> T {
+        call(&current::RunStudy { loaded: &self.loaded.to_current(), cells: self.cells, found: &[] })
     }
 
     pub fn topology_name(&self, cell: &CellResult) -> &'a str {
@@ -94,7 +94,7 @@ impl<'a> SweepStudy<'a> {
     }
 
     pub fn datasets(&self, tables: &[DatasetOf<'_>]) -> Vec<(&'static str, Dataset)> {
-        let makers = tables.iter().map(|(_, of)| move |study: &current::Study<'_>| as_released(study, of));
+        let makers = tables.iter().map(|(_, of)| move |study: &current::RunStudy<'_>| as_released(study, of));
         let makers: Vec<_> = makers.collect();
         let tables: Vec<current::DatasetOf<'_>> =
             tables.iter().zip(&makers).map(|((name, _), of)| (*name, of as _)).collect();
@@ -147,7 +147,7 @@ impl<'a> SweepStudy<'a> {
     }
 }
 
-fn as_released<T>(study: &current::Study<'_>, call: impl FnOnce(&Study<'_>) -> T) -> T {
+fn as_released<T>(study: &current::RunStudy<'_>, call: impl FnOnce(&Study<'_>) -> T) -> T {
     call(&Study { loaded: &Loaded::from_current(study.loaded), cells: study.cells })
 }
 

@@ -13,7 +13,7 @@ use ceiling_study::session::{RunSettings, Study, StudyError};
 
 use super::metrics::HoldoutMetrics;
 use super::result::{NEGLIGIBLE_RATIO, WAIT};
-use super::{Backtest, Comparison, Trial};
+use super::{Backtest, BacktestRun, Comparison};
 use crate::common::duration;
 use crate::error::ImportError;
 use crate::requests::WorkKind;
@@ -42,7 +42,7 @@ struct Metric {
     runs: Vec<f64>,
 }
 
-impl Trial<'_> {
+impl BacktestRun<'_> {
     /// Replays the requests of `table`, which has one window, in `run_count` runs.
     pub(super) fn forecast(
         &self,

@@ -27,7 +27,7 @@ const RUN_COUNT: usize = 16;
 const HOLDOUT_SPAN_COUNT_MAX: usize = 50_000;
 
 /// An imported scenario, and what it was made from.
-pub(crate) struct Trial<'a> {
+pub(crate) struct BacktestRun<'a> {
     workload: &'a Workload,
     deck: Deck,
     pub(crate) system: System,
@@ -35,7 +35,7 @@ pub(crate) struct Trial<'a> {
     table_name: &'a str,
 }
 
-impl<'a> Trial<'a> {
+impl<'a> BacktestRun<'a> {
     /// Finds the limits of `workload`, writes its scenario, and checks that it reproduces the recording.
     pub(crate) fn fit(
         workload: &'a mut Workload,
@@ -51,7 +51,7 @@ impl<'a> Trial<'a> {
         let (mut system, deck) = System::new(workload, load, limits, record);
         system.origin.timeline = timeline;
         let scenario = ImportedScenario::of(&system, &record.source(), table_name);
-        let mut trial = Trial { workload, deck, system, scenario, table_name };
+        let mut trial = BacktestRun { workload, deck, system, scenario, table_name };
         if let Some(caveat) = trial.reproduction()?.or(trial.reproduction_of_tests()?) {
             trial.system.withdraw_tests();
             trial.system.caveats.insert(0, caveat);
@@ -62,7 +62,7 @@ impl<'a> Trial<'a> {
 
     /// Tests the scenario on the last `fraction` of the recording with the highest load. It replays only the other requests.
     pub(crate) fn against_end(&self, fraction: f64) -> Result<Option<Backtest>, ImportError> {
-        let Trial { workload, system, .. } = self;
+        let BacktestRun { workload, system, .. } = self;
         if !workload.tests.is_empty() {
             let server = system.limits.servers.first();
             return Ok(server.and_then(|server| hosted::backtest(server, &workload.tests, fraction)));

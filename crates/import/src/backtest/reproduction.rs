@@ -8,7 +8,7 @@ use ceiling_scenario::internal::EvidenceCheck;
 use super::forecast::{ABANDONED, REJECTED};
 use super::load::HoldoutLoad;
 use super::metrics::HoldoutMetrics;
-use super::{Comparison, Trial};
+use super::{BacktestRun, Comparison};
 use crate::common::{ImportCaveat, duration, highest, rate};
 use crate::error::ImportError;
 use crate::limits::{Evidence, Limit, Supply, thresholds};
@@ -26,7 +26,7 @@ const USER_COUNT_MAX: u32 = 20_000;
 /// An open test saturates a limit from this fraction of the highest throughput upward.
 const SATURATED_RATIO: f64 = 0.85;
 
-impl Trial<'_> {
+impl BacktestRun<'_> {
     /// Returns a caveat if the replay differs from the recording in the p95 latency or the rejections.
     pub(crate) fn reproduction(&self) -> Result<Option<ImportCaveat>, ImportError> {
         let system = &self.system;

@@ -14,9 +14,9 @@ use crate::report::models::{MODELS, models};
 use crate::report::rate_unit::manifest_value;
 use crate::report::run_answer::form;
 use crate::report::{
-    CeilingStudy, Dataset, OutputFile, Study as Cells, SweepStudy, ceilings, crossings, crossovers,
-    decisions, evaluations, explanation, groups, propagation, runs, sensitivity, summary, synthesis_paths,
-    timeline, timing, verdicts, with_manifest, with_text,
+    CeilingStudy, Dataset, OutputFile, RunStudy, SweepStudy, ceilings, crossings, crossovers, decisions,
+    evaluations, explanation, groups, propagation, runs, sensitivity, summary, synthesis_paths, timeline,
+    timing, verdicts, with_manifest, with_text,
 };
 #[cfg(feature = "charts")]
 use crate::report::{
@@ -58,7 +58,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
     let mut files = written(ceiling_tables(found));
     let loaded = &for_charts(study, found.loaded);
     files.extend(ceiling_charts(&CeilingStudy { loaded, ..found.clone() })?);
-    let without_cells = Cells { loaded: found.loaded, cells: &[], found: &[] };
+    let without_cells = RunStudy { loaded: found.loaded, cells: &[], found: &[] };
     let (scenario, files) =
         (&found.loaded.scenario, with_manifest(&without_cells, &study.traces, None, files));
     let work = found.ceilings.iter().map(|row| {
@@ -78,11 +78,11 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
 /// Fails if a chart cannot be drawn.
 pub fn explanation_files(
     study: &Study,
-    cells: &Cells<'_>,
+    cells: &RunStudy<'_>,
     sensitivities: Option<&[Sensitivity]>,
 ) -> Result<Vec<OutputFile>, StudyError> {
     let mut files = written(explanation_tables(cells, sensitivities));
-    let named = Cells { loaded: &for_charts(study, cells.loaded), ..*cells };
+    let named = RunStudy { loaded: &for_charts(study, cells.loaded), ..*cells };
     files.extend(explanation_charts(&named, sensitivities.unwrap_or_default())?);
     Ok(with_overrides(study, with_manifest(cells, &study.traces, None, files)))
 }
@@ -107,8 +107,9 @@ fn written(tables: Vec<NamedTable>) -> Vec<OutputFile> {
 /// The tables of `ceiling run`.
 pub fn run_tables(study: &SweepStudy<'_>, memory_bytes: Option<u64>) -> Vec<NamedTable> {
     let kinds = study.kinds();
-    let of_problems =
-        |study: &Cells<'_>, table: fn(&Cells<'_>) -> Dataset| study.has_problems().then(|| table(study));
+    let of_problems = |study: &RunStudy<'_>, table: fn(&RunStudy<'_>) -> Dataset| {
+        study.has_problems().then(|| table(study))
+    };
     let mut tables = study.datasets(&[
         ("runs.csv", &|study| Some(runs(study, &kinds))),
         ("summary.csv", &|study| Some(summary(study))),
@@ -141,7 +142,7 @@ pub fn ceiling_tables(found: &CeilingStudy<'_>) -> Vec<NamedTable> {
 }
 
 /// The tables of `ceiling explain`. Without `sensitivities`, only the latency breakdown is included.
-pub fn explanation_tables(cells: &Cells<'_>, sensitivities: Option<&[Sensitivity]>) -> Vec<NamedTable> {
+pub fn explanation_tables(cells: &RunStudy<'_>, sensitivities: Option<&[Sensitivity]>) -> Vec<NamedTable> {
     let mut tables = vec![("explain.csv", explanation(cells))];
     tables.extend(models(cells).map(|table| (MODELS, table)));
     tables.extend(sensitivities.map(|all| ("sensitivity.csv", sensitivity(cells, all))));
@@ -157,7 +158,8 @@ fn run_charts(
     let charts = if study.is_swept() {
         sweep_pictures(study)
     } else {
-        titled_pictures(&Cells { loaded: named, ..study.first() }, study.title()).map(|files| (files, None))
+        titled_pictures(&RunStudy { loaded: named, ..study.first() }, study.title())
+            .map(|files| (files, None))
     };
     let note = || {
         Some(
@@ -184,7 +186,7 @@ fn ceiling_charts(found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyErro
 
 #[cfg(feature = "charts")]
 fn explanation_charts(
-    cells: &Cells<'_>,
+    cells: &RunStudy<'_>,
     sensitivities: &[Sensitivity],
 ) -> Result<Vec<OutputFile>, StudyError> {
     let charts = time_parts_pictures(cells).and_then(|mut files| {
@@ -213,7 +215,7 @@ fn ceiling_charts(_found: &CeilingStudy<'_>) -> Result<Vec<OutputFile>, StudyErr
 /// No charts: the feature `charts` is off.
 #[cfg(not(feature = "charts"))]
 fn explanation_charts(
-    _cells: &Cells<'_>,
+    _cells: &RunStudy<'_>,
     _sensitivities: &[Sensitivity],
 ) -> Result<Vec<OutputFile>, StudyError> {
     Ok(Vec::new())

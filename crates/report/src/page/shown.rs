@@ -13,7 +13,9 @@ use crate::report::manifest::{ANSWER_LINES, SEARCH_LINES, differ_only_in_checks}
 use crate::report::models::MODELS;
 use crate::report::rate_unit::manifest_value;
 use crate::report::run_answer::form;
-use crate::report::{CeilingStudy, ResultFolder, Study, ceilings_csv, evaluations_csv, manifest, timeline};
+use crate::report::{
+    CeilingStudy, ResultFolder, RunStudy, ceilings_csv, evaluations_csv, manifest, timeline,
+};
 
 /// The manifest and the tables of a scenario's results.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -145,7 +147,7 @@ impl Shown {
 
     /// Uses the results of a search.
     pub fn from_search(study: &CeilingStudy<'_>) -> Shown {
-        let runs = Study { loaded: study.loaded, cells: &[], found: &[] };
+        let runs = RunStudy { loaded: study.loaded, cells: &[], found: &[] };
         let mut shown = Shown::of_study(
             &runs,
             [("ceilings.csv", ceilings_csv(study)), ("evaluations.csv", evaluations_csv(study))],
@@ -154,7 +156,7 @@ impl Shown {
         shown
     }
 
-    fn of_study(study: &Study<'_>, tables: impl IntoIterator<Item = (&'static str, Vec<u8>)>) -> Shown {
+    fn of_study(study: &RunStudy<'_>, tables: impl IntoIterator<Item = (&'static str, Vec<u8>)>) -> Shown {
         let manifest = manifest(study, &[], None, &[]);
         let manifest = serde_json::from_slice(&manifest).expect("a manifest is JSON");
         let text = |bytes: Vec<u8>| String::from_utf8(bytes).expect("tables are written as UTF-8");

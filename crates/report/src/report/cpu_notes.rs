@@ -11,7 +11,7 @@ use ceiling_wording::form::Form;
 use ceiling_wording::notes::words;
 use ceiling_wording::terms::Terms;
 
-use super::{Study, SweepStudy};
+use super::{RunStudy, SweepStudy};
 
 /// Coordination work differs much if it differs by this factor, and by this many seconds per task.
 const UNEQUAL_FACTOR: f64 = 2.0;
@@ -71,7 +71,7 @@ impl SweepStudy<'_> {
 }
 
 /// The notes on the resources without a limit, at the load that the answer of each topology is about.
-fn needs_of(study: &Study<'_>, at: Option<&str>) -> Vec<Note> {
+fn needs_of(study: &RunStudy<'_>, at: Option<&str>) -> Vec<Note> {
     // The CPU times of an imported table only stand for its rows.
     if study.loaded.scenario.origin.written.table.is_some() && study.loaded.scenario.recording.is_none() {
         return Vec::new();
@@ -90,7 +90,7 @@ fn needs_of(study: &Study<'_>, at: Option<&str>) -> Vec<Note> {
 
 /// The largest agent count that all topologies support, or else the one with the best chance. A saturated topology does
 /// less work, and would look cheap.
-fn compared_count(study: &Study<'_>) -> Option<u32> {
+fn compared_count(study: &RunStudy<'_>) -> Option<u32> {
     let all: Vec<_> =
         study.topologies().into_iter().map(|topology| study.supported_sizes(topology)).collect();
     let is_supported = |count: &u32| {

@@ -1,11 +1,11 @@
 //! Builds `decisions.csv`, which has a row for each step execution on a problem, if `--decisions` recorded them.
 
-use super::Study;
+use super::RunStudy;
 use super::dataset::Dataset;
 use super::records::{all_runs, of_runs};
 
 /// Returns a row for each recorded step execution, or `None` if there are none.
-pub fn decisions(study: &Study<'_>) -> Option<Dataset> {
+pub fn decisions(study: &RunStudy<'_>) -> Option<Dataset> {
     let rows = all_runs(study)
         .flat_map(|(cell, run)| run.summary.decisions.iter().map(move |one| (cell, (run, one))));
     let rows = of_runs(study, rows, |(run, _)| run)
@@ -47,6 +47,6 @@ pub fn decisions(study: &Study<'_>) -> Option<Dataset> {
 }
 
 /// `decisions.csv`; `None` if nothing was recorded.
-pub fn decisions_csv(study: &Study<'_>) -> Option<Vec<u8>> {
+pub fn decisions_csv(study: &RunStudy<'_>) -> Option<Vec<u8>> {
     Some(decisions(study)?.to_csv())
 }

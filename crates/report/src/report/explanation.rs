@@ -11,7 +11,7 @@ use ceiling_wording::terms::Terms;
 use ceiling_wording::verdict::VerdictText;
 use serde_json::{Value, json};
 
-use super::Study;
+use super::RunStudy;
 use super::dataset::Dataset;
 use super::latency_components::{LatencyPart, latency_components, sentence};
 use super::models::with_models;
@@ -22,7 +22,7 @@ use super::table::{cost, grouped};
 
 /// Formats the verdict on each topology, a table of its latency components with their 95 % intervals, a summary
 /// sentence, and the cost by model.
-pub fn explanation_table(study: &Study<'_>) -> String {
+pub fn explanation_table(study: &RunStudy<'_>) -> String {
     let mut rows = vec![
         ["topology", study.size_noun(), "time per task", "% of latency", "component"]
             .map(str::to_owned)
@@ -43,14 +43,14 @@ pub fn explanation_table(study: &Study<'_>) -> String {
 }
 
 /// States whether the cell's topology supports its agent count.
-fn verdict_of(study: &Study<'_>, cell: &CellResult) -> String {
+fn verdict_of(study: &RunStudy<'_>, cell: &CellResult) -> String {
     let scenario = &study.loaded.scenario;
     let mut form = Form::new(Terms::of(scenario));
     form.add_verdict(Some(study.topology_name(cell)), statement(study, cell));
     form.full().trim_end().to_owned()
 }
 
-fn statement(study: &Study<'_>, cell: &CellResult) -> VerdictText {
+fn statement(study: &RunStudy<'_>, cell: &CellResult) -> VerdictText {
     let scenario = &study.loaded.scenario;
     let sizes = SupportedSizes::of(scenario, [cell]);
     if scenario.recording.is_some() {
@@ -66,7 +66,7 @@ fn statement(study: &Study<'_>, cell: &CellResult) -> VerdictText {
     draft.with_remedies(study, cell.cell.topology, None).with_notes(caveats(scenario, None))
 }
 
-fn row(study: &Study<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> {
+fn row(study: &RunStudy<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> {
     let dash = || "–".to_owned();
     vec![
         study.topology_name(cell).to_owned(),
@@ -78,7 +78,7 @@ fn row(study: &Study<'_>, cell: &CellResult, line: &LatencyPart) -> Vec<String> 
 }
 
 /// Returns a row per topology and latency component.
-pub fn explanation(study: &Study<'_>) -> Dataset {
+pub fn explanation(study: &RunStudy<'_>) -> Dataset {
     let parts = study
         .cells
         .iter()
@@ -94,12 +94,12 @@ pub fn explanation(study: &Study<'_>) -> Dataset {
 }
 
 /// Returns [`explanation`] as the contents of `explain.csv`.
-pub fn explanation_csv(study: &Study<'_>) -> Vec<u8> {
+pub fn explanation_csv(study: &RunStudy<'_>) -> Vec<u8> {
     explanation(study).to_csv()
 }
 
 /// Returns the latency breakdown as a JSON array with one object per topology.
-pub fn explanation_json(study: &Study<'_>) -> Value {
+pub fn explanation_json(study: &RunStudy<'_>) -> Value {
     let part = |LatencyPart { metric, estimate, share, .. }: LatencyPart| {
         json!({
             "metric": metric.name(),

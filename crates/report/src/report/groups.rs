@@ -7,7 +7,7 @@ use ceiling_wording::notation::Notation;
 
 use super::dataset::Dataset;
 use super::table::grouped;
-use super::{Study, summary};
+use super::{RunStudy, summary};
 
 /// The columns of the terminal table, after throughput.
 const COLUMNS: [(&str, MetricKey, Notation); 4] = [
@@ -18,18 +18,18 @@ const COLUMNS: [(&str, MetricKey, Notation); 4] = [
 ];
 
 /// Builds `groups.csv`: the summary of each group, with its name. Returns `None` if the workload has no groups.
-pub fn groups(study: &Study<'_>) -> Option<Dataset> {
+pub fn groups(study: &RunStudy<'_>) -> Option<Dataset> {
     let mut joined: Option<Dataset> = None;
     for (group, name) in study.loaded.scenario.workload.groups().into_iter().enumerate() {
         let cells: Vec<CellResult> = study.cells.iter().map(|cell| cell.of_group(group)).collect();
-        let table = summary(&Study { loaded: study.loaded, cells: &cells, found: &[] });
+        let table = summary(&RunStudy { loaded: study.loaded, cells: &cells, found: &[] });
         joined.get_or_insert_default().append(table.with_leading_columns(&["of".to_owned()], &[name]));
     }
     joined
 }
 
 /// Formats a row per cell and group. A trailing empty column keeps the numbers right-aligned.
-pub(super) fn groups_table(study: &Study<'_>, rate_unit: RateUnit) -> Option<String> {
+pub(super) fn groups_table(study: &RunStudy<'_>, rate_unit: RateUnit) -> Option<String> {
     let names = study.loaded.scenario.workload.groups();
     if names.is_empty() {
         return None;

@@ -5,13 +5,13 @@ use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{Gap, Level, Note};
 use ceiling_wording::hosting::{gap_of_extrapolation, gaps_of_parameters};
 
-use super::Study;
+use super::RunStudy;
 
 /// A run is too short if its closed-loop clients complete fewer tasks on average.
 const TASK_COUNT_MIN: u64 = 3;
 
 /// The notes that follow the answer of `ceiling run` for a topology. There are none without a self-hosted model.
-pub(super) fn notes_of_run(study: &Study<'_>, topology: usize) -> Vec<Note> {
+pub(super) fn notes_of_run(study: &RunStudy<'_>, topology: usize) -> Vec<Note> {
     let scenario = &study.loaded.scenario;
     let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
     let levels = study

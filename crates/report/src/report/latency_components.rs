@@ -8,7 +8,7 @@ use ceiling_study::experiment::{CellResult, fullest_resource};
 use ceiling_wording::metrics::{PARTS, component_label};
 use ceiling_wording::phrases::resource;
 
-use super::Study;
+use super::RunStudy;
 use super::remedies::deadlock;
 
 /// Returns the metric name and the label of each latency component, in display order.
@@ -17,7 +17,7 @@ pub fn latency_part_names() -> Vec<(&'static str, &'static str)> {
 }
 
 /// [`PARTS`] with the labels for a study. The wait for admission is measured together with the wait for an agent.
-pub(super) fn labeled_parts(study: &Study<'_>) -> [(MetricKey, &'static str); 10] {
+pub(super) fn labeled_parts(study: &RunStudy<'_>) -> [(MetricKey, &'static str); 10] {
     let has_admission = study.loaded.scenario.behavior.admission.is_some();
     PARTS.map(|(metric, label)| match metric {
         MetricKey::WaitForAgentMean if has_admission => (metric, "wait for admission or an agent"),
@@ -54,7 +54,7 @@ pub(super) struct LatencyPart {
 
 /// Returns the latency components of a cell, with the join barrier after execution, followed by coordination latency
 /// and task latency. Components that are zero in every cell of the study are omitted.
-pub(super) fn latency_components(study: &Study<'_>, cell: &CellResult) -> Vec<LatencyPart> {
+pub(super) fn latency_components(study: &RunStudy<'_>, cell: &CellResult) -> Vec<LatencyPart> {
     let total = study.estimate(cell, MetricKey::TaskLatencyMean).map(|total| total.mean);
     let part = |(metric, label): (MetricKey, &'static str)| {
         let estimate = study.estimate(cell, metric);
@@ -75,7 +75,7 @@ pub(super) fn latency_components(study: &Study<'_>, cell: &CellResult) -> Vec<La
 
 /// Summarizes a cell: the largest component of its task latency and of its coordination latency, and its peak
 /// utilization.
-pub(super) fn sentence(study: &Study<'_>, cell: &CellResult) -> String {
+pub(super) fn sentence(study: &RunStudy<'_>, cell: &CellResult) -> String {
     let name = study.topology_name(cell);
     if deadlock(cell).is_some() {
         return format!("{name}: there are no results, because of the deadlock.");
@@ -108,7 +108,12 @@ fn has_any_latency(cell: &CellResult) -> bool {
 }
 
 /// Describes the largest component of the `total` latency that is not `excluded`. Returns `None` if the total is zero.
-fn largest(study: &Study<'_>, cell: &CellResult, total: MetricKey, excluded: &[MetricKey]) -> Option<String> {
+fn largest(
+    study: &RunStudy<'_>,
+    cell: &CellResult,
+    total: MetricKey,
+    excluded: &[MetricKey],
+) -> Option<String> {
     let total = study.estimate(cell, total).filter(|total| total.mean > 0.0)?.mean;
     let parts = labeled_parts(study).into_iter().filter(|(metric, _)| !excluded.contains(metric));
     let means = parts.filter_map(|(metric, label)| Some((study.estimate(cell, metric)?.mean, label)));

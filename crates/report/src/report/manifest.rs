@@ -9,7 +9,7 @@ use ceiling_study::analysis::Precision;
 use ceiling_study::session::TraceRecord;
 use serde_json::{Map, Value, json};
 
-use super::{OutputFile, Study};
+use super::{OutputFile, RunStudy};
 
 pub(super) const MANIFEST: &str = "manifest.json";
 
@@ -40,7 +40,7 @@ const CHART_FOOTER: &str = "coordination-ceiling ";
 /// Returns the contents of `manifest.json`: the version, the resolved scenario and its hash, the seed, and the hashes
 /// of `files`. If a sweep uses several traces, all are listed.
 pub fn manifest(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     traces: &[TraceRecord],
     precision: Option<&Precision>,
     files: &[(&str, &[u8])],
@@ -49,7 +49,7 @@ pub fn manifest(
 }
 
 fn document(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     traces: &[TraceRecord],
     precision: Option<&Precision>,
     files: &[(&str, &[u8])],
@@ -86,7 +86,7 @@ fn hash_entry(name: &str, bytes: &[u8]) -> (String, Value) {
 /// Adds the manifest to `files`. It has the hashes of all tables and SVG charts, which are the same on every machine,
 /// and the names of the other files.
 pub fn with_manifest(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     traces: &[TraceRecord],
     precision: Option<&Precision>,
     mut files: Vec<OutputFile>,

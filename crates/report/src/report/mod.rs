@@ -79,8 +79,9 @@ pub use annotation::{Annotation, Severity};
 #[cfg(feature = "charts")]
 pub use ceilings::ceiling_pictures;
 pub use ceilings::{
-    CeilingStudy, Coverage, Trial, ceiling_table, ceilings, ceilings_csv, ceilings_json, coverage_csv,
-    coverage_table, crossings, crossings_csv, crossovers, crossovers_csv, evaluations, evaluations_csv,
+    CeilingStudy, Coverage, CoverageSearch, ceiling_table, ceilings, ceilings_csv, ceilings_json,
+    coverage_csv, coverage_table, crossings, crossings_csv, crossovers, crossovers_csv, evaluations,
+    evaluations_csv,
 };
 pub use cell_list::CellList;
 pub use claims::{CLAIMS_TITLE, TestedScenario, claims_markdown};
@@ -108,7 +109,7 @@ pub use records::{
 pub use result_folder::{ResultFolder, result_folders};
 pub use run_answer::run_answers;
 pub use sensitivity::{sensitivity, sensitivity_csv, sensitivity_json, sensitivity_table};
-pub use study::{Derived, Study};
+pub use study::{Derived, RunStudy};
 #[cfg(feature = "charts")]
 pub use sweep_pictures::sweep_pictures;
 pub use sweep_study::{DatasetOf, SweepStudy};

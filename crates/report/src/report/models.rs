@@ -6,7 +6,7 @@ use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 use serde_json::Value;
 
-use super::Study;
+use super::RunStudy;
 use super::dataset::{Dataset, Rows};
 use super::records::of_cells;
 
@@ -70,7 +70,7 @@ impl<'a> ModelSummary<'a> {
     }
 
     /// Adds the sampling error of a recording to the costs.
-    pub(super) fn widened(self, study: &Study<'_>, cell: &CellResult) -> Self {
+    pub(super) fn widened(self, study: &RunStudy<'_>, cell: &CellResult) -> Self {
         let widened = |cost: Option<Cost>, metric| {
             cost.map(|cost| Cost { total: study.widened(cell, metric, cost.total), ..cost })
         };
@@ -124,12 +124,12 @@ fn requests_per_day(run: &Figures) -> Option<f64> {
 }
 
 /// Returns a row per cell and model, or `None` if the runs have neither named models, bodies nor prices.
-pub(crate) fn models(study: &Study<'_>) -> Option<Dataset> {
+pub(crate) fn models(study: &RunStudy<'_>) -> Option<Dataset> {
     Some(dataset(study, study.cells)).filter(|table| table.row_count() > 0)
 }
 
 /// Adds the rows of `cell` to its JSON `object` as `models`, if it has any.
-pub(super) fn with_models(mut object: Value, study: &Study<'_>, cell: &CellResult) -> Value {
+pub(super) fn with_models(mut object: Value, study: &RunStudy<'_>, cell: &CellResult) -> Value {
     let rows = dataset(study, std::slice::from_ref(cell)).to_json();
     if !rows.is_empty() {
         object["models"] = rows.into();
@@ -139,7 +139,7 @@ pub(super) fn with_models(mut object: Value, study: &Study<'_>, cell: &CellResul
 
 type Row<'a> = (&'a CellResult, ModelSummary<'a>);
 
-fn dataset(study: &Study<'_>, cells: &[CellResult]) -> Dataset {
+fn dataset(study: &RunStudy<'_>, cells: &[CellResult]) -> Dataset {
     let rows = cells.iter().flat_map(|cell| {
         ModelSummary::of_cell(cell).into_iter().map(move |one| (cell, one.widened(study, cell)))
     });

@@ -10,12 +10,12 @@ use ceiling_wording::form::WIDTH;
 
 use super::run_answer::form;
 use super::table::VerdictFields;
-use super::{Judged, Study, SweepStudy};
+use super::{Judged, RunStudy, SweepStudy};
 
 /// The overview chart has at most this many topologies.
 const TOPOLOGY_COUNT_MAX: usize = 5;
 
-impl Study<'_> {
+impl RunStudy<'_> {
     /// Returns `true` if the study has several topologies and several agent counts.
     pub(super) fn is_comparison(&self) -> bool {
         self.topologies().len() > 1 && self.loaded.scenario.agent_counts.len() > 1

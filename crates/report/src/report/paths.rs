@@ -2,11 +2,11 @@
 
 use ceiling_wording::notation::Notation;
 
-use super::Study;
+use super::RunStudy;
 
 /// The time in which the paths of a study are counted, such as "in the window of 100 s". Paths grow with that time.
 #[cfg(feature = "charts")]
-pub(super) fn in_window(study: &Study<'_>) -> String {
+pub(super) fn in_window(study: &RunStudy<'_>) -> String {
     let mut windows = Windows::default();
     windows.add(study);
     windows.text()
@@ -20,7 +20,7 @@ pub(super) struct Windows {
 }
 
 impl Windows {
-    pub(super) fn add(&mut self, study: &Study<'_>) {
+    pub(super) fn add(&mut self, study: &RunStudy<'_>) {
         let scenario = &study.loaded.scenario;
         for cell in study.cells.iter().filter(|_| !scenario.lasts_until_done()) {
             for run in &cell.runs {

@@ -6,7 +6,7 @@ use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::Note;
 use ceiling_wording::notes::comparison::MARGIN_RATIO;
 
-use super::{Study, SweepStudy};
+use super::{RunStudy, SweepStudy};
 
 /// The best topologies at one agent count.
 pub(super) struct Ranking {
@@ -21,7 +21,7 @@ pub(super) struct Ranking {
 impl Ranking {
     /// Returns `None` if no topology has the metric. The latencies of runs without a steady state are not
     /// ranked, because they depend on the length of the runs.
-    pub(super) fn of(study: &Study<'_>, metric: MetricKey, agent_count: u32) -> Option<Ranking> {
+    pub(super) fn of(study: &RunStudy<'_>, metric: MetricKey, agent_count: u32) -> Option<Ranking> {
         let sign = if metric.better() == Some(Better::Higher) { -1.0 } else { 1.0 };
         let is_ranked = |cell: &&CellResult| {
             cell.cell.agent_count == agent_count

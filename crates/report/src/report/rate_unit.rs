@@ -12,9 +12,9 @@ use ceiling_scenario::{Axis, Loaded};
 use ceiling_study::experiment::CellResult;
 use ceiling_wording::metrics::{is_event_rate, unit_written_in};
 
-use super::{CeilingStudy, Study, SweepStudy};
+use super::{CeilingStudy, RunStudy, SweepStudy};
 
-impl Study<'_> {
+impl RunStudy<'_> {
     pub(super) fn rate_unit(&self) -> RateUnit {
         unit_of_limits(self.loaded).unwrap_or_else(|| RateUnit::for_throughputs(throughputs(self.cells)))
     }

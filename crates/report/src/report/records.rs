@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::dataset::{Dataset, Rows};
 use super::models::with_models;
 use super::verdicts::verdicts_json;
-use super::{Derived, Judged, Study};
+use super::{Derived, Judged, RunStudy};
 
 /// An item that belongs to a cell.
 pub(super) trait OfCell {
@@ -34,7 +34,7 @@ impl<R> OfCell for (&CellResult, R) {
 }
 
 /// Starts a table with the columns `topology` and `agents`.
-pub(super) fn of_cells<R: OfCell>(study: &Study<'_>, rows: impl IntoIterator<Item = R>) -> Rows<R> {
+pub(super) fn of_cells<R: OfCell>(study: &RunStudy<'_>, rows: impl IntoIterator<Item = R>) -> Rows<R> {
     Rows::new(rows).text("topology", "The topology's name.", |row| study.topology_name(row.cell())).count(
         "agents",
         "Number of agents.",
@@ -44,7 +44,7 @@ pub(super) fn of_cells<R: OfCell>(study: &Study<'_>, rows: impl IntoIterator<Ite
 
 /// Starts a table with the columns `topology`, `agents` and `replicate`.
 pub(super) fn of_runs<'a, R>(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     rows: impl IntoIterator<Item = (&'a CellResult, R)>,
     run: impl Fn(&R) -> &'a RunResult,
 ) -> Rows<(&'a CellResult, R)> {
@@ -52,7 +52,7 @@ pub(super) fn of_runs<'a, R>(
     of_cells(study, rows).count("replicate", meaning, |row| run(&row.1).replicate.into())
 }
 
-pub(super) fn all_runs<'a>(study: &Study<'a>) -> impl Iterator<Item = CellRun<'a>> {
+pub(super) fn all_runs<'a>(study: &RunStudy<'a>) -> impl Iterator<Item = CellRun<'a>> {
     study.cells.iter().flat_map(|cell| cell.runs.iter().map(move |run| (cell, run)))
 }
 
@@ -77,7 +77,7 @@ const COUNTS: [CountColumn; 10] = [
 ];
 
 /// Returns a row per run, with traffic columns for each message type in `kinds`.
-pub fn runs(study: &Study<'_>, kinds: &[&'static str]) -> Dataset {
+pub fn runs(study: &RunStudy<'_>, kinds: &[&'static str]) -> Dataset {
     let mut rows = of_runs(study, all_runs(study), |run| run)
         .text("status", "How the run ended.", |(_, run)| run.summary.status.name())
         .number("warm_up_s", "s", "Simulated time before the measurement window.", |(_, run)| {
@@ -122,12 +122,12 @@ pub fn runs(study: &Study<'_>, kinds: &[&'static str]) -> Dataset {
 }
 
 /// Returns [`runs`] as the contents of `runs.csv`.
-pub fn runs_csv(study: &Study<'_>, kinds: &[&'static str]) -> Vec<u8> {
+pub fn runs_csv(study: &RunStudy<'_>, kinds: &[&'static str]) -> Vec<u8> {
     runs(study, kinds).to_csv()
 }
 
 /// Returns a row per cell and metric, with the mean and the half-width of its 95 % confidence interval.
-pub fn summary(study: &Study<'_>) -> Dataset {
+pub fn summary(study: &RunStudy<'_>) -> Dataset {
     let rows =
         study.cells.iter().flat_map(|cell| cell_metrics(study, cell).into_iter().map(move |one| (cell, one)));
     of_cells(study, rows)
@@ -140,7 +140,7 @@ pub fn summary(study: &Study<'_>) -> Dataset {
 }
 
 /// Returns [`summary`] as the contents of `summary.csv`.
-pub fn summary_csv(study: &Study<'_>) -> Vec<u8> {
+pub fn summary_csv(study: &RunStudy<'_>) -> Vec<u8> {
     summary(study).to_csv()
 }
 
@@ -152,7 +152,7 @@ struct CellMetric {
 }
 
 /// Returns all metrics of a cell, including those derived by comparison with another cell.
-fn cell_metrics(study: &Study<'_>, cell: &CellResult) -> Vec<CellMetric> {
+fn cell_metrics(study: &RunStudy<'_>, cell: &CellResult) -> Vec<CellMetric> {
     let (released, newer) = MetricKey::ALL.split_at(Metric::ALL.len());
     let of_metric = |metric: &MetricKey| {
         let estimate = study.estimate(cell, *metric);
@@ -170,7 +170,7 @@ fn cell_metrics(study: &Study<'_>, cell: &CellResult) -> Vec<CellMetric> {
 }
 
 /// Returns the summary as JSON: the cells with their metrics, and the verdicts on any expectations and claims.
-pub fn summary_json(study: &Study<'_>, judged: &[Judged<'_>]) -> String {
+pub fn summary_json(study: &RunStudy<'_>, judged: &[Judged<'_>]) -> String {
     let cells: Vec<Value> = study
         .cells
         .iter()
@@ -202,7 +202,7 @@ pub fn summary_json(study: &Study<'_>, judged: &[Judged<'_>]) -> String {
 
 /// Returns the time series of each topology at the largest agent count, with 95 % half-widths. The table is empty for a
 /// sweep of more than 100 combinations, which records no timelines.
-pub fn timeline(study: &Study<'_>) -> Dataset {
+pub fn timeline(study: &RunStudy<'_>) -> Dataset {
     let bins = study.cells.iter().flat_map(|cell| (0..timeline_bin_count(cell)).map(move |bin| (cell, bin)));
     let bins: Vec<(&CellResult, usize)> = bins.collect();
     let of_runs = |(cell, bin): &(&CellResult, usize), value: fn(&TimelineBin) -> Option<f64>| {
@@ -230,13 +230,13 @@ pub fn timeline(study: &Study<'_>) -> Dataset {
 }
 
 /// Returns [`timeline`] as the contents of `timeline.csv`.
-pub fn timeline_csv(study: &Study<'_>) -> Vec<u8> {
+pub fn timeline_csv(study: &RunStudy<'_>) -> Vec<u8> {
     timeline(study).to_csv()
 }
 
 /// Returns the fraction of interested agents that an outcome has reached, by time since its publication. Runs without
 /// interested agents are omitted.
-pub fn propagation(study: &Study<'_>) -> Dataset {
+pub fn propagation(study: &RunStudy<'_>) -> Dataset {
     let runs =
         measured_runs(study).filter(|(_, run)| run.summary.figures.value(MetricKey::Coverage).is_some());
     let fractions = runs.flat_map(|(cell, run)| {
@@ -254,13 +254,13 @@ pub fn propagation(study: &Study<'_>) -> Dataset {
 }
 
 /// Returns [`propagation`] as the contents of `propagation.csv`.
-pub fn propagation_csv(study: &Study<'_>) -> Vec<u8> {
+pub fn propagation_csv(study: &RunStudy<'_>) -> Vec<u8> {
     propagation(study).to_csv()
 }
 
 /// Returns the realized paths of each run at every doubling of the tasks per agent, so that topologies can be compared
 /// at equal amounts of work.
-pub fn synthesis_paths(study: &Study<'_>) -> Dataset {
+pub fn synthesis_paths(study: &RunStudy<'_>) -> Dataset {
     let counts = measured_runs(study).flat_map(|(cell, run)| {
         let paths = run.summary.spread.iter().flat_map(|spread| &spread.paths);
         paths.map(move |count| (cell, (run, count)))
@@ -280,12 +280,12 @@ pub fn synthesis_paths(study: &Study<'_>) -> Dataset {
 }
 
 /// Returns [`synthesis_paths`] as the contents of `synthesis_paths.csv`.
-pub fn synthesis_paths_csv(study: &Study<'_>) -> Vec<u8> {
+pub fn synthesis_paths_csv(study: &RunStudy<'_>) -> Vec<u8> {
     synthesis_paths(study).to_csv()
 }
 
 /// The runs that are not unstable, with their cells.
-fn measured_runs<'a>(study: &Study<'a>) -> impl Iterator<Item = CellRun<'a>> {
+fn measured_runs<'a>(study: &RunStudy<'a>) -> impl Iterator<Item = CellRun<'a>> {
     all_runs(study).filter(|(_, run)| run.summary.status != RunStatus::Unstable)
 }
 
@@ -311,7 +311,7 @@ pub(super) fn timeline_bin_count(cell: &CellResult) -> usize {
 
 /// Returns the wall-clock time and memory that the runs used. These depend on the machine, so the manifest does not
 /// hash them.
-pub fn timing(study: &Study<'_>, memory_bytes_max: Option<u64>) -> Dataset {
+pub fn timing(study: &RunStudy<'_>, memory_bytes_max: Option<u64>) -> Dataset {
     let wall_s = |run: &RunResult| run.wall_ns as f64 / 1e9;
     of_runs(study, all_runs(study), |run| run)
         .count("events_count", "Events simulated.", |(_, run)| run.summary.counts.events)
@@ -326,7 +326,7 @@ pub fn timing(study: &Study<'_>, memory_bytes_max: Option<u64>) -> Dataset {
 }
 
 /// Returns [`timing`] as the contents of `timing.csv`.
-pub fn timing_csv(study: &Study<'_>, memory_bytes_max: Option<u64>) -> Vec<u8> {
+pub fn timing_csv(study: &RunStudy<'_>, memory_bytes_max: Option<u64>) -> Vec<u8> {
     timing(study, memory_bytes_max).to_csv()
 }
 

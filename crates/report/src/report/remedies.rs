@@ -11,7 +11,7 @@ use ceiling_wording::notes::remedies;
 use ceiling_wording::phrases;
 use ceiling_wording::verdict::VerdictText;
 
-use super::Study;
+use super::RunStudy;
 use super::models::ModelSummary;
 
 /// A verdict before its remedies, with the violations that it states.
@@ -44,7 +44,12 @@ impl Draft {
 
     /// Adds each problem of a topology that the verdict does not already state, and the remedies. `at` names the
     /// combination of a sweep.
-    pub(super) fn with_remedies(self, study: &Study<'_>, topology: usize, at: Option<&str>) -> VerdictText {
+    pub(super) fn with_remedies(
+        self,
+        study: &RunStudy<'_>,
+        topology: usize,
+        at: Option<&str>,
+    ) -> VerdictText {
         let cells = || study.of_topology(topology);
         let mut notes = Vec::new();
         if let Some((cell, runs)) =
@@ -109,7 +114,7 @@ fn is_closed(scenario: &Model) -> bool {
 }
 
 /// The attempts that can never be admitted, and their remedy.
-fn of_oversized_calls(study: &Study<'_>, cell: &CellResult, at: Option<&str>) -> Option<[Note; 2]> {
+fn of_oversized_calls(study: &RunStudy<'_>, cell: &CellResult, at: Option<&str>) -> Option<[Note; 2]> {
     let attempt_count = positive(cell, MetricKey::OversizedCalls)?;
     let agent_count = cell.cell.agent_count;
     let at = at.map(str::to_owned);

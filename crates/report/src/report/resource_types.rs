@@ -3,13 +3,13 @@
 use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::ResourceKind;
 
-use super::Study;
+use super::RunStudy;
 
 /// Resources that never reach this utilization are omitted.
 pub(super) const VISIBLE_MIN: f64 = 0.01;
 
 /// The resource types that reach [`VISIBLE_MIN`] in any run, in order of first appearance.
-pub(super) fn resource_types<'a>(study: &Study<'a>) -> Vec<(ResourceKind, &'a ResourceId)> {
+pub(super) fn resource_types<'a>(study: &RunStudy<'a>) -> Vec<(ResourceKind, &'a ResourceId)> {
     let mut types: Vec<(ResourceKind, &ResourceId)> = Vec::new();
     for load in study.cells.iter().flat_map(|cell| &cell.runs).flat_map(|run| run.summary.figures.loads()) {
         if load.busy_ratio >= VISIBLE_MIN && !types.iter().any(|(_, id)| **id == load.id) {

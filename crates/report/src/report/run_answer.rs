@@ -32,7 +32,7 @@ use super::hosting::notes_of_run;
 use super::remedies::{Draft, needs_remedy};
 use super::savings::Saving;
 use super::sharing_notes::reuse_note;
-use super::{Study, SweepStudy};
+use super::{RunStudy, SweepStudy};
 
 /// The default utilization limit. An answer mentions the limit only if it differs.
 pub(super) const DEFAULT_UTILIZATION_LIMIT: f64 = 0.8;
@@ -108,7 +108,7 @@ fn add_topology(form: &mut Form, swept: &SweepStudy<'_>, topology: usize, has_re
 }
 
 /// Adds the notes on one topology of a scenario without a sweep.
-fn add_notes(form: &mut Form, study: &Study<'_>, topology: usize, has_reuse: bool) -> Option<()> {
+fn add_notes(form: &mut Form, study: &RunStudy<'_>, topology: usize, has_reuse: bool) -> Option<()> {
     let scenario = &study.loaded.scenario;
     let answer = study.supported_sizes(topology).answer()?;
     // The verdict of a run may be about another load or a cost, so it cannot just end with "recovers".
@@ -138,7 +138,7 @@ impl SweepStudy<'_> {
     }
 }
 
-impl Study<'_> {
+impl RunStudy<'_> {
     /// The typed answer for each topology.
     pub fn answers(&self) -> Vec<AnswerRecord> {
         let record = |topology: usize| {
@@ -159,14 +159,14 @@ impl Study<'_> {
 }
 
 /// The answer on a backlog whose only requirement, if any, is its deadline.
-pub(super) fn of_backlog(study: &Study<'_>, sizes: &SupportedSizes<'_>) -> Option<Draft> {
+pub(super) fn of_backlog(study: &RunStudy<'_>, sizes: &SupportedSizes<'_>) -> Option<Draft> {
     let end =
         backlog::end_of_backlog(study.loaded).filter(|end| !backlog::has_other_limit(study.loaded, *end))?;
     backlog::time_of_backlog(study, sizes, end)
 }
 
 /// States the largest simulated load that a replay supports, and the next that it does not.
-fn replay_answer(study: &Study<'_>, topology: usize) -> Option<VerdictText> {
+fn replay_answer(study: &RunStudy<'_>, topology: usize) -> Option<VerdictText> {
     let sizes = study.supported_sizes(topology);
     Some(of_replay(&study.loaded.scenario, sizes.reported()?, sizes.beyond()))
 }
@@ -201,12 +201,13 @@ fn with_first_remedies(draft: Draft, swept: &SweepStudy<'_>, topology: usize) ->
     let Some(index) = swept.results.iter().position(|cells| cells.iter().any(is_troubled)) else {
         return draft.statement;
     };
-    let study = Study { loaded: &swept.loaded.combination(index), cells: &swept.results[index], found: &[] };
+    let study =
+        RunStudy { loaded: &swept.loaded.combination(index), cells: &swept.results[index], found: &[] };
     draft.with_remedies(&study, topology, swept.combination(index).as_deref())
 }
 
 /// The cost at the agent count that the answer reports, if the scenario has named models or bodies.
-fn cost(study: &Study<'_>, topology: usize) -> Option<Note> {
+fn cost(study: &RunStudy<'_>, topology: usize) -> Option<Note> {
     let scenario = &study.loaded.scenario;
     scenario.behavior.models.as_ref()?;
     let sizes = study.supported_sizes(topology);
@@ -220,7 +221,7 @@ fn cost(study: &Study<'_>, topology: usize) -> Option<Note> {
     cost_note(load, &size.cell.runs, study.has_daily_cost())
 }
 
-fn answer(swept: &SweepStudy<'_>, study: &Study<'_>, topology: usize) -> Option<Draft> {
+fn answer(swept: &SweepStudy<'_>, study: &RunStudy<'_>, topology: usize) -> Option<Draft> {
     let sizes = study.supported_sizes(topology);
     let loaded = study.loaded;
     let is_measured = |metric| study.of_topology(topology).any(|cell| cell.estimate_of(metric).is_some());

@@ -9,7 +9,7 @@ use ceiling_scenario::document::Sources;
 use ceiling_scenario::{Loaded, NoFiles};
 use ceiling_study::experiment::{Cell, CellResult, RunResult};
 
-use super::Study;
+use super::RunStudy;
 
 /// The agent counts of every sample.
 const SIZES: [u32; 3] = [10, 100, 1000];
@@ -111,8 +111,8 @@ impl Sample {
         })
     }
 
-    pub(super) fn study(&self) -> Study<'_> {
-        Study { loaded: &self.loaded, cells: &self.cells, found: &[] }
+    pub(super) fn study(&self) -> RunStudy<'_> {
+        RunStudy { loaded: &self.loaded, cells: &self.cells, found: &[] }
     }
 
     fn of(text: &str, summary: impl Fn(usize, Run) -> RunSummary) -> Sample {

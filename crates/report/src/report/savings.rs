@@ -10,7 +10,7 @@ use ceiling_wording::notation::money;
 use ceiling_wording::notes::reuse::{SAME_RATIO, period, saving};
 use ceiling_wording::verdict::{Claim, VerdictText};
 
-use super::{Study, SweepStudy};
+use super::{RunStudy, SweepStudy};
 
 /// The effect of reuse at one agent count.
 #[derive(Clone, Debug)]
@@ -26,7 +26,7 @@ pub(super) struct Saving {
 impl Saving {
     /// The saving of `topology` at the largest agent count at which neither side is overloaded. There is none without
     /// prices, or without a topology that has the same coordination and reuses nothing.
-    pub(super) fn of(study: &Study<'_>, topology: usize) -> Option<Saving> {
+    pub(super) fn of(study: &RunStudy<'_>, topology: usize) -> Option<Saving> {
         let (scenario, files) = (&study.loaded.scenario, &study.loaded.file.topology);
         let reuses = |index: usize| scenario.reuses(&scenario.topologies[index]);
         let is_reference =
@@ -130,7 +130,7 @@ fn shifts_of_saving(own: &AnswerRange, reference: &AnswerRange) -> Option<[f64; 
     (rise - fall > SAME_RATIO * central.abs()).then_some([fall, rise])
 }
 
-impl Study<'_> {
+impl RunStudy<'_> {
     /// Whether any topology has a [`Saving`].
     pub(super) fn has_saving(&self) -> bool {
         self.topologies().into_iter().any(|topology| Saving::of(self, topology).is_some())

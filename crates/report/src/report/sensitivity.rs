@@ -10,7 +10,7 @@ use ceiling_wording::terms::Terms;
 use ceiling_wording::verdict::Claim;
 use serde_json::{Value, json};
 
-use super::Study;
+use super::RunStudy;
 use super::ceilings::{bottleneck, in_agents};
 use super::dataset::{Dataset, Rows};
 use super::table::grouped;
@@ -187,7 +187,7 @@ pub(super) fn changed(variation: &Variation) -> String {
 
 /// Formats a table of the parameters that affect each ceiling, followed by the ceilings and lists of the other
 /// parameters.
-pub fn sensitivity_table(study: &Study<'_>, sensitivities: &[Sensitivity]) -> String {
+pub fn sensitivity_table(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> String {
     let columns = [
         "topology",
         "parameter",
@@ -229,7 +229,7 @@ pub fn sensitivity_table(study: &Study<'_>, sensitivities: &[Sensitivity]) -> St
 }
 
 /// States the ceiling of a topology, or why it has none.
-fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
+fn ceiling(study: &RunStudy<'_>, base: &FoundCeiling) -> String {
     if base.is_unknown() {
         return "no parameter was varied. To see what a limit changes, run `ceiling find` with `--set`."
             .to_owned();
@@ -281,7 +281,7 @@ fn ceiling(study: &Study<'_>, base: &FoundCeiling) -> String {
 }
 
 /// Returns a row per topology, parameter and changed value.
-pub fn sensitivity(study: &Study<'_>, sensitivities: &[Sensitivity]) -> Dataset {
+pub fn sensitivity(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> Dataset {
     let tried = sensitivities.iter().flat_map(|one| one.tried.iter().map(move |tried| (one, tried)));
     let rows = tried.flat_map(|(one, tried)| {
         tried.found.iter().map(move |(variation, found)| {
@@ -348,7 +348,7 @@ struct Varied<'a> {
 }
 
 /// Returns [`sensitivity`] as the contents of `sensitivity.csv`.
-pub fn sensitivity_csv(study: &Study<'_>, sensitivities: &[Sensitivity]) -> Vec<u8> {
+pub fn sensitivity_csv(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> Vec<u8> {
     sensitivity(study, sensitivities).to_csv()
 }
 
@@ -360,7 +360,7 @@ fn ceiling_mean(found: Option<&FoundBeside>, base: &FoundCeiling) -> Option<f64>
 }
 
 /// Returns a JSON array with the ceiling and the parameter effects of each topology.
-pub fn sensitivity_json(study: &Study<'_>, sensitivities: &[Sensitivity]) -> Value {
+pub fn sensitivity_json(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> Value {
     let of_topology = |sensitivity: &Sensitivity| {
         let parameters = sensitivity.tried.iter().map(|tried| {
             let variations = tried.found.iter().map(|(variation, found)| {

@@ -7,7 +7,7 @@ use ceiling_study::internal::Note;
 use ceiling_wording::notes::words;
 use ceiling_wording::sharing::gap_of_threshold;
 
-use super::{Study, SweepStudy};
+use super::{RunStudy, SweepStudy};
 
 /// Full buckets are named if they cost this fraction of the steps their reuse.
 const EVICTED_RATIO_MIN: f64 = 0.01;
@@ -32,7 +32,7 @@ impl SweepStudy<'_> {
     }
 }
 
-fn of_study(study: &Study<'_>, at: Option<String>) -> [Option<Note>; 6] {
+fn of_study(study: &RunStudy<'_>, at: Option<String>) -> [Option<Note>; 6] {
     [
         gap_of_threshold(&study.loaded.scenario).map(Note::from),
         adapting_cache(study),
@@ -48,7 +48,7 @@ fn mean(cell: &CellResult, metric: MetricKey) -> f64 {
 }
 
 /// Names the two defaults that understate the saving of a store against a topology without one.
-fn adapting_cache(study: &Study<'_>) -> Option<Note> {
+fn adapting_cache(study: &RunStudy<'_>) -> Option<Note> {
     let (scenario, file) = (&study.loaded.scenario, &study.loaded.file);
     let plain = file.topology.iter().find(|one| one.learning.description().is_baseline);
     let plain = plain.filter(|one| one.memory.unwrap_or(file.knowledge.memory) > 0)?;
@@ -59,7 +59,7 @@ fn adapting_cache(study: &Study<'_>) -> Option<Note> {
         .then(|| Note::AdaptingCache { baseline: plain.name.clone() })
 }
 
-fn full_buckets(study: &Study<'_>, at: Option<String>) -> Option<Note> {
+fn full_buckets(study: &RunStudy<'_>, at: Option<String>) -> Option<Note> {
     let worst = |topology: usize| {
         let evicted = |cell: &CellResult| mean(cell, MetricKey::EvictedMatches);
         let cell =
@@ -72,7 +72,7 @@ fn full_buckets(study: &Study<'_>, at: Option<String>) -> Option<Note> {
 }
 
 /// Warns if the measurement begins before the first outcomes expire.
-fn still_filling(study: &Study<'_>, at: Option<String>) -> Option<Note> {
+fn still_filling(study: &RunStudy<'_>, at: Option<String>) -> Option<Note> {
     let scenario = &study.loaded.scenario;
     scenario.behavior.reuse.queries.filter(|_| !scenario.lasts_until_done())?;
     let lifetime = study.loaded.file.knowledge.time_to_live;
@@ -82,7 +82,7 @@ fn still_filling(study: &Study<'_>, at: Option<String>) -> Option<Note> {
 }
 
 /// The reuse of queries at the agent count that the answer for `topology` reports.
-pub(super) fn reuse_note(study: &Study<'_>, topology: usize) -> Option<Note> {
+pub(super) fn reuse_note(study: &RunStudy<'_>, topology: usize) -> Option<Note> {
     study.loaded.scenario.behavior.reuse.queries?;
     let cell = study.supported_sizes(topology).reported()?.cell;
     Some(Note::Reuse {
@@ -92,7 +92,7 @@ pub(super) fn reuse_note(study: &Study<'_>, topology: usize) -> Option<Note> {
     })
 }
 
-fn forecast(study: &Study<'_>, at: Option<String>) -> Option<Note> {
+fn forecast(study: &RunStudy<'_>, at: Option<String>) -> Option<Note> {
     let Some(sample_count) = study.loaded.scenario.behavior.reuse.queries?.sample_count else {
         return Some(Note::AssumedQueries);
     };
@@ -101,7 +101,7 @@ fn forecast(study: &Study<'_>, at: Option<String>) -> Option<Note> {
 
 /// The number of agents at which the lifetime of an outcome spans as many queries as the fit has seen. It is 0 if the
 /// smallest count exceeds that, and `None` if none does.
-pub(super) fn agents_at_end_of_data(study: &Study<'_>) -> Option<f64> {
+pub(super) fn agents_at_end_of_data(study: &RunStudy<'_>) -> Option<f64> {
     let scenario = &study.loaded.scenario;
     let sample_count = f64::from(scenario.behavior.reuse.queries?.sample_count?);
     let lifetime_s = study.loaded.file.knowledge.time_to_live.map_or(f64::MAX, SimDuration::as_s);
@@ -125,7 +125,7 @@ pub(super) fn agents_at_end_of_data(study: &Study<'_>) -> Option<f64> {
     study.topologies().into_iter().filter_map(of_topology).reduce(f64::min)
 }
 
-fn unknown_answers(study: &Study<'_>, at: Option<String>) -> Option<Note> {
+fn unknown_answers(study: &RunStudy<'_>, at: Option<String>) -> Option<Note> {
     let reuse = study.loaded.scenario.behavior.reuse;
     let has_labels = reuse.knows_wrong_answers();
     (!has_labels || !reuse.knows_avoidable_work()).then_some(Note::UnknownAnswers { has_labels, at })

@@ -12,7 +12,7 @@ use ceiling_study::internal::SamplingError;
 
 /// A scenario with the results of its cells.
 #[derive(Clone, Copy, Debug)]
-pub struct Study<'a> {
+pub struct RunStudy<'a> {
     /// The scenario, as written and as run.
     pub loaded: &'a Loaded,
     /// The results, by topology and agent count.
@@ -34,13 +34,13 @@ pub struct Derived {
 }
 
 impl Derived {
-    /// The metric name of [`Study::wait_due_to_binding`] in CSV and JSON.
+    /// The metric name of [`RunStudy::wait_due_to_binding`] in CSV and JSON.
     pub const WAIT_DUE_TO_BINDING: &'static str = "wait_due_to_binding_s_mean";
-    /// The metric name of [`Study::error_amplification`] in CSV and JSON.
+    /// The metric name of [`RunStudy::error_amplification`] in CSV and JSON.
     pub const ERROR_AMPLIFICATION: &'static str = "error_amplification_ratio";
 }
 
-impl<'a> Study<'a> {
+impl<'a> RunStudy<'a> {
     /// The name of a cell's topology.
     pub fn topology_name(&self, cell: &CellResult) -> &'a str {
         &self.loaded.scenario.topologies[cell.cell.topology].name

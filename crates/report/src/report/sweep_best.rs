@@ -7,12 +7,12 @@ use ceiling_wording::metrics::{phrase, value};
 use ceiling_wording::notes::comparison::MARGIN_RATIO;
 use ceiling_wording::phrases::integer;
 
-use super::Study;
+use super::RunStudy;
 use super::charts::{Heading, Tile, TileChart};
 use super::ranking::Ranking;
 
 /// The title of a panel, and its study at each value of the axis, if that was run.
-pub(super) type BestPanel<'a> = (String, Vec<Option<Study<'a>>>);
+pub(super) type BestPanel<'a> = (String, Vec<Option<RunStudy<'a>>>);
 
 /// Builds the map. `heading` has the scenario's question as its subtitle.
 pub(super) fn sweep_best(
@@ -23,7 +23,7 @@ pub(super) fn sweep_best(
 ) -> Option<TileChart> {
     let sizes =
         panels.iter().flat_map(|(_, studies)| studies).flatten().next()?.loaded.scenario.agent_counts.clone();
-    let tile = |study: Option<&Study<'_>>, agent_count: u32| {
+    let tile = |study: Option<&RunStudy<'_>>, agent_count: u32| {
         let (study, ranking) =
             study.and_then(|study| Some((study, Ranking::of(study, metric, agent_count)?)))?;
         let names: Vec<&str> =
@@ -39,7 +39,7 @@ pub(super) fn sweep_best(
             detail: value(metric, ranking.value, rate_unit) + &next.unwrap_or_default(),
         })
     };
-    let tiles = |studies: &[Option<Study<'_>>]| {
+    let tiles = |studies: &[Option<RunStudy<'_>>]| {
         let cells =
             studies.iter().rev().flat_map(|study| sizes.iter().map(move |size| (study.as_ref(), *size)));
         cells

@@ -9,7 +9,7 @@ use ceiling_scenario::{Axis as SweptAxis, LevelFile, SweepMap, SweepMapFile, Swe
 
 use super::charts::{Axis, CellMark, Chart, Heading, Key, MapCell, MapChart, MapPanel, Sample, Unit};
 use super::sweep_axis::SweepAxis;
-use super::{Study, metric_labels};
+use super::{RunStudy, metric_labels};
 
 /// The fewest agent counts for which a map is drawn.
 const SIZES_MIN: usize = 2;
@@ -27,7 +27,7 @@ const MARKS: [(CellMark, &str); 4] = [
 /// Builds the map for `axis`, or returns `None` if there is no data. `studies` has an entry for each value of the axis,
 /// which is `None` if it was not run. `heading` completes a title with the sweep's subtitle and footer.
 pub(super) fn sweep_map(
-    studies: &[Option<Study<'_>>],
+    studies: &[Option<RunStudy<'_>>],
     axis: &SweptAxis,
     written: &SweepMapFile,
     heading: impl Fn(&str) -> Heading,
@@ -115,7 +115,12 @@ fn are_distinct(numbers: &[f64]) -> bool {
 }
 
 /// A panel for each topology that has values or unstable cells.
-fn panels(first: &Study<'_>, studies: &[Option<Study<'_>>], map: &SweepMap, rows: &Rows) -> Vec<MapPanel> {
+fn panels(
+    first: &RunStudy<'_>,
+    studies: &[Option<RunStudy<'_>>],
+    map: &SweepMap,
+    rows: &Rows,
+) -> Vec<MapPanel> {
     let scenario = &first.loaded.scenario;
     let panel = |topology: usize| {
         let of_row = |value: &usize| {
@@ -134,7 +139,7 @@ fn panels(first: &Study<'_>, studies: &[Option<Study<'_>>], map: &SweepMap, rows
     first.topologies().into_iter().map(panel).filter(has_data).collect()
 }
 
-fn cell(study: Option<&Study<'_>>, metric: MetricKey, topology: usize, agent_count: u32) -> MapCell {
+fn cell(study: Option<&RunStudy<'_>>, metric: MetricKey, topology: usize, agent_count: u32) -> MapCell {
     let found = study.and_then(|study| Some((study, study.cell_of(topology, agent_count)?)));
     let Some((study, cell)) = found else { return MapCell { value: None, mark: Some(CellMark::Dashed) } };
     let value = study.estimate(cell, metric).map(|estimate| estimate.mean);

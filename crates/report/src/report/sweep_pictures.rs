@@ -28,7 +28,7 @@ use super::sweep_panels::{SweepPanel, sweep_panels, x_of};
 use super::sweep_savings::saving_against_wrong_answers;
 use super::sweep_subjects::{Measure, SUBJECTS, Subject};
 use super::turnover::turnover;
-use super::{OutputFile, Study, SweepStudy};
+use super::{OutputFile, RunStudy, SweepStudy};
 
 /// The most agent counts that each get a panel.
 const SIZES_MAX: usize = 3;
@@ -49,7 +49,7 @@ pub fn sweep_pictures(study: &SweepStudy<'_>) -> Result<(Vec<OutputFile>, Option
     let studies = variants
         .iter()
         .zip(study.results)
-        .map(|(loaded, cells)| Study { loaded, cells, found: &[] })
+        .map(|(loaded, cells)| RunStudy { loaded, cells, found: &[] })
         .collect();
     let x = &axes[x_of(axes)];
     let charts = SweepCharts {
@@ -100,7 +100,7 @@ struct SweepCharts<'a> {
     name: String,
     axes: &'a [SweptAxis],
     x: SweepAxis,
-    studies: Vec<Study<'a>>,
+    studies: Vec<RunStudy<'a>>,
     sweep_panels: Vec<SweepPanel>,
     rate_unit: RateUnit,
 }
@@ -189,7 +189,7 @@ impl<'a> SweepCharts<'a> {
     }
 
     /// The study at each x value of a panel, or `None` if it was not run.
-    fn studies_of(&self, sweep_panel: &SweepPanel) -> Vec<Option<Study<'a>>> {
+    fn studies_of(&self, sweep_panel: &SweepPanel) -> Vec<Option<RunStudy<'a>>> {
         let study_at = |combination: &Option<usize>| combination.map(|combination| self.studies[combination]);
         sweep_panel.combinations.iter().map(study_at).collect()
     }
@@ -286,7 +286,7 @@ fn has_values(panel: &Panel) -> bool {
     points.any(|point| point.value().is_some())
 }
 
-fn point(study: &Study<'_>, metric: MetricKey, topology: usize, agent_count: u32, position: f64) -> Point {
+fn point(study: &RunStudy<'_>, metric: MetricKey, topology: usize, agent_count: u32, position: f64) -> Point {
     let Some(cell) = study.cell_of(topology, agent_count) else { return Point::missing(position) };
     match study.estimate(cell, metric) {
         Some(Estimate { mean, half_width: Some(half_width), .. }) => {

@@ -4,14 +4,14 @@
 //! one study and no axis values.
 
 use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
-use ceiling_study::experiment::{CellResult, FollowUp, Searched};
+use ceiling_study::experiment::{CellResult, FollowUp, FollowUps};
 use ceiling_study::session::Runs;
 use serde_json::{Map, Value};
 
 use super::dataset::Dataset;
 use super::records::runs;
 use super::table::{table_in, verdicts};
-use super::{Study, summary_json, verdicts_csv};
+use super::{RunStudy, summary_json, verdicts_csv};
 
 /// A scenario at every combination of its sweep, with the results of its cells.
 #[derive(Clone, Copy)]
@@ -21,11 +21,11 @@ pub struct SweepStudy<'a> {
     /// The results of each combination.
     pub results: &'a [Vec<CellResult>],
     /// The results of the searches that expectations and claims required, if any.
-    pub searched: Option<&'a Searched>,
+    pub searched: Option<&'a FollowUps>,
 }
 
 /// A table's name and a function that builds it from a study. The function returns `None` if the table does not apply.
-pub type DatasetOf<'t> = (&'static str, &'t dyn Fn(&Study<'_>) -> Option<Dataset>);
+pub type DatasetOf<'t> = (&'static str, &'t dyn Fn(&RunStudy<'_>) -> Option<Dataset>);
 
 impl<'a> SweepStudy<'a> {
     /// What a session has run of `loaded`.
@@ -35,8 +35,8 @@ impl<'a> SweepStudy<'a> {
 
     /// The study at the first combination. The name, seed and agent counts cannot be swept, so they apply to all
     /// combinations.
-    pub fn first(&self) -> Study<'a> {
-        Study { loaded: self.loaded.base(), cells: &self.results[0], found: self.found() }
+    pub fn first(&self) -> RunStudy<'a> {
+        RunStudy { loaded: self.loaded.base(), cells: &self.results[0], found: self.found() }
     }
 
     /// The narrowed ceilings. A sweep has none.
@@ -50,12 +50,12 @@ impl<'a> SweepStudy<'a> {
     }
 
     /// Calls `visit` with the axis values and the study of each combination.
-    pub fn visit(&self, mut visit: impl FnMut(&[String], &Study<'_>)) {
+    pub fn visit(&self, mut visit: impl FnMut(&[String], &RunStudy<'_>)) {
         for (combination, cells) in self.results.iter().enumerate() {
             let variant = self.loaded.shared(combination);
             let values: Vec<String> =
                 self.loaded.values(combination).into_iter().map(SweptValue::text).collect();
-            visit(&values, &Study { loaded: &variant, cells, found: self.found() });
+            visit(&values, &RunStudy { loaded: &variant, cells, found: self.found() });
         }
     }
 
@@ -75,7 +75,7 @@ impl<'a> SweepStudy<'a> {
     }
 
     /// Builds one table over all combinations, with a leading column per axis.
-    pub fn dataset(&self, of: &dyn Fn(&Study<'_>) -> Dataset) -> Dataset {
+    pub fn dataset(&self, of: &dyn Fn(&RunStudy<'_>) -> Dataset) -> Dataset {
         let table = self.datasets(&[("", &|study| Some(of(study)))]).pop();
         table.map(|(_, table)| table).unwrap_or_default()
     }

@@ -10,7 +10,7 @@ use ceiling_scenario::{Loaded, Model};
 use ceiling_study::experiment::FoundCeiling;
 use ceiling_study::internal::{Note, QueueLoad, Support, queue_loads};
 
-use super::Study;
+use super::RunStudy;
 
 /// Cores with a lower utilization are not the reason why a load is unsupported.
 const LIMITING_UTILIZATION_MIN: f64 = 0.1;
@@ -25,7 +25,7 @@ pub(super) struct UnequalCores {
 
 impl UnequalCores {
     /// Returns `None` if the cores are equal, or limit no topology.
-    pub(super) fn of(study: &Study<'_>) -> Option<Self> {
+    pub(super) fn of(study: &RunStudy<'_>) -> Option<Self> {
         let loaded = study.loaded;
         let largest = *loaded.scenario.agent_counts.last()?;
         let mut agent_count = Some(largest);

@@ -78,7 +78,7 @@ pub use results::{CellResult, RunResult, pooled_estimate, pooled_values};
 /// An alias of [`RunCache`], for compatibility.
 pub use run_cache::RunCache as Keeper;
 pub use run_cache::{FileHash, Keeping, Key, RunCache, SOURCES_BLAKE3};
-pub use searched::{FollowUp, Searched};
+pub use searched::{FollowUp, FollowUps};
 pub use sensitivity::{Sensitivity, Tried, sensitivity};
 pub use sweep_plan::{SweepCell, SweepPlan};
-pub use trial::{Trial, Trials, forecast_ns};
+pub use trial::{Timing, Timings, forecast_ns};

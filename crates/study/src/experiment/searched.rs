@@ -18,7 +18,7 @@ use crate::analysis::{Estimate, Side};
 
 /// The results of the searches that follow the runs of a scenario.
 #[derive(Clone, Debug, Default)]
-pub struct Searched {
+pub struct FollowUps {
     /// The evidence for each check that requires a search, keyed by check index and combination.
     evidence: BTreeMap<(usize, usize), Evidence>,
     /// The rulings on the requirements on a ceiling, by the same keys.
@@ -42,7 +42,7 @@ pub struct FollowUp {
     pub basis: Basis,
 }
 
-impl Searched {
+impl FollowUps {
     /// All evidence, by the indices of its check and its combination.
     pub fn all(&self) -> &BTreeMap<(usize, usize), Evidence> {
         &self.evidence
@@ -56,9 +56,9 @@ impl Searched {
         loaded: &LoadedSweep,
         plan: &SweepPlan,
         execution: &Execution<'_>,
-    ) -> Result<Searched, SweepError> {
+    ) -> Result<FollowUps, SweepError> {
         let is_run = |topology: &usize| plan.cells().any(|cell| cell.cell.topology == *topology);
-        let mut searched = Searched::default();
+        let mut searched = FollowUps::default();
         for (index, statement) in loaded.base().statements.iter().enumerate() {
             if !statement.measure.is_searched() || !statement.subject.topologies().iter().all(is_run) {
                 continue;

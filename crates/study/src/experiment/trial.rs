@@ -14,7 +14,7 @@ const RATIO_MIN: f64 = 1.0 / 4096.0;
 
 /// A partial run and its wall-clock time.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Trial {
+pub struct Timing {
     /// The cell that was run.
     pub cell: Cell,
     /// The fraction of the full run's simulated time, at most 1.
@@ -23,12 +23,12 @@ pub struct Trial {
     pub wall_ns: u64,
 }
 
-impl Trial {
+impl Timing {
     /// Times increasingly long partial runs of `cell` until one is long enough for an estimate.
     ///
     /// # Errors
     /// Returns an error if a run fails.
-    pub fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Trial, RunError> {
+    pub fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Timing, RunError> {
         // A scenario that runs until done has no known duration, so it must be run in full.
         let mut ratio = if scenario.lasts_until_done() { 1.0 } else { RATIO_MIN };
         loop {
@@ -40,7 +40,7 @@ impl Trial {
         }
     }
 
-    fn time_fraction(scenario: &Model, cell: Cell, ratio: f64, clock: Clock) -> Result<Trial, RunError> {
+    fn time_fraction(scenario: &Model, cell: Cell, ratio: f64, clock: Clock) -> Result<Timing, RunError> {
         let whole = scenario.closes_at(cell.agent_count).since(SimTime::ZERO);
         let duration = whole.scaled(ratio).max(SimDuration::from_ns(1));
         let horizon = Horizon {
@@ -63,7 +63,7 @@ impl Trial {
         };
         let began_ns = clock();
         run(&request)?;
-        Ok(Trial { cell, ratio, wall_ns: clock() - began_ns })
+        Ok(Timing { cell, ratio, wall_ns: clock() - began_ns })
     }
 
     /// Estimates the time of a full run at `agent_count` agents, in nanoseconds. Assumes that it is proportional to the
@@ -76,36 +76,36 @@ impl Trial {
 /// Two partial runs: one of only the start, and a longer one. The start is timed separately because all agents start at
 /// once, which dominates a short trial of a large swarm.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Trials {
+pub struct Timings {
     /// A trial that covers only the first instant of the run.
-    pub beginning: Trial,
+    pub beginning: Timing,
     /// The first trial that took measurably longer than `beginning`. If none did, the last trial that was run.
-    pub longer: Trial,
+    pub longer: Timing,
 }
 
 /// No further trial starts once the trials have taken this long in total.
 const ALL_WALL_NS_MAX: u64 = 4_000_000_000;
 
-impl Trials {
+impl Timings {
     /// Times the start of a run of `cell`, and then increasingly long partial runs until one predicts the rest.
     ///
     /// # Errors
     /// Returns an error if a run fails.
-    pub fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Trials, RunError> {
+    pub fn measure(scenario: &Model, cell: Cell, clock: Clock) -> Result<Timings, RunError> {
         if scenario.lasts_until_done() {
             // A scenario that runs until done has no known duration, so it must be run in full.
-            let whole = Trial::time_fraction(scenario, cell, 1.0, clock)?;
-            return Ok(Trials { beginning: Trial { ratio: 0.0, wall_ns: 0, ..whole }, longer: whole });
+            let whole = Timing::time_fraction(scenario, cell, 1.0, clock)?;
+            return Ok(Timings { beginning: Timing { ratio: 0.0, wall_ns: 0, ..whole }, longer: whole });
         }
-        let beginning = Trial { ratio: 0.0, ..Trial::time_fraction(scenario, cell, 0.0, clock)? };
+        let beginning = Timing { ratio: 0.0, ..Timing::time_fraction(scenario, cell, 0.0, clock)? };
         let (mut ratio, mut all_wall_ns) = (RATIO_MIN, beginning.wall_ns);
         loop {
-            let longer = Trial::time_fraction(scenario, cell, ratio, clock)?;
+            let longer = Timing::time_fraction(scenario, cell, ratio, clock)?;
             all_wall_ns += longer.wall_ns;
             let beyond_ns = longer.wall_ns.saturating_sub(beginning.wall_ns);
             let is_clear = beyond_ns >= WALL_NS_MIN.max(beginning.wall_ns / 4);
             if is_clear || ratio >= 1.0 || all_wall_ns >= ALL_WALL_NS_MAX {
-                return Ok(Trials { beginning, longer });
+                return Ok(Timings { beginning, longer });
             }
             ratio = (ratio * if beyond_ns < WALL_NS_MIN / 8 { 8.0 } else { 2.0 }).min(1.0);
         }
@@ -138,15 +138,15 @@ mod tests {
     #[test]
     fn run_time_scales_with_agent_count_and_simulated_time() {
         let cell = Cell { topology: 0, agent_count: 100 };
-        let trial = Trial { cell, ratio: 0.25, wall_ns: 1_000 };
+        let trial = Timing { cell, ratio: 0.25, wall_ns: 1_000 };
         assert!((trial.run_ns(100) - 4_000.0).abs() < 1e-9);
         assert!((trial.run_ns(10) - 400.0).abs() < 1e-9);
     }
 
     #[test]
     fn start_up_time_does_not_scale_with_simulated_time() {
-        let trial = |ratio, wall_ns| Trial { cell: Cell { topology: 0, agent_count: 100 }, ratio, wall_ns };
-        let trials = Trials { beginning: trial(0.0, 1_000), longer: trial(0.01, 1_100) };
+        let trial = |ratio, wall_ns| Timing { cell: Cell { topology: 0, agent_count: 100 }, ratio, wall_ns };
+        let trials = Timings { beginning: trial(0.0, 1_000), longer: trial(0.01, 1_100) };
         assert!((trials.run_ns(100) - 11_000.0).abs() < 1e-9);
         assert!((trials.run_ns(50) - 5_500.0).abs() < 1e-9);
     }

@@ -13,7 +13,7 @@ use crate::experiment::judgement::{Sample, Support, SupportedSizes, judge};
 use crate::experiment::recovery::Recovery;
 use crate::experiment::ruling::Ruling;
 use crate::experiment::what_if::Budget;
-use crate::experiment::{self, Cell, Execution, ExperimentError, FoundCeiling, SweepPlan};
+use crate::experiment::{Cell, Execution, ExperimentError, FollowUps, FoundCeiling, SweepPlan};
 
 impl Study {
     /// Tests the value that a search reports, if the work succeeds there.
@@ -70,7 +70,7 @@ impl Study {
     pub(super) fn rule_on_recovery(
         &self,
         plan: &SweepPlan,
-        searched: &mut experiment::Searched,
+        searched: &mut FollowUps,
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
         let statements = self.base().statements.iter().enumerate();

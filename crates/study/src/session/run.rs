@@ -5,7 +5,7 @@ use std::sync::Once;
 use super::{Session, Stage, StudyError};
 use crate::analysis::Precision;
 use crate::experiment::{
-    CellResult, Execution, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion, Searched,
+    CellResult, Execution, FollowUps, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion,
     SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
 };
 
@@ -35,7 +35,7 @@ pub struct Runs {
     /// The cells of each combination. A scenario without a sweep has one combination.
     pub cells: Vec<Vec<CellResult>>,
     /// The narrowed ceilings, and the searches that expectations and claims refer to, unless the settings skip them.
-    pub searched: Option<Searched>,
+    pub searched: Option<FollowUps>,
     /// The precision that was requested.
     pub precision: Option<Precision>,
 }
@@ -116,7 +116,7 @@ impl<'a> Session<'a> {
 
     /// Runs the searches that expectations and claims refer to, narrows the ceilings that `cells` bracket, and finds what
     /// the answers rest on.
-    fn search_after(&self, plan: &SweepPlan, cells: &[Vec<CellResult>]) -> Result<Searched, StudyError> {
+    fn search_after(&self, plan: &SweepPlan, cells: &[Vec<CellResult>]) -> Result<FollowUps, StudyError> {
         let on_first_run = || {
             self.watcher.on_stage(Stage::FollowUpStarted);
             if self.on_preliminary.is_some() {
@@ -130,7 +130,7 @@ impl<'a> Session<'a> {
         };
         let execution = Execution { observer: &uncounted, keeping: None, ..self.execution };
         let mut searched =
-            Searched::for_statements(&self.study.loaded, plan, &execution).map_err(StudyError::Run)?;
+            FollowUps::for_statements(&self.study.loaded, plan, &execution).map_err(StudyError::Run)?;
         self.study.rule_on_recovery(plan, &mut searched, &execution).map_err(StudyError::Search)?;
         if self.study.loaded.axes().is_empty() {
             let ceilings = self.study.narrow(cells, &execution).map_err(StudyError::Search)?;

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use ceiling_core::quantities::{HELP_SEPARATOR, Rate};
 
 use ceiling_plan::{
-    CapacityPlan, PlanRequest, QueryFit, Target, Verdict, plan_brief, plan_html, plan_json, plan_junit,
+    CapacityPlan, PlanRequest, PlanVerdict, QueryFit, Target, plan_brief, plan_html, plan_json, plan_junit,
     plan_markdown, plan_text,
 };
 use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity};
@@ -215,7 +215,7 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
         report::show(&page)?;
     }
     // The verdict is already on the screen.
-    if plan.verdict() == Verdict::Yes { Ok(()) } else { Err(Failure::expectation("").rendered()) }
+    if plan.verdict() == PlanVerdict::Yes { Ok(()) } else { Err(Failure::expectation("").rendered()) }
 }
 
 fn planned(
@@ -272,7 +272,7 @@ fn deliver(plan: &CapacityPlan, options: &PlanOptions) -> Outcome {
     github::add_to_summary(|free_bytes| {
         Some(plan_markdown(plan)).filter(|text| text.len() <= free_bytes).unwrap_or_default()
     })?;
-    if github::is_active() && plan.verdict() != Verdict::Yes {
+    if github::is_active() && plan.verdict() != PlanVerdict::Yes {
         let (title, message) = ("ceiling plan".to_owned(), plan.answer().to_owned());
         eprint_annotation(&Annotation { severity: Severity::Error, place: None, title, message });
     }

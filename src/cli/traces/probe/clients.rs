@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use ceiling_tables::internal::reason;
 
-use super::request::{Answer, Request};
+use super::request::{Reply, Request};
 use crate::cli::machine::clock::wall_ns;
 use crate::cli::terminal::exit::{Failure, Outcome};
 
@@ -21,7 +21,7 @@ pub(super) const BACKOFF: Duration = Duration::from_millis(500);
 pub(super) struct Sent {
     pub(super) start_ns: u64,
     /// When and how it has ended.
-    pub(super) end: Option<(u64, Answer)>,
+    pub(super) end: Option<(u64, Reply)>,
 }
 
 /// The state that the clients share.

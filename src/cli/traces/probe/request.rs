@@ -39,15 +39,15 @@ pub(super) struct HttpRequest {
 
 /// How a request has ended.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Answer {
+pub(super) struct Reply {
     pub(super) status: Option<u16>,
     /// The type of the error, unless the request has succeeded.
     pub(super) error: Option<String>,
 }
 
-impl Answer {
-    pub(super) fn failed(error: impl Into<String>) -> Answer {
-        Answer { status: None, error: Some(error.into()) }
+impl Reply {
+    pub(super) fn failed(error: impl Into<String>) -> Reply {
+        Reply { status: None, error: Some(error.into()) }
     }
 
     /// Whether the application, or a proxy in front of it, may still be starting.
@@ -79,10 +79,10 @@ impl Request {
     }
 
     /// Sends the request `number`, and waits for the end of its answer. A command is killed once `is_canceled`.
-    pub(super) fn send(&self, number: u64, receiver: SocketAddr, is_canceled: &AtomicBool) -> Answer {
+    pub(super) fn send(&self, number: u64, receiver: SocketAddr, is_canceled: &AtomicBool) -> Reply {
         match self {
             Request::Http(request) => request.send(number).unwrap_or_else(|error| {
-                Answer::failed(match error {
+                Reply::failed(match error {
                     ureq::Error::Timeout(_) => "timeout",
                     ureq::Error::Io(error) if error.kind() == ErrorKind::ConnectionRefused => UNREACHABLE,
                     ureq::Error::ConnectionFailed => UNREACHABLE,
@@ -90,7 +90,7 @@ impl Request {
                 })
             }),
             Request::Command(text) => {
-                run(text, number, receiver, is_canceled).unwrap_or_else(|_| Answer::failed("not_started"))
+                run(text, number, receiver, is_canceled).unwrap_or_else(|_| Reply::failed("not_started"))
             }
         }
     }
@@ -143,7 +143,7 @@ impl HttpRequest {
         Ok(HttpRequest { agent: config.build().new_agent(), addresses, method, path, headers, body })
     }
 
-    fn send(&self, number: u64) -> Result<Answer, ureq::Error> {
+    fn send(&self, number: u64) -> Result<Reply, ureq::Error> {
         let numbered = |text: &str| numbered(text, number);
         let uri = format!("http://{}{}", self.addresses[0], encoded(&numbered(&self.path)));
         let request = http::Request::builder().method(&self.method).uri(uri);
@@ -161,7 +161,7 @@ impl HttpRequest {
         // A streamed answer ends long after its headers.
         io::copy(&mut response.body_mut().as_reader(), &mut io::sink())?;
         let status = response.status();
-        Ok(Answer {
+        Ok(Reply {
             status: Some(status.as_u16()),
             error: (!status.is_success()).then(|| status.as_str().into()),
         })
@@ -201,7 +201,7 @@ fn encoded(path: &str) -> String {
     })
 }
 
-fn run(text: &str, number: u64, receiver: SocketAddr, is_canceled: &AtomicBool) -> io::Result<Answer> {
+fn run(text: &str, number: u64, receiver: SocketAddr, is_canceled: &AtomicBool) -> io::Result<Reply> {
     let mut command = traced_command("sh".as_ref(), receiver);
     command.args(["-c", &numbered(text, number)]);
     command.env("TRACEPARENT", traceparent(number)).stdout(Stdio::null());
@@ -209,9 +209,9 @@ fn run(text: &str, number: u64, receiver: SocketAddr, is_canceled: &AtomicBool) 
     let mut child = command.stderr(if number == 1 { Stdio::inherit() } else { Stdio::null() }).spawn()?;
     loop {
         match child.try_wait()? {
-            Some(status) if status.success() => return Ok(Answer::default()),
+            Some(status) if status.success() => return Ok(Reply::default()),
             Some(status) => {
-                return Ok(Answer::failed(
+                return Ok(Reply::failed(
                     status.code().map_or("killed".into(), |code| format!("exit_{code}")),
                 ));
             }

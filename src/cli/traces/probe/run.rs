@@ -11,7 +11,7 @@ use rustix::process::{Resource, Rlimit, Signal, getrlimit, setrlimit};
 use super::clients::Clients;
 use super::options::ProbeOptions;
 use super::provider;
-use super::request::{Answer, Request};
+use super::request::{Reply, Request};
 use super::spans::{Watcher, own_resource, request_span};
 use super::steps::Steps;
 use crate::cli::machine::clock::wall_ns;
@@ -101,7 +101,7 @@ impl<'a> Run<'a> {
             clients.add(false)?;
             self.wait(deadline_ns, || clients.is_idle())?;
             let sent = clients.log().last().cloned().expect("at least one request is allowed");
-            let (end_ns, answer) = sent.end.unwrap_or_else(|| (0, Answer::failed("timeout")));
+            let (end_ns, answer) = sent.end.unwrap_or_else(|| (0, Reply::failed("timeout")));
             if answer.status == Some(202) {
                 return Err(Failure::invalid(
                     "the application answers with status 202, before its work is done",
@@ -153,7 +153,7 @@ impl<'a> Run<'a> {
     /// Writes the probe's spans of the requests that have ended. With `unfinished`, the others end with that error.
     fn write_spans(&mut self, clients: &Clients, unfinished: Option<&str>) {
         let (log, mut spans) = (clients.log(), Vec::new());
-        let cut = unfinished.map(|error| (wall_ns(), Answer::failed(error)));
+        let cut = unfinished.map(|error| (wall_ns(), Reply::failed(error)));
         self.is_written.resize(log.len(), false);
         for ((number, sent), is_written) in (1..).zip(log.iter()).zip(&mut self.is_written) {
             if let Some((end_ns, answer)) = sent.end.as_ref().or(cut.as_ref()).filter(|_| !*is_written) {

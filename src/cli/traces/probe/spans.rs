@@ -16,7 +16,7 @@ use opentelemetry_proto::tonic::trace::v1::status::StatusCode;
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, SpanFlags, Status};
 
 use super::provider::paid_host;
-use super::request::Answer;
+use super::request::Reply;
 use crate::cli::machine::clock::wall_ns;
 use crate::cli::traces::record::{Application, Observer, attribute};
 
@@ -113,7 +113,7 @@ fn ids(number: u64) -> (Vec<u8>, Vec<u8>) {
 }
 
 /// The probe's own span of a request. It includes the waits before the application's first span.
-pub(super) fn request_span(number: u64, start_ns: u64, end_ns: u64, answer: &Answer) -> Span {
+pub(super) fn request_span(number: u64, start_ns: u64, end_ns: u64, answer: &Reply) -> Span {
     let (trace_id, span_id) = ids(number);
     let status = answer.status.map(|status| ("http.response.status_code", Typed::IntValue(status.into())));
     let error = answer.error.clone().map(|error| ("error.type", Typed::StringValue(error)));

@@ -250,7 +250,7 @@ impl Latency {
 
 #[cfg(test)]
 mod tests {
-    use super::super::request::Answer;
+    use super::super::request::Reply;
     use super::*;
 
     const TICK_NS: u64 = 50_000_000;
@@ -269,10 +269,10 @@ mod tests {
             }
             (now_ns, count_max) = (now_ns + TICK_NS, count);
             for (sent, end_ns) in log.iter_mut().zip(&ends_ns).filter(|(_, end_ns)| **end_ns <= now_ns) {
-                sent.end = Some((*end_ns, Answer::default()));
+                sent.end = Some((*end_ns, Reply::default()));
             }
         }
-        log.iter_mut().zip(ends_ns).for_each(|(sent, end_ns)| sent.end = Some((end_ns, Answer::default())));
+        log.iter_mut().zip(ends_ns).for_each(|(sent, end_ns)| sent.end = Some((end_ns, Reply::default())));
         steps.measure(&log, now_ns, true);
         (steps.finding(), count_max)
     }

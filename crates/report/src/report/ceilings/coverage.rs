@@ -15,12 +15,12 @@ pub struct Coverage {
     /// The theoretical value.
     pub truth: f64,
     /// The result for each seed.
-    pub trials: Vec<(u64, Trial)>,
+    pub trials: Vec<(u64, CoverageSearch)>,
 }
 
 /// The result for one seed.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Trial {
+pub struct CoverageSearch {
     /// The ceiling and its interval, if there is one.
     pub estimate: Option<Estimate>,
     /// How the search ended.
@@ -29,10 +29,10 @@ pub struct Trial {
     pub event_count: u64,
 }
 
-impl Trial {
+impl CoverageSearch {
     /// Extracts the trial from the result of a search.
-    pub fn from_search(found: &FoundCeiling) -> Trial {
-        Trial { estimate: found.estimate, ending: found.ending, event_count: found.event_count }
+    pub fn from_search(found: &FoundCeiling) -> CoverageSearch {
+        CoverageSearch { estimate: found.estimate, ending: found.ending, event_count: found.event_count }
     }
 
     /// Whether the interval contains the true value; `false` without an interval.
@@ -114,15 +114,15 @@ pub fn coverage_table(coverages: &[Coverage]) -> String {
 mod tests {
     use super::*;
 
-    fn trial(mean: f64, half_width: f64) -> Trial {
+    fn trial(mean: f64, half_width: f64) -> CoverageSearch {
         let estimate = Some(Estimate { mean, half_width: Some(half_width), count: 10 });
-        Trial { estimate, ending: Ending::Precise, event_count: 7 }
+        CoverageSearch { estimate, ending: Ending::Precise, event_count: 7 }
     }
 
     #[test]
     fn a_trial_covers_only_values_inside_its_interval() {
         assert!(trial(27.0, 1.0).covers(27.8) && !trial(27.0, 0.5).covers(27.8));
-        assert!(!Trial { estimate: None, ..trial(27.8, 1.0) }.covers(27.8));
+        assert!(!CoverageSearch { estimate: None, ..trial(27.8, 1.0) }.covers(27.8));
     }
 
     #[test]

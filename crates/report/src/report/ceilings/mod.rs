@@ -26,7 +26,7 @@ use ceiling_wording::terms::{Axis, Terms};
 
 pub(super) use answer::narrowed;
 pub(super) use cause::bottleneck;
-pub use coverage::{Coverage, Trial, coverage_csv, coverage_table};
+pub use coverage::{Coverage, CoverageSearch, coverage_csv, coverage_table};
 #[cfg(feature = "charts")]
 pub use pictures::ceiling_pictures;
 pub use records::{

@@ -12,7 +12,7 @@ use ceiling_wording::phrases::integer;
 
 use crate::report::paths::Windows;
 use crate::report::table::wrong_by_reuse_note;
-use crate::report::{Study, SweepStudy};
+use crate::report::{RunStudy, SweepStudy};
 
 const ROW_COUNT_MAX: usize = 12;
 
@@ -75,7 +75,7 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
     }
 }
 
-fn legend(study: &Study<'_>) -> String {
+fn legend(study: &RunStudy<'_>) -> String {
     let text = format!(
         "avoidable: solved from scratch although an agent has found the answer, or is finding it\nwrong: {}\n",
         wrong_by_reuse_note(study)
@@ -120,7 +120,7 @@ fn columns(swept: &SweepStudy<'_>, rate_unit: RateUnit) -> Vec<Column> {
 }
 
 fn row(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     values: &[String],
     size: &SizeJudgement<'_>,
     columns: &[Column],
@@ -142,7 +142,7 @@ fn row(
     names.chain(fields).chain([status.to_owned()]).collect()
 }
 
-fn field(study: &Study<'_>, size: &SizeJudgement<'_>, metric: MetricKey, units: &Units) -> Option<String> {
+fn field(study: &RunStudy<'_>, size: &SizeJudgement<'_>, metric: MetricKey, units: &Units) -> Option<String> {
     let (_, highest) = units.highest.iter().find(|(own, _)| *own == metric)?;
     let mean = study.estimate(size.cell, metric)?.mean;
     Some(match metric {
@@ -180,7 +180,7 @@ fn cut(name: &str) -> String {
 
 /// Chooses at most `count_max` agent counts, in this priority: the largest, the nearest within every ceiling, the smallest,
 /// and then the rest in descending order.
-fn shown_sizes(study: &Study<'_>, count_max: usize) -> Vec<u32> {
+fn shown_sizes(study: &RunStudy<'_>, count_max: usize) -> Vec<u32> {
     let all = &study.loaded.scenario.agent_counts;
     let within = study.topologies().into_iter().filter_map(|topology| {
         let sizes = study.supported_sizes(topology);

@@ -9,7 +9,7 @@ use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topol
 use super::heading;
 use super::single_agent_count::as_bars;
 use super::supported::Finding;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::headline_metric::HeadlineMetric;
 use crate::report::rate_unit::convert_panel;
 
@@ -23,7 +23,7 @@ pub(super) const LINE_COUNT_MAX: usize = 6;
 const LABEL_LENGTH_MAX: usize = 24;
 
 /// Draws the ceilings if the scenario asks for those of many topologies, and the headline metric otherwise.
-pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn answer(study: &RunStudy<'_>) -> Option<Chart> {
     let loaded = study.loaded;
     let topology_count = study.topologies().len();
     let asks_for_ceilings = study.is_comparison()
@@ -51,14 +51,14 @@ pub(super) fn answer(study: &Study<'_>) -> Option<Chart> {
         [_, .., largest] if topology_count > LINE_COUNT_MAX => {
             let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == largest);
             let cells: Vec<CellResult> = cells.cloned().collect();
-            Some(as_bars(study, headline(&Study { loaded, cells: &cells, found: &[] })?, largest))
+            Some(as_bars(study, headline(&RunStudy { loaded, cells: &cells, found: &[] })?, largest))
         }
         _ => headline(study),
     }
 }
 
 /// Plots the headline metric against the agent count.
-fn headline(study: &Study<'_>) -> Option<Chart> {
+fn headline(study: &RunStudy<'_>) -> Option<Chart> {
     let has_values = |metric: MetricKey| {
         let lines = topology_series(study, metric);
         lines
@@ -71,7 +71,7 @@ fn headline(study: &Study<'_>) -> Option<Chart> {
     // The agent counts that were run may only bracket a ceiling, which then gets no mark.
     let findings = study.topologies().into_iter().map(|topology| Finding::of(study, topology));
     let findings: Vec<Finding> = findings.filter_map(Finding::into_point).collect();
-    let study = &Study { loaded: study.loaded, cells: &cells, found: &[] };
+    let study = &RunStudy { loaded: study.loaded, cells: &cells, found: &[] };
     let mut series = match subject.is_share() {
         true => clamp_fractions(topology_series(study, subject.metric)),
         false => topology_series(study, subject.metric),
@@ -92,7 +92,7 @@ fn headline(study: &Study<'_>) -> Option<Chart> {
 }
 
 /// A vertical line at each ceiling. Topologies with the same ceiling share one.
-fn marks(study: &Study<'_>, findings: &[Finding]) -> Vec<Guide> {
+fn marks(study: &RunStudy<'_>, findings: &[Finding]) -> Vec<Guide> {
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "needs" };
     let mark = |same: Vec<&Finding>| {
         let label = format!("{}: {noun} {}", names(&same, LABEL_LENGTH_MAX), same[0].summary);

@@ -8,7 +8,7 @@ use ceiling_wording::phrases::agents;
 
 use super::by_agent_count::{lines_over, marked};
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 
 /// The number of points per line.
 const POINT_COUNT: u32 = 80;
@@ -16,7 +16,7 @@ const POINT_COUNT: u32 = 80;
 const LINES_MAX: usize = 8;
 
 /// Draws a line per agent count if there is one topology, and otherwise a line per topology at the largest agent count.
-pub(super) fn backlog(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn backlog(study: &RunStudy<'_>) -> Option<Chart> {
     let topologies = study.topologies();
     let has_one_topology = topologies.len() == 1;
     let cells: Vec<&CellResult> = match has_one_topology {

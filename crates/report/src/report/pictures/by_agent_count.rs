@@ -5,7 +5,7 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::remedies::status_label;
 
 /// The x axis.
@@ -14,13 +14,13 @@ pub(super) fn agents() -> Axis {
 }
 
 /// The legend entries for theory curves, confidence bands and hollow markers.
-pub(super) fn keys(study: &Study<'_>, has_closed_form: bool) -> Vec<Key> {
+pub(super) fn keys(study: &RunStudy<'_>, has_closed_form: bool) -> Vec<Key> {
     let closed_form = has_closed_form.then(|| Key::new("predicted by theory", Sample::Line(Stroke::Dashed)));
     closed_form.into_iter().chain(run_keys(study)).collect()
 }
 
 /// The legend entries for confidence bands and hollow markers, if the chart has any.
-pub(super) fn run_keys(study: &Study<'_>) -> Vec<Key> {
+pub(super) fn run_keys(study: &RunStudy<'_>) -> Vec<Key> {
     interval_key(study).into_iter().chain(unsettled_key(&study.cells)).collect()
 }
 
@@ -56,13 +56,13 @@ pub(in crate::report) fn marked(point: Point, cell: &CellResult) -> Point {
 }
 
 /// The legend entry for confidence bands, if the chart has any.
-pub(super) fn interval_key(study: &Study<'_>) -> Option<Key> {
+pub(super) fn interval_key(study: &RunStudy<'_>) -> Option<Key> {
     let has_intervals = study.cells.iter().any(|cell| cell.runs.len() > 1);
     has_intervals.then(|| Key::new("95 % interval", Sample::Band))
 }
 
 /// One series per topology that has values for `metric`.
-pub(super) fn topology_series(study: &Study<'_>, metric: MetricKey) -> Vec<Series> {
+pub(super) fn topology_series(study: &RunStudy<'_>, metric: MetricKey) -> Vec<Series> {
     // If no stable run has the metric, it does not apply: do not draw lines that only mark unstable cells.
     let mut measured = study.cells.iter().filter(|cell| cell.status() != RunStatus::Unstable).peekable();
     if measured.peek().is_some() && measured.all(|cell| study.estimate(cell, metric).is_none()) {
@@ -82,7 +82,7 @@ pub(super) fn is_shown(series: &Series) -> bool {
 }
 
 /// The values of a metric for one topology, by agent count.
-pub(super) fn points(study: &Study<'_>, topology: usize, metric: MetricKey) -> Vec<Point> {
+pub(super) fn points(study: &RunStudy<'_>, topology: usize, metric: MetricKey) -> Vec<Point> {
     let cells = study.of_topology(topology);
     cells.map(|cell| point(cell, study.estimate(cell, metric))).collect()
 }

@@ -11,7 +11,7 @@ use super::answer::LINE_COUNT_MAX;
 use super::by_agent_count::{points, unsettled_key};
 use super::heading;
 use super::supported::Finding;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::rate_unit::convert_panel;
 
 /// A ceiling is next to a point if both their coordinates differ by less than this factor.
@@ -19,7 +19,7 @@ const NEAR_FACTOR: f64 = 1.1;
 
 /// Returns `None` for one agent count, for too many topologies, and if no work completes. One job, or a recording, gets
 /// the chart only if it compares topologies.
-pub(super) fn overview(study: &Study<'_>, title: Option<&str>) -> Option<Overview> {
+pub(super) fn overview(study: &RunStudy<'_>, title: Option<&str>) -> Option<Overview> {
     let (scenario, topologies) = (&study.loaded.scenario, study.topologies());
     let is_of_load =
         scenario.agent_counts.len() > 1 && !scenario.is_one_job() && scenario.recording.is_none();
@@ -44,7 +44,7 @@ pub(super) fn overview(study: &Study<'_>, title: Option<&str>) -> Option<Overvie
 }
 
 /// The throughput of a topology, which passes through its ceiling.
-fn line(study: &Study<'_>, topology: usize, finding: &Finding) -> (Series, OverviewLine) {
+fn line(study: &RunStudy<'_>, topology: usize, finding: &Finding) -> (Series, OverviewLine) {
     let mut points = points(study, topology, MetricKey::Throughput);
     let sizes = study.supported_sizes(topology);
     let throughput_hz = sizes.outlook().map(|outlook| outlook.throughput_hz);

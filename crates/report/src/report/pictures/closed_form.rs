@@ -6,10 +6,10 @@
 use ceiling_charts::{Point, Series};
 use ceiling_study::analysis::{Prediction, predict};
 
-use crate::report::Study;
+use crate::report::RunStudy;
 
 /// A curve for each topology that has a closed form, with enough points to show the bend at saturation.
-pub(super) fn closed_forms(study: &Study<'_>, value: impl Fn(Prediction) -> Option<f64>) -> Vec<Series> {
+pub(super) fn closed_forms(study: &RunStudy<'_>, value: impl Fn(Prediction) -> Option<f64>) -> Vec<Series> {
     let scenario = &study.loaded.scenario;
     let sizes = fine_sizes(&scenario.agent_counts);
     let line = |index: usize| {
@@ -23,7 +23,7 @@ pub(super) fn closed_forms(study: &Study<'_>, value: impl Fn(Prediction) -> Opti
 }
 
 /// The topologies that may have a closed form.
-fn with_closed_form(study: &Study<'_>) -> Vec<usize> {
+fn with_closed_form(study: &RunStudy<'_>) -> Vec<usize> {
     let is_covered = !study.has_problems() && study.loaded.scenario.behavior.is_empty();
     if is_covered { study.topologies() } else { Vec::new() }
 }

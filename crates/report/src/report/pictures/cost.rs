@@ -6,7 +6,7 @@ use ceiling_study::experiment::CellResult;
 use ceiling_wording::phrases::agents;
 
 use super::{heading, short_count};
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::models::{Cost, ModelSummary, TOKEN_LABELS};
 use crate::report::remedies::status_label;
 
@@ -31,7 +31,7 @@ struct Segment<'a> {
 
 /// Draws a bar per agent count. Draws a bar per model instead, at the largest agent count, if there is only one count,
 /// if there are too many segments, or if the total is unknown.
-pub(super) fn cost(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn cost(study: &RunStudy<'_>) -> Option<Chart> {
     let segments = segments(study);
     let has_results = |cell: &&CellResult| !ModelSummary::of_cell(cell).is_empty();
     let cells = || study.cells.iter().filter(has_results);
@@ -58,7 +58,7 @@ pub(super) fn cost(study: &Study<'_>) -> Option<Chart> {
 /// the indices of a topology and a category.
 fn hatch<'a>(
     bars: &mut StackedBars,
-    study: &Study<'a>,
+    study: &RunStudy<'a>,
     cell_of: impl Fn(usize, usize) -> Option<&'a CellResult>,
 ) {
     let index = bars.parts.len();
@@ -87,14 +87,14 @@ fn hatch<'a>(
     bars.parts.push(Part { colour: Colour::Guide, ..Part::new(reasons.join(", or "), index).hatched() });
 }
 
-fn reason_to_hatch(study: &Study<'_>, cell: &CellResult) -> Option<&'static str> {
+fn reason_to_hatch(study: &RunStudy<'_>, cell: &CellResult) -> Option<&'static str> {
     study.loaded.scenario.behavior.models.as_ref()?;
     let failure = study.failed_requests(cell).map(|_| "requests fail (abandoned ones are counted)");
     failure.or((cell.status() == RunStatus::NoSteadyState).then_some("no steady state"))
 }
 
 /// The segments that cost something in any cell.
-fn segments<'a>(study: &Study<'a>) -> Vec<Segment<'a>> {
+fn segments<'a>(study: &RunStudy<'a>) -> Vec<Segment<'a>> {
     let mut segments = Vec::new();
     for model in study.cells.iter().flat_map(ModelSummary::of_cell) {
         for kind in 0..TOKEN_LABELS.len() {
@@ -107,7 +107,7 @@ fn segments<'a>(study: &Study<'a>) -> Vec<Segment<'a>> {
     segments
 }
 
-fn by_agent_count(study: &Study<'_>, segments: &[Segment<'_>], periods: &[Period]) -> StackedBars {
+fn by_agent_count(study: &RunStudy<'_>, segments: &[Segment<'_>], periods: &[Period]) -> StackedBars {
     let has_one_model = segments.iter().all(|segment| segment.model == segments[0].model);
     let part = |(index, Segment { model, kind }): (usize, &Segment<'_>)| {
         let color = if has_one_model { TOKEN_COLORS[*kind] } else { index };
@@ -133,7 +133,7 @@ fn by_agent_count(study: &Study<'_>, segments: &[Segment<'_>], periods: &[Period
 }
 
 fn by_model(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     segments: &[Segment<'_>],
     periods: &[Period],
     agent_count: u32,
@@ -183,7 +183,11 @@ fn measures(periods: &[Period]) -> Vec<Measure> {
     labels.map(|label| Measure::amounts(label, Unit::Count).with_shared_unit(false)).collect()
 }
 
-fn panels(study: &Study<'_>, periods: &[Period], bars: impl Fn(usize, Period) -> Vec<Bar>) -> Vec<BarPanel> {
+fn panels(
+    study: &RunStudy<'_>,
+    periods: &[Period],
+    bars: impl Fn(usize, Period) -> Vec<Bar>,
+) -> Vec<BarPanel> {
     let panel = |topology: usize| BarPanel {
         title: study.loaded.scenario.topologies[topology].name.clone(),
         colour: study.colour(topology),

@@ -5,9 +5,9 @@ use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 
-pub(super) fn gates(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn gates(study: &RunStudy<'_>) -> Option<Chart> {
     let busy = clamp_fractions(topology_series(study, MetricKey::GateBusy));
     if busy.is_empty() {
         return None;

@@ -6,13 +6,13 @@ use ceiling_core::metrics::MetricKey;
 use super::by_agent_count::{agents, clamp_fractions, keys, lines_over, topology_series};
 use super::closed_form::closed_forms;
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::headline_chart::limits;
 
 /// A panel is dropped if utilization never reaches this value.
 const VISIBLE_MIN: f64 = 0.01;
 
-pub(super) fn hub_cpu(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn hub_cpu(study: &RunStudy<'_>) -> Option<Chart> {
     let forms = closed_forms(study, |prediction| Some(prediction.utilisation));
     let has_closed_form = !forms.is_empty();
     let axis = || Axis::linear("CPU utilization", Unit::Ratio).covering(0.0, 1.0);

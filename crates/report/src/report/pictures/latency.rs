@@ -6,9 +6,9 @@ use ceiling_core::metrics::MetricKey;
 use super::by_agent_count::{agents, keys, lines_over, topology_series};
 use super::closed_form::closed_forms;
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 
-pub(super) fn latency(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn latency(study: &RunStudy<'_>) -> Option<Chart> {
     let panels = [
         ("mean", MetricKey::TaskLatencyMean),
         ("p50", MetricKey::TaskLatencyP50),

@@ -8,7 +8,7 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::experiment::CellResult;
 
 use super::{heading, short_count};
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::latency_components::{BARRIER, labeled_parts};
 use crate::report::remedies::status_label;
 
@@ -20,7 +20,7 @@ enum Stacked {
     Barrier,
 }
 
-pub(super) fn time_parts(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn time_parts(study: &RunStudy<'_>) -> Option<Chart> {
     let is_nonzero = |stacked: Stacked| study.cells.iter().any(|cell| amount(study, cell, stacked) > 0.0);
     let whole = labeled_parts(study).into_iter().enumerate();
     let whole = whole.map(|(index, (metric, label))| (Stacked::Whole(metric), Part::new(label, index)));
@@ -44,7 +44,7 @@ pub(super) fn time_parts(study: &Study<'_>) -> Option<Chart> {
 
 /// A chart with a panel for each topology, and a stacked bar for each agent count.
 pub(super) fn bars_of_cells(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     title: &str,
     measure: Measure,
     parts: Vec<Part>,
@@ -65,7 +65,7 @@ pub(super) fn bars_of_cells(
     Chart::bars(heading(study, title), bars).with_size(Size::WIDE.with_room_for(study.topologies().len()))
 }
 
-fn amount(study: &Study<'_>, cell: &CellResult, stacked: Stacked) -> f64 {
+fn amount(study: &RunStudy<'_>, cell: &CellResult, stacked: Stacked) -> f64 {
     let mean = |metric| study.estimate(cell, metric).map_or(0.0, |found| found.mean);
     // The barrier is negative if queueing makes short branches finish last. It is then drawn as zero.
     let barrier = || mean(MetricKey::JoinBarrierMean).clamp(0.0, mean(MetricKey::DecideMean));

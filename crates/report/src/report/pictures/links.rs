@@ -7,9 +7,9 @@ use ceiling_core::metrics::MetricKey;
 use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
 use super::closed_form::fine_sizes;
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 
-pub(super) fn links(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn links(study: &RunStudy<'_>) -> Option<Chart> {
     let series = topology_series(study, MetricKey::Links);
     let sends_any =
         |line: &Series| line.points.iter().any(|point| point.value().is_some_and(|links| links > 0.0));
@@ -24,13 +24,13 @@ pub(super) fn links(study: &Study<'_>) -> Option<Chart> {
     Some(Chart::lines(chart_heading(study), lines))
 }
 
-fn chart_heading(study: &Study<'_>) -> Heading {
+fn chart_heading(study: &RunStudy<'_>) -> Heading {
     let heading = heading(study, &format!("Communication links{}", super::by_count(study)));
     with_error(heading, study, MetricKey::LinksError)
 }
 
 /// Adds a note on the standard error to the heading if any count is estimated. `metric` is that standard error.
-pub(super) fn with_error(heading: Heading, study: &Study<'_>, metric: MetricKey) -> Heading {
+pub(super) fn with_error(heading: Heading, study: &RunStudy<'_>, metric: MetricKey) -> Heading {
     let errors = study.cells.iter().flat_map(|cell| cell.values_of(metric));
     let error = errors.fold(0.0, f64::max);
     if error <= 0.0 {
@@ -42,7 +42,7 @@ pub(super) fn with_error(heading: Heading, study: &Study<'_>, metric: MetricKey)
 }
 
 /// A dotted reference line for the number of all pairs of agents.
-pub(super) fn all_pairs(study: &Study<'_>) -> Series {
+pub(super) fn all_pairs(study: &RunStudy<'_>) -> Series {
     guide(study, "all pairs, N(N−1)/2", pairs_of)
 }
 
@@ -52,11 +52,11 @@ pub(super) fn pairs_of(agent_count: f64) -> f64 {
 }
 
 /// A dotted reference line for a hub, which has one link per agent.
-pub(super) fn links_of_hub(study: &Study<'_>) -> Series {
+pub(super) fn links_of_hub(study: &RunStudy<'_>) -> Series {
     guide(study, "links of a hub, N", |agent_count| agent_count)
 }
 
-fn guide(study: &Study<'_>, label: &str, count_of: fn(f64) -> f64) -> Series {
+fn guide(study: &RunStudy<'_>, label: &str, count_of: fn(f64) -> f64) -> Series {
     let sizes = fine_sizes(&study.loaded.scenario.agent_counts).into_iter().map(f64::from);
     let points = sizes.map(|size| Point::at(size, count_of(size)));
     let points = points.filter(|point| point.value().is_some_and(|count| count > 0.0));

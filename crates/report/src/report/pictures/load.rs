@@ -6,9 +6,9 @@ use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, lines_over, points, unsettled_key, without_reasons};
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 
-pub(super) fn load(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn load(study: &RunStudy<'_>) -> Option<Chart> {
     let panels: Vec<Panel> =
         study.topologies().into_iter().filter_map(|topology| panel(study, topology)).collect();
     let has_hub = study.topologies().into_iter().any(|topology| has_any(study, topology, MetricKey::HubCpu));
@@ -27,7 +27,7 @@ pub(super) fn load(study: &Study<'_>) -> Option<Chart> {
 }
 
 /// Draws one topology. Returns `None` if it has no hub and its inboxes are idle.
-fn panel(study: &Study<'_>, topology: usize) -> Option<Panel> {
+fn panel(study: &RunStudy<'_>, topology: usize) -> Option<Panel> {
     let has_hub = has_any(study, topology, MetricKey::HubCpu);
     if !has_hub && !has_any(study, topology, MetricKey::InboxBusyMax) {
         return None;
@@ -55,12 +55,12 @@ fn panel(study: &Study<'_>, topology: usize) -> Option<Panel> {
     Some(Panel::new(name, y).about(colour).with_series(series))
 }
 
-fn has_any(study: &Study<'_>, topology: usize, metric: MetricKey) -> bool {
+fn has_any(study: &RunStudy<'_>, topology: usize, metric: MetricKey) -> bool {
     points(study, topology, metric).iter().any(|point| point.value().is_some_and(|value| value > 0.0))
 }
 
 /// The means of a metric without confidence intervals, because this chart uses bands for the range.
-fn means(study: &Study<'_>, topology: usize, metric: MetricKey) -> Vec<Point> {
+fn means(study: &RunStudy<'_>, topology: usize, metric: MetricKey) -> Vec<Point> {
     let points = points(study, topology, metric).into_iter();
     points.map(|point| Point { interval: None, ..point }).collect()
 }

@@ -42,18 +42,21 @@ use super::charts::{
 use super::replicates::replicates;
 use super::result_folder::NARROW_CHART;
 use super::turnover::turnover;
-use super::{OutputFile, Study};
+use super::{OutputFile, RunStudy};
 
 /// Renders the charts of `study`, each as SVG and PNG.
 ///
 /// # Errors
 /// Fails if a chart cannot be drawn.
-pub fn pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
+pub fn pictures(study: &RunStudy<'_>) -> Result<Vec<OutputFile>, ChartError> {
     titled_pictures(study, None)
 }
 
 /// Like [`pictures`], with the `title` of the charts `ceiling` and `answer`.
-pub(crate) fn titled_pictures(study: &Study<'_>, title: Option<&str>) -> Result<Vec<OutputFile>, ChartError> {
+pub(crate) fn titled_pictures(
+    study: &RunStudy<'_>,
+    title: Option<&str>,
+) -> Result<Vec<OutputFile>, ChartError> {
     let mut files = Vec::new();
     let overview = ceiling::overview(study, title);
     let is_answer = overview.is_some() && study.has_overview();
@@ -74,20 +77,20 @@ pub(crate) fn titled_pictures(study: &Study<'_>, title: Option<&str>) -> Result<
 }
 
 /// Renders the overview chart as SVG, if the study has one.
-pub(crate) fn ceiling_svg(study: &Study<'_>, title: Option<&str>, is_narrow: bool) -> Option<String> {
+pub(crate) fn ceiling_svg(study: &RunStudy<'_>, title: Option<&str>, is_narrow: bool) -> Option<String> {
     ceiling::overview(study, title)?.svg(is_narrow).ok()
 }
 
 /// Renders the chart of a collapse as SVG, if a topology has one.
-pub(crate) fn recovery_svg(study: &Study<'_>) -> Option<String> {
+pub(crate) fn recovery_svg(study: &RunStudy<'_>) -> Option<String> {
     render_svg(&recovery_of_runs(study)?).ok()
 }
 
-fn recovery_of_runs(study: &Study<'_>) -> Option<Chart> {
+fn recovery_of_runs(study: &RunStudy<'_>) -> Option<Chart> {
     recovery_chart(&study.loaded.scenario, study.found.iter().map(|one| (one.topology, &one.basis)))
 }
 
-impl Study<'_> {
+impl RunStudy<'_> {
     /// The color of a topology.
     pub(in crate::report) fn colour(&self, topology: usize) -> Colour {
         Colour::Topology(self.loaded.file.color_index(topology))
@@ -98,7 +101,7 @@ impl Study<'_> {
 ///
 /// # Errors
 /// Fails if the chart cannot be drawn.
-pub fn time_parts_pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
+pub fn time_parts_pictures(study: &RunStudy<'_>) -> Result<Vec<OutputFile>, ChartError> {
     let files = latency_breakdown::time_parts(study)
         .map(|chart| rendered("time_parts", in_users(study, chart)))
         .transpose()?;
@@ -107,7 +110,7 @@ pub fn time_parts_pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartEr
 
 /// Renders the cost by model as SVG and PNG. Returns no files if no prices are known.
 #[cfg(feature = "files")]
-pub(crate) fn cost_pictures(study: &Study<'_>) -> Result<Vec<OutputFile>, ChartError> {
+pub(crate) fn cost_pictures(study: &RunStudy<'_>) -> Result<Vec<OutputFile>, ChartError> {
     let files = cost::cost(study).map(|chart| rendered("cost", in_users(study, chart))).transpose()?;
     Ok(files.into_iter().flatten().collect())
 }
@@ -140,7 +143,7 @@ pub fn rendered(name: &str, mut chart: Chart) -> Result<[OutputFile; 2], ChartEr
 const SIDE_PX_MAX: u32 = 8_000;
 
 /// Builds a chart, or returns `None` if there is no data for it.
-type ChartBuilder = fn(&Study<'_>) -> Option<Chart>;
+type ChartBuilder = fn(&RunStudy<'_>) -> Option<Chart>;
 
 /// The charts for every scenario.
 const CHARTS: [(&str, ChartBuilder); 16] = [
@@ -175,7 +178,7 @@ const LEARNING_CHARTS: [(&str, ChartBuilder); 6] = [
 /// The charts that are drawn as bars if there is only one agent count.
 const AS_BARS: [&str; 5] = ["answer", "latency", "hub_cpu", "resources", "throughput"];
 
-fn charts(study: &Study<'_>) -> Vec<(&'static str, Chart)> {
+fn charts(study: &RunStudy<'_>) -> Vec<(&'static str, Chart)> {
     let learning = LEARNING_CHARTS.into_iter().filter(|_| study.has_problems());
     let all = CHARTS.into_iter().chain(learning);
     let fitting = |name, chart| match study.loaded.scenario.agent_counts[..] {
@@ -186,7 +189,7 @@ fn charts(study: &Study<'_>) -> Vec<(&'static str, Chart)> {
 }
 
 /// An agent count as text, or the load that it stands for in a replay.
-fn size(study: &Study<'_>, agent_count: u32) -> String {
+fn size(study: &RunStudy<'_>, agent_count: u32) -> String {
     match study.loaded.scenario.recording {
         Some(_) => ceiling_wording::replay::load(&study.loaded.scenario, agent_count),
         None => ceiling_numbers::counted(
@@ -197,12 +200,12 @@ fn size(study: &Study<'_>, agent_count: u32) -> String {
 }
 
 /// The end of the title of a chart that has the agent count on its x axis.
-fn by_count(study: &Study<'_>) -> String {
+fn by_count(study: &RunStudy<'_>) -> String {
     format!(" by number of {}", study.size_noun())
 }
 
 /// Relabels the agent count of a chart if it is the number of users.
-fn in_users(study: &Study<'_>, mut chart: Chart) -> Chart {
+fn in_users(study: &RunStudy<'_>, mut chart: Chart) -> Chart {
     if study.loaded.scenario.agents_are_users() {
         let label = match &mut chart.body {
             Body::Lines(LineChart { x, .. }) | Body::Intervals(IntervalBars { x, .. }) => Some(&mut x.label),
@@ -215,7 +218,7 @@ fn in_users(study: &Study<'_>, mut chart: Chart) -> Chart {
 }
 
 /// A heading with the scenario's question as subtitle, and the version, seed and replicates in the footer.
-fn heading(study: &Study<'_>, title: &str) -> Heading {
+fn heading(study: &RunStudy<'_>, title: &str) -> Heading {
     let scenario = &study.loaded.scenario;
     let replicates = replicates(study.cells, "cell");
     let source = format!(

@@ -12,14 +12,14 @@ use ceiling_wording::phrases;
 use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
 use super::heading;
 use super::latency_breakdown::bars_of_cells;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::remedies::status_label;
 use crate::report::run_answer::one_job::helpful_count_max;
 
 /// The index of the color of each use of time, in the order of [`TIME_USES`].
 const USE_COLORS: [usize; 5] = [6, 1, 2, 5, 0];
 
-pub(super) fn speedup(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn speedup(study: &RunStudy<'_>) -> Option<Chart> {
     let scenario = &study.loaded.scenario;
     let [first, .., last] = scenario.agent_counts[..] else { return None };
     let compared = study.cells.iter().find(|cell| cell.estimate_of(MetricKey::Speedup).is_some())?;
@@ -50,7 +50,7 @@ pub(super) fn speedup(study: &Study<'_>) -> Option<Chart> {
     Some(Chart::lines(heading(study, &title), lines).with_size(Size::WIDE))
 }
 
-pub(super) fn agent_time(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn agent_time(study: &RunStudy<'_>) -> Option<Chart> {
     let ratio = |cell: &CellResult, metric| cell.estimate_of(metric).map(|estimate| estimate.mean);
     let uses = TIME_USES.into_iter().zip(USE_COLORS);
     let uses: Vec<_> = uses

@@ -8,14 +8,14 @@ use ceiling_study::experiment::CellResult;
 
 use super::by_agent_count::{clamp_fraction, interval_key, lines_over, with_estimate};
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 
 /// Changes smaller than this, relative to the largest value, are not visible.
 const VISIBLE: f64 = 0.005;
 /// If no line reaches this fraction, a second panel zooms in.
 const ENLARGED_BELOW: f64 = 0.25;
 
-pub(super) fn propagation(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn propagation(study: &RunStudy<'_>) -> Option<Chart> {
     let lines = largest_reached(study);
     let bounds = useful_bounds(&lines)?;
     let series: Vec<Series> = lines
@@ -46,7 +46,7 @@ pub(super) fn propagation(study: &Study<'_>) -> Option<Chart> {
 }
 
 /// The title, with a note on the topologies that are not drawn because they are unstable at this agent count.
-fn chart_heading(study: &Study<'_>, agent_count: u32) -> Heading {
+fn chart_heading(study: &RunStudy<'_>, agent_count: u32) -> Heading {
     let title = format!(
         "Time for an outcome to reach interested agents, {}",
         ceiling_wording::phrases::agents(agent_count)
@@ -64,7 +64,7 @@ fn chart_heading(study: &Study<'_>, agent_count: u32) -> Heading {
 
 /// Returns the cells at the largest agent count at which outcomes propagated, each with the fraction reached by each
 /// time bound.
-fn largest_reached<'a>(study: &Study<'a>) -> Vec<(&'a CellResult, Vec<Estimate>)> {
+fn largest_reached<'a>(study: &RunStudy<'a>) -> Vec<(&'a CellResult, Vec<Estimate>)> {
     let cells = study.cells.iter().filter_map(|cell| Some((cell, reached(cell)?)));
     let mut lines: Vec<(&CellResult, Vec<Estimate>)> = cells.collect();
     let largest = lines.iter().map(|(cell, _)| cell.cell.agent_count).max();

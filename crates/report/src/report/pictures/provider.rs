@@ -5,12 +5,12 @@ use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 
 /// The title with named models. Each metric is then the maximum over the models.
 pub(in crate::report) const TITLE_OF_MODELS: &str = "Peak utilization among the models' limits";
 
-pub(super) fn provider(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn provider(study: &RunStudy<'_>) -> Option<Chart> {
     let limits = [MetricKey::ProviderBusy, MetricKey::ProviderTokens, MetricKey::ProviderRequests];
     let has_limit =
         study.cells.iter().any(|cell| limits.iter().any(|limit| cell.estimate_of(*limit).is_some()));

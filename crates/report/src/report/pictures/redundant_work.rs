@@ -5,10 +5,10 @@ use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::sharing_notes::agents_at_end_of_data;
 
-pub(super) fn redundant_work(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn redundant_work(study: &RunStudy<'_>) -> Option<Chart> {
     let panel = |title: &str, metric| {
         let axis = Axis::linear("per completed task", Unit::Count);
         Panel::new(title, axis).with_series(topology_series(study, metric))
@@ -21,7 +21,7 @@ pub(super) fn redundant_work(study: &Study<'_>) -> Option<Chart> {
     side_by_side(study, panels, &format!("Redundant work and reuse{}", super::by_count(study)))
 }
 
-pub(super) fn sharing(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn sharing(study: &RunStudy<'_>) -> Option<Chart> {
     let panels = [
         reuse(study),
         fraction(study, "avoidable work", MetricKey::AvoidableWork, 1.0),
@@ -34,17 +34,17 @@ pub(super) fn sharing(study: &Study<'_>) -> Option<Chart> {
     side_by_side(study, panels, title)
 }
 
-fn reuse(study: &Study<'_>) -> Panel {
+fn reuse(study: &RunStudy<'_>) -> Panel {
     fraction(study, "reuse", MetricKey::Reuse, 1.0)
 }
 
 /// A panel whose axis covers at least the fractions up to `ratio_max`.
-fn fraction(study: &Study<'_>, title: &str, metric: MetricKey, ratio_max: f64) -> Panel {
+fn fraction(study: &RunStudy<'_>, title: &str, metric: MetricKey, ratio_max: f64) -> Panel {
     let axis = Axis::linear("fraction of all steps", Unit::Ratio).covering(0.0, ratio_max);
     Panel::new(title, axis).with_series(clamp_fractions(topology_series(study, metric)))
 }
 
-fn side_by_side(study: &Study<'_>, panels: [Panel; 3], title: &str) -> Option<Chart> {
+fn side_by_side(study: &RunStudy<'_>, panels: [Panel; 3], title: &str) -> Option<Chart> {
     let end_of_data = agents_at_end_of_data(study);
     let title = &format!("{title}{}", if end_of_data == Some(0.0) { " (a forecast)" } else { "" });
     let end_of_data = end_of_data.filter(|count| *count > 0.0);

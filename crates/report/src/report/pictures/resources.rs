@@ -9,7 +9,7 @@ use ceiling_wording::phrases::limit_label;
 
 use super::by_agent_count::{agents, clamp_fraction, lines_over, marked, unsettled_key, with_estimate};
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::headline_chart::limits;
 use crate::report::remedies::status_label;
 use crate::report::resource_types::{VISIBLE_MIN, resource_types};
@@ -17,7 +17,7 @@ use crate::report::resource_types::{VISIBLE_MIN, resource_types};
 /// The indices of the component colors that are dark enough for lines.
 const DARK_PARTS: [usize; 10] = [3, 2, 1, 6, 5, 10, 14, 7, 9, 12];
 
-pub(super) fn resources(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn resources(study: &RunStudy<'_>) -> Option<Chart> {
     let types = resource_types(study);
     let panels = study.topologies().into_iter().map(|topology| panel(study, topology, &types));
     let lines = lines_over(agents(), panels)?.side_by_side().with_keys(unsettled_key(&study.cells));
@@ -25,7 +25,7 @@ pub(super) fn resources(study: &Study<'_>) -> Option<Chart> {
     Some(Chart::lines(heading(study, "Which resource saturates first?"), lines).with_size(size))
 }
 
-fn panel(study: &Study<'_>, topology: usize, types: &[(ResourceKind, &ResourceId)]) -> Panel {
+fn panel(study: &RunStudy<'_>, topology: usize, types: &[(ResourceKind, &ResourceId)]) -> Panel {
     let line = |(index, (_, id)): (usize, &(ResourceKind, &ResourceId))| {
         let points: Vec<Point> = study.of_topology(topology).map(|cell| point(study, cell, id)).collect();
         Series::new(id.to_string(), Colour::Part(DARK_PARTS[index % DARK_PARTS.len()])).with_points(points)
@@ -41,7 +41,7 @@ fn panel(study: &Study<'_>, topology: usize, types: &[(ResourceKind, &ResourceId
 }
 
 /// A line for each limit on utilization. One that covers only some resources names them.
-fn guides(study: &Study<'_>) -> Vec<Guide> {
+fn guides(study: &RunStudy<'_>) -> Vec<Guide> {
     let of_some =
         study.loaded.scenario.ceiling.limits.iter().filter(|limit| {
             limit.limited.is_busy_share() && limit.figure() != Some(MetricKey::BusiestResource)
@@ -51,7 +51,7 @@ fn guides(study: &Study<'_>) -> Vec<Guide> {
 }
 
 /// The highest utilization among the instances of a resource.
-fn point(study: &Study<'_>, cell: &CellResult, id: &ResourceId) -> Point {
+fn point(study: &RunStudy<'_>, cell: &CellResult, id: &ResourceId) -> Point {
     let agent_count = f64::from(cell.cell.agent_count);
     match study.utilization(cell, id) {
         _ if cell.status() == RunStatus::Unstable => Point::absent(agent_count, status_label(cell)),

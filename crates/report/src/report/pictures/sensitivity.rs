@@ -12,7 +12,7 @@ use ceiling_wording::notation::ceiling_estimate;
 use super::{heading_of_search, rendered};
 use crate::report::ceilings::in_agents;
 use crate::report::sensitivity::{Effect, Row, Sorted, changed};
-use crate::report::{OutputFile, Study};
+use crate::report::{OutputFile, RunStudy};
 
 /// The most parameters in a chart. The table lists all of them.
 const ROWS_MAX: usize = 12;
@@ -25,7 +25,7 @@ const PARTS: [usize; 2] = [0, 3];
 /// # Errors
 /// Fails if a chart cannot be drawn.
 pub fn sensitivity_pictures(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     sensitivities: &[Sensitivity],
 ) -> Result<Vec<OutputFile>, ChartError> {
     let mut files: Vec<OutputFile> = Vec::new();
@@ -47,7 +47,7 @@ fn file_name(topology: &str) -> String {
     format!("sensitivity_{}", topology.chars().map(sanitize).collect::<String>())
 }
 
-fn chart(study: &Study<'_>, sensitivity: &Sensitivity) -> Option<Chart> {
+fn chart(study: &RunStudy<'_>, sensitivity: &Sensitivity) -> Option<Chart> {
     let name = &study.loaded.scenario.topologies[sensitivity.topology].name;
     let estimate = in_agents(&sensitivity.base, sensitivity.base.estimate?);
     let sorted = Sorted::of(sensitivity);

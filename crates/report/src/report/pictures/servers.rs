@@ -5,10 +5,10 @@ use ceiling_core::metrics::MetricKey;
 
 use super::by_agent_count::{agents, lines_over, run_keys, topology_series};
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::rate_unit::convert_panel;
 
-pub(super) fn servers(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn servers(study: &RunStudy<'_>) -> Option<Chart> {
     study.loaded.scenario.hosted().next()?;
     let panel =
         |title: &str, axis: Axis, metric| Panel::new(title, axis).with_series(topology_series(study, metric));

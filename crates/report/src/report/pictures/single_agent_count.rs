@@ -4,11 +4,11 @@ use ceiling_charts::{Body, Chart, Heading};
 
 use super::by_agent_count::agents;
 use super::{by_count, size};
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::panel_bars::{grouped_bars, single_bars};
 
 /// Converts the chart to bars if its x axis is the agent count and all panels share a y axis.
-pub(super) fn as_bars(study: &Study<'_>, chart: Chart, agent_count: u32) -> Chart {
+pub(super) fn as_bars(study: &RunStudy<'_>, chart: Chart, agent_count: u32) -> Chart {
     let Body::Lines(lines) = &chart.body else { return chart };
     let bars = match &lines.panels[..] {
         _ if lines.x != agents() => return chart,

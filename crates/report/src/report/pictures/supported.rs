@@ -10,7 +10,7 @@ use ceiling_study::internal::{Bounds, SizeJudgement, Support};
 use ceiling_wording::phrases::{integer, limit_label, queue};
 
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::ceilings::{CeilingValue, bottleneck};
 
 /// The ceiling of one topology, as charts show it.
@@ -38,7 +38,7 @@ pub(super) struct Finding {
 }
 
 impl Finding {
-    pub(super) fn of(study: &Study<'_>, topology: usize) -> Finding {
+    pub(super) fn of(study: &RunStudy<'_>, topology: usize) -> Finding {
         let (scenario, sizes) = (&study.loaded.scenario, study.supported_sizes(topology));
         let (grows, next) = (sizes.grows, sizes.beyond());
         let Bounds { value: estimate, holds_at: last, breaks_at: until, .. } =
@@ -184,7 +184,7 @@ fn cause_of_search(found: &FoundCeiling) -> Option<String> {
 }
 
 /// Draws a bar per topology.
-pub(super) fn supported(study: &Study<'_>) -> Chart {
+pub(super) fn supported(study: &RunStudy<'_>) -> Chart {
     let findings: Vec<Finding> =
         study.topologies().into_iter().map(|topology| Finding::of(study, topology)).collect();
     let rows = findings.iter().map(|finding| BarRow::about(&finding.name, finding.bar()));

@@ -7,10 +7,10 @@ use ceiling_core::metrics::{EXACT_PAIRS_MAX, MetricKey};
 use super::by_agent_count::{agents, lines_over, points, run_keys, topology_series, without_reasons};
 use super::heading;
 use super::links::{all_pairs, links_of_hub, pairs_of, with_error};
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::paths::in_window;
 
-pub(super) fn synthesis_paths(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn synthesis_paths(study: &RunStudy<'_>) -> Option<Chart> {
     let sharing = Some(sharing(study)).filter(|sharing| !sharing.is_empty())?;
     let realized = topology_series(study, MetricKey::PathsInWindow).into_iter();
     let potential = sharing.iter().map(|topology| {
@@ -28,7 +28,7 @@ pub(super) fn synthesis_paths(study: &Study<'_>) -> Option<Chart> {
     Some(Chart::lines(chart_heading(study), lines))
 }
 
-fn chart_heading(study: &Study<'_>) -> Heading {
+fn chart_heading(study: &RunStudy<'_>) -> Heading {
     let heading = heading(study, &format!("Synthesis paths {}", in_window(study)));
     let mut counts = study.cells.iter().flat_map(|cell| cell.values_of(MetricKey::PathsInWindow));
     match counts.any(|count| count > EXACT_PAIRS_MAX as f64) {
@@ -38,7 +38,7 @@ fn chart_heading(study: &Study<'_>) -> Heading {
 }
 
 /// The topologies in which an agent can reuse another agent's outcome.
-fn sharing(study: &Study<'_>) -> Vec<usize> {
+fn sharing(study: &RunStudy<'_>) -> Vec<usize> {
     let can_share = |topology: &usize| {
         let points = points(study, *topology, MetricKey::PathsPotential);
         points.iter().any(|point| point.value().is_some_and(|count| count > 0.0))
@@ -48,7 +48,7 @@ fn sharing(study: &Study<'_>) -> Vec<usize> {
 
 /// The reference lines for all pairs and for a hub. If a topology's line coincides with all pairs, that reference line
 /// is reduced to its label.
-fn guides(study: &Study<'_>, potential: &[Series]) -> [Series; 2] {
+fn guides(study: &RunStudy<'_>, potential: &[Series]) -> [Series; 2] {
     let mut all_pairs = all_pairs(study);
     let is_all = |point: &Point| point.value() == Some(pairs_of(point.x));
     let is_drawn = |line: &Series| line.points.iter().all(is_all);

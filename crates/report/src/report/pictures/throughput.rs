@@ -6,10 +6,10 @@ use ceiling_core::metrics::MetricKey;
 use super::by_agent_count::{agents, keys, lines_over, topology_series};
 use super::closed_form::closed_forms;
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::rate_unit::convert_panel;
 
-pub(super) fn throughput(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn throughput(study: &RunStudy<'_>) -> Option<Chart> {
     let mut series = topology_series(study, MetricKey::Throughput);
     if series.is_empty() {
         return None;
@@ -26,7 +26,7 @@ pub(super) fn throughput(study: &Study<'_>) -> Option<Chart> {
 
 /// Linear scaling from the best topology at the smallest agent count. Agents that learn from each other can exceed it,
 /// so the line is not labeled as ideal for them.
-fn proportional(study: &Study<'_>) -> Option<Series> {
+fn proportional(study: &RunStudy<'_>) -> Option<Series> {
     let scenario = &study.loaded.scenario;
     let (first, last) = (*scenario.agent_counts.first()?, *scenario.agent_counts.last()?);
     let smallest = study.cells.iter().filter(|cell| cell.cell.agent_count == first);

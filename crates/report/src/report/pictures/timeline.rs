@@ -7,11 +7,11 @@ use ceiling_study::experiment::CellResult;
 
 use super::by_agent_count::{clamp_fraction, with_estimate};
 use super::heading;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::rate_unit::convert_panel;
 use crate::report::records::{TIMELINE, timeline_bin_count};
 
-pub(super) fn timeline(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn timeline(study: &RunStudy<'_>) -> Option<Chart> {
     let cells = || study.cells.iter().filter(|cell| timeline_bin_count(cell) > 0);
     let panels = [
         Panel::new("hub CPU", Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0)),
@@ -53,7 +53,7 @@ fn is_visible(panel: &Panel) -> bool {
 
 /// One column of a cell's timeline, or `None` if it does not apply to the topology.
 fn over_time(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     cell: &CellResult,
     value: fn(&TimelineBin) -> Option<f64>,
     is_fraction: bool,

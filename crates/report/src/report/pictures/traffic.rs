@@ -6,7 +6,7 @@ use ceiling_study::analysis::Estimate;
 use ceiling_study::experiment::CellResult;
 
 use super::{heading, short_count};
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::remedies::status_label;
 
 /// Selects the quantity to stack for a message type.
@@ -18,7 +18,7 @@ const CPU: Amount = |traffic| traffic.cpu_s_per_task;
 /// Two rows of panels.
 const SIZE: Size = Size { width_px: 1200, height_px: 800 };
 
-pub(super) fn traffic(study: &Study<'_>) -> Option<Chart> {
+pub(super) fn traffic(study: &RunStudy<'_>) -> Option<Chart> {
     let is_used = |kind: &&'static str| {
         study.cells.iter().any(|cell| mean(cell, kind, MESSAGES) > 0.0 || mean(cell, kind, CPU) > 0.0)
     };

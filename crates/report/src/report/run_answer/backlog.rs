@@ -9,7 +9,7 @@ use ceiling_wording::metrics::value;
 use ceiling_wording::terms::Terms;
 use ceiling_wording::verdict::{Claim, VerdictText};
 
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::remedies::Draft;
 
 /// The metric for the time at which the backlog is cleared, or `None` without a backlog.
@@ -28,7 +28,7 @@ pub(super) fn has_other_limit(loaded: &Loaded, end: MetricKey) -> bool {
 
 /// States when the backlog is finished. With a deadline, it reports the fewest agents that meet it.
 pub(super) fn time_of_backlog(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     sizes: &SupportedSizes<'_>,
     end: MetricKey,
 ) -> Option<Draft> {
@@ -62,7 +62,7 @@ pub(super) fn time_of_backlog(
 }
 
 /// States when the backlog is finished with one agent count.
-pub(super) fn outcome(study: &Study<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> VerdictText {
+pub(super) fn outcome(study: &RunStudy<'_>, size: &SizeJudgement<'_>, end: MetricKey) -> VerdictText {
     let cell = size.cell;
     let count = size.agent_count();
     let terms = &Terms::of(&study.loaded.scenario);

@@ -9,7 +9,7 @@ use ceiling_wording::verdict::{Claim, VerdictText};
 
 use crate::report::headline_metric::HeadlineMetric;
 use crate::report::remedies::Draft;
-use crate::report::{Study, SweepStudy};
+use crate::report::{RunStudy, SweepStudy};
 
 /// The headline metric at one agent count or one sweep value.
 struct Point {
@@ -57,7 +57,7 @@ fn over_sweep(
     terms: &Terms,
 ) -> Vec<Point> {
     let (mut points, mut others) = (Vec::new(), None);
-    swept.visit(|values, study: &Study<'_>| {
+    swept.visit(|values, study: &RunStudy<'_>| {
         let own = values[1..].to_vec();
         if *others.get_or_insert_with(|| own.clone()) != own && !swept.loaded.is_zipped() {
             return;

@@ -6,10 +6,10 @@ use ceiling_model::workload::ArrivalPlan;
 use ceiling_study::internal::{MissingCost, Note};
 
 use crate::report::table::unpriced_models;
-use crate::report::{Study, SweepStudy};
+use crate::report::{RunStudy, SweepStudy};
 
 /// Says what is missing if the cost is unknown or incomplete, although the scenario has prices or is one job with tokens.
-pub(super) fn of_cost(study: &Study<'_>) -> Option<Note> {
+pub(super) fn of_cost(study: &RunStudy<'_>) -> Option<Note> {
     let scenario = &study.loaded.scenario;
     let is_measured =
         study.cells.iter().flat_map(|cell| &cell.runs).any(|run| run.summary.counts.completed > 0);
@@ -47,7 +47,7 @@ pub(super) fn of_swept_preset(study: &SweepStudy<'_>) -> Option<Note> {
 }
 
 /// A note if a backlog or admitted work waits at busy agents, although the scenario does not ask for that.
-pub(super) fn of_binding(study: &Study<'_>, topology: usize) -> Option<Note> {
+pub(super) fn of_binding(study: &RunStudy<'_>, topology: usize) -> Option<Note> {
     let (scenario, written) = (&study.loaded.scenario, &study.loaded.file.topology[topology]);
     let has_own_agents =
         matches!(scenario.workload.arrivals, ArrivalPlan::Closed { clients_per_agent: 1, .. })
@@ -66,12 +66,12 @@ pub(super) fn of_binding(study: &Study<'_>, topology: usize) -> Option<Note> {
     (is_shared && is_bound && waits).then_some(Note::EarlyBinding { has_idle_assignment })
 }
 
-fn has_coordinator(study: &Study<'_>, topology: usize) -> bool {
+fn has_coordinator(study: &RunStudy<'_>, topology: usize) -> bool {
     study.loaded.scenario.topologies[topology].coordination.coordinator_count(1) > 0
 }
 
 /// Says that a verdict of "no" by the scenario's own limits does not fail a run that has other requirements.
-pub(super) fn of_exit_code(study: &Study<'_>) -> Option<Note> {
+pub(super) fn of_exit_code(study: &RunStudy<'_>) -> Option<Note> {
     let required: Vec<_> =
         study.loaded.statements.iter().filter_map(ceiling_scenario::Statement::limit).collect();
     let is_ungated = |topology: usize| {

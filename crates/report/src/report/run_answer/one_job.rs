@@ -9,7 +9,7 @@ use ceiling_study::internal::{
 use ceiling_wording::metrics::TIME_USES;
 
 use super::backlog::has_other_limit;
-use crate::report::Study;
+use crate::report::RunStudy;
 
 /// More agents help if they make the job faster by this fraction, or by `IDEAL_GAIN_RATIO_MIN` of their ideal gain.
 const GAIN_MIN: f64 = 0.1;
@@ -18,7 +18,7 @@ const IDEAL_GAIN_RATIO_MIN: f64 = 0.25;
 const NAMED_RATIO_MIN: f64 = 0.005;
 
 /// The notes on one topology. There are none unless the scenario is one job.
-pub(super) fn notes(study: &Study<'_>, topology: usize) -> Vec<Note> {
+pub(super) fn notes(study: &RunStudy<'_>, topology: usize) -> Vec<Note> {
     if !study.loaded.scenario.is_one_job() {
         return Vec::new();
     }
@@ -42,7 +42,7 @@ pub(super) fn notes(study: &Study<'_>, topology: usize) -> Vec<Note> {
 }
 
 /// The cells of a topology that finish the job without losing work or updates.
-fn finished<'a>(study: &'a Study<'_>, topology: usize) -> Vec<&'a CellResult> {
+fn finished<'a>(study: &'a RunStudy<'_>, topology: usize) -> Vec<&'a CellResult> {
     let loses_updates = |size: &SizeJudgement<'_>| {
         size.judgement.violations.iter().any(|one| matches!(one, Violation::LostUpdates(_)))
     };
@@ -61,14 +61,14 @@ fn last_helpful(done: &[&CellResult]) -> Option<usize> {
 
 /// The agent count of a topology that no larger simulated count beats, unless it is the largest one simulated.
 #[cfg(feature = "charts")]
-pub(in crate::report) fn helpful_count_max(study: &Study<'_>, topology: usize) -> Option<u32> {
+pub(in crate::report) fn helpful_count_max(study: &RunStudy<'_>, topology: usize) -> Option<u32> {
     let done = finished(study, topology);
     Some(done[last_helpful(&done)?].cell.agent_count)
         .filter(|count| Some(count) < study.loaded.scenario.agent_counts.last())
 }
 
 /// The caveats on posts and on measured CPU times at the largest agent count, unless the answer on a requirement has them.
-fn caveats(study: &Study<'_>, topology: usize) -> Vec<Note> {
+fn caveats(study: &RunStudy<'_>, topology: usize) -> Vec<Note> {
     let sizes = study.supported_sizes(topology);
     let size = sizes.all.last().filter(|_| !has_other_limit(study.loaded, MetricKey::BacklogDoneMax));
     let applies = |caveat: &&Caveat| {
@@ -93,7 +93,7 @@ fn helps(fewer: &CellResult, more: &CellResult) -> bool {
     gain(fewer, more).is_some_and(|gain| gain.mean > gain_min(fewer, more))
 }
 
-fn speedup(study: &Study<'_>, cell: &CellResult) -> Option<Note> {
+fn speedup(study: &RunStudy<'_>, cell: &CellResult) -> Option<Note> {
     let scenario = &study.loaded.scenario;
     let agent_count = cell.cell.agent_count;
     let fewer_count = scenario.agent_count_min();
@@ -145,7 +145,7 @@ fn time_use(cell: &CellResult) -> Option<Note> {
 }
 
 /// The cost of a job that fails or does not end.
-fn cost_of_failure(study: &Study<'_>, cell: &CellResult) -> Option<Note> {
+fn cost_of_failure(study: &RunStudy<'_>, cell: &CellResult) -> Option<Note> {
     let scenario = &study.loaded.scenario;
     let agent_count = cell.cell.agent_count;
     let total = cell.estimate_of(MetricKey::TotalCost)?;

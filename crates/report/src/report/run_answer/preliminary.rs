@@ -5,7 +5,7 @@ use ceiling_wording::replay;
 use ceiling_wording::verdict::VerdictText;
 
 use super::{answer, backlog, in_first_combination, replay_answer, supported};
-use crate::report::{Study, SweepStudy};
+use crate::report::{RunStudy, SweepStudy};
 
 /// Returns a heading and a line per topology, from the cells that are done. It has no notes, and ranks no topologies.
 pub fn preliminary_answers(study: &SweepStudy<'_>) -> String {
@@ -26,7 +26,7 @@ pub fn preliminary_answers(study: &SweepStudy<'_>) -> String {
 
 fn verdict(
     study: &SweepStudy<'_>,
-    first: &Study<'_>,
+    first: &RunStudy<'_>,
     topology: usize,
     awaits_larger: bool,
 ) -> Option<VerdictText> {
@@ -42,7 +42,7 @@ fn verdict(
 }
 
 /// What the small cells show. Of a sweep, it is the `first` combination.
-fn of_small_cells(study: &SweepStudy<'_>, first: &Study<'_>, topology: usize) -> Option<VerdictText> {
+fn of_small_cells(study: &SweepStudy<'_>, first: &RunStudy<'_>, topology: usize) -> Option<VerdictText> {
     let sizes = first.supported_sizes(topology);
     let verdict = match backlog::end_of_backlog(first.loaded) {
         Some(end) => backlog::outcome(first, sizes.all.last()?, end) + ".",

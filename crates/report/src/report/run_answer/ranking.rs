@@ -6,12 +6,12 @@ use ceiling_study::experiment::CellResult;
 use ceiling_study::internal::{Headline, Lead, Note, Support};
 
 use super::backlog::end_of_backlog;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::unequal_cores::UnequalCores;
 
 /// The ranking, if at least two topologies can be compared. If unequal cores limit a topology, a warning states them. It then
 /// ranks only what was measured: the latencies at one agent count, or ceilings that were all found.
-pub(super) fn notes(study: &Study<'_>) -> Vec<Note> {
+pub(super) fn notes(study: &RunStudy<'_>) -> Vec<Note> {
     let scenario = &study.loaded.scenario;
     let is_by_ceiling = scenario.agent_counts.len() > 1 && scenario.grows_with_agents();
     let is_bounded = |topology: &usize| study.supported_sizes(*topology).found.is_some();
@@ -27,12 +27,12 @@ pub(super) fn notes(study: &Study<'_>) -> Vec<Note> {
     ranking.filter(|_| is_measured || cores.is_none()).into_iter().chain(cores).collect()
 }
 
-fn name(study: &Study<'_>, topology: usize) -> String {
+fn name(study: &RunStudy<'_>, topology: usize) -> String {
     study.loaded.scenario.topologies[topology].name.clone()
 }
 
 /// Compares the throughputs at the ceilings. Agents would be the wrong measure, because faster agents reach a limit sooner.
-fn by_ceiling(study: &Study<'_>) -> Option<Note> {
+fn by_ceiling(study: &RunStudy<'_>) -> Option<Note> {
     let mut all = Vec::new();
     for topology in study.topologies() {
         let sizes = study.supported_sizes(topology);
@@ -62,7 +62,7 @@ fn by_ceiling(study: &Study<'_>) -> Option<Note> {
 
 /// The lowest and the highest ratio of a headline number in two topologies, with the same inputs at the ends of their ranges.
 fn ratios_in_range(
-    study: &Study<'_>,
+    study: &RunStudy<'_>,
     pair: [usize; 2],
     number: fn(&Headline) -> Option<f64>,
 ) -> Option<[f64; 2]> {
@@ -81,7 +81,7 @@ fn ratios_in_range(
 }
 
 /// Compares the mean latency, or the time to finish a backlog, at the largest agent count. Runs are paired by replicate.
-fn by_latency(study: &Study<'_>) -> Option<Note> {
+fn by_latency(study: &RunStudy<'_>) -> Option<Note> {
     let count = *study.loaded.scenario.agent_counts.last()?;
     let metric = end_of_backlog(study.loaded).unwrap_or(MetricKey::TaskLatencyMean);
     let cells = study.cells.iter().filter(|cell| cell.cell.agent_count == count);

@@ -6,10 +6,10 @@ use ceiling_numbers::{RateUnit, price};
 use ceiling_study::experiment::CellResult;
 use ceiling_wording::notation::{Notation, count};
 
-use crate::report::Study;
+use crate::report::RunStudy;
 
 /// Formats a cell's value in a column. Returns `None` without data.
-type Field = fn(&Study<'_>, &CellResult) -> Option<String>;
+type Field = fn(&RunStudy<'_>, &CellResult) -> Option<String>;
 
 #[derive(Clone, Copy)]
 pub(super) struct Column {
@@ -92,14 +92,14 @@ const BINDING: Column = Column::new("binding delay", binding)
     .noted("binding delay: extra wait for an agent, compared with assigning the same work to any idle agent");
 
 /// The columns for a scenario with a backlog. Backlog columns without data are omitted.
-pub(super) fn columns_of_backlog(study: &Study<'_>) -> Vec<Column> {
+pub(super) fn columns_of_backlog(study: &RunStudy<'_>) -> Vec<Column> {
     let has_data = |column: &Column| study.cells.iter().any(|cell| (column.field)(study, cell).is_some());
     let of_coordination = COLUMNS.into_iter().filter(|column| !["p50", "p99"].contains(&column.heading));
     BACKLOG.into_iter().chain([LATE_STARTS]).filter(has_data).chain(of_coordination).collect()
 }
 
 /// The columns for tasks without problems: coordination overhead and, for workflows with steps, the effect of binding.
-pub(super) fn columns_of_coordination(study: &Study<'_>) -> Vec<Column> {
+pub(super) fn columns_of_coordination(study: &RunStudy<'_>) -> Vec<Column> {
     let is_compared = study.cells.iter().any(|cell| study.wait_due_to_binding(cell).is_some());
     let has_starts = study.cells.iter().any(|cell| mean(cell, MetricKey::LateStarts).is_some());
     // Drop the median if extra columns would make the table too wide.
@@ -126,12 +126,12 @@ pub(super) fn in_rate_unit(mut columns: Vec<Column>, rate_unit: RateUnit) -> Vec
     columns
 }
 
-fn throughput(study: &Study<'_>, cell: &CellResult, rate_unit: RateUnit) -> Option<String> {
+fn throughput(study: &RunStudy<'_>, cell: &CellResult, rate_unit: RateUnit) -> Option<String> {
     estimate(study, cell, MetricKey::Throughput, Notation::BareRate(rate_unit))
 }
 
 /// The columns for tasks with problems: learning and its cost.
-pub(super) fn columns_of_learning(study: &Study<'_>) -> Vec<Column> {
+pub(super) fn columns_of_learning(study: &RunStudy<'_>) -> Vec<Column> {
     let has = |metric| study.has_values(metric);
     let mut columns = vec![TASKS, LATENCY];
     // Drop p99 if token columns would make the table too wide.
@@ -163,16 +163,21 @@ fn mean(cell: &CellResult, metric: MetricKey) -> Option<f64> {
 }
 
 /// Formats the mean and half-width of a metric.
-fn estimate(study: &Study<'_>, cell: &CellResult, metric: MetricKey, notation: Notation) -> Option<String> {
+fn estimate(
+    study: &RunStudy<'_>,
+    cell: &CellResult,
+    metric: MetricKey,
+    notation: Notation,
+) -> Option<String> {
     study.estimate(cell, metric).map(|estimate| notation.short_estimate(estimate))
 }
 
-fn binding(study: &Study<'_>, cell: &CellResult) -> Option<String> {
+fn binding(study: &RunStudy<'_>, cell: &CellResult) -> Option<String> {
     study.wait_due_to_binding(cell)?.estimate.map(|estimate| Notation::Seconds.short_estimate(estimate))
 }
 
 /// The peak station utilization, followed by the type of station if it is the same in all replicates.
-fn station_utilization(study: &Study<'_>, cell: &CellResult) -> Option<String> {
+fn station_utilization(study: &RunStudy<'_>, cell: &CellResult) -> Option<String> {
     // Below 0.1 %, the interval would only widen the table.
     let busy = match mean(cell, MetricKey::HottestStation).filter(|ratio| *ratio > 0.0 && *ratio < 0.001) {
         Some(ratio) => Notation::Percent.number(ratio, 3),
@@ -186,7 +191,7 @@ fn station_utilization(study: &Study<'_>, cell: &CellResult) -> Option<String> {
 }
 
 /// The time until no work was waiting for an agent, or a lower bound if the run never caught up.
-fn caught_up(study: &Study<'_>, cell: &CellResult) -> Option<String> {
+fn caught_up(study: &RunStudy<'_>, cell: &CellResult) -> Option<String> {
     match study.has_caught_up(cell) {
         true => estimate(study, cell, MetricKey::CaughtUp, Notation::Seconds),
         false => Some(format!("> {}", Notation::Seconds.number(mean(cell, MetricKey::CaughtUp)?, 3))),
@@ -194,12 +199,12 @@ fn caught_up(study: &Study<'_>, cell: &CellResult) -> Option<String> {
 }
 
 /// The paths in the window, with a tilde if the count is estimated.
-fn paths(_: &Study<'_>, cell: &CellResult) -> Option<String> {
+fn paths(_: &RunStudy<'_>, cell: &CellResult) -> Option<String> {
     let mean = mean(cell, MetricKey::PathsInWindow)?;
     Some(if mean > EXACT_PAIRS_MAX as f64 { format!("~{}", count(mean)) } else { count(mean) })
 }
 
 /// Input plus output tokens.
-fn tokens(_: &Study<'_>, cell: &CellResult) -> Option<String> {
+fn tokens(_: &RunStudy<'_>, cell: &CellResult) -> Option<String> {
     Some(count(mean(cell, MetricKey::InputTokens)? + mean(cell, MetricKey::OutputTokens)?))
 }

@@ -8,7 +8,7 @@ use ceiling_wording::notation::{Notation, count, money};
 use ceiling_wording::notes;
 
 use super::grouped;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::cost_note::failed_ratio;
 use crate::report::models::{MODELS, ModelSummary, TOKEN_LABELS};
 
@@ -26,7 +26,7 @@ struct Column {
 }
 
 /// Formats a row per cell and model, with notes on any cost that is unknown. Returns `None` if there is neither.
-pub(in crate::report) fn cost(study: &Study<'_>) -> Option<String> {
+pub(in crate::report) fn cost(study: &RunStudy<'_>) -> Option<String> {
     let mut rows: Vec<Row<'_>> = study.cells.iter().flat_map(|cell| rows_of(study, cell)).collect();
     let is_priced = rows.iter().any(|row| row.model.cost.is_some());
     let mut notes = gaps(study, is_priced);
@@ -78,7 +78,7 @@ pub(in crate::report) fn cost(study: &Study<'_>) -> Option<String> {
 }
 
 /// A row for each model that is used, and one for their sum if there are several.
-fn rows_of<'a>(study: &Study<'_>, cell: &'a CellResult) -> Vec<Row<'a>> {
+fn rows_of<'a>(study: &RunStudy<'_>, cell: &'a CellResult) -> Vec<Row<'a>> {
     let models = ModelSummary::used_in(cell);
     let total = (models.len() > 1).then(|| ModelSummary::total(cell, &models));
     models.into_iter().chain(total).map(|model| Row { cell, model: model.widened(study, cell) }).collect()
@@ -94,7 +94,7 @@ fn is_over_quota(cell: &CellResult) -> bool {
 }
 
 /// The columns that have a value.
-fn columns(study: &Study<'_>, rows: &[Row<'_>]) -> Vec<Column> {
+fn columns(study: &RunStudy<'_>, rows: &[Row<'_>]) -> Vec<Column> {
     let column = |heading, field: &dyn Fn(&ModelSummary<'_>) -> Option<String>| Column {
         heading,
         fields: rows.iter().map(|row| field(&row.model)).collect(),
@@ -117,13 +117,13 @@ fn columns(study: &Study<'_>, rows: &[Row<'_>]) -> Vec<Column> {
 }
 
 /// The names of the models for which `is_listed` holds in any cell, as text.
-fn names(study: &Study<'_>, is_listed: fn(&ModelSummary<'_>) -> bool) -> Vec<String> {
+fn names(study: &RunStudy<'_>, is_listed: fn(&ModelSummary<'_>) -> bool) -> Vec<String> {
     let models = study.cells.iter().flat_map(ModelSummary::of_cell).filter(is_listed);
     Vec::from_iter(models.map(|model| model.name.to_owned()).collect::<std::collections::BTreeSet<String>>())
 }
 
 /// The models that lack prices, if there are any, and whether each has a `[[model]]`.
-pub(in crate::report) fn unpriced_models(study: &Study<'_>) -> Option<(Vec<String>, bool)> {
+pub(in crate::report) fn unpriced_models(study: &RunStudy<'_>) -> Option<(Vec<String>, bool)> {
     let unpriced = names(study, |model| model.has_tokens() && model.cost.is_none());
     let is_named = |name: &String| study.loaded.file.model.iter().any(|model| model.name == *name);
     let are_declared = unpriced.iter().all(is_named);
@@ -131,7 +131,7 @@ pub(in crate::report) fn unpriced_models(study: &Study<'_>) -> Option<(Vec<Strin
 }
 
 /// A line for the models that lack prices, and one for those that lack token counts.
-fn gaps(study: &Study<'_>, is_priced: bool) -> String {
+fn gaps(study: &RunStudy<'_>, is_priced: bool) -> String {
     let mut text = unpriced_models(study)
         .map(|(names, are_declared)| {
             format!("the cost is unknown, because {}\n", notes::cost::unpriced_models(&names, are_declared))
@@ -147,7 +147,7 @@ fn gaps(study: &Study<'_>, is_priced: bool) -> String {
     text
 }
 
-impl Study<'_> {
+impl RunStudy<'_> {
     /// The percentage of failed requests with which the cost of a cell is marked, if the scenario has named models.
     pub(in crate::report) fn failed_requests(&self, cell: &CellResult) -> Option<String> {
         let ratio = failed_ratio(&cell.runs).filter(|_| self.loaded.scenario.behavior.models.is_some())?;

@@ -4,7 +4,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_wording::notation::Notation;
 
 use super::{MetricColumn, metric_table};
-use crate::report::Study;
+use crate::report::RunStudy;
 
 /// The metrics and their headings. A column is shown only if some value is not zero.
 const COLUMNS: [MetricColumn; 15] = [
@@ -26,7 +26,7 @@ const COLUMNS: [MetricColumn; 15] = [
 ];
 
 /// Formats a row per cell, or returns `None` if nothing failed.
-pub(super) fn losses(study: &Study<'_>) -> Option<String> {
+pub(super) fn losses(study: &RunStudy<'_>) -> Option<String> {
     let is_nonzero = |metric: MetricKey| {
         study.cells.iter().any(|cell| {
             cell.values_of(metric).into_iter().any(|value| value != 0.0)

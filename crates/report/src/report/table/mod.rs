@@ -14,7 +14,7 @@ use ceiling_study::experiment::CellResult;
 use ceiling_wording::columns::aligned;
 use ceiling_wording::notation::Notation;
 
-use super::Study;
+use super::RunStudy;
 use super::groups::groups_table;
 use super::remedies::{deadlock, status_label};
 use activity::{activity, hosted, one_job, posts};
@@ -31,12 +31,12 @@ pub(super) use verdicts::{VerdictFields, verdicts};
 const NO_ARRIVALS: &str = "no arrivals";
 
 /// Formats a row per cell, with means and the half-widths of their 95 % confidence intervals.
-pub fn table(study: &Study<'_>) -> String {
+pub fn table(study: &RunStudy<'_>) -> String {
     table_in(study, study.rate_unit())
 }
 
 /// Like [`table`], with rates in `rate_unit`.
-pub(super) fn table_in(study: &Study<'_>, rate_unit: RateUnit) -> String {
+pub(super) fn table_in(study: &RunStudy<'_>, rate_unit: RateUnit) -> String {
     let columns = match study.has_problems() {
         true => columns_of_learning(study),
         false if study.has_backlog() => columns_of_backlog(study),
@@ -60,13 +60,13 @@ pub(super) fn table_in(study: &Study<'_>, rate_unit: RateUnit) -> String {
     grouped(&rows, &[true]) + &footnotes(study, &columns) + &further
 }
 
-fn heading(study: &Study<'_>, columns: &[Column]) -> Vec<String> {
+fn heading(study: &RunStudy<'_>, columns: &[Column]) -> Vec<String> {
     let names =
         ["topology", study.size_noun()].into_iter().chain(columns.iter().map(|column| column.heading));
     names.chain(["status"]).map(str::to_owned).collect()
 }
 
-fn row(study: &Study<'_>, cell: &CellResult, columns: &[Column]) -> Vec<String> {
+fn row(study: &RunStudy<'_>, cell: &CellResult, columns: &[Column]) -> Vec<String> {
     let mut fields = vec![study.topology_name(cell).to_owned(), study.size_label(cell)];
     fields.extend(columns.iter().map(|column| (column.field)(study, cell).unwrap_or_else(|| "–".to_owned())));
     fields.push(match cell.status() {
@@ -81,7 +81,7 @@ fn row(study: &Study<'_>, cell: &CellResult, columns: &[Column]) -> Vec<String> 
 type MetricColumn = (MetricKey, &'static str, Notation);
 
 /// Formats a row per cell, with `title` above the topologies. A trailing empty column keeps the numbers right-aligned.
-fn metric_table(study: &Study<'_>, title: &str, columns: &[MetricColumn]) -> String {
+fn metric_table(study: &RunStudy<'_>, title: &str, columns: &[MetricColumn]) -> String {
     let headings = columns.iter().map(|(_, heading, _)| *heading);
     let heading =
         [title, study.size_noun()].into_iter().chain(headings).chain([""]).map(str::to_owned).collect();
@@ -112,7 +112,7 @@ pub(super) fn grouped(rows: &[Vec<String>], is_left: &[bool]) -> String {
 }
 
 /// Footnotes for the columns and statuses that need one.
-fn footnotes(study: &Study<'_>, columns: &[Column]) -> String {
+fn footnotes(study: &RunStudy<'_>, columns: &[Column]) -> String {
     let statuses = [
         (
             RunStatus::Censored,

@@ -4,7 +4,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_wording::notation::Notation;
 
 use super::{MetricColumn, metric_table};
-use crate::report::Study;
+use crate::report::RunStudy;
 
 /// The columns of the work that could be saved, each with its footnote.
 const COLUMNS: [(MetricColumn, &str); 3] = [
@@ -23,7 +23,7 @@ const COLUMNS: [(MetricColumn, &str); 3] = [
 ];
 
 /// Formats a row per cell, or returns `None` if tasks have no problems. It omits the metrics that are unknown.
-pub(super) fn sharing(study: &Study<'_>) -> Option<String> {
+pub(super) fn sharing(study: &RunStudy<'_>) -> Option<String> {
     let wrong = ((MetricKey::WrongByReuse, "wrong by reuse", Notation::Percent), wrong_by_reuse_note(study));
     let is_known = |((metric, ..), _): &(MetricColumn, &str)| study.has_values(*metric);
     let (columns, meanings): (Vec<_>, Vec<_>) = COLUMNS.into_iter().chain([wrong]).filter(is_known).unzip();
@@ -34,7 +34,7 @@ pub(super) fn sharing(study: &Study<'_>) -> Option<String> {
 }
 
 /// Explains the wrong answers caused by reuse, and what they rest on.
-pub(in crate::report) fn wrong_by_reuse_note(study: &Study<'_>) -> &'static str {
+pub(in crate::report) fn wrong_by_reuse_note(study: &RunStudy<'_>) -> &'static str {
     match study.loaded.scenario.behavior.reuse.queries {
         Some(_) => "of all answers, the wrong ones that would have been right from scratch",
         None => {

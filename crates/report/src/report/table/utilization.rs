@@ -8,7 +8,7 @@ use ceiling_wording::columns::width;
 use ceiling_wording::notation::Notation;
 
 use super::grouped;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::resource_types::resource_types;
 
 /// The resource kinds that the main table already covers under station utilization.
@@ -21,7 +21,7 @@ const WIDTH_MAX: usize = 130;
 
 /// Formats a row per cell with the utilization of each resource, followed by the waits at gates, locks and pools.
 /// Returns `None` if the main table has all of that. A trailing empty column keeps the numbers right-aligned.
-pub(super) fn utilization(study: &Study<'_>) -> Option<String> {
+pub(super) fn utilization(study: &RunStudy<'_>) -> Option<String> {
     let types = resource_types(study);
     let has_periods =
         study.cells.iter().any(|cell| queue_loads(&cell.runs).iter().any(|load| load.period.is_some()));

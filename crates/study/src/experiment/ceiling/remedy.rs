@@ -61,7 +61,7 @@ pub(super) struct RemedySearch<'a> {
 }
 
 /// The result of the runs with some amounts.
-enum Trial {
+enum RemedyOutcome {
     Passed,
     Deadlocked(DeadlockedRuns),
     /// A budget was exceeded, the agents are too few for the roles, or the work fails in another way.
@@ -77,7 +77,7 @@ impl RemedySearch<'_> {
         let agents = Slots { resource: None, count: self.cell.agent_count };
         let written: Vec<Slots> = std::iter::once(agents).chain(units).collect();
         let original = &Variant::of_model(self.scenario.clone(), self.cell, self.execution);
-        let Trial::Deadlocked(deadlocked) = self.trial(original, &written, self.run_count())? else {
+        let RemedyOutcome::Deadlocked(deadlocked) = self.trial(original, &written, self.run_count())? else {
             return Ok(None);
         };
         let mut amounts = self.doubled(original, written.clone(), deadlocked.clone())?;
@@ -113,9 +113,9 @@ impl RemedySearch<'_> {
             let Some(slots) = amounts.iter_mut().find(is_short) else { break };
             slots.count = slots.count.saturating_mul(2).min(max);
             match self.confirmed(original, &amounts)? {
-                Trial::Passed => return Ok(amounts),
-                Trial::Deadlocked(next) => deadlocked = next,
-                Trial::Undecided => break,
+                RemedyOutcome::Passed => return Ok(amounts),
+                RemedyOutcome::Deadlocked(next) => deadlocked = next,
+                RemedyOutcome::Undecided => break,
             }
         }
         Ok(Vec::new())
@@ -134,16 +134,20 @@ impl RemedySearch<'_> {
         let bisection = Bisection { first: Some(min.into()), ..Bisection::WHOLE_NUMBERS };
         let found = bisection.narrow(bracket, |count| {
             amounts[index].count = count as u32;
-            self.confirmed(original, amounts).map(|trial| Some(matches!(trial, Trial::Passed)))
+            self.confirmed(original, amounts).map(|trial| Some(matches!(trial, RemedyOutcome::Passed)))
         })?;
         amounts[index].count = found.passes as u32;
         Ok(())
     }
 
     /// Tries one run, which often fails, before all of them.
-    fn confirmed(&mut self, original: &Variant<'_>, amounts: &[Slots]) -> Result<Trial, ExperimentError> {
+    fn confirmed(
+        &mut self,
+        original: &Variant<'_>,
+        amounts: &[Slots],
+    ) -> Result<RemedyOutcome, ExperimentError> {
         match self.trial(original, amounts, 1)? {
-            Trial::Passed => self.trial(original, amounts, self.run_count()),
+            RemedyOutcome::Passed => self.trial(original, amounts, self.run_count()),
             failed => Ok(failed),
         }
     }
@@ -154,9 +158,9 @@ impl RemedySearch<'_> {
         original: &Variant<'_>,
         amounts: &[Slots],
         run_count: u32,
-    ) -> Result<Trial, ExperimentError> {
+    ) -> Result<RemedyOutcome, ExperimentError> {
         if self.event_count >= self.event_count_max {
-            return Ok(Trial::Undecided);
+            return Ok(RemedyOutcome::Undecided);
         }
         let units = amounts[1..].iter().map(|slots| slots.count).collect();
         let variant = original.with_agents(amounts[0].count).edited(Edit::Units(units));
@@ -165,16 +169,18 @@ impl RemedySearch<'_> {
         let horizon = Some(Horizon { warm_up: Some(own.warm_up.unwrap_or_default()), ..own });
         let spent_count = original.spent_event_count();
         let Some(done) = variant.run(&Effort { horizon, ..Effort::of_replicates(0..run_count) })? else {
-            return Ok(Trial::Undecided);
+            return Ok(RemedyOutcome::Undecided);
         };
         self.event_count += original.spent_event_count() - spent_count;
 
         let is_cut_off = done.runs.iter().any(|run| run.summary.status == RunStatus::Unstable);
         let is_late = |violation: &Violation| matches!(violation, Violation::Late { .. });
         Ok(match DeadlockedRuns::of(&done.runs) {
-            Some(deadlocked) => Trial::Deadlocked(deadlocked),
-            None if is_cut_off || !judge(done.sample()).violations.iter().all(is_late) => Trial::Undecided,
-            None => Trial::Passed,
+            Some(deadlocked) => RemedyOutcome::Deadlocked(deadlocked),
+            None if is_cut_off || !judge(done.sample()).violations.iter().all(is_late) => {
+                RemedyOutcome::Undecided
+            }
+            None => RemedyOutcome::Passed,
         })
     }
 }

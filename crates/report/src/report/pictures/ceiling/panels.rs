@@ -7,7 +7,7 @@ use ceiling_study::internal::SizeJudgement;
 
 use super::super::by_agent_count::{topology_series, without_reasons};
 use super::super::supported::Finding;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::headline_chart::limits;
 use crate::report::paths::in_window;
 
@@ -15,7 +15,7 @@ use crate::report::paths::in_window;
 const VISIBLE_MIN: f64 = 0.01;
 
 /// The panels that apply.
-pub(super) fn small(study: &Study<'_>, findings: &[Finding]) -> Vec<Panel> {
+pub(super) fn small(study: &RunStudy<'_>, findings: &[Finding]) -> Vec<Panel> {
     let latency = Panel::new("Latency", Axis::log("mean per task", Unit::Seconds))
         .with_series(lines(study, MetricKey::TaskLatencyMean));
     let all = [latency, utilization(study, findings), saved_work(study), synthesis_paths(study)];
@@ -23,13 +23,13 @@ pub(super) fn small(study: &Study<'_>, findings: &[Finding]) -> Vec<Panel> {
 }
 
 /// The large panel has the reasons for missing values.
-fn lines(study: &Study<'_>, metric: MetricKey) -> Vec<Series> {
+fn lines(study: &RunStudy<'_>, metric: MetricKey) -> Vec<Series> {
     let unlabeled = |series: Series| Series { points: without_reasons(series.points), ..series };
     topology_series(study, metric).into_iter().map(unlabeled).collect()
 }
 
 /// The CPU of the hubs, or the most utilized resource if no hub is busy enough to show.
-fn utilization(study: &Study<'_>, findings: &[Finding]) -> Panel {
+fn utilization(study: &RunStudy<'_>, findings: &[Finding]) -> Panel {
     let has_busy_hub =
         |cell: &CellResult| cell.estimate_of(MetricKey::HubCpu).is_some_and(|cpu| cpu.mean >= VISIBLE_MIN);
     let (title, metric) = match study.cells.iter().any(has_busy_hub) {
@@ -51,7 +51,7 @@ fn utilization(study: &Study<'_>, findings: &[Finding]) -> Panel {
 }
 
 /// The utilization on which the verdicts rest.
-fn bottleneck(study: &Study<'_>, topology: usize) -> Series {
+fn bottleneck(study: &RunStudy<'_>, topology: usize) -> Series {
     let point = |size: &SizeJudgement<'_>| match &size.judgement.bottleneck {
         Some(queue) => Point::at(size.agent_count().into(), queue.resource.busy_ratio),
         None => Point::missing(size.agent_count().into()),
@@ -60,7 +60,7 @@ fn bottleneck(study: &Study<'_>, topology: usize) -> Series {
 }
 
 /// The work that sharing could still save.
-fn saved_work(study: &Study<'_>) -> Panel {
+fn saved_work(study: &RunStudy<'_>) -> Panel {
     let reuse = study.loaded.scenario.behavior.reuse;
     match reuse.queries.is_some() && reuse.knows_avoidable_work() {
         true => {
@@ -74,7 +74,7 @@ fn saved_work(study: &Study<'_>) -> Panel {
 }
 
 /// A topology without sharing has no paths, which a log axis cannot show.
-fn synthesis_paths(study: &Study<'_>) -> Panel {
+fn synthesis_paths(study: &RunStudy<'_>) -> Panel {
     let mut series = lines(study, MetricKey::PathsInWindow);
     for line in &mut series {
         line.points.retain(|point: &Point| point.value().is_some_and(|count| count > 0.0));

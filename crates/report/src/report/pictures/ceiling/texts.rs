@@ -11,7 +11,7 @@ use ceiling_wording::phrases::{agents, integer, limit_label};
 use ceiling_wording::terms::Terms;
 
 use super::super::supported::Finding;
-use crate::report::Study;
+use crate::report::RunStudy;
 use crate::report::sharing_notes::agents_at_end_of_data;
 use crate::report::unequal_cores::UnequalCores;
 
@@ -19,11 +19,11 @@ use crate::report::unequal_cores::UnequalCores;
 const SAME_FACTOR_MAX: f64 = 1.03;
 
 /// States the ceiling at which the least work completes, or else the lowest bound or the largest need.
-pub(super) fn finding(study: &Study<'_>, findings: &[Finding]) -> String {
+pub(super) fn finding(study: &RunStudy<'_>, findings: &[Finding]) -> String {
     by_completed_work(study, findings).unwrap_or_else(|| by_agent_count(study, findings))
 }
 
-fn by_completed_work(study: &Study<'_>, findings: &[Finding]) -> Option<String> {
+fn by_completed_work(study: &RunStudy<'_>, findings: &[Finding]) -> Option<String> {
     let with_rate =
         |(topology, finding)| Some((finding, study.supported_sizes(topology).outlook()?.throughput_hz));
     let all = study.topologies().into_iter().zip(findings).filter(|(_, finding)| finding.is_estimated());
@@ -38,7 +38,7 @@ fn by_completed_work(study: &Study<'_>, findings: &[Finding]) -> Option<String> 
     Some(format!("{subject}. Cause: {cause}"))
 }
 
-fn by_agent_count(study: &Study<'_>, findings: &[Finding]) -> String {
+fn by_agent_count(study: &RunStudy<'_>, findings: &[Finding]) -> String {
     let (scenario, noun) = (&study.loaded.scenario, study.size_noun());
     let (grows, largest) = (scenario.grows_with_agents(), scenario.agent_counts.last().copied().unwrap_or(0));
     let rank = |finding: &Finding| finding.at.map_or(f64::MIN, |count| if grows { count } else { -count });
@@ -56,7 +56,7 @@ fn by_agent_count(study: &Study<'_>, findings: &[Finding]) -> String {
 }
 
 /// What is known about the ceiling of a topology, or about the agents that it needs.
-fn statement(study: &Study<'_>, finding: &Finding) -> String {
+fn statement(study: &RunStudy<'_>, finding: &Finding) -> String {
     let (grows, noun) = (study.loaded.scenario.grows_with_agents(), study.size_noun());
     let summary = &finding.with_noun;
     match finding.at.zip(finding.until).map(|(at, until)| (integer(at), integer(until))) {
@@ -70,7 +70,7 @@ fn statement(study: &Study<'_>, finding: &Finding) -> String {
 }
 
 /// Explains the dots and the whiskers of the large panel.
-pub(super) fn marks(study: &Study<'_>, lines: &[OverviewLine]) -> String {
+pub(super) fn marks(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     let limits = study.loaded.scenario.ceiling.limits.iter();
     let limits: Vec<String> = limits.map(|limit| limit_label(&limit.text)).collect();
     let limits = if limits.is_empty() { "stable queues".to_owned() } else { limits.join(", ") };
@@ -84,7 +84,7 @@ pub(super) fn marks(study: &Study<'_>, lines: &[OverviewLine]) -> String {
 }
 
 /// The ceiling and its cause, the throughput if there is no ceiling, and the reuse with its wrong answers.
-pub(super) fn notes(study: &Study<'_>, topology: usize, finding: &Finding) -> Vec<String> {
+pub(super) fn notes(study: &RunStudy<'_>, topology: usize, finding: &Finding) -> Vec<String> {
     let (scenario, noun) = (&study.loaded.scenario, study.size_noun());
     let (grows, sizes) = (scenario.grows_with_agents(), study.supported_sizes(topology));
     let mut notes = match finding.at.filter(|_| grows && !finding.is_bounded) {
@@ -120,7 +120,7 @@ fn time_of_job(cell: &CellResult) -> Option<String> {
 }
 
 /// States what the chart rests on: the measured hub, any unequal cores, the databases, the queries and the hosts.
-pub(super) fn subtitle(study: &Study<'_>) -> String {
+pub(super) fn subtitle(study: &RunStudy<'_>) -> String {
     let (file, scenario) = (&study.loaded.file, &study.loaded.scenario);
     let terms = Terms::of(scenario);
     let hub_of = |topology| study.loaded.measured_hub(topology);
