@@ -18,9 +18,9 @@ const PACKAGES: [&str; 12] = [
 
 fn main() {
     ceiling_source_hash::SourceHash::of_dependencies()
-        .with_sources("src/experiment/encoding.rs", &[])
-        .with_sources("src/experiment/run_cache.rs", &[])
-        .with_sources("src/experiment/start.rs", &[])
+        .with_sources("src/run/encoding.rs", &[])
+        .with_sources("src/run/run_cache.rs", &[])
+        .with_sources("src/run/start.rs", &[])
         .with_locked_versions(&PACKAGES)
         .set_variable("CEILING_SOURCES_BLAKE3");
 }

@@ -8,8 +8,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use ceiling_study::experiment::{Observer, Piece};
-use ceiling_study::session::{Session, Study, Watcher};
+use ceiling_study::run::{Observer, Piece, Study};
+use ceiling_study::session::{Session, Watcher};
 use coordination_ceiling::cli::wall_ns;
 use pyo3::prelude::*;
 

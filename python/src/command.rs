@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use ceiling_study::experiment::Key;
+use ceiling_study::run::Key;
 use coordination_ceiling::cli::{self, Cluster, ClusterWork};
 use pyo3::prelude::*;
 

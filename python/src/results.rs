@@ -10,8 +10,9 @@ use ceiling_report::report::{
     run_answers, sensitivity_table,
 };
 use ceiling_report::{outputs, report};
-use ceiling_study::experiment::{CellResult, Sensitivity};
-use ceiling_study::session::{FoundCeilings, Runs, Study, StudyError};
+use ceiling_study::basis::Sensitivity;
+use ceiling_study::run::{CellResult, Study, StudyError};
+use ceiling_study::session::{FoundCeilings, Runs};
 use coordination_ceiling::cli::memory_bytes_max;
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
 use pyo3::prelude::*;

@@ -7,11 +7,10 @@ use ceiling_core::quantities::did_you_mean;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_study::analysis::Precision;
-use ceiling_study::experiment::{PlanError, Portion, RunCache};
+use ceiling_study::run::{PlanError, Portion, RunCache};
+use ceiling_study::run::{StudyError, topologies_named};
 use ceiling_study::session;
-use ceiling_study::session::{
-    FindRequest, RequestError, RunSettings, StudyError, metric_named, topologies_named,
-};
+use ceiling_study::session::{FindRequest, RequestError, RunSettings, metric_named};
 use coordination_ceiling::cli::wall_ns;
 use pyo3::exceptions::{PyFileNotFoundError, PyOSError, PyRuntimeError, PyValueError};
 use pyo3::prelude::*;

@@ -11,7 +11,8 @@ use ceiling_scenario::LoadedSweep;
 use ceiling_scenario::document::Sources;
 use ceiling_sim::{RunRequest, TraceRequest, run, trace};
 use ceiling_study::analysis::Judgement;
-use ceiling_study::experiment::{CellResult, Evidence, Execution, Plan, execute};
+use ceiling_study::answer::Evidence;
+use ceiling_study::run::{CellResult, Execution, Plan, execute};
 
 use super::files::DrawnFiles;
 use super::scenario::DrawnScenario;

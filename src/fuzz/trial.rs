@@ -10,9 +10,7 @@ use ceiling_core::metrics::{RunStatus, RunSummary};
 use ceiling_model::swarm::{FaultLaw, FaultSchedule, Source};
 use ceiling_scenario::{Loaded, Model};
 use ceiling_sim::{RunRequest, run};
-use ceiling_study::experiment::{
-    Cell as PlanCell, Execution, ExperimentError, Plan, Unobserved, measuring_starts,
-};
+use ceiling_study::run::{Cell as PlanCell, Execution, ExperimentError, Plan, Unobserved, measuring_starts};
 
 use super::Property;
 use super::files::load;

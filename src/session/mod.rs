@@ -47,9 +47,9 @@ pub use ceiling_scenario::document::{Mistakes, Sources};
 #[doc(inline)]
 pub use ceiling_study::analysis::Estimate;
 #[doc(inline)]
-pub use ceiling_study::experiment::{Cell, CellResult};
+pub use ceiling_study::run::StudyError;
 #[doc(inline)]
-pub use ceiling_study::session::StudyError;
+pub use ceiling_study::run::{Cell, CellResult};
 
 #[cfg(feature = "command")]
 #[doc(hidden)]

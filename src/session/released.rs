@@ -11,8 +11,8 @@ use ceiling_report::outputs;
 #[cfg(feature = "command")]
 pub use ceiling_report::outputs::{NamedTable, STARTER, this_program};
 use ceiling_scenario::FilesIn;
+pub use ceiling_study::run::execution;
 use ceiling_study::session as current;
-pub use ceiling_study::session::execution;
 
 use super::{Results, Sources, Study, StudyError};
 #[cfg(feature = "command")]
@@ -29,7 +29,7 @@ use crate::released::{Released, report};
 #[doc(hidden)]
 impl Study {
     pub fn with_files(sources: Sources, path: &Path, files: FilesIn) -> Result<Study, StudyError> {
-        current::Study::with_files(sources, path, files).map(Study::new)
+        ceiling_study::run::Study::with_files(sources, path, files).map(Study::new)
     }
 
     pub fn at(&self, combination: usize) -> Result<Study, StudyError> {

@@ -13,12 +13,12 @@ use crate::released::scenario::LoadedSweep;
 
 /// A loaded scenario that is ready to run.
 pub struct Study {
-    pub(super) current: current::Study,
+    pub(super) current: ceiling_study::run::Study,
     pub(super) loaded: LoadedSweep,
 }
 
 impl Study {
-    pub(crate) fn new(current: current::Study) -> Study {
+    pub(crate) fn new(current: ceiling_study::run::Study) -> Study {
         Study { loaded: LoadedSweep::new(Arc::clone(&current.loaded)), current }
     }
 
@@ -27,7 +27,7 @@ impl Study {
     /// # Errors
     /// Fails if the file cannot be read, or the scenario is invalid.
     pub fn from_path(path: impl AsRef<Path>) -> Result<Study, StudyError> {
-        current::Study::from_path(path).map(Study::new)
+        ceiling_study::run::Study::from_path(path).map(Study::new)
     }
 
     /// Opens a scenario from its text. Relative paths in the scenario are resolved against `folder`.
@@ -35,7 +35,7 @@ impl Study {
     /// # Errors
     /// Fails if the scenario is invalid.
     pub fn from_text(text: &str, folder: impl AsRef<Path>) -> Result<Study, StudyError> {
-        current::Study::from_text(text, folder).map(Study::new)
+        ceiling_study::run::Study::from_text(text, folder).map(Study::new)
     }
 
     /// Opens a scenario from `sources`, with their overrides, as if it were at `path`.
@@ -43,7 +43,7 @@ impl Study {
     /// # Errors
     /// Fails if the scenario is invalid.
     pub fn from_sources(sources: Sources, path: &Path) -> Result<Study, StudyError> {
-        current::Study::from_sources(sources, path).map(Study::new)
+        ceiling_study::run::Study::from_sources(sources, path).map(Study::new)
     }
 
     /// Reloads the study from different `sources`, for example with more overrides.

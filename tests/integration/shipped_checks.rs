@@ -10,7 +10,7 @@ use ceiling_report::report::{Judged, SweepStudy};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{FilesIn, LoadedSweep, StatementKind};
 use ceiling_study::analysis::Verdict;
-use ceiling_study::experiment::{Cell, CellResult, RunResult};
+use ceiling_study::run::{Cell, CellResult, RunResult};
 use ceiling_testing::in_repository;
 
 /// Synthetic substitutes for the real traces, which are not in the repository. A trace is needed only to load the

@@ -138,7 +138,7 @@ fn only_the_allowed_layers_access_files() {
         "crates/scenario/",
         "crates/charts/",
         "crates/study/src/cache/",
-        "crates/study/src/experiment/machine.rs",
+        "crates/study/src/run/machine.rs",
         "crates/report/src/report/",
         "src/cli/",
     ];

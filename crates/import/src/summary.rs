@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use ceiling_study::session::Study;
+use ceiling_study::run::Study;
 use ceiling_tables::internal::reopen;
 use serde::{Deserialize, Serialize};
 

@@ -11,7 +11,7 @@ use std::path::Path;
 
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::session::Study;
+use ceiling_study::run::Study;
 use ceiling_tables::internal::reopen;
 use toml::Value;
 

@@ -4,8 +4,8 @@ use ceiling_core::internal::Server;
 use ceiling_core::metrics::ResourceKind;
 use ceiling_model::swarm::Assignment;
 use ceiling_scenario::internal::RouterFile;
-use ceiling_study::experiment::what_if::{Bisection, Bracket};
-use ceiling_study::session::StudyError;
+use ceiling_study::run::StudyError;
+use ceiling_study::search::what_if::{Bisection, Bracket};
 
 use crate::changes::{Change, TriedChange};
 use crate::runner::Proposal;

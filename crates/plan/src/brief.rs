@@ -1,7 +1,8 @@
 //! Formats a plan for one screen: the verdict, the notes that matter most, and a small table.
 
 use ceiling_numbers::rough_percent;
-use ceiling_study::internal::{Note, Rank, StoredCaveat, StoredHeading};
+use ceiling_study::answer::Note;
+use ceiling_study::judge::{Rank, StoredCaveat, StoredHeading};
 use ceiling_wording::columns::{aligned, word_count};
 use ceiling_wording::form::Form;
 use ceiling_wording::notation::Notation;

@@ -2,9 +2,10 @@
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_study::analysis::utilization::SATURATED_RATIO;
-use ceiling_study::experiment::what_if::{Bisection, Bracket, Scale};
-use ceiling_study::internal::{Answer, Doubt, Judgement, Note, Support};
-use ceiling_study::session::StudyError;
+use ceiling_study::answer::{Answer, Note};
+use ceiling_study::judge::{Doubt, Judgement, Support};
+use ceiling_study::run::StudyError;
+use ceiling_study::search::what_if::{Bisection, Bracket, Scale};
 use ceiling_wording::gaps::times;
 use ceiling_wording::notes::words;
 use ceiling_wording::reasons::reason;

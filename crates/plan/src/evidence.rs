@@ -2,9 +2,10 @@
 
 use ceiling_model::internal::Counted;
 use ceiling_scenario::internal::{CaveatFile, EvidenceCheck};
-use ceiling_study::internal::{
-    Answer, CheckedLoad, Doubt, ForecastChecks, Gap, LoadTest, Need, NeedSubject, Note, OpenQuotas, Reach,
-    StoredCaveat, StoredHeading, Support, Unreached, contesting,
+use ceiling_study::answer::{Answer, Gap, LoadTest, Note, OpenQuotas, Unreached};
+use ceiling_study::judge::{
+    CheckedLoad, Doubt, ForecastChecks, Need, NeedSubject, Reach, StoredCaveat, StoredHeading, Support,
+    contesting,
 };
 use ceiling_wording::forecast::{self, CHECKS};
 use ceiling_wording::gaps::OpenQuestion;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_core::quantities::Number;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::internal::{DemandCurve, SamplingError, Trend};
+use ceiling_study::analysis::{DemandCurve, Estimate, SamplingError};
+use ceiling_study::judge::Trend;
 use ceiling_wording::phrases;
 use serde::Serialize;
 

@@ -3,10 +3,8 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::Model;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{Cell, RunResult, pooled_estimate};
-use ceiling_study::internal::{
-    Doubt, Extrapolation, Judgement, LimitCheck, QueueLoad, Sample, Standing, Usage, judge, queue_loads,
-};
+use ceiling_study::judge::{Doubt, Extrapolation, Judgement, LimitCheck, Sample, Standing, Usage, judge};
+use ceiling_study::run::{Cell, QueueLoad, RunResult, pooled_estimate, queue_loads};
 
 use crate::runner::peak_to_mean;
 use crate::survey::{FAILURE_RATIO_MAX, HOPELESS_RATIO};

@@ -1,7 +1,7 @@
 //! The request with which the page of a plan repeats the plan in its embedded simulator.
 
 use ceiling_report::internal::respond;
-use ceiling_study::session::execution;
+use ceiling_study::run::execution;
 use serde::Deserialize;
 
 use crate::{CapacityPlan, PlanRequest};

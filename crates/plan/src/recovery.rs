@@ -2,10 +2,11 @@
 
 use ceiling_scenario::Measure;
 use ceiling_scenario::internal::is_of_recovery;
-use ceiling_study::experiment::Cell;
-use ceiling_study::experiment::what_if::Budget;
-use ceiling_study::internal::{Answer, Judgement, Recovery, Support};
-use ceiling_study::session::{RecoveryBudget, RecoveryRequest, Study, StudyError};
+use ceiling_study::answer::Answer;
+use ceiling_study::basis::{RecoveryBudget, RecoveryRequest};
+use ceiling_study::judge::{Judgement, Recovery, Support};
+use ceiling_study::run::{Cell, Study, StudyError};
+use ceiling_study::search::what_if::Budget;
 use ceiling_wording::recovery::{finding, sentences};
 use ceiling_wording::verdict::Claim;
 

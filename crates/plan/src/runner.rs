@@ -5,13 +5,15 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Limit, Model};
-use ceiling_study::experiment::what_if::{
+use ceiling_study::analysis::SamplingError;
+use ceiling_study::judge::{Doubt, LongQuotas};
+use ceiling_study::run::{Cell, Execution, Plan, Study, StudyError};
+use ceiling_study::search::is_steady_replay;
+use ceiling_study::search::what_if::{
     Budget, Edit, Effort, Part, Traffic, Variant, VariantRuns, WARM_UP_CYCLE_COUNT, WINDOW_CYCLE_COUNT,
     Window,
 };
-use ceiling_study::experiment::{Cell, Execution, Plan};
-use ceiling_study::internal::{Doubt, LongQuotas, SamplingError, is_steady_replay};
-use ceiling_study::session::{RequestError, Study, StudyError};
+use ceiling_study::session::RequestError;
 
 use crate::PlanRequest;
 use crate::load::LoadAxis;

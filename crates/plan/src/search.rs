@@ -1,9 +1,9 @@
 //! Searches for the ceiling, as precisely as a plan needs it.
 
 use ceiling_scenario::CeilingFile;
-use ceiling_study::experiment::what_if::{Budget, Part, SearchEffort};
-use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
-use ceiling_study::session::{Searched, StudyError};
+use ceiling_study::run::StudyError;
+use ceiling_study::search::what_if::{Budget, Part, SearchEffort, Searched};
+use ceiling_study::search::{Criterion, Ending, FoundCeiling};
 
 use crate::runner::Runner;
 

@@ -3,7 +3,8 @@
 use ceiling_import::summary::Compared;
 use ceiling_numbers::rough_percent;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::internal::{Note, StoredHeading, Unchanged};
+use ceiling_study::answer::{Note, Unchanged};
+use ceiling_study::judge::StoredHeading;
 use ceiling_wording::gaps::times;
 use ceiling_wording::notation::{Notation, money};
 use ceiling_wording::notes::words;

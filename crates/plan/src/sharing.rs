@@ -11,7 +11,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::Number;
 use ceiling_model::internal::ReplayOp;
 use ceiling_scenario::internal::RepetitionFile;
-use ceiling_study::session::StudyError;
+use ceiling_study::run::StudyError;
 use serde::Serialize;
 
 use crate::QueryFit;

@@ -3,10 +3,12 @@
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_import::summary::ImportSummary;
 use ceiling_study::analysis::utilization::CONGESTED_RATIO;
-use ceiling_study::experiment::FoundCeiling;
-use ceiling_study::experiment::what_if::{Budget, Part};
-use ceiling_study::internal::{Answer, Doubt};
-use ceiling_study::session::{RequestError, StudyError};
+use ceiling_study::answer::Answer;
+use ceiling_study::judge::Doubt;
+use ceiling_study::run::StudyError;
+use ceiling_study::search::FoundCeiling;
+use ceiling_study::search::what_if::{Budget, Part};
+use ceiling_study::session::RequestError;
 
 use crate::PlanRequest;
 use crate::headroom::Demand;

@@ -2,7 +2,8 @@
 
 use ceiling_import::summary::ImportSummary;
 use ceiling_scenario::Model;
-use ceiling_study::internal::{Answer, Doubt, Gap, Narrowing, StoredCaveat, StoredHeading, Support};
+use ceiling_study::answer::{Answer, Gap, Narrowing};
+use ceiling_study::judge::{Doubt, StoredCaveat, StoredHeading, Support};
 use ceiling_wording::gaps::OpenQuestion;
 use ceiling_wording::hosting::{gap_of_extrapolation, gaps_of_parameters};
 use ceiling_wording::replay::unpriced_cache;

@@ -1,7 +1,8 @@
 //! Words the answer at the target.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::internal::{Answer, AnswerRange, Doubt, Gap, Judgement, Note, Support};
+use ceiling_study::answer::{Answer, Gap, Note};
+use ceiling_study::judge::{AnswerRange, Doubt, Judgement, Support};
 use ceiling_wording::gaps::{OpenQuestion, open_quotas};
 use ceiling_wording::hosting::{collapse, gaps_of_parameters};
 use ceiling_wording::notation::Notation;

@@ -2,10 +2,11 @@
 
 use ceiling_core::internal::Period;
 use ceiling_scenario::Model;
-use ceiling_study::internal::{
-    Answer, AnswerRange, Judgement, LimitCheck, NextLimit, Note, Outlook, QueueLoad, RangedInput, Standing,
-    Support, Unlimited,
+use ceiling_study::answer::{Answer, Note};
+use ceiling_study::judge::{
+    AnswerRange, Judgement, LimitCheck, NextLimit, Outlook, RangedInput, Standing, Support, Unlimited,
 };
+use ceiling_study::run::QueueLoad;
 use serde::Serialize;
 
 use crate::notes::{NoteRecord, words};

@@ -2,7 +2,7 @@
 
 use ceiling_numbers::{price, rounded};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::internal::DecidingDefault;
+use ceiling_study::judge::DecidingDefault;
 
 use crate::notation::Notation;
 use crate::phrases::{agents, integer};

@@ -1,7 +1,7 @@
 //! The sentences of an answer's caveats.
 
 use ceiling_numbers::{RateUnit, rounded};
-use ceiling_study::internal::{BeyondMeasured, Caveat};
+use ceiling_study::judge::{BeyondMeasured, Caveat};
 
 use crate::basis::seconds;
 use crate::notation::Notation;

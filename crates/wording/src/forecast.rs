@@ -4,7 +4,8 @@ use ceiling_model::internal::{Accounting, MaxTokensRule};
 use ceiling_numbers::counted;
 use ceiling_scenario::Model;
 use ceiling_scenario::internal::EvidenceCheck;
-use ceiling_study::internal::{ForecastChecks, Need, NeedSubject, Note};
+use ceiling_study::answer::Note;
+use ceiling_study::judge::{ForecastChecks, Need, NeedSubject};
 
 use crate::phrases::integer;
 

@@ -1,7 +1,8 @@
 //! The form of an answer: a verdict for each topology, and as many notes as fit a few lines. It chooses them by
 //! their types, measures their text, and prints the same text only once.
 
-use ceiling_study::internal::{Note, Rank, Recovery};
+use ceiling_study::answer::Note;
+use ceiling_study::judge::{Rank, Recovery};
 use serde::Serialize;
 
 use crate::columns::wrapped;
@@ -284,7 +285,7 @@ impl Brief {
 
 #[cfg(test)]
 mod tests {
-    use ceiling_study::internal::Caveat;
+    use ceiling_study::judge::Caveat;
 
     use super::*;
 

@@ -2,9 +2,8 @@
 
 use ceiling_numbers::{counted, rough_percent, rounded};
 use ceiling_scenario::internal::TableColumn;
-use ceiling_study::internal::{
-    Extrapolation, Gap, LoadTest, Narrowing, NeedSubject, OpenQuotas, StoredCaveat, StoredHeading, Unreached,
-};
+use ceiling_study::answer::{Gap, LoadTest, Narrowing, OpenQuotas, Unreached};
+use ceiling_study::judge::{Extrapolation, NeedSubject, StoredCaveat, StoredHeading};
 use serde::Serialize;
 
 use crate::notation::Notation;

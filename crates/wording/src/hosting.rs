@@ -2,8 +2,10 @@
 
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::Model;
-use ceiling_study::experiment::RunResult;
-use ceiling_study::internal::{Extrapolation, Gap, Level};
+use ceiling_study::answer::Gap;
+use ceiling_study::judge::Extrapolation;
+use ceiling_study::run::RunResult;
+use ceiling_study::search::Level;
 
 use crate::replay::amount;
 use crate::terms::Terms;

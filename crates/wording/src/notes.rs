@@ -8,7 +8,8 @@ pub mod remedies;
 pub mod reuse;
 
 use ceiling_numbers::{counted, percent, rounded};
-use ceiling_study::internal::{Effect, INPUT, Note};
+use ceiling_study::answer::Note;
+use ceiling_study::judge::{Effect, INPUT};
 use serde::Serialize;
 
 use crate::gaps::{self, OpenQuestion};

@@ -1,7 +1,8 @@
 //! The sentences on an answer's rate, its next limit, and the resources without a limit.
 
 use ceiling_numbers::{RateUnit, rounded, significant};
-use ceiling_study::internal::{NamedLoad, NextLimit, Plateau, Unlimited};
+use ceiling_study::answer::NamedLoad;
+use ceiling_study::judge::{NextLimit, Plateau, Unlimited};
 
 use crate::phrases::integer;
 use crate::terms::Terms;

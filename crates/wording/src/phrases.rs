@@ -3,7 +3,8 @@
 use ceiling_core::internal::{Deadlock, Exhausted, Period, ResourceId};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_numbers::{counted, percent, with_separators};
-use ceiling_study::internal::{DeadlockedRuns, Doubt, FailedWork, LimitCheck, QueueLoad, Violation};
+use ceiling_study::judge::{DeadlockedRuns, Doubt, LimitCheck, Violation};
+use ceiling_study::run::{FailedWork, QueueLoad};
 
 use crate::metrics::{phrase, unit_written_in, value};
 use crate::notation::Notation;

@@ -2,7 +2,8 @@
 
 use ceiling_core::metrics::ResourceKind;
 use ceiling_study::analysis::utilization::CONGESTED_RATIO;
-use ceiling_study::internal::{Doubt, Judgement, LimitCheck, QueueLoad, Standing, Support, Violation};
+use ceiling_study::judge::{Doubt, Judgement, LimitCheck, Standing, Support, Violation};
+use ceiling_study::run::QueueLoad;
 
 use crate::phrases::{broken, doubt, limit_label, measured, period, utilization, violations};
 use crate::terms::Terms;

@@ -3,7 +3,7 @@
 use ceiling_model::internal::LoopKind;
 use ceiling_model::swarm::FaultTarget;
 use ceiling_numbers::{RateUnit, counted, rounded};
-use ceiling_study::internal::{
+use ceiling_study::judge::{
     Collapse, CollapseCause, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall,
 };
 use serde::{Deserialize, Serialize};

@@ -6,8 +6,9 @@ use ceiling_model::internal::{Replay, ReplayOp};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::{counted, with_separators};
 use ceiling_scenario::Model;
-use ceiling_study::experiment::{RunResult, fullest_resource, pooled_estimate};
-use ceiling_study::internal::{Caveat, Doubt, Gap, Judgement, Note, Support, WayToLimit};
+use ceiling_study::answer::{Gap, Note, WayToLimit};
+use ceiling_study::judge::{Caveat, Doubt, Judgement, Support};
+use ceiling_study::run::{RunResult, fullest_resource, pooled_estimate};
 
 use crate::notation::Notation;
 use crate::reasons::reason;

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use ceiling_scenario::Model;
-use ceiling_study::internal::Gap;
+use ceiling_study::answer::Gap;
 
 const SIGNATURE_BIT_COUNT: u32 = 64;
 /// The numbers of stored outcomes for which chance matches are computed.

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_numbers::{RateUnit, counted};
 use ceiling_scenario::Model;
-use ceiling_study::internal::QueueLoad;
+use ceiling_study::run::QueueLoad;
 
 use crate::notation::exact;
 use crate::phrases;

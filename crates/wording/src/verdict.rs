@@ -6,7 +6,9 @@ use std::ops::{Add, AddAssign};
 use ceiling_core::internal::ResourceId;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::ResourceKind;
-use ceiling_study::internal::{Doubt, Judgement, Note, QueueLoad, Support};
+use ceiling_study::answer::Note;
+use ceiling_study::judge::{Doubt, Judgement, Support};
+use ceiling_study::run::QueueLoad;
 
 use crate::phrases::sentence_case;
 use crate::reasons::reason;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use ceiling_numbers::counted_ungrouped;
 use ceiling_study::cache::{Opening, Origin, RunStore};
-use ceiling_study::experiment::SweepCell;
+use ceiling_study::run::SweepCell;
 use ceiling_study::session::RunSettings;
 use clap::Args;
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use ceiling_report::report::OutputFolder;
 use ceiling_scenario::document::Sources;
 use ceiling_study::cache::{ForeignFile, Opening, Origin, Program, RunStore};
-use ceiling_study::experiment::{FileHash, Key, RunCache, SweepPlan};
+use ceiling_study::run::{FileHash, Key, RunCache, SweepPlan};
 use ceiling_study::session::RunSettings;
 use clap::Args;
 

@@ -13,7 +13,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_report::internal::ComparisonReport;
 use ceiling_report::report::comparison_lacking;
 use ceiling_study::analysis::{Comparison, ComparisonVerdict};
-use ceiling_study::internal::whole_names;
+use ceiling_study::run::whole_names;
 pub(super) use options::CompareOptions;
 
 use self::side::{Side, pairs};

@@ -12,8 +12,8 @@ use ceiling_report::report::{
     sensitivity_table,
 };
 use ceiling_scenario::Loaded;
-use ceiling_study::experiment::Sensitivity;
-use ceiling_study::session::topologies_named;
+use ceiling_study::basis::Sensitivity;
+use ceiling_study::run::topologies_named;
 use clap::{Arg, Args};
 use serde_json::json;
 

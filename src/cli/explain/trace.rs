@@ -14,8 +14,7 @@ use ceiling_report::internal::{against_deadlock, deadlock_of_run};
 use ceiling_report::report::{SpanNames, TraceLabels, trace_entries};
 use ceiling_scenario::{Loaded, Model};
 use ceiling_sim::{RunRequest, Trace, TraceRequest, trace};
-use ceiling_study::experiment::{Cell, Execution, Plan, measuring_starts};
-use ceiling_study::session::execution;
+use ceiling_study::run::{Cell, Execution, Plan, execution, measuring_starts};
 use clap::{Arg, Args};
 use serde_json::json;
 

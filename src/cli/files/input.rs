@@ -4,7 +4,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use ceiling_scenario::document::{Mistakes, Sources};
-use ceiling_study::session::Study;
+use ceiling_study::run::Study;
 
 use crate::cli::machine::memory::check_sweep;
 use crate::cli::machine::system::with_forward_slashes;

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::counted_ungrouped;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 use ceiling_wording::basis::without_effect;
 
 use super::input::Input;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use ceiling_report::outputs;
 use ceiling_study::cache::{OpenedStore, Opening, Program, RunStore, StoreError};
-use ceiling_study::experiment::RunCache;
+use ceiling_study::run::RunCache;
 
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::terminal::exit::Failure;

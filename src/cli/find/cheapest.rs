@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use ceiling_scenario::{Loaded, VariedKey};
-use ceiling_study::experiment::FoundCeiling;
+use ceiling_study::search::FoundCeiling;
 use ceiling_study::session::knob_range;
 use ceiling_wording::columns::aligned;
 

@@ -1,7 +1,8 @@
 //! Keeps a search within the machine's memory.
 
 use ceiling_scenario::{Loaded, VariedKey};
-use ceiling_study::session::{Searched, topologies_named};
+use ceiling_study::run::topologies_named;
+use ceiling_study::search::what_if::Searched;
 
 use super::FindOptions;
 use crate::cli::files::input::Input;

@@ -11,8 +11,10 @@ use std::sync::Arc;
 use ceiling_model::internal::PROVIDER;
 use ceiling_report::report::{CeilingStudy, OutputFolder};
 use ceiling_scenario::Model;
-use ceiling_study::internal::{is_of_cost, is_of_speedup, may_deadlock};
-use ceiling_study::session::{FindRequest, Searched, metric_named, topologies_named};
+use ceiling_study::judge::{is_of_cost, may_deadlock};
+use ceiling_study::run::{is_of_speedup, topologies_named};
+use ceiling_study::search::what_if::Searched;
+use ceiling_study::session::{FindRequest, metric_named};
 use clap::Args;
 
 use self::files::write_results;

@@ -5,8 +5,9 @@ use std::num::NonZeroUsize;
 use ceiling_scenario::Loaded;
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::internal::SweepSize;
-use ceiling_study::experiment::{Cell, SweepPlan, TIMELINE_COMBINATIONS_MAX};
-use ceiling_study::internal::{address_space_bytes_max, physical_memory_bytes};
+use ceiling_study::run::{
+    Cell, SweepPlan, TIMELINE_COMBINATIONS_MAX, address_space_bytes_max, physical_memory_bytes,
+};
 use indicatif::HumanBytes;
 
 use super::clock::default_job_count;

@@ -12,7 +12,7 @@ use std::{io, thread};
 use ceiling_report::outputs::Results;
 use ceiling_report::page::{Page, Shown};
 use ceiling_scenario::document::Sources;
-use ceiling_study::session::Study;
+use ceiling_study::run::Study;
 use ceiling_tables::internal::reason;
 use clap::Args;
 use serde_json::{Value, json};

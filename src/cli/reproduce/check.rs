@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_report::report::{CeilingStudy, SweepStudy, ceilings_csv, coverage_csv};
-use ceiling_study::experiment::SweepPlan;
+use ceiling_study::run::SweepPlan;
 use ceiling_study::session::{FindRequest, RunSettings};
 
 use super::regenerate::{files, is_compared};

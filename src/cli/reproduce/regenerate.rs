@@ -3,7 +3,7 @@
 use ceiling_report::internal::overview;
 use ceiling_report::outputs;
 use ceiling_report::report::{CeilingStudy, OutputFile, SweepStudy, ceiling_table, coverage_table};
-use ceiling_study::experiment::RunCache;
+use ceiling_study::run::RunCache;
 use ceiling_study::session::{FindRequest, RunSettings};
 
 use super::run_hashes::{self, RUN_HASHES};

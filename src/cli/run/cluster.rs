@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ceiling_study::experiment::{Key, Observer, Portion, RunCache, SweepPlan, decoded_run};
+use ceiling_study::run::{Key, Observer, Portion, RunCache, SweepPlan, decoded_run};
 use ceiling_study::session::RunSettings;
 
 use crate::cli::files::input::Input;

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use ceiling_numbers::counted_ungrouped;
-use ceiling_study::experiment::SweepPlan;
-use ceiling_study::experiment::{Cell, Timings, forecast_ns};
+use ceiling_study::run::{Cell, SweepPlan, Timings, forecast_ns};
 use indicatif::{HumanBytes, HumanDuration};
 
 use crate::cli::files::input::Input;

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use ceiling_report::internal::preliminary_answers;
 use ceiling_report::report::{CellList, OutputFolder, SweepStudy};
-use ceiling_study::experiment::MemoryCache;
+use ceiling_study::run::MemoryCache;
 use ceiling_study::session::Runs;
 
 use self::cluster::{Cluster, Remote};

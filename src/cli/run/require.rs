@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use ceiling_study::session::topologies_named;
+use ceiling_study::run::topologies_named;
 use toml::Value;
 
 use super::RunOptions;

@@ -7,7 +7,7 @@ use ceiling_report::outputs;
 use ceiling_report::page::{Page, Shown};
 use ceiling_report::report::{OutputFolder, SweepStudy, run_answers, summary};
 use ceiling_study::analysis::Precision;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 use ceiling_study::session::Runs;
 use ceiling_wording::columns::width;
 use ceiling_wording::form::WIDTH;

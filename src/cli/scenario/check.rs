@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use ceiling_numbers::counted_ungrouped;
 use ceiling_scenario::StatementKind;
-use ceiling_study::experiment::SweepPlan;
+use ceiling_study::run::SweepPlan;
 use ceiling_wording::gaps::warning;
 use ceiling_wording::sharing::gap_of_threshold;
 use ceiling_wording::terms::Terms;

@@ -9,9 +9,8 @@ use ceiling_report::report::{
 };
 use ceiling_scenario::Model;
 use ceiling_study::analysis::closed_form_ceiling;
-use ceiling_study::experiment::{Execution, find_ceiling};
-use ceiling_study::internal::each_on_threads;
-use ceiling_study::session::topologies_named;
+use ceiling_study::run::{Execution, each_on_threads, topologies_named};
+use ceiling_study::search::find_ceiling;
 use clap::Args;
 
 use crate::cli::files::input::{Input, load};

@@ -6,7 +6,7 @@ use ceiling_core::kernel::{QueueKind, SimTime, TieOrder};
 use ceiling_report::report::SweepStudy;
 use ceiling_scenario::Model;
 use ceiling_sim::{RunRequest, first_difference};
-use ceiling_study::experiment::{CellResult, Execution};
+use ceiling_study::run::{CellResult, Execution};
 use ceiling_study::session::RunSettings;
 use clap::Args;
 

@@ -4,8 +4,8 @@ use ceiling_core::quantities::did_you_mean;
 use ceiling_report::report::OutputError;
 use ceiling_scenario::LoadedSweep;
 use ceiling_sim::RunError;
-use ceiling_study::experiment::{ExperimentError, PlanError, SweepError};
-use ceiling_study::session::{RequestError, StudyError};
+use ceiling_study::run::{ExperimentError, PlanError, StudyError, SweepError};
+use ceiling_study::session::RequestError;
 
 use super::exit::Failure;
 

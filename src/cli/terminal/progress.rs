@@ -4,8 +4,8 @@ use std::io::IsTerminal;
 use std::num::NonZeroUsize;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use ceiling_study::experiment::{Observer, Piece};
-use ceiling_study::session::{Session, Stage, Study, Watcher};
+use ceiling_study::run::{Observer, Piece, Study};
+use ceiling_study::session::{Session, Stage, Watcher};
 
 use super::bar::Bar;
 use super::output::eprint;

@@ -4,7 +4,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::{self, ThreadId};
 use std::time::Duration;
 
-use ceiling_study::experiment::Piece;
+use ceiling_study::run::Piece;
 use indicatif::HumanDuration;
 
 use super::time_left::{Forecast, TimeLeft};

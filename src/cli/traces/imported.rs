@@ -5,7 +5,7 @@ use std::path::Path;
 use ceiling_import::Import;
 use ceiling_import::internal::{Refit, refitted};
 use ceiling_import::queries::QueryImport;
-use ceiling_study::session::Study;
+use ceiling_study::run::Study;
 
 use super::recordings::{failure, unfitted_queries};
 use crate::cli::terminal::exit::{Failure, Outcome};

@@ -10,8 +10,8 @@ use ceiling_core::metrics::RunSummary;
 use ceiling_core::random::mixed;
 use ceiling_scenario::{Model, ScenarioFile};
 use ceiling_sim::{RunRequest, run};
-use ceiling_study::experiment::{CellResult, execute};
-use ceiling_study::internal::{Sample, Support, judge};
+use ceiling_study::judge::{Sample, Support, judge};
+use ceiling_study::run::{CellResult, execute};
 
 use super::files::load;
 use super::trial::{ModelTrial, ON_ONE_THREAD, plan_at};

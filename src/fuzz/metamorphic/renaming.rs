@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use ceiling_core::metrics::{Figures, MetricKey, RunSummary};
 use ceiling_scenario::internal::ActionFile;
 use ceiling_scenario::{Model, ScenarioFile};
-use ceiling_study::experiment::RunResult;
-use ceiling_study::internal::{Sample, Support, judge, queue_loads};
+use ceiling_study::judge::{Sample, Support, judge};
+use ceiling_study::run::{RunResult, queue_loads};
 
 use super::{ModelTrial, file_of, resolved, run_like};
 

@@ -7,8 +7,8 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Limit, Model, ScenarioFile, StepFile, WorkflowFile};
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::Support;
+use ceiling_study::judge::Support;
+use ceiling_study::run::CellResult;
 use serde_json::json;
 
 use super::confirmation::is_confirmed;

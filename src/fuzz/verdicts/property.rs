@@ -2,9 +2,10 @@
 
 use std::error::Error;
 
-use ceiling_study::experiment::{Execution, Plan, execute};
-use ceiling_study::internal::{Answer, SupportedSizes};
-use ceiling_study::session::{Searched, Study, execution};
+use ceiling_study::answer::Answer;
+use ceiling_study::run::{Execution, Plan, Study, execute, execution};
+use ceiling_study::search::SupportedSizes;
+use ceiling_study::search::what_if::Searched;
 use ceiling_wording::answer::AnswerRecord;
 use serde_json::{Value, json};
 

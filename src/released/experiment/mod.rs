@@ -9,13 +9,13 @@ use ceiling_core::internal::ReleasedResourceLoad;
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::Metric;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment as current;
-use ceiling_study::experiment::what_if::Variant;
-pub use ceiling_study::experiment::{
-    Cell, CellResult, Clock, Ending, Execution, ExperimentError, FileHash, FoundCrossover, Keeper, Keeping,
-    Key, MemoryCache, Observer, Piece, PlanError, RunCache, RunResult, SOURCES_BLAKE3, SizeVerdict,
-    SweepCell, SweepError, TIMELINE_COMBINATIONS_MAX, Unobserved, decoded_run, forecast_ns,
+pub use ceiling_study::run::{
+    Cell, CellResult, Clock, Execution, ExperimentError, FileHash, Keeping, Key, MemoryCache, Observer,
+    Piece, PlanError, RunCache, RunCache as Keeper, RunResult, SOURCES_BLAKE3, SweepCell, SweepError,
+    TIMELINE_COMBINATIONS_MAX, Unobserved, decoded_run, forecast_ns,
 };
+use ceiling_study::search::what_if::Variant;
+pub use ceiling_study::search::{Ending, FoundCrossover, SizeVerdict};
 pub use plan::{
     Evidence, Plan, Portion, Searched, SweepPlan, Trial, Trials, execute_cell, execute_portion,
     execute_sweep, missing_portions,
@@ -28,7 +28,7 @@ use super::scenario::{CeilingQuestion, Parameter, Scenario, Variation};
 type Outcome<T> = Result<T, ExperimentError>;
 
 pub fn execute(plan: &Plan<'_>, execution: &Execution<'_>) -> Outcome<Vec<CellResult>> {
-    plan.with_current(|plan| current::execute(plan, execution))
+    plan.with_current(|plan| ceiling_study::run::execute(plan, execution))
 }
 
 pub fn execute_replicates(
@@ -36,23 +36,23 @@ pub fn execute_replicates(
     replicates: Range<u32>,
     execution: &Execution<'_>,
 ) -> Outcome<Vec<CellResult>> {
-    plan.with_current(|plan| current::execute_replicates(plan, replicates, execution))
+    plan.with_current(|plan| ceiling_study::run::execute_replicates(plan, replicates, execution))
 }
 
 pub fn measuring_starts(plan: &Plan<'_>, execution: &Execution<'_>) -> Outcome<Vec<SimTime>> {
-    plan.with_current(|plan| current::measuring_starts(plan, execution))
+    plan.with_current(|plan| ceiling_study::run::measuring_starts(plan, execution))
 }
 
 pub fn fullest_resource(runs: &[RunResult]) -> Option<ReleasedResourceLoad> {
-    current::fullest_resource(runs).as_ref().map(ReleasedResourceLoad::from)
+    ceiling_study::run::fullest_resource(runs).as_ref().map(ReleasedResourceLoad::from)
 }
 
 pub fn pooled_estimate(runs: &[RunResult], metric: Metric) -> Option<Estimate> {
-    current::pooled_estimate(runs, metric.into())
+    ceiling_study::run::pooled_estimate(runs, metric.into())
 }
 
 pub fn pooled_values(runs: &[RunResult], metric: Metric) -> Vec<f64> {
-    current::pooled_values(runs, metric.into())
+    ceiling_study::run::pooled_values(runs, metric.into())
 }
 
 pub fn find_ceiling(
@@ -61,7 +61,12 @@ pub fn find_ceiling(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    released(current::find_ceiling(&scenario.to_current(), topology, &question.to_current(), execution))
+    released(ceiling_study::search::find_ceiling(
+        &scenario.to_current(),
+        topology,
+        &question.to_current(),
+        execution,
+    ))
 }
 
 pub fn find_ceiling_and_law(
@@ -70,7 +75,7 @@ pub fn find_ceiling_and_law(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    released(current::find_ceiling_and_law(
+    released(ceiling_study::search::find_ceiling_and_law(
         &scenario.to_current(),
         topology,
         &question.to_current(),
@@ -85,7 +90,7 @@ pub fn find_ceiling_beside(
     known: &FoundCeiling,
     execution: &Execution<'_>,
 ) -> Outcome<FoundBeside> {
-    released(current::find_ceiling_beside(
+    released(ceiling_study::search::find_ceiling_beside(
         &scenario.to_current(),
         topology,
         &question.to_current(),
@@ -101,7 +106,7 @@ pub fn find_enough_agents(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    released(current::find_enough_agents(
+    released(ceiling_study::search::find_enough_agents(
         &scenario.to_current(),
         topology,
         ends,
@@ -116,9 +121,9 @@ pub fn find_load(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    released(
-        varied.with_current(|varied| current::find_load(varied, start, &question.to_current(), execution)),
-    )
+    released(varied.with_current(|varied| {
+        ceiling_study::search::find_load(varied, start, &question.to_current(), execution)
+    }))
 }
 
 pub fn find_need(
@@ -127,9 +132,9 @@ pub fn find_need(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCeiling> {
-    released(
-        varied.with_current(|varied| current::find_need(varied, ends, &question.to_current(), execution)),
-    )
+    released(varied.with_current(|varied| {
+        ceiling_study::search::find_need(varied, ends, &question.to_current(), execution)
+    }))
 }
 
 pub fn find_crossover(
@@ -140,7 +145,7 @@ pub fn find_crossover(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Outcome<FoundCrossover> {
-    current::find_crossover(
+    ceiling_study::search::find_crossover(
         &scenario.to_current(),
         topologies,
         metric.into(),
@@ -165,7 +170,11 @@ pub fn sensitivity(
         varied.ceiling = question.clone();
         Some(Variant::of_model(varied, cell, execution))
     };
-    released(current::sensitivity(&Variant::of_model(original, cell, execution), parameters, varied))
+    released(ceiling_study::basis::sensitivity(
+        &Variant::of_model(original, cell, execution),
+        parameters,
+        varied,
+    ))
 }
 
 fn released<T: Released>(outcome: Outcome<T::Current>) -> Outcome<T> {

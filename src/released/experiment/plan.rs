@@ -5,9 +5,7 @@ use std::ops::Range;
 
 use ceiling_sim::RunError;
 use ceiling_study::analysis::{Precision, Side};
-use ceiling_study::experiment::{
-    self as current, Cell, CellResult, Clock, Execution, Piece, PlanError, SweepCell, SweepError,
-};
+use ceiling_study::run::{Cell, CellResult, Clock, Execution, Piece, PlanError, SweepCell, SweepError};
 
 use crate::released::Released;
 use crate::released::scenario::{LoadedSweep, Scenario, Statement};
@@ -20,7 +18,7 @@ pub struct Plan<'a> {
 
 impl<'a> Plan<'a> {
     pub fn new(scenario: &'a Scenario, names: &[String]) -> Result<Self, PlanError> {
-        Ok(Plan { scenario, cells: current::Plan::new(&scenario.to_current(), names)?.cells })
+        Ok(Plan { scenario, cells: ceiling_study::run::Plan::new(&scenario.to_current(), names)?.cells })
     }
 
     #[expect(
@@ -35,19 +33,19 @@ impl<'a> Plan<'a> {
         self.with_current(|plan| plan.pieces(replicates))
     }
 
-    pub(super) fn with_current<T>(&self, call: impl FnOnce(&current::Plan<'_>) -> T) -> T {
-        call(&current::Plan { scenario: &self.scenario.to_current(), cells: self.cells.clone() })
+    pub(super) fn with_current<T>(&self, call: impl FnOnce(&ceiling_study::run::Plan<'_>) -> T) -> T {
+        call(&ceiling_study::run::Plan { scenario: &self.scenario.to_current(), cells: self.cells.clone() })
     }
 }
 
 #[derive(Clone, Debug)]
 pub struct SweepPlan {
-    pub(crate) current: current::SweepPlan,
+    pub(crate) current: ceiling_study::run::SweepPlan,
 }
 
 impl SweepPlan {
     pub fn new(loaded: &LoadedSweep, names: &[String]) -> Result<Self, PlanError> {
-        Ok(SweepPlan { current: current::SweepPlan::new(&loaded.current, names)? })
+        Ok(SweepPlan { current: ceiling_study::run::SweepPlan::new(&loaded.current, names)? })
     }
 
     pub fn only(&self, is_wanted: impl Fn(usize) -> bool) -> SweepPlan {
@@ -74,7 +72,7 @@ pub fn execute_sweep(
     execution: &Execution<'_>,
     precision: Option<&Precision>,
 ) -> Result<Vec<Vec<CellResult>>, SweepError> {
-    current::execute_sweep(&loaded.current, &plan.current, execution, precision)
+    ceiling_study::run::execute_sweep(&loaded.current, &plan.current, execution, precision)
 }
 
 pub fn execute_cell(
@@ -83,12 +81,12 @@ pub fn execute_cell(
     index: usize,
     execution: &Execution<'_>,
 ) -> Result<Option<CellResult>, SweepError> {
-    current::execute_cell(&loaded.current, &plan.current, index, execution)
+    ceiling_study::run::execute_cell(&loaded.current, &plan.current, index, execution)
 }
 
 released_struct! {
     #[derive(Clone, Debug, PartialEq, Eq)]
-    Portion = current::Portion { cell: usize, replicates: Range<u32>; }
+    Portion = ceiling_study::run::Portion { cell: usize, replicates: Range<u32>; }
 }
 
 impl Portion {
@@ -98,7 +96,7 @@ impl Portion {
 }
 
 pub fn missing_portions(loaded: &LoadedSweep, plan: &SweepPlan, execution: &Execution<'_>) -> Vec<Portion> {
-    Released::from_current(&current::missing_portions(&loaded.current, &plan.current, execution))
+    Released::from_current(&ceiling_study::run::missing_portions(&loaded.current, &plan.current, execution))
 }
 
 pub fn execute_portion(
@@ -107,23 +105,26 @@ pub fn execute_portion(
     portion: &Portion,
     execution: &Execution<'_>,
 ) -> Result<(), SweepError> {
-    current::execute_portion(&loaded.current, &plan.current, &portion.to_current(), execution)
+    ceiling_study::run::execute_portion(&loaded.current, &plan.current, &portion.to_current(), execution)
 }
 
 released_struct! {
     #[derive(Clone, Debug, PartialEq)]
-    Evidence = current::Evidence { agent_counts: Vec<u32>, values: Vec<f64>, side: Side; }
+    Evidence = ceiling_study::answer::Evidence { agent_counts: Vec<u32>, values: Vec<f64>, side: Side; }
 }
 
 impl Evidence {
     pub fn of(statement: &Statement, cells: &[CellResult]) -> Option<Vec<Evidence>> {
-        Released::from_current(&current::Evidence::for_statement(&statement.to_current(), cells))
+        Released::from_current(&ceiling_study::answer::Evidence::for_statement(
+            &statement.to_current(),
+            cells,
+        ))
     }
 }
 
 #[derive(Clone, Debug, Default)]
 pub struct Searched {
-    pub(crate) current: current::FollowUps,
+    pub(crate) current: ceiling_study::answer::FollowUps,
     evidence: BTreeMap<(usize, usize), Evidence>,
 }
 
@@ -133,7 +134,8 @@ impl Searched {
         plan: &SweepPlan,
         execution: &Execution<'_>,
     ) -> Result<Searched, SweepError> {
-        let current = current::FollowUps::for_statements(&loaded.current, &plan.current, execution)?;
+        let current =
+            ceiling_study::answer::FollowUps::for_statements(&loaded.current, &plan.current, execution)?;
         let evidence = current.all().iter().map(|(key, one)| (*key, Evidence::from_current(one))).collect();
         Ok(Searched { current, evidence })
     }
@@ -145,25 +147,25 @@ impl Searched {
 
 released_struct! {
     #[derive(Clone, Copy, Debug, PartialEq)]
-    Trial = current::Timing { cell: Cell, ratio: f64, wall_ns: u64; }
+    Trial = ceiling_study::run::Timing { cell: Cell, ratio: f64, wall_ns: u64; }
     fn run_ns(agent_count: u32) -> f64;
 }
 
 impl Trial {
     #[deprecated(note = "use `Trials::of`, which separates the start of a run from the rest")]
     pub fn of(scenario: &Scenario, cell: Cell, clock: Clock) -> Result<Trial, RunError> {
-        Ok(Trial::from_current(&current::Timing::measure(&scenario.to_current(), cell, clock)?))
+        Ok(Trial::from_current(&ceiling_study::run::Timing::measure(&scenario.to_current(), cell, clock)?))
     }
 }
 
 released_struct! {
     #[derive(Clone, Copy, Debug, PartialEq)]
-    Trials = current::Timings { ; beginning: Trial, longer: Trial }
+    Trials = ceiling_study::run::Timings { ; beginning: Trial, longer: Trial }
     fn run_ns(agent_count: u32) -> f64;
 }
 
 impl Trials {
     pub fn of(scenario: &Scenario, cell: Cell, clock: Clock) -> Result<Trials, RunError> {
-        Ok(Trials::from_current(&current::Timings::measure(&scenario.to_current(), cell, clock)?))
+        Ok(Trials::from_current(&ceiling_study::run::Timings::measure(&scenario.to_current(), cell, clock)?))
     }
 }

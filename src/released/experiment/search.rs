@@ -6,7 +6,8 @@ use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_scenario::{Parameter, Variation};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw};
-use ceiling_study::experiment::{self as current, Ending, RunResult, SizeVerdict};
+use ceiling_study::run::RunResult;
+use ceiling_study::search::{Ending, SizeVerdict};
 
 use crate::released::scenario::{Limit, Scenario};
 use crate::released::{Released, TooNew};
@@ -20,9 +21,12 @@ pub struct VariedScenario<'a> {
 }
 
 impl VariedScenario<'_> {
-    pub(super) fn with_current<T>(self, call: impl FnOnce(current::VariedScenario<'_>) -> T) -> T {
+    pub(super) fn with_current<T>(
+        self,
+        call: impl FnOnce(ceiling_study::search::VariedScenario<'_>) -> T,
+    ) -> T {
         let VariedScenario { read, is_whole, agent_count, topology } = self;
-        call(current::VariedScenario {
+        call(ceiling_study::search::VariedScenario {
             read: &|value| read(value).to_current(),
             is_whole,
             agent_count,
@@ -33,14 +37,14 @@ impl VariedScenario<'_> {
 
 released_enum! {
     #[derive(Clone, Debug, PartialEq)]
-    Criterion = current::Criterion, "this criterion" { Stability;; Limit(Limit) }
+    Criterion = ceiling_study::search::Criterion, "this criterion" { Stability;; Limit(Limit) }
 }
 
 impl Criterion {
     pub fn text(&self) -> &str {
         match self {
             Criterion::Limit(limit) => &limit.text,
-            Criterion::Stability => current::Criterion::Stability.text(),
+            Criterion::Stability => ceiling_study::search::Criterion::Stability.text(),
         }
     }
 }
@@ -99,13 +103,13 @@ impl FoundCeiling {
 }
 
 impl Released for FoundCeiling {
-    type Current = current::FoundCeiling;
+    type Current = ceiling_study::search::FoundCeiling;
 
-    fn to_current(&self) -> current::FoundCeiling {
+    fn to_current(&self) -> ceiling_study::search::FoundCeiling {
         let rest = self.evaluations.iter().find_map(|one| one.rest_of_search.as_deref());
         let known =
             rest.and_then(|rest| rest.bottleneck.clone()).filter(|one| Some(one.name()) == self.station);
-        current::FoundCeiling {
+        ceiling_study::search::FoundCeiling {
             per_replicate: self.per_replicate.clone(),
             estimate: self.estimate,
             bottleneck: known.or_else(|| self.bottleneck()),
@@ -119,14 +123,18 @@ impl Released for FoundCeiling {
             broke_first: self.broke_first.to_current(),
             too_many: self.too_many.to_current(),
             unmeasured: self.unmeasured.to_current(),
-            ..rest.cloned().unwrap_or_else(current::FoundCeiling::unknown)
+            ..rest.cloned().unwrap_or_else(ceiling_study::search::FoundCeiling::unknown)
         }
     }
 
-    fn try_from_current(current: &current::FoundCeiling) -> Result<FoundCeiling, TooNew> {
+    fn try_from_current(current: &ceiling_study::search::FoundCeiling) -> Result<FoundCeiling, TooNew> {
         let mut evaluations: Vec<Evaluation> = Released::try_from_current(&current.evaluations)?;
         if let Some(first) = evaluations.first_mut() {
-            let rest = current::FoundCeiling { evaluations: Vec::new(), too_many: None, ..current.clone() };
+            let rest = ceiling_study::search::FoundCeiling {
+                evaluations: Vec::new(),
+                too_many: None,
+                ..current.clone()
+            };
             first.rest_of_search = Some(Box::new(rest));
         }
         Ok(FoundCeiling {
@@ -149,17 +157,17 @@ impl Released for FoundCeiling {
 
 released_enum! {
     #[derive(Clone, Debug)]
-    FoundBeside = current::FoundBeside, "this result" { Unmoved;; Again(Box<FoundCeiling>) }
+    FoundBeside = ceiling_study::search::FoundBeside, "this result" { Unmoved;; Again(Box<FoundCeiling>) }
 }
 
 released_struct! {
     #[derive(Clone, Debug)]
-    Tried = current::Tried { parameter: Parameter; found: Vec<(Variation, Option<FoundBeside>)> }
+    Tried = ceiling_study::basis::Tried { parameter: Parameter; found: Vec<(Variation, Option<FoundBeside>)> }
 }
 
 released_struct! {
     #[derive(Clone, Debug)]
-    Sensitivity = current::Sensitivity { topology: usize; base: FoundCeiling, tried: Vec<Tried> }
+    Sensitivity = ceiling_study::basis::Sensitivity { topology: usize; base: FoundCeiling, tried: Vec<Tried> }
 }
 
 #[derive(Clone, Debug)]
@@ -168,9 +176,9 @@ pub struct Evaluation {
     pub agent_count: u32,
     pub runs: Vec<RunResult>,
     /// The private fields. Its runs are empty.
-    rest: current::Evaluation,
+    rest: ceiling_study::search::Evaluation,
     /// In the first evaluation: the result of the search, for the fields that [`FoundCeiling`] lacks.
-    rest_of_search: Option<Box<current::FoundCeiling>>,
+    rest_of_search: Option<Box<ceiling_study::search::FoundCeiling>>,
 }
 
 impl Evaluation {
@@ -180,9 +188,9 @@ impl Evaluation {
 }
 
 impl Released for Evaluation {
-    type Current = current::Evaluation;
+    type Current = ceiling_study::search::Evaluation;
 
-    fn to_current(&self) -> current::Evaluation {
+    fn to_current(&self) -> ceiling_study::search::Evaluation {
         let mut current = self.rest.clone();
         current.value = self.value;
         current.agent_count = self.agent_count;
@@ -190,7 +198,7 @@ impl Released for Evaluation {
         current
     }
 
-    fn try_from_current(current: &current::Evaluation) -> Result<Evaluation, TooNew> {
+    fn try_from_current(current: &ceiling_study::search::Evaluation) -> Result<Evaluation, TooNew> {
         let mut rest = current.clone();
         Ok(Evaluation {
             value: rest.value,

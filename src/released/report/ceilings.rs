@@ -3,7 +3,8 @@
 use ceiling_core::metrics::Metric;
 use ceiling_report::report as current;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{Ending, FoundCrossover};
+use ceiling_study::search::what_if;
+use ceiling_study::search::{Ending, FoundCrossover};
 use ceiling_study::session;
 
 use crate::released::experiment::FoundCeiling;
@@ -18,21 +19,21 @@ pub enum Searched {
 }
 
 impl Released for Searched {
-    type Current = session::Searched;
+    type Current = what_if::Searched;
 
     fn to_current(&self) -> Self::Current {
         match self {
-            Searched::Agents => session::Searched::Agents,
-            Searched::Load(key) => session::Searched::Load(key.to_current()),
-            Searched::Need(key, ends) => session::Searched::Need(key.to_current(), *ends),
+            Searched::Agents => what_if::Searched::Agents,
+            Searched::Load(key) => what_if::Searched::Load(key.to_current()),
+            Searched::Need(key, ends) => what_if::Searched::Need(key.to_current(), *ends),
         }
     }
 
     fn try_from_current(current: &Self::Current) -> Result<Searched, TooNew> {
         Ok(match current {
-            session::Searched::Agents => Searched::Agents,
-            session::Searched::Load(key) => Searched::Load(VariedKey::try_from_current(key)?),
-            session::Searched::Need(key, ends) => Searched::Need(VariedKey::try_from_current(key)?, *ends),
+            what_if::Searched::Agents => Searched::Agents,
+            what_if::Searched::Load(key) => Searched::Load(VariedKey::try_from_current(key)?),
+            what_if::Searched::Need(key, ends) => Searched::Need(VariedKey::try_from_current(key)?, *ends),
         })
     }
 }

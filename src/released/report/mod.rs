@@ -15,7 +15,7 @@ pub use ceiling_report::report::{
 pub use ceiling_study::cache::{
     ForeignFile, OpenedStore, Opening, Origin, Program, ReadStore, RunStore, StoreError,
 };
-pub use ceiling_study::session::TraceRecord;
+pub use ceiling_study::run::TraceRecord;
 pub use ceiling_tables::internal::reason;
 use serde_json::Value;
 

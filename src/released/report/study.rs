@@ -3,7 +3,7 @@
 use ceiling_core::metrics::Metric;
 use ceiling_report::report::{self as current, Dataset, Derived};
 use ceiling_study::analysis::{Estimate, Judgement};
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 
 use crate::released::Released;
 use crate::released::experiment::{self, SweepPlan};

@@ -7,7 +7,7 @@ use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_scenario::Loaded;
 use ceiling_scenario::document::Sources;
-use ceiling_study::experiment::Observer;
+use ceiling_study::run::Observer;
 use ceiling_testing::{in_repository, record, sized, two_forms};
 use coordination_ceiling::fuzz::{
     DrawnFiles, Extent, Finding, Fuzzed, Fuzzing, Property, Trial, complaint_about, drawn_scenario, fuzz,

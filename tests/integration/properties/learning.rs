@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::Metric::*;
 use ceiling_core::metrics::{Manner, Metric, RunStatus, RunSummary};
-use ceiling_study::experiment::Execution;
+use ceiling_study::run::Execution;
 use ceiling_testing::two_forms;
 use coordination_ceiling::fuzz::parts::{
     broadcast, duration_or_none, gossip, hub_memory, knowledge, outcome_routing, problems, shared_store,

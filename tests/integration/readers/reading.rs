@@ -20,7 +20,7 @@ use ceiling_scenario::document::{Sources, decode};
 use ceiling_scenario::{AxisFile, Combine, LoadedSweep, ScenarioFile, ScenarioFiles, TraceOpener};
 use ceiling_study::analysis::{Comparison, Gate, RecordedStudy};
 use ceiling_study::cache::{Program, RunStore};
-use ceiling_study::experiment::{SweepPlan, decoded_run};
+use ceiling_study::run::{SweepPlan, decoded_run};
 use coordination_ceiling::import::Import;
 use coordination_ceiling::session::Study;
 

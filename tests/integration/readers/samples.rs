@@ -11,9 +11,7 @@ use ceiling_report::report::{OutputFile, SweepStudy, with_manifest};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, NoFiles};
 use ceiling_study::cache::{Opening, Origin, RunStore};
-use ceiling_study::experiment::{
-    CellResult, Execution, Keeping, Key, Observer, RunCache, SweepPlan, execute_sweep,
-};
+use ceiling_study::run::{CellResult, Execution, Keeping, Key, Observer, RunCache, SweepPlan, execute_sweep};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 

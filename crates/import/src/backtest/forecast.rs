@@ -6,10 +6,9 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_serving::fit::forecast_factor;
-use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{CellResult, RunResult};
-use ceiling_study::internal::SamplingError;
-use ceiling_study::session::{RunSettings, Study, StudyError};
+use ceiling_study::analysis::{Estimate, SamplingError};
+use ceiling_study::run::{CellResult, RunResult, Study, StudyError};
+use ceiling_study::session::RunSettings;
 
 use super::metrics::HoldoutMetrics;
 use super::result::{NEGLIGIBLE_RATIO, WAIT};

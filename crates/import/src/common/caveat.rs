@@ -1,7 +1,7 @@
 //! A warning or an assumption of an import.
 
 use ceiling_scenario::internal::EvidenceCheck;
-use ceiling_study::internal::StoredCaveat;
+use ceiling_study::judge::StoredCaveat;
 
 /// A warning or an assumption, which the scenario stores so that every answer can repeat it.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -2,7 +2,7 @@
 
 use ceiling_model::internal::{Counted, RowKind};
 use ceiling_scenario::internal::EvidenceCheck;
-use ceiling_study::internal::REQUESTS_FAILED;
+use ceiling_study::judge::REQUESTS_FAILED;
 
 use super::deck::Deck;
 use super::structure::Structure;

@@ -2,7 +2,7 @@
 
 use ceiling_scenario::internal::EvidenceCheck;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::internal::REQUESTS_FAILED;
+use ceiling_study::judge::REQUESTS_FAILED;
 
 use super::reached::failure_ratio;
 use super::{Deck, Structure};

@@ -27,7 +27,7 @@ use crate::limits::{Limits, Subject};
 use crate::read::record::Record;
 use crate::requests::load::{Arrivals, Load, Profile, Schedule};
 use crate::requests::{Label, ModelUse, WorkKind, Workload};
-use ceiling_study::internal::REQUESTS_FAILED;
+use ceiling_study::judge::REQUESTS_FAILED;
 
 /// The value of `agents` that stands for as many agents as open arrivals need.
 pub(crate) const ASSUMED_AGENT_COUNT: u32 = 10_000;

@@ -6,9 +6,9 @@ use std::path::Path;
 use ceiling_import::{Import, Imported};
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::internal::{Sample, Support, judge};
+use ceiling_study::judge::{Sample, Support, judge};
+use ceiling_study::run::Study;
 use ceiling_study::session::RunSettings;
-use ceiling_study::session::Study;
 use ceiling_testing::{sized, two_forms};
 
 use crate::generator::{MIDNIGHT_S, Pool, Rng, Served, span};
@@ -144,7 +144,7 @@ fn a_search_keeps_the_window_in_which_the_work_is_slow() {
         &study.base().scenario,
         &study.session().run(&RunSettings::cells_of(&[])).expect("it runs").cells[0][0].runs,
     );
-    let busiest = ceiling_study::experiment::fullest_resource(runs).expect("the workers are a limit");
+    let busiest = ceiling_study::run::fullest_resource(runs).expect("the workers are a limit");
     assert!((busiest.busy_ratio / (0.5 * 6.0 / 8.0) - 1.0).abs() < 0.15, "{busiest:?}");
     assert_eq!(model.as_searched(&model.ceiling).workload.phases.spans_ns().count(), 3);
 }

@@ -4,8 +4,8 @@
 use ceiling_charts::ChartError;
 use ceiling_scenario::Loaded;
 use ceiling_study::analysis::Precision;
-use ceiling_study::experiment::Sensitivity;
-use ceiling_study::session::{Study, StudyError};
+use ceiling_study::basis::Sensitivity;
+use ceiling_study::run::{Study, StudyError};
 
 use crate::report::comparison::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
 use crate::report::comparison::saved_work::SavedWork;

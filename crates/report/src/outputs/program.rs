@@ -3,8 +3,7 @@
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{LoadedSweep, NoFiles};
 use ceiling_study::cache::Program;
-use ceiling_study::experiment::{Execution, Plan, SOURCES_BLAKE3, execute};
-use ceiling_study::session::execution;
+use ceiling_study::run::{Execution, Plan, SOURCES_BLAKE3, execute, execution};
 
 use super::STARTER;
 use crate::report::SweepStudy;

@@ -1,8 +1,8 @@
 //! The results of a study, as typed tables.
 
 use ceiling_scenario::LoadedSweep;
-use ceiling_study::experiment::CellResult;
-use ceiling_study::session::{RunSettings, Runs, Study, StudyError};
+use ceiling_study::run::{CellResult, Study, StudyError};
+use ceiling_study::session::{RunSettings, Runs};
 
 use crate::report::models::{MODELS, models};
 use crate::report::{Dataset, SweepStudy, run_answers, runs, summary, verdicts};

@@ -9,7 +9,8 @@ use std::path::Path;
 
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::session::{FindRequest, Study, StudyError};
+use ceiling_study::run::{Study, StudyError};
+use ceiling_study::session::FindRequest;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

@@ -2,8 +2,9 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
-use ceiling_study::experiment::RunResult;
-use ceiling_study::internal::{Answer, Note, may_deadlock};
+use ceiling_study::answer::{Answer, Note};
+use ceiling_study::judge::may_deadlock;
+use ceiling_study::run::RunResult;
 use ceiling_wording::notation::Notation;
 
 /// A quota is named if it rejects calls for this fraction of the time.

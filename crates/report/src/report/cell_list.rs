@@ -1,7 +1,7 @@
 //! Lists the cells that a scenario would run, in plan order.
 
 use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
-use ceiling_study::experiment::{SweepCell, SweepPlan};
+use ceiling_study::run::{SweepCell, SweepPlan};
 use ceiling_wording::columns::width;
 use serde_json::{Map, Value, json};
 

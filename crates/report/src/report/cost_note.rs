@@ -1,8 +1,8 @@
 //! The note of an answer that states the cost, and the failures that make a cost misleading.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::experiment::{RunResult, pooled_estimate};
-use ceiling_study::internal::Note;
+use ceiling_study::answer::Note;
+use ceiling_study::run::{RunResult, pooled_estimate};
 
 /// Failed requests below this fraction hardly change a cost.
 const FAILED_RATIO_MIN: f64 = 0.01;

@@ -1,7 +1,8 @@
 //! The latency breakdown of `ceiling explain`, as a table, CSV and JSON.
 
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{Note, SupportedSizes};
+use ceiling_study::answer::Note;
+use ceiling_study::run::CellResult;
+use ceiling_study::search::SupportedSizes;
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::form::Form;
 use ceiling_wording::notation::Notation;

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::RateUnit;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 use ceiling_wording::notation::Notation;
 
 use super::dataset::Dataset;

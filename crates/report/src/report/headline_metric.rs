@@ -2,8 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limited, Loaded};
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{utilizations, worst_period};
+use ceiling_study::run::{CellResult, utilizations, worst_period};
 use ceiling_wording::metrics::phrase;
 
 /// The metric of the first chart, with its limits.

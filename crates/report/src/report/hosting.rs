@@ -1,8 +1,9 @@
 //! The notes of `ceiling run` on self-hosted models.
 
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{Gap, Level, Note};
+use ceiling_study::answer::{Gap, Note};
+use ceiling_study::run::CellResult;
+use ceiling_study::search::Level;
 use ceiling_wording::hosting::{gap_of_extrapolation, gaps_of_parameters};
 
 use super::RunStudy;

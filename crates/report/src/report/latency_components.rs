@@ -4,7 +4,7 @@ use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_model::swarm::Part;
 use ceiling_numbers::percent;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{CellResult, fullest_resource};
+use ceiling_study::run::{CellResult, fullest_resource};
 use ceiling_wording::metrics::{PARTS, component_label};
 use ceiling_wording::phrases::resource;
 

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use ceiling_study::analysis::Precision;
-use ceiling_study::session::TraceRecord;
+use ceiling_study::run::TraceRecord;
 use serde_json::{Map, Value, json};
 
 use super::{OutputFile, RunStudy};

@@ -3,7 +3,7 @@
 use ceiling_core::internal::{ByToken, ModelUse};
 use ceiling_core::metrics::{Figures, MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 use serde_json::Value;
 
 use super::RunStudy;

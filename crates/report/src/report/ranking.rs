@@ -2,8 +2,8 @@
 
 use ceiling_core::metrics::{Better, MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::Note;
+use ceiling_study::answer::Note;
+use ceiling_study::run::CellResult;
 use ceiling_wording::notes::comparison::MARGIN_RATIO;
 
 use super::{RunStudy, SweepStudy};

@@ -5,7 +5,7 @@
 
 use ceiling_core::metrics::{Metric, MetricKey, Propagation, RunCounts, RunStatus, TimelineBin};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{CellResult, RunResult};
+use ceiling_study::run::{CellResult, RunResult};
 use serde_json::{Value, json};
 
 use super::dataset::{Dataset, Rows};

@@ -1,6 +1,6 @@
 //! The note in a chart's footer on the number of replicates.
 
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 
 /// States the number of replicates per `point`. It is a range if `--precision` added replicates to some cells.
 pub(super) fn replicates<'a>(cells: impl IntoIterator<Item = &'a CellResult>, point: &str) -> String {

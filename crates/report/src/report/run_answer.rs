@@ -13,8 +13,10 @@ mod supported;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{Basis, Note, Rank, SizeJudgement, Support, SupportedSizes};
+use ceiling_study::answer::Note;
+use ceiling_study::judge::{Basis, Rank, Support};
+use ceiling_study::run::CellResult;
+use ceiling_study::search::{SizeJudgement, SupportedSizes};
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::form::Form;
 use ceiling_wording::hosting::gaps_of_parameters;

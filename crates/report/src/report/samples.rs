@@ -7,7 +7,7 @@ use ceiling_core::metrics::{
 };
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{Loaded, NoFiles};
-use ceiling_study::experiment::{Cell, CellResult, RunResult};
+use ceiling_study::run::{Cell, CellResult, RunResult};
 
 use super::RunStudy;
 

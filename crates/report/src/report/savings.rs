@@ -3,8 +3,10 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Limit, Statement, Subject};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{AnswerRange, Note, Rival, Saved, Support, SupportedSizes};
+use ceiling_study::answer::{Note, Rival, Saved};
+use ceiling_study::judge::{AnswerRange, Support};
+use ceiling_study::run::CellResult;
+use ceiling_study::search::SupportedSizes;
 use ceiling_wording::answer::SavingRecord;
 use ceiling_wording::notation::money;
 use ceiling_wording::notes::reuse::{SAME_RATIO, period, saving};

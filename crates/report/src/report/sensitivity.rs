@@ -3,7 +3,8 @@
 use ceiling_scenario::Variation;
 use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::{Estimate, could_be_zero, elasticity, relative_change};
-use ceiling_study::experiment::{Ending, FoundBeside, FoundCeiling, Sensitivity, Tried};
+use ceiling_study::basis::{Sensitivity, Tried};
+use ceiling_study::search::{Ending, FoundBeside, FoundCeiling};
 use ceiling_wording::notation::ceiling_estimate;
 use ceiling_wording::phrases::{agents, limit_label, violations};
 use ceiling_wording::terms::Terms;

@@ -2,8 +2,8 @@
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{MetricKey, ResourceKind};
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::Note;
+use ceiling_study::answer::Note;
+use ceiling_study::run::CellResult;
 use ceiling_wording::notes::words;
 use ceiling_wording::sharing::gap_of_threshold;
 

@@ -6,9 +6,9 @@ use ceiling_model::coordination::CoordinationChoice;
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Kind;
 use ceiling_scenario::{Loaded, Model};
-use ceiling_study::analysis::{Estimate, late_binding, without_sharing};
-use ceiling_study::experiment::{CellResult, FollowUp, fullest_resource};
-use ceiling_study::internal::SamplingError;
+use ceiling_study::analysis::{Estimate, SamplingError, late_binding, without_sharing};
+use ceiling_study::answer::FollowUp;
+use ceiling_study::run::{CellResult, fullest_resource};
 
 /// A scenario with the results of its cells.
 #[derive(Clone, Copy, Debug)]

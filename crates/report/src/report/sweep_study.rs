@@ -4,7 +4,8 @@
 //! one study and no axis values.
 
 use ceiling_scenario::{Axis, LoadedSweep, SweptValue};
-use ceiling_study::experiment::{CellResult, FollowUp, FollowUps};
+use ceiling_study::answer::{FollowUp, FollowUps};
+use ceiling_study::run::CellResult;
 use ceiling_study::session::Runs;
 use serde_json::{Map, Value};
 

@@ -7,8 +7,10 @@ use std::collections::BTreeMap;
 use ceiling_core::metrics::ResourceKind;
 use ceiling_model::swarm::Source;
 use ceiling_scenario::{Loaded, Model};
-use ceiling_study::experiment::FoundCeiling;
-use ceiling_study::internal::{Note, QueueLoad, Support, queue_loads};
+use ceiling_study::answer::Note;
+use ceiling_study::judge::Support;
+use ceiling_study::run::{QueueLoad, queue_loads};
+use ceiling_study::search::FoundCeiling;
 
 use super::RunStudy;
 

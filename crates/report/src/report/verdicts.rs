@@ -5,7 +5,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Statement, StatementKind, Subject};
 use ceiling_study::analysis::{Estimate, Judgement, Side, Verdict};
-use ceiling_study::internal::Ruling;
+use ceiling_study::answer::Ruling;
 use ceiling_wording::reasons;
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -42,6 +42,8 @@ pub use comparison::{
     PairedStudy, Standing, StudyComparison, UnknownMetric,
 };
 pub use crossing::LocalCurves;
+#[cfg(feature = "experiment")]
+pub use demand_curve::DemandCurve;
 pub use interval::Estimate;
 #[cfg(feature = "experiment")]
 pub(crate) use overload::is_observed_overloaded;
@@ -50,6 +52,8 @@ pub use pooled::{Part, Pooled};
 pub use precision::Precision;
 pub use prediction::{Excess, KnownLoad, Prediction, excess_of_placement, known_loads, predict, saturation};
 pub use recorded::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
+#[cfg(feature = "experiment")]
+pub use sampling::SamplingError;
 pub use scalability_law::{Fitted, ScalabilityLaw};
 pub use scaling_table::{ScalingTable, TableShape};
 pub use sensitivity::{could_be_zero, elasticity, relative_change};

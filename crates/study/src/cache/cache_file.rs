@@ -7,7 +7,7 @@ use std::{fs, io};
 
 use super::format::{HEADER_BYTES, Next, Program, extent, next, record};
 use super::lock;
-use crate::experiment::Key;
+use crate::run::Key;
 
 /// The position of a record's payload in its file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

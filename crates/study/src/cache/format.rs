@@ -9,7 +9,7 @@
 use std::io;
 use std::io::{ErrorKind, Read};
 
-use crate::experiment::Key;
+use crate::run::Key;
 
 /// The first bytes of every cache file in this format.
 const MAGIC: &[u8; 16] = b"ceiling-cells 1\n";

@@ -3,7 +3,7 @@
 //! A list or a string starts with its length as a little-endian `u64`. A hash is a list of 32 such numbers.
 
 use super::Origin;
-use crate::experiment::FileHash;
+use crate::run::FileHash;
 
 /// Returns `None` if `bytes` is not an [`Origin`] in the old layout.
 pub(super) fn origin(mut bytes: &[u8]) -> Option<Origin> {

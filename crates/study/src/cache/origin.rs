@@ -7,8 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::legacy;
 use super::store::RunStore;
-use crate::experiment::{FileHash, Key, RunCache};
-use crate::internal::{decoded, encoded};
+use crate::run::{FileHash, Key, RunCache, decoded, encoded};
 
 /// The key prefix of an origin. The first bytes of the plan's hash follow.
 const ORIGIN: &[u8; 8] = b"plan\0\0\0\0";

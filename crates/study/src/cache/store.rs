@@ -9,7 +9,7 @@ use std::{fs, io};
 use super::StoreError;
 use super::cache_file::{CacheFile, Contents, PayloadLocation, payload, remove_unused};
 use super::format::Program;
-use crate::experiment::{Key, RunCache};
+use crate::run::{Key, RunCache};
 
 /// The extension of cache files.
 const EXTENSION: &str = "segment";

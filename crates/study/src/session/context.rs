@@ -1,9 +1,7 @@
 //! What a front end gives a study to work with: threads, a run cache, a clock and a receiver of progress.
 
-use ceiling_core::kernel::TieOrder;
-
-use super::{Runs, Study};
-use crate::experiment::{Clock, Execution, Keeping, Observer, RunCache, Unobserved};
+use super::Runs;
+use crate::run::{Clock, Execution, Keeping, Observer, RunCache, Study, Unobserved, execution};
 
 /// A study, with the means to run it. None of them affects the results.
 #[derive(Clone, Copy)]
@@ -112,18 +110,5 @@ impl<'a> Session<'a> {
     /// The settings for runs that a caller chooses itself, such as those of a capacity plan.
     pub fn execution(&self) -> Execution<'a> {
         self.execution
-    }
-}
-
-/// The default execution settings: all cores, no timing and no run cache.
-pub fn execution() -> Execution<'static> {
-    Execution {
-        job_count: std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get),
-        is_reversed: false,
-        tie_order: TieOrder::Schedule,
-        logs_decisions: false,
-        clock: || 0,
-        observer: &Unobserved,
-        keeping: None,
     }
 }

@@ -2,9 +2,10 @@
 
 use ceiling_scenario::Loaded;
 
-use super::{Session, Stage, StudyError};
-use crate::experiment::what_if::Text;
-use crate::experiment::{CellResult, ExperimentError, Plan, Sensitivity, execute, sensitivity};
+use super::{Session, Stage};
+use crate::basis::{Sensitivity, sensitivity};
+use crate::run::original::Text;
+use crate::run::{CellResult, ExperimentError, Plan, StudyError, execute};
 
 impl Session<'_> {
     /// Runs the topologies with these names, or all if `names` is empty. `loaded` must be a combination of the session's

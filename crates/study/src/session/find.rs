@@ -5,9 +5,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Loaded;
 
-use super::{CeilingRow, CrossoverRow, Searched, Session, Stage, crossovers};
-use crate::experiment::ExperimentError;
-use crate::internal::search_each;
+use super::{CeilingRow, CrossoverRow, Session, Stage, crossovers};
+use crate::run::{ExperimentError, search_each};
+use crate::search::what_if::Searched;
 
 /// What to search for.
 #[derive(Clone, Debug)]

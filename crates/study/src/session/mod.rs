@@ -4,25 +4,18 @@
 //! or the two steps of an explanation. A step that every run needs belongs in [`Session::run`], and its option in
 //! [`RunSettings`].
 
-mod basis;
 mod context;
 mod explain;
 mod find;
 mod narrow;
-mod recovery;
 mod run;
 mod search;
 mod searched;
-mod study;
 mod variable;
 
-pub use context::{Session, Stage, Watcher, execution};
+pub use context::{Session, Stage, Watcher};
 pub use find::{FindRequest, FoundCeilings};
-pub use recovery::{RecoveryBudget, RecoveryRequest};
 pub use run::{RunSettings, Runs};
 pub use search::crossovers;
 pub use searched::{CeilingRow, CrossoverRow};
-pub use study::{Study, StudyError, TraceRecord, topologies_named};
 pub use variable::{RequestError, knob_range, metric_named};
-
-pub use crate::experiment::what_if::Searched;

@@ -5,12 +5,11 @@
 
 use ceiling_core::metrics::MetricKey;
 
-use super::{Searched, Study};
-use crate::experiment::ceiling::check::differs_from_search;
-use crate::experiment::pool::search_each;
-use crate::experiment::what_if::{Budget, Part, SearchEffort};
-use crate::experiment::{CellResult, Execution, ExperimentError, FoundCeiling};
-use crate::internal::{Caveat, SizeJudgement, Support, SupportedSizes, is_of_speedup};
+use crate::judge::{Caveat, Support};
+use crate::run::{CellResult, Execution, ExperimentError, Study, is_of_speedup, search_each};
+use crate::search::ceiling::check::differs_from_search;
+use crate::search::what_if::{Budget, Part, SearchEffort, Searched};
+use crate::search::{FoundCeiling, SizeJudgement, SupportedSizes};
 
 /// If all agent counts are supported, the search goes at most this multiple beyond the largest.
 const BEYOND_FACTOR: u64 = 10;

@@ -2,10 +2,11 @@
 
 use std::sync::Once;
 
-use super::{Session, Stage, StudyError};
+use super::{Session, Stage};
 use crate::analysis::Precision;
-use crate::experiment::{
-    CellResult, Execution, FollowUps, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion,
+use crate::answer::FollowUps;
+use crate::run::{
+    CellResult, Execution, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion, StudyError,
     SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
 };
 

@@ -3,9 +3,10 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{Loaded, Model};
 
-use super::{CeilingRow, CrossoverRow, Searched, Study};
-use crate::experiment::what_if::{SearchEffort, Variant};
-use crate::experiment::{Cell, Execution, ExperimentError, FoundCeiling, find_crossover};
+use super::{CeilingRow, CrossoverRow};
+use crate::run::{Cell, Execution, ExperimentError, Study};
+use crate::search::what_if::{SearchEffort, Searched, Variant};
+use crate::search::{FoundCeiling, find_crossover};
 
 impl Study {
     /// Searches one topology for the value at which a limit is reached. `loaded` must be a combination of this study.

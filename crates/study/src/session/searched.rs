@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 
-use crate::experiment::{FoundCeiling, FoundCrossover};
+use crate::search::{FoundCeiling, FoundCrossover};
 
 /// The ceiling of a topology.
 #[derive(Clone, Debug)]

@@ -4,7 +4,8 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::closest;
 use ceiling_scenario::{ArrivalsFile, ScenarioFile, VariedKey, number_and_unit};
 
-use super::{Searched, Study, StudyError};
+use crate::run::{Study, StudyError};
+use crate::search::what_if::Searched;
 
 /// A request that the scenario cannot answer.
 #[derive(Debug, thiserror::Error)]

@@ -15,7 +15,7 @@ use ceiling_model::learning::LearningChoice;
 use ceiling_scenario::{Loaded, Model, Topology};
 use ceiling_sim::{RunRequest, run};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::Execution;
+use ceiling_study::run::Execution;
 use ceiling_testing::{every, in_repository, sized, two_forms};
 
 use self::options::{COORDINATION_OPTIONS, LEARNING_OPTIONS};

@@ -1,7 +1,7 @@
 //! Checks that the same inputs give the same results, regardless of the number of threads and the order of the runs.
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
-use ceiling_study::experiment::Execution;
+use ceiling_study::run::Execution;
 use ceiling_testing::{sized, two_forms};
 
 use crate::sweep::{PLAINLY, Sweep, loaded};

@@ -2,8 +2,8 @@
 
 use std::sync::Mutex;
 
-use ceiling_study::experiment::{CellResult, Observer, Piece};
-use ceiling_study::session::{RunSettings, Runs, Study, Watcher};
+use ceiling_study::run::{CellResult, Observer, Piece, Study};
+use ceiling_study::session::{RunSettings, Runs, Watcher};
 
 const SCENARIO: &str = r#"
 agents = [2, 4, 50, 100]

@@ -7,7 +7,7 @@ use ceiling_core::metrics::{Metric, MetricKey, RunSummary};
 use ceiling_scenario::document::Sources;
 use ceiling_scenario::{FilesIn, Loaded, Model, Topology};
 use ceiling_sim::RunRequest;
-use ceiling_study::experiment::{Cell, CellResult, Execution, Observer, Plan, execute};
+use ceiling_study::run::{Cell, CellResult, Execution, Observer, Plan, execute};
 use ceiling_testing::{in_repository, record, reduction};
 
 /// A scenario and the results of its cells.

@@ -3,9 +3,10 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::experiment::what_if::{Effort, SearchEffort, Searched, Variant};
-use ceiling_study::experiment::{Execution, Observer, Piece, Plan, RunResult, execute, pooled_estimate};
-use ceiling_study::session::{Study, execution};
+use ceiling_study::run::{
+    Execution, Observer, Piece, Plan, RunResult, Study, execute, execution, pooled_estimate,
+};
+use ceiling_study::search::what_if::{Effort, SearchEffort, Searched, Variant};
 
 /// Each agent keeps the hub busy for 1 % of the time.
 const HUB: &str = r#"

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::listed;
-use ceiling_study::internal::{Lead, UnequalWork};
+use ceiling_study::answer::{Lead, UnequalWork};
 
 use crate::basis::Ranged;
 use crate::metrics::phrase;

@@ -1,7 +1,7 @@
 //! Words the cost of an answer, and what it omits.
 
 use ceiling_study::analysis::Estimate;
-use ceiling_study::internal::MissingCost;
+use ceiling_study::answer::MissingCost;
 
 use crate::notation::{Notation, money};
 

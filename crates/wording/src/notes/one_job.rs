@@ -3,7 +3,8 @@
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_numbers::rough_percent;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::internal::{CostBasis, Speedup};
+use ceiling_study::answer::Speedup;
+use ceiling_study::run::CostBasis;
 
 use crate::metrics::TIME_USES;
 use crate::notation::{Notation, ceiling_estimate, money};

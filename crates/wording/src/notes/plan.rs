@@ -1,7 +1,8 @@
 //! Words what a plan says to change.
 
 use ceiling_numbers::{rough_percent, rounded};
-use ceiling_study::internal::{Support, Unchanged};
+use ceiling_study::answer::Unchanged;
+use ceiling_study::judge::Support;
 
 use crate::phrases::{integer, sentence_case};
 

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::SimDuration;
 use ceiling_numbers::{rough_percent, rounded, significant};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::internal::{Rival, Saved};
+use ceiling_study::answer::{Rival, Saved};
 
 use crate::notation::{Notation, money};
 use crate::phrases::{agents, integer};

@@ -8,7 +8,7 @@ use ceiling_import::{Import, told_to_programs};
 use ceiling_report::report::OutputFile;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
-use ceiling_study::session::Study;
+use ceiling_study::run::Study;
 
 use super::PlanOptions;
 use crate::cli::files::input::{as_written, overrides, read};

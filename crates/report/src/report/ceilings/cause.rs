@@ -1,7 +1,7 @@
 //! Names what sets a ceiling: its bottleneck, or the requirement that is violated first.
 
-use ceiling_study::experiment::{Criterion, FoundCeiling};
-use ceiling_study::internal::{QueueLoad, queue_loads};
+use ceiling_study::run::{QueueLoad, queue_loads};
+use ceiling_study::search::{Criterion, FoundCeiling};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::{self, deadlock, limit_label, violations};
 use ceiling_wording::terms::Terms;

@@ -1,7 +1,7 @@
 //! The sentences of an answer that describe a deadlock and its remedy.
 
-use ceiling_study::experiment::FoundCeiling;
-use ceiling_study::internal::{Remedy, Slots, Violation};
+use ceiling_study::judge::Violation;
+use ceiling_study::search::{FoundCeiling, Remedy, Slots};
 use ceiling_wording::phrases::{deadlock, integer};
 use ceiling_wording::terms::Terms;
 

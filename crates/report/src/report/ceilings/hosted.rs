@@ -4,9 +4,10 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_model::internal::Router;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
-use ceiling_study::experiment::{FoundCeiling, RunResult, pooled_estimate};
-use ceiling_study::internal::{Gap, Level, Note};
-use ceiling_study::session::Searched;
+use ceiling_study::answer::{Gap, Note};
+use ceiling_study::run::{RunResult, pooled_estimate};
+use ceiling_study::search::what_if::Searched;
+use ceiling_study::search::{FoundCeiling, Level};
 use ceiling_wording::hosting::{gap_of_extrapolation, gaps_of_parameters};
 
 use super::CeilingStudy;

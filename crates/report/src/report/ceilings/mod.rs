@@ -17,8 +17,9 @@ use std::borrow::Cow;
 
 use ceiling_scenario::{Loaded, Model};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
-use ceiling_study::experiment::FoundCeiling;
-use ceiling_study::session::{CeilingRow, CrossoverRow, FoundCeilings, Searched};
+use ceiling_study::search::FoundCeiling;
+use ceiling_study::search::what_if::Searched;
+use ceiling_study::session::{CeilingRow, CrossoverRow, FoundCeilings};
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::form::LineRecord;
 use ceiling_wording::notation::exact;

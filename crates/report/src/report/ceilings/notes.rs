@@ -3,8 +3,10 @@
 use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::{RateUnit, rounded};
 use ceiling_scenario::Model;
-use ceiling_study::experiment::{Criterion, FoundCeiling, pooled_estimate};
-use ceiling_study::internal::{NamedLoad, Note, Support, queue_loads};
+use ceiling_study::answer::{NamedLoad, Note};
+use ceiling_study::judge::Support;
+use ceiling_study::run::{pooled_estimate, queue_loads};
+use ceiling_study::search::{Criterion, FoundCeiling};
 use ceiling_wording::form::Form;
 use ceiling_wording::outlook::tasks;
 use ceiling_wording::phrases::integer;

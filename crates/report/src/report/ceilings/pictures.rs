@@ -1,7 +1,8 @@
 //! Charts of a search: the ceilings as bars with intervals, and throughput with the fitted scalability law.
 
-use ceiling_study::experiment::Ending;
-use ceiling_study::session::{CeilingRow, Searched};
+use ceiling_study::search::Ending;
+use ceiling_study::search::what_if::Searched;
+use ceiling_study::session::CeilingRow;
 use ceiling_wording::phrases::limit_label;
 
 use super::super::OutputFile;

@@ -2,8 +2,10 @@
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::{Fitted, ScalabilityLaw};
-use ceiling_study::experiment::{Evaluation, pooled_estimate};
-use ceiling_study::session::{CeilingRow, Searched};
+use ceiling_study::run::pooled_estimate;
+use ceiling_study::search::Evaluation;
+use ceiling_study::search::what_if::Searched;
+use ceiling_study::session::CeilingRow;
 use serde_json::json;
 
 use super::super::dataset::{Dataset, Rows};

@@ -1,8 +1,8 @@
 //! The answer of `ceiling find` for a scenario that replays a recording.
 
-use ceiling_study::experiment::{Criterion, Ending, FoundCeiling};
-use ceiling_study::internal::Note;
-use ceiling_study::session::Searched;
+use ceiling_study::answer::Note;
+use ceiling_study::search::what_if::Searched;
+use ceiling_study::search::{Criterion, Ending, FoundCeiling};
 use ceiling_wording::replay::{load, needs_without_limit, no_limit, notes, with_workers};
 use ceiling_wording::verdict::{Claim, VerdictText};
 

@@ -2,9 +2,10 @@
 
 use ceiling_numbers::with_separators;
 use ceiling_study::analysis::{Fitted, ScalabilityLaw};
-use ceiling_study::experiment::Ending;
-use ceiling_study::internal::is_of_cost;
-use ceiling_study::session::{CeilingRow, CrossoverRow, Searched};
+use ceiling_study::judge::is_of_cost;
+use ceiling_study::search::Ending;
+use ceiling_study::search::what_if::Searched;
+use ceiling_study::session::{CeilingRow, CrossoverRow};
 use ceiling_wording::columns::{aligned, width, wrapped};
 use ceiling_wording::form::WIDTH;
 use ceiling_wording::notation::ceiling_estimate;

@@ -2,8 +2,8 @@
 
 use ceiling_scenario::Model;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::FoundCeiling;
-use ceiling_study::internal::Basis;
+use ceiling_study::judge::Basis;
+use ceiling_study::search::FoundCeiling;
 use ceiling_wording::basis::Ranged;
 use ceiling_wording::notation::ceiling_estimate;
 use ceiling_wording::phrases::integer;

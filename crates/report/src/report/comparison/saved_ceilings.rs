@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use ceiling_study::internal::Support;
+use ceiling_study::judge::Support;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -6,8 +6,9 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 use ceiling_study::analysis::{Change, Gate};
-use ceiling_study::experiment::{Evaluation, FoundCeiling, RunResult, pooled_estimate};
-use ceiling_study::internal::Basis;
+use ceiling_study::judge::Basis;
+use ceiling_study::run::{RunResult, pooled_estimate};
+use ceiling_study::search::{Evaluation, FoundCeiling};
 use ceiling_wording::recovery::RecoveryRecord;
 use serde::{Deserialize, Serialize};
 

@@ -2,8 +2,9 @@
 
 use ceiling_core::metrics::{MetricKey, RunCounts, RunStatus};
 use ceiling_numbers::{RateUnit, price, rounded};
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{Doubt, SizeJudgement, Support};
+use ceiling_study::judge::{Doubt, Support};
+use ceiling_study::run::CellResult;
+use ceiling_study::search::SizeJudgement;
 use ceiling_wording::columns::{aligned, width, wrapped};
 use ceiling_wording::form::WIDTH;
 use ceiling_wording::metrics::TIME_USES;

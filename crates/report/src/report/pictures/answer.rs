@@ -3,7 +3,7 @@
 use ceiling_charts::{Chart, Colour, Guide, Heading, Panel, Point};
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Limited;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;

@@ -3,7 +3,7 @@
 use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Unit};
 use ceiling_core::metrics::{MetricKey, Observations};
 use ceiling_numbers::with_separators;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 use ceiling_wording::phrases::agents;
 
 use super::by_agent_count::{lines_over, marked};

@@ -3,7 +3,7 @@
 use ceiling_charts::{Axis, Key, LineChart, Panel, Point, Reading, Sample, Series, Stroke, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 
 use crate::report::RunStudy;
 use crate::report::remedies::status_label;

@@ -5,7 +5,7 @@
 
 use ceiling_charts::{Bar, BarPanel, Chart, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 
 use super::{heading, short_count};
 use crate::report::RunStudy;

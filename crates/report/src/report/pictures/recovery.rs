@@ -3,7 +3,7 @@
 use ceiling_charts::{Axis, Chart, Colour, LineChart, Panel, Point, Region, Series, Unit};
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::Model;
-use ceiling_study::internal::{Basis, Course};
+use ceiling_study::judge::{Basis, Course};
 use ceiling_wording::recovery::{change, finding, load};
 
 use super::heading_of_search;

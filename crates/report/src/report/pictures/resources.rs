@@ -4,7 +4,7 @@
 use ceiling_charts::{Axis, Chart, Colour, Guide, Panel, Point, Series, Size, Unit};
 use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 use ceiling_wording::phrases::limit_label;
 
 use super::by_agent_count::{agents, clamp_fraction, lines_over, marked, unsettled_key, with_estimate};

@@ -6,7 +6,7 @@ use ceiling_charts::{
 use ceiling_scenario::Variation;
 use ceiling_scenario::internal::Spelling;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::Sensitivity;
+use ceiling_study::basis::Sensitivity;
 use ceiling_wording::notation::ceiling_estimate;
 
 use super::{heading_of_search, rendered};

@@ -5,8 +5,9 @@ use ceiling_charts::{
 };
 use ceiling_scenario::Limit;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::{Criterion, FoundCeiling};
-use ceiling_study::internal::{Bounds, SizeJudgement, Support};
+use ceiling_study::answer::Bounds;
+use ceiling_study::judge::Support;
+use ceiling_study::search::{Criterion, FoundCeiling, SizeJudgement};
 use ceiling_wording::phrases::{integer, limit_label, queue};
 
 use super::heading;

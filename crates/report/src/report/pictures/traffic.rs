@@ -3,7 +3,7 @@
 use ceiling_charts::{Bar, BarPanel, Chart, Measure, Part, Size, StackedBars, Unit};
 use ceiling_core::metrics::{KindTraffic, RunStatus};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 
 use super::{heading, short_count};
 use crate::report::RunStudy;

@@ -4,7 +4,7 @@ use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
 use ceiling_numbers::{RateUnit, percent};
 use ceiling_scenario::{Limit, Loaded};
 use ceiling_study::analysis::utilization::CONGESTED_RATIO;
-use ceiling_study::internal::{SizeJudgement, SupportedSizes};
+use ceiling_study::search::{SizeJudgement, SupportedSizes};
 use ceiling_wording::metrics::value;
 use ceiling_wording::terms::Terms;
 use ceiling_wording::verdict::{Claim, VerdictText};

@@ -1,7 +1,8 @@
 //! The answer that reports the headline metric at both ends of the agent counts or of a sweep.
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::internal::{SizeJudgement, Violation};
+use ceiling_study::judge::Violation;
+use ceiling_study::search::SizeJudgement;
 use ceiling_wording::metrics::{phrase, value};
 use ceiling_wording::phrases::{stated, violations};
 use ceiling_wording::terms::Terms;

@@ -3,7 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_study::internal::{MissingCost, Note};
+use ceiling_study::answer::{MissingCost, Note};
 
 use crate::report::table::unpriced_models;
 use crate::report::{RunStudy, SweepStudy};

@@ -2,10 +2,10 @@
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{
-    Caveat, CostBasis, Note, SizeJudgement, Speedup, Violation, has_unequal_agents,
-};
+use ceiling_study::answer::{Note, Speedup};
+use ceiling_study::judge::{Caveat, Violation};
+use ceiling_study::run::{CellResult, CostBasis, has_unequal_agents};
+use ceiling_study::search::SizeJudgement;
 use ceiling_wording::metrics::TIME_USES;
 
 use super::backlog::has_other_limit;

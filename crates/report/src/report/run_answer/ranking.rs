@@ -2,8 +2,9 @@
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_study::analysis::Estimate;
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::{Headline, Lead, Note, Support};
+use ceiling_study::answer::{Lead, Note};
+use ceiling_study::judge::{Headline, Support};
+use ceiling_study::run::CellResult;
 
 use super::backlog::end_of_backlog;
 use crate::report::RunStudy;

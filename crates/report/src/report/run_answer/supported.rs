@@ -2,7 +2,9 @@
 
 use ceiling_numbers::percent;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::internal::{Doubt, Note, SizeJudgement, Support, SupportedSizes, Violation};
+use ceiling_study::answer::Note;
+use ceiling_study::judge::{Doubt, Support, Violation};
+use ceiling_study::search::{SizeJudgement, SupportedSizes};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::tasks;
 use ceiling_wording::phrases::integer;

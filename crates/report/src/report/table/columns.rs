@@ -3,7 +3,7 @@
 use ceiling_core::metrics::EXACT_PAIRS_MAX;
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{RateUnit, price};
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 use ceiling_wording::notation::{Notation, count};
 
 use crate::report::RunStudy;

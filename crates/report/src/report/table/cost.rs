@@ -3,7 +3,7 @@
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunStatus};
 use ceiling_numbers::price;
 use ceiling_study::analysis::utilization::OVERLOADED_RATIO;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 use ceiling_wording::notation::{Notation, count, money};
 use ceiling_wording::notes;
 

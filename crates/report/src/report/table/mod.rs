@@ -10,7 +10,7 @@ mod verdicts;
 
 use ceiling_core::metrics::{MetricKey, RunStatus};
 use ceiling_numbers::RateUnit;
-use ceiling_study::experiment::CellResult;
+use ceiling_study::run::CellResult;
 use ceiling_wording::columns::aligned;
 use ceiling_wording::notation::Notation;
 

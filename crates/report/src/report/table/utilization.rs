@@ -3,7 +3,7 @@
 
 use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{MetricKey, ResourceKind};
-use ceiling_study::internal::queue_loads;
+use ceiling_study::run::queue_loads;
 use ceiling_wording::columns::width;
 use ceiling_wording::notation::Notation;
 

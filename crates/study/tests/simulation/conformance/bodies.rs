@@ -3,7 +3,7 @@
 use ceiling_core::kernel::QueueKind;
 use ceiling_core::metrics::{MetricKey, RunStatus, RunSummary};
 use ceiling_model::coordination::CoordinationChoice;
-use ceiling_study::experiment::Execution;
+use ceiling_study::run::Execution;
 use ceiling_testing::{every, two_forms};
 
 use super::{assert_conforms, loaded, pairs, run_of};

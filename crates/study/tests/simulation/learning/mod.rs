@@ -26,7 +26,7 @@ mod wrong_outcomes;
 use std::fs;
 
 use ceiling_core::metrics::{DecisionRecord, Manner, MetricKey, RunSummary};
-use ceiling_study::experiment::Execution;
+use ceiling_study::run::Execution;
 
 use crate::sweep::{PLAINLY, Sweep, load};
 

@@ -4,7 +4,7 @@ use ceiling_core::metrics::{DecisionRecord, RunSummary};
 use ceiling_model::swarm::{Problem, Workload};
 use ceiling_model::workload::Generator;
 use ceiling_sim::replicate_seed;
-use ceiling_study::experiment::Execution;
+use ceiling_study::run::Execution;
 use ceiling_testing::{first_or_all, two_forms};
 
 use crate::sweep::{PLAINLY, Sweep, load};

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::RunStatus;
 use ceiling_study::analysis::{is_overloaded, known_loads};
-use ceiling_study::experiment::Execution;
+use ceiling_study::run::Execution;
 
 use crate::sweep::{PLAINLY, Sweep, load};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::{DecisionRecord, RunStatus};
-use ceiling_study::experiment::Execution;
+use ceiling_study::run::Execution;
 use ceiling_testing::{first_or_all, two_forms};
 
 use crate::sweep::{PLAINLY, Sweep, load};

@@ -2,8 +2,8 @@
 
 use ceiling_charts::{Axis, Panel, Point, Series, Unit};
 use ceiling_core::metrics::MetricKey;
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::SizeJudgement;
+use ceiling_study::run::CellResult;
+use ceiling_study::search::SizeJudgement;
 
 use super::super::by_agent_count::{topology_series, without_reasons};
 use super::super::supported::Finding;

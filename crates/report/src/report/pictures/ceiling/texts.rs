@@ -3,8 +3,8 @@
 use ceiling_charts::OverviewLine;
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::{counted, rounded};
-use ceiling_study::experiment::CellResult;
-use ceiling_study::internal::AnswerRange;
+use ceiling_study::judge::AnswerRange;
+use ceiling_study::run::CellResult;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::tasks;
 use ceiling_wording::phrases::{agents, integer, limit_label};

@@ -1,0 +1,158 @@
+//! The facts of the notes that have more than a few.
+
+use crate::analysis::Estimate;
+use crate::judge::{Effect, Recovery, RecoveryOutcome};
+use crate::run::CostBasis;
+
+/// The load that the needs of a resource are about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NamedLoad {
+    /// The one that the verdict names.
+    OfVerdict,
+    /// The largest one that each topology supports.
+    Supported,
+    /// The target of a plan.
+    Target,
+}
+
+/// The way to give a recording without a limit one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WayToLimit {
+    /// State the workers of a job log.
+    Workers,
+    /// Probe the application, or state the limit of its provider.
+    Provider,
+    /// Probe the application, or import it again with its pools.
+    Import,
+}
+
+/// Why a cost is unknown or incomplete.
+#[derive(Clone, Debug)]
+pub enum MissingCost {
+    /// The scenario has no prices.
+    Prices,
+    /// Some models have none.
+    PricesOfModels {
+        /// Their names.
+        names: Vec<String>,
+        /// Whether each has a `[[model]]`.
+        are_declared: bool,
+    },
+    /// No work has input tokens.
+    Input,
+    /// No work has output tokens.
+    Output,
+    /// Some steps or calls have no token counts.
+    Tokens {
+        /// Their names.
+        names: Vec<String>,
+        /// Whether the others have a cost.
+        is_partly_known: bool,
+        /// Whether they are calls of bodies.
+        has_bodies: bool,
+    },
+}
+
+/// One job with more agents, against the same job with fewer.
+#[derive(Clone, Copy, Debug)]
+pub struct Speedup {
+    /// The larger count.
+    pub agent_count: u32,
+    /// The smaller count.
+    pub fewer_count: u32,
+    /// How many times as fast the larger is.
+    pub gain: Estimate,
+    /// How many times as much it costs, and in what.
+    pub cost: Option<(f64, CostBasis)>,
+}
+
+/// The lead of the best topology over another.
+#[derive(Clone, Debug)]
+pub struct Lead {
+    /// The name of the other topology.
+    pub over: String,
+    /// The factor by which the best is better.
+    pub ratio: Estimate,
+    /// Its lowest and highest value within the ranges of the inputs.
+    pub range: Option<[f64; 2]>,
+    /// Whether the other has no steady state, so that the factor may be larger.
+    pub is_lower_bound: bool,
+}
+
+/// The topologies with the most and the least coordination work.
+#[derive(Clone, Debug)]
+pub struct UnequalWork {
+    /// The name of the one with the most, and its seconds per task.
+    pub heavy: (String, f64),
+    /// The same for the one with the least.
+    pub light: (String, f64),
+    /// The seconds per result of the heavy hub, if nobody does them in the light topology.
+    pub omitted_s: Option<f64>,
+    /// The name of a topology whose hub replaces the stated work.
+    pub with_own_work: Option<String>,
+}
+
+/// What a topology saves by reuse, against the same topology without any.
+#[derive(Clone, Copy, Debug)]
+pub struct Saved {
+    /// The money.
+    pub amount: Estimate,
+    /// Whether that is per day, and not per request.
+    pub is_daily: bool,
+    /// The lowest and the highest amount within the ranges of the inputs.
+    pub amounts: Option<[f64; 2]>,
+    /// The fraction of the cost.
+    pub ratio: f64,
+    /// The mean latency without reuse, and with it.
+    pub latencies_s: [f64; 2],
+    /// The fraction of all answers that reuse makes wrong. It is unknown without labels.
+    pub wrong_ratio: Option<f64>,
+    /// Its lowest and highest value within the ranges of the inputs.
+    pub wrong_ratios: Option<[f64; 2]>,
+    /// The fraction of all answers that are stale.
+    pub stale_ratio: Option<f64>,
+    /// Whether a reuse can be wrong because its query only looks alike.
+    pub has_false_matches: bool,
+    /// Whether it can be wrong because the first answer was.
+    pub has_errors: bool,
+}
+
+/// A setting of a cache that saves more than the best one, but is undecided.
+#[derive(Clone, Debug)]
+pub struct Rival {
+    /// The combination of the sweep.
+    pub at: String,
+    /// What it saves.
+    pub saved: Saved,
+}
+
+/// Why a plan lists no change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unchanged {
+    /// The scenario does not reproduce its input.
+    Contradicted,
+    /// The target fails only after a stall.
+    HoldsWithoutStall,
+    /// The target holds.
+    Holds,
+    /// No setting that was tried reaches the target.
+    Unreached,
+    /// The known limits hold.
+    KnownLimitsHold,
+}
+
+/// The fraction by which the high end of a range exceeds the low end.
+pub(super) fn spread([lowest, highest]: &[f64; 2]) -> f64 {
+    highest / lowest - 1.0
+}
+
+/// A collapse lowers the load that lasts to the largest one that was seen to recover.
+pub(super) fn effect_of_recovery(recovery: &Recovery) -> Effect {
+    match &recovery.outcome {
+        RecoveryOutcome::Recovers => Effect::None,
+        RecoveryOutcome::Collapses(collapse) => {
+            collapse.recovers_at.map_or(Effect::Verdict, |load| Effect::Ratio(1.0 - load / recovery.load))
+        }
+        RecoveryOutcome::TooLong | RecoveryOutcome::Impossible(_) => Effect::Unknown,
+    }
+}

@@ -1,0 +1,191 @@
+//! The one value that every command, chart, page and the Python module render.
+
+use ceiling_scenario::Limit;
+
+use crate::judge::{Basis, Doubt, Judgement, Outlook, Standing, Support};
+use crate::search::{FoundCeiling, SizeJudgement, SizeVerdict, SupportedSizes};
+
+/// What is known about one topology.
+#[derive(Clone, Debug)]
+pub struct Answer {
+    /// Whether the topology supports `load`.
+    pub verdict: Support,
+    /// The agent count, or the value of the searched key, that the verdict is about.
+    pub load: Option<f64>,
+    /// The largest load within all limits or, if `is_need`, the fewest agents.
+    pub ceiling: Bounds,
+    /// Whether the work is fixed, so that the question is how few agents are enough.
+    pub is_need: bool,
+    /// The load at which the bottleneck saturates.
+    pub capacity: Option<f64>,
+    /// The bottleneck, the checks and the caveats at `load`. `None` if that load was too large to simulate.
+    pub judgement: Option<Judgement>,
+    /// The throughput, the next limits and the needs: at the ceiling if it is known, and otherwise at `load`.
+    pub outlook: Option<Outlook>,
+    /// The ranges of the inputs, and the defaults that decide.
+    pub basis: Basis,
+}
+
+/// What is known about a ceiling.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Bounds {
+    /// The estimate.
+    pub value: Option<f64>,
+    /// The half-width of its 95 % interval.
+    pub half_width: Option<f64>,
+    /// The nearest load that is supported.
+    pub holds_at: Option<f64>,
+    /// The nearest load that is not.
+    pub breaks_at: Option<f64>,
+}
+
+impl Answer {
+    /// Converts the loads to a unit in which they are `factor` times as large.
+    #[must_use]
+    pub fn scaled(mut self, factor: f64) -> Answer {
+        self.basis.range.iter_mut().for_each(|range| range.scale(factor));
+        let scaled = |load: Option<f64>| load.map(|load| factor * load);
+        let Bounds { value, half_width, holds_at, breaks_at } = self.ceiling;
+        let [value, half_width, holds_at, breaks_at] = [value, half_width, holds_at, breaks_at].map(scaled);
+        Answer {
+            load: scaled(self.load),
+            ceiling: Bounds { value, half_width, holds_at, breaks_at },
+            capacity: scaled(self.capacity),
+            ..self
+        }
+    }
+}
+
+impl SupportedSizes<'_> {
+    /// The answer of the agent counts that were run. Returns `None` if there are none.
+    pub fn answer(&self) -> Option<Answer> {
+        let reported = self.reported()?;
+        let count = |size: &SizeJudgement<'_>| f64::from(size.agent_count());
+        let is_beyond = |size: &&SizeJudgement<'_>| {
+            self.last().is_none_or(|last| (size.agent_count() > last.agent_count()) == self.grows)
+        };
+        let broken = self
+            .all
+            .iter()
+            .filter(is_beyond)
+            .filter(|size| size.judgement.support() == Support::Unsupported)
+            .map(count);
+        let breaks_at = broken.reduce(if self.grows { f64::min } else { f64::max });
+        let estimate = self.found.and_then(|found| found.estimate);
+        Some(Answer {
+            verdict: reported.judgement.support(),
+            load: Some(count(reported)),
+            ceiling: Bounds {
+                value: estimate.map(|estimate| estimate.mean).or_else(|| self.ceiling()),
+                half_width: estimate.and_then(|estimate| estimate.half_width),
+                holds_at: self.last().map(count),
+                breaks_at,
+            },
+            is_need: !self.grows,
+            capacity: self.found.and_then(FoundCeiling::capacity),
+            judgement: Some(reported.judgement.clone()),
+            outlook: self.outlook(),
+            basis: self.basis.cloned().unwrap_or_default(),
+        })
+    }
+}
+
+impl FoundCeiling {
+    /// The answer of a search: about the scenario's own load if it has only one, and otherwise about the reported value.
+    #[doc(hidden)]
+    pub fn answer(&self) -> Answer {
+        let Some(check) = self.check() else { return self.answer_with(Support::Unknown, None, None) };
+        if let Some((load, judgement)) = &check.own {
+            return self.answer_at(*load, judgement.clone());
+        }
+        let mut judgement = check.judgement.clone();
+        // A crossing lies at its limit, where its own interval says more than the runs that confirm it.
+        if self.estimate.is_some_and(|estimate| estimate.half_width.is_some()) {
+            judgement.checks.iter_mut().for_each(|check| check.standing = Standing::Holds);
+        }
+        let verdict = match judgement.support() {
+            _ if self.holds_at.is_none() || !judgement.violations.is_empty() => Support::Unsupported,
+            // The search and the runs that confirm it disagree.
+            Support::Unsupported => Support::Unknown,
+            support => support,
+        };
+        self.answer_with(verdict, Some(check.value), Some(judgement))
+    }
+
+    /// The answer at one value of the searched variable. The runs of the scenario as written decide, as they do without a
+    /// search. The search decides only what they cannot show: an efficiency, the collapse of a KV cache, or a load that
+    /// is too large to simulate.
+    #[doc(hidden)]
+    pub fn answer_at(&self, load: f64, judgement: Option<Judgement>) -> Answer {
+        let by_search = match self.verdict_at(load) {
+            SizeVerdict::Holds if self.violation().is_none() => Support::Supported,
+            SizeVerdict::TooSmall | SizeVerdict::TooLarge => Support::Unsupported,
+            _ => Support::Unknown,
+        };
+        let verdict = match judgement.as_ref().map(|one| (one, one.support())) {
+            Some((_, Support::Supported)) if self.is_set_by_peak() => by_search,
+            Some((one, Support::Unknown))
+                if one.doubt == Some(Doubt::NoSmallestSwarm) && one.exceeded().is_none() =>
+            {
+                by_search
+            }
+            Some((_, support)) => support,
+            None if by_search == Support::Supported => return self.answer_within_ceiling(load),
+            None => by_search,
+        };
+        let range =
+            self.basis().and_then(|basis| basis.range.as_ref()).filter(|range| range.ceilings().is_some());
+        let is_within = !self.is_need && range.is_some_and(|range| range.may_support_by_measurement(load));
+        if verdict == Support::Unsupported && is_within {
+            let mut judgement = judgement.unwrap_or_default();
+            if judgement.violations.iter().all(crate::judge::Violation::is_overload) {
+                judgement.doubt = Some(Doubt::BeyondMeasured);
+                return self.answer_with(Support::Unknown, Some(load), Some(judgement));
+            }
+            return self.answer_with(verdict, Some(load), Some(judgement));
+        }
+        self.answer_with(verdict, Some(load), judgement)
+    }
+
+    /// The verdict of an `answer` of this search on one of its limits.
+    #[doc(hidden)]
+    pub fn support_of(&self, answer: &Answer, limit: &Limit) -> Support {
+        let breaks_first = self.broke_first.as_ref().is_some_and(|first| first.text() == limit.text);
+        match &answer.judgement {
+            _ if answer.verdict == Support::Supported => Support::Supported,
+            Some(judgement) if judgement.support() == answer.verdict => judgement.support_of(limit),
+            // Where the search has decided, it has decided about the limit that breaks first.
+            _ if breaks_first => answer.verdict,
+            judgement => judgement.as_ref().map_or(Support::Unknown, |judgement| judgement.support_of(limit)),
+        }
+    }
+
+    /// The answer at a load that was not simulated, but lies within the ceiling. It has the doubt and the caveats there.
+    fn answer_within_ceiling(&self, load: f64) -> Answer {
+        let at_ceiling = self.check().map(|check| &check.judgement);
+        let judgement = at_ceiling.filter(|one| one.doubt.is_some() || !one.caveats.is_empty());
+        let judgement = judgement.map(|one| Judgement {
+            doubt: one.doubt,
+            caveats: one.caveats.clone(),
+            ..Judgement::default()
+        });
+        self.answer_with(
+            judgement.as_ref().map_or(Support::Supported, Judgement::support),
+            Some(load),
+            judgement,
+        )
+    }
+
+    fn answer_with(&self, verdict: Support, load: Option<f64>, judgement: Option<Judgement>) -> Answer {
+        let estimate = self.estimate.filter(|_| self.violation().is_none());
+        let ceiling = Bounds {
+            value: estimate.map(|estimate| estimate.mean),
+            half_width: estimate.and_then(|estimate| estimate.half_width),
+            holds_at: self.projected_from().or(self.holds_at).filter(|_| self.violation().is_none()),
+            breaks_at: self.breaks_at,
+        };
+        let (capacity, outlook) = (self.capacity(), self.outlook().cloned());
+        let basis = self.basis.clone();
+        Answer { verdict, load, ceiling, is_need: self.is_need, capacity, judgement, outlook, basis }
+    }
+}

@@ -1,0 +1,252 @@
+//! Gives the verdict on a check. A requirement gets it from [`judge`], as every answer does. An expectation or a claim
+//! only compares its values with its bounds.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::{CeilingQuestion, Limit, Limited, Loaded, Measure, Model, Statement, Subject};
+
+use super::Evidence;
+use super::evidence::sizes;
+use crate::analysis;
+use crate::analysis::{Estimate, Side, Verdict};
+use crate::judge::{Judgement, Recovery, Sample, Support, judge};
+use crate::run::execute::runs_of_cell;
+use crate::run::queues::ratios_by_period;
+use crate::run::{Cell, CellResult, Execution, ExperimentError};
+use crate::search::{SizeJudgement, SupportedSizes, find_ceiling};
+
+/// The verdict on a check at one agent count, or from one search.
+#[derive(Clone, Debug)]
+pub struct Ruling {
+    /// The agent counts that it is about.
+    pub agent_counts: Vec<u32>,
+    /// The value, the verdict and the margin. There is no margin if something else than the value decides.
+    pub judgement: analysis::Judgement,
+    /// For a requirement: the verdict on that load, which has the cause.
+    pub load: Option<Judgement>,
+    /// For a requirement on recovery: the test of that load, unless the load itself decides.
+    pub recovery: Option<Recovery>,
+}
+
+impl Ruling {
+    /// Compares `evidence` with the bounds of `statement`.
+    pub fn of_evidence(statement: &Statement, evidence: &Evidence) -> Ruling {
+        let mut judgement = analysis::Judgement::of(&evidence.values, evidence.side, &statement.bounds);
+        // A bound of a ceiling says nothing about its other side.
+        let is_open = matches!(judgement.verdict, Verdict::Undecided { .. }) && evidence.side != Side::Exact;
+        if is_open && statement.is_requirement() && statement.measure.is_searched() {
+            judgement = overruled(judgement, judgement.verdict);
+        }
+        Ruling { agent_counts: evidence.agent_counts.clone(), judgement, load: None, recovery: None }
+    }
+
+    /// The rulings on `statement`, which is one of `all`, at each of its agent counts. There are none if it needs a
+    /// search, or a cell that did not run.
+    pub fn of_cells(
+        statement: &Statement,
+        all: &[Statement],
+        scenario: &Model,
+        cells: &[CellResult],
+    ) -> Vec<Ruling> {
+        let by_evidence = || {
+            let evidence = Evidence::for_statement(statement, cells).unwrap_or_default();
+            evidence.into_iter().map(|evidence| Ruling::of_evidence(statement, &evidence))
+        };
+        if !statement.is_requirement() || statement.measure.is_searched() {
+            return by_evidence().collect();
+        }
+        let topology = statement.subject.topologies()[0];
+        // The requirements replace the scenario's, as they do in `find` and `plan`. So they also set its tolerances.
+        let own = all.iter().filter(|one| one.subject == Subject::Topology(topology));
+        let mut scenario = scenario.clone();
+        scenario.ceiling.limits = own.filter_map(Statement::limit).collect();
+        let (all_cells, is_own) = (cells, |cell: &&CellResult| cell.cell.topology == topology);
+        let cells: Vec<&CellResult> = all_cells.iter().filter(is_own).collect();
+        let judged = SupportedSizes::of(&scenario, cells.iter().copied()).all;
+        let at = |count: u32| judged.iter().find(|size| size.agent_count() == count);
+        match statement.limit() {
+            Some(limit) => {
+                let counts = sizes(&statement.sizes, &cells).unwrap_or_default().into_iter();
+                counts
+                    .filter_map(at)
+                    .map(|size| Ruling::of_limit(statement, &limit, &scenario, size))
+                    .collect()
+            }
+            None => by_evidence()
+                .map(|ruling| {
+                    let size = at(ruling.agent_counts[0]);
+                    ruling.in_worst_period(statement, all_cells).unless_failing(size)
+                })
+                .collect(),
+        }
+    }
+
+    fn of_limit(statement: &Statement, limit: &Limit, scenario: &Model, size: &SizeJudgement<'_>) -> Ruling {
+        let (Cell { topology, agent_count }, mut load) = (size.cell.cell, size.judgement.clone());
+        load.insist_on(
+            Sample { scenario, topology, agent_count, runs: &size.cell.runs, solo_throughput_hz: None },
+            limit,
+        );
+        load.checks.retain(|check| check.limit == *limit);
+        let value = load.check_of(limit).map(|check| check.value);
+        let by_value = analysis::Judgement::of_estimate(value, Side::Exact, &statement.bounds);
+        let undecided = Verdict::Undecided { replicate_count: None };
+        let judgement = match (load.support_of(limit), by_value.verdict) {
+            (Support::Unsupported, _) if !load.violations.is_empty() => {
+                overruled(by_value, Verdict::DoesNotHold)
+            }
+            (Support::Unsupported, _) => analysis::Judgement { verdict: Verdict::DoesNotHold, ..by_value },
+            (Support::Unknown, Verdict::NoData) if limit.limited == Limited::Efficiency => {
+                overruled(by_value, undecided)
+            }
+            (_, Verdict::NoData) => by_value,
+            (Support::Supported, _) => analysis::Judgement { verdict: Verdict::Holds, ..by_value },
+            (Support::Unknown, _) if load.doubt.is_some() => overruled(by_value, undecided),
+            (Support::Unknown, Verdict::Undecided { replicate_count }) => {
+                // Only some runs have work in a short period.
+                let (all, used) = (size.cell.runs.len(), value.map_or(1, |value| value.count.max(1)));
+                let scaled =
+                    |count: u32| (f64::from(count) * all as f64 / used.min(all) as f64).ceil() as u32;
+                let verdict = Verdict::Undecided { replicate_count: replicate_count.map(scaled) };
+                analysis::Judgement { verdict, ..by_value }
+            }
+            (Support::Unknown, _) => analysis::Judgement { verdict: undecided, ..by_value },
+        };
+        Ruling { agent_counts: vec![agent_count], judgement, load: Some(load), recovery: None }
+    }
+
+    /// Replaces the ruling on an upper bound of a ratio by that in the period with the highest ratio.
+    fn in_worst_period(self, statement: &Statement, cells: &[CellResult]) -> Ruling {
+        let (Subject::Ratio(own, other), Measure::Figure(metric), Some(_)) =
+            (statement.subject, statement.measure, statement.bounds.upper)
+        else {
+            return self;
+        };
+        let runs = |topology| {
+            let cell = Cell { topology, agent_count: self.agent_counts[0] };
+            cells.iter().find(|one| one.cell == cell).map_or(&[][..], |one| &one.runs)
+        };
+        let ratios = ratios_by_period(runs(own), runs(other), metric).into_iter();
+        let worst = ratios.max_by(|one, other| one.mean.total_cmp(&other.mean));
+        let of_window = self.judgement.estimate.map(|estimate| estimate.mean);
+        match worst.filter(|worst| of_window.is_some_and(|mean| worst.mean > mean)) {
+            None => self,
+            worst => Ruling {
+                judgement: analysis::Judgement::of_estimate(worst, Side::Exact, &statement.bounds),
+                ..self
+            },
+        }
+    }
+
+    fn unless_failing(self, size: Option<&SizeJudgement<'_>>) -> Ruling {
+        match size.map(|size| &size.judgement).filter(|load| !load.violations.is_empty()) {
+            Some(load) => Ruling {
+                judgement: overruled(self.judgement, Verdict::DoesNotHold),
+                load: Some(load.clone()),
+                ..self
+            },
+            None => self,
+        }
+    }
+
+    /// The ruling on a requirement on the ceiling of one topology. If the search ends at a load that is not supported,
+    /// the runs at the required load decide.
+    pub(super) fn of_ceiling(
+        statement: &Statement,
+        (scenario, topology): (&Model, usize),
+        question: &CeilingQuestion,
+        execution: &Execution<'_>,
+    ) -> Result<Ruling, ExperimentError> {
+        let with =
+            |value: Option<Estimate>, side| analysis::Judgement::of_estimate(value, side, &statement.bounds);
+        let exactly = |mean: f64| Estimate { mean, half_width: Some(0.0), count: 2 };
+        let of_search =
+            |judgement| Ok(Ruling { agent_counts: Vec::new(), judgement, load: None, recovery: None });
+        if !scenario.grows_with_agents() {
+            return Ok(Ruling::without_data(statement));
+        }
+        let found = find_ceiling(scenario, topology, question, execution)?;
+        if found.answer().verdict == Support::Supported && !found.is_censored {
+            return of_search(match found.estimate {
+                Some(estimate) if estimate.half_width.is_some() => with(Some(estimate), Side::Exact),
+                Some(estimate) => with(Some(exactly(estimate.mean)), Side::Exact),
+                None => with(found.holds_at.map(exactly), Side::AtLeast),
+            });
+        }
+        let Some(agent_count) = Ruling::required_count(statement, scenario, question) else {
+            return Ok(Ruling::without_data(statement));
+        };
+        let runs =
+            runs_of_cell(scenario, Cell { topology, agent_count }, 0..scenario.replicate_count, execution)?;
+        let load = judge(Sample { scenario, topology, agent_count, runs: &runs, solo_throughput_hz: None });
+        let judgement = match load.support() {
+            Support::Supported => with(Some(exactly(agent_count.into())), Side::AtLeast),
+            Support::Unsupported => with(Some(exactly(f64::from(agent_count) - 1.0)), Side::AtMost),
+            Support::Unknown => {
+                overruled(with(None, Side::Unknown), Verdict::Undecided { replicate_count: None })
+            }
+        };
+        Ok(Ruling { agent_counts: vec![agent_count], judgement, load: Some(load), recovery: None })
+    }
+
+    /// The ruling on a requirement that `agent_count` agents recover from a stall.
+    pub(crate) fn of_recovery(
+        statement: &Statement,
+        agent_count: u32,
+        load: Judgement,
+        recovery: Option<Recovery>,
+    ) -> Ruling {
+        let recovers = recovery.as_ref().map_or(Support::Unknown, Recovery::support);
+        let is_due_to_load = recovers != Support::Unsupported
+            && (load.support() == Support::Unsupported || load.leans_to_no());
+        let verdict = match (load.support(), recovers) {
+            (Support::Unsupported, _) | (_, Support::Unsupported) => Verdict::DoesNotHold,
+            (_, Support::Supported) if !is_due_to_load => Verdict::Holds,
+            _ => Verdict::Undecided { replicate_count: None },
+        };
+        Ruling {
+            agent_counts: vec![agent_count],
+            judgement: overruled(Ruling::without_data(statement).judgement, verdict),
+            load: Some(load),
+            recovery: recovery.filter(|_| !is_due_to_load),
+        }
+    }
+
+    pub(crate) fn without_data(statement: &Statement) -> Ruling {
+        let judgement = analysis::Judgement::of_estimate(None, Side::Unknown, &statement.bounds);
+        Ruling { agent_counts: Vec::new(), judgement, load: None, recovery: None }
+    }
+
+    /// The scenario with the other requirements on the same topology that say how much work may fail.
+    pub(crate) fn tolerating_losses(statement: &Statement, loaded: &Loaded) -> Model {
+        let own = loaded.statements.iter().filter(|other| other.subject == statement.subject);
+        let is_loss = |limit: &Limit| limit.figure().is_some_and(MetricKey::is_loss);
+        loaded
+            .scenario
+            .changed(|model| model.ceiling.limits.extend(own.filter_map(Statement::limit).filter(is_loss)))
+    }
+
+    /// The agent count that decides a requirement on a ceiling, if the scenario can run with it.
+    pub(crate) fn required_count(
+        statement: &Statement,
+        scenario: &Model,
+        question: &CeilingQuestion,
+    ) -> Option<u32> {
+        let agent_count = first_above_bound(statement).max(scenario.agent_count_min());
+        (agent_count <= question.agent_count_max && scenario.can_hold(agent_count)).then_some(agent_count)
+    }
+}
+
+/// The smallest agent count that meets a lower bound, or violates an upper one.
+fn first_above_bound(statement: &Statement) -> u32 {
+    let (lower, upper) = (statement.bounds.lower, statement.bounds.upper);
+    let ends = lower
+        .map(|bound| (bound.level, !bound.is_strict))
+        .or(upper.map(|bound| (bound.level, bound.is_strict)));
+    ends.map_or(1.0, |(level, is_included)| if is_included { level.ceil() } else { level.floor() + 1.0 })
+        as u32
+}
+
+/// Gives a `verdict` that the value does not explain.
+fn overruled(judgement: analysis::Judgement, verdict: Verdict) -> analysis::Judgement {
+    analysis::Judgement { verdict, margin: None, margin_ratio: None, ..judgement }
+}

@@ -1,0 +1,14 @@
+//! Finds what an answer rests on, with variants of its scenario: the ranges of its inputs, the defaults that decide it,
+//! the keys without an effect, its sensitivity to each parameter, and its recovery from a stall.
+
+mod defaults;
+mod effect;
+mod ranges;
+mod recovery;
+mod sensitivity;
+mod shares;
+mod subject;
+mod unused;
+
+pub use recovery::{RecoveryBudget, RecoveryRequest};
+pub use sensitivity::{Sensitivity, Tried, sensitivity};

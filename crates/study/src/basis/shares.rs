@@ -1,0 +1,112 @@
+//! Projects an answer to the ends of a preset's range from the ledger, without a run.
+//!
+//! A key's share of a resource's demand says by how much it scales that resource's curve.
+
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::internal::{HubPresets, ResultFile};
+
+use super::subject::Subject;
+use crate::analysis::utilization::SATURATED_RATIO;
+use crate::judge::outlook::cpu_fractions;
+use crate::judge::{Headline, Support, Usage, allowed_utilization};
+use crate::run::pooled_estimate;
+use crate::search::Criterion;
+use crate::search::what_if::Searched;
+
+/// Below this utilization, a preset's CPU time changes no ceiling and no latency.
+const UTILIZATION_MIN: f64 = 0.1;
+
+impl Subject<'_> {
+    /// The answer with a preset's CPU times at the `end` of their range. Returns `None` if only runs can tell.
+    pub(super) fn by_shares(&self, central: Headline, end: usize) -> Option<Headline> {
+        // The loads of the curves are multiples of the simulated one.
+        let usage = Usage::of(1.0, self.nearest.runs);
+
+        // Where curves do not give the answer, they can still show that the preset does not matter.
+        let is_saturated = usage.resources.iter().any(|one| one.busy_ratio >= SATURATED_RATIO);
+        if !self.follows_utilization() || (is_saturated && self.ceiling.is_none()) {
+            let mut changes = usage.resources.iter().map(|one| one.busy_ratio * self.added_ratio(one, end));
+            return changes.all(|change| change.abs() < UTILIZATION_MIN).then_some(central);
+        }
+
+        // The answer moves with the load at which the first resource reaches its requirement.
+        let Some(old) = self.first_limit(&usage, |_| 1.0) else { return Some(central) };
+        let new = self.first_limit(&usage, |resource| 1.0 + self.added_ratio(resource, end))?;
+        let factor = new / old;
+        let ceiling = central
+            .ceiling
+            .map(|ceiling| ceiling * factor * (1.0 + self.station_fraction() * (1.0 / factor - 1.0)));
+        let holds = ceiling.map_or(new >= 1.0, |ceiling| self.reported.value <= ceiling);
+        let held = central.ceiling.map_or(old >= 1.0, |ceiling| self.reported.value <= ceiling);
+        let support = match (held, holds) {
+            (true, false) => Support::Unsupported,
+            (false, true) => Support::Supported,
+            _ => central.support,
+        };
+        Some(Headline {
+            support,
+            ceiling,
+            throughput_hz: central.throughput_hz.map(|hz| hz * factor),
+            ..central
+        })
+    }
+
+    /// The lowest load at which a resource reaches its requirement, with `factor` times its demand.
+    fn first_limit(&self, usage: &Usage, factor: impl Fn(&ResourceLoad) -> f64) -> Option<f64> {
+        let scenario = self.sample(self.nearest).scenario;
+        let limits = usage.resources.iter().filter_map(|resource| {
+            usage
+                .proportional(resource)
+                .scaled(factor(resource))
+                .reaches(allowed_utilization(scenario, resource))
+        });
+        limits.reduce(f64::min)
+    }
+
+    /// The relative change of the demand on `resource` if the preset's CPU times are at the `end` of their range.
+    fn added_ratio(&self, resource: &ResourceLoad, end: usize) -> f64 {
+        let presets = HubPresets::all();
+        let has_database =
+            self.loaded.file.result_of(self.topology).is_some_and(ResultFile::has_preset_database);
+        let fractions = cpu_fractions(self.sample(self.nearest), resource).into_iter();
+        let added = fractions.map(|(key, fraction)| match key.as_str() {
+            "workload.result.cpu" => fraction * (presets.cpu_factors[end] - 1.0),
+            "workload.result.database_cpu" if has_database => {
+                fraction * (presets.database_factors[end] - 1.0)
+            }
+            _ => 0.0,
+        });
+        added.sum()
+    }
+
+    /// Whether only utilization limits a load that the searched variable multiplies.
+    fn follows_utilization(&self) -> bool {
+        let scenario = &self.loaded.scenario;
+        let is_of_load = match self.searched {
+            Searched::Agents => scenario.grows_with_agents() && !scenario.has_growing_posts(),
+            Searched::Load(key) => key.is_total_rate(),
+            Searched::Need(..) => false,
+        };
+        let is_by_utilization = match self.found.and_then(|found| found.broke_first.as_ref()) {
+            Some(Criterion::Limit(limit)) => {
+                limit.limited.is_busy_share() && scenario.ceiling.is_of_busy_shares()
+            }
+            _ => scenario.ceiling.is_of_busy_shares(),
+        };
+        is_of_load && is_by_utilization && scenario.workload.backlog.is_none()
+    }
+
+    /// The fraction of a closed-loop client's cycle that it spends at stations. That part grows with their demand.
+    fn station_fraction(&self) -> f64 {
+        let arrivals = &self.loaded.scenario.workload.arrivals;
+        let mean = |metric| pooled_estimate(self.nearest.runs, metric).map_or(0.0, |estimate| estimate.mean);
+        let station_s = mean(MetricKey::StationWaitMean) + mean(MetricKey::StationServiceMean);
+        match arrivals {
+            ArrivalPlan::Closed { .. } => (station_s * mean(MetricKey::Throughput)
+                / arrivals.client_count(self.nearest.agent_count) as f64)
+                .min(1.0),
+            _ => 0.0,
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! Collects the basis of one answer, after a run or a search.
+//!
+//! `run` does none of this for a sweep, but `find` does. With more than 20 topologies, only ranges are examined.
+//!
+//! `run` warns of a number whose doubling and halving change no result, unless it is a limit. `check` and `find` warn
+//! of those that never reach the simulation.
+
+use ceiling_scenario::Loaded;
+
+use crate::answer::FollowUp;
+use crate::judge::{Basis, Sample};
+use crate::run::{CellResult, Execution, ExperimentError, RunResult, Study, search_each};
+use crate::search::what_if::{Budget, Searched, Variant};
+use crate::search::{FoundCeiling, SupportedSizes};
+
+/// With more topologies, no defaults and no keys without an effect are sought. Loading the scenario would take too long.
+pub(super) const TOPOLOGY_COUNT_MAX: usize = 20;
+
+/// The answer whose basis is sought.
+#[derive(Clone, Copy)]
+pub(super) struct Subject<'a> {
+    pub(super) study: &'a Study,
+    pub(super) loaded: &'a Loaded,
+    pub(super) topology: usize,
+    pub(super) searched: &'a Searched,
+    /// The load that the answer reports.
+    pub(super) reported: Load<'a>,
+    /// The simulated load that is nearest to the ceiling, or else the reported one.
+    pub(super) nearest: Load<'a>,
+    /// The ceiling that the answer states.
+    pub(super) ceiling: Option<f64>,
+    /// The tasks per second there.
+    pub(super) throughput_hz: Option<f64>,
+    /// The search for it.
+    pub(super) found: Option<&'a FoundCeiling>,
+    /// The budget after the events that the answer has taken.
+    pub(super) budget: Budget,
+    /// The unchanged scenario.
+    pub(super) original: &'a Variant<'a>,
+}
+
+/// The runs at one value of the searched variable.
+#[derive(Clone, Copy)]
+pub(super) struct Load<'a> {
+    pub(super) value: f64,
+    pub(super) agent_count: u32,
+    pub(super) runs: &'a [RunResult],
+}
+
+impl Study {
+    /// Adds its basis to the result of a search. `loaded` must be a combination of this study.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    #[doc(hidden)]
+    pub fn add_basis(
+        &self,
+        (loaded, topology): (&Loaded, usize),
+        searched: &Searched,
+        found: &mut FoundCeiling,
+        execution: &Execution<'_>,
+    ) -> Result<(), ExperimentError> {
+        let Some(nearest) = Load::nearest(found) else { return Ok(()) };
+        // A parameter that takes whole numbers has no estimate between them.
+        let enough = found.breaks_at.and(found.holds_at).filter(|_| matches!(searched, Searched::Need(..)));
+        let subject = Subject {
+            study: self,
+            loaded,
+            topology,
+            searched,
+            reported: nearest,
+            nearest,
+            ceiling: found.answer().ceiling.value.or(enough),
+            throughput_hz: found.outlook().map(|outlook| outlook.throughput_hz),
+            found: Some(found),
+            budget: Budget::after(found.event_count),
+            original: &self.variant(loaded, topology, execution),
+        };
+        found.basis = subject.basis()?;
+        Ok(())
+    }
+
+    /// Joins the searches that have narrowed the ceilings of `cells` with the basis of each answer.
+    pub(crate) fn follow_up(
+        &self,
+        cells: &[CellResult],
+        mut ceilings: Vec<(usize, FoundCeiling)>,
+        execution: &Execution<'_>,
+    ) -> Result<Vec<FollowUp>, ExperimentError> {
+        let all: Vec<&[CellResult]> =
+            cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
+        let position = |ceilings: &[(usize, FoundCeiling)], topology| {
+            ceilings.iter().position(|(own, _)| *own == topology)
+        };
+        let bases = search_each(execution, all.len(), |index| {
+            let found = position(&ceilings, all[index][0].cell.topology).map(|at| &ceilings[at].1);
+            self.basis_of_cells(all[index], found, execution)
+        })?;
+        let joined = all.iter().zip(bases).map(|(cells, basis)| {
+            let topology = cells[0].cell.topology;
+            FollowUp {
+                topology,
+                found: position(&ceilings, topology).map(|at| ceilings.swap_remove(at).1),
+                basis,
+            }
+        });
+        Ok(joined.collect())
+    }
+
+    fn basis_of_cells(
+        &self,
+        cells: &[CellResult],
+        found: Option<&FoundCeiling>,
+        execution: &Execution<'_>,
+    ) -> Result<Basis, ExperimentError> {
+        let sizes = SupportedSizes::of(&self.base().scenario, cells).narrowed(found);
+        let size = if self.base().scenario.is_one_job() && sizes.last().is_none() {
+            sizes.all.last()
+        } else {
+            sizes.reported()
+        };
+        let Some((size, answer)) = size.zip(sizes.answer()) else { return Ok(Basis::default()) };
+        let reported = Load::of(size.cell);
+        // The answer on one job is about its time.
+        let states_ceiling = !self.base().scenario.is_one_job();
+        let narrowed = sizes.found.filter(|_| states_ceiling);
+        let runs = cells.iter().flat_map(|cell| &cell.runs);
+        let event_count = runs.map(|run| run.summary.counts.events).sum::<u64>()
+            + found.map_or(0, |found| found.event_count);
+        let topology = size.cell.cell.topology;
+        let subject = Subject {
+            study: self,
+            loaded: self.base(),
+            topology,
+            searched: &Searched::Agents,
+            reported,
+            nearest: narrowed.and_then(Load::nearest).unwrap_or(reported),
+            ceiling: answer.ceiling.value.filter(|_| states_ceiling),
+            throughput_hz: answer.outlook.map(|outlook| outlook.throughput_hz),
+            found: narrowed,
+            budget: Budget::after(event_count),
+            original: &self.variant(self.base(), topology, execution),
+        };
+        let recovery = self.recovery_of_cells(&sizes, subject.budget, execution)?;
+        Ok(Basis { recovery, ..subject.basis()? })
+    }
+}
+
+impl<'a> Load<'a> {
+    pub(super) fn of(cell: &'a CellResult) -> Self {
+        Load { value: cell.cell.agent_count.into(), agent_count: cell.cell.agent_count, runs: &cell.runs }
+    }
+
+    pub(super) fn nearest(found: &'a FoundCeiling) -> Option<Self> {
+        let nearest = found.nearest_evaluation()?;
+        Some(Load { value: nearest.value, agent_count: nearest.agent_count, runs: &nearest.runs })
+    }
+}
+
+impl<'a> Subject<'a> {
+    fn basis(&self) -> Result<Basis, ExperimentError> {
+        let range = self.range()?;
+        let (defaults, constant) = match self.loaded.scenario.topologies.len() <= TOPOLOGY_COUNT_MAX {
+            true => self.deciding_values()?,
+            false => (Vec::new(), None),
+        };
+        Ok(Basis { defaults, constant, range, recovery: None })
+    }
+
+    /// The scenario at `load`, with further overrides.
+    pub(super) fn variant_at(&self, load: Load<'_>, settings: &[String]) -> Variant<'a> {
+        self.original.with(settings).with(self.searched.setting(load.value)).with_agents(load.agent_count)
+    }
+
+    pub(super) fn sample(&self, load: Load<'a>) -> Sample<'a> {
+        let scenario = &self.loaded.scenario;
+        let topology = self.topology;
+        Sample {
+            scenario,
+            topology,
+            agent_count: load.agent_count,
+            runs: load.runs,
+            solo_throughput_hz: None,
+        }
+    }
+}

@@ -1,0 +1,213 @@
+//! Finds the keys that a scenario sets without an effect.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::internal::Input;
+
+use super::subject::{Load, TOPOLOGY_COUNT_MAX};
+use crate::answer::FollowUp;
+use crate::run::{Cell, CellResult, Execution, ExperimentError, RunResult, Study, execution};
+use crate::search::what_if::{Budget, Effort, Part, Variant};
+
+/// The keys are tested if their number times the length of the scenario is at most this, because each needs a load.
+const BYTES_MAX: usize = 2_000_000;
+
+/// A key has no effect if runs of the scenario's own size are the same with each of these multiples of its value.
+const FACTORS: [f64; 2] = [0.5, 2.0];
+
+/// The comparisons that a key without an effect must pass, from the cheapest to the most expensive.
+struct Comparisons<'a> {
+    original: Variant<'a>,
+    /// The [`description`] of the original.
+    described: Option<String>,
+    /// The short run of each topology.
+    short: Vec<(Cell, Effort)>,
+    cells: &'a [CellResult],
+    follow_ups: &'a [FollowUp],
+    /// The events that are left for runs of full length.
+    left_count: f64,
+}
+
+impl Study {
+    /// The keys whose value does not reach the simulation. This needs no run.
+    #[doc(hidden)]
+    pub fn unread_keys(&self) -> Vec<String> {
+        let original = self.variant(self.base(), 0, &execution());
+        let described = description(&original);
+        let inputs = self.stated_inputs();
+        let unread = inputs.iter().map(|input| {
+            variations(&original, input).next().is_some_and(|varied| description(&varied) == described)
+        });
+        self.with_unread_sharing_keys(keys(&inputs, unread))
+    }
+
+    /// The keys that change nothing in `cells`, which must have all topologies. A limit counts only if it is not read.
+    pub(crate) fn keys_without_effect(
+        &self,
+        cells: &[CellResult],
+        follow_ups: &[FollowUp],
+        execution: &Execution<'_>,
+    ) -> Result<Vec<String>, ExperimentError> {
+        let scenario = &self.base().scenario;
+        let inputs = self.stated_inputs();
+        let largest: Vec<&CellResult> = cells
+            .chunk_by(|one, other| one.cell.topology == other.cell.topology)
+            .filter_map(<[_]>::last)
+            .collect();
+        let has_work =
+            |cell: &&CellResult| cell.estimate_of(MetricKey::Throughput).is_some_and(|hz| hz.mean > 0.0);
+        if inputs.is_empty() || largest.len() < scenario.topologies.len() || !largest.iter().all(has_work) {
+            return Ok(self.unread_keys());
+        }
+
+        let original = self.variant(self.base(), 0, execution);
+        let budget = Budget::after(cells.iter().map(event_count).sum());
+        let short = largest.iter().filter_map(|cell| {
+            let short = original.in_cell(cell.cell).shortened(&cell.runs, budget.of(Part::FirstEffect), 0)?;
+            Some((cell.cell, short.effort))
+        });
+        let mut comparisons = Comparisons {
+            short: short.collect(),
+            described: description(&original),
+            original,
+            cells,
+            follow_ups,
+            left_count: budget.of(Part::UnusedKeys),
+        };
+        let unused =
+            inputs.iter().map(|input| comparisons.is_unused(input)).collect::<Result<Vec<bool>, _>>()?;
+        Ok(self.with_unread_sharing_keys(keys(&inputs, unused.into_iter())))
+    }
+
+    /// Adds the settings of a cache if tasks have no problems. They reach the simulation, which never reads them.
+    fn with_unread_sharing_keys(&self, mut keys: Vec<String>) -> Vec<String> {
+        let loaded = self.base();
+        let reuse = loaded.scenario.behavior.reuse;
+        let stated = [
+            ("knowledge.hit", reuse.returns_answers),
+            ("knowledge.coalesce", reuse.coalesces.is_some()),
+            ("knowledge.changes", loaded.file.knowledge.changes.is_some()),
+        ];
+        let are_unread = loaded.scenario.knowledge.is_none() && self.loaded.axes().is_empty();
+        for (key, _) in stated.into_iter().filter(|(_, is_set)| *is_set && are_unread) {
+            keys.extend(keys.iter().all(|known| known != key).then(|| key.to_owned()));
+        }
+        keys
+    }
+
+    /// The numbers that the scenario sets. There are none if testing them would take too long, or if a sweep or a recording
+    /// may give them an effect.
+    fn stated_inputs(&self) -> Vec<Input> {
+        let base = self.base();
+        let mut all = Vec::<Input>::new();
+        let topology_count = base.scenario.topologies.len();
+        if topology_count > TOPOLOGY_COUNT_MAX
+            || !self.loaded.axes().is_empty()
+            || base.scenario.recording.is_some()
+        {
+            return all;
+        }
+        for input in (0..topology_count).flat_map(|topology| self.loaded.stated(base, topology)) {
+            all.extend(all.iter().all(|known| known.path != input.path).then_some(input));
+        }
+        if all.len() * self.sources().text().len() <= BYTES_MAX { all } else { Vec::new() }
+    }
+}
+
+impl Comparisons<'_> {
+    fn is_unused(&mut self, input: &Input) -> Result<bool, ExperimentError> {
+        let Some(varied) = variations(&self.original, input).next() else { return Ok(false) };
+        if input.is_limit() {
+            return Ok(description(&varied) == self.described);
+        }
+        for (cell, effort) in &self.short {
+            if !self.has_same_run(&varied, *cell, effort)? {
+                return Ok(false);
+            }
+        }
+        Ok(description(&varied) == self.described
+            || (self.changes_no_cell(input)? && self.changes_no_ceiling(&varied)?))
+    }
+
+    /// Whether every run of each cell is the same with every variation of `input`. It is `false` if that would take
+    /// more events than are left.
+    fn changes_no_cell(&mut self, input: &Input) -> Result<bool, ExperimentError> {
+        for varied in variations(&self.original, input) {
+            for (cell, run) in self.cells.iter().flat_map(|cell| cell.runs.iter().map(move |run| (cell, run)))
+            {
+                let run_event_count = (event_count(cell) / cell.runs.len() as u64) as f64;
+                self.left_count -= run_event_count;
+                let effort = Effort::paired(run.replicate, run_event_count);
+                if self.left_count < 0.0
+                    || !are_same(Some(run), varied.in_cell(cell.cell).run_once(&effort)?.as_ref())
+                {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(true)
+    }
+
+    /// Whether `varied` has the same run at each ceiling that a search has found, where no cell may lie.
+    fn changes_no_ceiling(&self, varied: &Variant<'_>) -> Result<bool, ExperimentError> {
+        for FollowUp { topology, found, .. } in self.follow_ups {
+            let Some(nearest) =
+                found.as_ref().filter(|found| found.estimate.is_some()).and_then(Load::nearest)
+            else {
+                continue;
+            };
+            let cell = Cell { topology: *topology, agent_count: nearest.agent_count };
+            if !self.has_same_run(varied, cell, &Effort::of_replicates(0..1))? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    fn has_same_run(
+        &self,
+        varied: &Variant<'_>,
+        cell: Cell,
+        effort: &Effort,
+    ) -> Result<bool, ExperimentError> {
+        let unchanged = self.original.in_cell(cell).run_once(effort)?;
+        Ok(are_same(unchanged.as_ref(), varied.in_cell(cell).run_once(effort)?.as_ref()))
+    }
+}
+
+/// The valid variants with the [`FACTORS`] of `input`.
+fn variations<'a>(original: &Variant<'a>, input: &Input) -> impl Iterator<Item = Variant<'a>> {
+    let all = FACTORS.into_iter().filter_map(|factor| Some(original.with([input.scaled(factor)?])));
+    all.filter(|varied| varied.loaded().is_some())
+}
+
+/// All that reaches the simulation of a variant.
+fn description(variant: &Variant<'_>) -> Option<String> {
+    Some(format!("{:?}", variant.loaded()?.scenario))
+}
+
+fn event_count(cell: &CellResult) -> u64 {
+    cell.runs.iter().map(|run| run.summary.counts.events).sum()
+}
+
+/// The keys of which all `inputs` are `unused`. A distribution has several, and so has a key of several topologies.
+fn keys(inputs: &[Input], unused: impl Iterator<Item = bool>) -> Vec<String> {
+    let all: Vec<(&Input, bool)> = inputs.iter().zip(unused).collect();
+    let mut keys: Vec<String> = Vec::new();
+    for (input, _) in &all {
+        let is_unused = all.iter().all(|(other, is_unused)| other.key != input.key || *is_unused);
+        keys.extend((is_unused && !keys.contains(&input.key)).then(|| input.key.clone()));
+    }
+    keys
+}
+
+/// Whether two runs have the same results. A speed-up is set after the run.
+fn are_same(one: Option<&RunResult>, other: Option<&RunResult>) -> bool {
+    one.zip(other).is_some_and(|(one, other)| {
+        let one = &one.summary.figures;
+        let other = &other.summary.figures;
+        let mut own = MetricKey::ALL
+            .iter()
+            .filter(|metric| !matches!(metric, MetricKey::Speedup | MetricKey::RelativeCost));
+        own.all(|metric| one.value(*metric) == other.value(*metric)) && one.loads() == other.loads()
+    })
+}

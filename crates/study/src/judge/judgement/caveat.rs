@@ -1,0 +1,220 @@
+//! What a reader must know about a verdict, although it does not change the verdict.
+
+use ceiling_core::internal::ResourceId;
+use ceiling_core::metrics::MetricKey;
+use ceiling_model::swarm::FaultSchedule;
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::Limit;
+
+use crate::analysis::{start_up_bias, work_bias};
+use crate::judge::{
+    BeyondMeasured, DeadlockedRuns, Effect, LimitCheck, LongQuotas, Rank, Sample, SessionStart, Standing,
+    StoredCaveat, StoredHeading, may_deadlock,
+};
+use crate::run::QueueLoad;
+
+/// Start-up bias is reported from this fraction of the load upward.
+const BIAS_MIN: f64 = 0.03;
+
+/// The threshold used instead if no resource reaches `BUSY_MIN` utilization, where a small bias cannot change the
+/// answer.
+const IDLE_BIAS_MIN: f64 = 0.5;
+const BUSY_MIN: f64 = 0.1;
+
+/// Shed load is reported from this fraction upward.
+const SHED_RATIO_MIN: f64 = 0.01;
+
+/// Availability is reported if it is below this value.
+const AVAILABILITY_MIN: f64 = 0.99;
+
+/// A qualification of a verdict.
+#[derive(Clone, Debug)]
+pub enum Caveat {
+    /// The runs start empty, which lowers the utilization by this fraction or more.
+    ShortRuns(f64),
+    /// All sessions start at their first turn, which lowers the load.
+    YoungSessions,
+    /// The queue is overloaded in a period, which no limit forbids.
+    Overloaded(QueueLoad),
+    /// Something is down for a while, and then has no utilization. Holds the availability, if it is low.
+    Outage(Option<f64>),
+    /// The metric of this limit is measured over all periods together.
+    Pooled(Limit),
+    /// A deadlock is possible, but did not occur in this many simulated seconds.
+    NoDeadlockSeen(f64),
+    /// This quota is never restored.
+    NeverRestored(ResourceId),
+    /// Admission control rejects this fraction of the requests.
+    Rejected(f64),
+    /// A fallback answers this fraction of the calls.
+    Fallbacks(f64),
+    /// This fraction of the subagents never starts.
+    SkippedSubagents(f64),
+    /// Full inboxes drop this fraction of the messages.
+    DroppedMessages(f64),
+    /// The budget of turns ends this fraction of the cascades.
+    CutCascades(f64),
+    /// Each turn would cause this many more, so only batches or full inboxes limit the turns.
+    SustainedPosts(f64),
+    /// A limit of `[provider]` does not apply to the model with this name, which has its own.
+    OwnLimits(String),
+    /// The load lies outside those at which the CPU time of the bottleneck was measured.
+    BeyondMeasured(BeyondMeasured),
+    /// Exact searches still get slower, because the memory is not full when the measurement begins.
+    SearchesGrow,
+    /// A warning or an assumption of the import that wrote the scenario.
+    Imported(String),
+}
+
+/// Gives each kind of caveat its name, and lists the names.
+macro_rules! names {
+    ($($variant:ident => $name:literal,)*) => {
+        impl Caveat {
+            pub(crate) const NAMES: &[&str] = &[$($name),*];
+
+            /// The name of the caveat's kind in JSON.
+            pub fn name(&self) -> &'static str {
+                match self {
+                    $(Caveat::$variant { .. } => $name,)*
+                }
+            }
+        }
+    };
+}
+
+names! {
+    ShortRuns => "short_runs",
+    YoungSessions => "young_sessions",
+    Overloaded => "overloaded",
+    Outage => "outage",
+    Pooled => "pooled",
+    NoDeadlockSeen => "no_deadlock_seen",
+    NeverRestored => "never_restored",
+    Rejected => "rejected",
+    Fallbacks => "fallbacks",
+    SkippedSubagents => "skipped_subagents",
+    DroppedMessages => "dropped_messages",
+    CutCascades => "cut_cascades",
+    SustainedPosts => "sustained_posts",
+    OwnLimits => "own_limits",
+    BeyondMeasured => "beyond_measured",
+    SearchesGrow => "searches_grow",
+    Imported => "imported",
+}
+
+impl Caveat {
+    /// Whether the caveat also matters for a load that is not supported. Most only weaken a "yes".
+    pub fn qualifies_no(&self) -> bool {
+        matches!(self, Caveat::BeyondMeasured(_))
+    }
+
+    /// Its importance in the short form of an answer.
+    pub(crate) fn rank(&self) -> Rank {
+        match self {
+            Caveat::Imported(text) if StoredCaveat::read(text).heading == StoredHeading::Warning => {
+                Rank::Alarm
+            }
+            Caveat::NoDeadlockSeen(_) => Rank::Detail,
+            _ => Rank::Warning,
+        }
+    }
+
+    /// How far it may move the answer.
+    pub(crate) fn effect(&self) -> Effect {
+        match self {
+            Caveat::ShortRuns(ratio)
+            | Caveat::Rejected(ratio)
+            | Caveat::Fallbacks(ratio)
+            | Caveat::SkippedSubagents(ratio)
+            | Caveat::DroppedMessages(ratio)
+            | Caveat::CutCascades(ratio) => Effect::Ratio(*ratio),
+            Caveat::Outage(Some(availability)) => Effect::Ratio(1.0 - availability),
+            Caveat::NoDeadlockSeen(_) | Caveat::NeverRestored(_) => Effect::Verdict,
+            _ => Effect::Unknown,
+        }
+    }
+}
+
+/// The caveats of runs that have metrics.
+pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<&QueueLoad>) -> Vec<Caveat> {
+    let (scenario, closes_s) = (sample.scenario, sample.window_s().1);
+    let limits_utilization = checks.iter().any(|check| check.limit.limited.is_busy_share());
+    let material = |ratio: Option<f64>| ratio.filter(|ratio| *ratio >= SHED_RATIO_MIN);
+    let subagents = sample.mean(MetricKey::RefusedSubagents).zip(sample.mean(MetricKey::Subagents));
+    let is_young = SessionStart::bias_of_run(scenario, &sample.runs[0].summary, closes_s) >= BIAS_MIN;
+    let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.busy_ratio > 1.0;
+    let is_unseen =
+        may_deadlock(scenario) && !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none();
+    let is_sustained =
+        scenario.has_endless_posts(sample.agent_count) && !scenario.is_runaway(sample.agent_count);
+    let of_runs = [
+        short_runs(sample, bottleneck).filter(|_| limits_utilization),
+        is_young.then_some(Caveat::YoungSessions),
+        searches_grow(sample),
+        bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
+        outage(sample).filter(|_| limits_utilization),
+        is_unseen.then_some(Caveat::NoDeadlockSeen(closes_s * sample.runs.len() as f64)),
+        material(sample.mean(MetricKey::Rejected)).map(Caveat::Rejected),
+        material(sample.mean(MetricKey::Fallbacks)).map(Caveat::Fallbacks),
+        material(subagents.map(|(skipped, started)| skipped / (skipped + started)))
+            .map(Caveat::SkippedSubagents),
+        material(sample.mean(MetricKey::DroppedMessages)).map(Caveat::DroppedMessages),
+        material(sample.mean(MetricKey::CutCascades)).map(Caveat::CutCascades),
+        sample.mean(MetricKey::BranchingFactor).filter(|_| is_sustained).map(Caveat::SustainedPosts),
+    ];
+    let periods = &sample.runs[0].summary.figures.queues().latencies;
+    let is_pooled = |check: &&LimitCheck| {
+        let is_missing =
+            |metric: MetricKey| periods.iter().all(|(_, figures)| figures.value(metric).is_none());
+        let is_of_calls = |metric: &MetricKey| metric.is_percentile() || metric.name().ends_with("_s_mean");
+        periods.len() > 1
+            && check.standing == Standing::Holds
+            && check.limit.figure().filter(is_of_calls).is_some_and(is_missing)
+    };
+    let pooled = checks.iter().filter(is_pooled).map(|check| Caveat::Pooled(check.limit.clone()));
+    of_runs.into_iter().flatten().chain(pooled).chain(of_scenario(sample, bottleneck)).collect()
+}
+
+/// The caveats that do not depend on any metric.
+pub(super) fn of_scenario(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Vec<Caveat> {
+    let scenario = sample.scenario;
+    let imported =
+        scenario.origin.caveats.iter().filter(|one| one.applies(bottleneck.map(|queue| &queue.resource)));
+    let never_restored = LongQuotas::of(scenario).never_restored.into_iter().map(Caveat::NeverRestored);
+    never_restored
+        .chain(scenario.models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())))
+        .chain(bottleneck.and_then(|queue| BeyondMeasured::at(sample, queue)).map(Caveat::BeyondMeasured))
+        .chain(imported.map(|one| Caveat::Imported(one.text.clone())))
+        .collect()
+}
+
+fn searches_grow(sample: Sample<'_>) -> Option<Caveat> {
+    let scenario = sample.scenario;
+    let count_max = scenario.cpu_of(&scenario.topologies[sample.topology])?.scanned_count_max?;
+    let stored_count =
+        sample.mean(MetricKey::Throughput)? * sample.mean(MetricKey::Solves)? * sample.window_s().0;
+    (stored_count < f64::from(count_max) && !scenario.lasts_until_done()).then_some(Caveat::SearchesGrow)
+}
+
+fn short_runs(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Option<Caveat> {
+    let (scenario, (opens_s, closes_s)) = (sample.scenario, sample.window_s());
+    // The duration of a body has no known distribution.
+    let is_known =
+        !matches!(scenario.workload.arrivals, ArrivalPlan::Trace(_)) && scenario.behavior.bodies.is_none();
+    let of_work = if is_known { work_bias(scenario, opens_s, closes_s) } else { 0.0 };
+    // With outages, queued work reflects the outage rather than the start-up transient.
+    let runs = sample.runs.iter().filter(|_| scenario.faults.iter().all(|fault| !fault.effect.is_outage()));
+    let of_runs =
+        runs.filter_map(|run| start_up_bias(&run.summary, closes_s)).sum::<f64>() / sample.runs.len() as f64;
+    let is_busy = bottleneck.is_some_and(|queue| queue.resource.busy_ratio >= BUSY_MIN);
+    let bias = of_work.max(of_runs);
+    (bias >= if is_busy { BIAS_MIN } else { IDLE_BIAS_MIN } && scenario.workload.backlog.is_none())
+        .then_some(Caveat::ShortRuns(bias))
+}
+
+fn outage(sample: Sample<'_>) -> Option<Caveat> {
+    let mut outages = sample.scenario.faults.iter().filter(|fault| fault.effect.is_outage());
+    let availability = sample.mean(MetricKey::Availability).filter(|ratio| *ratio < AVAILABILITY_MIN);
+    let has_outage = outages.any(|fault| !matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. }));
+    has_outage.then_some(Caveat::Outage(availability))
+}

@@ -1,0 +1,297 @@
+//! The reasons why runs cannot show that a load is supported, although they violate no limit.
+
+use ceiling_core::internal::Exhausted;
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::{MetricKey, ResourceKind, RunStatus};
+use ceiling_model::swarm::{FaultLaw, FaultSchedule};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::internal::EvidenceCheck;
+use ceiling_scenario::{Limit, Limited, Model};
+
+use super::violation::unbounded_queues;
+use crate::analysis::Estimate;
+use crate::analysis::utilization::SATURATED_RATIO;
+use crate::judge::{
+    CheckedLoad, ForecastChecks, LimitCheck, Outlook, Sample, SessionStart, Unlimited, is_of_cost,
+};
+use crate::run::{QueueLoad, RunResult};
+
+/// If more than this fraction of the workflows did not finish, latencies are only lower bounds.
+const CENSORED_RATIO_MAX: f64 = 0.02;
+
+/// If sessions that are still young lower the load by more than this fraction, the runs cannot show that limits hold.
+const SESSION_BIAS_MAX: f64 = 0.1;
+
+/// The reason why the runs are inconclusive.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Doubt {
+    /// A run exceeded this budget, and has no metrics.
+    OverBudget(Exhausted),
+    /// The search has no event budget left to run the original scenario.
+    SearchBudgetSpent,
+    /// No work arrived.
+    NoArrivals,
+    /// No work completed, but the run was too short to expect any.
+    TooShort,
+    /// All work completed after the measurement window. Holds the maximum latency in seconds.
+    DoneAfterWindow(f64),
+    /// A latency limit holds, but unfinished work makes the latency a lower bound.
+    Censored,
+    /// A limit on efficiency needs a run of the smallest swarm.
+    NoSmallestSwarm,
+    /// The work is a backlog without a deadline, which any number of agents finishes.
+    NoDeadline,
+    /// The sessions are so long that the window has much less than their steady load.
+    YoungSessions,
+    /// A limit on cost needs the prices of all models.
+    NoPrices,
+    /// A run ended without any metrics.
+    Unmeasured,
+    /// A limit is on this metric, which the runs neither have nor imply.
+    NoValue(MetricKey),
+    /// The latencies have not settled after half of a run, or are too few to show that.
+    NoSteadyState,
+    /// The load on the bottleneck is within the margin of error of its capacity, so its queue may grow.
+    NearSaturation,
+    /// The window of the runs lacks a phase, and has none that is as heavy and as long.
+    PeakNotReached,
+    /// A one-time fault lies outside the window of the runs.
+    FaultNotReached,
+    /// The work arrives in batches, whose delay no utilization shows.
+    Batches,
+    /// The scenario comes from a recording in which nothing has a limit.
+    NoLimitKnown,
+    /// The import has seen signs of a limit that it could not describe, and that may apply at this load.
+    SignsOfLimit,
+    /// A model without a known limit gets more calls at once than were recorded.
+    MoreCallsThanRecorded,
+    /// A self-hosted model lacks a parameter without which its collapse cannot be forecast.
+    CollapseUnknown,
+    /// A quota is saturated, and the scenario only assumes that rejected calls are retried without limit.
+    AssumedRetries,
+    /// A forecast from a recording fails this check, and passes the earlier ones.
+    Failed(EvidenceCheck),
+    /// A requirement is violated, but the real limit may be higher than the scenario's.
+    MayBeHigher,
+    /// A requirement is violated, but not at the lower end of a CPU time that was measured only at other loads.
+    BeyondMeasured,
+    /// The hosts run everything, but a database without a limit needs more cores than they have.
+    DatabaseBeyondHosts,
+}
+
+impl Doubt {
+    /// Whether the doubt turns a violated requirement into an undecided one.
+    pub fn outweighs_violation(self) -> bool {
+        matches!(self, Doubt::MayBeHigher | Doubt::BeyondMeasured)
+    }
+
+    /// Whether the doubt is that the scenario may miss a limit of the real system. More runs cannot settle it.
+    pub fn is_of_scenario(self) -> bool {
+        matches!(
+            self,
+            Doubt::Batches
+                | Doubt::NoLimitKnown
+                | Doubt::SignsOfLimit
+                | Doubt::MoreCallsThanRecorded
+                | Doubt::CollapseUnknown
+                | Doubt::AssumedRetries
+                | Doubt::Failed(_)
+                | Doubt::MayBeHigher
+                | Doubt::BeyondMeasured
+                | Doubt::DatabaseBeyondHosts
+        )
+    }
+}
+
+/// The first doubt about runs that have metrics. `limits` are those that apply.
+pub(super) fn first(
+    sample: Sample<'_>,
+    limits: &[&Limit],
+    checks: &[LimitCheck],
+    queues: &[QueueLoad],
+    forecast: Option<&ForecastChecks>,
+) -> Option<Doubt> {
+    let is_unchecked = |limit: &&&Limit| checks.iter().all(|one| one.limit != ***limit);
+    let is_unsteady = |run: &RunResult| run.summary.status == RunStatus::NoSteadyState;
+    let is_stability_asked = sample.scenario.ceiling.is_stability_asked;
+    Some(match () {
+        () if sample.has_large_backlog() && limits.is_empty() => Doubt::NoDeadline,
+        () if limits.iter().filter(is_unchecked).any(|limit| is_of_cost(limit)) => Doubt::NoPrices,
+        () if let Some(metric) = limits.iter().filter(is_unchecked).find_map(|limit| limit.figure()) => {
+            Doubt::NoValue(metric)
+        }
+        () if sample.has_young_sessions() => Doubt::YoungSessions,
+        () if checks.iter().any(|check| sample.is_lower_bound(&check.limit)) => Doubt::Censored,
+        () if sample.misses_peak() => Doubt::PeakNotReached,
+        () if sample.misses_fault() => Doubt::FaultNotReached,
+        () if is_stability_asked && sample.runs.iter().any(is_unsteady) => Doubt::NoSteadyState,
+        () if is_stability_asked && sample.is_near_saturation(queues) => Doubt::NearSaturation,
+        () => {
+            return of_scenario(sample, queues, forecast)
+                .or(sample.lacks_smallest_swarm().then_some(Doubt::NoSmallestSwarm));
+        }
+    })
+}
+
+pub(super) fn of_database(scenario: &Model, outlook: &Outlook, agent_count: u32) -> Option<Doubt> {
+    let hosts = scenario.behavior.hosts.filter(|hosts| hosts.runs_servers)?;
+    let (_, needed) = outlook.needs().find(|(resource, _)| *resource == Unlimited::Database)?;
+    (needed > f64::from(hosts.cores) * f64::from(hosts.count(agent_count)))
+        .then_some(Doubt::DatabaseBeyondHosts)
+}
+
+pub(super) fn forecast_checks(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Option<ForecastChecks> {
+    let scenario = sample.scenario;
+    scenario.origin.written.reached.as_ref()?;
+    let has_limit = !scenario.replays_without_limit(&scenario.topologies[sample.topology]);
+    let utilization = has_limit.then(|| bottleneck.map_or(0.0, |load| load.resource.busy_ratio));
+    let is_recorded = scenario.is_recorded_load(sample.agent_count);
+    ForecastChecks::new(
+        scenario,
+        CheckedLoad { peak_hz: sample.peak_hz()?, agent_count: sample.agent_count, is_recorded, utilization },
+    )
+}
+
+/// Why the scenario may miss a limit of the real system at this load. Imports of earlier versions have no `forecast`.
+fn of_scenario(sample: Sample<'_>, queues: &[QueueLoad], forecast: Option<&ForecastChecks>) -> Option<Doubt> {
+    let scenario = sample.scenario;
+    let (arrivals, limits) = (&scenario.workload.arrivals, &scenario.ceiling.limits);
+    let (is_beyond, rate_hz) = (!scenario.is_recorded_load(sample.agent_count), sample.peak_hz()?);
+    let failed = forecast.and_then(ForecastChecks::first_failed);
+    // A recording shows the latency at its own load, but no headroom.
+    let needs_limit = is_beyond || limits.iter().any(|limit| limit.limited.is_busy_share());
+    let is_fitted = scenario.recording.is_none() && scenario.origin.load.is_some();
+    let has_no_limit = scenario.replays_without_limit(&scenario.topologies[sample.topology])
+        || is_fitted
+            && queues.iter().all(|queue| !queue.resource.is_limit() || queue.resource.busy_ratio == 0.0);
+    let mut hosted = scenario.hosted();
+    Some(match () {
+        () if let Some(check) = failed.filter(|check| *check != EvidenceCheck::Reached) => {
+            Doubt::Failed(check)
+        }
+        () if needs_limit && has_no_limit && (forecast.is_none() || failed.is_some()) => Doubt::NoLimitKnown,
+        () if matches!(arrivals, ArrivalPlan::Bursts { .. }) && scenario.ceiling.is_of_busy_shares() => {
+            Doubt::Batches
+        }
+        () if scenario.origin.caveats.iter().any(|caveat| caveat.has_failures) => Doubt::SignsOfLimit,
+        () if sample.rests_on_assumed_retries(queues) && failed.is_none() => Doubt::AssumedRetries,
+        () if !is_beyond => return None,
+        () if hosted.any(|(_, one)| one.is_prefill_guessed || one.fleet.kv_tokens.is_none()) => {
+            Doubt::CollapseUnknown
+        }
+        () if scenario.origin.caveats.iter().any(|caveat| caveat.overestimates) => Doubt::SignsOfLimit,
+        () if let Some(check) = failed => Doubt::Failed(check),
+        () if forecast.is_none()
+            && scenario.exceeds_recorded_calls(rate_hz)
+            && !scenario.origin.written.no_other_limits =>
+        {
+            Doubt::MoreCallsThanRecorded
+        }
+        () => return None,
+    })
+}
+
+impl Sample<'_> {
+    /// Returns the reason why the runs have no metrics to check, or `None` if they have some.
+    pub(super) fn missing_measurement(&self) -> Option<Doubt> {
+        let summaries = || self.runs.iter().map(|run| &run.summary);
+        if summaries().any(|run| run.status == RunStatus::Unstable) {
+            let budget = summaries().find_map(|run| run.figures.exhausted());
+            return Some(budget.map_or(Doubt::Unmeasured, Doubt::OverBudget));
+        }
+        if self.mean(MetricKey::Throughput).is_some_and(|hz| hz > 0.0) {
+            return None;
+        }
+        if summaries().all(|run| run.counts.released == 0) {
+            return Some(Doubt::NoArrivals);
+        }
+        let is_drained = summaries().all(|run| run.counts.censored == 0 && run.counts.completed > 0);
+        let latency_s = self.mean(MetricKey::TaskLatencyMax).filter(|_| is_drained);
+        Some(latency_s.map_or(Doubt::TooShort, Doubt::DoneAfterWindow))
+    }
+
+    /// The requests per second in the peak phase.
+    fn peak_hz(&self) -> Option<f64> {
+        let open_hz = self.scenario.workload.arrivals.rate_hz(self.agent_count);
+        open_hz.map(|hz| hz * self.scenario.peak_load().unwrap_or(1.0)).or(self.mean(MetricKey::Throughput))
+    }
+
+    fn rests_on_assumed_retries(&self, queues: &[QueueLoad]) -> bool {
+        let is_saturated_quota = |queue: &QueueLoad| {
+            matches!(queue.resource.kind, ResourceKind::ProviderRequests | ResourceKind::ProviderTokens)
+                && queue.resource.busy_ratio >= SATURATED_RATIO
+        };
+        let mut routes = self.scenario.behavior.models.iter().flat_map(|models| &models.routes);
+        self.scenario.recording.is_some()
+            && routes.all(|route| route.retry.is_none())
+            && queues.iter().any(is_saturated_quota)
+    }
+
+    fn has_young_sessions(&self) -> bool {
+        let bias =
+            |run: &RunResult| SessionStart::bias_of_run(self.scenario, &run.summary, self.window_s().1);
+        self.runs.first().is_some_and(|run| bias(run) > SESSION_BIAS_MAX)
+    }
+
+    fn lacks_smallest_swarm(&self) -> bool {
+        let limits = &self.scenario.ceiling.limits;
+        self.solo_throughput_hz.is_none() && limits.iter().any(|limit| limit.limited == Limited::Efficiency)
+    }
+
+    /// Returns `true` if unfinished work could hide a violation of an upper limit on latency.
+    fn is_lower_bound(&self, limit: &Limit) -> bool {
+        let counts = || self.runs.iter().map(|run| run.summary.counts);
+        let censored: u64 = counts().map(|counts| counts.censored).sum();
+        let released: u64 = counts().map(|counts| counts.released).sum();
+        let is_backlog_left = censored > 0 && limit.figure() == Some(MetricKey::BacklogDoneMax);
+        let is_behind = limit.figure() == Some(MetricKey::CaughtUp)
+            && self
+                .runs
+                .iter()
+                .any(|run| run.summary.figures.value(MetricKey::CaughtUp) >= Some(self.window_s().1));
+        let is_cut_off = censored as f64 > CENSORED_RATIO_MAX * released as f64
+            && limit.limited.is_of_latency()
+            && limit.figure() != Some(MetricKey::CaughtUp);
+        limit.relation.is_upper() && (is_backlog_left || is_behind || is_cut_off)
+    }
+
+    /// Whether the window has some phase, or heavier ones, for less than half of that phase's length.
+    fn misses_peak(&self) -> bool {
+        let (phases, (opens_s, closes_s)) = (&self.scenario.workload.phases, self.window_s());
+        let time_s = |index: usize, until_s: f64| {
+            phases.time_in(index, SimTime::ZERO + SimDuration::from_s(until_s)).as_s()
+        };
+        let mut all: Vec<(f64, f64, f64)> = (phases.spans_ns().enumerate())
+            .map(|(index, (phase, _))| {
+                (phase.load, phase.lasts.as_s(), time_s(index, closes_s) - time_s(index, opens_s))
+            })
+            .collect();
+        all.sort_by(|one, other| other.0.total_cmp(&one.0).then(other.2.total_cmp(&one.2)));
+        let mut heavier_s = 0.0;
+        let is_missed = |(_, lasts_s, measured_s): (f64, f64, f64)| {
+            heavier_s += measured_s.min(lasts_s);
+            heavier_s < lasts_s.min(closes_s - opens_s) / 2.0
+        };
+        !self.scenario.lasts_until_done() && all.into_iter().any(is_missed)
+    }
+
+    fn misses_fault(&self) -> bool {
+        let (opens_s, closes_s) = self.window_s();
+        let is_outside = |fault: &FaultLaw| match &fault.schedule {
+            FaultSchedule::Once { at, lasts } => {
+                at.as_s() >= closes_s
+                    || lasts.as_ref().is_some_and(|lasts| at.as_s() + lasts.mean() <= opens_s)
+            }
+            FaultSchedule::Repeated { .. } => false,
+        };
+        !self.scenario.lasts_until_done() && self.scenario.faults.iter().any(is_outside)
+    }
+
+    fn is_near_saturation(&self, queues: &[QueueLoad]) -> bool {
+        let is_near = |queue: &QueueLoad| {
+            Estimate::of(&queue.lasting)
+                .is_some_and(|load| load.mean + load.half_width.unwrap_or(0.0) >= SATURATED_RATIO)
+        };
+        !self.has_large_backlog() && unbounded_queues(self.runs, queues).any(is_near)
+    }
+}

@@ -1,0 +1,34 @@
+//! Decides from the runs at one load whether that load is supported, and projects the demand on each resource from them.
+//!
+//! Nothing here starts a run. [`Basis`] and [`Recovery`] are only the records that a result carries; `basis` fills them.
+
+pub(crate) mod basis;
+mod deadlock;
+pub(crate) mod demand;
+mod extrapolation;
+pub(crate) mod judgement;
+mod long_quotas;
+pub(crate) mod outlook;
+mod plateau;
+mod rank;
+mod recovery;
+mod session_start;
+mod stored_caveat;
+
+pub use basis::{AnswerRange, Basis, DecidingDefault, Headline, RangedInput};
+pub use deadlock::{DeadlockedRuns, may_deadlock};
+pub use demand::{Trend, Usage};
+pub use extrapolation::Extrapolation;
+pub use judgement::{
+    BeyondMeasured, Caveat, CheckedLoad, Doubt, ForecastChecks, Judgement, LimitCheck, Need, NeedSubject,
+    Reach, Sample, Standing, Support, Violation, contesting, is_of_cost, judge,
+};
+pub use long_quotas::LongQuotas;
+pub use outlook::{NextLimit, Outlook, Unlimited, allowed_utilization};
+pub use plateau::Plateau;
+pub use rank::{Effect, Rank};
+pub use recovery::{
+    Collapse, CollapseCause, Course, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall,
+};
+pub use session_start::SessionStart;
+pub use stored_caveat::{INPUT, REQUESTS_FAILED, StoredCaveat, StoredHeading};

@@ -1,0 +1,277 @@
+//! What the ledger of one load says beyond its verdict: the rate, the next limits, the needs and the causes of the CPU time.
+//!
+//! The [curve](DemandCurve) of each resource gives the throughput at which it reaches its requirement, without a further run.
+
+use ceiling_core::internal::Payer;
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::Model;
+
+use super::{Plateau, Sample, Trend, Usage};
+use crate::analysis::DemandCurve;
+use crate::analysis::utilization::CONGESTED_RATIO;
+use crate::run::{QueueLoad, RunResult, covers};
+
+/// A projection gives no agent count beyond this multiple of the simulated one.
+const AGENTS_FACTOR_MAX: f64 = 10.0;
+
+/// The bottleneck is no *next* limit if it reaches its requirement within this multiple of the throughput.
+const REACHED_FACTOR_MAX: f64 = 1.05;
+
+/// The projections from the runs at one load.
+#[derive(Clone, Debug, Default)]
+pub struct Outlook {
+    /// The completed tasks per second at the load that the answer is about.
+    pub throughput_hz: f64,
+    /// The keys that cause the CPU time of the bottleneck, each with its fraction, the largest first.
+    pub cpu_fractions: Vec<(String, f64)>,
+    /// Set if more agents complete hardly more work, although no resource is saturated.
+    pub plateau: Option<Plateau>,
+    /// The utilizations at the simulated throughput.
+    usage: Usage,
+    /// The simulated agents, if the throughput is proportional to their number.
+    agent_count: Option<f64>,
+    resources: Vec<Projected>,
+    /// The core-seconds per task of each resource without a limit.
+    unlimited: Vec<(Unlimited, f64)>,
+}
+
+/// A limited resource at the simulated load.
+#[derive(Clone, Debug)]
+struct Projected {
+    resource: ResourceLoad,
+    /// The utilization that the requirements allow.
+    level: f64,
+    /// Whether its capacity grows with the agents, as that of their inboxes does.
+    grows_with_agents: bool,
+    /// Its utilization over the throughput.
+    curve: DemandCurve,
+}
+
+/// A resource that the load will bring to its requirement.
+#[derive(Clone, Debug)]
+pub struct NextLimit {
+    /// The resource, with its simulated utilization.
+    pub resource: ResourceLoad,
+    /// The projected tasks per second at which it gets there.
+    pub throughput_hz: f64,
+    /// The projected number of agents, if the runs can tell.
+    pub agent_count: Option<f64>,
+}
+
+/// A resource whose cores the scenario does not limit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unlimited {
+    /// A database without `[topology.database]`.
+    Database,
+    /// The CPU of the agents without `[hosts]`.
+    Agents,
+    /// A local model without a `concurrency`.
+    LocalModel,
+}
+
+impl Outlook {
+    /// Returns `None` if no work completes.
+    pub(crate) fn of(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Outlook> {
+        let simulated_hz = mean(sample.runs, |run| run.summary.figures.value(MetricKey::Throughput))
+            .filter(|hz| *hz > 0.0)?;
+        let bottleneck = QueueLoad::fullest(queues).map(|queue| &queue.resource);
+        let is_congested = bottleneck.is_some_and(|resource| resource.busy_ratio >= CONGESTED_RATIO);
+        let usage = Usage::beyond_bottleneck(simulated_hz, sample, queues);
+        // With reuse, an agent gets faster as the swarm grows.
+        let is_proportional =
+            sample.scenario.grows_with_agents() && sample.scenario.knowledge.is_none() && !is_congested;
+        let mut outlook = Outlook {
+            throughput_hz: simulated_hz,
+            cpu_fractions: bottleneck.map_or_else(Vec::new, |resource| cpu_fractions(sample, resource)),
+            plateau: None,
+            agent_count: is_proportional.then_some(sample.agent_count.into()),
+            resources: usage
+                .resources
+                .iter()
+                .map(|resource| Projected::of(sample, &usage, resource))
+                .collect(),
+            usage,
+            unlimited: unlimited(sample),
+        };
+        if let Some(reached) = bottleneck
+            .filter(|one| one.busy_ratio * REACHED_FACTOR_MAX >= allowed_utilization(sample.scenario, one))
+        {
+            outlook.set_reached(reached);
+        }
+        Some(outlook)
+    }
+
+    /// The outlook at `throughput_hz` of a caller that has measured the `curves` of the next limits itself.
+    #[must_use]
+    pub fn with_curves(
+        self,
+        scenario: &Model,
+        throughput_hz: f64,
+        curves: impl Iterator<Item = (ResourceLoad, DemandCurve)>,
+    ) -> Outlook {
+        let resources = curves.map(|(resource, curve)| Projected {
+            level: allowed_utilization(scenario, &resource),
+            resource,
+            grows_with_agents: false,
+            curve,
+        });
+        Outlook { throughput_hz, resources: resources.collect(), ..self }
+    }
+
+    /// Removes `resource` from the next limits, because the answer names it as the bottleneck.
+    pub(crate) fn set_reached(&mut self, resource: &ResourceLoad) {
+        self.resources.retain(|one| one.resource.id != resource.id);
+    }
+
+    /// Lets each demand per task follow its trend since the runs of a `lighter` load, if it rises.
+    pub(crate) fn follow_trend(&mut self, lighter: &Outlook) {
+        for one in &mut self.resources {
+            one.grows_with_agents &= self.usage.is_spread(&one.resource, &lighter.usage) != Some(false);
+            one.curve = self.usage.curve(&one.resource, &lighter.usage, Trend::Rising);
+        }
+    }
+
+    /// The limits other than the one that is reached, the nearest first. A plateau leaves them without a basis.
+    pub fn next_limits(&self) -> Vec<NextLimit> {
+        let limiting = self.resources.iter().filter(|one| !one.grows_with_agents && self.plateau.is_none());
+        let mut all: Vec<NextLimit> = limiting.filter_map(|one| self.limit_of(one)).collect();
+        all.sort_by(|one, other| one.throughput_hz.total_cmp(&other.throughput_hz));
+        all
+    }
+
+    fn limit_of(&self, projected: &Projected) -> Option<NextLimit> {
+        let throughput_hz = projected.curve.reaches(projected.level).filter(|hz| *hz > 0.0)?;
+        let factor = throughput_hz / self.usage.load;
+        Some(NextLimit {
+            resource: projected.resource.clone(),
+            throughput_hz,
+            agent_count: self.agent_count.filter(|_| factor <= AGENTS_FACTOR_MAX).map(|count| factor * count),
+        })
+    }
+
+    /// The cores that each resource without a limit keeps busy.
+    pub fn needs(&self) -> impl Iterator<Item = (Unlimited, f64)> {
+        self.unlimited.iter().map(|(resource, cpu_s)| (*resource, cpu_s * self.throughput_hz))
+    }
+}
+
+impl Projected {
+    fn of(sample: Sample<'_>, usage: &Usage, resource: &ResourceLoad) -> Projected {
+        Projected {
+            // Equal databases differ only by chance.
+            resource: match resource.is_database() {
+                true => ResourceLoad { instance: None, ..resource.clone() },
+                false => resource.clone(),
+            },
+            level: allowed_utilization(sample.scenario, resource),
+            grows_with_agents: grows_with_agents(sample, resource),
+            curve: usage.proportional(resource),
+        }
+    }
+}
+
+impl Unlimited {
+    /// The name in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Unlimited::Database => "database",
+            Unlimited::Agents => "agents",
+            Unlimited::LocalModel => "local model",
+        }
+    }
+
+    /// The key that limits it.
+    pub fn key(self) -> &'static str {
+        match self {
+            Unlimited::Database => "topology.database.cores",
+            Unlimited::Agents => "hosts.cores",
+            Unlimited::LocalModel => "provider.concurrency",
+        }
+    }
+}
+
+fn mean(runs: &[RunResult], value: impl Fn(&RunResult) -> Option<f64>) -> Option<f64> {
+    Some(runs.iter().map(value).sum::<Option<f64>>()? / runs.len() as f64)
+}
+
+/// The lowest requirement on the utilization of `resource`, or else its saturation.
+pub fn allowed_utilization(scenario: &Model, resource: &ResourceLoad) -> f64 {
+    let upper = scenario
+        .ceiling
+        .limits
+        .iter()
+        .filter(|limit| limit.limited.is_busy_share() && limit.relation.is_upper());
+    let own = upper.filter(|limit| limit.figure().is_some_and(|metric| covers(metric, resource)));
+    own.map(|limit| limit.level).fold(1.0, f64::min)
+}
+
+/// Whether more agents bring more of `resource` along with their load.
+fn grows_with_agents(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
+    let (scenario, topology) = (sample.scenario, &sample.scenario.topologies[sample.topology]);
+    let hosts_grow = scenario.behavior.hosts.is_some_and(|hosts| hosts.agents_each.is_some());
+    let coordinator_count =
+        |factor: u32| topology.coordination.coordinator_count(sample.agent_count.saturating_mul(factor));
+    scenario.grows_with_agents()
+        && match resource.kind {
+            ResourceKind::Inbox => hosts_grow || !resource.is_host(),
+            ResourceKind::Agents => {
+                resource.is_of_agents() && !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. })
+            }
+            ResourceKind::Coordinator => coordinator_count(AGENTS_FACTOR_MAX as u32) > coordinator_count(1),
+            _ => {
+                resource.is_database()
+                    && hosts_grow
+                    && scenario.database_of(topology).is_some_and(|one| one.count.is_none())
+            }
+        }
+}
+
+fn unlimited(sample: Sample<'_>) -> Vec<(Unlimited, f64)> {
+    let scenario = sample.scenario;
+    let models = scenario.behavior.models.as_ref().or(scenario.step_model.as_ref());
+    let has_call_limit =
+        models.is_some_and(|models| models.servers.iter().any(|server| server.concurrency.is_some()));
+    let all: [(Unlimited, &[Payer], bool); 3] = [
+        (
+            Unlimited::Database,
+            &[Payer::Database],
+            scenario.database_of(&scenario.topologies[sample.topology]).is_some(),
+        ),
+        (Unlimited::Agents, &Payer::OF_AGENTS, scenario.behavior.hosts.is_some()),
+        (Unlimited::LocalModel, &[Payer::LocalModel], has_call_limit),
+    ];
+    let demand = |(resource, payers, is_limited): (Unlimited, &[Payer], bool)| {
+        let cpu_s = mean(sample.runs, |run| Some(run.summary.figures.cpu().cpu_s(payers)))?;
+        (!is_limited && cpu_s > 0.0).then_some((resource, cpu_s))
+    };
+    all.into_iter().filter_map(demand).collect()
+}
+
+/// The keys that cause the CPU time of `bottleneck`, with their fractions. It is empty if that is no CPU.
+pub(crate) fn cpu_fractions(sample: Sample<'_>, bottleneck: &ResourceLoad) -> Vec<(String, f64)> {
+    let scenario = sample.scenario;
+    let runs_servers = scenario.behavior.hosts.is_some_and(|hosts| hosts.runs_servers);
+    let database = scenario.database_of(&scenario.topologies[sample.topology]);
+    let is_on_hosts = |payer| match payer {
+        Payer::Inboxes | Payer::Bodies => true,
+        Payer::Coordinators | Payer::Stores => runs_servers,
+        Payer::Database => database.is_some_and(|database| runs_servers || database.count.is_none()),
+        Payer::LocalModel => false,
+    };
+    let pays =
+        |payer| if bottleneck.is_host() { is_on_hosts(payer) } else { Payer::of(bottleneck) == Some(payer) };
+    let mut cpu_fractions: Vec<(String, f64)> = Vec::new();
+    for demand in
+        sample.runs.iter().flat_map(|run| &run.summary.figures.cpu().demands).filter(|one| pays(one.payer))
+    {
+        match cpu_fractions.iter_mut().find(|(key, _)| *key == demand.key) {
+            Some((_, cpu_s)) => *cpu_s += demand.cpu_s,
+            None => cpu_fractions.push((demand.key.clone(), demand.cpu_s)),
+        }
+    }
+    let total_s: f64 = cpu_fractions.iter().map(|(_, cpu_s)| cpu_s).sum();
+    cpu_fractions.iter_mut().for_each(|(_, cpu_s)| *cpu_s /= total_s);
+    cpu_fractions.sort_by(|one, other| other.1.total_cmp(&one.1));
+    cpu_fractions
+}

@@ -1,0 +1,62 @@
+//! Finds a load at which more closed-loop clients complete hardly more work, although no resource is saturated.
+//!
+//! Something then makes work wait that the ledger does not know, and the answer must not blame a resource.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::Model;
+
+use crate::analysis::utilization::CONGESTED_RATIO;
+use crate::run::{FailedWork, RunResult, fullest_resource, pooled_estimate};
+
+/// The throughput has stopped growing if twice the clients complete less than this multiple of the work.
+const DOUBLED_GAIN_MIN: f64 = 1.2;
+
+/// Two loads are compared if their clients differ by at least this factor.
+const CLIENT_FACTOR_MIN: f64 = 1.5;
+
+/// With fewer completed tasks at the smaller load, a low gain may be chance.
+const TASK_COUNT_MIN: u64 = 50;
+
+/// Two agent counts with nearly the same throughput.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Plateau {
+    /// The smaller count.
+    pub from: u32,
+    /// The larger count.
+    pub to: u32,
+    /// The throughput of the larger, as a multiple of that of the smaller.
+    pub gain: f64,
+}
+
+impl Plateau {
+    /// The first plateau among the runs of one topology, which are in ascending order of agent count.
+    pub(crate) fn first(scenario: &Model, loads: &[(u32, &[RunResult])]) -> Option<Plateau> {
+        let arrivals = &scenario.workload.arrivals;
+        if !matches!(arrivals, ArrivalPlan::Closed { .. }) {
+            return None;
+        }
+        let throughput_hz = |runs| Some(pooled_estimate(runs, MetricKey::Throughput)?.mean);
+        loads.iter().find_map(|(from, lighter)| {
+            let factor =
+                |count: u32| arrivals.client_count(count) as f64 / arrivals.client_count(*from) as f64;
+            let (to, heavier) = loads.iter().find(|(count, _)| factor(*count) >= CLIENT_FACTOR_MIN)?;
+            let gain = throughput_hz(heavier)? / throughput_hz(lighter)?;
+            let is_flat = gain < libm::pow(DOUBLED_GAIN_MIN, libm::log2(factor(*to)))
+                && lighter.iter().map(|run| run.summary.counts.completed).sum::<u64>() >= TASK_COUNT_MIN;
+            let is_explained = || has_cause(lighter, heavier, gain) || FailedWork::of(heavier).is_some();
+            (is_flat && !is_explained()).then_some(Plateau { from: *from, to: *to, gain })
+        })
+    }
+}
+
+/// Whether a congested resource explains why the `heavier` load completes only `gain` times the work.
+///
+/// Admission control fills up behind any other limit. So it is a cause only if the `lighter` load came near some limit.
+fn has_cause(lighter: &[RunResult], heavier: &[RunResult], gain: f64) -> bool {
+    let was_near =
+        || fullest_resource(lighter).is_some_and(|resource| resource.busy_ratio * gain >= CONGESTED_RATIO);
+    fullest_resource(heavier).is_some_and(|resource| {
+        resource.busy_ratio >= CONGESTED_RATIO && (!resource.is_admission() || was_near())
+    })
+}

@@ -1,0 +1,42 @@
+//! How much a caveat or another note matters.
+
+/// The importance of a note. If not all notes fit, those of a later rank are left to `--verbose`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Rank {
+    /// The verdict may be wrong, or may not last.
+    Alarm,
+    /// It qualifies the verdict, or says how to make the work succeed.
+    Warning,
+    /// It is part of what the scenario asks.
+    Result,
+    /// It says what the answer rests on.
+    Basis,
+    /// It compares the topologies.
+    Ranking,
+    /// It names a resource without a limit, or the next limit.
+    Outlook,
+    /// It helps to read the answer.
+    Hint,
+    /// It appears only in the full answer.
+    Detail,
+}
+
+/// How far the subject of a note may move an answer.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Effect {
+    /// It may reverse the verdict.
+    Verdict,
+    /// It moves a headline number by this fraction, or concerns this fraction of the work.
+    Ratio(f64),
+    /// It may move the answer, but no run has measured how far.
+    Unknown,
+    /// It only adds a result or advice.
+    None,
+}
+
+impl Effect {
+    /// The effect of the largest of these fractions.
+    pub(crate) fn largest(ratios: impl Iterator<Item = f64>) -> Effect {
+        ratios.reduce(f64::max).map_or(Effect::Unknown, Effect::Ratio)
+    }
+}

@@ -1,0 +1,144 @@
+//! The recovery ceiling: the largest load at which nine of ten runs return to normal after a stall.
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_model::internal::LoopKind;
+use ceiling_model::swarm::FaultTarget;
+use ceiling_scenario::internal::Settings;
+
+use super::Support;
+
+/// A pause of one part of the system, in which no work is lost. Arrivals and timers continue.
+#[derive(Clone, Debug)]
+pub struct Stall {
+    /// What pauses.
+    pub target: FaultTarget,
+    /// How long it pauses.
+    pub duration: SimDuration,
+}
+
+/// What the loads of a test of recovery count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LoadUnit {
+    /// Agents, which bring their own work.
+    Agents,
+    /// Closed-loop users.
+    Users,
+    /// Requests per second, for this number of agents.
+    Rate(u32),
+}
+
+/// Whether a topology recovers from a stall, and up to which load.
+#[derive(Clone, Debug)]
+pub struct Recovery {
+    /// The stall.
+    pub stall: Stall,
+    /// The unit of all loads.
+    pub unit: LoadUnit,
+    /// The load in question, such as the ceiling.
+    pub load: f64,
+    /// What the runs at that load show.
+    pub outcome: RecoveryOutcome,
+}
+
+/// The result of a test of recovery.
+#[derive(Clone, Debug)]
+pub enum RecoveryOutcome {
+    /// The system returns to normal.
+    Recovers,
+    /// It does not.
+    Collapses(Box<Collapse>),
+    /// The test would take more events than it may.
+    TooLong,
+    /// The scenario cannot be tested.
+    Impossible(Obstacle),
+}
+
+/// Why a stall cannot test a scenario.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// The work or a quota ends, or hardly any work completes.
+    NoLastingLoad,
+    /// The topology lacks the part that should stall.
+    NoTarget,
+    /// The runtime cannot combine preemption with faults.
+    Preemption,
+}
+
+/// What is known about a system that does not recover.
+#[derive(Clone, Debug, Default)]
+pub struct Collapse {
+    /// The largest load that was seen to recover.
+    pub recovers_at: Option<f64>,
+    /// The smallest load that was seen not to.
+    pub fails_at: f64,
+    /// What prevents the recovery, if the runs show it.
+    pub cause: Option<CollapseCause>,
+    /// The first change that was seen to help.
+    pub cure: Option<Cure>,
+    /// Whether a longer stall was seen to lower the recovery ceiling.
+    pub falls_with_longer_stall: bool,
+    /// Whether it was seen to be lower if servers keep abandoned calls in their queues, which the scenario leaves open.
+    pub assumes_dropped_calls: bool,
+    /// Runs just below and above the recovery ceiling, and with the cure.
+    pub courses: Vec<Course>,
+}
+
+/// Why a system does not recover.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum CollapseCause {
+    /// It recovers without these loops.
+    Loops(Vec<LoopKind>),
+    /// Even without any loop, the backlog outlasts the test.
+    Backlog,
+}
+
+/// A change with which a higher load recovers, and which does no harm without a stall.
+#[derive(Clone, Debug)]
+pub struct Cure {
+    /// Its overrides.
+    pub settings: Settings,
+    /// The load that was seen to recover.
+    pub load: f64,
+}
+
+/// The successes of one run over time.
+#[derive(Clone, Debug)]
+pub struct Course {
+    /// Its load.
+    pub load: f64,
+    /// Whether it has the cure.
+    pub is_cured: bool,
+    /// Whether it has recovered.
+    pub has_recovered: bool,
+    /// Pairs of the seconds since the start of the stall, and the successful tasks per second.
+    pub successes: Vec<(f64, f64)>,
+}
+
+impl Recovery {
+    /// Whether the load in question recovers.
+    pub fn support(&self) -> Support {
+        match self.outcome {
+            RecoveryOutcome::Recovers => Support::Supported,
+            RecoveryOutcome::Collapses(_) => Support::Unsupported,
+            RecoveryOutcome::TooLong | RecoveryOutcome::Impossible(_) => Support::Unknown,
+        }
+    }
+
+    /// What is known about the collapse, if there is one.
+    pub fn collapse(&self) -> Option<&Collapse> {
+        if let RecoveryOutcome::Collapses(collapse) = &self.outcome { Some(collapse) } else { None }
+    }
+
+    /// The largest load that was seen to recover.
+    pub fn recovers_at(&self) -> Option<f64> {
+        if self.support() == Support::Supported { Some(self.load) } else { self.collapse()?.recovers_at }
+    }
+}
+
+impl Collapse {
+    /// The recovery ceiling, if its bounds are close enough for one number.
+    pub fn ceiling(&self, unit: LoadUnit) -> Option<f64> {
+        let step = if matches!(unit, LoadUnit::Rate(_)) { 0.0 } else { 1.0 };
+        self.recovers_at.filter(|load| self.fails_at <= (1.12 * load).max(load + step))
+    }
+}

@@ -1,0 +1,163 @@
+//! Extrapolates from the runs of a search to the load at which its bottleneck saturates.
+//!
+//! The bottleneck's curve gives the throughput there, and the pace of the agents turns that into their number. The capacity
+//! has no interval.
+
+use ceiling_core::internal::ServerLimit;
+use ceiling_core::metrics::MetricKey;
+
+use super::evaluation::Evaluation;
+use super::found::FoundCeiling;
+use super::outlook::LIGHT_RATIO;
+use crate::analysis::log_log_slope;
+use crate::judge::demand::PooledUsage;
+use crate::judge::{Trend, Usage};
+use crate::run::{QueueLoad, pooled_estimate, queue_loads};
+
+/// Below this fraction of the ceiling, runs have too little work to measure utilization.
+const EMPTY_RATIO: f64 = 0.1;
+
+/// Runs within this relative distance of the ceiling represent the load at the ceiling.
+const NEAR_RATIO: f64 = 0.2;
+
+/// At or above this fraction of the required agent count, all work gets done.
+const ENOUGH_RATIO: f64 = 0.97;
+
+impl FoundCeiling {
+    /// Returns the value at which the bottleneck would reach 100 % utilization, extrapolated from the per-agent
+    /// throughput at light load.
+    ///
+    /// Returns `None` if the extrapolation puts saturation before the ceiling, or if work fails at the ceiling.
+    pub fn capacity(&self) -> Option<f64> {
+        self.saturation().filter(|_| self.failed_work().is_none())
+    }
+
+    /// Like [`FoundCeiling::capacity`], but also if work fails at the ceiling.
+    #[doc(hidden)]
+    pub fn saturation(&self) -> Option<f64> {
+        let mean = self.estimate.filter(|_| self.violation().is_none())?.mean;
+        // Calls slow down as they fill a replica's memory or slots, so these cannot be extrapolated.
+        match self.bottleneck.as_ref()?.id.server_limit() {
+            Some(ServerLimit::KvCache) => return self.peak().map(|peak| peak.top.value),
+            Some(ServerLimit::Slots) => return None,
+            _ => (),
+        }
+        // Posts add more than proportional load with every agent.
+        let has_posts = |one: &Evaluation| one.first().figures.value(MetricKey::BranchingFactor).is_some();
+        if self.is_over_agents() && self.evaluations.iter().any(has_posts) {
+            return None;
+        }
+        let capacity = match () {
+            () if self.is_need => self.capacity_of_size(mean),
+            () if !self.is_over_agents() => self.capacity_of_load(mean),
+            () => self.capacity_with_reuse(mean).or_else(|| self.capacity_of_agents(mean)),
+        };
+        let capacity = capacity.filter(|capacity| (*capacity > mean) != self.is_need);
+        capacity.filter(|capacity| self.peak().is_none_or(|peak| *capacity < peak.top.value))
+    }
+
+    /// The size that a fixed load saturates.
+    fn capacity_of_size(&self, need: f64) -> Option<f64> {
+        self.pooled(|one| one.value >= ENOUGH_RATIO * need).over_size()?.reaches(1.0)
+    }
+
+    /// The value of a parameter that adds load. One that reduces the load cannot be extrapolated.
+    fn capacity_of_load(&self, ceiling: f64) -> Option<f64> {
+        let light = self.pooled(|one| is_light(one, ceiling) && one.value >= EMPTY_RATIO * ceiling);
+        let curve =
+            light.over_load().or_else(|| self.pooled(|one| self.is_near(one, ceiling)).over_load())?;
+        curve.reaches(1.0).filter(|_| self.breaks_at >= self.holds_at)
+    }
+
+    /// The number of agents that would send the saturating throughput if they never waited.
+    fn capacity_of_agents(&self, ceiling: f64) -> Option<f64> {
+        let near = self.pooled(|one| self.is_near(one, ceiling));
+        // In an open system, queueing does not reduce arrivals, so the more numerous runs near the ceiling give the pace.
+        let light = self.pooled(|one| is_light(one, ceiling) && is_closed(one));
+        let pace_hz = light.pace_hz().or(near.pace_hz()).filter(|hz| *hz > 0.0)?;
+        Some(near.over_throughput()?.reaches(1.0)? / pace_hz)
+    }
+
+    /// With reuse, tasks get shorter as the swarm grows, and their demand changes. So both are taken near the ceiling, and
+    /// follow their trend in the throughput from there. Returns `None` without reuse.
+    fn capacity_with_reuse(&self, ceiling: f64) -> Option<f64> {
+        let near = self.evaluations.iter().filter(|one| self.is_near(one, ceiling));
+        let evaluation = near.max_by_key(|one| one.runs.len())?;
+        evaluation.first().figures.value(MetricKey::Solves)?;
+        let near = Operation::of(evaluation)?;
+        let light = self.lighter_than(ceiling).and_then(Operation::of).unwrap_or_default();
+
+        // The throughput at which the bottleneck saturates.
+        let bottleneck = self.bottleneck_in(evaluation)?.resource;
+        let capacity_hz = near.usage.curve(&bottleneck, &light.usage, Trend::Power).reaches(1.0)?;
+        let factor = capacity_hz / near.usage.load;
+        if !is_closed(evaluation) {
+            return Some(factor * evaluation.value);
+        }
+
+        // By Little's law, the clients are that throughput times their cycle without waits. Reuse can only shorten the
+        // processing time, and at most in inverse proportion to the throughput.
+        let points = [&light, &near].map(|one| (one.usage.load, one.processing_s));
+        let exponent = log_log_slope(&points).unwrap_or(0.0).clamp(-1.0, 0.0);
+        let other_s = evaluation.value / near.usage.load - near.processing_s - near.wait_s;
+        Some(capacity_hz * (near.processing_s * libm::pow(factor, exponent) + other_s))
+    }
+
+    fn is_near(&self, evaluation: &Evaluation, ceiling: f64) -> bool {
+        (evaluation.value - ceiling).abs() <= NEAR_RATIO * ceiling
+            && evaluation.runs.len() >= self.per_replicate.len()
+    }
+
+    /// The bottleneck's usage in the selected evaluations.
+    fn pooled(&self, is_selected: impl Fn(&Evaluation) -> bool) -> PooledUsage {
+        let mut pooled = PooledUsage::default();
+        for one in self.evaluations.iter().filter(|one| self.is_precise(one) && is_selected(one)) {
+            if let Some(queue) = self.bottleneck_in(one) {
+                pooled.add(one.value, &one.runs, &queue);
+            }
+        }
+        pooled
+    }
+
+    /// A single run is too noisy, unless the ceiling rests on it.
+    fn is_precise(&self, evaluation: &Evaluation) -> bool {
+        let is_nearest = self.nearest_evaluation().is_some_and(|nearest| nearest.value == evaluation.value);
+        evaluation.runs.len() > 1 || (self.per_replicate.len() == 1 && is_nearest)
+    }
+
+    fn bottleneck_in(&self, evaluation: &Evaluation) -> Option<QueueLoad> {
+        let id = &self.bottleneck.as_ref()?.id;
+        queue_loads(&evaluation.runs).into_iter().find(|queue| queue.resource.id == *id)
+    }
+}
+
+/// Whether work hardly waits. With few agents, a role may have a single agent that is overloaded.
+fn is_light(evaluation: &Evaluation, ceiling: f64) -> bool {
+    evaluation.value <= LIGHT_RATIO * ceiling && !evaluation.runs.iter().any(|run| run.summary.is_growing)
+}
+
+fn is_closed(evaluation: &Evaluation) -> bool {
+    evaluation.runs.iter().all(|run| run.summary.figures.value(MetricKey::OfferedLoad).is_none())
+}
+
+/// The means of the runs at one agent count.
+#[derive(Default)]
+struct Operation {
+    /// The utilizations, at the throughput in tasks per second.
+    usage: Usage,
+    /// The time per task in which agents work on it.
+    processing_s: f64,
+    /// The time per task in the queues of stations and of the provider.
+    wait_s: f64,
+}
+
+impl Operation {
+    fn of(evaluation: &Evaluation) -> Option<Operation> {
+        let mean = |metric| Some(pooled_estimate(&evaluation.runs, metric)?.mean);
+        Some(Operation {
+            usage: Usage::of(mean(MetricKey::Throughput).filter(|hz| *hz > 0.0)?, &evaluation.runs),
+            processing_s: mean(MetricKey::DecideMean)?,
+            wait_s: mean(MetricKey::StationWaitMean)? + mean(MetricKey::ProviderMean).unwrap_or(0.0),
+        })
+    }
+}

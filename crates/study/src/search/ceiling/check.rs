@@ -1,0 +1,182 @@
+//! Confirms the value that a search reports.
+//!
+//! A search may find its candidate with shorter runs and a steady load. The scenario as written is therefore run once
+//! more at the reported value, and judged as `ceiling run` would judge it.
+
+use std::borrow::Cow;
+
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{CeilingQuestion, Model};
+
+use super::ending::Ending;
+use super::evaluation::Evaluation;
+use super::found::{Check, Criterion, FoundCeiling};
+use crate::judge::{Caveat, DeadlockedRuns, Doubt, Judgement, LimitCheck, Sample, Violation, judge};
+use crate::run::execute::runs_of_cell;
+use crate::run::{Cell, Execution, ExperimentError, RunResult};
+use crate::search::what_if::{Budget, Part};
+
+/// The fraction by which a metric may exceed its limit at the reported value.
+const BROKEN_MARGIN: f64 = 0.1;
+
+/// Returns the original scenario and its agent count at a value of the searched variable.
+pub(super) type OriginalScenario<'a> = &'a dyn Fn(f64) -> Option<(Model, u32)>;
+
+impl FoundCeiling {
+    /// Ends a search that has met all criteria up to the end of its range at `value`, the next one, which has a `violation`.
+    pub(super) fn end_at(&mut self, value: f64, violation: Violation) {
+        if self.is_need || self.ending != Ending::HoldsThroughout {
+            return;
+        }
+        self.breaks_at = Some(value);
+        self.broke_first = Some(Criterion::Stability);
+        self.ending = Ending::WholeNumbers;
+        if let Some(check) = &mut self.check {
+            check.beyond = Some(violation);
+        }
+    }
+
+    /// The deadlocks at the nearest value that violates a criterion, if they are that violation.
+    pub fn deadlocked(&self) -> Option<DeadlockedRuns> {
+        let breaks_at =
+            self.breaks_at.filter(|_| self.estimate.is_none_or(|one| one.half_width.is_none()))?;
+        self.evaluations.iter().rfind(|one| one.value == breaks_at)?.deadlocked()
+    }
+
+    /// Whether any run of the search has ended in a deadlock.
+    pub fn has_deadlocked(&self) -> bool {
+        matches!(self.violation(), Some(Violation::Deadlock(_)))
+            || self.evaluations.iter().any(|one| one.deadlocked().is_some())
+    }
+
+    /// The evaluation nearest to the ceiling.
+    pub fn nearest_evaluation(&self) -> Option<&Evaluation> {
+        self.nearest_to(self.estimate.map(|estimate| estimate.mean).or(self.breaks_at).or(self.holds_at)?)
+    }
+
+    pub(super) fn nearest_to(&self, value: f64) -> Option<&Evaluation> {
+        let distance = |one: &&Evaluation| (one.value - value).abs();
+        self.evaluations.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)))
+    }
+
+    /// Verifies the `reported` value or, if no value met the limits, the last value that violated one.
+    pub(super) fn checked(
+        mut self,
+        reported: Option<f64>,
+        topology: usize,
+        question: &CeilingQuestion,
+        execution: &Execution<'_>,
+        original: OriginalScenario<'_>,
+    ) -> Result<Self, ExperimentError> {
+        let Some(value) = reported.or(self.breaks_at) else { return Ok(self) };
+        let (Some(nearest), Some((mut scenario, agent_count))) = (self.nearest_to(value), original(value))
+        else {
+            return Ok(self);
+        };
+        scenario.ceiling = question.clone();
+        let of_search = |one: &Evaluation| {
+            let scenario = original(one.value)
+                .map_or_else(|| scenario.clone(), |(model, _)| Model { ceiling: question.clone(), ..model });
+            judged(
+                &one.length.applied(Cow::Owned(scenario.as_searched(question).into_owned())),
+                topology,
+                one.agent_count,
+                &one.runs,
+            )
+        };
+        let mut judgement = of_search(nearest);
+        judgement.violations.retain(|one| !one.is_overload());
+        // The bias of the search's own runs is known best where it has the most.
+        let most = self.evaluations.iter().max_by_key(|one| one.runs.len()).filter(|one| one.runs.len() > 1);
+        let is_of_length = |caveat: &Caveat| matches!(caveat, Caveat::ShortRuns(_) | Caveat::YoungSessions);
+        let of_length: Vec<Caveat> =
+            most.into_iter().flat_map(|one| of_search(one).caveats).filter(is_of_length).collect();
+        let replicate_count =
+            self.affordable_count(nearest.volume().event_count, question).min(scenario.replicate_count);
+        let is_needed =
+            reported.is_some() && differs_from_search(&scenario.without_distant_limits(agent_count));
+        if is_needed && replicate_count > 0 {
+            scenario.replicate_count = replicate_count;
+            let runs =
+                runs_of_cell(&scenario, Cell { topology, agent_count }, 0..replicate_count, execution)?;
+            self.event_count += runs.iter().map(|run| run.summary.counts.events).sum::<u64>();
+            judgement = judged(&scenario, topology, agent_count, &runs);
+            // At the stability limit, whether a queue grows is a matter of chance.
+            judgement
+                .violations
+                .retain(|one| !one.is_overload() || self.broke_first != Some(Criterion::Stability));
+            let is_stand_in = matches!(scenario.as_searched(question), Cow::Owned(_));
+            let broken = judgement.checks.iter().find(|check| is_stand_in && is_clearly_broken(check));
+            judgement.violations.extend(broken.cloned().map(Box::new).map(Violation::Limit));
+        } else if is_needed {
+            judgement.doubt = Some(Doubt::SearchBudgetSpent);
+        }
+        judgement.doubt = judgement.doubt.filter(|doubt| {
+            let is_unconfirmed = matches!(
+                doubt,
+                Doubt::OverBudget(_)
+                    | Doubt::SearchBudgetSpent
+                    | Doubt::TooShort
+                    | Doubt::PeakNotReached
+                    | Doubt::FaultNotReached
+                    | Doubt::Unmeasured
+            );
+            doubt.is_of_scenario() || *doubt == Doubt::NoPrices || (is_needed && is_unconfirmed)
+        });
+        judgement.caveats.retain(|caveat| !is_of_length(caveat));
+        judgement.caveats.splice(..0, of_length);
+        // If no value meets the limits, late work is only a consequence of the violated limit.
+        judgement.violations.retain(|one| reported.is_some() || !matches!(one, Violation::Late { .. }));
+        judgement.outlook = self.outlook_at(value, topology, question, original);
+        self.check = Some(Box::new(Check { value, judgement, ..Check::default() }));
+        Ok(self)
+    }
+
+    /// Judges the scenario as written at its own load, which is `value` of the searched variable.
+    pub(crate) fn judge_own_load(
+        &mut self,
+        scenario: &Model,
+        cell: Cell,
+        value: f64,
+        execution: &Execution<'_>,
+    ) -> Result<(), ExperimentError> {
+        let Some(nearest) = self.nearest_to(value) else { return Ok(()) };
+        let run_event_count = nearest.volume().event_count * (value / nearest.value).max(1.0);
+        let is_affordable = run_event_count * f64::from(scenario.replicate_count)
+            <= Budget::after(self.event_count).of(Part::Check);
+        let runs = is_affordable
+            .then(|| runs_of_cell(scenario, cell, 0..scenario.replicate_count, execution))
+            .transpose()?;
+        let own = Some((value, runs.map(|runs| judged(scenario, cell.topology, cell.agent_count, &runs))));
+        self.check.get_or_insert_with(|| Box::new(Check { value, ..Check::default() })).own = own;
+        Ok(())
+    }
+
+    /// Returns the number of runs with this many events that the check can afford.
+    fn affordable_count(&self, run_event_count: f64, question: &CeilingQuestion) -> u32 {
+        let run_event_count = run_event_count.max(1.0);
+        let left = question.event_count_max.saturating_sub(self.event_count) as f64;
+        let wanted = Budget::after(self.event_count).of(Part::Check).max(run_event_count);
+        (wanted.min(left) / run_event_count) as u32
+    }
+}
+
+fn judged(scenario: &Model, topology: usize, agent_count: u32, runs: &[RunResult]) -> Judgement {
+    judge(Sample { scenario, topology, agent_count, runs, solo_throughput_hz: None })
+}
+
+/// Whether a limit is violated by more than the error of a search could explain.
+fn is_clearly_broken(check: &LimitCheck) -> bool {
+    let least = check.value.mean - check.value.half_width.unwrap_or(BROKEN_MARGIN * check.value.mean);
+    check.limit.relation.is_upper() && !check.limit.holds(least / (1.0 + BROKEN_MARGIN))
+}
+
+/// Returns `true` if a scenario has a requirement or a failure mode that the runs of a search may miss.
+pub(crate) fn differs_from_search(scenario: &Model) -> bool {
+    let workload = &scenario.workload;
+    !scenario.is_undisturbed()
+        || workload.blueprint.deadline.is_some()
+        || workload.start_within.is_some()
+        || !workload.records.is_empty()
+        || matches!(workload.arrivals, ArrivalPlan::Trace(_))
+}

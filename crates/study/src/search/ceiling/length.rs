@@ -1,0 +1,354 @@
+//! Chooses the length of the runs in a search.
+//!
+//! Utilization is precise to about 1 % after some ten thousand tasks, which a large swarm completes in a fraction of
+//! the scenario's duration. It is only unbiased once the system has filled up, which may take longer than that
+//! duration. So if all limits are on utilization and the load is constant, the search chooses its own warm-up and
+//! window. Latency limits need full-length runs to observe the tail, and so do agents that learn from each other, whose
+//! behavior depends on history.
+
+use std::borrow::Cow;
+
+use ceiling_core::kernel::SimDuration;
+use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad, RunSummary};
+use ceiling_model::internal::Estimate;
+use ceiling_model::swarm::{FaultLaw, FaultSchedule};
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{Horizon, Model, Topology};
+
+use super::steadiness::has_constant_work;
+use crate::analysis::utilization::LEVELING_RATIO;
+use crate::analysis::{StartUp, work_bias};
+use crate::judge::{LongQuotas, SessionStart};
+
+/// The target number of events in a window, per coordinator.
+const EVENT_COUNT: f64 = 200_000.0;
+
+/// The minimum and maximum target number of workflows in a window, per coordinator.
+const WORKFLOW_COUNT_MIN: f64 = 3_000.0;
+const WORKFLOW_COUNT_MAX: f64 = 15_000.0;
+
+/// The target for the initialization bias of utilization when a length is chosen.
+pub(super) const BIAS_MAX: f64 = 0.001;
+
+/// A length whose initialization bias exceeds this value is replaced.
+const TOLERATED_BIAS_MAX: f64 = 0.005;
+
+/// A shortened run is only used if it takes at most this fraction of the scenario's duration.
+const SHORTER_RATIO_MAX: f64 = 0.8;
+
+/// The maximum number of events in a lengthened run.
+const LONGER_EVENT_COUNT_MAX: f64 = 10_000_000.0;
+
+/// The maximum factor by which a warm-up or a window is lengthened.
+const LONGER_FACTOR_MAX: f64 = 200.0;
+
+/// The factor by which a warm-up grows until it is long enough.
+const WARM_UP_STEP: f64 = 1.25;
+
+/// The minimum warm-up and window, in client cycles or latencies.
+const CYCLE_COUNT_MIN: f64 = 2.0;
+
+/// Before the first run, the latency is assumed to be this multiple of the longest step.
+const GUESSED_STEP_COUNT: f64 = 4.0;
+
+/// Before the first run, each step is assumed to take this many events.
+const GUESSED_EVENTS_PER_STEP: f64 = 8.0;
+
+/// Before the first run, each action of a body is assumed to take this many events.
+const GUESSED_EVENTS_PER_ACTION: f64 = 1.0;
+
+/// The warm-up needed to use up a provider's burst allowance.
+const PROVIDER_WARM_UP_S: f64 = 120.0;
+
+/// The maximum warm-up allowance for long-tailed think times, in mean think times.
+const PAUSE_COUNT_MAX: f64 = 20.0;
+
+/// The number of mean repair times after which the fraction of failed agents is steady.
+const REPAIR_COUNT: f64 = 5.0;
+
+/// A run with more events than this counts as long. It uses one pilot run, and is worth probing first.
+/// With enough workflows, it is [large](RunSize::Large).
+pub(super) const LONG_EVENT_COUNT: f64 = 1_000_000.0;
+
+/// At or above this utilization, an inbox may be near the limit.
+const BUSY_INBOX_RATIO: f64 = 0.3;
+
+/// Above this number of provider rejections per task, work counts as [throttled](is_throttled).
+const THROTTLED_REJECTION_COUNT: f64 = 0.1;
+
+/// The latencies of a run are trusted if at most one task in this many was censored.
+const CENSORED_ONE_IN: u64 = 50;
+
+/// How precisely a single run measures utilization.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum RunSize {
+    /// Only the mean of several runs is usable.
+    Small,
+    /// One run is enough to step toward the crossing, and two give the slope there.
+    Medium,
+    /// One run gives the slope, and a few give the crossing.
+    Large,
+}
+
+/// The number of events and workflows in a run.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Volume {
+    pub(super) event_count: f64,
+    pub(super) workflow_count: f64,
+}
+
+impl Volume {
+    /// Estimates the volume of a full-length run from the scenario, assuming no queueing.
+    pub(super) fn guessed(scenario: &Model, agent_count: u32) -> Volume {
+        let workload = &scenario.workload;
+        let step_count = workload.steps.len().max(1) as f64;
+        let rate_hz = match &workload.arrivals {
+            ArrivalPlan::Closed { think, .. } => {
+                workload.arrivals.client_count(agent_count) as f64
+                    / (think.mean() + step_count * workload.step_s_max())
+            }
+            arrivals => arrivals.rate_hz(agent_count).unwrap_or(0.0),
+        };
+        let workflow_count = rate_hz * scenario.horizon.duration.unwrap_or_default().as_s();
+        let workflow_count = if workflow_count.is_finite() { workflow_count } else { 0.0 };
+        let event_count = workflow_count * step_count * GUESSED_EVENTS_PER_STEP;
+        Volume { event_count: event_count + workflow_count * Volume::of_bodies(scenario), workflow_count }
+    }
+
+    /// Estimates the events of the largest body.
+    fn of_bodies(scenario: &Model) -> f64 {
+        let behavior = &scenario.behavior;
+        let Some((bodies, models)) = behavior.bodies.as_ref().zip(behavior.models.as_ref()) else {
+            return 0.0;
+        };
+        let estimates = (0..bodies.list.len() as u16).map(|body| Estimate::of(bodies, models, body));
+        let event_count = |body: Estimate| {
+            body.action_count * GUESSED_EVENTS_PER_ACTION + body.subagent_count * GUESSED_EVENTS_PER_STEP
+        };
+        estimates.map(event_count).fold(0.0, f64::max)
+    }
+
+    /// Returns the volume of a run that is `factor` times as long.
+    pub(super) fn scaled(self, factor: f64) -> Volume {
+        Volume { event_count: factor * self.event_count, workflow_count: factor * self.workflow_count }
+    }
+
+    pub(super) fn size(self) -> RunSize {
+        match self.workflow_count >= WORKFLOW_COUNT_MIN {
+            true if self.event_count >= LONG_EVENT_COUNT => RunSize::Large,
+            true => RunSize::Medium,
+            false => RunSize::Small,
+        }
+    }
+}
+
+/// The length of the runs at one value, relative to the scenario's.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Length {
+    /// The horizon that overrides the scenario's, if any.
+    pub(super) horizon: Option<Horizon>,
+    /// The run duration divided by the scenario's duration.
+    pub(super) duration_ratio: f64,
+    /// The maximum number of pilot runs for warm-up detection.
+    pilot_count_max: u32,
+}
+
+impl Length {
+    /// Returns the length of full-length runs with the given volume.
+    pub(super) fn whole(volume: Volume) -> Length {
+        let pilot_count_max = ((LONG_EVENT_COUNT / volume.event_count) as u32).max(1);
+        Length { horizon: None, duration_ratio: 1.0, pilot_count_max }
+    }
+
+    /// Returns the length with the given warm-up, window and drain. `whole_s` is the scenario's own duration.
+    pub(super) fn of_window(warm_up_s: f64, window_s: f64, drain_s: f64, whole_s: f64) -> Length {
+        let [duration, warm_up, drain] =
+            [warm_up_s + window_s, warm_up_s, drain_s].map(SimDuration::from_s).map(Some);
+        let duration_ratio = (warm_up_s + window_s) / whole_s;
+        Length {
+            horizon: Some(Horizon { duration, warm_up, drain }),
+            duration_ratio,
+            pilot_count_max: u32::MAX,
+        }
+    }
+
+    /// Applies this length to a scenario.
+    pub(super) fn applied(self, mut scenario: Cow<'_, Model>) -> Cow<'_, Model> {
+        if let Some(horizon) = self.horizon {
+            scenario.to_mut().horizon = horizon;
+        }
+        // A search selects its replicates explicitly, so `replicate_count` only affects the pilot runs.
+        if self.pilot_count_max < scenario.replicate_count {
+            scenario.to_mut().replicate_count = self.pilot_count_max;
+        }
+        scenario
+    }
+
+    /// Returns `true` if a `run` of this length shows too much initialization bias, and `better` is substantially
+    /// longer.
+    pub(super) fn is_too_short_for(self, scenario: &Model, run: &RunSummary, better: Length) -> bool {
+        let closes_s = self.duration_ratio * scenario.horizon.duration.unwrap_or_default().as_s();
+        let bias = start_up(run).map_or(0.0, |start_up| start_up.bias(scenario, run.warm_up_s, closes_s));
+        let bias = bias.max(SessionStart::bias_of_run(scenario, run, closes_s));
+        let warm_up_s = better.horizon.unwrap_or(scenario.horizon).warm_up.unwrap_or_default().as_s();
+        let is_longer = better.duration_ratio > WARM_UP_STEP * self.duration_ratio
+            || warm_up_s > WARM_UP_STEP * run.warm_up_s;
+        bias > TOLERATED_BIAS_MAX && is_longer
+    }
+}
+
+/// The inputs for choosing the length of runs that measure utilization.
+pub(super) struct LengthChoice<'a> {
+    pub(super) scenario: &'a Model,
+    pub(super) topology: &'a Topology,
+    pub(super) agent_count: u32,
+    /// The volume of a full-length run.
+    pub(super) volume: Volume,
+    /// Earlier runs from which to estimate the [`start_up`] behavior.
+    pub(super) references: Vec<&'a RunSummary>,
+}
+
+impl LengthChoice<'_> {
+    pub(super) fn length(&self) -> Length {
+        self.custom_length().unwrap_or_else(|| Length::whole(self.volume))
+    }
+
+    /// Returns a custom length if the scenario's own is either much longer than needed or too short.
+    fn custom_length(&self) -> Option<Length> {
+        let scenario = self.scenario;
+        let whole_s = scenario.horizon.duration.filter(|_| self.has_steady_state())?.as_s();
+        let given_s = scenario.horizon.warm_up.unwrap_or_default().as_s();
+        // After a one-off outage, work may wait for the rest of the run, so earlier latencies are no guide.
+        let is_endless = |fault: &FaultLaw| {
+            fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { .. })
+        };
+        let references = if scenario.faults.iter().any(is_endless) { &[] } else { &self.references[..] };
+        let start_ups: Vec<StartUp> = references.iter().filter_map(|run| start_up(run)).collect();
+        let bias = |opens_s: f64, window_s: f64| {
+            let closes_s = opens_s + window_s;
+            start_ups
+                .iter()
+                .map(|one| one.bias(scenario, opens_s, closes_s))
+                .fold(work_bias(scenario, opens_s, closes_s), f64::max)
+        };
+        let step_s = scenario.workload.step_s_max();
+        let latency_s = start_ups.iter().map(|one| one.latency_s.max(step_s)).reduce(f64::max);
+        let latency_s = latency_s.unwrap_or(GUESSED_STEP_COUNT * step_s);
+        let event_count_max = LONGER_EVENT_COUNT_MAX.min(scenario.budget.events as f64 / 2.0);
+        let affordable_s = whole_s * event_count_max / self.volume.event_count.max(1.0);
+        let longest_s = affordable_s.max(whole_s);
+        // If the budget does not cover the sessions, the warm-up and the window get what it allows.
+        let sessions = SessionStart::of(scenario, latency_s);
+        let for_sessions_s =
+            |need: fn(SessionStart) -> f64, ratio: f64| sessions.map_or(0.0, need).min(ratio * longest_s);
+        let least_s = self.warm_up_s_min(latency_s).max(for_sessions_s(SessionStart::warm_up_s, 0.3));
+
+        let own_s = whole_s - given_s;
+        let window_s_max = if self.has_equal_stations() {
+            own_s.max(longest_s / 2.0).min(LONGER_FACTOR_MAX * own_s)
+        } else {
+            own_s
+        };
+        let precise_s = (whole_s * self.precise_window_ratio()).min(window_s_max);
+        let window_s_min = for_sessions_s(SessionStart::window_s, 0.6).max(CYCLE_COUNT_MIN * latency_s);
+        let window_s = |warm_up_s: f64| precise_s.max(warm_up_s / 2.0).max(window_s_min);
+        let fits = |warm_up_s: f64| {
+            warm_up_s > 0.0
+                && warm_up_s <= (LONGER_FACTOR_MAX * least_s).max(whole_s)
+                && warm_up_s + window_s(warm_up_s) <= longest_s
+        };
+        let mut warm_up_s = fits(least_s).then_some(least_s)?;
+        while bias(warm_up_s, window_s(warm_up_s)) > BIAS_MAX && fits(WARM_UP_STEP * warm_up_s) {
+            warm_up_s *= WARM_UP_STEP;
+        }
+        let window_s = window_s(warm_up_s);
+        let knows_tail = self.references.iter().any(|run| is_mostly_uncensored(run));
+        let length = Length::of_window(warm_up_s, window_s, if knows_tail { 0.0 } else { window_s }, whole_s);
+        let bias = |opens_s: f64, window_s: f64| {
+            let of_sessions = sessions.map_or(0.0, |sessions| sessions.bias(opens_s, opens_s + window_s));
+            bias(opens_s, window_s).max(of_sessions)
+        };
+        let is_too_short = precise_s > 2.0 * own_s
+            || bias(given_s, own_s) > TOLERATED_BIAS_MAX.max(bias(warm_up_s, window_s));
+        (length.duration_ratio <= SHORTER_RATIO_MAX || is_too_short).then_some(length)
+    }
+
+    /// Returns `true` if utilization is stationary after a warm-up of predictable length.
+    fn has_steady_state(&self) -> bool {
+        let LengthChoice { scenario, topology, .. } = *self;
+        let learns_independently =
+            topology.learning.description().is_baseline && scenario.horizon.warm_up.is_some();
+        let has_history = scenario.workload.history.is_some() || topology.coordination.has_history();
+        // The utilization of a quota that is never restored grows with the length of the run.
+        let has_history = has_history || !LongQuotas::of(scenario).never_restored.is_empty();
+        // Near the threshold, cascades last far longer than those of earlier runs.
+        let has_history = has_history || scenario.branching_factor(self.agent_count) > Some(0.0);
+        has_constant_work(scenario) && !has_history && (scenario.knowledge.is_none() || learns_independently)
+    }
+
+    /// Returns `true` if several coordinators may have equal loads. Noise then inflates the peak utilization, so a
+    /// longer run helps.
+    fn has_equal_stations(&self) -> bool {
+        let plane = &self.topology.coordination;
+        let is_divided_evenly =
+            plane.coordinator_count(self.agent_count) > 1 && plane.draws_of_placement(self.agent_count) == 0;
+        is_divided_evenly && self.scenario.knowledge.is_none()
+    }
+
+    /// Returns the window needed for precise utilization, as a fraction of the scenario's duration. Each station needs
+    /// enough work, or noise inflates the maximum over the stations.
+    fn precise_window_ratio(&self) -> f64 {
+        let is_busy_inbox =
+            |load: &ResourceLoad| load.kind == ResourceKind::Inbox && load.busy_ratio >= BUSY_INBOX_RATIO;
+        if self.references.iter().flat_map(|run| run.figures.loads()).any(is_busy_inbox) {
+            return 1.0;
+        }
+        let Volume { event_count, workflow_count } = self.volume;
+        let duration_ratio = (EVENT_COUNT / event_count).min(WORKFLOW_COUNT_MAX / workflow_count);
+        let station_count = self.topology.coordination.coordinator_count(self.agent_count).max(1);
+        station_count as f64 * duration_ratio.max(WORKFLOW_COUNT_MIN / workflow_count)
+    }
+
+    /// Returns the minimum warm-up for effects that latencies do not reveal: think times, repairs, the provider's burst
+    /// allowance and agent memory.
+    fn warm_up_s_min(&self, latency_s: f64) -> f64 {
+        let scenario = self.scenario;
+        let cycles_s = match &scenario.workload.arrivals {
+            ArrivalPlan::Closed { think, .. } => {
+                let think_s = think.mean() * libm::pow(think.cv(), 4.0).clamp(1.0, PAUSE_COUNT_MAX);
+                CYCLE_COUNT_MIN * (latency_s + think_s)
+            }
+            _ => CYCLE_COUNT_MIN * latency_s,
+        };
+        let repairs_s = scenario.faults.iter().map(|fault| match &fault.schedule {
+            FaultSchedule::Repeated { lasts, .. } => REPAIR_COUNT * lasts.mean(),
+            FaultSchedule::Once { .. } => 0.0,
+        });
+        let provider_s = scenario.quotas_in_reach(self.agent_count).next().map(|_| PROVIDER_WARM_UP_S);
+        let memory_s = scenario.knowledge.as_ref().and(scenario.horizon.warm_up).map(SimDuration::as_s);
+        repairs_s.chain(provider_s).chain(memory_s).fold(cycles_s, f64::max)
+    }
+}
+
+/// Returns the start-up statistics of a run, or `None` if it is overloaded.
+pub(super) fn start_up(run: &RunSummary) -> Option<StartUp> {
+    let start_up = StartUp::of(run)?;
+    let piles_up = run.is_growing && start_up.wait_s > start_up.latency_s / 2.0;
+    (!is_saturated(run) && !piles_up).then_some(start_up)
+}
+
+/// Returns `true` if a resource that can limit the agent count is close to 100 % utilization.
+pub(super) fn is_saturated(run: &RunSummary) -> bool {
+    run.figures.loads().iter().any(|load| load.is_limit() && load.busy_ratio >= LEVELING_RATIO)
+}
+
+/// Returns `true` if the provider rejects many calls although nothing is saturated. Callers that are rejected together
+/// retry together, so they take far longer to get through than a short run shows.
+pub(super) fn is_throttled(run: &RunSummary) -> bool {
+    !is_saturated(run) && run.figures.value(MetricKey::ProviderRefusals) > Some(THROTTLED_REJECTION_COUNT)
+}
+
+/// Returns `true` if nearly all tasks of a run finished.
+pub(super) fn is_mostly_uncensored(run: &RunSummary) -> bool {
+    run.counts.censored <= run.counts.completed / CENSORED_ONE_IN
+}

@@ -1,0 +1,100 @@
+//! The projections at the value that a search reports, from the runs that it has made.
+
+use ceiling_model::workload::ArrivalPlan;
+use ceiling_scenario::{CeilingQuestion, Model};
+
+use super::check::OriginalScenario;
+use super::evaluation::Evaluation;
+use super::found::{Criterion, FoundCeiling};
+use crate::judge::{Outlook, Plateau, Sample};
+use crate::run::{fullest_resource, queue_loads};
+
+/// Runs within this relative distance of the reported value stand for it.
+const NEAR_RATIO: f64 = 0.1;
+
+/// Up to this fraction of the ceiling, queueing is negligible: under the default requirement, the bottleneck is idle more
+/// than half of the time. Such a load is also far enough from the ceiling to show the trend of a demand.
+pub(super) const LIGHT_RATIO: f64 = 0.6;
+
+impl FoundCeiling {
+    /// The throughput, the next limits and the needs at the ceiling or, without one, at the last value that was simulated.
+    pub fn outlook(&self) -> Option<&Outlook> {
+        self.check()?.judgement.outlook.as_ref()
+    }
+
+    pub(super) fn outlook_at(
+        &self,
+        value: f64,
+        topology: usize,
+        question: &CeilingQuestion,
+        original: OriginalScenario<'_>,
+    ) -> Option<Outlook> {
+        let value =
+            self.estimate.map_or_else(|| self.projected_from().unwrap_or(value), |estimate| estimate.mean);
+        let nearest = self.best_near(value)?;
+        let model_at = |value: f64| Some(Model { ceiling: question.clone(), ..original(value)?.0 });
+        let outlook_of = |one: &Evaluation, scenario: &Model| {
+            let sample = Sample {
+                scenario,
+                topology,
+                agent_count: one.agent_count,
+                runs: &one.runs,
+                solo_throughput_hz: None,
+            };
+            Outlook::of(sample, &queue_loads(&one.runs))
+        };
+        let scenario = model_at(nearest.value)?;
+        let mut outlook = outlook_of(nearest, &scenario)?;
+        let is_of_agents = self.is_over_agents();
+        if is_of_agents && scenario.grows_with_agents() {
+            self.lighter_than(nearest.value)
+                .and_then(|one| outlook_of(one, &scenario))
+                .inspect(|lighter| outlook.follow_trend(lighter));
+            let loads: Vec<_> = self.evaluations.iter().map(|one| (one.agent_count, &one.runs[..])).collect();
+            outlook.plateau = Plateau::first(&scenario, &loads);
+            outlook.throughput_hz *= value / nearest.value;
+        } else if let Some((at_value, at_nearest)) =
+            model_at(value).and_then(|model| rate_hz(&model, nearest)).zip(rate_hz(&scenario, nearest))
+        {
+            outlook.throughput_hz *= at_value / at_nearest;
+        }
+        let is_of_bottleneck = match &self.broke_first {
+            Some(Criterion::Limit(limit)) => limit.limited.is_busy_share(),
+            criterion => criterion.is_some(),
+        };
+        // One step of a parameter can move the bottleneck, and the answer names that of the failing value.
+        let failing = self.breaks_at.filter(|_| !is_of_agents).and_then(|value| self.nearest_to(value));
+        fullest_resource(&failing.unwrap_or(nearest).runs)
+            .filter(|_| is_of_bottleneck)
+            .inspect(|one| outlook.set_reached(one));
+        Some(outlook)
+    }
+
+    /// Whether the searched value is the number of agents.
+    pub(super) fn is_over_agents(&self) -> bool {
+        self.evaluations.iter().all(|one| one.value == f64::from(one.agent_count))
+    }
+
+    /// The evaluation from which a demand at `value` takes its trend.
+    pub(super) fn lighter_than(&self, value: f64) -> Option<&Evaluation> {
+        self.evaluations.iter().rfind(|one| one.value <= LIGHT_RATIO * value)
+    }
+
+    /// The evaluation with the most runs among those near `value`, or else the nearest one.
+    #[doc(hidden)]
+    pub fn best_near(&self, value: f64) -> Option<&Evaluation> {
+        let distance = |one: &Evaluation| (one.value / value - 1.0).abs();
+        let near = self.evaluations.iter().filter(|one| distance(one) <= NEAR_RATIO);
+        let best = near.max_by(|one, other| {
+            one.runs.len().cmp(&other.runs.len()).then(distance(other).total_cmp(&distance(one)))
+        });
+        best.or_else(|| self.nearest_to(value))
+    }
+}
+
+/// The rate of open arrivals with the agents of `evaluation`.
+fn rate_hz(scenario: &Model, evaluation: &Evaluation) -> Option<f64> {
+    let arrivals =
+        Some(&scenario.workload.arrivals).filter(|one| !matches!(one, ArrivalPlan::Closed { .. }))?;
+    arrivals.rate_hz(evaluation.agent_count).filter(|hz| *hz > 0.0)
+}

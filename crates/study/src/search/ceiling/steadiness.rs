@@ -1,0 +1,37 @@
+//! Decides from a scenario whether its load is steady, so that a search may use shorter or fewer runs.
+
+use ceiling_model::swarm::{FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::workload::{ArrivalPlan, WorkloadPlan};
+use ceiling_scenario::Model;
+
+use crate::judge::may_deadlock;
+
+/// Returns `true` if the arrival rate and the processing speed are constant over time.
+pub(super) fn has_constant_work(scenario: &Model) -> bool {
+    let WorkloadPlan { arrivals, backlog, phases, .. } = &scenario.workload;
+    let is_uneven = matches!(arrivals, ArrivalPlan::Trace(_) | ArrivalPlan::Bursts { .. });
+    backlog.is_none() && phases.is_empty() && !is_uneven && !has_common_shocks(scenario)
+}
+
+/// Returns `true` if epochs or faults affect all workflows of a run together, so that more workflows do not improve
+/// precision.
+pub(super) fn has_common_shocks(scenario: &Model) -> bool {
+    let is_even = |fault: &FaultLaw| match &fault.schedule {
+        FaultSchedule::Once { at, lasts } => at.is_zero() && lasts.is_none(),
+        // With exponential times between failures, the failure rate is constant from the start.
+        FaultSchedule::Repeated { between, .. } => {
+            matches!(fault.target, FaultTarget::Agents(_)) && between.cv() == 1.0
+        }
+    };
+    scenario.workload.epoch.is_some() || !scenario.faults.iter().all(is_even)
+}
+
+/// Whether a scenario replays a recording, and has nothing that sets a rare replicate apart from the others: no fault,
+/// no cache that can collapse, and no deadlock.
+pub fn is_steady_replay(scenario: &Model) -> bool {
+    scenario.recording.is_some()
+        && scenario.horizon.warm_up.is_some()
+        && scenario.faults.is_empty()
+        && scenario.hosted().next().is_none()
+        && !may_deadlock(scenario)
+}

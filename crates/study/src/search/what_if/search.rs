@@ -1,0 +1,146 @@
+//! Searches a variant for its ceiling with a stated effort. This is the only place that chooses the kind of search.
+
+use ceiling_scenario::{CeilingQuestion, Limit, Model, VariedKey};
+
+use super::searched::Searched;
+use super::variant::Variant;
+use crate::analysis::SamplingError;
+use crate::judge::{is_of_cost, may_deadlock};
+use crate::run::{Cell, ExperimentError};
+use crate::search::{
+    FoundBeside, FoundCeiling, VariedScenario, find_ceiling, find_ceiling_and_law, find_ceiling_beside,
+    find_enough_agents, find_load, find_need,
+};
+
+/// How far a search goes. It never goes further than the scenario's `[ceiling]` allows.
+#[derive(Clone, Copy, Debug)]
+pub struct SearchEffort {
+    /// The most events.
+    pub event_count_max: u64,
+    /// The relative half-width of the interval that suffices.
+    pub precision: f64,
+    /// The most agents.
+    pub agent_count_max: u32,
+    /// The agent count or load at which the search starts, instead of the scenario's own.
+    pub start: Option<f64>,
+    /// Whether the result is an answer of its own, to which no other search is compared. See [`find_ceiling_and_law`].
+    pub is_answer: bool,
+}
+
+impl SearchEffort {
+    /// All that the scenario allows.
+    pub const FULL: SearchEffort = SearchEffort {
+        event_count_max: u64::MAX,
+        precision: 0.0,
+        agent_count_max: u32::MAX,
+        start: None,
+        is_answer: false,
+    };
+
+    /// At most this many events.
+    pub fn within(event_count: f64) -> SearchEffort {
+        SearchEffort { event_count_max: event_count as u64, ..SearchEffort::FULL }
+    }
+
+    /// The requirements and settings of a search.
+    fn question(self, scenario: &Model) -> CeilingQuestion {
+        let mut question = scenario.ceiling.clone();
+        question.event_count_max = question.event_count_max.min(self.event_count_max);
+        question.precision = question.precision.max(self.precision);
+        question.agent_count_max = question.agent_count_max.min(self.agent_count_max);
+        // A backlog saturates some resource at any setting. Without a time limit, it only has to finish.
+        if may_deadlock(scenario) && scenario.lasts_until_done() && question.is_of_busy_shares() {
+            question.limits.clear();
+        }
+        question
+    }
+}
+
+impl Variant<'_> {
+    /// Searches for the value of `searched` at which a limit is reached. Its interval includes the error of the
+    /// measurements on which the scenario rests. The result is [unknown](FoundCeiling::unknown) if the variant is
+    /// invalid, or has no limit to reach.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    ///
+    /// # Panics
+    /// Panics if the topology does not exist.
+    pub fn search(&self, searched: &Searched, effort: SearchEffort) -> Result<FoundCeiling, ExperimentError> {
+        let Some(mut scenario) = self.scenario().filter(|own| !self.has_nothing_to_find(own, searched))
+        else {
+            return Ok(FoundCeiling::unknown());
+        };
+        let question = &effort.question(&scenario);
+        let execution = &self.execution;
+        let Cell { topology, agent_count } = self.cell;
+        let read = &|value: f64| self.with(searched.setting(value)).scenario();
+        let varied = |key: &VariedKey| VariedScenario { read, is_whole: key.is_whole, agent_count, topology };
+
+        let mut found = match searched {
+            Searched::Agents => {
+                if let Some(start) = effort.start {
+                    scenario.agent_counts = vec![(start as u32).min(question.agent_count_max)];
+                }
+                let find = if effort.is_answer { find_ceiling_and_law } else { find_ceiling };
+                find(&scenario, topology, question, execution)
+            }
+            Searched::Load(key) => {
+                find_load(varied(key), effort.start.unwrap_or(key.value), question, execution)
+            }
+            Searched::Need(key, ends) if VariedKey::is_size(&key.key) => {
+                find_enough_agents(&scenario, topology, *ends, question, execution)
+            }
+            Searched::Need(key, ends) => find_need(varied(key), *ends, question, execution),
+        }?;
+        found.add_measurement_error(&scenario);
+        Ok(found)
+    }
+
+    /// Searches the agent count with runs that are paired with those of `known`, the ceiling of a similar variant. Returns
+    /// `None` if the variant is invalid.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn search_beside(
+        &self,
+        known: &FoundCeiling,
+        effort: SearchEffort,
+    ) -> Result<Option<FoundBeside>, ExperimentError> {
+        let Some(scenario) = self.scenario() else { return Ok(None) };
+        let question = effort.question(&scenario);
+        let mut beside =
+            find_ceiling_beside(&scenario, self.cell.topology, &question, known, &self.execution)?;
+        if let FoundBeside::Again(found) = &mut beside {
+            found.add_measurement_error(&scenario);
+        }
+        Ok(Some(beside))
+    }
+
+    /// Returns `true` for a search of the load of a replay in which no load can violate a requirement.
+    fn has_nothing_to_find(&self, scenario: &Model, searched: &Searched) -> bool {
+        // A search over the agents of a job log asks how many workers it needs.
+        let are_jobs = scenario.recording.as_ref().is_some_and(|recording| recording.has_jobs)
+            && !scenario.counts_users();
+        let is_of_load = match searched {
+            Searched::Agents => !are_jobs,
+            Searched::Load(key) if are_jobs => key.is_total_rate(),
+            Searched::Load(_) => self.loaded().is_some_and(|loaded| *searched == Searched::load_of(loaded)),
+            Searched::Need(..) => false,
+        };
+        is_of_load
+            && scenario.replays_without_limit(&scenario.topologies[self.cell.topology])
+            && !scenario
+                .ceiling
+                .limits
+                .iter()
+                .any(|limit| is_of_cost(limit) || is_below_work(scenario, limit))
+    }
+}
+
+/// Whether the recorded requests violate `limit` at any load.
+fn is_below_work(scenario: &Model, limit: &Limit) -> bool {
+    let recorded = SamplingError::of(scenario).zip(limit.figure());
+    let least = recorded.and_then(|(recorded, metric)| recorded.latency_without_waits(metric));
+    least.is_some_and(|least| least.mean > limit.level)
+}
