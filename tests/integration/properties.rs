@@ -5,6 +5,7 @@
 mod fuzzer;
 mod learning;
 mod metamorphic;
+mod names;
 mod schema_coverage;
 
 use ceiling_core::metrics::Metric::*;
