@@ -3,6 +3,9 @@
 //! For each pixel that it crosses, an edge adds the signed area to its right to an accumulation buffer. A running sum
 //! along each row then gives the coverage. Polygons with the same winding add up, and those with the opposite winding
 //! make holes.
+//!
+//! The buffer has one row, and the edges wait in sections until their row is read. A buffer for the whole image would
+//! take longer to allocate than a chart takes to draw.
 
 use std::ops::Range;
 
@@ -12,15 +15,24 @@ pub(super) type Vertex = (f32, f32);
 /// Coverage below this value is treated as rounding error.
 const COVERAGE_MIN: f32 = 1.0 / 512.0;
 
-/// An accumulation buffer for polygon coverage. Reading it clears it.
+/// The polygons of one shape. Reading their coverage removes them.
 pub(super) struct Coverage {
     width: usize,
     height: usize,
-    /// The change in coverage from each pixel to the next. Each row has `width + 2` entries.
-    changes: Vec<f32>,
-    /// For each row, the range of entries that have been modified.
-    touched: Vec<Range<usize>>,
+    /// For each row, the sections of the edges that cross it.
+    sections: Vec<Vec<Section>>,
+    /// The rows that may have sections.
     rows: Range<usize>,
+    /// The change in coverage from each pixel of a row to the next. It has `width + 2` entries.
+    changes: Vec<f32>,
+}
+
+/// The section of an edge that lies within one row.
+struct Section {
+    left: f32,
+    right: f32,
+    /// Negative if the edge points up.
+    height: f32,
 }
 
 /// An empty range that is the identity for the union by `min` and `max`.
@@ -28,8 +40,8 @@ const UNTOUCHED: Range<usize> = Range { start: usize::MAX, end: 0 };
 
 impl Coverage {
     pub(super) fn new(width: usize, height: usize) -> Self {
-        let changes = vec![0.0; (width + 2) * height];
-        Self { width, height, changes, touched: vec![UNTOUCHED; height], rows: UNTOUCHED }
+        let sections = (0..height).map(|_| Vec::new()).collect();
+        Self { width, height, sections, rows: UNTOUCHED, changes: vec![0.0; width + 2] }
     }
 
     /// Adds a closed polygon.
@@ -49,54 +61,74 @@ impl Coverage {
             return;
         }
         let slope = (lower.0 - upper.0) / (lower.1 - upper.1);
-        let (first, end) = (upper.1 as usize, (lower.1.ceil() as usize).min(self.height));
+        let (first, end) = (upper.1 as usize, rounded_up(lower.1).min(self.height));
         self.rows = self.rows.start.min(first)..self.rows.end.max(end);
         let mut x = upper.0;
         for row in first..end {
             let height = lower.1.min((row + 1) as f32) - upper.1.max(row as f32);
             let next = (x + slope * height).clamp(0.0, self.width as f32);
-            self.add_to_row(row, x.min(next), x.max(next), sign * height);
+            self.sections[row].push(Section { left: x.min(next), right: x.max(next), height: sign * height });
             x = next;
         }
     }
 
-    /// Adds the section of an edge that lies within one row, where it spans `left` to `right`.
-    fn add_to_row(&mut self, row: usize, left: f32, right: f32, height: f32) {
-        let first = left as usize;
-        let end = (right.ceil() as usize).max(first + 1);
-        let touched = &mut self.touched[row];
-        *touched = touched.start.min(first)..touched.end.max(end + 1);
-        let (left, right) = (left - first as f32, right - first as f32);
+    /// Calls `span` with the indices of each run of pixels that have the same coverage, and with that coverage.
+    pub(super) fn read(&mut self, mut span: impl FnMut(Range<usize>, f32)) {
+        for row in std::mem::replace(&mut self.rows, UNTOUCHED) {
+            let mut touched = UNTOUCHED;
+            for section in self.sections[row].drain(..) {
+                let columns = section.add_to(&mut self.changes);
+                touched = touched.start.min(columns.start)..touched.end.max(columns.end);
+            }
+
+            let start = row * self.width;
+            let mut sum = 0.0;
+            while !touched.is_empty() {
+                let first = touched.start;
+                sum += std::mem::take(&mut self.changes[first]);
+                touched.start += 1 + leading_zero_count(&self.changes[first + 1..touched.end]);
+                let covered = sum.abs().min(1.0);
+                if covered > COVERAGE_MIN && first < self.width {
+                    span(start + first..start + touched.start.min(self.width), covered);
+                }
+            }
+        }
+    }
+}
+
+impl Section {
+    /// Adds the section to the `changes` of its row, and returns the entries that it has modified.
+    fn add_to(&self, changes: &mut [f32]) -> Range<usize> {
+        let first = self.left as usize;
+        let columns = first..rounded_up(self.right).max(first + 1) + 1;
+        let left = self.left - first as f32;
+        let right = self.right - first as f32;
         // The horizontal distance by which `x` is to the right of the edge, averaged over the section.
         let passed = |x: f32| match x {
             _ if x <= left => 0.0,
             _ if x >= right => x - (left + right) / 2.0,
             _ => (x - left) * (x - left) / (2.0 * (right - left)),
         };
-        let start = row * (self.width + 2);
         let mut before = 0.0;
-        for (index, change) in self.changes[start + first..=start + end].iter_mut().enumerate() {
-            let covered = height * (passed((index + 1) as f32) - passed(index as f32));
+        let mut x = 0.0;
+        for change in &mut changes[columns.clone()] {
+            let covered = self.height * (passed(x + 1.0) - passed(x));
             *change += covered - before;
             before = covered;
+            x += 1.0;
         }
+        columns
     }
+}
 
-    /// Calls `pixel` with the index and coverage of each covered pixel, and clears the buffer.
-    pub(super) fn read(&mut self, mut pixel: impl FnMut(usize, f32)) {
-        for row in std::mem::replace(&mut self.rows, UNTOUCHED) {
-            let touched = std::mem::replace(&mut self.touched[row], UNTOUCHED);
-            let start = row * (self.width + 2);
-            let mut sum = 0.0;
-            for column in touched {
-                sum += std::mem::take(&mut self.changes[start + column]);
-                let covered = sum.abs().min(1.0);
-                if covered > COVERAGE_MIN && column < self.width {
-                    pixel(row * self.width + column, covered);
-                }
-            }
-        }
-    }
+/// Rounds up a coordinate, which is never negative. `f32::ceil` is a library call on x86-64.
+fn rounded_up(coordinate: f32) -> usize {
+    let whole = coordinate as u32;
+    whole as usize + usize::from((whole as f32) < coordinate)
+}
+
+fn leading_zero_count(changes: &[f32]) -> usize {
+    changes.iter().position(|change| *change != 0.0).unwrap_or(changes.len())
 }
 
 #[cfg(test)]
@@ -107,7 +139,7 @@ mod tests {
         let mut coverage = Coverage::new(4, 2);
         shapes.iter().for_each(|corners| coverage.add(corners));
         let mut pixels = vec![0.0; 8];
-        coverage.read(|index, fraction| pixels[index] = fraction);
+        coverage.read(|span, fraction| pixels[span].fill(fraction));
         pixels
     }
 
@@ -137,6 +169,6 @@ mod tests {
         let mut coverage = Coverage::new(4, 2);
         coverage.add(&ALL);
         coverage.read(|_, _| ());
-        coverage.read(|index, fraction| panic!("pixel {index} is still covered: {fraction}"));
+        coverage.read(|span, fraction| panic!("pixels {span:?} are still covered: {fraction}"));
     }
 }

@@ -106,18 +106,24 @@ impl Image {
     /// Blends `ink` into the pixels in proportion to their accumulated coverage.
     fn colour(&mut self, ink: Ink) {
         let Rgb(red, green, blue) = ink.rgb;
-        let (opacity, pixels) = (ink.opacity as f32, &mut self.pixels);
-        self.coverage.read(|index, covered| {
-            let pixel = &mut pixels[index * CHANNELS..][..CHANNELS];
-            let alpha = covered * opacity;
-            if alpha >= 1.0 {
-                return pixel.copy_from_slice(&[red, green, blue]);
-            }
-            for (channel, wanted) in pixel.iter_mut().zip([red, green, blue]) {
-                let mixed = f32::from(*channel) * (1.0 - alpha) + f32::from(wanted) * alpha;
-                *channel = (mixed + 0.5) as u8;
-            }
-        });
+        let pixels = self.pixels.as_chunks_mut::<CHANNELS>().0;
+        self.coverage
+            .read(|span, covered| blend(&mut pixels[span], [red, green, blue], covered * ink.opacity as f32));
+    }
+}
+
+fn blend(pixels: &mut [[u8; CHANNELS]], color: [u8; CHANNELS], alpha: f32) {
+    if alpha >= 1.0 {
+        return pixels.fill(color);
+    }
+    // A long span mostly lies on one color.
+    for alike in pixels.chunk_by_mut(|one, other| one == other) {
+        let mut pixel = alike[0];
+        for (channel, wanted) in pixel.iter_mut().zip(color) {
+            let mixed = f32::from(*channel) * (1.0 - alpha) + f32::from(wanted) * alpha;
+            *channel = (mixed + 0.5) as u8;
+        }
+        alike.fill(pixel);
     }
 }
 
