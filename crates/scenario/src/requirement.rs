@@ -47,7 +47,7 @@ impl Requirement {
     /// Parses `text`, which may refer to the topologies with these `names`. The error has no location.
     pub(crate) fn parse(text: &str, names: &[&str]) -> Result<Requirement, Mistake> {
         for (words, count) in [(text.trim(), None), without_agents(text.trim())] {
-            if let Ok((topology, quantity @ Quantity::Recovers)) = subject(words, names) {
+            if let Some((topology, quantity @ Quantity::Recovers)) = subject(words, names) {
                 let (agent_count, text) = (count.map(whole_count).transpose()?, text.trim().to_owned());
                 let (relation, level) = (Relation::AtLeast, 0.0);
                 return Ok(Requirement {
@@ -64,12 +64,12 @@ impl Requirement {
         let (mut of_subject, mut of_bound) = (None, None);
         for (left, sign, relation, right) in splits(text) {
             let (left, count) = match subject(left, names) {
-                Ok(_) => (left, None),
-                Err(_) => without_agents(left),
+                Some(_) => (left, None),
+                None => without_agents(left),
             };
             match subject(left, names) {
-                Err(error) => _ = of_subject.get_or_insert(error),
-                Ok((topology, quantity)) => {
+                None => _ = of_subject.get_or_insert(left),
+                Some((topology, quantity)) => {
                     let bound = |right| bound(right, quantity, (left, sign), names);
                     let (rest, own_count) = without_agents(right);
                     let parsed =
@@ -93,7 +93,7 @@ impl Requirement {
                 }
             }
         }
-        Err(of_bound.or(of_subject).unwrap_or_else(|| {
+        Err(of_bound.or_else(|| of_subject.map(|text| unknown_subject(text, names))).unwrap_or_else(|| {
             Mistake::new(format!("the requirement {text:?} has no comparison operator")).help(SYNTAX_HELP)
         }))
     }
@@ -140,7 +140,7 @@ fn without_agents(text: &str) -> (&str, Option<&str>) {
 }
 
 /// The topology that `text` names, if any, and what it measures.
-fn subject(text: &str, names: &[&str]) -> Result<(Option<usize>, Quantity), Mistake> {
+fn subject(text: &str, names: &[&str]) -> Option<(Option<usize>, Quantity)> {
     let with_name = |(index, name): (usize, &&str)| {
         let before_name = || text.strip_suffix(name)?.strip_suffix(" of ");
         let rest = after(text, name).or_else(before_name)?;
@@ -149,14 +149,17 @@ fn subject(text: &str, names: &[&str]) -> Result<(Option<usize>, Quantity), Mist
     let named = names.iter().enumerate().filter_map(with_name).max_by_key(|(length, _)| *length);
     // `hub CPU` is a metric of every topology, even if one of them is named `hub`.
     let of_all = measure(text).map(|quantity| (None, quantity));
-    of_all.or(named.map(|(_, subject)| subject)).ok_or_else(|| {
-        let words = names.iter().filter_map(|name| after(text, name)).min_by_key(|rest| rest.len());
-        let words = words.unwrap_or(text).trim();
-        match closest(words, ["ceiling", "recovery ceiling"]).filter(|_| !names.is_empty()) {
-            Some(name) => unknown_metric(words).help(format!("did you mean `{name}`?")),
-            None => unknown_metric(words),
-        }
-    })
+    of_all.or(named.map(|(_, subject)| subject))
+}
+
+/// The error for a `text` that is no [`subject`]. Its suggestion takes longer to find than a scenario takes to load.
+fn unknown_subject(text: &str, names: &[&str]) -> Mistake {
+    let words = names.iter().filter_map(|name| after(text, name)).min_by_key(|rest| rest.len());
+    let words = words.unwrap_or(text).trim();
+    match closest(words, ["ceiling", "recovery ceiling"]).filter(|_| !names.is_empty()) {
+        Some(name) => unknown_metric(words).help(format!("did you mean `{name}`?")),
+        None => unknown_metric(words),
+    }
 }
 
 /// What `words` measure.
