@@ -1,6 +1,6 @@
 //! Opens a scenario, runs it and searches it, for every front end. It prints nothing and writes no file.
 //!
-//! A front end opens a [`Study`], gives its [`Session`] the threads, the cache and a [`Watcher`], and calls `run`, `find`
+//! A front end opens a [`Study`](crate::run::Study), gives its [`Session`] the threads, the cache and a [`Watcher`], and calls `run`, `find`
 //! or the two steps of an explanation. A step that every run needs belongs in [`Session::run`], and its option in
 //! [`RunSettings`].
 
