@@ -111,7 +111,7 @@ fn recorded_studies_are_still_compared() {
 
 #[test]
 fn a_varied_scenario_can_have_another_question() {
-    let text = "agents = [2]\ntopology = [{ name = \"hub\", coordination.hub = {} }]";
+    let text = "agents = [2]\nduration = \"1 min\"\ntopology = [{ name = \"hub\", coordination.hub = {} }]";
     let study = coordination_ceiling::session::Study::from_text(text, ".").unwrap();
     let varied = study.varied(study.first(), "ceiling.agents_max=77").unwrap();
     assert_eq!(varied.ceiling.agent_count_max, 77);

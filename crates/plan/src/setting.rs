@@ -24,11 +24,13 @@ impl Setting {
             let value = runner.axis.agent_count.into();
             return is_free.then(|| Setting { key: "agents".to_owned(), value, is_whole: true });
         };
-        let label = Spelling::standard_path(&parameter.label);
+        // An override cannot name a table whose name needs an escape, so that table gets its index.
+        let is_escaped = parameter.label.contains('\\');
+        let label = Spelling::standard_path(if is_escaped { &parameter.path } else { &parameter.label });
         let value = parameter.text.parse::<f64>().ok()?;
         let key = match (parameter.path.starts_with("topology"), &loaded.scenario.topologies[..]) {
             (false, _) => label,
-            (true, [_]) => format!("topology.{label}"),
+            (true, [_]) if !is_escaped => format!("topology.{label}"),
             (true, _) => Spelling::standard_path(&parameter.path),
         };
         Some(Setting { is_whole: value.fract() == 0.0 && !key.ends_with("budget_per_day"), key, value })

@@ -1,4 +1,4 @@
-//! Tests that a number at the end of a name does not make two locks one resource.
+//! Tests that resources stay apart if their names look alike.
 
 use serde_json::Value;
 
@@ -25,4 +25,20 @@ fn the_capacity_of_numbered_locks_is_that_of_the_slower_one() {
     // An agent's cycle takes 5.047 s, and holds the lock for 45 ms.
     let capacity = ceiling["capacity"].as_f64().unwrap();
     assert!((capacity / (5.047 / 0.045) - 1.0).abs() < 0.06, "{capacity}");
+}
+
+#[test]
+fn a_lock_with_the_name_of_the_hub_has_its_own_column() {
+    let scenario = TWO_TABLES.replace("table 2", "hub").replace("independent = {}", "hub.result = \"5 ms\"");
+    let output = Sandbox::with(scenario).ceiling(&["run", "scenario.toml", "--verbose", "--quiet"]);
+    let columns = ["utilization of hub", "utilization of resource hub"];
+    assert_eq!(columns.map(|column| output.data().matches(column).count()), [1, 1], "{}", output.stdout);
+}
+
+#[test]
+fn a_plan_can_raise_a_lock_whose_name_has_a_quote() {
+    let scenario = TWO_TABLES.replace("\"table 2\"", r#"'a"b'"#);
+    let output = Sandbox::with(scenario).ceiling(&["plan", "scenario.toml", "--agents", "150", "--verbose"]);
+    assert!(output.stdout.contains("resource[1].units"), "{}", output.stdout);
+    assert!(output.stdout.contains("A run confirms"), "{}", output.stdout);
 }

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use ceiling_testing::public_data;
+use ceiling_testing::{public_data, sized, two_forms};
 use serde_json::{Value, json};
 
 use super::Sandbox;
@@ -141,11 +141,14 @@ fn a_comparison_fails_if_the_measured_throughput_falls() {
 
 #[test]
 fn a_test_that_is_not_reproduced_leaves_only_the_lighter_rates_their_numbers() {
+    two_forms!();
     let sweep = super::repo_path("tests/data/cases/vllm_sweep_with_burst.json").display().to_string();
     let median_s =
         |rate| plan_of(&Sandbox::with(""), &[&sweep, "--rate", rate])["at_target"]["p50_s"]["value"].as_f64();
     assert!(median_s("4").is_some_and(|seconds| (0.8..1.5).contains(&seconds)));
-    assert_eq!(median_s("16"), None);
+    if sized(false, true) {
+        assert_eq!(median_s("16"), None);
+    }
 }
 
 /// Forecasts the last row of each published table from the rows up to half its agents.

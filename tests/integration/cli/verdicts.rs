@@ -240,7 +240,7 @@ fn the_order_of_roles_does_not_change_the_latency() {
     two_forms!();
     let sandbox = sandbox("answers/role_order");
     let swapped = r#"role=[{ name = "worker", share = 1 }, { name = "lead", count = 4 }]"#;
-    for options in [&[][..], &["--set", swapped]] {
+    for options in first_or_all([&["--set", swapped][..], &[]]) {
         answer(&sandbox, "run", &[options, sized(&["--replicates", "2"], &[])].concat());
         let latency_s = mean(&sandbox, "task_latency_s_mean");
         assert!((latency_s - 32.0).abs() < 2.5, "{options:?}: {latency_s}");

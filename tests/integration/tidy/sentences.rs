@@ -43,7 +43,7 @@ const READERS: [&str; 4] = [
     "crates/wording/src/columns.rs",
     "crates/wording/src/fit.rs",
     // The format in which the scenarios of all releases store the caveats of their imports.
-    "crates/study/src/experiment/note/stored.rs",
+    "crates/study/src/judge/stored_caveat.rs",
     // The answers that the releases up to 0.4.0 stored as text.
     "web/src/stored.ts",
 ];

@@ -18,3 +18,10 @@ pub(super) fn resource_types<'a>(study: &RunStudy<'a>) -> Vec<(ResourceKind, &'a
     }
     types
 }
+
+/// The name of a resource among `types`. If a lock or a pool has the name of another resource, it says which it is.
+pub(super) fn label(id: &ResourceId, types: &[(ResourceKind, &ResourceId)]) -> String {
+    let name = id.to_string();
+    let has_namesake = types.iter().any(|(_, other)| *other != id && other.to_string() == name);
+    if has_namesake && matches!(id, ResourceId::Pool { .. }) { format!("resource {name}") } else { name }
+}

@@ -12,7 +12,7 @@ use super::heading;
 use crate::report::RunStudy;
 use crate::report::headline_chart::limits;
 use crate::report::remedies::status_label;
-use crate::report::resource_types::{VISIBLE_MIN, resource_types};
+use crate::report::resource_types::{VISIBLE_MIN, label, resource_types};
 
 /// The indices of the component colors that are dark enough for lines.
 const DARK_PARTS: [usize; 10] = [3, 2, 1, 6, 5, 10, 14, 7, 9, 12];
@@ -28,7 +28,7 @@ pub(super) fn resources(study: &RunStudy<'_>) -> Option<Chart> {
 fn panel(study: &RunStudy<'_>, topology: usize, types: &[(ResourceKind, &ResourceId)]) -> Panel {
     let line = |(index, (_, id)): (usize, &(ResourceKind, &ResourceId))| {
         let points: Vec<Point> = study.of_topology(topology).map(|cell| point(study, cell, id)).collect();
-        Series::new(id.to_string(), Colour::Part(DARK_PARTS[index % DARK_PARTS.len()])).with_points(points)
+        Series::new(label(id, types), Colour::Part(DARK_PARTS[index % DARK_PARTS.len()])).with_points(points)
     };
     let is_visible = |series: &Series| {
         series.points.iter().any(|point| point.value().is_some_and(|value| value >= VISIBLE_MIN))

@@ -9,7 +9,7 @@ use ceiling_wording::notation::Notation;
 
 use super::grouped;
 use crate::report::RunStudy;
-use crate::report::resource_types::resource_types;
+use crate::report::resource_types::{label, resource_types};
 
 /// The resource kinds that the main table already covers under station utilization.
 const STATIONS: [ResourceKind; 3] = [ResourceKind::Coordinator, ResourceKind::Store, ResourceKind::Inbox];
@@ -35,8 +35,8 @@ pub(super) fn utilization(study: &RunStudy<'_>) -> Option<String> {
     // The limits of named models have long names, so "utilization" is then written once.
     let names = types.iter().map(|(_, id)| {
         match has_models && !matches!(id, ResourceId::Agents(None) | ResourceId::Workers) {
-            true => id.to_string(),
-            false => format!("utilization of {id}"),
+            true => label(id, &types),
+            false => format!("utilization of {}", label(id, &types)),
         }
     });
     let heading = [if has_models { "utilization" } else { "topology" }, study.size_noun()]
