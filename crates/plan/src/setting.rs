@@ -24,13 +24,12 @@ impl Setting {
             let value = runner.axis.agent_count.into();
             return is_free.then(|| Setting { key: "agents".to_owned(), value, is_whole: true });
         };
-        // An override cannot name a table whose name needs an escape, so that table gets its index.
-        let is_escaped = parameter.label.contains('\\');
-        let label = Spelling::standard_path(if is_escaped { &parameter.path } else { &parameter.label });
+        let is_by_name = is_addressable(&parameter.label);
+        let label = Spelling::standard_path(if is_by_name { &parameter.label } else { &parameter.path });
         let value = parameter.text.parse::<f64>().ok()?;
         let key = match (parameter.path.starts_with("topology"), &loaded.scenario.topologies[..]) {
             (false, _) => label,
-            (true, [_]) if !is_escaped => format!("topology.{label}"),
+            (true, [_]) if is_by_name => format!("topology.{label}"),
             (true, _) => Spelling::standard_path(&parameter.path),
         };
         Some(Setting { is_whole: value.fract() == 0.0 && !key.ends_with("budget_per_day"), key, value })
@@ -55,6 +54,11 @@ impl Setting {
     pub(crate) fn amount(&self) -> String {
         integer(self.value)
     }
+}
+
+/// Whether an override can use this path of names. It reads a number as an index, and knows no escapes.
+fn is_addressable(label: &str) -> bool {
+    !label.contains('\\') && label.split('.').all(|segment| segment.parse::<usize>().is_err())
 }
 
 #[cfg(test)]

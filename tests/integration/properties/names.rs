@@ -171,13 +171,18 @@ fn numbers_of_answers(scenario: &str) -> Vec<String> {
 #[test]
 fn names_that_look_alike_change_no_number_of_any_answer() {
     two_forms!();
+    let mut changed_seeds = Vec::new();
     for seed in 0..sized(1, 300) {
         let lookalikes = LOOKALIKES[seed % LOOKALIKES.len()];
         let distinct = std::array::from_fn(|index| distinct_name(index, lookalikes[index]));
         let alike = Draft::scenario(seed as u64, &lookalikes.map(str::to_owned));
         let plain = Draft::scenario(seed as u64, &distinct);
-        assert_eq!(numbers_of_answers(&alike), numbers_of_answers(&plain), "{alike}");
+        if numbers_of_answers(&alike) != numbers_of_answers(&plain) {
+            eprintln!("# These two scenarios have different answers.\n{alike}\n\n{plain}\n");
+            changed_seeds.push(seed);
+        }
         // The property holds whatever the answers are, so only new scenarios need the full form again.
         record(&alike);
     }
+    assert!(changed_seeds.is_empty(), "names change the answers of the seeds {changed_seeds:?}");
 }
