@@ -6,7 +6,7 @@ use ceiling_import::summary::ImportSummary;
 use ceiling_plan::{
     CapacityPlan, PlanRequest, QueryFit, Target, plan_html, plan_json, plan_junit, plan_markdown, plan_text,
 };
-use ceiling_study::session;
+use ceiling_study::run;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
@@ -17,7 +17,7 @@ use crate::study::{Study, request_error};
 /// A plan, in the formats of `ceiling plan`.
 #[pyclass(frozen, module = "ceiling._native")]
 pub(crate) struct Plan {
-    study: Arc<session::Study>,
+    study: Arc<run::Study>,
     plan: CapacityPlan,
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ceiling_import::Import;
 use ceiling_import::internal::{Refit, refitted};
-use ceiling_study::session;
+use ceiling_study::run;
 use pyo3::prelude::*;
 
 use crate::import::{Stated, value_error, with_stated};
@@ -12,7 +12,7 @@ use crate::study::{Study, load_error};
 
 /// An imported scenario before any waits for later limits were removed. Each further limit starts from it again.
 pub(crate) struct Unfitted {
-    study: session::Study,
+    study: run::Study,
     /// The statements that were made since the import.
     later: Import,
 }
@@ -32,7 +32,7 @@ pub(crate) fn with_later_limits(current: &Study, stated: Stated) -> PyResult<Opt
 /// The scenario as it was imported, with all overrides of `current`.
 fn unfitted(current: &Study) -> PyResult<Unfitted> {
     let Some(Unfitted { study, later }) = current.1.as_deref() else {
-        return Ok(Unfitted { study: session::Study::clone(&current.0), later: Import::default() });
+        return Ok(Unfitted { study: run::Study::clone(&current.0), later: Import::default() });
     };
     let changes = current.0.sources().changes().skip(study.sources().changes().count());
     let sources =

@@ -7,9 +7,8 @@ use ceiling_core::quantities::did_you_mean;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_study::analysis::Precision;
-use ceiling_study::run::{PlanError, Portion, RunCache};
-use ceiling_study::run::{StudyError, topologies_named};
-use ceiling_study::session;
+use ceiling_study::run;
+use ceiling_study::run::{PlanError, Portion, RunCache, StudyError, topologies_named};
 use ceiling_study::session::{FindRequest, RequestError, RunSettings, metric_named};
 use coordination_ceiling::cli::wall_ns;
 use pyo3::exceptions::{PyFileNotFoundError, PyOSError, PyRuntimeError, PyValueError};
@@ -27,10 +26,10 @@ type PortionParts = (usize, u32, u32, u64);
 
 /// A scenario, ready to be run.
 #[pyclass(frozen, module = "ceiling._native")]
-pub(crate) struct Study(pub(crate) Arc<session::Study>, pub(crate) Option<Arc<Unfitted>>);
+pub(crate) struct Study(pub(crate) Arc<run::Study>, pub(crate) Option<Arc<Unfitted>>);
 
-impl From<session::Study> for Study {
-    fn from(study: session::Study) -> Study {
+impl From<run::Study> for Study {
+    fn from(study: run::Study) -> Study {
         Study(Arc::new(study), None)
     }
 }
@@ -127,14 +126,13 @@ impl Study {
             Some(root) => files.with_root(root),
             None => files,
         };
-        let study = session::Study::with_files(sources, &path, files).map_err(load_error)?;
+        let study = run::Study::with_files(sources, &path, files).map_err(load_error)?;
         Ok(study.into())
     }
 
     /// Reloads `study` as a Python object.
     pub(crate) fn reopen(study: &coordination_ceiling::session::Study) -> PyResult<Study> {
-        let reloaded =
-            session::Study::from_sources(study.sources().clone(), study.path()).map_err(load_error)?;
+        let reloaded = run::Study::from_sources(study.sources().clone(), study.path()).map_err(load_error)?;
         let reloaded = Study::from(reloaded);
         // A table without the waits for the limits of `--set` is only in memory.
         Ok(with_later_limits(&reloaded, Stated::default())?.unwrap_or(reloaded))

@@ -3,8 +3,7 @@
 use ceiling_core::metrics::Metric;
 use ceiling_report::report as current;
 use ceiling_study::analysis::Estimate;
-use ceiling_study::search::what_if;
-use ceiling_study::search::{Ending, FoundCrossover};
+use ceiling_study::search::{Ending, FoundCrossover, what_if};
 use ceiling_study::session;
 
 use crate::released::experiment::FoundCeiling;

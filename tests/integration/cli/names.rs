@@ -36,9 +36,10 @@ fn a_lock_with_the_name_of_the_hub_has_its_own_column() {
 }
 
 #[test]
-fn a_plan_can_raise_a_lock_whose_name_has_a_quote() {
-    let scenario = TWO_TABLES.replace("\"table 2\"", r#"'a"b'"#);
-    let output = Sandbox::with(scenario).ceiling(&["plan", "scenario.toml", "--agents", "150", "--verbose"]);
-    assert!(output.stdout.contains("resource[1].units"), "{}", output.stdout);
-    assert!(output.stdout.contains("A run confirms"), "{}", output.stdout);
+fn a_plan_can_raise_a_lock_whose_name_is_a_number_or_has_a_quote() {
+    for name in ["'0'", r#"'a"b'"#] {
+        let sandbox = Sandbox::with(TWO_TABLES.replace("\"table 2\"", name));
+        let plan = sandbox.ceiling(&["plan", "scenario.toml", "--agents", "150", "--verbose"]).stdout;
+        assert!(plan.contains("resource[1].units") && plan.contains("A run confirms"), "{plan}");
+    }
 }

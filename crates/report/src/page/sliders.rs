@@ -3,8 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::internal::Spelling;
 use ceiling_scenario::{Loaded, Model, Parameter};
-use ceiling_study::run::Text;
-use ceiling_study::run::{Cell, Study, execution, pooled_estimate};
+use ceiling_study::run::{Cell, Study, Text, execution, pooled_estimate};
 use ceiling_study::search::what_if::{Budget, Effort, Part, Variant};
 use serde_json::{Value, json};
 

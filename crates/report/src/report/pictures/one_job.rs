@@ -2,9 +2,8 @@
 
 use ceiling_charts::{Axis, Bar, Chart, Colour, Guide, Measure, Panel, Part, Point, Series, Size, Unit};
 use ceiling_core::metrics::{MetricKey, RunStatus};
-use ceiling_study::run::CellResult;
+use ceiling_study::run::{CellResult, CostBasis};
 
-use ceiling_study::run::CostBasis;
 use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notes::one_job::cost_noun;
 use ceiling_wording::phrases;
