@@ -8,11 +8,12 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{CeilingQuestion, Limited, Loaded, LoadedSweep, Measure, Sizes, Statement, Subject};
 
 use super::evidence::{joined, pairs};
+use super::ruling::search_for_check;
 use super::{Evidence, Ruling};
 use crate::analysis::{Estimate, Side};
 use crate::judge::Basis;
 use crate::run::{Execution, ExperimentError, SweepError, SweepPlan};
-use crate::search::{Ending, FoundCeiling, find_ceiling, find_crossover};
+use crate::search::{Ending, FoundCeiling, find_crossover};
 
 /// The results of the searches that follow the runs of a scenario.
 #[derive(Clone, Debug, Default)]
@@ -85,7 +86,6 @@ impl FollowUps {
         match statement.subject {
             Subject::Topology(one) if statement.is_requirement() && statement.measure == Measure::Ceiling => {
                 let scenario = Ruling::tolerating_losses(statement, loaded);
-                let question = CeilingQuestion { limits: scenario.ceiling.limits.clone(), ..question };
                 self.rulings
                     .insert(key, Ruling::of_ceiling(statement, (&scenario, one), &question, execution)?);
             }
@@ -123,7 +123,7 @@ fn evidence(
     execution: &Execution<'_>,
 ) -> Result<Option<Evidence>, ExperimentError> {
     let ceiling = |topology| {
-        let found = find_ceiling(&loaded.scenario, topology, question, execution);
+        let found = search_for_check(&loaded.scenario, topology, question.agent_count_max, execution);
         found.map(|found| ceiling_evidence(&found, question))
     };
     let found = match (statement.measure, statement.subject) {

@@ -12,7 +12,8 @@ use crate::judge::{Judgement, Recovery, Sample, Support, judge};
 use crate::run::execute::runs_of_cell;
 use crate::run::queues::ratios_by_period;
 use crate::run::{Cell, CellResult, Execution, ExperimentError};
-use crate::search::{SizeJudgement, SupportedSizes, find_ceiling};
+use crate::search::what_if::{SearchEffort, Searched, Variant};
+use crate::search::{FoundCeiling, SizeJudgement, SupportedSizes};
 
 /// The verdict on a check at one agent count, or from one search.
 #[derive(Clone, Debug)]
@@ -164,7 +165,7 @@ impl Ruling {
         if !scenario.grows_with_agents() {
             return Ok(Ruling::without_data(statement));
         }
-        let found = find_ceiling(scenario, topology, question, execution)?;
+        let found = search_for_check(scenario, topology, question.agent_count_max, execution)?;
         if found.answer().verdict == Support::Supported && !found.is_censored {
             return of_search(match found.estimate {
                 Some(estimate) if estimate.half_width.is_some() => with(Some(estimate), Side::Exact),
@@ -234,6 +235,18 @@ impl Ruling {
         let agent_count = first_above_bound(statement).max(scenario.agent_count_min());
         (agent_count <= question.agent_count_max && scenario.can_hold(agent_count)).then_some(agent_count)
     }
+}
+
+/// Searches for the ceiling that a check is about, up to `agent_count_max`.
+pub(super) fn search_for_check(
+    scenario: &Model,
+    topology: usize,
+    agent_count_max: u32,
+    execution: &Execution<'_>,
+) -> Result<FoundCeiling, ExperimentError> {
+    let cell = Cell { topology, agent_count: scenario.agent_counts[0] };
+    let effort = SearchEffort { agent_count_max, ..SearchEffort::FULL };
+    Variant::of_model(scenario.clone(), cell, execution).search(&Searched::Agents, effort)
 }
 
 /// The smallest agent count that meets a lower bound, or violates an upper one.

@@ -17,7 +17,7 @@ use crate::run::{QueueLoad, RunResult, queue_loads};
 const RISE_LOAD_FACTOR_MIN: f64 = 1.5;
 
 /// A smaller rise of the demand per task may be chance, because the lighter load may have a single short run.
-const RISE_FACTOR_MIN: f64 = 1.15;
+pub(crate) const RISE_FACTOR_MIN: f64 = 1.15;
 
 /// A larger rise of a store's demand for each doubling of the load is no search of an index, which holds more than a
 /// hundred outcomes (1 ÷ log₂ 100 = 0.15).

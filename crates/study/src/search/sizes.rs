@@ -4,6 +4,8 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Model;
 
 use super::FoundCeiling;
+use crate::analysis::DemandCurve;
+use crate::analysis::demand_curve::Reading;
 use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use crate::judge::{Basis, Caveat, Judgement, Outlook, Plateau, Sample, Support, judge};
 use crate::run::CellResult;
@@ -240,6 +242,8 @@ impl<'a> SupportedSizes<'a> {
         if high < SATURATED_RATIO && to <= INTERPOLATED_FACTOR_MAX * from {
             return Some(from + (to - from) * (limit.level - low) / (high - low));
         }
-        (limit.level <= EXTRAPOLATED_FACTOR_MAX * low).then(|| (from * limit.level / low).min(to))
+        let reached =
+            DemandCurve::proportional(Reading { load: from, utilization: low }).reaches(limit.level)?;
+        (reached <= EXTRAPOLATED_FACTOR_MAX * from).then(|| reached.min(to))
     }
 }

@@ -13,10 +13,7 @@ use ceiling_scenario::Model;
 use ceiling_sim::replicate_seed;
 
 use super::steadiness::has_constant_work;
-
-/// After this many latencies, clients that [start out of step](starts_out_of_step) arrive at a rate that is steady within
-/// 0.1 %.
-const SETTLING_LATENCY_COUNT: f64 = 3.0;
+use crate::search::what_if::WARM_UP_CYCLE_COUNT;
 
 /// Whether the first think time spreads the clients as later ones do: it is memoryless, and no shorter than a latency.
 fn starts_out_of_step(think: &Sampler, latency_s: f64) -> bool {
@@ -58,7 +55,7 @@ impl WindowArrivals<'_> {
         let (rate_hz, work_s): (f64, f64) = match arrivals {
             ArrivalPlan::Closed { think, .. }
                 if starts_out_of_step(think, latency_s)
-                    && window_s.start >= SETTLING_LATENCY_COUNT * latency_s =>
+                    && window_s.start >= WARM_UP_CYCLE_COUNT * latency_s =>
             {
                 let client_count = arrivals.client_count(agent_count) as u32;
                 let of_client = |client: u32| {

@@ -158,7 +158,7 @@ pub(super) fn step_by_load(
 }
 
 /// Probes a value if that is sufficient, and measures it otherwise. At the ends of the range a probe must be
-/// conclusive, because no later step can correct it.
+/// far below the limits, because no later step can correct it.
 fn probe_or_measure(
     objective: &mut dyn Objective,
     range: Range,
@@ -168,13 +168,6 @@ fn probe_or_measure(
     let is_end = value <= range.min || value >= range.max;
     match objective.probe(value, far_load)? {
         Some(measurement) if !is_end || measurement.is_far() => Ok(measurement),
-        Some(measurement)
-            if value >= range.max
-                && objective.is_conclusive(&measurement)
-                && objective.broken(&measurement).is_any() =>
-        {
-            Ok(measurement)
-        }
         _ => measure_roughly(objective, range, value),
     }
 }
@@ -328,11 +321,7 @@ pub(super) fn bracket_both_ways(
     range: Range,
     start: f64,
 ) -> Result<Bracket, Halt> {
-    let at_start = measure_roughly(objective, range, start)?;
-    let holds_at_start = !objective.broken(&at_start).is_any();
-    // An overloaded replay may retry its calls very often, so the steps upward first stop just beyond the limit on utilization.
-    let is_careful = holds_at_start && objective.is_coarse_replay() && !at_start.is_saturated;
-    let mut stop = at_start.load.filter(|_| is_careful).map(|load| STEP_MARGIN * start / load.min(1.0));
+    let holds_at_start = !broken_at(objective, range, start)?.is_any();
     let ended = |farthest: f64, is_budget_spent| match holds_at_start {
         true => Bracket::Holds { up_to: farthest, is_budget_spent },
         false => Bracket::Breaks { from: farthest, is_budget_spent },
@@ -343,9 +332,7 @@ pub(super) fn bracket_both_ways(
     while ways.iter().any(|(_, last)| last.is_some()) {
         for (factor, last) in &mut ways {
             let Some(from) = *last else { continue };
-            let stopped = stop.take_if(|stop| *factor > 1.0 && *stop < from * *factor);
-            let value = stopped.map(|stop| range.nearest(stop)).filter(|stop| *stop > from);
-            let value = value.unwrap_or(range.nearest(from * *factor));
+            let value = range.nearest(from * *factor);
             let is_new = value != from;
             match if is_new { broken_at(objective, range, value) } else { Err(Halt::OutOfRange) } {
                 Ok(broken) if broken.is_any() == holds_at_start => {

@@ -24,8 +24,6 @@ pub enum FoundBeside {
 
 /// The number of replicates that are compared with the original runs before a new search starts.
 const COMPARED_REPLICATES: u32 = 2;
-/// One replicate is enough if it has this many events.
-const COMPARED_EVENT_COUNT: u64 = 100_000;
 
 /// Searches for the ceiling of a topology, starting from the `known` ceiling of another scenario. It uses runs of the
 /// same length, and adds replicates until the change is measured precisely.
@@ -78,8 +76,7 @@ fn is_unmoved(
 ) -> Result<bool, ExperimentError> {
     let scenario = nearest.length.applied(Cow::Borrowed(scenario));
     let cell = Cell { topology, agent_count: nearest.agent_count };
-    let count = if nearest.first().counts.events < COMPARED_EVENT_COUNT { COMPARED_REPLICATES } else { 1 };
-    for (replicate, before) in (0..count).zip(&nearest.runs) {
+    for (replicate, before) in (0..COMPARED_REPLICATES).zip(&nearest.runs) {
         let runs = runs_of_cell(&scenario, cell, replicate..replicate + 1, execution)?;
         if !is_same(&runs[0], before, question) {
             return Ok(false);

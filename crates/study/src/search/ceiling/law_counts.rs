@@ -4,13 +4,11 @@ use super::crossed::Crossed;
 use super::length::RunSize;
 use super::search::Search;
 
-/// The extra agent counts measured for the scalability law, as multiples of the crossing, and their replicates.
-const AROUND: &[(f64, u32)] = &[(0.125, 2), (0.25, 2), (0.5, 2), (2.0, 2), (4.0, 2)];
-const AROUND_COSTLY: &[(f64, u32)] = &[(0.25, 2), (2.0, 1)];
-const AROUND_LARGE: &[(f64, u32)] = &[(0.125, 2)];
+/// The extra agent counts measured for the scalability law, as multiples of the crossing.
+const FACTORS: [f64; 5] = [0.125, 0.25, 0.5, 2.0, 4.0];
 
-/// From this number of events, a run at the crossing is costly. With large runs, the law mostly uses those of the search.
-const COSTLY_EVENT_COUNT: f64 = 300_000.0;
+/// The replicates at each of them, which are the fewest that show a variance.
+const REPLICATE_COUNT: u32 = 2;
 
 impl Search<'_> {
     /// Measures values below and above the crossing for the scalability law. A failure here does not affect the search
@@ -23,16 +21,9 @@ impl Search<'_> {
         if is_large && has_small_runs {
             return;
         }
-        let replicates_at = |(factor, replicate_count): &(f64, u32)| {
-            let value = self.range.nearest(factor * estimate.mean);
-            (value < self.range.max).then_some((value, *replicate_count))
-        };
-        let around = match self.objective.run_event_count(estimate.mean) {
-            _ if is_large => AROUND_LARGE,
-            event_count if event_count >= COSTLY_EVENT_COUNT => AROUND_COSTLY,
-            _ => AROUND,
-        };
-        let wanted: Vec<(f64, u32)> = around.iter().filter_map(replicates_at).collect();
+        let values = FACTORS.into_iter().map(|factor| self.range.nearest(factor * estimate.mean));
+        let within = values.filter(|value| *value < self.range.max);
+        let wanted: Vec<(f64, u32)> = within.map(|value| (value, REPLICATE_COUNT)).collect();
         self.objective.look_ahead(&wanted, None);
         for (value, replicate_count) in wanted {
             if self.objective.evaluate(value, replicate_count).is_err() {

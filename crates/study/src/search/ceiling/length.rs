@@ -46,7 +46,7 @@ const LONGER_FACTOR_MAX: f64 = 200.0;
 const WARM_UP_STEP: f64 = 1.25;
 
 /// The minimum warm-up and window, in client cycles or latencies.
-const CYCLE_COUNT_MIN: f64 = 2.0;
+pub(super) const CYCLE_COUNT_MIN: f64 = 2.0;
 
 /// Before the first run, the latency is assumed to be this multiple of the longest step.
 const GUESSED_STEP_COUNT: f64 = 4.0;

@@ -19,11 +19,8 @@ use crate::run::{RunResult, fullest_resource, queue_loads};
 /// A value this far from its threshold needs no more replicates. For thresholds above 1, the distance is relative.
 const CONCLUSIVE_DISTANCE: f64 = 0.2;
 
-/// A time needs no more replicates if the logarithm of its ratio to the threshold reaches this size, which is about a
-/// factor of two.
-const CONCLUSIVE_LOG_RATIO: f64 = 0.7;
-
-/// Up to this fraction of the limit, a probe is enough to show that the limit holds.
+/// Up to this fraction of the limit, a probe is enough to show that the limit holds. A time that is as far from its limit, on
+/// either side, needs no more replicates.
 pub(super) const FAR_LOAD: f64 = 0.5;
 
 /// A utilization this far below its threshold is below it by more than noise.
@@ -90,11 +87,6 @@ pub(super) trait Objective {
     /// Returns how precisely one run at a value measures the limited metrics.
     fn run_size(&self, _: f64) -> RunSize {
         RunSize::Small
-    }
-
-    /// The events of the first run at the measured value that is nearest to `value`.
-    fn run_event_count(&self, _value: f64) -> f64 {
-        0.0
     }
 
     /// Caps `value` at the largest value whose run is expected to stay within the per-run budget.
@@ -215,13 +207,6 @@ impl Objective for Criteria<'_> {
         if self.is_linear() { self.evaluations.run_size(value) } else { RunSize::Small }
     }
 
-    fn run_event_count(&self, value: f64) -> f64 {
-        let distance = |one: &&Evaluation| (one.value - value).abs();
-        let nearest =
-            self.evaluations.done.iter().min_by(|one, other| distance(one).total_cmp(&distance(other)));
-        nearest.map_or(0.0, |one| one.first().counts.events as f64)
-    }
-
     fn within_run_budget(&self, value: f64) -> f64 {
         self.evaluations.within_run_budget(value)
     }
@@ -261,7 +246,7 @@ impl Objective for Criteria<'_> {
         let margins = measurement.scores.iter().enumerate().map(|(index, scores)| {
             let plain =
                 self.limits.get(index).map_or(CONCLUSIVE_DISTANCE, |limit| match limit.limited.unit() {
-                    "s" => CONCLUSIVE_LOG_RATIO,
+                    "s" => -libm::log(FAR_LOAD),
                     _ => CONCLUSIVE_DISTANCE * limit.level.max(1.0),
                 });
             scores.as_deref().map_or(-1.0, |scores| mean(scores) / plain)

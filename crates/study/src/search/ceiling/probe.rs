@@ -6,12 +6,9 @@ use ceiling_scenario::Model;
 use super::arrivals::are_memoryless;
 use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
-use super::length::{LONG_EVENT_COUNT, Length, is_mostly_uncensored, is_throttled};
+use super::length::{CYCLE_COUNT_MIN, LONG_EVENT_COUNT, Length, is_mostly_uncensored, is_throttled};
 use super::steadiness::has_constant_work;
 use crate::run::RunResult;
-
-/// The warm-up and the window of a probe, in mean latencies.
-const LATENCY_COUNTS: (f64, f64) = (2.0, 1.0);
 
 /// The window of a brief probe covers at least these many mean latencies and workflows. It is too noisy to locate a limit,
 /// but can show that the limit is far away.
@@ -77,15 +74,15 @@ impl Evaluations<'_> {
         let uncensored = self.done.iter().map(Evaluation::first).filter(|run| is_mostly_uncensored(run));
         let latency_s =
             uncensored.filter_map(|run| run.figures.value(MetricKey::TaskLatencyMean)).reduce(f64::min)?;
-        let (before, within) = LATENCY_COUNTS;
         let volume = self.volume(value, agent_count)?;
         let brief_s = (BRIEF_WORKFLOW_COUNT / volume.workflow_count * whole.as_s())
             .max(BRIEF_LATENCY_COUNT * latency_s);
-        let of_window = |window_s| Length::of_window(before * latency_s, window_s, 0.0, whole.as_s());
-        let probe = of_window(within * latency_s);
+        let of_window =
+            |window_s| Length::of_window(CYCLE_COUNT_MIN * latency_s, window_s, 0.0, whole.as_s());
+        let probe = of_window(latency_s);
         // Clients that start together arrive in waves, and a brief window could fall between two.
         let allows_brief =
-            brief_s <= within * latency_s / 2.0 && are_memoryless(&scenario.workload.arrivals, latency_s);
+            brief_s <= latency_s / 2.0 && are_memoryless(&scenario.workload.arrivals, latency_s);
         let duration_ratio = self.length(scenario, value, agent_count).duration_ratio;
         let is_long = duration_ratio * volume.event_count >= LONG_EVENT_COUNT;
         (is_long && latency_s > 0.0 && probe.duration_ratio <= duration_ratio / 2.0)

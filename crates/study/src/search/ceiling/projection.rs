@@ -11,9 +11,7 @@ use super::length::RunSize;
 use super::objective::{FAR_LOAD, Objective};
 use super::variable::Range;
 use crate::judge::Usage;
-
-/// The CPU time per task counts as constant if it grows by at most this factor between two agent counts.
-const COST_GROWTH_MAX: f64 = 1.25;
+use crate::judge::demand::RISE_FACTOR_MIN;
 
 /// Returns a bracket without large runs, if the runs at `value` allow it. Their `load` is far below the limits.
 pub(super) fn shortcut(objective: &dyn Objective, range: Range, value: f64, load: f64) -> Option<Bracket> {
@@ -42,7 +40,7 @@ impl Evaluations<'_> {
         let before = smaller.max_by(|one, other| one.value.total_cmp(&other.value))?;
         let cost_s = |one: &Evaluation| one.first().figures.value(MetricKey::CoordinationCpu);
         let has_constant_cost =
-            cost_s(last)? <= COST_GROWTH_MAX * cost_s(before)? && scenario.behavior.reuse.scan.is_zero();
+            cost_s(last)? <= RISE_FACTOR_MIN * cost_s(before)? && scenario.behavior.reuse.scan.is_zero();
         let usage = first_usage(last);
         let lighter = first_usage(before);
         let are_agents_constant = self.variable.has_constant_agent_utilization();

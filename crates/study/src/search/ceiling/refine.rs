@@ -129,9 +129,6 @@ pub(super) fn locate_by_proportion(
     replicate_count: u32,
 ) -> Result<Option<Crossing>, Halt> {
     let around = estimate(objective, range, bracket)?;
-    // An end of the bracket may have a run already.
-    let is_near = |end: &f64| (end - around).abs() <= NEAR_RATIO_MAX * around;
-    let around = [bracket.holds, bracket.breaks].into_iter().find(is_near).unwrap_or(around);
     let mut design = [0.125, 0.25, 1.0].map(|factor| range.nearest(factor * around));
     if design[0] <= range.min {
         return Ok(None);
@@ -231,9 +228,9 @@ fn measure_design(
     objective.look_ahead(&design.map(|value| (value, replicate_count)), Some(design[1]));
     let mut measurements = Vec::with_capacity(design.len());
     for value in design {
-        // If the first run exceeds its budget, the other replicates would too.
-        let is_over_budget = objective.evaluate(value, 1)?.is_over_budget;
-        measurements.push(objective.evaluate(value, if is_over_budget { 1 } else { replicate_count })?);
+        let measurement = objective.evaluate(value, replicate_count)?;
+        let is_over_budget = measurement.is_over_budget;
+        measurements.push(measurement);
         if is_over_budget {
             break;
         }

@@ -112,8 +112,7 @@ impl<'g> Search<'g> {
                 self.holds_at = Some(up_to);
                 // A single replicate may have decided the result, but an interval needs more.
                 if !is_budget_spent && !self.objective.probed(up_to).is_some_and(|probe| probe.is_far()) {
-                    let is_large = self.objective.run_size(up_to) == RunSize::Large;
-                    self.objective.evaluate(up_to, if is_large { 2 } else { BRIEF_REPLICATES })?;
+                    self.objective.evaluate(up_to, BRIEF_REPLICATES)?;
                 }
                 Ok(if is_budget_spent { Ending::BudgetSpent } else { Ending::HoldsThroughout })
             }
