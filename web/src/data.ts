@@ -95,7 +95,7 @@ export async function unpacked(id: "data" | "simulator"): Promise<ArrayBuffer> {
   return gunzipped(id === "simulator" ? bytesOfBase85(text) : bytesOf(text));
 }
 
-/** Decodes what `base85` in `crates/report/src/page/html.rs` writes. */
+/** Decodes what `crates/report/src/page/base85.rs` writes. */
 function bytesOfBase85(text: string): Uint8Array<ArrayBuffer> {
   const padded = text.replaceAll("~", "<").padEnd(5 * Math.ceil(text.length / 5), "w");
   const words = new DataView(new ArrayBuffer((padded.length / 5) * 4));

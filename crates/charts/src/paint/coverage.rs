@@ -128,7 +128,10 @@ fn rounded_up(coordinate: f32) -> usize {
 }
 
 fn leading_zero_count(changes: &[f32]) -> usize {
-    changes.iter().position(|change| *change != 0.0).unwrap_or(changes.len())
+    // Most of a row lies between two edges. A whole block is tested with a few vector instructions.
+    let is_zero = |block: &&[f32; 16]| block.iter().fold(0, |bits, change| bits | change.to_bits()) == 0;
+    let skipped = 16 * changes.as_chunks::<16>().0.iter().take_while(is_zero).count();
+    changes[skipped..].iter().position(|change| *change != 0.0).map_or(changes.len(), |index| skipped + index)
 }
 
 #[cfg(test)]

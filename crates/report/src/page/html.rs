@@ -16,10 +16,8 @@ use crate::report::latency_part_names;
 
 const SCRIPT: &str = include_str!("assets/page.js");
 const STYLE: &str = include_str!("assets/page.css");
-const SIMULATOR: &[u8] = include_bytes!("assets/simulator.wasm.gz");
-
-const BASE85_DIGITS: &[u8; 85] =
-    b"#$%&'()*+,-./0123456789:;~=>?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[\\]^_`abcdefghijklmnopqrstuvw";
+/// `assets/simulator.wasm.gz`, as the build script has encoded it.
+const SIMULATOR: &str = include_str!(concat!(env!("OUT_DIR"), "/simulator.base85"));
 
 /// Larger data get a faster compression, because the best one would take longer than a sweep of small cells.
 const LARGE_DATA_BYTES: usize = 4 << 20;
@@ -43,7 +41,7 @@ struct PageTemplate<'a> {
     script: &'static str,
     contents: Option<Contents>,
     data: String,
-    simulator: String,
+    simulator: &'static str,
 }
 
 impl Page {
@@ -90,7 +88,7 @@ impl Page {
             script: SCRIPT,
             contents: (self.plan.is_some() || !self.results.is_empty()).then(|| Contents::of(&data)),
             data: compressed(&data),
-            simulator: base85(SIMULATOR),
+            simulator: SIMULATOR,
         };
         template.render().expect("the template renders to a string")
     }
@@ -124,49 +122,4 @@ fn compressed(data: &Value) -> String {
     let mut encoder = GzEncoder::new(Vec::new(), level);
     encoder.write_all(text.as_bytes()).expect("writing to memory cannot fail");
     STANDARD.encode(encoder.finish().expect("writing to memory cannot fail"))
-}
-
-/// Encodes four bytes as five characters from `#` to `w`, which is 6 % shorter than Base64. `~` stands for `<`, which
-/// could end the element. A last group of `n` bytes has `n + 1` characters.
-fn base85(bytes: &[u8]) -> String {
-    let mut padded = bytes.to_vec();
-    padded.resize(bytes.len().next_multiple_of(4), 0);
-    let mut text = vec![0; padded.len() / 4 * 5];
-
-    // Every page has 3 MB of these groups. Without optimization, iterators take several times as long as patterns.
-    let mut groups = padded.as_chunks::<4>().0;
-    let mut outputs = text.as_chunks_mut::<5>().0;
-    while let [group, other_groups @ ..] = groups
-        && let [output, other_outputs @ ..] = outputs
-    {
-        let value = u32::from_be_bytes(*group) as usize;
-        *output = [
-            BASE85_DIGITS[value / (85 * 85 * 85 * 85)],
-            BASE85_DIGITS[value / (85 * 85 * 85) % 85],
-            BASE85_DIGITS[value / (85 * 85) % 85],
-            BASE85_DIGITS[value / 85 % 85],
-            BASE85_DIGITS[value % 85],
-        ];
-        groups = other_groups;
-        outputs = other_outputs;
-    }
-    text.truncate(text.len() - (padded.len() - bytes.len()));
-    String::from_utf8(text).expect("the digits are ASCII")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn base85_has_the_digits_of_each_group_and_shortens_the_last() {
-        for value in (0..85).chain([85 * 85 + 25, 0x0102_0304, u32::MAX]) {
-            let digit = |power| char::from(b'#' + (value / 85_u32.pow(power) % 85) as u8);
-            let expected = String::from_iter([4, 3, 2, 1, 0].map(digit)).replace('<', "~");
-            assert_eq!(base85(&value.to_be_bytes()), expected);
-        }
-        let whole = base85(&[9, 8, 7, 6, 5, 4, 0, 0]);
-        assert_eq!(base85(&[9, 8, 7, 6, 5, 4]), whole[..8]);
-        assert_eq!(base85(&[]), "");
-    }
 }

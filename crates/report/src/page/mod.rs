@@ -8,6 +8,8 @@
 //! of the last release, so the page compares it with its results before it uses it (`web/src/agreement`).
 
 mod animation;
+#[cfg(test)]
+mod base85;
 #[cfg(feature = "files")]
 mod contents;
 #[cfg(feature = "files")]
