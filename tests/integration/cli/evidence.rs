@@ -9,8 +9,9 @@ fn plan(names: &[&str], options: &str) -> Value {
     let path = |name: &&str| repo_path(&format!("tests/data/services/{name}.jsonl.gz")).display().to_string();
     let paths: Vec<String> = names.iter().map(path).collect();
     let common = ["plan", "--format", "json", "--replicates", "2"].into_iter();
-    let arguments: Vec<&str> =
-        common.chain(paths.iter().map(String::as_str)).chain(options.split(' ')).collect();
+    let brief = sized("--set duration=5min --set warm_up=1min --set ceiling.precision=10%", "");
+    let options = options.split(' ').chain(brief.split_whitespace());
+    let arguments: Vec<&str> = common.chain(paths.iter().map(String::as_str)).chain(options).collect();
     let output = Sandbox::with("").ceiling(&arguments);
     serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr))
 }
@@ -35,6 +36,7 @@ fn a_probe_proves_the_application_but_not_the_provider() {
 
 #[test]
 fn a_limit_belongs_to_its_process_with_the_recorded_skew() {
+    two_forms!();
     let planned = plan(&["pool_light", "pool_probe_no"], "--rate 2.3");
     assert_eq!(planned["verdict"], "no");
     // It would be 3 if the processes were equally loaded.
@@ -43,6 +45,7 @@ fn a_limit_belongs_to_its_process_with_the_recorded_skew() {
 
 #[test]
 fn the_capacity_is_the_throughput_at_which_a_probe_levels_off() {
+    two_forms!();
     let planned = plan(&["graph_light", "graph_probe_no"], "--scale 5 --no-other-limits");
     assert_eq!(planned["verdict"], "no");
     assert!((0.9..1.1).contains(&planned["capacity"]["value"].as_f64().unwrap()), "{planned}");

@@ -78,6 +78,7 @@ fn unequal_cores_that_limit_a_topology_are_stated_and_give_no_ratio_to_the_large
 
 #[test]
 fn the_stated_cores_are_those_that_work_at_the_compared_loads() {
+    two_forms!();
     let run = |agents: &str, more: &str, first: &str, second: &str| {
         let scenario = format!(
             r#"
@@ -99,6 +100,9 @@ fn the_stated_cores_are_those_that_work_at_the_compared_loads() {
     let tree = "hierarchy = { fan_out = 4, levels = 2, hub.cores = 1 }";
     assert!(!run("[4, 40]", "", "hub.cores = 4", tree).contains("are unequal"));
     assert_says(&run("[4, 40]", "", "hub.cores = 5", tree), "4 in `b`; 5 in `a`.");
+    if sized(true, false) {
+        return;
+    }
     // Both ceilings lie beyond the agent counts.
     assert_says(&run("[2, 4]", "", "hub.cores = 4", "hub.cores = 16"), "4 in `a`; 16 in `b`.");
     // The agents have three hosts at the largest count, but one at their ceiling.

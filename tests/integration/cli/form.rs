@@ -55,7 +55,7 @@ fn the_answer_for_a_template_has_two_lines_for_each_topology_and_three_more() {
 #[test]
 fn the_plan_for_a_recording_fits_twenty_lines() {
     two_forms!();
-    for path in files("tests/data/recordings", ".jsonl.gz", &["agents_sdk_429"]) {
+    for path in files("tests/data/recordings", ".jsonl.gz", &["langgraph_openinference_3users"]) {
         let sandbox = Sandbox::with("");
         let plan = sandbox
             .narrow(&[&["plan", &path, "--scale", "3", "--quiet", "--out", "out"], brief()].concat())

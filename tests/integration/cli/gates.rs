@@ -1,5 +1,7 @@
 //! Tests that `compare` fails on each loss and on doubt, passes what has been mended, and tells CI the same.
 
+use ceiling_testing::{first_or_all, sized, two_forms};
+
 use super::{CommandOutput, Sandbox};
 
 const PLAIN: &str = r#"
@@ -62,13 +64,16 @@ fn adding_a_source_of_losses_fails_and_removing_it_passes() {
 
 #[test]
 fn dropped_messages_fail() {
-    let output = with_change(ROOM, "inbox.capacity=1").ceiling(&["compare", "old", "new"]);
+    two_forms!();
+    let output = with_change(&ROOM.replace("20 h", sized("6 h", "20 h")), "inbox.capacity=1")
+        .ceiling(&["compare", "old", "new"]);
     assert!(output.code == Some(98) && output.stdout.contains("dropped messages"), "{output:?}");
 }
 
 #[test]
 fn a_harm_fails_with_any_number_of_replicates() {
-    for count in 1..=4 {
+    two_forms!();
+    for count in first_or_all([2, 1, 3, 4]) {
         let scenario =
             PLAIN.replace("replicates = 2", &format!("replicates = {count}")).replace("600 s", "100 s");
         let sandbox = with_change(&scenario, "workload.task.solve.exponential.mean=3s");
@@ -155,9 +160,10 @@ fn ceilings_for_other_requirements_pass_only_on_request() {
 
 #[test]
 fn searches_and_plans_gate_the_work_at_the_own_load() {
+    two_forms!();
     let scenario = PLAIN.replace("independent = {}", "hub = { cores = 1, result = '100 ms' }");
     let sandbox = Sandbox::with(scenario);
-    for command in ["find", "plan"] {
+    for command in first_or_all(["find", "plan"]) {
         for (out, solve) in [("old", "2 s"), ("slow", "4 s"), ("fast", "1 s")] {
             let (out, solve) =
                 (format!("{command}/{out}"), format!("workload.task.solve.exponential.mean='{solve}'"));

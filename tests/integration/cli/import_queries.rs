@@ -2,11 +2,12 @@
 
 use std::fs;
 
+use ceiling_testing::{first_or_all, two_forms};
 use insta::assert_snapshot;
 use serde_json::json;
 
-use super::Sandbox;
 use super::population::{Row, direction, rows};
+use super::{NO_SEARCH, Sandbox};
 
 const IMPORT: [&str; 4] = ["import", "queries.jsonl", "--out", "mine.toml"];
 
@@ -111,7 +112,8 @@ fn unlabeled_queries_have_unknown_wrong_hits_until_pairs_are_judged() {
 
 /// Runs the imported scenario with three agents, and returns a function from a metric to its mean with the shared store.
 fn simulated(sandbox: &Sandbox) -> impl Fn(&str) -> Option<f64> + use<> {
-    let run = sandbox.ceiling(&["run", "mine.toml", "--agents", "3", "--format", "csv"]);
+    let run = sandbox
+        .ceiling(&[&["run", "mine.toml", "--agents", "3", "--format", "csv"][..], &NO_SEARCH].concat());
     let table = run.data().to_owned();
     move |metric| {
         let mut rows = table.lines().map(|line| line.split(',').collect::<Vec<&str>>());
@@ -121,7 +123,8 @@ fn simulated(sandbox: &Sandbox) -> impl Fn(&str) -> Option<f64> + use<> {
 
 #[test]
 fn the_scenario_runs_and_reports_only_what_the_queries_show() {
-    for has_labels in [true, false] {
+    two_forms!();
+    for has_labels in first_or_all([true, false]) {
         let sandbox = sandbox(&rows(1_000, 1), has_labels);
         sandbox.ceiling(&IMPORT).data();
         let mean = simulated(&sandbox);
@@ -139,7 +142,8 @@ fn the_scenario_runs_and_reports_only_what_the_queries_show() {
 
 #[test]
 fn the_scenario_runs_without_hits_and_with_nearly_only_hits() {
-    for (different_count, range) in [(500, 0.0..0.01), (3, 0.9..1.01)] {
+    two_forms!();
+    for (different_count, range) in first_or_all([(3, 0.9..1.01), (500, 0.0..0.01)]) {
         let row = |(row, index): (Row, u64)| Row { embedding: direction(index % different_count), ..row };
         let sandbox = sandbox(&rows(500, 1).into_iter().zip(0..).map(row).collect::<Vec<Row>>(), true);
         sandbox.ceiling(&IMPORT).data();

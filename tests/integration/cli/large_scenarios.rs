@@ -47,7 +47,7 @@ fn too_many_topologies_for_a_chart_still_produce_tables() {
 fn a_thousand_phases_take_little_memory() {
     two_forms!();
     let phases =
-        tables(sized(100, 1000), |number| format!("{{ name = 'p{number}', duration = '1 s', load = 1 }}"));
+        tables(sized(8, 1000), |number| format!("{{ name = 'p{number}', duration = '1 s', load = 1 }}"));
     run_with_memory_limit(&Sandbox::with(format!("{BRIEF}{HUB}\nworkload.phase = [{phases}]")));
 }
 

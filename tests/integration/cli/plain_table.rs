@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use ceiling_testing::{public_data, sized, two_forms};
+use ceiling_testing::{every, public_data, sized, two_forms};
 use serde_json::{Value, json};
 
 use super::Sandbox;
@@ -34,6 +34,7 @@ fn plan(table: &str, users: &str, requirement: &str) -> Value {
 
 #[test]
 fn the_rows_answer_within_the_table_and_no_latency_gets_a_yes_beyond_it() {
+    two_forms!();
     let cases = [
         (FALLING, "10", "p95 latency < 7 s", "yes"),
         (FALLING, "20", "p95 latency < 7 s", "unknown"),
@@ -55,7 +56,7 @@ fn the_rows_answer_within_the_table_and_no_latency_gets_a_yes_beyond_it() {
         ("Threads,Time (s)\n1,120\n2,63\n4,35\n8,24\n", "8", "backlog done < 30 s", "yes"),
         ("VUs;rps\n10;10\n50;50\n200;199\n", "400", "throughput >= 300 /s", "unknown"),
     ];
-    for (table, users, requirement, verdict) in cases {
+    for (table, users, requirement, verdict) in every(4, cases) {
         let planned = plan(table, users, requirement);
         assert_eq!(planned["verdict"], verdict, "{users} users, {requirement}: {planned}");
         assert_eq!(planned["bottleneck"], Value::Null);

@@ -21,7 +21,7 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     two_forms!();
     let sandbox = comparison();
     // The agent counts lie around the ceilings of the hubs.
-    let hubs = ["--agents", "150,200,250", "--topology", "central hub,hub with memory"];
+    let hubs = ["--agents", "150,200,250", "--topology", "central hub,hub with memory", "--replicates", "2"];
     let (cells, last_label) = sized(
         (&hubs[..], "hub with memory"),
         (&["--agents", "10,100,150,200,250"], "tasks/s with 250 agents"),

@@ -3,7 +3,7 @@
 use ceiling_testing::{sized, two_forms};
 use serde_json::Value;
 
-use super::{Sandbox, repo_path};
+use super::{NO_SEARCH, Sandbox, repo_path};
 
 /// A small system that supports 80 agents, and does not recover with 70.
 const SMALL: &str = r#"
@@ -40,16 +40,28 @@ fn assert_matches_truth(name: &str, cause: &str) {
     assert!(recovery["causes"][0] == cause && recovery["cured_load"] == recovery["load"], "{recovery}");
 }
 
+/// Asserts that `count` agents recover. That takes far fewer events than the search for a load that does not.
+fn assert_recovers(name: &str, count: &str, more: &[&str]) {
+    let arguments = ["run", "scenario.toml", "--agents", count, "--require", "recovers"];
+    Sandbox::with(data(name)).ceiling(&[&arguments[..], &NO_SEARCH, more].concat()).data();
+}
+
 #[test]
 fn retried_timeouts_match_an_independent_simulation() {
     two_forms!();
-    assert_matches_truth("timeouts", "retries");
+    assert_recovers("timeouts.toml", "300", &[]);
+    if sized(false, true) {
+        assert_matches_truth("timeouts", "retries");
+    }
 }
 
 #[test]
 fn expiring_leases_match_an_independent_simulation() {
     two_forms!();
-    assert_matches_truth("leases", "leases");
+    assert_recovers("leases.toml", "110", &[]);
+    if sized(false, true) {
+        assert_matches_truth("leases", "leases");
+    }
 }
 
 #[test]
@@ -91,13 +103,16 @@ fn the_controls_get_no_second_ceiling() {
     two_forms!();
     assert_eq!(found(&data("bounded_queue.toml"), &[])["verdict"], "yes");
     assert_eq!(found(&data("closed_loop.toml"), &[]), Value::Null);
-    assert_eq!(found(&data("closed_loop.toml"), &["--set", "recovery={}"])["verdict"], "yes");
+    if sized(false, true) {
+        assert_eq!(found(&data("closed_loop.toml"), &["--set", "recovery={}"])["verdict"], "yes");
+    }
 }
 
 #[test]
 fn the_ceiling_lies_between_the_loads_at_which_a_real_server_recovered_and_failed() {
     two_forms!();
-    for (serves, bounds) in &[(true, 200.0..300.0), (false, 300.0..400.0)][..sized(1, 2)] {
+    assert_recovers("timeouts.toml", "300", &["--set", "recovery.stall=30s"]);
+    for (serves, bounds) in &[(true, 200.0..300.0), (false, 300.0..400.0)][..sized(0, 2)] {
         let rule = format!("model.llm.accounting.serves_abandoned_calls={serves}");
         let recovery = found(&data("timeouts.toml"), &["--set", "recovery.stall=30s", "--set", &rule]);
         assert!(recovery["ceiling"].as_f64().is_some_and(|ceiling| bounds.contains(&ceiling)), "{recovery}");
@@ -110,7 +125,9 @@ fn the_result_does_not_depend_on_the_threads_and_its_cure_works() {
     let [one, other] = ["1", "3"].map(|count| found(SMALL, &["--jobs", count]));
     assert_eq!(one, other);
     let cure = one["cure"][0].as_str().expect("a cure was found");
-    assert_eq!(found(SMALL, &["--set", cure])["verdict"], "yes");
+    if sized(false, true) {
+        assert_eq!(found(SMALL, &["--set", cure])["verdict"], "yes");
+    }
 }
 
 #[test]
@@ -130,12 +147,15 @@ fn a_collapse_fails_a_run_only_if_recovery_is_required() {
 
 #[test]
 fn a_collapse_fails_a_plan_only_if_recovery_is_required() {
+    two_forms!();
     let sandbox = Sandbox::with(SMALL);
     let plan = |more: &[&str]| sandbox.ceiling(&[&["plan", "scenario.toml"], more].concat());
     assert!(plan(&[]).data().contains("only up to about"));
-    let required = plan(&["--require", "recovers"]);
-    assert!(required.code == Some(99) && required.stdout.starts_with("No: "), "{required:?}");
-    assert!(plan(&["--require", "recovers", "--users", "20"]).data().starts_with("Yes: "));
+    if sized(false, true) {
+        let required = plan(&["--require", "recovers"]);
+        assert!(required.code == Some(99) && required.stdout.starts_with("No: "), "{required:?}");
+        assert!(plan(&["--require", "recovers", "--users", "20"]).data().starts_with("Yes: "));
+    }
 }
 
 #[test]

@@ -46,7 +46,8 @@ fn assert_says(text: &str, part: &str) {
 
 #[test]
 fn an_answer_has_its_rate_its_causes_and_what_an_unlimited_database_needs() {
-    for command in ["run", "find"] {
+    two_forms!();
+    for command in first_or_all(["run", "find"]) {
         let answer = answer(WORKERS, command, &[]);
         assert_near(answer["throughput_hz"].clone(), 0.8 / 0.0202, 0.03);
         assert_eq!(answer["unlimited"][0]["resource"], "database");
@@ -63,11 +64,14 @@ fn an_answer_has_its_rate_its_causes_and_what_an_unlimited_database_needs() {
 #[cfg(feature = "traces")]
 #[test]
 fn a_plan_has_the_needs_of_its_target_and_can_raise_the_cores_of_a_database() {
+    two_forms!();
     let plan = |settings: &[&str]| {
         let arguments = [&["plan", "scenario.toml", "--agents", "150", "--quiet"], settings].concat();
         Sandbox::with(WORKERS).ceiling(&arguments).stdout.clone()
     };
-    assert_says(&plan(&[]), "needs 1.5 cores at the target");
+    if sized(false, true) {
+        assert_says(&plan(&[]), "needs 1.5 cores at the target");
+    }
     let limited = plan(&["--set", "topology.database.cores=1"]);
     assert_says(&limited, "cores of the database");
     assert_says(&limited, "Next limit: hub CPU");
@@ -93,6 +97,7 @@ fn faster_agents_do_not_rank_lower_for_reaching_the_same_limit_sooner() {
 /// With n clients, each of four equal queues has a utilization of n ÷ (n + 3).
 #[test]
 fn clients_that_wait_only_for_a_divided_database_saturate_it_slowly() {
+    two_forms!();
     let scenario = r#"
         agents = [8, 14]
         replicates = 3
@@ -103,7 +108,7 @@ fn clients_that_wait_only_for_a_divided_database_saturate_it_slowly() {
         workload.result = { cpu = "1 ms", database_cpu = { exponential = { mean = "1 s" } } }
         topology = [{ name = "divided", coordination.hub = {}, database = { cores = 1, count = 4 } }]
     "#;
-    for command in ["run", "find"] {
+    for command in first_or_all(["run", "find"]) {
         let answer = answer(scenario, command, &[]);
         assert_near(answer["ceiling"].clone(), 12.0, 0.1);
         assert_near(answer["throughput_hz"].clone(), 3.2, 0.04);
@@ -228,7 +233,8 @@ fn one_core_saturates_sooner_with_longer_conversations() {
         topology = [{ name = "hub", coordination.hub.cores = 1 }]
     "#;
     for (step_count, agent_count) in first_or_all([(10, 69.6), (40, 20.2), (160, 5.9)]) {
-        let answer = answer(scenario, "find", &[&format!("session.turns={step_count}")]);
+        let precision = sized("ceiling.precision=5 %", "ceiling.precision=1 %");
+        let answer = answer(scenario, "find", &[&format!("session.turns={step_count}"), precision]);
         assert_near(answer["capacity"].clone(), agent_count, 0.15);
     }
 }

@@ -3,7 +3,7 @@
 use ceiling_testing::{sized, two_forms};
 use insta::assert_snapshot;
 
-use super::{GOOD, Sandbox};
+use super::{GOOD, NO_SEARCH, Sandbox};
 
 /// 2 topologies × 5 sizes × 20 replicates.
 const TWO_HUNDRED_RUNS: &str = r#"replicates = 20
@@ -108,6 +108,7 @@ fn the_results_do_not_depend_on_the_thread_count_or_cpu_features() {
     let without_avx = "glibc.cpu.hwcaps=-AVX2_Usable,-AVX2,-FMA,-FMA_Usable,-AVX512F";
     let runs_csv = |jobs, tunables| {
         let arguments = ["run", "scenario.toml", "--quiet", "--out", "out", "--jobs", jobs];
+        let arguments = [&arguments[..], sized(&NO_SEARCH[..], &[])].concat();
         let output = sandbox.command(&arguments).env("GLIBC_TUNABLES", tunables).output();
         sandbox.capture(&output.expect("the program starts")).data();
         sandbox.contents("out").remove("runs.csv").expect("the file was written")
@@ -194,10 +195,12 @@ fn charts_are_drawn_for_16_topologies() {
 
 #[test]
 fn a_backlog_that_never_completes_is_reported() {
+    two_forms!();
     let text = "agents = [1]\nworkload.backlog.jobs = 4\nfault = [{ of = 'hub', at = '0 s' }]\nbudget.events = 10000\n\
                 topology = [{ name = 'hub', coordination.hub = {} }]";
     let output = Sandbox::with(text).ceiling(&["run", "scenario.toml", "--quiet"]);
     assert!(output.data().starts_with("hub: undecided for 1 agent: a run needs more events"), "{output:?}");
-    let output = Sandbox::with(text.replace("budget.events = 10000", "")).ceiling(&["run", "scenario.toml"]);
+    let text = text.replace("budget.events = 10000", sized("replicates = 1", ""));
+    let output = Sandbox::with(text).ceiling(&["run", "scenario.toml"]);
     assert!(output.data().starts_with("hub: the work fails with 1 agent: work is stuck"), "{output:?}");
 }

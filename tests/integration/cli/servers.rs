@@ -107,13 +107,16 @@ fn no_peak_is_reported_without_a_fall_or_with_a_guessed_prefill_cost() {
             && row["ending"] != "peak",
         "{answer}"
     );
+    if sized(true, false) {
+        return;
+    }
     let (answer, row) = find_sessions(&[
         "--set",
         "model.server.prefill_per_1k_tokens=0 s",
         "--precision",
         "0.1",
         "--agents-max",
-        sized("16", "100000"),
+        "100000",
     ]);
     assert!(row["ending"] != "peak" && !answer.contains("peaks near"), "{answer}");
 }
@@ -143,8 +146,8 @@ fn runs_with_open_arrivals_rarely_collapse_below_the_peak_and_mostly_far_above_i
     let open =
         SESSIONS.replace("closed.think = { exponential = { mean = \"2 s\" } }", "poisson.rate = '1 /h'");
     for limit in first_or_all(["peak utilization <= 80 %", "p95 TTFT < 60 s"]) {
-        let (answer, row) =
-            find(&open, &["--agents", "500", "--over", "workload.arrivals.rate", "--limit", limit]);
+        let options = ["--agents", "500", "--over", "workload.arrivals.rate", "--limit", limit];
+        let (answer, row) = find(&open, &[&options, brief()].concat());
         assert!(
             answer.contains("runs collapse") && number(&row, "ceiling") <= number(&row, "peak"),
             "{answer}"
@@ -155,7 +158,9 @@ fn runs_with_open_arrivals_rarely_collapse_below_the_peak_and_mostly_far_above_i
             let (_, runs) = results(&sandbox(&open), "run", "runs.csv", &options);
             runs.iter().filter(|run| number(run, "cache_hit_ratio") < 0.9).count()
         };
-        assert!(collapsed_count(0.8) <= 2 && collapsed_count(2.0) > 10, "{answer}");
+        if sized(false, true) {
+            assert!(collapsed_count(0.8) <= 2 && collapsed_count(2.0) > 10, "{answer}");
+        }
     }
 }
 

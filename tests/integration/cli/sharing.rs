@@ -1,5 +1,6 @@
 //! Tests what `run`, `check` and `plan` say about the evidence for reuse.
 
+use ceiling_testing::{sized, two_forms};
 use serde_json::Value;
 
 use super::Sandbox;
@@ -45,6 +46,7 @@ fn a_default_of_the_catalog_is_named_unless_it_is_set() {
 
 #[test]
 fn full_buckets_are_named_only_if_they_limit_reuse() {
+    two_forms!();
     let queries = "workload.queries.preset=search_log";
     assert!(
         answer(&[queries, "topology.learning.outcome_routing.bucket_packets=1"]).contains("Full buckets")
@@ -52,17 +54,23 @@ fn full_buckets_are_named_only_if_they_limit_reuse() {
     assert!(!answer(&[queries]).contains("Full buckets"));
     let generations = "workload.problems={ count = 50, families = 5, similar = 0.4, new = 0.4, turnover = 0.5, turnover_families = true }";
     let small = "topology.learning.outcome_routing={ route = 'index', mode = 'pull', bands = '16x4', bucket_packets = 1 }";
-    assert!(answer(&[generations, small, "agents=[100]"]).contains("Full buckets"));
+    if sized(false, true) {
+        assert!(answer(&[generations, small, "agents=[100]"]).contains("Full buckets"));
+    }
 }
 
 #[test]
 fn the_limits_of_a_fit_are_stated() {
+    two_forms!();
     let plain = answer(&["workload.queries.preset=support_desk", "knowledge.time_to_live=100 s"]);
     assert!(
         plain.lines().filter(|line| !line.starts_with("This rests on")).count() == 2
             && plain.contains("of all answers wrong"),
         "{plain}"
     );
+    if sized(true, false) {
+        return;
+    }
     assert!(
         answer(&["workload.queries.preset=support_desk", "knowledge.time_to_live=24 h"])
             .contains("still growing")

@@ -88,7 +88,7 @@ fn assert_violation(case: &str, violation: &str) {
     let explain = ["--agents", if is_sharded { "400" } else { "10" }, "--no-sensitivity"];
     let brief = sized(!is_sharded, false);
     let search = if brief { ["--agents-max", "30", "--precision", "20%"] } else { SEARCH };
-    let quick_options: &[&str] = if brief { &["--set", "replicates=2"] } else { &[] };
+    let quick_options: &[&str] = if brief { &["--set", "replicates=1"] } else { &[] };
     for (command, options) in every(2, [("run", &[][..]), ("explain", &explain), ("find", &search)]) {
         let answer = answer(&sandbox, command, &[options, quick_options].concat());
         let first = first_sentence(&answer);
@@ -143,7 +143,10 @@ fn overload_in_a_phase_is_not_averaged_away() {
 
 #[test]
 fn utilization_after_a_lasting_fault_is_not_averaged_away() {
-    for (case, resource) in [("troubled/hub_slows_down", "hub CPU"), ("troubled/agents_die", "agents")] {
+    two_forms!();
+    for (case, resource) in
+        first_or_all([("troubled/hub_slows_down", "hub CPU"), ("troubled/agents_die", "agents")])
+    {
         let answer = answer(&sandbox(case), "run", &[]);
         let (_, after) = answer.split_once(&format!("not enough: {resource} at ")).expect(&answer);
         let percent: f64 = after.split(' ').next().and_then(|number| number.parse().ok()).expect(&answer);
@@ -157,7 +160,8 @@ fn slow_work_is_not_stuck() {
     let cases = [("backlog_waits_for_repair", 48.0 * 3600.0), ("backlog_is_throttled", 299.0 * 60.0)];
     for (case, done_s) in first_or_all(cases) {
         let sandbox = sandbox(&format!("troubled/{case}"));
-        let answer = answer(&sandbox, "run", &[]);
+        let fewer_heartbeats = ["--set", "topology.coordination.hub.heartbeat_interval=2 min"];
+        let answer = answer(&sandbox, "run", sized(&fewer_heartbeats[..], &[]));
         assert!(answer.contains("the backlog is done after"), "{case}: {answer}");
         assert!((mean(&sandbox, "backlog_done_s_max") / done_s - 1.0).abs() < 0.01, "{case}: {answer}");
     }
@@ -165,8 +169,9 @@ fn slow_work_is_not_stuck() {
 
 #[test]
 fn stuck_work_is_marked_unstable_long_before_the_event_budget_runs_out() {
+    two_forms!();
     let sandbox = sandbox("answers/backlog_dead_hub");
-    answer(&sandbox, "run", &[]);
+    answer(&sandbox, "run", sized(&["--replicates", "1"][..], &[]));
     for run in rows(&sandbox, "run/runs.csv") {
         let field = |column: &str| &run.iter().find(|(name, _)| name == column).expect("the column exists").1;
         assert_eq!(field("status"), "unstable");
@@ -227,6 +232,7 @@ fn two_defaults_that_decide_the_answer_are_named_unless_they_are_set() {
     ];
     let set: Vec<&str> = set.into_iter().flat_map(|assignment| ["--set", assignment]).collect();
     for (command, options) in first_or_all([("run", &[][..]), ("find", &["--precision", "5%"])]) {
+        let options = &[options, sized(&["--replicates", "2"], &[])].concat()[..];
         let by_default = answer(&sandbox, command, options);
         let named = ["hub.cores` (8)", "hub.result` (40 ms)", "`workload.task.solve` (median 6.08 s)"];
         assert_eq!(named.iter().filter(|default| by_default.contains(*default)).count(), 2, "{by_default}");
@@ -241,7 +247,11 @@ fn the_order_of_roles_does_not_change_the_latency() {
     let sandbox = sandbox("answers/role_order");
     let swapped = r#"role=[{ name = "worker", share = 1 }, { name = "lead", count = 4 }]"#;
     for options in first_or_all([&["--set", swapped][..], &[]]) {
-        answer(&sandbox, "run", &[options, sized(&["--replicates", "2"], &[])].concat());
+        answer(
+            &sandbox,
+            "run",
+            &[options, sized(&["--replicates", "2", "--set", "duration=4000 s"], &[])].concat(),
+        );
         let latency_s = mean(&sandbox, "task_latency_s_mean");
         assert!((latency_s - 32.0).abs() < 2.5, "{options:?}: {latency_s}");
     }
@@ -260,11 +270,13 @@ fn no_percentile_is_above_the_maximum() {
 /// The comment in each file derives its utilization.
 #[test]
 fn each_period_is_measured_where_no_scaling_of_the_mean_is_valid() {
-    for (case, expected) in [
+    two_forms!();
+    let cases = [
         ("peak_with_heartbeats", ["100 agents are enough (hub CPU at 68.", "in phase `peak`"]),
         ("spike_before_long_step", ["60 agents are enough", "in phase `spike`"]),
         ("calls_fail_late", ["20 agents are not enough", "while the provider is faulty"]),
-    ] {
+    ];
+    for (case, expected) in first_or_all(cases) {
         let answer = answer(&sandbox(&format!("troubled/{case}")), "run", &[]);
         assert!(expected.iter().all(|part| answer.contains(part)), "{case}: {answer}");
     }
