@@ -250,7 +250,6 @@ fn utilization_is_in_range(trial: &ModelTrial<'_>) -> Result<(), String> {
     let is_offered = |load: &ResourceLoad| {
         refills.contains(&load.kind)
             || load.is_admission()
-            || load.is_database() && trial.summary.figures.cpu().has_async_database
             || has_models && load.kind == ResourceKind::ProviderCalls
     };
     let loads = trial.summary.figures.loads().iter().filter(|load| !is_offered(load));

@@ -3,6 +3,7 @@
 //! The seed is fixed, so a failure reproduces on every machine.
 
 mod fuzzer;
+mod laws;
 mod learning;
 mod metamorphic;
 mod names;

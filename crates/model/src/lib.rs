@@ -30,7 +30,7 @@ pub mod internal {
     pub use crate::swarm::behavior::quotas::{Accounting, Counted, MONEY_UNITS, MaxTokensRule, Quota};
     pub use crate::swarm::behavior::replay::{Activity, Replay, ReplayOp, ReplayedRequest};
     pub use crate::swarm::behavior::results::DATABASE;
-    pub use crate::swarm::behavior::results::{DatabaseConfig, ResultConfig, ResultGrowth};
+    pub use crate::swarm::behavior::results::{CallWork, DatabaseConfig, ResultConfig, ResultGrowth};
     pub use crate::swarm::behavior::routes::{Balancing, BreakerConfig, Deployment, RetryPolicy, Route};
     pub use crate::swarm::behavior::{
         AdmissionConfig, Behavior, HostsConfig, Queries, Reach, ReuseConfig, SessionConfig,
@@ -50,11 +50,10 @@ pub mod internal {
     pub use crate::swarm::runtime::calls::quotas::QuotaUse;
     pub use crate::swarm::runtime::inboxes::InboxTotals;
     pub use crate::swarm::runtime::knowledge::Answered;
-    pub use crate::swarm::runtime::knowledge::invalidations::INVALIDATE;
     pub use crate::swarm::runtime::meter::layout::Metered;
     pub use crate::swarm::runtime::meter::time_axis::{Cumulative, TimeAxis};
     pub use crate::swarm::runtime::meter::{Meter, MeteredQueue};
-    pub use crate::swarm::runtime::results::{ResultTotals, WRITE};
+    pub use crate::swarm::runtime::results::ResultTotals;
     pub use crate::swarm::runtime::workflows::admission::AdmissionTotals;
     pub use crate::swarm::state::peak_utilization::{BusyStation, StationOwner};
     pub use crate::swarm::topics::Topics;

@@ -6,7 +6,7 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::ResourceLoad;
 use ceiling_core::random::Samplers;
 use ceiling_model::coordination::{CoordinationChoice, HubParameters};
-use ceiling_model::internal::{DatabaseConfig, ResultConfig};
+use ceiling_model::internal::{CallWork, DatabaseConfig, ResultConfig};
 use ceiling_model::learning::LearningChoice;
 use ceiling_model::swarm::Costs;
 use serde::{Deserialize, Serialize};
@@ -32,7 +32,7 @@ pub struct TopologyCpu {
     pub is_at_hub: bool,
     /// The mean work of a database for each result, without its growth.
     pub database: SimDuration,
-    /// The database, if it has a limit, and the growth of the work.
+    /// The database, if it has a limit, the growth of the work, and whether it follows model calls.
     pub results: ResultConfig,
     /// With an exact search: the number of outcomes up to which searches get slower.
     pub scanned_count_max: Option<u32>,
@@ -92,6 +92,13 @@ impl ScenarioFile {
         })
     }
 
+    /// See [`Loaded::measured_hub`].
+    pub(crate) fn measured_hub(&self, index: usize) -> Option<(&'static HubPreset, u32)> {
+        let mut labels = self.hub_label(index, "result").into_iter().chain([RESULT_KEY.to_owned()]);
+        let is_replaced = labels.any(|label| self.is_measured(index, &label));
+        self.result_of(index).filter(|_| self.does_stated_work(index) && !is_replaced)?.measured_hub()
+    }
+
     /// The settings of the hubs of the topology at `index`, if it has any.
     pub fn hub_of(&self, index: usize) -> Option<HubParameters> {
         hub_of(&mut self.topology[index].coordination.clone()).cloned()
@@ -119,14 +126,15 @@ impl Loaded {
     /// The orchestrator and the history that give the work for each result in the topology at `index`, unless the
     /// scenario replaces that time.
     pub fn measured_hub(&self, index: usize) -> Option<(&'static HubPreset, u32)> {
-        let curves = self.scenario.curves_of(&self.scenario.topologies[index]);
-        let of_hub = self.file.hub_label(index, "result").map(|label| format!("topology.{label}"));
-        let is_replaced =
-            curves.iter().any(|curve| curve.key == RESULT_KEY || Some(&curve.key) == of_hub.as_ref());
-        self.file
-            .result_of(index)
-            .filter(|_| self.file.does_stated_work(index) && !is_replaced)?
-            .measured_hub()
+        self.file.measured_hub(index)
+    }
+}
+
+impl TopologyCpu {
+    /// The work for the results and the model calls of a run.
+    pub fn result_config(&self) -> ResultConfig {
+        let per_call = CallWork { process_cpu: self.result.unwrap_or_default(), ..self.results.per_call };
+        ResultConfig { per_call, ..self.results.clone() }
     }
 }
 
@@ -229,6 +237,14 @@ impl Model {
     #[doc(hidden)]
     pub fn curves_of(&self, topology: &Topology) -> &[CostCurve] {
         self.cpu_of(topology).and_then(|cpu| cpu.measured.as_deref()).map_or(&[], |(curves, _)| curves)
+    }
+
+    /// The model in which the work that follows each model call in `original` does so too, although its time is another.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_work_per_call(mut self, original: &[CallWork]) -> Model {
+        self.cpu.iter_mut().zip(original).for_each(|(cpu, work)| cpu.results.per_call = *work);
+        self
     }
 
     /// The model in which each measured time takes an `end` of its range: 0 for the lower, and 1 for the upper.

@@ -196,7 +196,12 @@ pub struct ScenarioFile {
 impl ScenarioFile {
     /// Whether the scenario describes model calls itself, in place of one call per step.
     pub(crate) fn has_own_calls(&self) -> bool {
-        !self.model.is_empty() || !self.body.is_empty() || self.recording.is_some()
+        !self.model.is_empty() || self.has_bodies()
+    }
+
+    /// Whether any step runs a body, which may be a recording.
+    pub(crate) fn has_bodies(&self) -> bool {
+        !self.body.is_empty() || self.recording.is_some()
     }
 }
 
@@ -301,6 +306,7 @@ pub struct TopologyFile {
     /// How a step is assigned to one of the agents in its role. The default depends on the coordination strategy. With
     /// `[admission]` and without sessions, it is `any_idle` if the strategy supports that. That rule applies up to 100
     /// admitted requests per agent. `ceiling list planes` shows the values of each strategy, with its default first.
+    /// It also assigns subagents, but those of `independent` take free agents unless this key is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assignment: Option<Assignment>,
     /// How a step with `look_back` gets the context of earlier steps: it requests the context (`look_back`), or

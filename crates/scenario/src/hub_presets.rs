@@ -18,7 +18,7 @@ const HISTORY: NonZeroU32 = NonZeroU32::MIN.saturating_add(49);
 pub struct HubPresets {
     /// How they were measured.
     pub method: String,
-    /// The lowest and the highest ratio of any measurement of a process to its preset. They give every preset its range.
+    /// The lowest and the highest ratio of any measurement of a process to its preset. They give a preset its range.
     pub cpu_factors: [f64; 2],
     /// The lowest and the highest ratio of any measurement of a database to its preset.
     pub database_factors: [f64; 2],
@@ -49,6 +49,8 @@ pub struct HubPreset {
     /// The milliseconds of its database. Empty if it has none.
     #[serde(default)]
     pub database_ms: Vec<f64>,
+    /// Its own factors, if its machine is known to differ from that of the others.
+    cpu_factors: Option<[f64; 2]>,
 }
 
 impl HubPresets {
@@ -62,6 +64,11 @@ impl HubPresets {
 }
 
 impl HubPreset {
+    /// The factors that give the time of the process its range.
+    pub fn cpu_factors(&self) -> [f64; 2] {
+        self.cpu_factors.unwrap_or(HubPresets::all().cpu_factors)
+    }
+
     /// The CPU time of the process for one result, with `history` messages.
     pub fn cpu_at(&self, history: u32) -> SimDuration {
         self.at(&self.cpu_ms, history)
@@ -129,8 +136,14 @@ impl ResultFile {
     /// Whether `database_cpu` is the value of the preset.
     #[doc(hidden)]
     pub fn has_preset_database(&self) -> bool {
-        let own = self.measured_hub().and_then(|(preset, history)| preset.database_at(history));
-        own.is_some() && self.database_cpu == own.map(Distribution::Constant)
+        self.measured_hub().is_some() && self.measured_database().is_some()
+    }
+
+    /// The orchestrator from which `database_cpu` comes, unless the scenario has replaced that value.
+    pub(crate) fn measured_database(&self) -> Option<&'static HubPreset> {
+        let preset = self.named_preset()?;
+        let own = preset.database_at(self.history?.get())?;
+        (self.database_cpu == Some(Distribution::Constant(own))).then_some(preset)
     }
 
     /// The orchestrator and the history from which `cpu` comes, unless the scenario has replaced that value.
@@ -181,6 +194,7 @@ mod tests {
             "langgraph,none,openai",
             "langgraph,postgres,openai",
             "temporal,dev_server,fake",
+            "crewai,none,openai",
         ];
         let presets = with_calls(2);
         assert_eq!(presets.len(), systems.len());
@@ -210,6 +224,7 @@ mod tests {
             ("langgraph", "langgraph,none,openai,"),
             ("langgraph_postgres", "langgraph,postgres,openai,"),
             ("temporal", "temporal,dev_server,fake,"),
+            ("crewai", "crewai,none,openai,"),
         ];
         let agents = [
             ("langgraph_agent", "agent,none,async,english,pglz,"),

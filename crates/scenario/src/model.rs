@@ -8,6 +8,7 @@ use ceiling_model::workload::WorkloadPlan;
 use super::cpu::TopologyCpu;
 use super::document::{Mistakes, Sources};
 use super::file::recovery::RecoveryQuestion;
+use super::ignored::Ignored;
 use super::origin::Origin;
 use super::recording::Recording;
 use super::{CeilingQuestion, Horizon, Loaded, NoFiles, Topology};
@@ -40,6 +41,12 @@ pub struct Model {
     /// The name of each topology that sets its own `memory`, with that number of outcomes.
     #[doc(hidden)]
     pub memories: Vec<(String, usize)>,
+    /// The features that ignore each other, each after the name of its topology.
+    #[doc(hidden)]
+    pub ignored: Vec<(String, Ignored)>,
+    /// The names of the topologies whose subagents take free agents under any assignment.
+    #[doc(hidden)]
+    pub with_free_agents: Vec<String>,
     /// The CPU seconds that the cluster spends per second of a model call: 0 for a hosted model, 1 for a local one.
     #[doc(hidden)]
     pub mind_cpu_ratio: f64,

@@ -98,6 +98,15 @@ impl ScenarioFile {
             let is_copy = within_copy.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'));
             !found.path.starts_with("measured") && !self.is_measured(topology, &found.label) && !is_copy
         });
+        // Another time than a preset's is spent for each result, so it is no variation of the time for each model call.
+        if self.has_bodies() && self.measured_hub(topology).is_some() {
+            collector.found.retain(|found| !found.path.ends_with(".result.cpu"));
+        }
+        if self.has_bodies()
+            && self.result_of(topology).is_some_and(|result| result.measured_database().is_some())
+        {
+            collector.found.retain(|found| !found.path.ends_with(".result.database_cpu"));
+        }
         if self.recording.is_some() {
             collector.found.retain(|found| !RECORDED_KEYS.iter().any(|key| found.path.contains(key)));
         }

@@ -66,6 +66,8 @@ use super::file::ceiling::{AGENT_COUNT_MAX, question};
 use super::file::warm_up::WarmUp;
 use super::file::workload::ArrivalsFile;
 use super::files::ScenarioFiles;
+use crate::ignored::Ignored;
+use crate::subagents::with_free_agents;
 use crate::{Horizon, Model, Topology};
 
 /// The maximum length of a directory name on common file systems.
@@ -107,16 +109,13 @@ pub(super) fn resolve(
         seed: file.seed,
         replicate_count: file.replicates.get(),
         agent_counts,
-        horizon: Horizon {
-            // With only a backlog, the run lasts until the backlog is done.
-            duration: file.duration.filter(|_| !file.workload.is_backlog_only()),
-            warm_up: file.known_warm_up(),
-            drain: file.drain,
-        },
+        horizon: horizon(file),
         budget: Budget { events: file.budget.events, in_flight: file.budget.in_flight as usize },
         costs: file.agent.costs(),
         cpu: Vec::new(),
         memories: memories(file),
+        ignored: Vec::new(),
+        with_free_agents: Vec::new(),
         mind_cpu_ratio: file.agent.mind_cpu_ratio.get(),
         classes: classes(file),
         roles,
@@ -150,7 +149,27 @@ pub(super) fn resolve(
         model.horizon.duration = file.duration;
     }
     queries::check_limits(&model, findings);
+    model.with_free_agents = with_free_agents(file, &model);
+    model.ignored = ignored(file, &model);
     findings.is_empty().then_some(model)
+}
+
+fn horizon(file: &ScenarioFile) -> Horizon {
+    Horizon {
+        // With only a backlog, the run lasts until the backlog is done.
+        duration: file.duration.filter(|_| !file.workload.is_backlog_only()),
+        warm_up: file.known_warm_up(),
+        drain: file.drain,
+    }
+}
+
+fn ignored(file: &ScenarioFile, model: &Model) -> Vec<(String, Ignored)> {
+    let of_topology = |index: usize| {
+        Ignored::all(file, model, index)
+            .into_iter()
+            .map(move |pair| (file.topology[index].name.clone(), pair))
+    };
+    (0..file.topology.len()).flat_map(of_topology).collect()
 }
 
 fn classes(file: &ScenarioFile) -> Vec<AgentClass> {

@@ -1,13 +1,12 @@
 //! Computes the CPU time of a run, and divides it among the keys that cause it.
 //!
-//! The totals of each part are measured. Within a part, the work for each result is its mean times the results, and the
-//! rest belongs to the table whose keys state the costs of messages.
+//! The totals of each part are measured. Within a part, the work for each result is its mean times the results, or the
+//! model calls that stand for them. The rest belongs to the table whose keys state the costs of messages.
 
 use ceiling_core::internal::{CpuDemand, CpuLedger, Payer};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_core::stations::StationAccount;
-use ceiling_model::internal::Growth;
 use ceiling_scenario::internal::TopologyCpu;
 
 use super::measurements::Measurements;
@@ -40,7 +39,7 @@ impl Measurements<'_, '_> {
             self.per_task(coordination_s + bodies_s + local_model_s + database_s),
         );
 
-        let result_s = self.of_results(cpu.result.unwrap_or_default());
+        let result_s = self.of_work(cpu.result.unwrap_or_default(), cpu.results.per_call.process_call_count);
         let (at_agents_s, at_hubs_s) = if cpu.is_at_hub { (0.0, result_s) } else { (result_s, 0.0) };
         let of_agents = [
             (RESULT, at_agents_s),
@@ -63,43 +62,17 @@ impl Measurements<'_, '_> {
                 Some(CpuDemand { payer, key: key.to_owned(), cpu_s })
             })
         });
-        metrics.set_cpu(CpuLedger {
-            demands: demands.collect(),
-            results_per_task: self.per_task(self.result_count()).unwrap_or(0.0),
-            has_async_database: self.has_async_database(),
-        });
+        metrics.set_cpu(CpuLedger { demands: demands.collect() });
     }
 
     /// The CPU seconds that the results of the window need in the database, and the part that is due to their growth.
     fn database_s(&self, cpu: &TopologyCpu) -> (f64, f64) {
         let growth_s = self.of_earlier_results(cpu.results.growth.database);
         let total_s = match &cpu.results.database {
-            None => self.of_results(cpu.database) + growth_s,
-            Some(database) => {
-                busy_s(self.remains.stations.databases.iter()) * self.database_overload() * database.speed()
-            }
+            None => self.of_work(cpu.database, cpu.results.per_call.database_call_count) + growth_s,
+            Some(database) => busy_s(self.remains.stations.databases.iter()) * database.speed(),
         };
         (total_s, growth_s)
-    }
-
-    fn has_async_database(&self) -> bool {
-        self.request.scenario.database_of(self.request.topology).is_some_and(|database| database.is_async)
-    }
-
-    /// The factor by which an asynchronous database gets more work than it does. It is 1 for any other.
-    pub(super) fn database_overload(&self) -> f64 {
-        let done_s = busy_s(self.remains.stations.databases.iter());
-        let offered = self.remains.results.filter(|_| self.has_async_database() && done_s > 0.0);
-        offered.map_or(1.0, |totals| (totals.offered_ns as f64 / 1e9 / done_s).max(1.0))
-    }
-
-    /// The growth of the writes that an asynchronous database has yet to save, and the number that it got in the window.
-    pub(super) fn database_growth(&self) -> Growth {
-        let totals = self.remains.results.filter(|_| self.has_async_database()).unwrap_or_default();
-        Growth {
-            increase: totals.write_count as f64 - totals.saved_count as f64,
-            started: totals.write_count as f64,
-        }
     }
 
     /// The number of results in the window: one for each step.
@@ -110,6 +83,16 @@ impl Measurements<'_, '_> {
 
     fn of_results(&self, each: SimDuration) -> f64 {
         each.as_s() * self.result_count()
+    }
+
+    /// The CPU seconds of work that takes `each` for a result. With a `call_count`, that many calls of bodies are one result.
+    fn of_work(&self, each: SimDuration, call_count: Option<u32>) -> f64 {
+        match self.remains.results.zip(call_count) {
+            Some((totals, count)) => {
+                each.as_s() * (totals.bodiless_count as f64 + totals.call_count as f64 / f64::from(count))
+            }
+            None => self.of_results(each),
+        }
     }
 
     fn of_earlier_results(&self, each: SimDuration) -> f64 {

@@ -4,7 +4,7 @@ use ceiling_core::internal::QueueReport;
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{Figures, KindTraffic, MetricKey, ResourceLoad};
 use ceiling_core::stations::Window;
-use ceiling_model::internal::{BusyStation, Growth, INVALIDATE, Models, RunTotals};
+use ceiling_model::internal::{Bodies, BusyStation, Growth, Models, RunTotals};
 use ceiling_model::swarm::{FaultEffect, FaultLaw, Kind};
 
 use super::latency_record::LatencyRecord;
@@ -115,9 +115,9 @@ impl Measurements<'_, '_> {
         let looks_back = self.request.scenario.workload.blueprint.looks_back();
         let context_kinds = Kind::OF_CONTEXT.iter().filter(|_| looks_back);
         let context_kinds = context_kinds.map(|(name, kind)| (name, kind.0));
-        let invalidates = self.request.scenario.behavior.reuse.facts.has_invalidation();
-        let invalidations = invalidates.then_some((&"invalidate", INVALIDATE.0));
-        let all = coordination_kinds.chain(context_kinds).chain(learning_kinds).chain(invalidations);
+        let of_features = Kind::OF_FEATURES.iter().filter(|(_, kind)| self.can_occur(*kind));
+        let of_features = of_features.map(|(name, kind)| (name, kind.0));
+        let all = coordination_kinds.chain(context_kinds).chain(learning_kinds).chain(of_features);
         all.map(|(kind, number)| KindTraffic {
             kind,
             messages_per_task: self.per_task(self.remains.sent_by_kind[usize::from(number)] as f64),
@@ -125,6 +125,22 @@ impl Measurements<'_, '_> {
             cpu_s_per_task: self.per_task(self.remains.cpu_ns_by_kind[usize::from(number)] as f64 / 1e9),
         })
         .collect()
+    }
+
+    /// Whether the scenario has the feature that causes the messages of `kind`, or such jobs at a hub or an inbox.
+    fn can_occur(&self, kind: Kind) -> bool {
+        let scenario = self.request.scenario;
+        let bodies = scenario.behavior.bodies.as_ref();
+        match kind {
+            Kind::POST => bodies.is_some_and(Bodies::have_posts),
+            Kind::SUBAGENT_RESULT => bodies.is_some_and(Bodies::has_subagents),
+            Kind::CALL => {
+                let cpu = scenario.cpu_of(self.request.topology);
+                cpu.is_some_and(|cpu| cpu.results.per_call.process_call_count.is_some())
+            }
+            Kind::INVALIDATE => scenario.behavior.reuse.facts.has_invalidation(),
+            _ => false,
+        }
     }
 
     fn latencies(&mut self, metrics: &mut Figures) {

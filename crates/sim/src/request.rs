@@ -114,7 +114,10 @@ impl<'a> RunRequest<'a> {
     fn staggered_behavior(&self, topics: Topics) -> Behavior {
         let mut behavior = self.scenario.behavior.clone();
         if let Some(cpu) = self.scenario.cpu_of(self.topology) {
-            behavior.results.clone_from(&cpu.results);
+            behavior.results = cpu.result_config();
+        }
+        if let Some(bodies) = &mut behavior.bodies {
+            bodies.take_free_agents = self.scenario.with_free_agents.contains(&self.topology.name);
         }
         if let Some(sessions) = &mut behavior.sessions {
             sessions.is_staggered = self.scenario.staggers_sessions();

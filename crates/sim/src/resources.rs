@@ -44,18 +44,18 @@ impl Measurements<'_, '_> {
             .collect()
     }
 
-    /// The load that is offered to the database, given its `fullest` instance. Divided databases get equal shares, so
+    /// The load of the database, given its `fullest` instance. Divided databases get equal shares, so
     /// without faults, their mean is the load of each. That of the fullest would be too high by chance.
     fn database(&self, fullest: ResourceLoad) -> ResourceLoad {
         let (scenario, instances) = (self.request.scenario, &self.remains.stations.databases);
         let is_divided = scenario.database_of(self.request.topology).is_some_and(|one| one.count > Some(1));
-        let (instance, served_ratio) = if is_divided && scenario.faults.is_empty() {
+        let (instance, busy_ratio) = if is_divided && scenario.faults.is_empty() {
             let sum: f64 = instances.iter().map(|account| account.utilisation(self.window)).sum();
             (None, sum / instances.len() as f64)
         } else {
             (fullest.instance, fullest.busy_ratio)
         };
-        ResourceLoad { instance, busy_ratio: served_ratio * self.database_overload(), ..fullest }
+        ResourceLoad { instance, busy_ratio, ..fullest }
     }
 
     /// Rescales a utilization to the time during which the resource is up, because downtime is not spare capacity.

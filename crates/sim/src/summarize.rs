@@ -205,11 +205,10 @@ fn metrics_and_status(end: End, measurements: &mut Measurements<'_, '_>) -> (Fig
     let is_behind = measurements.remains.recorder.backlog.as_ref().is_some_and(BacklogRecord::is_behind);
     let agent_count = measurements.request.agent_count;
     let is_open = measurements.request.scenario.workload.arrivals.source(agent_count) == Source::Open;
-    // Polls, background work and asynchronous writes can pile up even in a closed system, where the number of clients is bounded.
+    // Polls and background work can pile up even in a closed system, where the number of clients is bounded.
     let status = if (is_open && is_growing(measurements.growth()))
         || is_growing(measurements.remains.poll_growth)
         || is_growing(measurements.background_growth())
-        || is_growing(measurements.database_growth())
         || measurements.request.scenario.is_runaway(agent_count)
     {
         RunStatus::NoSteadyState

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::internal::{INVALIDATE, TraceLog, TraceOrder, TracedIncident, WRITE};
+use ceiling_model::internal::{TraceLog, TraceOrder, TracedIncident};
 use ceiling_model::swarm::{
     CompletedTask, Kind, Occupation, ServedJob, StationId, TaskAddress, TraceEntry, TracedDecision,
 };
@@ -143,8 +143,9 @@ fn names(log: &TraceLog, name: impl Fn(StationId) -> String) -> BTreeMap<u32, St
 fn kinds(planes: &dyn Planes) -> [&'static str; Kind::COUNT] {
     let (coordination_kinds, learning_kinds) = planes.kinds();
     let mut kinds = [""; Kind::COUNT];
-    kinds[WRITE.index()] = "write";
-    kinds[INVALIDATE.index()] = "invalidate";
+    for (name, kind) in Kind::OF_FEATURES {
+        kinds[kind.index()] = name;
+    }
     let context_kinds = Kind::OF_CONTEXT.iter().map(|(name, kind)| (usize::from(kind.0), *name));
     let coordination_kinds = coordination_kinds.iter().copied().enumerate();
     let learning_kinds = (usize::from(Kind::LEARNING)..).zip(learning_kinds.iter().copied());

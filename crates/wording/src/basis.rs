@@ -91,13 +91,18 @@ pub(crate) fn ranged_keys(keys: &[(String, [String; 2])]) -> String {
     format!("The range follows from {}.", named.join(" and "))
 }
 
-pub(crate) fn ranged_presets(ends_s: &[[f64; 2]], follows_keys: bool) -> String {
+pub(crate) fn ranged_presets(ends_s: &[[f64; 2]], is_per_call: bool, follows_keys: bool) -> String {
     let time = match ends_s {
         [ends_s] => format!("a preset's CPU time, {}", seconds(*ends_s)),
         _ => "the presets' CPU times".to_owned(),
     };
     let verb = if follows_keys { "also follows" } else { "follows" };
-    format!("The range {verb} from {time}. Set your own in `[workload.result]`.")
+    match is_per_call {
+        true => format!(
+            "The range {verb} from {time} for each model call. Your own `result.cpu` would be that of a whole step."
+        ),
+        false => format!("The range {verb} from {time}. Set your own in `[workload.result]`."),
+    }
 }
 
 /// The warning on a key that the scenario sets without an effect.

@@ -1,6 +1,7 @@
 //! The sentences of an answer's caveats.
 
 use ceiling_numbers::{RateUnit, rounded};
+use ceiling_scenario::internal::Ignored;
 use ceiling_study::judge::{BeyondMeasured, Caveat};
 
 use crate::basis::seconds;
@@ -46,7 +47,47 @@ pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
         Caveat::SearchesGrow => "Searches still get slower during these runs, because their memory is not yet full, so the ceiling \
                                  is too high. Lower its `capacity`, or increase `warm_up`."
             .to_owned(),
+        Caveat::QueuedSubagents => "With this `assignment`, subagents queue behind waiting parents, so a burst can deadlock the agents. \
+            Set `admission.max_in_progress`, or give the subagents a role."
+            .to_owned(),
+        Caveat::Ignored(pair) => ignored(*pair).to_owned(),
         Caveat::Imported(text) => text.replace(char::is_control, " "),
+    }
+}
+
+fn ignored(pair: Ignored) -> &'static str {
+    match pair {
+        Ignored::PriorityByLog => {
+            "An `event_spine` ignores `priority`: it delivers work in the order of its log."
+        }
+        Ignored::PriorityByResource => {
+            "A `[[resource]]` ignores `priority`: it serves work in the order of arrival."
+        }
+        Ignored::PriorityByModel => "The queue and the quotas of a model ignore `priority`.",
+        Ignored::AssignmentByHeldResource => {
+            "Subagents ignore `assignment` and take free agents, because a busy one could wait for a resource that their parent holds."
+        }
+        Ignored::CallsByOwnCpu => {
+            "Your own `cpu` is spent once for each step, whatever calls it makes. Remove it to spend the preset's for each call."
+        }
+        Ignored::TurnsByOwnCpu => {
+            "`result.cpu` ignores the turns that posts cause. Add a `cpu` action to their body, or use a preset."
+        }
+        Ignored::PostsByScaling => {
+            "`scaling` ignores posts: they start no agent, and a stopped agent still takes its turns."
+        }
+        Ignored::TurnsByLearning => {
+            "Learning ignores the turns that posts cause: they reuse and publish no outcome."
+        }
+        Ignored::PlainStepsByCache => {
+            "The prompt cache ignores the steps without a body, which pay for their whole prompt."
+        }
+        Ignored::ModelLimitsBySupervisor => {
+            "The calls of a hub's `supervisor` ignore the limits of the models, and add no load to them."
+        }
+        Ignored::PartitionByHandOffs => {
+            "A strategy without messages ignores `cut_off` when it hands a step to the next agent."
+        }
     }
 }
 

@@ -7,7 +7,7 @@ mod plan;
 pub mod remedies;
 pub mod reuse;
 
-use ceiling_numbers::{counted, percent, rounded};
+use ceiling_numbers::{percent, rounded};
 use ceiling_study::answer::Note;
 use ceiling_study::judge::{Effect, INPUT};
 use serde::Serialize;
@@ -63,7 +63,7 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         // What an answer rests on, and what comes next.
         Note::DecidingDefaults { defaults } => basis::defaults(defaults),
         Note::RangedKeys { keys, .. } => basis::ranged_keys(keys),
-        Note::RangedPresets { ends_s, follows_keys, .. } => basis::ranged_presets(ends_s, *follows_keys),
+        Note::RangedPresets { ends_s, is_per_call, follows_keys, .. } => basis::ranged_presets(ends_s, *is_per_call, *follows_keys),
         Note::RangeOfCostAndTime { job_agent_count, cost, time_s } => basis::cost_and_time(*job_agent_count, *cost, *time_s),
         Note::SweptPreset => "The sweep uses a preset's central CPU time. `ceiling find` gives each ceiling its range.".to_owned(),
         Note::NextLimit { next } => outlook::next_limit(next, terms),
@@ -145,17 +145,13 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         Note::UnequalCores { agent_count, names_by_cores } => comparison::unequal_cores(*agent_count, names_by_cores, terms),
         Note::UnequalWork { work, at } => comparison::unequal_work(work, &aside(at)),
         Note::BusyCores { agent_count, at, cores, has_database } => comparison::busy_cores(*agent_count, &aside(at), cores, *has_database),
-        Note::MeasuredHub { label, date, cpu_s, database_s, history, is_measured } => format!(
-            "A result takes {} of CPU{}: {label}, {} messages, {} {date}.",
+        Note::MeasuredHub { label, date, cpu_s, database_s, history, is_measured, is_per_call } => format!(
+            "A {} takes {} of CPU{}: {label}, {} messages, {} {date}.",
+            if *is_per_call { "model call" } else { "result" },
             Notation::Seconds.number(*cpu_s, 2),
             database_s.map(|time_s| format!(" (and {} in a database)", Notation::Seconds.number(time_s, 2))).unwrap_or_default(),
             integer(*history),
             if *is_measured { "measured" } else { "extrapolated from" },
-        ),
-        Note::OtherCallsThanPreset { preset, preset_count, own_count } => format!(
-            "A result of the preset `{preset}` has {}, but a step here makes {}.",
-            counted(preset_count, "model call"),
-            integer(rounded(*own_count, 2))
         ),
 
         // Reuse.

@@ -48,6 +48,8 @@ macro_rules! scenario {
                     behavior: Behavior::default(),
                     cpu: Vec::new(),
                     memories: Vec::new(),
+                    ignored: Vec::new(),
+                    with_free_agents: Vec::new(),
                     recording: None,
                     recovery: None,
                     origin: Default::default(),
@@ -56,7 +58,7 @@ macro_rules! scenario {
 
             fn try_from_current(model: &Model) -> Result<Scenario, TooNew> {
                 // The patterns name every field, so a new one cannot be dropped unnoticed.
-                let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, memories, recording, recovery, origin: _ } = model;
+                let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, memories, recording, recovery, origin: _, ignored: _, with_free_agents: _ } = model;
                 let Behavior {
                     models, bodies, sessions, admission, reuse, hosts, conflict_retries, burst_jitter, unit_waits_max, results
                 } = behavior;

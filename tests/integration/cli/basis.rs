@@ -72,7 +72,7 @@ fn two_ranges_go_together_to_their_worst_and_their_best_ends() {
 #[test]
 fn the_range_of_a_preset_agrees_with_searches_at_its_ends() {
     let preset = ["workload.result={ preset = 'langgraph', history = 200 }"];
-    let stated = [preset[0], "range=[{ key = 'workload.result.cpu', from = '24.525 ms', to = '77.172 ms' }]"];
+    let stated = [preset[0], "range=[{ key = 'workload.result.cpu', from = '24.525 ms', to = '84.039 ms' }]"];
     let searched = answer(HUB, "find", &stated)["range"]["ceiling"].clone();
     assert_ends(
         &answer(HUB, "find", &preset)["range"]["ceiling"],

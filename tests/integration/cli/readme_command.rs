@@ -31,7 +31,7 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
     assert!(short.lines().count() <= 36 && short.lines().all(|line| line.chars().count() <= 100), "{short}");
     assert!(
         short.starts_with(
-            "central hub: supports about 220 agents (95 to 290), or 23 tasks/s. Bottleneck: hub CPU"
+            "central hub: supports about 220 agents (87 to 290), or 23 tasks/s. Bottleneck: hub CPU"
         ),
         "{short}"
     );
@@ -41,7 +41,7 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
         "CPU",
         "Avoidable work",
         "Synthesis paths",
-        "ceiling: 220 agents (95 to 290)",
+        "ceiling: 220 agents (87 to 290)",
         "LangGraph",
         last_label,
     ] {

@@ -3,7 +3,7 @@
 use ceiling_testing::{sized, two_forms};
 use serde_json::Value;
 
-use super::{NO_SEARCH, Sandbox, repo_path};
+use super::{Sandbox, repo_path};
 
 /// A small system that supports 80 agents, and does not recover with 70.
 const SMALL: &str = r#"
@@ -40,28 +40,16 @@ fn assert_matches_truth(name: &str, cause: &str) {
     assert!(recovery["causes"][0] == cause && recovery["cured_load"] == recovery["load"], "{recovery}");
 }
 
-/// Asserts that `count` agents recover. That takes far fewer events than the search for a load that does not.
-fn assert_recovers(name: &str, count: &str, more: &[&str]) {
-    let arguments = ["run", "scenario.toml", "--agents", count, "--require", "recovers"];
-    Sandbox::with(data(name)).ceiling(&[&arguments[..], &NO_SEARCH, more].concat()).data();
-}
-
 #[test]
 fn retried_timeouts_match_an_independent_simulation() {
     two_forms!();
-    assert_recovers("timeouts.toml", "300", &[]);
-    if sized(false, true) {
-        assert_matches_truth("timeouts", "retries");
-    }
+    assert_matches_truth("timeouts", "retries");
 }
 
 #[test]
 fn expiring_leases_match_an_independent_simulation() {
     two_forms!();
-    assert_recovers("leases.toml", "110", &[]);
-    if sized(false, true) {
-        assert_matches_truth("leases", "leases");
-    }
+    assert_matches_truth("leases", "leases");
 }
 
 #[test]
@@ -111,8 +99,7 @@ fn the_controls_get_no_second_ceiling() {
 #[test]
 fn the_ceiling_lies_between_the_loads_at_which_a_real_server_recovered_and_failed() {
     two_forms!();
-    assert_recovers("timeouts.toml", "300", &["--set", "recovery.stall=30s"]);
-    for (serves, bounds) in &[(true, 200.0..300.0), (false, 300.0..400.0)][..sized(0, 2)] {
+    for (serves, bounds) in &[(true, 200.0..300.0), (false, 300.0..400.0)][..sized(1, 2)] {
         let rule = format!("model.llm.accounting.serves_abandoned_calls={serves}");
         let recovery = found(&data("timeouts.toml"), &["--set", "recovery.stall=30s", "--set", &rule]);
         assert!(recovery["ceiling"].as_f64().is_some_and(|ceiling| bounds.contains(&ceiling)), "{recovery}");

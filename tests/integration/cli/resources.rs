@@ -129,7 +129,7 @@ fn a_database_that_the_hosts_cannot_run_leaves_the_verdict_open() {
 }
 
 #[test]
-fn an_answer_names_the_outage_of_a_database_whether_or_not_steps_wait_for_it() {
+fn an_answer_names_the_outage_of_a_database_of_either_durability() {
     for durability in ["sync", "async"] {
         let database = format!("topology.database={{ cores = 4, durability = '{durability}' }}");
         let settings = ["agents=[20]", &database, "fault=[{ of = 'database', at = '100 s' }]"];
@@ -140,12 +140,21 @@ fn an_answer_names_the_outage_of_a_database_whether_or_not_steps_wait_for_it() {
 }
 
 #[test]
-fn a_preset_with_two_model_calls_is_noted_for_a_step_with_one() {
-    let text = |preset: &str| {
-        output(WORKERS, &["run"], &["agents=[10]", &format!("workload.result={{ preset = '{preset}' }}")])
+fn an_answer_names_the_features_that_ignore_each_other() {
+    let kinds = "workload.kind=[{ name = 'batch', share = 1 }, { name = 'chat', share = 1, priority = 9 }]";
+    let text = |settings: &[&str]| {
+        output(WORKERS, &[&["run"][..], &NO_SEARCH].concat(), &[&["agents=[10]"], settings].concat())
     };
-    assert_says(&text("langgraph_postgres"), "has 2 model calls, but a step here makes 1.");
-    assert!(!text("langgraph_agent_postgres").contains("but a step here"));
+    assert_says(
+        &text(&[kinds, "provider.concurrency=50"]),
+        "The queue and the quotas of a model ignore `priority`.",
+    );
+    assert!(!text(&[kinds]).contains("ignore"));
+    let body = "body=[{ name = 'agent', do = [{ call = 'provider', time = '1 s' }] }]";
+    assert_says(
+        &text(&[body, "workload.task={}", "workload.result.preset=langgraph"]),
+        "Your own `cpu` is spent once for each step",
+    );
 }
 
 #[test]

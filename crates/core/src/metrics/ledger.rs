@@ -12,10 +12,6 @@ use super::{ResourceKind, ResourceLoad};
 pub struct CpuLedger {
     /// The demands above zero. Their sum is the cluster's CPU time per task.
     pub demands: Vec<CpuDemand>,
-    /// The results per completed task: one for each step.
-    pub results_per_task: f64,
-    /// Whether agents go on while the database saves their results.
-    pub has_async_database: bool,
 }
 
 /// The CPU time that one key causes in one part of the system.

@@ -87,7 +87,7 @@ streams! {
     HOLD_TIME = 90, 1, 1;
     /// The delay before an agent asks for a resource again. The draw is mixed with the attempt number.
     RESOURCE_RETRY = 91, 1, 1;
-    /// The agent at which the search for a subagent's free agent starts.
+    /// The agent of a subagent under early binding.
     SUBAGENT_HOME = 92, 1, 1;
     /// The replica that the router of a self-hosted model picks. The draw is mixed with the attempt number.
     REPLICA = 93, 1, 1;

@@ -38,7 +38,7 @@ pub(super) enum Finish {
 }
 
 impl Claims {
-    /// Creates another copy of the job of `task`, with an independently drawn duration.
+    /// Creates another copy of the job of `task`. It takes as long as the first, because it is the same work.
     pub(super) fn copy<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> TaskId {
         let number = *self.job_of.entry(task).or_insert_with(|| {
             self.job_count = self.job_count.wrapping_add(1);
@@ -50,7 +50,14 @@ impl Claims {
         let job = self.jobs.get_mut(&number).expect("a job exists while it has copies");
         job.copies.push(copy);
         job.copy_count += 1;
-        fabric.redraw(copy, job.copy_count);
+        copy
+    }
+
+    /// Like [`Claims::copy`], for an agent that claims the job at the same time as another. It is never faster, but it can
+    /// be slower. Otherwise both would finish together, and claim every later job together too.
+    pub(super) fn copy_for_rival<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> TaskId {
+        let copy = self.copy(task, fabric);
+        fabric.redraw_if_longer(copy, self.jobs[&self.job_of[&copy]].copy_count);
         copy
     }
 

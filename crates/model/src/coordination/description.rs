@@ -94,6 +94,12 @@ pub struct CoordinationEffects {
     pub unlimited_poll_interval: Option<SimDuration>,
     /// Whether each partition feeds one agent. `assignment` is then `fixed` by default, also for single tasks.
     pub has_consumer_groups: bool,
+    /// Whether work is delivered in the order of a log, whatever its priority.
+    pub ignores_priority: bool,
+    /// Whether agents reach each other by messages.
+    pub has_messages: bool,
+    /// Whether agents start and stop with the number of jobs.
+    pub scales_agents: bool,
     /// How a backlog causes more work, apart from the settings of a hub.
     pub feedback: Option<StrategyLoop>,
 }

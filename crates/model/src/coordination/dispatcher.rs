@@ -13,7 +13,7 @@ use ceiling_core::internal::Stream;
 
 use self::loads::LoadTree;
 pub(super) use self::partners::{Partners, partner};
-use super::waiting_list::WaitingList;
+use crate::swarm::waiting_list::WaitingList;
 use crate::swarm::{AgentId, Assignment, Fabric, Ports, TaskId, Team};
 
 /// Tracks idle agents and queued steps. Agents form one *group* per hub and role.
@@ -33,6 +33,8 @@ pub(super) struct Dispatcher {
     /// For each agent, whether it has a step. Used only with early binding.
     is_reserved: Vec<bool>,
     loads: LoadTree,
+    /// A reusable buffer for the agents that a subagent has skipped.
+    skipped: Vec<AgentId>,
 }
 
 /// The agents of one role at one hub.
@@ -53,6 +55,12 @@ struct Group {
 
 /// The group index of an agent without a role.
 const NO_GROUP: u32 = u32::MAX;
+
+/// The most agents that a subagent skips because they wait for it. After them, it keeps its random agent.
+const SKIPPED_COUNT_MAX: usize = 64;
+
+/// The load that a skipped agent has meanwhile, so that it is not the least loaded again.
+const SKIPPED_LOAD: u32 = 1 << 30;
 
 impl Dispatcher {
     /// Creates a dispatcher for a single hub. All agents and gates start idle.
@@ -122,32 +130,52 @@ impl Dispatcher {
         &mut self,
         task: TaskId,
         group: usize,
-        fabric: &Fabric<P>,
+        fabric: &mut Fabric<P>,
     ) -> Option<AgentId> {
-        if let Some(agent) = fabric.agent_of_subagent(task) {
-            if !self.loads.is_empty() {
-                self.loads.change(self.positions[agent.index()], |load| load + 1);
-            }
-            return Some(agent);
-        }
-        let group = &mut self.groups[group];
-        let position = match fabric.assignment() {
+        let agent = match fabric.assignment() {
             Assignment::AnyIdle => return None,
             Assignment::Fixed => return Some(partner(task, fabric)),
-            Assignment::RoundRobin => {
-                let position = group.first + group.next;
-                group.next = (group.next + 1) % group.agent_count;
-                position
-            }
-            Assignment::LeastLoaded => {
-                // Break ties uniformly at random.
-                let tie = Stream::LOAD_TIE.draw(fabric.task(task).work.key);
-                let position = self.loads.least(group.first..group.first + group.agent_count, tie);
-                self.loads.change(position, |load| load + 1);
-                position
-            }
+            _ if fabric.agent_of_subagent(task).is_some() => self.choose_for_subagent(task, group, fabric),
+            _ => self.choose(task, group, fabric),
         };
-        Some(self.order[position as usize])
+        self.change_load(agent, |load| load + 1);
+        Some(agent)
+    }
+
+    /// The next agent of `group` in the round robin, or else its least loaded.
+    fn choose<P: Ports>(&mut self, task: TaskId, group: usize, fabric: &Fabric<P>) -> AgentId {
+        let Group { first, agent_count, next, .. } = &mut self.groups[group];
+        let position = if self.loads.is_empty() {
+            *first + std::mem::replace(next, (*next + 1) % *agent_count)
+        } else {
+            // Break ties uniformly at random.
+            let tie = Stream::LOAD_TIE.draw(fabric.task(task).work.key);
+            self.loads.least(*first..*first + *agent_count, tie)
+        };
+        self.order[position as usize]
+    }
+
+    /// Like [`Self::choose`], but skips the agents that wait for the subagent `task`.
+    fn choose_for_subagent<P: Ports>(
+        &mut self,
+        task: TaskId,
+        group: usize,
+        fabric: &mut Fabric<P>,
+    ) -> AgentId {
+        let mut skipped = std::mem::take(&mut self.skipped);
+        while skipped.len() < SKIPPED_COUNT_MAX.min(self.groups[group].agent_count as usize) {
+            let agent = self.choose(task, group, fabric);
+            if fabric.move_subagent(task, agent) {
+                break;
+            }
+            self.change_load(agent, |load| load + SKIPPED_LOAD);
+            skipped.push(agent);
+        }
+        for agent in skipped.drain(..) {
+            self.change_load(agent, |load| load - SKIPPED_LOAD);
+        }
+        self.skipped = skipped;
+        partner(task, fabric)
     }
 
     /// Undoes [`Self::bind`] when another hand-off has already started the step.
@@ -258,8 +286,13 @@ impl Dispatcher {
 
     /// Decrements the agent's count of unfinished steps, for `least_loaded`.
     pub(super) fn lower_load(&mut self, agent: AgentId) {
+        self.change_load(agent, |load| load - 1);
+    }
+
+    #[inline]
+    fn change_load(&mut self, agent: AgentId, change: impl Fn(u32) -> u32) {
         if !self.loads.is_empty() {
-            self.loads.change(self.positions[agent.index()], |load| load - 1);
+            self.loads.change(self.positions[agent.index()], change);
         }
     }
 

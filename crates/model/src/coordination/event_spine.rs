@@ -62,7 +62,7 @@ use super::dispatcher::Dispatcher;
 use super::{Bottleneck, PlaneParameters};
 use crate::swarm::{
     AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Owner, Party,
-    Ports, Source, StationShape, Tag, TaskId, Timer,
+    Ports, Source, StationId, StationShape, Tag, TaskId, Timer,
 };
 
 /// The runtime state of the event spine.
@@ -280,6 +280,18 @@ impl Coordination for EventSpine {
             self.dispatcher = Dispatcher::of(fabric);
             fabric.keep_activities();
         }
+    }
+
+    fn first_relay(&self, _sender: AgentId, role: u16) -> Option<StationId> {
+        Some(self.partitions[usize::from(role) % self.partitions.len()].station)
+    }
+
+    fn relay_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
+        self.append(fabric.costs(), post.bytes)
+    }
+
+    fn relay_delay<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
+        fabric.sample(&self.replication, post.task, PUBLISH)
     }
 
     fn on_released<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {

@@ -220,6 +220,21 @@ impl<L: Layout> Coordination for Hubs<L> {
         self.owner(task, fabric)
     }
 
+    fn first_relay(&self, sender: AgentId, _role: u16) -> Option<StationId> {
+        Some(self.station(self.hub_of_member(sender)))
+    }
+
+    fn next_relay(&self, relay: StationId, receiver: AgentId) -> Option<StationId> {
+        let target = self.hub_of_member(receiver);
+        self.hub_at(relay)
+            .filter(|hub| *hub != target)
+            .map(|hub| self.station(self.layout.towards(hub, target)))
+    }
+
+    fn relay_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
+        self.post_demand(post, fabric)
+    }
+
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
         let HubParameters { cores, discipline, queue_places: places, send, .. } = self.parameters;
         let shape = StationShape { name: L::HUB, cores: cores.get(), discipline, places, send };

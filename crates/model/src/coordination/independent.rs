@@ -88,6 +88,9 @@ impl DescribedCoordination for IndependentParameters {
             routes_by_index: false,
             unlimited_poll_interval: None,
             has_consumer_groups: false,
+            ignores_priority: false,
+            has_messages: false,
+            scales_agents: false,
             feedback: None,
         }
     }
@@ -148,6 +151,7 @@ impl Independent {
 
 impl Coordination for Independent {
     const KINDS: &'static [&'static str] = &["step"];
+    const HAS_MESSAGES: bool = false;
 
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {
         Vec::new()

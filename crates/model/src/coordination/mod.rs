@@ -27,7 +27,6 @@ mod point_to_point;
 mod registry;
 mod sharded_hub;
 mod shared_list;
-mod waiting_list;
 mod work_queue;
 
 pub use bottleneck::Bottleneck;

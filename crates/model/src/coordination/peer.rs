@@ -107,6 +107,9 @@ impl DescribedCoordination for PeerParameters {
             routes_by_index: false,
             unlimited_poll_interval: None,
             has_consumer_groups: false,
+            ignores_priority: false,
+            has_messages: true,
+            scales_agents: false,
             feedback: None,
         }
     }

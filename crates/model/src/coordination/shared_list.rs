@@ -146,7 +146,7 @@ impl SharedList {
             choices => choices[fabric.pick_of_beat(choices.len(), agent.inbox().0, (*look_count).into())],
         };
         let is_first = self.jobs.claim(job, fabric.now() + self.claim_delay);
-        let task = if is_first { job } else { self.claims.copy(job, fabric) };
+        let task = if is_first { job } else { self.claims.copy_for_rival(job, fabric) };
         fabric.assign_waiting(task, agent);
         fabric.decide(task);
         true
@@ -204,6 +204,7 @@ fn is_set_aside<P: Ports>(agent: AgentId, fabric: &mut Fabric<P>) -> bool {
 
 impl Coordination for SharedList {
     const KINDS: &'static [&'static str] = &["step"];
+    const HAS_MESSAGES: bool = false;
     const WATCHES_AGENTS: bool = true;
 
     fn coordinators(&self, _agent_count: u32) -> Vec<StationShape> {

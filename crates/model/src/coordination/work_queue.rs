@@ -293,6 +293,14 @@ impl Coordination for WorkQueue {
         self.request_work(agent, fabric);
     }
 
+    fn first_relay(&self, _sender: AgentId, _role: u16) -> Option<StationId> {
+        Some(self.station)
+    }
+
+    fn relay_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
+        self.handle(fabric.costs(), post.bytes) + fabric.sample(&self.put, post.task, PUT)
+    }
+
     fn running_agents_max<P: Ports>(&self, role: u16, fabric: &Fabric<P>) -> Option<u32> {
         let scaling = self.scaling.as_ref()?;
         // The age of a job that waits keeps growing, so scaling by age starts all agents in the end.

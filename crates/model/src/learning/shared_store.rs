@@ -159,13 +159,14 @@ impl SharedStore {
     /// Looks up outcomes for the problem of `task`. Returns the index of the answer, or `None` if nothing matches.
     fn look_up<P: Ports>(&mut self, task: TaskId, fabric: &Fabric<P>) -> Option<u32> {
         let policy = &self.matcher.policy;
-        let (problem, now_ns) = (fabric.task(task).work.problem, fabric.now().as_ns());
+        let problem = fabric.task(task).work.problem;
+        let moment = fabric.moment(self.station);
         let key = key_of(problem, fabric.task(task).view());
         let is_lru = self.parameters.eviction == Eviction::Lru;
         self.answers.insert(policy.top_k, |ranking| match &mut self.contents {
             Contents::Cache(cache) => {
                 let known = cache.get(key);
-                if let Some(score) = known.and_then(|packet| self.matcher.score(packet, problem, now_ns)) {
+                if let Some(score) = known.and_then(|packet| self.matcher.score(packet, problem, moment)) {
                     ranking.offer(score, known.expect("a score implies a cached packet"), policy.top_k);
                     if is_lru {
                         cache.touch(key);
@@ -173,7 +174,7 @@ impl SharedStore {
                 }
             }
             Contents::VectorIndex(index) => {
-                index.rank(problem, now_ns, ranking);
+                index.rank(problem, moment, ranking);
                 if is_lru {
                     index.touch(ranking);
                 }

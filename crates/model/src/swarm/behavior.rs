@@ -10,6 +10,7 @@ pub(crate) mod quotas;
 pub(crate) mod replay;
 pub(crate) mod results;
 pub(crate) mod routes;
+mod spawning;
 
 use std::sync::Arc;
 

@@ -18,6 +18,7 @@ use super::runtime::execution::Executor;
 use super::runtime::faults::Faults;
 use super::runtime::messaging::Messaging;
 use super::runtime::messaging::polling::Polling;
+use super::runtime::posts::Posts;
 use super::runtime::results::Results;
 use super::runtime::workflows::Arrivals;
 use super::runtime::workflows::context::StepContext;
@@ -36,6 +37,7 @@ pub struct Fabric<P: Ports> {
     executor: Executor<P>,
     arrivals: Arrivals,
     context: StepContext,
+    posts: Posts,
     results: Optional<P, Box<Results>>,
     faults: Optional<P, Faults>,
     teams: Vec<Team>,

@@ -24,6 +24,28 @@ struct Line {
     radius: f64,
 }
 
+/// An instant, as one holder of outcomes knows it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Moment {
+    pub(crate) now_ns: u64,
+    /// The holder has received the invalidations up to this instant.
+    pub(crate) heard_ns: u64,
+}
+
+impl Moment {
+    /// The moment of a holder that has received all invalidations.
+    #[inline(always)]
+    pub(crate) fn informed(now_ns: u64) -> Moment {
+        Moment { now_ns, heard_ns: now_ns }
+    }
+
+    /// The moment of a holder that has received none.
+    #[inline(always)]
+    pub(crate) fn uninformed(now_ns: u64) -> Moment {
+        Moment { now_ns, heard_ns: 0 }
+    }
+}
+
 /// The fraction of its score that an outcome loses at the largest distance, so that the nearest of equal outcomes wins.
 const TIE_BREAK_RATIO: f64 = 1e-6;
 
@@ -43,15 +65,15 @@ impl Matcher {
         Matcher { first_expiries, facts, ..self }
     }
 
-    /// Whether `packet` has not expired.
+    /// Whether `packet` has not expired, and its holder knows of no invalidation.
     #[inline(always)]
-    pub(crate) fn is_alive(&self, packet: &Packet, now_ns: u64) -> bool {
+    pub(crate) fn is_alive(&self, packet: &Packet, Moment { now_ns, heard_ns }: Moment) -> bool {
         self.policy.is_alive(packet, now_ns)
             && self.first_expiries.of(packet).is_none_or(|at_ns| now_ns < at_ns)
-            && self.facts.invalidation_ns(packet).is_none_or(|at_ns| now_ns < at_ns)
+            && self.facts.invalidation_ns(packet).is_none_or(|at_ns| heard_ns < at_ns)
     }
 
-    /// The first instant at which `packet` is not [alive](Matcher::is_alive).
+    /// The first instant at which `packet` is not [alive](Matcher::is_alive) for an informed holder.
     pub(crate) fn expires_at_ns(&self, packet: &Packet) -> u64 {
         let late_ns = packet.emitted_at_ns().saturating_add(self.policy.time_to_live_ns.unwrap_or(u64::MAX));
         [self.first_expiries.of(packet), self.facts.invalidation_ns(packet)]
@@ -73,18 +95,19 @@ impl Matcher {
 
     /// The score of `packet` for `problem`; `None` if it is too different or has expired.
     #[inline(always)]
-    pub(crate) fn score(&self, packet: &Packet, problem: Problem, now_ns: u64) -> Option<f64> {
+    pub(crate) fn score(&self, packet: &Packet, problem: Problem, moment: Moment) -> Option<f64> {
         match &self.line {
-            None => {
-                self.policy.score(packet, problem.signature, now_ns).filter(|_| self.is_alive(packet, now_ns))
-            }
-            Some(line) => self.score_query(line, packet, problem, now_ns),
+            None => self
+                .policy
+                .score(packet, problem.signature, moment.now_ns)
+                .filter(|_| self.is_alive(packet, moment)),
+            Some(line) => self.score_query(line, packet, problem, moment),
         }
     }
 
-    fn score_query(&self, line: &Line, packet: &Packet, problem: Problem, now_ns: u64) -> Option<f64> {
+    fn score_query(&self, line: &Line, packet: &Packet, problem: Problem, moment: Moment) -> Option<f64> {
         let distance = (packet.problem().position() - problem.position()).abs();
-        (distance <= line.radius && self.is_alive(packet, now_ns)).then(|| self.score_at(packet, distance))
+        (distance <= line.radius && self.is_alive(packet, moment)).then(|| self.score_at(packet, distance))
     }
 
     /// The score of a live `packet` for a query at this `distance`, which is within the radius.
@@ -113,9 +136,9 @@ impl Matcher {
         ranking: &mut Ranking<Packet>,
         packet: &Packet,
         problem: Problem,
-        now_ns: u64,
+        moment: Moment,
     ) {
-        if let Some(score) = self.score(packet, problem, now_ns)
+        if let Some(score) = self.score(packet, problem, moment)
             && ranking.admits(score, packet.number(), self.policy.top_k)
         {
             ranking.offer(score, packet, self.policy.top_k);

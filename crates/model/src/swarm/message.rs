@@ -15,6 +15,32 @@ impl Kind {
     /// The maximum number of kinds in a run.
     pub const COUNT: usize = 32;
 
+    /// A post on its way to an agent. It is the first of the kinds that precede those of a learning plane.
+    #[doc(hidden)]
+    pub const POST: Kind = Kind(11);
+    /// The result of a subagent on its way to its parent.
+    #[doc(hidden)]
+    pub const SUBAGENT_RESULT: Kind = Kind(12);
+    /// The job in which a hub or an agent processes a model call.
+    #[doc(hidden)]
+    pub const CALL: Kind = Kind(13);
+    /// An invalidation of outcomes. It follows the kinds of every learning plane.
+    #[doc(hidden)]
+    pub const INVALIDATE: Kind = Kind(30);
+    /// A job of a database.
+    #[doc(hidden)]
+    pub const WRITE: Kind = Kind(31);
+
+    /// These kinds, with their names.
+    #[doc(hidden)]
+    pub const OF_FEATURES: [(&'static str, Kind); 5] = [
+        ("post", Kind::POST),
+        ("subagent_result", Kind::SUBAGENT_RESULT),
+        ("call", Kind::CALL),
+        ("invalidate", Kind::INVALIDATE),
+        ("write", Kind::WRITE),
+    ];
+
     /// The index into tables of kinds.
     #[inline]
     pub const fn index(self) -> usize {

@@ -25,7 +25,7 @@
 //! - **A subagent is a workflow of one step**, whose client is its parent. Every plane assigns it without code for
 //!   subagents.
 //! - **A turn is a workflow of one step too**, which no plane sees. Its request ends with the last turn of its cascade
-//!   (`runtime/inboxes.rs`).
+//!   (`runtime/inboxes.rs`). A plane only names the stations that a post passes (`runtime/posts.rs`).
 //! - **Deadlocks are found once, at the end of a run**, from a graph of waits. They never resolve, so the event loop
 //!   need not look for them.
 //! - **Tokens and money are integers**, in a ledger per model that the conservation checks balance.
@@ -74,6 +74,7 @@ mod task;
 pub(crate) mod token_time;
 pub(crate) mod topics;
 mod transport;
+pub(crate) mod waiting_list;
 pub(crate) mod work_event;
 mod workflow_graph;
 mod workflow_status;

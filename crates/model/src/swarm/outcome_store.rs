@@ -6,7 +6,7 @@ mod use_order;
 use ceiling_outcome::{Outcome, OutcomeIndex, Ranking};
 
 use self::query_index::QueryIndex;
-use super::matcher::Matcher;
+use super::matcher::{Matcher, Moment};
 use super::{Filed, Packet, Problem};
 
 /// The outcomes of a shared store or a hub. The least recently used one is evicted first.
@@ -49,13 +49,13 @@ impl OutcomeStore {
     }
 
     /// Adds the best outcomes for `problem` to `ranking`.
-    pub(crate) fn rank(&mut self, problem: Problem, now_ns: u64, ranking: &mut Ranking<Packet>) {
+    pub(crate) fn rank(&mut self, problem: Problem, moment: Moment, ranking: &mut Ranking<Packet>) {
         match &mut self.index {
             Index::Signatures(index) => {
-                let is_alive = |packet: &Packet| self.matcher.is_alive(packet, now_ns);
+                let is_alive = |packet: &Packet| self.matcher.is_alive(packet, moment);
                 index.rank_alive(problem.signature, &self.matcher.policy, ranking, is_alive);
             }
-            Index::Queries(index) => index.rank(&self.matcher, problem, now_ns, ranking),
+            Index::Queries(index) => index.rank(&self.matcher, problem, moment, ranking),
         }
     }
 

@@ -7,14 +7,14 @@ mod fingerprint;
 mod ring;
 mod table;
 
-use ceiling_core::kernel::{SimTime, prefetch_read, prefetch_whole};
+use ceiling_core::kernel::{prefetch_read, prefetch_whole};
 use ceiling_outcome::{Absorbed, Outcome, OutcomeRouter, Policy, Ranking, Record};
 use multiversion::multiversion;
 
 use self::fingerprint::{Near, NearBits, NearPositions, folded, rounded};
 use self::ring::{BLOCK_LEN, Ring};
 use self::table::{PacketId, PacketTable};
-use super::matcher::Matcher;
+use super::matcher::{Matcher, Moment};
 use super::{Packet, Problem};
 
 /// The largest number of packets that a search prefetches before it reads them.
@@ -102,12 +102,12 @@ impl PacketQueues {
     }
 
     /// Adds the best packets of a queue for `problem` to `ranking`.
-    pub(crate) fn rank(&self, queue: usize, problem: Problem, now: SimTime, ranking: &mut Ranking<Packet>) {
+    pub(crate) fn rank(&self, queue: usize, problem: Problem, moment: Moment, ranking: &mut Ranking<Packet>) {
         self.for_each_near(
             queue,
             problem,
             #[inline(always)]
-            |packet| self.matcher.consider(ranking, packet, problem, now.as_ns()),
+            |packet| self.matcher.consider(ranking, packet, problem, moment),
         );
     }
 
@@ -173,7 +173,8 @@ impl PacketQueues {
                 let evicted = self.rings[queue].push(id, packet, fingerprint, self.capacity);
                 if let Some(count) = self.expired_counts.get_mut(queue) {
                     let known_count = count.saturating_sub(evicted.is_some().into());
-                    let is_alive = |id| self.matcher.is_alive(self.table.get(id), packet.emitted_at_ns());
+                    let moment = Moment::uninformed(packet.emitted_at_ns());
+                    let is_alive = |id| self.matcher.is_alive(self.table.get(id), moment);
                     *count = self.rings[queue].count_until(known_count, is_alive);
                 }
                 Stored::New { evicted_bytes: evicted.map_or(0, |id| self.table.bytes(id)) }

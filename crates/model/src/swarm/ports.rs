@@ -32,6 +32,10 @@ pub trait Coordination {
     /// Whether the plane detects a crashed agent, which then redoes its work. Otherwise that work is lost.
     const WATCHES_AGENTS: bool = false;
 
+    /// Whether agents reach each other by messages. Otherwise posts and spawns cost nothing.
+    #[doc(hidden)]
+    const HAS_MESSAGES: bool = true;
+
     /// The plane's coordinators, such as a hub, for `agent_count` agents.
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape>;
 
@@ -89,6 +93,30 @@ pub trait Coordination {
     #[doc(hidden)]
     fn running_agents_max<P: Ports>(&self, _role: u16, _fabric: &Fabric<P>) -> Option<u32> {
         None
+    }
+
+    /// The coordinator to which `sender` gives a post for agents of `role`. With `None`, it sends to each receiver itself.
+    #[doc(hidden)]
+    fn first_relay(&self, _sender: AgentId, _role: u16) -> Option<StationId> {
+        None
+    }
+
+    /// The coordinator that follows `relay` on the way of a post to `receiver`, if any.
+    #[doc(hidden)]
+    fn next_relay(&self, _relay: StationId, _receiver: AgentId) -> Option<StationId> {
+        None
+    }
+
+    /// The CPU time in which a coordinator takes `post`, without that for sending it on.
+    #[doc(hidden)]
+    fn relay_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
+        fabric.inbox_handling(post.bytes)
+    }
+
+    /// The time from then until the coordinator sends it on.
+    #[doc(hidden)]
+    fn relay_delay<P: Ports>(&self, _post: &Message, _fabric: &Fabric<P>) -> SimDuration {
+        SimDuration::ZERO
     }
 
     /// Called when a timer from [`Fabric::set_timer`] expires.

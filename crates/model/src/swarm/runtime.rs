@@ -16,7 +16,8 @@
 //! | `bodies` | the calls, tools, loops and subagents inside a step |
 //! | `execution` | the execution of a step by an agent; it owns `knowledge`, `calls`, `resources` and `bodies` |
 //! | `workflows` | arrivals, admission, sessions, steps, context and completion |
-//! | `results` | the database, and the growth of results with their conversation |
+//! | `posts` | the posts that are on their way |
+//! | `results` | the work for each result and each model call, and the database |
 //! | `faults` | injected failures and repairs |
 //! | `deadlock` | none: it inspects the others at the end of a run |
 
@@ -32,6 +33,7 @@ pub(crate) mod knowledge;
 pub(super) mod messaging;
 pub(crate) mod meter;
 mod optional;
+pub(super) mod posts;
 pub(super) mod resources;
 pub(crate) mod results;
 pub(crate) mod workflows;

@@ -3,6 +3,7 @@
 
 use ceiling_core::internal::Payer;
 use ceiling_core::metrics::MetricKey;
+use ceiling_model::internal::CallWork;
 use ceiling_scenario::Loaded;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::{NamedLoad, Note, UnequalWork};
@@ -17,9 +18,6 @@ use super::{RunStudy, SweepStudy};
 /// Coordination work differs much if it differs by this factor, and by this many seconds per task.
 const UNEQUAL_FACTOR: f64 = 2.0;
 const UNEQUAL_S: f64 = 0.000_5;
-
-/// The model calls of a step match those of a preset if they differ by at most this fraction.
-const CALLS_RATIO_MAX: f64 = 0.25;
 
 /// The most measured hubs that the answer of a sweep names.
 const HUB_COUNT_MAX: usize = 5;
@@ -159,39 +157,30 @@ pub(super) fn unequal_work(loaded: &Loaded, at: Option<String>, sides: &[Side<'_
     Some(Note::UnequalWork { work, at })
 }
 
-/// A note on each measured orchestrator whose work one of the `sides` does, and one if its result has other model calls.
+/// A note on each measured orchestrator whose work one of the `sides` does.
 pub(super) fn measured_hubs(loaded: &Loaded, sides: &[Side<'_>]) -> Vec<Note> {
     let mut named = Vec::new();
     let mut notes = Vec::new();
-    for (topology, runs) in sides {
+    for (topology, _) in sides {
         let Some((preset, history)) = loaded.measured_hub(*topology) else { continue };
         let Some(cpu) = loaded.scenario.cpu_of(&loaded.scenario.topologies[*topology]) else { continue };
         if named.contains(&(&preset.name, history)) {
             continue;
         }
         named.push((&preset.name, history));
+        let CallWork { process_call_count, database_call_count, .. } = cpu.results.per_call;
+        let call_count = f64::from(process_call_count.unwrap_or(1));
+        // A database time of the user's own is that of a result, and has no place in a sentence about a call.
+        let has_database = !cpu.database.is_zero() && database_call_count == process_call_count;
         notes.push(Note::MeasuredHub {
             label: preset.label.clone(),
             date: preset.date.clone(),
-            cpu_s: preset.cpu_at(history).as_s(),
-            database_s: (!cpu.database.is_zero()).then(|| cpu.database.as_s()),
+            cpu_s: preset.cpu_at(history).as_s() / call_count,
+            database_s: has_database.then(|| cpu.database.as_s() / call_count),
             history,
             is_measured: preset.covers(history),
+            is_per_call: process_call_count.is_some(),
         });
-        let calls = calls_per_result(runs)
-            .filter(|calls| (calls / f64::from(preset.calls) - 1.0).abs() > CALLS_RATIO_MAX);
-        notes.extend(calls.map(|own_count| Note::OtherCallsThanPreset {
-            preset: preset.name.clone(),
-            preset_count: preset.calls,
-            own_count,
-        }));
     }
     notes
-}
-
-/// The model calls of a step. One without a body counts as one call.
-fn calls_per_result(runs: &[RunResult]) -> Option<f64> {
-    let figures = &runs.first()?.summary.figures;
-    let result_count = Some(figures.cpu().results_per_task).filter(|count| *count > 0.0)?;
-    Some(figures.value(MetricKey::ModelCalls).map_or(1.0, |count| count / result_count))
 }

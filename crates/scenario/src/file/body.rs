@@ -75,13 +75,14 @@ pub struct ActionFile {
     /// Does these actions in order.
     #[serde(rename = "do")]
     pub sequence: Option<Vec<ActionFile>>,
-    /// Starts subagents that run the body with this name. Each takes an agent, and the parent keeps its own.
+    /// Starts subagents that run the body with this name. Each takes an agent by the topology's `assignment`, but never one
+    /// that waits for it. The parent keeps its own agent.
     pub spawn: Option<String>,
     /// If true, waits for the subagents and parallel actions that the agent has started in the `background`.
     pub join: Option<bool>,
-    /// Sends a message to other agents, and continues. Each receiver then runs the body with this name, in a turn of
-    /// its own. See `[inbox]`. To reach one particular agent, give it a role with `count = 1`. A turn can spawn only
-    /// subagents that run `in_process`.
+    /// Sends a message of 512 B to other agents, through the topology's hubs, queue or log, and continues. Each receiver
+    /// then runs the body with this name, in a turn of its own. See `[inbox]`. To reach one particular agent, give it a
+    /// role with `count = 1`. A turn can spawn only subagents that run `in_process`.
     pub post: Option<String>,
     /// For `post`: the receivers. They are `all` other agents, `one` of them at random, the `next` in a ring, the `sender`
     /// whose post has caused this turn, or all other agents of the role with this name. Default: `all`.

@@ -14,16 +14,18 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Result")]
 pub struct ResultFile {
-    /// A measured orchestrator, which provides the keys that are unset: `autogen`, `openai_agents`, `langgraph`,
-    /// `langgraph_postgres`, `langgraph_agent`, `langgraph_agent_postgres`, `langgraph_agent_postgres_exit` or `temporal`. A hub
-    /// is then one process with one core, unless it sets `cores`. Default: none.
+    /// A measured orchestrator, which provides the keys that are unset: `autogen`, `crewai`, `openai_agents`, `langgraph`,
+    /// `langgraph_postgres`, `langgraph_agent`, `langgraph_agent_postgres`, `langgraph_agent_postgres_exit` or `temporal`. Its
+    /// times are divided by the model calls that they were measured with, and spent for each call of a body, also in a
+    /// subagent or a turn. A step without a body is one whole result. A hub is then one process with one core, unless it sets
+    /// `cores`. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preset: Option<String>,
     /// The mean number of messages in a conversation, with which the CPU time of a `preset` grows. Default: 50 (assumed).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history: Option<NonZeroU32>,
-    /// The CPU time per result. A hub's own `result` replaces it, and an agent always spends the mean. Required without a
-    /// preset.
+    /// The CPU time per result of a step, whatever calls it makes. A hub's own `result` replaces it, and an agent always
+    /// spends the mean. Required without a preset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cpu: Option<Distribution<SimDuration>>,
     /// The CPU time that each earlier result of the same session or workflow adds to `cpu`, as if the whole state were
@@ -45,7 +47,8 @@ pub struct ResultFile {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Database")]
 pub struct DatabaseFile {
-    /// The cores of each instance. A fraction, such as 0.5, is a CPU quota.
+    /// The cores of each instance. A fraction, such as 0.5, is a CPU quota. With 2.5, two writes run at full speed, and a
+    /// third at half of it.
     pub cores: Positive,
     /// The number of instances, among which the conversations are divided at random. Default: 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -65,7 +68,7 @@ pub enum Durability {
     /// The work goes on when the result is saved.
     #[default]
     Sync,
-    /// The work goes on at once. An overloaded database falls behind, and slows nothing down.
+    /// Steps go on at once, but a request ends only when its last write is saved.
     Async,
 }
 

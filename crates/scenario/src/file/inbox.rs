@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The inbox in which posts wait for each agent. A request and all turns that its posts cause are a cascade, and the
-/// request ends with the last of them. Posts take no CPU or network time, and bypass the coordination strategy.
+/// request ends with the last of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Inbox")]

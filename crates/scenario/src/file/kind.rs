@@ -15,8 +15,8 @@ pub struct WorkKindFile {
     pub name: String,
     /// The weight of this kind. Arrivals are divided among the kinds in proportion to their weights.
     pub share: Positive,
-    /// The priority, from 0 to 255. An agent takes the queued task with the highest priority. An `event_spine`, a
-    /// `[[resource]]` and the provider ignore it, as do the idle agents that take the first jobs of a burst or backlog.
+    /// The priority, from 0 to 255. An agent takes the queued task with the highest priority, and so does `[admission]`. An
+    /// `event_spine`, a `[[resource]]` and a model ignore it, as do the idle agents that take the first jobs of a burst or backlog.
     /// Default: 0.
     #[serde(default)]
     pub priority: u8,

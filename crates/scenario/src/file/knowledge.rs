@@ -106,8 +106,8 @@ pub struct KnowledgeFile {
     /// reuse gives a wrong answer. Default: never, or the `changes` of a workflow with one step.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub changes: Option<Rate>,
-    /// The time from a change until its stale outcomes are invalid. That takes a message to each store or agent that has
-    /// one. Default: they stay until they expire.
+    /// The time from a change until a message goes to each store or agent that has a stale outcome. The receiver uses that
+    /// outcome until the message reaches it. Default: they stay until they expire.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub invalidate_after: Option<SimDuration>,
     /// The solves in progress that a task without a match waits for, in each topology with `learning`. That wait blocks

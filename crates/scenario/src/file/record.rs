@@ -62,7 +62,8 @@ pub enum OnConflict {
     /// The second write overwrites the first, which is silently lost.
     #[default]
     Overwrite,
-    /// The second write is rejected, and its task runs again with the current version.
+    /// The second write is rejected, and its task runs again with the current version. That is a new model call, so its
+    /// duration is drawn again.
     Retry,
 }
 

@@ -77,6 +77,18 @@ pub(crate) fn step_model(
     Some(provider.to_models())
 }
 
+/// Whether a task can arrive, be rejected and end in the same instant. A call that fails or hangs takes time.
+fn rejects_at_once(scenario: &ScenarioFile, file: &ProviderFile) -> bool {
+    let has_limit =
+        file.queue_places.is_some() || file.tokens_per_minute.is_some() || file.requests_per_minute.is_some();
+    let crashes = scenario.fault.iter().any(|fault| {
+        let has_other_effect = fault.speed.is_some() || fault.failures.is_some() || fault.hangs.is_some();
+        (fault.of == "provider" || fault.of.starts_with("model ")) && !fault.keeps_work && !has_other_effect
+    });
+    (has_limit || crashes)
+        && scenario.topology.iter().any(|topology| topology.coordination.effects().is_instant)
+}
+
 /// Validates the failure rates, the timeout and the retry policy of model calls.
 fn mishaps(
     scenario: &ScenarioFile,
@@ -109,7 +121,10 @@ fn mishaps(
             ArrivalsFile::Closed(closed) => closed.think != Distribution::Constant(SimDuration::ZERO),
             _ => true,
         };
-        if retry.tries.is_some_and(|tries| tries.get() == 1) && !has_think_time {
+        if retry.tries.is_some_and(|tries| tries.get() == 1)
+            && !has_think_time
+            && rejects_at_once(scenario, file)
+        {
             let message = "with no think time and no retries, a rejected client resubmits immediately and \
                      simulated time never advances";
             reject(

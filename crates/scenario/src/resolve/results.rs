@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Distribution, Sampler};
-use ceiling_model::internal::{DatabaseConfig, ResultConfig, ResultGrowth};
+use ceiling_model::internal::{CallWork, DatabaseConfig, ResultConfig, ResultGrowth};
 
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
@@ -47,7 +47,21 @@ pub(super) fn of_topology(
             cpu: cpu?,
         })
     });
-    ResultConfig { database, growth }
+    ResultConfig { database, growth, per_call: per_call(file, index) }
+}
+
+/// The times of a preset, which a body pays for each of its model calls. A run fills in the time itself.
+fn per_call(file: &ScenarioFile, index: usize) -> CallWork {
+    let result = file.result_of(index).filter(|_| file.has_bodies());
+    CallWork {
+        process_call_count: result.and(file.measured_hub(index)).map(|(preset, _)| preset.calls),
+        database_call_count: result
+            .and_then(ResultFile::measured_database)
+            .filter(|_| file.uses_database(index))
+            .map(|preset| preset.calls),
+        process_cpu: SimDuration::ZERO,
+        is_at_hub: file.hub_of(index).is_some(),
+    }
 }
 
 fn database_error(file: &ScenarioFile, written: DatabaseFile, has_work: bool, path: &str) -> Option<Mistake> {

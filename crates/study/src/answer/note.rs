@@ -51,7 +51,7 @@ table! {
         /// The keys whose ranges move the answer, with their ends in TOML syntax. `spread` is the widest relative range.
         RangedKeys { keys: Vec<(String, [String; 2])>, spread: f64 } => "ranged_keys", Rank::Basis, Effect::Ratio(*spread);
         /// The ranges of the presets' CPU times that move the answer.
-        RangedPresets { ends_s: Vec<[f64; 2]>, follows_keys: bool, spread: f64 } => "ranged_presets", Rank::Basis,
+        RangedPresets { ends_s: Vec<[f64; 2]>, is_per_call: bool, follows_keys: bool, spread: f64 } => "ranged_presets", Rank::Basis,
             Effect::Ratio(*spread);
         /// The ranges of the cost and the time of a request, or of one job with this many agents.
         RangeOfCostAndTime { job_agent_count: Option<u32>, cost: Option<[f64; 2]>, time_s: Option<[f64; 2]> }
@@ -171,12 +171,9 @@ table! {
         /// The cores that each topology keeps busy, at one agent count or else near its answer.
         BusyCores { agent_count: Option<u32>, at: Option<String>, cores: Vec<(f64, String)>, has_database: bool }
             => "busy_cores", Rank::Detail, Effect::None;
-        /// Where the CPU time of a result comes from.
-        MeasuredHub { label: String, date: String, cpu_s: f64, database_s: Option<f64>, history: u32, is_measured: bool }
+        /// Where the CPU time of a result comes from, or that of a model call if it `is_per_call`.
+        MeasuredHub { label: String, date: String, cpu_s: f64, database_s: Option<f64>, history: u32, is_measured: bool, is_per_call: bool }
             => "measured_hub", Rank::Detail, if *is_measured { Effect::None } else { Effect::Unknown };
-        /// A step makes another number of model calls than a result of its preset.
-        OtherCallsThanPreset { preset: String, preset_count: u32, own_count: f64 } => "other_calls_than_preset", Rank::Hint,
-            Effect::Unknown;
 
         // Reuse.
 

@@ -91,6 +91,10 @@ impl Subject<'_> {
         let assignments: Vec<String> =
             moved.iter().flat_map(|(input, end)| self.assignments(input, *end)).collect();
         let mut variant = self.variant_at(self.reported, &assignments);
+        let per_call: Vec<_> = self.loaded.scenario.cpu.iter().map(|cpu| cpu.results.per_call).collect();
+        if per_call.iter().any(|work| work.is_any()) {
+            variant = variant.edited(Edit::WorkPerCall(per_call));
+        }
         if let Some((_, end)) = moved.iter().find(|(input, _)| matches!(input, RangedInput::Measured { .. }))
         {
             variant = variant.edited(Edit::MeasuredEnd(*end));
@@ -136,13 +140,12 @@ impl Subject<'_> {
                     Some(_) => format!("topology[{}].result", self.topology),
                     None => "workload.result".to_owned(),
                 };
-                let all = HubPresets::all();
                 let is_own =
                     self.loaded.file.result_of(self.topology).is_some_and(ResultFile::has_preset_database);
                 let database = preset.database_at(history).filter(|_| is_own);
                 let times = [
-                    ("cpu", Some(preset.cpu_at(history)), all.cpu_factors),
-                    ("database_cpu", database, all.database_factors),
+                    ("cpu", Some(preset.cpu_at(history)), preset.cpu_factors()),
+                    ("database_cpu", database, HubPresets::all().database_factors),
                 ];
                 let assignment = |(key, time, factors): (&str, Option<SimDuration>, [f64; 2])| {
                     Some(format!("{table}.{key}=\"{}\"", time?.scaled(factors[end])))
@@ -163,14 +166,19 @@ fn ranged_inputs(loaded: &Loaded) -> Vec<RangedInput> {
     });
     let mut all: Vec<RangedInput> = stated.collect();
     let is_replaced = ranges.iter().any(|range| range.key == "workload.result.cpu");
-    for (preset, history) in (0..loaded.file.topology.len())
-        .filter(|_| !is_replaced)
-        .filter_map(|index| loaded.measured_hub(index))
-    {
+    for (index, topology) in loaded.scenario.topologies.iter().enumerate().filter(|_| !is_replaced) {
+        let Some((preset, history)) = loaded.measured_hub(index) else { continue };
         if !all.iter().any(|input| matches!(input, RangedInput::Preset { name, .. } if *name == preset.name))
         {
-            let ends_s = HubPresets::all().cpu_factors.map(|factor| factor * preset.cpu_at(history).as_s());
-            all.push(RangedInput::Preset { name: preset.name.clone(), ends_s });
+            let call_count =
+                loaded.scenario.cpu_of(topology).and_then(|cpu| cpu.results.per_call.process_call_count);
+            let time_s = preset.cpu_at(history).as_s() / f64::from(call_count.unwrap_or(1));
+            let ends_s = preset.cpu_factors().map(|factor| factor * time_s);
+            all.push(RangedInput::Preset {
+                name: preset.name.clone(),
+                ends_s,
+                is_per_call: call_count.is_some(),
+            });
         }
     }
     all.extend(

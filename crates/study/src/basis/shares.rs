@@ -66,14 +66,15 @@ impl Subject<'_> {
 
     /// The relative change of the demand on `resource` if the preset's CPU times are at the `end` of their range.
     fn added_ratio(&self, resource: &ResourceLoad, end: usize) -> f64 {
-        let presets = HubPresets::all();
+        let cpu_factor =
+            self.loaded.measured_hub(self.topology).map_or(1.0, |(preset, _)| preset.cpu_factors()[end]);
         let has_database =
             self.loaded.file.result_of(self.topology).is_some_and(ResultFile::has_preset_database);
         let fractions = cpu_fractions(self.sample(self.nearest), resource).into_iter();
         let added = fractions.map(|(key, fraction)| match key.as_str() {
-            "workload.result.cpu" => fraction * (presets.cpu_factors[end] - 1.0),
+            "workload.result.cpu" => fraction * (cpu_factor - 1.0),
             "workload.result.database_cpu" if has_database => {
-                fraction * (presets.database_factors[end] - 1.0)
+                fraction * (HubPresets::all().database_factors[end] - 1.0)
             }
             _ => 0.0,
         });

@@ -43,8 +43,10 @@ pub enum RangedInput {
     Preset {
         /// The name of the preset.
         name: String,
-        /// The seconds per result at the ends.
+        /// The seconds at the ends.
         ends_s: [f64; 2],
+        /// Whether they are those of a model call, and not of a result.
+        is_per_call: bool,
     },
     /// The times in `[[measured]]`, beyond the loads of their measurements.
     Measured {

@@ -4,7 +4,7 @@
 //! with more agents than partitions leaves the others idle, and partitions that do not divide evenly load the first agents
 //! more. Closed-loop clients are spread evenly over the partitions. Any other event has the key of its session or workflow,
 //! so its partition is random. That partition selects only the member: all events of a role or an agent pass one
-//! sequencer. Gates and subagents keep their usual members.
+//! sequencer. Gates keep their members, and the fabric draws the partition of a subagent.
 
 use ceiling_core::random::{below, mixed};
 

@@ -34,6 +34,9 @@ impl DescribedCoordination for EventSpineParameters {
             routes_by_index: self.partitions.get() > 1,
             unlimited_poll_interval: None,
             has_consumer_groups: self.is_kafka(),
+            ignores_priority: true,
+            has_messages: true,
+            scales_agents: false,
             feedback: None,
         }
     }

@@ -40,6 +40,9 @@ impl DescribedCoordination for HierarchyParameters {
             routes_by_index: true,
             unlimited_poll_interval: None,
             has_consumer_groups: false,
+            ignores_priority: false,
+            has_messages: true,
+            scales_agents: false,
             feedback: None,
         }
     }

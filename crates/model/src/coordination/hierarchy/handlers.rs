@@ -9,8 +9,8 @@ use super::Hierarchy;
 use super::tree::Tree;
 use crate::coordination::hubs::{HEARTBEAT, Hubs, Layout, SUBMIT};
 use crate::swarm::{
-    AgentId, Coordination, Fabric, Kind, Message, Owner, Party, Ports, Source, StationShape, Tag, TaskId,
-    Timer,
+    AgentId, Coordination, Fabric, Kind, Message, Owner, Party, Ports, Source, StationId, StationShape, Tag,
+    TaskId, Timer,
 };
 
 pub(super) const REQUEST: Kind = Kind(6);
@@ -73,6 +73,7 @@ impl Hierarchy {
 
 impl Coordination for Hierarchy {
     const KINDS: &'static [&'static str] = <Hubs<Tree> as Coordination>::KINDS;
+    const WATCHES_AGENTS: bool = true;
 
     fn pool_of_agent(&self, agent: AgentId) -> usize {
         self.hubs.pool_of_agent(agent)
@@ -80,6 +81,18 @@ impl Coordination for Hierarchy {
 
     fn pool_of_task<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> usize {
         self.hubs.pool_of_task(task, fabric)
+    }
+
+    fn first_relay(&self, sender: AgentId, role: u16) -> Option<StationId> {
+        self.hubs.first_relay(sender, role)
+    }
+
+    fn next_relay(&self, relay: StationId, receiver: AgentId) -> Option<StationId> {
+        self.hubs.next_relay(relay, receiver)
+    }
+
+    fn relay_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
+        self.hubs.relay_demand(post, fabric)
     }
 
     fn coordinators(&self, agent_count: u32) -> Vec<StationShape> {

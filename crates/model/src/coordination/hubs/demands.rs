@@ -6,7 +6,7 @@ use ceiling_core::random::Sampler;
 use super::{Dispatch, FINAL, HEARTBEAT, Hubs, INSTRUCTION, Layout, RESULT, SUBMIT, TRANSFER};
 use crate::coordination::Bottleneck;
 use crate::coordination::bottleneck::JobDemand;
-use crate::swarm::{Costs, Discipline, Fabric, Kind, Message, Ports, Source, TaskId};
+use crate::swarm::{Costs, Discipline, Fabric, Kind, Message, Party, Ports, Source, TaskId};
 
 /// Not a message kind. It only addresses the random draws for `serial`.
 const SERIAL: Kind = Kind(6);
@@ -177,6 +177,17 @@ impl<L: Layout> Hubs<L> {
     /// Whether a supervisor rereads earlier results.
     pub(in crate::coordination) fn has_history(&self) -> bool {
         self.supervisor.as_ref().is_some_and(|supervisor| !supervisor.has_no_history())
+    }
+
+    /// CPU time to take a post. One from another hub is a transfer.
+    pub(super) fn post_demand<P: Ports>(&self, post: &Message, fabric: &Fabric<P>) -> SimDuration {
+        let handle = self.handle_bytes(fabric.costs(), post.bytes);
+        match post.from {
+            Party::Station(from) if self.hub_at(from).is_some() => {
+                handle + fabric.sample_hop(&self.transfer, post.task, TRANSFER, self.hub_of(post))
+            }
+            _ => handle,
+        }
     }
 
     /// CPU time to process the result of `task`, in addition to `handle`.

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use ceiling_core::kernel::SimDuration;
 
-use crate::coordination::waiting_list::WaitingList;
 use crate::swarm::AgentId;
+use crate::swarm::waiting_list::WaitingList;
 
 /// The state of one hub.
 #[derive(Clone, Debug, Default)]

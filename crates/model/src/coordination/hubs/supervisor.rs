@@ -116,7 +116,11 @@ impl<L: Layout> Hubs<L> {
             }
             None => {
                 let growth = fabric.result_growth(task, |growth| growth.hub);
-                fabric.sample(&self.result, task, RESULT) + growth + queue.agents_cpu
+                let own = match fabric.work_per_call(task) {
+                    Some(_) => SimDuration::ZERO,
+                    None => fabric.sample(&self.result, task, RESULT),
+                };
+                own + growth + queue.agents_cpu
             }
         }
     }

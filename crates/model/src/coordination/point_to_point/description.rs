@@ -36,6 +36,9 @@ impl DescribedCoordination for PointToPointParameters {
             routes_by_index: false,
             unlimited_poll_interval: is_unlimited.then_some(self.poll_interval),
             has_consumer_groups: false,
+            ignores_priority: false,
+            has_messages: true,
+            scales_agents: false,
             feedback: (self.watch != Watch::RoleStanding).then_some(StrategyLoop {
                 kind: LoopKind::Polling,
                 key: "poll_interval",

@@ -40,6 +40,9 @@ impl DescribedCoordination for SharedListParameters {
             routes_by_index: false,
             unlimited_poll_interval: None,
             has_consumer_groups: false,
+            ignores_priority: false,
+            has_messages: false,
+            scales_agents: false,
             feedback: shares_jobs.then_some(StrategyLoop {
                 kind: LoopKind::Claims,
                 key: "claim_delay",

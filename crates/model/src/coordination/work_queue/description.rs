@@ -51,6 +51,9 @@ impl DescribedCoordination for WorkQueueParameters {
             routes_by_index: false,
             unlimited_poll_interval: None,
             has_consumer_groups: false,
+            ignores_priority: false,
+            has_messages: true,
+            scales_agents: self.scaling.is_some(),
             feedback: match self.lease {
                 Some(time) => Some(StrategyLoop { kind: LoopKind::Leases, key: "lease", time }),
                 None => shares_jobs.then_some(StrategyLoop {

@@ -64,7 +64,7 @@ impl WorkQueue {
         let read: Vec<TaskId> = self.queues[role].read.iter().map(|(task, _)| *task).collect();
         for index in 0..self.parameters.batch.get() as usize {
             let task = match read.get(index) {
-                Some(read) => self.claims.copy(*read, fabric),
+                Some(read) => self.claims.copy_for_rival(*read, fabric),
                 None => {
                     let Some(task) = self.queues[role].waiting.pop() else { break };
                     fabric.discard(self.queues[role].bytes[task.index()]);

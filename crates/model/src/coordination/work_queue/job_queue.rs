@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 
-use crate::coordination::waiting_list::WaitingList;
 use crate::swarm::TaskId;
+use crate::swarm::waiting_list::WaitingList;
 
 /// The unclaimed jobs of one role.
 #[derive(Clone, Debug, Default)]

@@ -6,6 +6,7 @@ use ceiling_core::kernel::NumberTable;
 use ceiling_outcome::Outcome;
 
 use super::OutcomeRouting;
+use crate::swarm::matcher::Moment;
 use crate::swarm::{Fabric, Packet, Ports, Problem, TaskId};
 
 /// The latest published outcome of each group of similar problems.
@@ -29,7 +30,8 @@ impl OutcomeRouting {
 
     /// Reports `task` if its pulls have found nothing, but would have with larger buckets.
     pub(super) fn check_evictions<P: Ports>(&self, task: TaskId, fabric: &mut Fabric<P>) {
-        let (problem, now_ns) = (fabric.task(task).work.problem, fabric.now().as_ns());
+        let problem = fabric.task(task).work.problem;
+        let moment = Moment::informed(fabric.now().as_ns());
         let is_unmatched = |_: &u64| fabric.is_measuring() && !fabric.has_match(task);
         let Some(group) = self.group(problem, fabric).filter(is_unmatched) else { return };
         let neighbor_count = u64::from(self.matcher.radius().is_some());
@@ -37,7 +39,7 @@ impl OutcomeRouting {
             let latest =
                 self.published.indices.get(group).map(|index| self.published.packets[index as usize]);
             latest.is_some_and(|packet| {
-                self.matcher.score(&packet, problem, now_ns).is_some()
+                self.matcher.score(&packet, problem, moment).is_some()
                     && self.is_evicted(&packet, problem, fabric)
             })
         });

@@ -83,7 +83,7 @@ impl OutcomeRouting {
         let queue = self.directory.queue(bucket, agent).expect("only a holder searches a bucket");
         fabric.note_routed(0);
         self.directory.loads[bucket] += 1;
-        let answer = self.rank(queue, problem, fabric);
+        let answer = self.rank(agent, queue, problem, fabric);
         if let Some(subscription) = self.subscribe_asker(bucket, agent, agent, problem, fabric) {
             fabric.send(subscription, SimDuration::ZERO);
         }
@@ -101,7 +101,7 @@ impl OutcomeRouting {
         self.directory.packets.prefetch_signatures(queue);
         let mut demand = Self::sending(0, 1, fabric);
         if !fabric.costs().cpu_per_kib.is_zero() {
-            demand = Self::sending(self.answer_bytes(queue, fabric.asker(message.task), fabric), 1, fabric);
+            demand = Self::sending(self.answer_bytes(message, queue, fabric), 1, fabric);
         }
         if !self.is_search_free {
             let band = self.directory.buckets[bucket].band;
@@ -140,11 +140,12 @@ impl OutcomeRouting {
         self.directory.bucket(address, self.directory.buckets[pull.tag.0 as usize].band)
     }
 
-    /// The size of the answer for `task`, by the bucket's contents when the search starts. Changes before the answer is
+    /// The size of the answer to `pull`, by the bucket's contents when the search starts. Changes before the answer is
     /// sent (from churn or splits) do not affect its cost.
     #[inline(never)]
-    fn answer_bytes<P: Ports>(&mut self, queue: usize, task: TaskId, fabric: &Fabric<P>) -> u32 {
-        let found = self.rank(queue, fabric.task(task).work.problem, fabric).map_or(0, |answer| {
+    fn answer_bytes<P: Ports>(&mut self, pull: &Message, queue: usize, fabric: &Fabric<P>) -> u32 {
+        let problem = fabric.task(fabric.asker(pull.task)).work.problem;
+        let found = self.rank(agent_at(pull), queue, problem, fabric).map_or(0, |answer| {
             let bytes = self.answers.bytes(answer);
             self.answers.remove(answer);
             bytes
@@ -164,7 +165,7 @@ impl OutcomeRouting {
         let state = fabric.task(task(fabric));
         let (agent, problem) = (state.agent().expect("a task that pulls has an agent"), state.work.problem);
         self.directory.loads[bucket] += 1;
-        let answer = self.rank(queue, problem, fabric);
+        let answer = self.rank(holder, queue, problem, fabric);
         if self.pushes()
             && let Some(subscription) = self.subscribe_asker(bucket, holder, agent, problem, fabric)
         {
@@ -197,11 +198,17 @@ impl OutcomeRouting {
         }
     }
 
-    /// Ranks the outcomes in `queue` for `problem`. Returns the index of the answer, or `None` if nothing matches.
+    /// Ranks the outcomes in `queue` of `holder` for `problem`. Returns the index of the answer, or `None` if nothing matches.
     #[inline(always)]
-    fn rank<P: Ports>(&mut self, queue: usize, problem: Problem, fabric: &Fabric<P>) -> Option<u32> {
+    fn rank<P: Ports>(
+        &mut self,
+        holder: AgentId,
+        queue: usize,
+        problem: Problem,
+        fabric: &Fabric<P>,
+    ) -> Option<u32> {
         self.answers.insert(self.matcher.policy.top_k, |ranking| {
-            self.directory.packets.rank(queue, problem, fabric.now(), ranking);
+            self.directory.packets.rank(queue, problem, fabric.moment(holder.inbox()), ranking);
         })
     }
 }

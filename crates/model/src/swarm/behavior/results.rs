@@ -1,4 +1,4 @@
-//! The configuration of the work that follows each result: its growth with the conversation, and the database that saves it.
+//! The configuration of the work that follows each result or model call, and of the database that saves it.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Sampler;
@@ -15,6 +15,28 @@ pub struct ResultConfig {
     pub database: Option<DatabaseConfig>,
     /// The CPU time that each earlier result of the conversation adds.
     pub growth: ResultGrowth,
+    /// The work that follows each model call of a body, in place of that for its result.
+    pub per_call: CallWork,
+}
+
+/// The work of a framework that was measured with a known number of model calls. A body pays for the calls that it makes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct CallWork {
+    /// The model calls in one measured result, if the time of the hub or the agent was measured so.
+    pub process_call_count: Option<u32>,
+    /// The model calls in one measured result, if the time of the database was measured so.
+    pub database_call_count: Option<u32>,
+    /// The CPU time of the hub or the agent for one measured result.
+    pub process_cpu: SimDuration,
+    /// Whether a hub spends that time.
+    pub is_at_hub: bool,
+}
+
+impl CallWork {
+    /// Whether a model call causes any work.
+    pub fn is_any(self) -> bool {
+        self.process_call_count.is_some() || self.database_call_count.is_some()
+    }
 }
 
 /// The CPU time that each earlier result of a conversation adds to a result, by who spends it.
@@ -35,16 +57,16 @@ pub struct DatabaseConfig {
     pub cores: f64,
     /// The number of instances. With `None`, each host has one.
     pub count: Option<u32>,
-    /// Whether an agent goes on while its result is saved.
+    /// Whether steps go on while their results are saved. A request always waits for its last write.
     pub is_async: bool,
     /// The CPU time to save a result.
     pub cpu: Sampler,
 }
 
 impl ResultConfig {
-    /// Whether results cost the same at any point of a conversation, and wait for no database.
+    /// Whether all results cost the same, and wait for no database.
     pub fn is_empty(&self) -> bool {
-        self.database.is_none() && self.growth.is_zero()
+        self.database.is_none() && self.growth.is_zero() && !self.per_call.is_any()
     }
 }
 
@@ -56,7 +78,7 @@ impl ResultGrowth {
 }
 
 impl DatabaseConfig {
-    /// The speed of the station's cores. 2.5 cores are three that each run at 5/6 of the speed.
+    /// The mean speed of the station's cores. 2.5 cores are three, of which one runs at half the speed.
     pub fn speed(&self) -> f64 {
         self.cores / self.cores.ceil()
     }

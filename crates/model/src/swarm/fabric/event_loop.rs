@@ -5,9 +5,12 @@
 mod digest;
 mod dispatch;
 pub(crate) mod drain;
+mod ends;
 mod fault;
+mod handlers;
 mod inbox;
 mod prefetch;
+mod relays;
 mod stall;
 mod starts;
 pub(crate) mod totals;
@@ -18,6 +21,7 @@ use ceiling_core::metrics::RunCounts;
 use self::drain::NeedsLoad;
 use self::inbox::InboxEvent;
 use self::stall::StallDetector;
+use self::starts::Held;
 use self::totals::RunTotals;
 use super::Fabric;
 use crate::swarm::phases::Phases;
@@ -48,6 +52,8 @@ pub struct Run<C, L, P: Ports> {
     needs_load: Option<NeedsLoad<P::Recorder>>,
     /// Whether new workflows arrive.
     has_arrivals: bool,
+    /// The subagents that a network partition separates from their parents, under a plane without messages.
+    held: Vec<Held>,
 }
 
 /// Why a run has ended.
@@ -79,6 +85,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             finished_step_count: 0,
             needs_load: None,
             has_arrivals: true,
+            held: Vec::new(),
         }
     }
 

@@ -5,7 +5,7 @@ use ceiling_outcome::{Ranking, Signature};
 
 use super::Fabric;
 use crate::swarm::behavior::Reach;
-use crate::swarm::matcher::Matcher;
+use crate::swarm::matcher::{Matcher, Moment};
 use crate::swarm::packet_queues::PacketQueues;
 use crate::swarm::runtime::engine::Optional;
 use crate::swarm::runtime::execution::LookUps;
@@ -89,6 +89,14 @@ impl<P: Ports> Fabric<P> {
     /// Decides which outcomes apply to a problem.
     pub(crate) fn matcher(&self) -> Matcher {
         self.executor.knowledge.get().map(Knowledge::matcher).unwrap_or_default()
+    }
+
+    /// The current instant, as the station `holder` knows it.
+    #[inline]
+    pub(crate) fn moment(&self, holder: StationId) -> Moment {
+        let knowledge = self.executor.knowledge.get();
+        knowledge
+            .map_or(Moment::informed(self.now().as_ns()), |knowledge| knowledge.moment(holder, self.now()))
     }
 
     /// Delays `on_consult` for a task that has to queue, until its agent starts it. A lookup has this `reach`.

@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{SimDuration, SimTime};
 
 use super::Fabric;
-use crate::swarm::behavior::results::ResultGrowth;
+use crate::swarm::behavior::results::{CallWork, ResultGrowth};
 use crate::swarm::runtime::accounting::poll_spans::PollSpan;
 use crate::swarm::runtime::messaging;
 use crate::swarm::runtime::messaging::polling::Unseen;
@@ -37,7 +37,16 @@ impl<P: Ports> Fabric<P> {
     /// The CPU time that an agent spends at its inbox after the step of `task`.
     #[inline]
     pub(crate) fn step_cpu(&self, task: TaskId) -> SimDuration {
-        self.costs().step_cpu + self.result_growth(task, |growth| growth.agent)
+        let paid = self.work_per_call(task).filter(|work| !work.is_at_hub).map(|work| work.process_cpu);
+        self.costs().step_cpu.saturating_sub(paid.unwrap_or_default())
+            + self.result_growth(task, |growth| growth.agent)
+    }
+
+    /// The work that a hub or an agent has done for each model call of `task`, if it replaces that for the result.
+    #[inline]
+    pub(crate) fn work_per_call(&self, task: TaskId) -> Option<CallWork> {
+        let work = self.results.get()?.per_call();
+        (work.process_call_count.is_some() && self.executor.has_body(&self.engine, task)).then_some(work)
     }
 
     /// The CPU time that the earlier results of its conversation add to the result of `task`, at the place that `of` selects.
@@ -57,18 +66,41 @@ impl<P: Ports> Fabric<P> {
     /// If the sender is a client. Use [`Fabric::submit`] for that.
     #[inline(always)]
     pub fn send(&mut self, message: Message, own_cpu: SimDuration) {
+        let message = self.addressed(message);
         self.messaging.send(&mut self.engine, message, own_cpu);
     }
 
     /// Sends a message whose CPU time was part of the job that has just ended.
     #[inline(always)]
     pub fn reply(&mut self, message: Message) {
+        let message = self.addressed(message);
         self.messaging.send_at_once(&mut self.engine, message);
     }
 
-    /// Sends a message from a client, at no cost to the client.
+    /// Sends a message from a client, at no cost to the client. The client of a subagent is its parent, which sends the
+    /// message from its inbox.
     pub fn submit(&mut self, message: Message) {
-        self.reply(Message { from: Party::Client, ..message });
+        match self.parent_inbox(message.task) {
+            Some(inbox) => self.send(Message { from: Party::Station(inbox), ..message }, SimDuration::ZERO),
+            None => self.reply(Message { from: Party::Client, ..message }),
+        }
+    }
+
+    /// Directs a message for the client of a subagent to its parent.
+    #[inline(always)]
+    fn addressed(&self, message: Message) -> Message {
+        match (!P::IS_PLAIN && message.to == StationId::CLIENT).then(|| self.parent_inbox(message.task)) {
+            Some(Some(to)) => Message { to, kind: Kind::SUBAGENT_RESULT, ..message },
+            _ => message,
+        }
+    }
+
+    /// The inbox of the parent of `task`, if that is a subagent and its parent has not crashed.
+    #[inline]
+    fn parent_inbox(&self, task: TaskId) -> Option<StationId> {
+        let parent =
+            (self.executor.bodies.is_some() && task.is_task()).then(|| self.engine.parent_agent(task))??;
+        Some(parent.inbox()).filter(|inbox| !self.engine.is_down(*inbox))
     }
 
     /// Queues the plane's own work at the station `job.to`. The plane's `on_served` is called when it is done.

@@ -4,15 +4,16 @@ use ceiling_core::kernel::Calendar;
 
 use super::Fabric;
 use crate::swarm::behavior::Behavior;
-use crate::swarm::behavior::actions::Body;
+use crate::swarm::behavior::actions::{Bodies, Body};
 use crate::swarm::behavior::models::Models;
 use crate::swarm::behavior::results::ResultConfig;
 use crate::swarm::features::{Configuration, Features};
 use crate::swarm::runtime::accounting::{Counters, LatencyAccounts};
-use crate::swarm::runtime::bodies::BodyRunner;
+use crate::swarm::runtime::bodies::{BodyRunner, SubagentBinding};
 use crate::swarm::runtime::calls::CallClient;
 use crate::swarm::runtime::engine::hosts::Hosts;
 use crate::swarm::runtime::engine::outages::Outages;
+use crate::swarm::runtime::engine::partial_cores::PartialCores;
 use crate::swarm::runtime::engine::{Agents, Engine, Optional, Pending};
 use crate::swarm::runtime::execution::{Executor, LookUps, PlainCall, Priorities};
 use crate::swarm::runtime::faults::Faults;
@@ -20,6 +21,7 @@ use crate::swarm::runtime::inboxes::Inboxes;
 use crate::swarm::runtime::knowledge::Knowledge;
 use crate::swarm::runtime::messaging::Messaging;
 use crate::swarm::runtime::messaging::polling::Polling;
+use crate::swarm::runtime::posts::Posts;
 use crate::swarm::runtime::resources::Resources;
 use crate::swarm::runtime::resources::records::Records;
 use crate::swarm::runtime::results::Results;
@@ -116,8 +118,7 @@ impl<P: Ports> Fabric<P> {
         let has_simple_inboxes = parts.faults.is_empty() && behavior.hosts.is_none();
         let Behavior { models, bodies, sessions, admission, reuse, hosts, results, .. } = behavior;
         let inboxes = bodies.as_ref().and_then(|bodies| Inboxes::new(bodies, parts.agent_count));
-        let plain_call = if models.is_some() { PlainCall::TimedByModel } else { PlainCall::TimedByStep };
-        let models = models.or(step_model);
+        let (plain_call, models) = called_models(models, step_model);
         let conversations = Conversations::new(models.as_ref().map_or(0, cached_model_count));
         let body_list = bodies.as_ref().map_or(&[][..], |bodies| &bodies.list);
         let has_sessions = sessions.is_some() || have_conversations(body_list, &results);
@@ -128,6 +129,7 @@ impl<P: Ports> Fabric<P> {
         let stations =
             Stations::new(&parts, &databases(&results, hosts.as_ref()), servers, tools, settings.window);
         let messaging = messaging(&parts, &stations, settings.seed);
+        let bodies = bodies.map(|config| body_runner(config, &parts, &stations, &results));
         let executor = Executor {
             priorities: Optional::new(Priorities::new(&parts.kinds, agent_count)),
             records: Optional::new(Records::new(parts.records, behavior.conflict_retries, &parts.held)),
@@ -142,9 +144,7 @@ impl<P: Ports> Fabric<P> {
             calls: Optional::new(models.map(|config| {
                 CallClient::new(config, stations.model_server(0), body_count, settings.window)
             })),
-            bodies: Optional::new(bodies.map(|config| {
-                BodyRunner::new(config, stations.first_tool(), parts.assignment, &parts.teams, agent_count)
-            })),
+            bodies: Optional::new(bodies),
         };
         let engine = Engine {
             calendar: calendar(&settings, agent_count as usize),
@@ -159,6 +159,7 @@ impl<P: Ports> Fabric<P> {
             simple_inbox_count: if has_simple_inboxes { agent_count } else { 0 },
             locks: None,
             hosts: Optional::new(hosts.map(Box::new)),
+            partial_cores: Optional::new(partial_cores(&results, &stations)),
             meter: Optional::new(None),
             outages: Optional::new(Outages::new(&parts.faults, stations.member_count())),
             changes: Optional::new(Changes::new(parts.blueprint.changes_hz)),
@@ -176,6 +177,7 @@ impl<P: Ports> Fabric<P> {
             executor,
             arrivals: Arrivals::default(),
             context: StepContext::new(parts.context_flow),
+            posts: Posts::default(),
             results: Optional::new(Results::new(results).map(Box::new)),
             faults: Optional::new(Faults::new(parts.faults)),
             teams: parts.teams,
@@ -204,6 +206,32 @@ fn databases(results: &ResultConfig, hosts: Option<&Hosts>) -> Vec<StationShape>
         let count = database.count.or(hosts.map(Hosts::count)).unwrap_or(1);
         vec![database.shape(); count as usize]
     })
+}
+
+/// The named models, or else the one that each step calls, with the timing of a step without a body.
+fn called_models(named: Option<Models>, of_steps: Option<Models>) -> (PlainCall, Option<Models>) {
+    if named.is_some() { (PlainCall::TimedByModel, named) } else { (PlainCall::TimedByStep, of_steps) }
+}
+
+fn body_runner<P: Ports>(
+    config: Bodies,
+    parts: &FabricParts<P>,
+    stations: &Stations,
+    results: &ResultConfig,
+) -> BodyRunner {
+    let binding = SubagentBinding::of(&config, parts.assignment);
+    BodyRunner::new(
+        config,
+        stations.first_tool(),
+        binding,
+        &parts.teams,
+        parts.agent_count,
+        results.per_call.is_any(),
+    )
+}
+
+fn partial_cores(results: &ResultConfig, stations: &Stations) -> Option<Box<PartialCores>> {
+    PartialCores::new(results.database.as_ref()?, stations.database_count()).map(Box::new)
 }
 
 /// An event queue with room for two events of each agent.

@@ -138,6 +138,14 @@ impl<P: Ports> Fabric<P> {
         steps::redraw(&mut self.engine, task, number);
     }
 
+    /// Like [`Fabric::redraw`], but never shortens the task.
+    pub(crate) fn redraw_if_longer(&mut self, task: TaskId, number: u64) {
+        let own = self.task(task).work.solve;
+        self.redraw(task, number);
+        let work = &mut self.engine.tasks.get_mut(task).work;
+        work.solve = work.solve.max(own);
+    }
+
     /// Lets the workflow continue without `task`.
     pub fn step_aside(&mut self, task: TaskId) {
         self.engine.tasks.get_mut(task).is_released = false;

@@ -79,6 +79,11 @@ impl<P: Ports> Fabric<P> {
         self.engine.workflows.parentage(self.task(task).workflow)?.agent
     }
 
+    /// Makes `agent` the [agent of the subagent](Fabric::agent_of_subagent) `task`. Returns `false` if it may wait for it.
+    pub(crate) fn move_subagent(&mut self, task: TaskId, agent: AgentId) -> bool {
+        self.executor.bodies.present().move_subagent(&mut self.engine, task, agent)
+    }
+
     /// Gives `task` to `agent`, which is idle.
     #[inline]
     pub fn assign(&mut self, task: TaskId, agent: AgentId) {

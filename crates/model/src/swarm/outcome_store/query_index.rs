@@ -7,7 +7,7 @@ use ceiling_core::kernel::{NumberTable, prefetch_whole};
 use ceiling_outcome::{Outcome, Ranking};
 
 use super::use_order::UseOrder;
-use crate::swarm::matcher::Matcher;
+use crate::swarm::matcher::{Matcher, Moment};
 use crate::swarm::{Filed, Packet, Problem};
 
 /// The width of a stretch, in distances at which two queries match.
@@ -27,7 +27,7 @@ pub(super) struct QueryIndex {
     /// All outcomes, including expired ones.
     all: UseOrder,
     /// The time of the last search.
-    searched_at_ns: u64,
+    searched_at: Moment,
     /// The number and the slot of each outcome that the last search has considered.
     considered: Vec<(u64, u32)>,
 }
@@ -38,6 +38,14 @@ struct Entry {
     expires_at_ns: u64,
     /// Its slot in `QueryIndex::all`.
     slot: u32,
+}
+
+impl Entry {
+    #[inline(always)]
+    fn is_alive(&self, matcher: &Matcher, moment: Moment) -> bool {
+        moment.now_ns < self.expires_at_ns
+            || (moment.heard_ns < self.expires_at_ns && matcher.is_alive(&self.packet, moment))
+    }
 }
 
 impl QueryIndex {
@@ -60,7 +68,7 @@ impl QueryIndex {
             return Filed::default();
         }
         // Feedback on an expired outcome is of no use.
-        if !packet.record().is_empty() && !matcher.is_alive(&packet, self.searched_at_ns) {
+        if !packet.record().is_empty() && !matcher.is_alive(&packet, self.searched_at) {
             return Filed::default();
         }
         let (slot, evicted) = self.all.add(packet, matcher.policy.capacity);
@@ -79,7 +87,7 @@ impl QueryIndex {
         &mut self,
         matcher: &Matcher,
         problem: Problem,
-        now_ns: u64,
+        moment: Moment,
         ranking: &mut Ranking<Packet>,
     ) {
         let position = problem.position();
@@ -104,7 +112,7 @@ impl QueryIndex {
             if distance > *radius {
                 return false;
             }
-            if now_ns < entry.expires_at_ns {
+            if entry.is_alive(matcher, moment) {
                 ranking.offer(matcher.score_at(&entry.packet, distance), &entry.packet, top_k);
                 considered.push((entry.packet.number(), entry.slot));
                 *live_count += 1;
@@ -116,9 +124,9 @@ impl QueryIndex {
         let (mut before_count, mut after_count) = (0, 0);
         lower.0.iter().chain(upper.0).rev().all(|entry| consider(entry, &mut before_count));
         lower.1.iter().chain(upper.1).all(|entry| consider(entry, &mut after_count));
-        self.searched_at_ns = now_ns;
+        self.searched_at = moment;
         if has_expired {
-            (first..=last).for_each(|stretch| self.retain(stretch, |entry| now_ns < entry.expires_at_ns));
+            (first..=last).for_each(|stretch| self.retain(stretch, |entry| entry.is_alive(matcher, moment)));
         }
     }
 
@@ -199,8 +207,10 @@ mod tests {
                 );
 
                 let (mut found, mut expected) = (Ranking::new(), Ranking::new());
-                index.rank(&matcher, query(2, round), round, &mut found);
-                list.iter().for_each(|known| matcher.consider(&mut expected, known, query(2, round), round));
+                index.rank(&matcher, query(2, round), Moment::informed(round), &mut found);
+                list.iter().for_each(|known| {
+                    matcher.consider(&mut expected, known, query(2, round), Moment::informed(round));
+                });
                 // Within an infinite radius all outcomes have the same score.
                 assert!(numbers(&found) == numbers(&expected) || radius.is_infinite(), "round {round}");
                 assert_eq!(found.len(), expected.len());
@@ -220,7 +230,7 @@ mod tests {
         index.insert(packet(1), &matcher);
         assert_eq!(index.insert(packet(1).recording(Record::new(2, 1)), &matcher), Filed::default());
         let mut found = Ranking::new();
-        index.rank(&matcher, packet(1).problem(), 1, &mut found);
+        index.rank(&matcher, packet(1).problem(), Moment::informed(1), &mut found);
         assert_eq!((found.first().map(Outcome::record), index.len()), (Some(Record::new(2, 1)), 1));
     }
 }

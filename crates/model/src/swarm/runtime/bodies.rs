@@ -7,9 +7,8 @@
 //! A body that fails, or whose agent crashes, starts no further action. The calls and tools that it has started run to
 //! their end, as they do on a real server, and it releases its units then.
 //!
-//! - A subagent is a one-step workflow, assigned like any other. Under early binding it takes a random free agent, so
-//!   that it cannot queue behind its parent.
-//! - A waiting parent holds its agent and its resources, but spends no CPU time on its subagents' messages.
+//! - A subagent is a one-step workflow, assigned like any other, but never to an agent that waits for it.
+//! - A waiting parent holds its agent and its resources. Its inbox sends its subagents' tasks, and handles their results.
 //! - A failed subagent fails a parent that still runs, without a retry.
 //! - A redone step starts its body again.
 
@@ -18,6 +17,7 @@ mod forks;
 mod frames;
 mod free_agents;
 mod interpreter;
+mod placement;
 mod posting;
 mod program;
 mod replay;
@@ -30,9 +30,11 @@ use ceiling_core::kernel::{SimDuration, prefetch_whole};
 use ceiling_core::random::Sampler;
 use ceiling_core::stations::JobId;
 
-use self::frames::{Frames, Group, Scope, State};
+use self::frames::{Activation, Frames, Group, Scope, State};
 use self::free_agents::FreeAgents;
 use self::interpreter::{compact, frame_of};
+use self::placement::Placement;
+pub(in crate::swarm) use self::placement::SubagentBinding;
 pub(in crate::swarm) use self::posting::Posting;
 use self::program::{Op, Program};
 pub(in crate::swarm) use self::starting::{Opening, Reuse};
@@ -41,7 +43,7 @@ use super::engine::{Engine, Optional};
 use super::resources::Resources;
 use super::workflows::steps;
 use crate::swarm::behavior::actions::{Action, Bodies};
-use crate::swarm::{AgentId, Assignment, Fate, Part, Ports, Recorder, StationId, Tag, TaskId, Team};
+use crate::swarm::{AgentId, Fate, Part, Ports, Recorder, StationId, Tag, TaskId, Team};
 
 /// The bodies of a run.
 pub(in crate::swarm) struct BodyRunner {
@@ -55,8 +57,12 @@ pub(in crate::swarm) struct BodyRunner {
     first_tool: StationId,
     table: Frames,
     groups: Pool<Group>,
-    /// Exists if subagents are bound early.
+    /// Exists with [`SubagentBinding::Assigned`].
+    placement: Option<Placement>,
+    /// Exists with [`SubagentBinding::Free`].
     free_agents: Option<FreeAgents>,
+    /// Whether a frame stops after each model call, because that causes work.
+    reports_calls: bool,
     /// The frames that wait for the repair of an agent that keeps its work.
     paused: BTreeMap<AgentId, Vec<u32>>,
     totals: BodyTotals,
@@ -104,10 +110,23 @@ pub(in crate::swarm) enum Yield {
     Waiting,
     /// The caller must free this unit, and run the frame again.
     Released(JobId),
-    /// The caller must deliver a post, and run the frame again.
+    /// The caller must send a post, and run the frame again.
     Posted,
+    /// The caller must start the work for a model call, and run the frame again after it.
+    Called,
     /// The body of an execution has ended. It `is_instant` if it has run and took no time.
     Finished { execution: JobId, is_instant: bool },
+}
+
+/// A model call that has ended, and whose frame waits for the work that it causes.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::swarm) struct EndedCall {
+    pub(in crate::swarm) frame: u32,
+    /// The latency account of the frame.
+    pub(in crate::swarm) account: TaskId,
+    /// The task of the frame's execution, or the account if that has ended. It may end before the frame goes on.
+    pub(in crate::swarm) step: TaskId,
+    pub(in crate::swarm) agent: AgentId,
 }
 
 /// Marks the tags that name a frame.
@@ -128,9 +147,10 @@ impl BodyRunner {
     pub(in crate::swarm) fn new(
         config: Bodies,
         first_tool: StationId,
-        assignment: Assignment,
+        binding: SubagentBinding,
         teams: &[Team],
         agent_count: u32,
+        reports_calls: bool,
     ) -> BodyRunner {
         let program = Program::compile(&config);
         let route = |action: &Action| match action {
@@ -142,14 +162,15 @@ impl BodyRunner {
             Action::Call(call) => Some(call.input.clone()),
             _ => None,
         };
-        let binds_subagents = config.has_subagents() && assignment != Assignment::AnyIdle;
         BodyRunner {
             first_routes: config.list.iter().map(|body| body.action.flattened().find_map(route)).collect(),
             first_inputs: config.list.iter().map(|body| body.action.flattened().find_map(input)?).collect(),
             first_tool,
             table: Frames::new(program.nesting_max),
             groups: Pool::default(),
-            free_agents: binds_subagents.then(|| FreeAgents::new(teams, agent_count)),
+            placement: (binding == SubagentBinding::Assigned).then(|| Placement::new(teams, agent_count)),
+            free_agents: (binding == SubagentBinding::Free).then(|| FreeAgents::new(teams, agent_count)),
+            reports_calls,
             paused: BTreeMap::new(),
             totals: BodyTotals::default(),
             progress_count: 0,
@@ -220,6 +241,7 @@ impl BodyRunner {
         output: u32,
     ) {
         let frame = self.table.get(index);
+        frame.has_unreported_call = self.reports_calls;
         match frame.state {
             State::Calling { appends: true } | State::Reusing => {
                 engine.conversations.append(frame.start.conversation, output);
@@ -234,6 +256,13 @@ impl BodyRunner {
         }
         self.progress_count += 1;
         self.wake(engine, index);
+    }
+
+    /// The call after which the frame `index` has stopped.
+    pub(in crate::swarm) fn ended_call(&mut self, index: u32) -> EndedCall {
+        let account = self.table.get(index).account;
+        let Activation { execution, agent, .. } = *self.table.activation(index);
+        EndedCall { frame: index, account, step: execution.map_or(account, |(_, task)| task), agent }
     }
 
     /// Continues the frame of a tool call that has left its station.
@@ -288,6 +317,7 @@ impl BodyRunner {
         activation.fate = Fate::Lost;
         if let Some((_, task)) = activation.execution.take() {
             steps::copy_account(engine, account, task);
+            self.end_waits(engine, index);
         }
         engine.abort(account, Fate::Lost);
     }
@@ -297,22 +327,6 @@ impl BodyRunner {
         for index in self.paused.remove(&agent).unwrap_or_default() {
             engine.charge(self.table.get(index).account, Part::Retry);
             self.wake(engine, index);
-        }
-    }
-
-    /// Records that an execution is queued at `agent`.
-    #[inline]
-    pub(in crate::swarm) fn occupy(&mut self, agent: AgentId) {
-        if let Some(agents) = &mut self.free_agents {
-            agents.occupy(agent);
-        }
-    }
-
-    /// Records that `agent` has finished an execution.
-    #[inline]
-    pub(in crate::swarm) fn vacate<P: Ports>(&mut self, engine: &mut Engine<P>, agent: AgentId) {
-        if let Some(agents) = &mut self.free_agents {
-            agents.vacate(engine, agent);
         }
     }
 }

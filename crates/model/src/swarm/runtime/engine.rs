@@ -4,6 +4,7 @@ pub(in crate::swarm) mod hosts;
 mod inbox;
 pub(in crate::swarm) mod locks;
 pub(in crate::swarm) mod outages;
+pub(in crate::swarm) mod partial_cores;
 mod service;
 
 use std::collections::{BTreeSet, VecDeque};
@@ -15,6 +16,7 @@ use ceiling_core::stations::JobId;
 use self::hosts::Hosts;
 use self::locks::SerialLocks;
 use self::outages::Outages;
+use self::partial_cores::PartialCores;
 use super::accounting::{Counters, LatencyAccounts};
 use super::inboxes::Inboxes;
 use super::meter::Meter;
@@ -51,6 +53,7 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     /// Exists if the run measures its queues by period.
     pub(in crate::swarm) meter: Optional<P, Box<Meter>>,
     pub(in crate::swarm) hosts: Optional<P, Box<Hosts>>,
+    pub(in crate::swarm) partial_cores: Optional<P, Box<PartialCores>>,
     pub(in crate::swarm) outages: Optional<P, Outages>,
     pub(in crate::swarm) changes: Optional<P, Changes>,
     pub(in crate::swarm) conversations: Conversations,
@@ -164,6 +167,12 @@ impl<P: Ports> Engine<P> {
         self.outages.get().is_some_and(|outages| outages.is_partitioned(agent))
     }
 
+    /// Whether a network partition lies between two agents.
+    #[inline]
+    pub(in crate::swarm) fn are_separated(&self, one: AgentId, other: AgentId) -> bool {
+        self.is_partitioned(one) != self.is_partitioned(other)
+    }
+
     /// Whether workflows have more than one step.
     #[inline]
     pub(in crate::swarm) fn has_steps(&self) -> bool {
@@ -182,11 +191,17 @@ impl<P: Ports> Engine<P> {
         !P::IS_PLAIN && self.workflows.parentage(self.tasks.get(task).workflow).is_some()
     }
 
+    /// The agent that has started `task`, if that is a subagent.
+    #[inline]
+    pub(in crate::swarm) fn parent_agent(&self, task: TaskId) -> Option<AgentId> {
+        self.workflows.parentage(self.tasks.get(task).workflow).filter(|_| !P::IS_PLAIN)?.parent
+    }
+
     /// Whether `task` is a turn that a post has caused.
     #[inline]
     pub(in crate::swarm) fn is_turn(&self, task: TaskId) -> bool {
         self.inboxes.is_some()
-            && self.workflows.parentage(self.tasks.get(task).workflow).is_some_and(|one| one.is_turn)
+            && self.workflows.parentage(self.tasks.get(task).workflow).is_some_and(|one| one.parent.is_none())
     }
 
     /// Whether turns run or wait at `agent`.

@@ -20,7 +20,7 @@ use self::look_ups::LookUp;
 pub(in crate::swarm) use self::look_ups::LookUps;
 pub(in crate::swarm) use self::priorities::Priorities;
 use self::priorities::Queued;
-pub(in crate::swarm) use self::work::PlainCall;
+pub(in crate::swarm) use self::work::{FrameStop, PlainCall};
 use super::bodies::{BodyRunner, frame_of_tag};
 use super::calls::CallClient;
 use super::engine::{Engine, Optional};

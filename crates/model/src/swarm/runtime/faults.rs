@@ -18,6 +18,7 @@ use std::ops::Range;
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::{Address, Purpose};
+use ceiling_core::stations::JobId;
 
 use self::stops::Stops;
 use super::engine::Engine;
@@ -234,10 +235,19 @@ impl Faults {
         self.stops.take_freed_core()
     }
 
+    /// The jobs of a stopped station.
+    pub(in crate::swarm) fn jobs_at<P: Ports>(
+        &self,
+        engine: &mut Engine<P>,
+        station: StationId,
+    ) -> Vec<JobId> {
+        self.stops.interrupted(station).chain(engine.stations.waiting(station)).collect()
+    }
+
     /// Aborts the work of a crashed agent that no coordinator watches.
     pub(in crate::swarm) fn lose_work_of<P: Ports>(&self, engine: &mut Engine<P>, agent: AgentId) {
         for station in [agent.inbox(), agent.mind()] {
-            for job in self.stops.interrupted(station).chain(engine.stations.waiting(station)) {
+            for job in self.jobs_at(engine, station) {
                 let task = engine.message(job).task;
                 if task.is_task() && engine.stage(job) != Stage::Handling {
                     engine.abort(task, Fate::Lost);

@@ -6,15 +6,15 @@
 //! ```
 //!
 //! Each receiver of a post gets a *letter*, which is an execution in its queue. A letter that an earlier turn has handled
-//! in its batch, or whose cascade is over, stays in the queue and then takes no time. Posts cost no CPU or network time,
-//! because a turn takes thousands of times as long. A post across a network partition is held until the partition ends.
+//! in its batch, or whose cascade is over, stays in the queue and then takes no time.
 //!
 //! With `any_idle`, an agent takes no other work while it has turns. A batch belongs to the cascade of its oldest
 //! message, and includes requests, but not jobs or steps.
 
 mod cascades;
 
-use self::cascades::{Cascades, Origin};
+use self::cascades::Cascades;
+pub(in crate::swarm) use self::cascades::Origin;
 use crate::swarm::behavior::actions::Bodies;
 use crate::swarm::behavior::posts::{Delivery, InboxConfig, WhenFull};
 use crate::swarm::{AgentId, TaskId};
@@ -31,15 +31,13 @@ pub(in crate::swarm) struct Inboxes {
     post_counts: Vec<u32>,
     /// By task slot.
     letters: Vec<Letter>,
-    /// The posts that a network partition keeps from their receivers.
-    pub(in crate::swarm) held: Vec<SentPost>,
     pub(in crate::swarm) cascades: Cascades,
     totals: InboxTotals,
 }
 
-/// A post on the way to one receiver.
+/// A post that has reached one receiver.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::swarm) struct SentPost {
+pub(in crate::swarm) struct DeliveredPost {
     /// The receiver's turn.
     pub(in crate::swarm) turn: TaskId,
     pub(in crate::swarm) sender: AgentId,
@@ -105,7 +103,6 @@ impl Inboxes {
             piles: vec![Pile::default(); indices.start * agent_count as usize],
             post_counts: vec![0; agent_count as usize],
             letters: Vec::new(),
-            held: Vec::new(),
             cascades: Cascades::new(bodies.inbox.turn_count_max),
             totals: InboxTotals::default(),
         })
@@ -124,29 +121,24 @@ impl Inboxes {
         self.config.when_full == WhenFull::Cancel
     }
 
-    /// Counts a message for `agent`, and returns whether its inbox takes it.
+    /// Counts the messages of a post that is sent in the window.
+    pub(in crate::swarm) fn count_messages(&mut self, receiver_count: usize) {
+        self.totals.message_count += receiver_count as u64;
+    }
+
+    /// Returns whether the inbox of `agent` takes a message, and counts it otherwise.
     pub(in crate::swarm) fn admits(&mut self, agent: AgentId, is_idle: bool, is_measured: bool) -> bool {
         let piles = &self.piles[agent.index() * self.piles_per_agent..][..self.piles_per_agent];
-        // The posts that a network partition holds will all arrive at once.
-        let is_full = |capacity| {
-            let held_count = self.held.iter().filter(|post| post.receiver == agent).count() as u32;
-            (!is_idle || held_count > 0)
-                && held_count + piles.iter().map(|pile| pile.count).sum::<u32>() >= capacity
-        };
+        let is_full = |capacity| !is_idle && piles.iter().map(|pile| pile.count).sum::<u32>() >= capacity;
         let is_dropped = self.config.capacity.is_some_and(is_full);
-        self.totals.message_count += u64::from(is_measured);
         self.totals.dropped_count += u64::from(is_measured && is_dropped);
         !is_dropped
     }
 
-    /// Records that a post has been sent, so that its request waits for its turn.
-    pub(in crate::swarm) fn send_post(&mut self, post: &SentPost) {
-        self.cascades.add_waiting(post.turn, post.sender);
-    }
-
     /// Records that a post has reached its receiver.
-    pub(in crate::swarm) fn add_post(&mut self, post: &SentPost) {
-        let SentPost { turn, receiver, body, tokens, .. } = *post;
+    pub(in crate::swarm) fn add_post(&mut self, post: &DeliveredPost) {
+        let DeliveredPost { turn, sender, receiver, body, tokens } = *post;
+        self.cascades.add_waiting(turn, sender);
         let letter = Letter { tokens, is_post: true, ..self.letter_for((receiver, body)) };
         let pile = &mut self.piles[letter.pile.expect("the body receives posts").0];
         (pile.count, pile.tokens) = (pile.count + 1, pile.tokens + u64::from(tokens));

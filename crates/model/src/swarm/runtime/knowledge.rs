@@ -101,6 +101,8 @@ pub(in crate::swarm) struct Knowledge {
     candidate_answers: Vec<Answer>,
     /// The outcomes that were offered for each task that has not started.
     offers: Pool<Ranking<Packet>>,
+    /// By the slot of those offers: when a search last added to them. Empty without invalidations.
+    searched_at: Vec<SimTime>,
     /// The outcome that each running task is trying to reuse.
     trials: Pool<Trial>,
     lengths: PacketLengths,
@@ -133,6 +135,7 @@ impl Knowledge {
             views: Views::of(&config, agent_count, seed).map(Box::new),
             candidate_answers: Vec::with_capacity(config.policy.top_k.min(64)),
             offers: Pool::default(),
+            searched_at: Vec::new(),
             trials: Pool::default(),
             lengths: PacketLengths::new(config.summary_bytes, config.policy.time_to_live_ns),
             config,
@@ -154,8 +157,18 @@ impl Knowledge {
             let top_k = self.config.policy.top_k;
             self.offers.reserve_sparingly();
             task.offers = self.offers.reuse_or(|| Ranking::with_room(top_k));
+            self.note_search(task, SimTime::ZERO);
         }
         &mut self.offers[task.offers as usize]
+    }
+
+    /// Records that the offers for `task` were valid for their holder at this instant.
+    #[inline]
+    fn note_search(&mut self, task: &Task, at: SimTime) {
+        if self.matcher.facts.has_invalidation() && task.offers != Task::NO_SLOT {
+            self.searched_at.resize(self.offers.len(), SimTime::ZERO);
+            self.searched_at[task.offers as usize] = at;
+        }
     }
 
     /// Whether the agent's memory has a quorum of outcomes for the identical problem, under the agent's current view.
@@ -163,9 +176,10 @@ impl Knowledge {
     pub(in crate::swarm) fn is_known(&self, agent: AgentId, problem: Problem, now: SimTime) -> bool {
         let KnowledgeLaw { quorum, success_ratio_min, .. } = &self.config;
         let is_useful = |packet: &Packet| packet.record().is_empty() || packet.merit() > *success_ratio_min;
+        let moment = self.moment(agent.inbox(), now);
         let is_known = |packet: &Packet| {
             packet.problem().id == problem.id
-                && self.matcher.score(packet, problem, now.as_ns()).is_some()
+                && self.matcher.score(packet, problem, moment).is_some()
                 && is_useful(packet)
         };
         let mut count = 0;
@@ -182,8 +196,9 @@ impl Knowledge {
         let problem = task.work.problem;
         let mut has_match = self.offers.get(task.offers as usize).is_some_and(|offers| !offers.is_empty());
         if let Some(agent) = task.agent().filter(|_| !has_match) {
+            let moment = self.moment(agent.inbox(), now);
             self.memories.queues().for_each_near(agent.index(), problem, |packet| {
-                has_match |= self.matcher.score(packet, problem, now.as_ns()).is_some();
+                has_match |= self.matcher.score(packet, problem, moment).is_some();
             });
         }
         has_match

@@ -218,7 +218,7 @@ impl Meter {
 
     /// Adds a service at a station, in one piece for each speed that the station had. Returns how far the service then
     /// lags behind one that had neither waited nor been slowed.
-    fn add_service_at(
+    pub(in crate::swarm) fn add_service_at(
         &mut self,
         station: StationId,
         mut span: Range<SimTime>,
@@ -263,6 +263,9 @@ impl<P: Ports> Engine<P> {
 
     #[inline(never)]
     fn add_service_to_meter(&mut self, station: StationId, job: JobId) {
+        if self.has_partial_core(station) {
+            return;
+        }
         let (now, visit, meter) = (self.now(), self.stations.jobs.get(job).visit, self.meter.present());
         let (agent, span) = (station.index() / 2, visit.began_at..now);
         if agent < meter.waits.len() && !station.0.is_multiple_of(2) {

@@ -1,44 +1,50 @@
-//! The work that follows the result of a step, under any coordination strategy.
+//! The work that follows the result of a step, or a model call of a body, under any coordination strategy.
 //!
 //! ```text
 //! step done ─▶ the database saves the result ─▶ the coordination plane learns of it
+//! call done ─▶ the database saves the call ─▶ the hub or the agent processes it ─▶ the body goes on
 //! ```
 //!
-//! An asynchronous database saves the result in the background instead. The agent's model slot is free during the write,
-//! as it is while a hub processes the result. The messages to and from the database are not modeled.
+//! A measured framework works for each model call of a body, and then not for the body's result. Any other work is that of a
+//! result.
+//!
+//! An asynchronous database saves in the background, but a request ends only when its last write is saved. The agent's
+//! model slot is free while a result waits, as it is while a hub processes it. This work causes no messages, but it waits
+//! while a network partition separates its agent from its station.
 
-use ceiling_core::internal::Stream;
+mod jobs;
+mod unsaved;
+
+use std::collections::VecDeque;
+
+use ceiling_core::internal::{Pool, Stream};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::random::below;
 
+pub(in crate::swarm) use self::jobs::Ready;
+use self::jobs::{Waiter, Work};
+use self::unsaved::Unsaved;
+use super::bodies::EndedCall;
 use super::engine::Engine;
-use super::messaging;
-use crate::swarm::behavior::results::{ResultConfig, ResultGrowth};
-use crate::swarm::{AgentId, Kind, Message, Part, Party, Ports, Tag, TaskId};
-
-/// The kind of a database's jobs. It is the last that a learning plane could have.
-pub const WRITE: Kind = Kind(Kind::COUNT as u8 - 1);
+use crate::swarm::behavior::results::{CallWork, ResultConfig, ResultGrowth};
+use crate::swarm::{AgentId, Kind, Ports, StationId, TaskId};
 
 /// The index of the draw that selects a database, in the stream of message demands. No kind has it.
 const INSTANCE_DRAW: u8 = Kind::COUNT as u8;
 
-/// The database of a run, and the growth of its results.
+/// The work for the results and the model calls of a run.
 pub(in crate::swarm) struct Results {
     config: ResultConfig,
-    /// The writes of agents that a network partition separates from the database.
-    held: Vec<Write>,
-    /// The time since which each task waits for its write, by the task's index.
+    /// The work that is queued, in service or held. A job's tag is the index.
+    table: Pool<Work>,
+    /// The work of agents that a network partition separates from its station.
+    held: Vec<u32>,
+    unsaved: Unsaved,
+    /// The steps and frames whose wait has ended.
+    ready: VecDeque<Ready>,
+    /// The time since which each task waits for the database, by the task's index.
     waiting_since: Vec<Option<SimTime>>,
     totals: ResultTotals,
-}
-
-/// A result on its way to the database.
-struct Write {
-    agent: AgentId,
-    /// The task that waits for the write. An asynchronous write has none.
-    task: TaskId,
-    instance: usize,
-    demand: SimDuration,
 }
 
 /// The results in the window of a run.
@@ -46,12 +52,10 @@ struct Write {
 pub struct ResultTotals {
     /// The sum over all results of the earlier results of their conversations.
     pub earlier_count: u64,
-    /// The writes that were given to the database.
-    pub write_count: u64,
-    /// The service time that these writes need.
-    pub offered_ns: u128,
-    /// The writes that the database has finished.
-    pub saved_count: u64,
+    /// The results of steps without a body.
+    pub bodiless_count: u64,
+    /// The model calls of bodies, if they cause work.
+    pub call_count: u64,
 }
 
 impl Results {
@@ -59,7 +63,10 @@ impl Results {
     pub(in crate::swarm) fn new(config: ResultConfig) -> Option<Results> {
         (!config.is_empty()).then(|| Results {
             config,
+            table: Pool::default(),
             held: Vec::new(),
+            unsaved: Unsaved::default(),
+            ready: VecDeque::new(),
             waiting_since: Vec::new(),
             totals: ResultTotals::default(),
         })
@@ -67,6 +74,10 @@ impl Results {
 
     pub(in crate::swarm) fn totals(&self) -> ResultTotals {
         self.totals
+    }
+
+    pub(in crate::swarm) fn per_call(&self) -> CallWork {
+        self.config.per_call
     }
 
     /// The CPU time that the earlier results of its conversation add to the result of `task`, at the place that `of` selects.
@@ -86,28 +97,133 @@ impl Results {
         sessions.map_or(0, |sessions| sessions.earlier_result_count(task, step_count))
     }
 
-    /// Counts the result of `task`, and starts to save it. Returns whether the coordination plane has to wait for that.
+    /// Counts the result of the step `task`, and starts to save it. Returns whether the step has to wait.
     #[inline(never)]
     pub(in crate::swarm) fn save<P: Ports>(
         &mut self,
         engine: &mut Engine<P>,
         agent: AgentId,
         task: TaskId,
+        has_body: bool,
     ) -> bool {
         if let Some(sessions) = engine.sessions.get_mut() {
             sessions.count_result(task);
         }
         if engine.is_measuring() {
             self.totals.earlier_count += u64::from(self.earlier_count(engine, task));
+            self.totals.bodiless_count += u64::from(!has_body);
         }
-        let Some(write) = self.write_of(engine, agent, task) else { return false };
-        let is_awaited = write.task.is_some();
+        let Some(mut write) = self.write_of(engine, agent, task, task) else { return false };
+        let is_saved_by_calls = has_body && self.config.per_call.database_call_count.is_some();
+        if is_saved_by_calls {
+            write.demand = SimDuration::ZERO;
+        }
+        write.demand += self.growth(engine, task, |growth| growth.database);
+        let is_last = is_last_step(engine, task);
+        if is_saved_by_calls && write.demand.is_zero() {
+            return is_last && self.await_writes(engine, agent, task);
+        }
+        let is_awaited = is_last || !self.is_async();
         if is_awaited {
-            self.waiting_since.resize(self.waiting_since.len().max(task.index() + 1), None);
-            self.waiting_since[task.index()] = Some(engine.calendar.now());
+            write.waiter = Waiter::Step { task, is_last };
+            self.begin_wait(engine, task);
         }
-        self.queue_or_hold(engine, write);
+        self.start(engine, write);
         is_awaited
+    }
+
+    /// Lets a last step or a turn wait for the unsaved writes of its request. Returns `false` if there are none.
+    pub(in crate::swarm) fn await_writes<P: Ports>(
+        &mut self,
+        engine: &Engine<P>,
+        agent: AgentId,
+        task: TaskId,
+    ) -> bool {
+        let ticket = self.unsaved.ticket(engine.tasks.get(task));
+        let waits = self.unsaved.wait(ticket, agent, task);
+        if waits {
+            self.begin_wait(engine, task);
+        }
+        waits
+    }
+
+    /// Starts the work for a model call, which `station` processes. Returns whether its frame has to wait.
+    #[inline(never)]
+    pub(in crate::swarm) fn follow_call<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        call: EndedCall,
+        station: StationId,
+    ) -> bool {
+        self.totals.call_count += u64::from(engine.is_measuring());
+        if let Some(call_count) = self.config.per_call.database_call_count
+            && let Some(mut write) = self.write_of(engine, call.agent, call.step, call.account)
+        {
+            write.demand = write.demand.scaled(1.0 / f64::from(call_count));
+            if !self.is_async() {
+                self.start(engine, Work { waiter: Waiter::Call(call, station), ..write });
+                return true;
+            }
+            self.start(engine, write);
+        }
+        self.process(engine, call, station)
+    }
+
+    /// Lets `station` process a model call. Returns `false` if that takes no time, or the agent has crashed meanwhile.
+    fn process<P: Ports>(&mut self, engine: &mut Engine<P>, call: EndedCall, station: StationId) -> bool {
+        let CallWork { process_call_count: Some(call_count), process_cpu, .. } = self.config.per_call else {
+            return false;
+        };
+        if engine.is_down(call.agent.inbox()) {
+            return false;
+        }
+        let work = Work {
+            agent: call.agent,
+            ticket: self.unsaved.ticket(engine.tasks.get(call.account)),
+            waiter: Waiter::Call(call, station),
+            station,
+            kind: Kind::CALL,
+            demand: process_cpu.scaled(1.0 / f64::from(call_count)),
+        };
+        self.start(engine, work);
+        true
+    }
+
+    /// A write of one whole result, for the database of the agent's host or of the conversation of `step`. The key of
+    /// `drawn_for` gives its demand.
+    fn write_of<P: Ports>(
+        &mut self,
+        engine: &Engine<P>,
+        agent: AgentId,
+        step: TaskId,
+        drawn_for: TaskId,
+    ) -> Option<Work> {
+        let database = self.config.database.as_ref()?;
+        let instance = match database.count {
+            None => agent.index() % engine.stations.database_count(),
+            Some(count) => {
+                let draw = Stream::MESSAGE_DEMAND.draw_at(engine.conversation_key(step), INSTANCE_DRAW);
+                below(draw, count.into()) as usize
+            }
+        };
+        let draw = Stream::MESSAGE_DEMAND.draw_at(engine.tasks.get(drawn_for).work.key, Kind::WRITE.0);
+        Some(Work {
+            agent,
+            ticket: self.unsaved.ticket(engine.tasks.get(step)),
+            waiter: Waiter::Request,
+            station: engine.stations.database(instance),
+            kind: Kind::WRITE,
+            demand: database.cpu.duration(draw),
+        })
+    }
+
+    fn is_async(&self) -> bool {
+        self.config.database.as_ref().is_some_and(|database| database.is_async)
+    }
+
+    fn begin_wait<P: Ports>(&mut self, engine: &Engine<P>, task: TaskId) {
+        self.waiting_since.resize(self.waiting_since.len().max(task.index() + 1), None);
+        self.waiting_since[task.index()] = Some(engine.now());
     }
 
     /// The time at which the step of `task` ended, while the coordination plane learns of its saved result.
@@ -119,54 +235,11 @@ impl Results {
     pub(in crate::swarm) fn end_wait(&mut self, task: TaskId) {
         self.waiting_since[task.index()] = None;
     }
+}
 
-    /// Starts the writes whose agents can reach the database again.
-    pub(in crate::swarm) fn resume_held<P: Ports>(&mut self, engine: &mut Engine<P>) {
-        for write in std::mem::take(&mut self.held) {
-            if write.task.is_some() {
-                engine.charge(write.task, Part::Retry);
-            }
-            self.queue_or_hold(engine, write);
-        }
-    }
-
-    /// The write for the database of the agent's host, or for that of the conversation.
-    fn write_of<P: Ports>(&self, engine: &Engine<P>, agent: AgentId, task: TaskId) -> Option<Write> {
-        let database = self.config.database.as_ref()?;
-        let instance = match database.count {
-            None => agent.index() % engine.stations.database_count(),
-            Some(count) => {
-                let draw = Stream::MESSAGE_DEMAND.draw_at(engine.conversation_key(task), INSTANCE_DRAW);
-                below(draw, count.into()) as usize
-            }
-        };
-        let draw = Stream::MESSAGE_DEMAND.draw_at(engine.tasks.get(task).work.key, WRITE.0);
-        let cpu = database.cpu.duration(draw) + self.growth(engine, task, |growth| growth.database);
-        let task = if database.is_async { TaskId::NONE } else { task };
-        Some(Write { agent, task, instance, demand: cpu.scaled(1.0 / database.speed()) })
-    }
-
-    fn queue_or_hold<P: Ports>(&mut self, engine: &mut Engine<P>, write: Write) {
-        let is_remote = self.config.database.as_ref().is_some_and(|database| database.count.is_some());
-        if is_remote && engine.is_partitioned(write.agent) {
-            return self.held.push(write);
-        }
-        if engine.is_measuring() {
-            self.totals.write_count += 1;
-            self.totals.offered_ns += u128::from(write.demand.as_ns());
-        }
-        let station = engine.stations.database(write.instance);
-        let job = Message::new(Party::Station(station), station, write.task, 0, WRITE);
-        messaging::serve(engine, Message { tag: Tag(write.agent.0), ..job }, write.demand);
-    }
-
-    /// Ends a write. Returns the agent and the task that have waited for it, if any.
-    pub(in crate::swarm) fn on_saved<P: Ports>(
-        &mut self,
-        engine: &Engine<P>,
-        write: Message,
-    ) -> Option<(AgentId, TaskId)> {
-        self.totals.saved_count += u64::from(engine.is_measuring());
-        write.task.is_some().then_some((AgentId(write.tag.0), write.task))
-    }
+/// Whether the request of `task` may end with that step.
+fn is_last_step<P: Ports>(engine: &Engine<P>, task: TaskId) -> bool {
+    let state = engine.tasks.get(task);
+    !engine.is_subagent(task)
+        && (state.step().is_none() || engine.workflows.followers(state.workflow, state.step()).is_empty())
 }

@@ -12,6 +12,7 @@ use self::admission::{Admission, Verdict};
 use self::sessions::{SessionRef, Sessions};
 use super::engine::Engine;
 use super::execution::Executor;
+use super::inboxes::Origin;
 use crate::swarm::runtime::accounting::trace::Incident;
 use crate::swarm::runtime::accounting::trace_log::log_incident;
 use crate::swarm::runtime::meter::layout::Metered;
@@ -97,10 +98,11 @@ pub(in crate::swarm) fn release<P: Ports>(
         }
     }
     let window = engine.settings.window;
+    let priority = engine.tasks.get(task).work.priority;
     let is_admitted = is_of_capped_sessions(engine, |sessions| sessions.is_admitted(task));
     meter_admission(engine);
     let admission = engine.admission.get_mut().filter(|_| !is_admitted);
-    match admission.map_or(Verdict::Admitted, |admission| admission.arrive(now, window, task)) {
+    match admission.map_or(Verdict::Admitted, |admission| admission.arrive(now, window, task, priority)) {
         Verdict::Admitted => return admit(engine, executor, task),
         Verdict::Queued(None) => (),
         Verdict::Queued(Some(deadline)) => {
@@ -171,15 +173,25 @@ pub(in crate::swarm) fn notify_client<P: Ports>(
 /// Ends a turn, and its request if that waits for no other turn. A turn that fails makes its request fail.
 #[inline(never)]
 pub(in crate::swarm) fn end_turn<P: Ports>(engine: &mut Engine<P>, executor: &mut Executor<P>, turn: TaskId) {
-    let (status, inboxes) = (engine.status(turn), engine.inboxes.present());
-    let origin = inboxes.close(turn);
-    let request = origin.and_then(|origin| inboxes.cascades.waiting_request(origin));
-    if let Some(origin) = origin.filter(|origin| engine.workflows.status(origin.request) == Fate::Open) {
-        engine.workflows.abort(origin.request, status);
-    }
-    request.inspect(|request| steps::copy_account(engine, turn, *request));
+    let origin = engine.inboxes.present().close(turn);
     engine.workflows.complete(engine.tasks.get(turn).workflow);
-    steps::retire(engine, turn);
+    leave_cascade(engine, executor, turn, origin);
+}
+
+/// Ends the task of a turn or a post. Unless its cascade is over, the request takes over its status and its latency
+/// account, and ends if it waits for nothing else.
+pub(in crate::swarm) fn leave_cascade<P: Ports>(
+    engine: &mut Engine<P>,
+    executor: &mut Executor<P>,
+    task: TaskId,
+    origin: Option<Origin>,
+) {
+    let request = origin.and_then(|origin| engine.inboxes.present().cascades.waiting_request(origin));
+    if let Some(origin) = origin.filter(|origin| engine.workflows.status(origin.request) == Fate::Open) {
+        engine.workflows.abort(origin.request, engine.status(task));
+    }
+    request.inspect(|request| steps::copy_account(engine, task, *request));
+    steps::retire(engine, task);
     request.and_then(|request| complete(engine, executor, request));
 }
 

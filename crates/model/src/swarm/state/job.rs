@@ -33,7 +33,7 @@ pub(crate) enum Stage {
     AwaitingUnitRetry,
     /// A tool call or a computation in a body.
     Working,
-    /// The timer that ends a wait for admission, or for the resource at the job's station.
+    /// A timer: of a wait for admission or a resource, of the next invalidation, or of the replication of a post.
     Timer,
     /// The former slot of a job that has moved. It is freed when the event or the queue that still refers to it reaches
     /// it.

@@ -9,10 +9,10 @@ pub(in crate::swarm) struct Parentage {
     pub(in crate::swarm) group: Option<u32>,
     /// The number of agents above it.
     pub(in crate::swarm) depth: u8,
-    /// The free agent that was chosen for it under early binding.
+    /// The agent that has started the subagent. A turn has none, and no group.
+    pub(in crate::swarm) parent: Option<AgentId>,
+    /// The agent that was chosen for it under early binding.
     pub(in crate::swarm) agent: Option<AgentId>,
     /// Whether an agent has started its body.
     pub(in crate::swarm) has_begun: bool,
-    /// Whether the workflow is a turn that a post has caused. It then has no group.
-    pub(in crate::swarm) is_turn: bool,
 }

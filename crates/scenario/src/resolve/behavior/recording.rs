@@ -93,7 +93,13 @@ pub(super) fn bodies(
         action: Action::Replay(Arc::new(replay)),
     };
     let tools = tools.iter().map(|name| format!("tool {name}")).chain([LOCAL_CPU.to_owned()]).collect();
-    Some(Bodies { list: vec![body], tools, of_steps: Vec::new(), inbox: Default::default() })
+    Some(Bodies {
+        list: vec![body],
+        tools,
+        of_steps: Vec::new(),
+        inbox: Default::default(),
+        take_free_agents: false,
+    })
 }
 
 /// Reports the tables that describe work in another way. Returns `None` if there are any.

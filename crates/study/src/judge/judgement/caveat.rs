@@ -5,6 +5,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Limit;
+use ceiling_scenario::internal::Ignored;
 
 use crate::analysis::{start_up_bias, work_bias};
 use crate::judge::{
@@ -62,6 +63,10 @@ pub enum Caveat {
     BeyondMeasured(BeyondMeasured),
     /// Exact searches still get slower, because the memory is not full when the measurement begins.
     SearchesGrow,
+    /// Subagents queue behind waiting parents, which prolongs the waits of their own parents until all agents wait.
+    QueuedSubagents,
+    /// One feature of the scenario ignores another.
+    Ignored(Ignored),
     /// A warning or an assumption of the import that wrote the scenario.
     Imported(String),
 }
@@ -99,13 +104,15 @@ names! {
     OwnLimits => "own_limits",
     BeyondMeasured => "beyond_measured",
     SearchesGrow => "searches_grow",
+    QueuedSubagents => "queued_subagents",
+    Ignored => "ignored_feature",
     Imported => "imported",
 }
 
 impl Caveat {
     /// Whether the caveat also matters for a load that is not supported. Most only weaken a "yes".
     pub fn qualifies_no(&self) -> bool {
-        matches!(self, Caveat::BeyondMeasured(_))
+        matches!(self, Caveat::BeyondMeasured(_) | Caveat::Ignored(_))
     }
 
     /// Its importance in the short form of an answer.
@@ -129,7 +136,7 @@ impl Caveat {
             | Caveat::DroppedMessages(ratio)
             | Caveat::CutCascades(ratio) => Effect::Ratio(*ratio),
             Caveat::Outage(Some(availability)) => Effect::Ratio(1.0 - availability),
-            Caveat::NoDeadlockSeen(_) | Caveat::NeverRestored(_) => Effect::Verdict,
+            Caveat::NoDeadlockSeen(_) | Caveat::NeverRestored(_) | Caveat::QueuedSubagents => Effect::Verdict,
             _ => Effect::Unknown,
         }
     }
@@ -145,6 +152,10 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
     let is_overloaded = |queue: &&QueueLoad| queue.period.is_some() && queue.resource.busy_ratio > 1.0;
     let is_unseen =
         may_deadlock(scenario) && !scenario.lasts_until_done() && DeadlockedRuns::of(sample.runs).is_none();
+    let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    let can_fill_with_parents = is_open
+        && scenario.behavior.admission.is_none()
+        && scenario.queues_subagents_behind_parents(sample.topology);
     let is_sustained =
         scenario.has_endless_posts(sample.agent_count) && !scenario.is_runaway(sample.agent_count);
     let of_runs = [
@@ -154,6 +165,7 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
         bottleneck.filter(is_overloaded).filter(|_| !limits_utilization).cloned().map(Caveat::Overloaded),
         outage(sample).filter(|_| limits_utilization),
         is_unseen.then_some(Caveat::NoDeadlockSeen(closes_s * sample.runs.len() as f64)),
+        (is_unseen && can_fill_with_parents).then_some(Caveat::QueuedSubagents),
         material(sample.mean(MetricKey::Rejected)).map(Caveat::Rejected),
         material(sample.mean(MetricKey::Fallbacks)).map(Caveat::Fallbacks),
         material(subagents.map(|(skipped, started)| skipped / (skipped + started)))
@@ -184,6 +196,7 @@ pub(super) fn of_scenario(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) ->
     never_restored
         .chain(scenario.models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())))
         .chain(bottleneck.and_then(|queue| BeyondMeasured::at(sample, queue)).map(Caveat::BeyondMeasured))
+        .chain(scenario.ignored_in(sample.topology).map(Caveat::Ignored))
         .chain(imported.map(|one| Caveat::Imported(one.text.clone())))
         .collect()
 }

@@ -125,6 +125,7 @@ pub(super) fn first(
         () if sample.misses_peak() => Doubt::PeakNotReached,
         () if sample.misses_fault() => Doubt::FaultNotReached,
         () if is_stability_asked && sample.runs.iter().any(is_unsteady) => Doubt::NoSteadyState,
+        () if is_stability_asked && sample.has_stuck_parents() => Doubt::NoSteadyState,
         () if is_stability_asked && sample.is_near_saturation(queues) => Doubt::NearSaturation,
         () => {
             return of_scenario(sample, queues, forecast)
@@ -240,19 +241,30 @@ impl Sample<'_> {
 
     /// Returns `true` if unfinished work could hide a violation of an upper limit on latency.
     fn is_lower_bound(&self, limit: &Limit) -> bool {
-        let counts = || self.runs.iter().map(|run| run.summary.counts);
-        let censored: u64 = counts().map(|counts| counts.censored).sum();
-        let released: u64 = counts().map(|counts| counts.released).sum();
-        let is_backlog_left = censored > 0 && limit.figure() == Some(MetricKey::BacklogDoneMax);
+        let is_backlog_left =
+            self.censored_ratio() > 0.0 && limit.figure() == Some(MetricKey::BacklogDoneMax);
         let is_behind = limit.figure() == Some(MetricKey::CaughtUp)
             && self
                 .runs
                 .iter()
                 .any(|run| run.summary.figures.value(MetricKey::CaughtUp) >= Some(self.window_s().1));
-        let is_cut_off = censored as f64 > CENSORED_RATIO_MAX * released as f64
+        let is_cut_off = self.censored_ratio() > CENSORED_RATIO_MAX
             && limit.limited.is_of_latency()
             && limit.figure() != Some(MetricKey::CaughtUp);
         limit.relation.is_upper() && (is_backlog_left || is_behind || is_cut_off)
+    }
+
+    /// Whether work is left whose subagents queue behind waiting parents. Such waits feed each other, at any utilization.
+    fn has_stuck_parents(&self) -> bool {
+        self.censored_ratio() > CENSORED_RATIO_MAX
+            && self.scenario.queues_subagents_behind_parents(self.topology)
+    }
+
+    /// The fraction of the workflows that did not finish.
+    fn censored_ratio(&self) -> f64 {
+        let counts = || self.runs.iter().map(|run| run.summary.counts);
+        let censored: u64 = counts().map(|counts| counts.censored).sum();
+        censored as f64 / counts().map(|counts| counts.released).sum::<u64>().max(1) as f64
     }
 
     /// Whether the window has some phase, or heavier ones, for less than half of that phase's length.

@@ -235,10 +235,7 @@ fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
         return None;
     }
     let is_down = fault.effect.is_outage();
-    let database = sample.scenario.database_of(&sample.scenario.topologies[sample.topology]);
-    // No step waits for an asynchronous database, but its outage leaves all results unsaved.
-    let is_unnoticed = is_down && fault.target.is_database() && database.is_some_and(|one| one.is_async);
-    let stopped = sample.estimate(MetricKey::Halted).filter(|_| !is_unnoticed);
+    let stopped = sample.estimate(MetricKey::Halted);
     let stops_work = match (stopped, &fault.target) {
         _ if !is_down => stopped.is_some_and(|stopped| stopped.mean >= FAULTY_STOPPED_RATIO_MIN),
         // Work keeps being bound to an agent that is down, so its queue grows however small its part of the work is.
@@ -253,7 +250,9 @@ fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
                 |models: &Models| models.list.len() == 1 && !models.routes.iter().any(has_alternative);
             *target == FaultTarget::Provider || sample.scenario.behavior.models.as_ref().is_some_and(is_sole)
         }
-        (None, target) if target.is_database() => database.is_some(),
+        (None, target) if target.is_database() => {
+            sample.scenario.database_of(&sample.scenario.topologies[sample.topology]).is_some()
+        }
         (None, target) if target.resource().is_some() => true,
         (None, FaultTarget::Coordinator(_)) => {
             sample.scenario.topologies[sample.topology].coordination.coordinator_count(sample.agent_count) > 0
@@ -293,8 +292,7 @@ fn overload(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Violation> {
 
 /// The queues that grow without bound if they are overloaded.
 ///
-/// Closed-loop clients only overdraw a quota, or an asynchronous database.
-/// Work that is shed leaves its queue, polls and batches adapt to a saturated
+/// Closed-loop clients only overdraw a quota. Work that is shed leaves its queue, polls and batches adapt to a saturated
 /// station, and a KV cache is full of old prefixes anyway.
 pub(crate) fn unbounded_queues<'q>(
     runs: &[RunResult],
@@ -309,11 +307,9 @@ pub(crate) fn unbounded_queues<'q>(
         .flat_map(|run| &run.summary.traffic)
         .any(|one| is_poll(one.kind) && one.messages_per_task > Some(0.0));
     let (is_open, is_throttled) = (has(MetricKey::OfferedLoad), has(MetricKey::ProviderRefusals));
-    let is_async = runs.iter().any(|run| run.summary.figures.cpu().has_async_database);
     queues.iter().filter(move |queue| match queue.resource.kind {
         ResourceKind::ProviderTokens | ResourceKind::ProviderRequests => !is_throttled || (is_open && !sheds),
         ResourceKind::Coordinator | ResourceKind::Inbox if polls => false,
-        ResourceKind::Store if is_async && queue.resource.is_database() => true,
         _ => is_open && !sheds && queue.resource.hosting_server().is_none(),
     })
 }

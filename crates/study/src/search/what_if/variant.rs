@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, OnceLock};
 
+use ceiling_model::internal::CallWork;
 use ceiling_model::workload::{ArrivalPlan, OpenRate};
 use ceiling_scenario::{Loaded, Model};
 
@@ -48,6 +49,8 @@ pub(super) struct Changes {
 pub enum Edit {
     /// The measured CPU times at the lower (0) or upper (1) end of their range.
     MeasuredEnd(usize),
+    /// The work that follows each model call, by topology. An override of a preset's time would make it that of a result.
+    WorkPerCall(Vec<CallWork>),
     /// The steady load that a search simulates.
     AsSearched,
     /// The lasting load, without the faults that pass.
@@ -163,6 +166,7 @@ impl Edit {
     fn applied(&self, mut scenario: Model) -> Option<Model> {
         match self {
             Edit::MeasuredEnd(end) => scenario = scenario.at_measured_end(*end),
+            Edit::WorkPerCall(original) => scenario = scenario.with_work_per_call(original),
             Edit::AsSearched => scenario = scenario.as_searched(&scenario.ceiling).into_owned(),
             Edit::BeforeStall => scenario = scenario.before_stall(),
             Edit::Rate { from_hz, to_hz } => match &mut scenario.workload.arrivals {

@@ -76,11 +76,31 @@ fn a_database_on_each_host_uses_the_cores_of_that_host() {
 }
 
 #[test]
-fn an_asynchronous_database_delays_nothing_and_falls_behind() {
-    let sweep = short(&["topology[0].database={ cores = 4, durability = 'async' }"]);
-    assert_near(sweep.mean("only", 40, Throughput), 10.0);
-    assert_near(sweep.mean("only", 40, MetricKey::BusiestResource), 1.25);
-    assert_eq!(sweep.cell("only", 40).status(), RunStatus::NoSteadyState);
+fn a_saturated_database_does_the_work_of_a_fraction_of_a_core() {
+    let sweep = short(&["topology[0].database.cores=2.2"]);
+    assert_near(sweep.mean("only", 40, Throughput), 2.2 / 0.5);
+    assert_near(sweep.mean("only", 40, MetricKey::BusiestResource), 1.0);
+    let light = short(&["topology[0].database.cores=2.2", "agents=[10]"]);
+    assert_near(
+        light.mean("only", 10, MetricKey::BusiestResource),
+        light.mean("only", 10, Throughput) * 0.5 / 2.2,
+    );
+}
+
+#[test]
+fn with_an_asynchronous_database_a_request_waits_only_for_its_last_write() {
+    let steps = "workload.workflow.step=[{ name = 'a' }, { name = 'b', after = ['a'] }, { name = 'c', after = ['b'] }]";
+    let with = |durability: &str, agents: &str| {
+        let database = format!("topology[0].database={{ cores = 4, durability = '{durability}' }}");
+        short(&[&database, steps, agents, "workload.task.solve='2 s'"])
+    };
+    assert_near(with("sync", "agents=[1]").mean("only", 1, TaskLatencyMean), 6.0 + 3.0 * 0.5);
+    assert_near(with("async", "agents=[1]").mean("only", 1, TaskLatencyMean), 6.0 + 0.5);
+    for durability in ["sync", "async"] {
+        let overloaded = with(durability, "agents=[40]");
+        assert_near(overloaded.mean("only", 40, Throughput), 4.0 / 1.5);
+        assert_eq!(overloaded.cell("only", 40).status(), RunStatus::Complete);
+    }
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The work queue: the wait for a poll, the rate of empty polls, and duplicate work.
 
 use ceiling_core::metrics::MetricKey::{DoneAgain, EmptyFetches, QueueWaitMean, TaskLatencyMean};
+use ceiling_core::random::{mixed, uniform};
 use ceiling_testing::{sized, two_forms};
 
 use super::{assert_agrees, assert_disagrees};
@@ -63,11 +64,30 @@ fn a_job_waits_for_the_next_poll_of_any_worker() {
 
 const GAP_S: f64 = 0.4;
 
-/// Two workers have the service rate μ, and a gap g between reading a job and claiming it. When one worker reads a job,
-/// the other reads the same job if it finishes before both the first worker and the claim. The probability is (1 −
-/// exp(−2 μ g)) ÷ 2.
+/// The fraction of the jobs that both of two workers run, in a reference implementation. A worker reads the other's job if
+/// its claim is not yet written. It then takes the longer of the job's duration and a new one.
+fn duplicate_ratio(job_count: u64) -> f64 {
+    let draw_s = |job: u64, number: u64| -libm::log(1.0 - uniform(mixed(mixed(1, job), number)));
+    // By worker: its job, when it has read that, and when it is done.
+    let mut workers = [0, 1].map(|job| (job, 0.0, draw_s(job, 0)));
+    let mut next_job = 2;
+    let mut duplicate_count = 0;
+    while next_job < job_count {
+        workers.sort_by(|one, other| one.2.total_cmp(&other.2));
+        let [(own, _, now_s), (other, read_s, _)] = workers;
+        if own < other && now_s < read_s + GAP_S {
+            workers[0] = (other, now_s, now_s + draw_s(other, 0).max(draw_s(other, 1)));
+            duplicate_count += 1;
+        } else {
+            workers[0] = (next_job, now_s, now_s + draw_s(next_job, 0));
+            next_job += 1;
+        }
+    }
+    f64::from(duplicate_count) / job_count as f64
+}
+
 #[test]
-fn duplicates_from_a_claim_gap_match_theory() {
+fn duplicates_from_a_claim_gap_match_a_reference_implementation() {
     two_forms!(8);
     let settings = [
         "agents=[2]",
@@ -76,8 +96,7 @@ fn duplicates_from_a_claim_gap_match_theory() {
         "topology.coordination.work_queue.claim_gap=400 ms",
     ];
     let simulate = |settings: &[&str]| Sweep::unreduced(loaded(&format!("agents = [1]\n{FREE}"), settings));
-    let theory = (1.0 - libm::exp(-2.0 * GAP_S)) / 2.0;
-    assert_agrees(&simulate(&settings), "queue", 2, &[(DoneAgain, theory)]);
+    assert_agrees(&simulate(&settings), "queue", 2, &[(DoneAgain, duplicate_ratio(2_000_000))]);
     let atomic = simulate(&[&settings[..3], &["replicates=2"]].concat());
     assert_eq!(atomic.mean("queue", 2, DoneAgain), 0.0, "an atomic claim should cause no duplicates");
 }

@@ -5,15 +5,13 @@ use ceiling_core::stations::JobId;
 
 use super::Run;
 use crate::swarm::runtime::engine::locks;
+use crate::swarm::runtime::execution::FrameStop;
 use crate::swarm::runtime::faults::FaultId;
-use crate::swarm::runtime::knowledge::invalidations::INVALIDATE;
 use crate::swarm::runtime::messaging;
-use crate::swarm::runtime::results::WRITE;
-use crate::swarm::runtime::workflows::{self, context};
+use crate::swarm::runtime::workflows;
 use crate::swarm::state::job::Stage;
-use crate::swarm::work_event::WorkEvent;
 use crate::swarm::{
-    AgentId, Coordination, Event, Fabric, Learning, Message, Owner, Part, Ports, StationId, Tag, TaskId,
+    AgentId, Coordination, Event, Fabric, Kind, Learning, Message, Owner, Part, Ports, StationId, Tag, TaskId,
 };
 
 /// The number of frames that can run after one event without counting as events themselves.
@@ -103,11 +101,21 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                     return;
                 }
             }
-            let Fabric { engine, executor, .. } = &mut self.fabric;
-            if let Some(execution) = executor.run_frame(engine, frame) {
-                self.unblock(execution, None);
-            }
+            self.run_frame(frame);
             self.notify_planes();
+        }
+    }
+
+    /// Runs a frame until it waits or ends.
+    #[inline]
+    fn run_frame(&mut self, frame: u32) {
+        loop {
+            match self.fabric.executor.run_frame(&mut self.fabric.engine, frame) {
+                FrameStop::SendPost => self.send_post(frame),
+                FrameStop::FollowCall if !self.follow_call(frame) => (),
+                FrameStop::FollowCall | FrameStop::Nothing => return,
+                FrameStop::Unblock(execution) => return self.unblock(execution, None),
+            }
         }
     }
 
@@ -145,7 +153,11 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         entry.stage = Stage::Handling;
         let message = entry.message;
         engine.charge(message.task, Part::Wire);
-        if message.to == StationId::CLIENT {
+        // A parent that has crashed waits for no result, so its subagent must not wait for the repair.
+        let is_orphan = || {
+            executor.bodies.is_some() && message.kind == Kind::SUBAGENT_RESULT && engine.is_down(message.to)
+        };
+        if message.to == StationId::CLIENT || is_orphan() {
             messaging.pass(engine, job, message);
             messaging::remove(engine, job);
             workflows::notify_client(engine, executor, message.task);
@@ -178,8 +190,12 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 call.and_then(|call| executor.on_call_ended(engine, call))
             }
             Stage::Timer => match engine.stations.jobs.remove(job) {
-                Message { kind: INVALIDATE, .. } => {
+                Message { kind: Kind::INVALIDATE, .. } => {
                     return executor.knowledge.present().invalidate(engine, messaging);
+                }
+                post @ Message { kind: Kind::POST, .. } => {
+                    engine.charge(post.task, Part::Replication);
+                    return self.forward_post(&post);
                 }
                 Message { to: StationId::CLIENT, .. } => {
                     return workflows::expire_admission(engine, executor);
@@ -284,8 +300,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             Stage::Handling => self.end_handling(job),
             Stage::Serving => {
                 let work = messaging::remove(engine, job);
-                if self.fabric.results.is_some() && work.kind == WRITE {
-                    self.end_write(work);
+                if self.fabric.results.is_some() && matches!(work.kind, Kind::WRITE | Kind::CALL) {
+                    self.end_work_for_result(work);
                 } else if work.kind.is_learning() {
                     self.learning.on_served(work, &mut self.fabric);
                 } else {
@@ -295,104 +311,5 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             Stage::Executing => self.finish_execution(job),
             stage => unreachable!("a job in the stage {stage:?} is ended by its own subsystem"),
         }
-    }
-
-    /// Passes a message that has been handled to its plane.
-    #[inline(always)]
-    pub(super) fn end_handling(&mut self, job: JobId) {
-        let Fabric { engine, messaging, .. } = &mut self.fabric;
-        let message = messaging::remove(engine, job);
-        if !P::IS_PLAIN && message.kind.is_look_back() {
-            context::on_handled(engine, messaging, message);
-        } else if message.kind.is_learning() {
-            if message.kind != INVALIDATE {
-                self.learning.on_handled(message, &mut self.fabric);
-            }
-        } else {
-            self.coordination.on_handled(message, &mut self.fabric);
-        }
-    }
-
-    #[inline(always)]
-    fn finish_execution(&mut self, job: JobId) {
-        let Fabric { engine, executor, context, results, .. } = &mut self.fabric;
-        let Message { task, tag, .. } = engine.stations.jobs.remove(job);
-        // The coordination plane may end the task, so its agent and problem are read first.
-        let state = engine.tasks.get(task);
-        let (agent, problem) = (state.agent().expect("an executed task has an agent"), state.work.problem);
-        let has_outcome = !P::IS_PLAIN && problem.is_some() && !engine.is_aborted(task);
-        let emitted = executor.knowledge.get_mut().map(|knowledge| knowledge.conclude(engine, agent, task));
-        let followers = executor.knowledge.get_mut().and_then(|knowledge| knowledge.take_followers(task));
-        self.finished_step_count += 1;
-        if engine.is_turn(task) {
-            engine.note_work(task, WorkEvent::FinishedTurn);
-            workflows::end_turn(engine, executor, task);
-            self.take_back(agent);
-        } else {
-            let is_lost = !P::IS_PLAIN && engine.is_aborted(task);
-            engine.note_work(task, if is_lost { WorkEvent::Discarded } else { WorkEvent::Finished });
-            context.end_step(engine, task);
-            if !results.get_mut().is_some_and(|results| !is_lost && results.save(engine, agent, task)) {
-                self.coordination.on_decided(agent, task, &mut self.fabric);
-            }
-        }
-        if has_outcome {
-            let emitted = emitted.unwrap_or_default();
-            if emitted.feedback.is_some() {
-                self.learning.on_concluded(agent, problem, emitted.feedback, &mut self.fabric);
-            }
-            self.learning.on_concluded(agent, problem, emitted.own_result, &mut self.fabric);
-        }
-        let Fabric { engine, executor, .. } = &mut self.fabric;
-        executor.release_units(engine, tag);
-        if let Some(followers) = followers {
-            executor.release_followers(engine, followers, emitted.and_then(|emitted| emitted.own_result));
-        }
-        if let Some(bodies) = executor.bodies.get_mut() {
-            bodies.vacate(engine, agent);
-        }
-    }
-
-    /// Passes a result that the database has saved to the coordination plane, if that has waited for it.
-    #[inline(never)]
-    fn end_write(&mut self, write: Message) {
-        if let Some((agent, task)) = self.fabric.results.present().on_saved(&self.fabric.engine, write) {
-            self.coordination.on_decided(agent, task, &mut self.fabric);
-            self.fabric.results.present().end_wait(task);
-        }
-    }
-
-    /// Whether the handling of a message costs no CPU, so that it does not queue.
-    #[inline(always)]
-    fn is_free(&self, message: &Message) -> bool {
-        self.fabric.engine.is_at_gate(message.to) || self.is_free_for_plane(message)
-    }
-
-    #[inline(always)]
-    pub(super) fn is_free_for_plane(&self, message: &Message) -> bool {
-        if !P::IS_PLAIN && message.kind.is_look_back() {
-            return context::demand(&self.fabric.engine, self.fabric.costs(), message).is_zero();
-        }
-        if message.kind.is_learning() {
-            return match message.kind {
-                INVALIDATE => self.fabric.inbox_handling(message.bytes).is_zero(),
-                _ => self.learning.is_free(message, &self.fabric),
-            };
-        }
-        self.coordination.is_free(message, &self.fabric)
-    }
-
-    #[inline(always)]
-    pub(super) fn demand(&mut self, message: &mut Message) -> SimDuration {
-        if !P::IS_PLAIN && message.kind.is_look_back() {
-            return context::demand(&self.fabric.engine, self.fabric.costs(), message);
-        }
-        if message.kind.is_learning() {
-            return match message.kind {
-                INVALIDATE => self.fabric.inbox_handling(message.bytes),
-                _ => self.learning.demand(message, &mut self.fabric),
-            };
-        }
-        self.coordination.demand(message, &mut self.fabric)
     }
 }

@@ -16,17 +16,37 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                     }
                 }
             }
-            Some(Crash::OfAgent(agent)) if !C::WATCHES_AGENTS => faults.present().lose_work_of(engine, agent),
-            _ => (),
+            Some(Crash::OfAgent(agent)) => {
+                if !C::WATCHES_AGENTS {
+                    faults.present().lose_work_of(engine, agent);
+                }
+                self.end_waiting_frames(agent);
+            }
+            None => (),
         }
         while let Some(station) = self.fabric.faults.present().take_freed_core() {
             self.free_core(station);
         }
-        let Fabric { engine, executor, results, .. } = &mut self.fabric;
-        executor.deliver_held_posts(engine);
+        let Fabric { engine, executor, posts, results, .. } = &mut self.fabric;
+        let agent = AgentId(fault.entity);
+        if let Some(knowledge) = executor.knowledge.get_mut() {
+            knowledge.note_partition(engine, agent);
+        }
+        posts.resume_held(engine, executor);
         if let Some(results) = results.get_mut() {
             results.resume_held(engine);
         }
-        self.take_back(AgentId(fault.entity));
+        self.resume_held();
+        self.take_back(agent);
+    }
+
+    /// Lets the frames of a crashed agent end although their calls have not been processed, so that they release their
+    /// resources.
+    fn end_waiting_frames(&mut self, agent: AgentId) {
+        let Fabric { engine, faults, results, .. } = &mut self.fabric;
+        let Some(results) = results.get_mut().filter(|results| results.per_call().is_any()) else { return };
+        let jobs = faults.present().jobs_at(engine, agent.inbox());
+        results.on_crashed(engine, agent, &jobs);
+        self.continue_ready();
     }
 }

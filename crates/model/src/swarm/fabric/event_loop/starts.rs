@@ -1,7 +1,16 @@
 //! The way of a task from its assignment to its agent's queue.
 
 use super::Run;
-use crate::swarm::{Coordination, Fabric, Learning, Ports, Readiness, TaskId};
+use crate::swarm::{AgentId, Coordination, Fabric, Learning, Part, Ports, Readiness, TaskId};
+
+/// A subagent that waits for the end of a network partition.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Held {
+    /// It has yet to reach its agent.
+    Spawn(TaskId),
+    /// Its result has yet to leave this agent.
+    Result(AgentId, TaskId),
+}
 
 impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     /// Lets agents collect the context and the outcomes for their new tasks.
@@ -17,10 +26,34 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
     }
 
+    /// Whether a network partition separates the subagent `task` at `agent` from its parent, and no message shows that.
+    #[inline(always)]
+    pub(super) fn is_cut_off_from_parent(&self, agent: AgentId, task: TaskId) -> bool {
+        let engine = &self.fabric.engine;
+        !C::HAS_MESSAGES
+            && engine.outages.is_some()
+            && engine.parent_agent(task).is_some_and(|parent| engine.are_separated(parent, agent))
+    }
+
+    /// Continues the subagents that no network partition holds any longer.
+    pub(super) fn resume_held(&mut self) {
+        for held in std::mem::take(&mut self.held) {
+            let (Held::Spawn(task) | Held::Result(_, task)) = held;
+            self.fabric.engine.charge(task, Part::Retry);
+            match held {
+                Held::Spawn(_) => self.fabric.engine.pending.with_context.push_back(task),
+                Held::Result(agent, _) => self.report(agent, task),
+            }
+        }
+    }
+
     /// Asks the learning plane for outcomes, and queues the task at its agent unless it has to wait for them.
     fn consult(&mut self, task: TaskId) {
+        let agent = self.fabric.task(task).agent().expect("a task is assigned before it is executed");
+        if self.is_cut_off_from_parent(agent, task) {
+            return self.held.push(Held::Spawn(task));
+        }
         let Fabric { engine, executor, .. } = &mut self.fabric;
-        let agent = engine.tasks.get(task).agent().expect("a task is assigned before it is executed");
         if engine.is_gate(agent) || engine.is_aborted(task) {
             return self.fabric.queue_decision(task);
         }

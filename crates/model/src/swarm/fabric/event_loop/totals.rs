@@ -59,7 +59,7 @@ pub struct RunTotals<R> {
     pub admission: Option<AdmissionTotals>,
     /// The posts and turns, if any body posts.
     pub inboxes: Option<InboxTotals>,
-    /// The writes and the growth of results, if the run has a database or such growth.
+    /// The results and their model calls, if their work depends on more than their number.
     pub results: Option<ResultTotals>,
     /// The CPU time of bodies that was counted, but not spent because their agents crashed.
     pub unspent_cpu_ns: u128,
@@ -105,8 +105,9 @@ pub(super) fn close<P: Ports>(
     engine.tasks.iter_mut().for_each(|task| task.charge(until, Part::WaitForAgent));
     in_progress(&engine.tasks, &engine.workflows).for_each(|task| engine.recorder.on_censored(until, task));
     let meter = engine.close_meter();
-    let stations =
+    let mut stations =
         engine.stations.close(now, AgentGrouping { teams: &teams, speeds: engine.agents.speeds() })?;
+    engine.partial_cores.get().inspect(|cores| cores.correct(&mut stations.databases, window));
     let mut busiest = engine.stations.busiest(&stations);
     busiest.extend(engine.hosts.get().map(|hosts| hosts.busiest(window)));
     Ok(RunTotals {
@@ -175,6 +176,7 @@ fn charge_jobs<P: Ports>(engine: &mut Engine<P>, until: SimTime, agents_may_bloc
         (Stage::Executing | Stage::Calling | Stage::Holding | Stage::Working, true) => Some(Part::Decide),
         (Stage::Executing, false) => Some(Part::WaitForAgent),
         (Stage::Calling, false) | (Stage::AwaitingCallRetry, _) => Some(Part::Provider),
+        (Stage::Timer, _) => Some(Part::Replication),
         (Stage::OnWire, _) => Some(Part::Wire),
         (Stage::AwaitingResend, _) => Some(Part::Retry),
         (_, true) => Some(Part::StationService),

@@ -1,8 +1,8 @@
 //! Parallel branches and subagents.
 //!
-//! A subagent is a workflow of one step, which the coordination plane assigns like any other. Its parent is its client,
-//! and so spends no CPU time on its messages. A member of a group continues the latency account of what started it, and
-//! a frame that waits for a group continues the account of the member that ends last.
+//! A subagent is a workflow of one step, which the coordination plane assigns like any other. Its parent is its client.
+//! A member of a group continues the latency account of what started it. A frame that waits for a group
+//! continues the account of the member that ends last.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::mixed;
@@ -88,7 +88,7 @@ impl BodyRunner {
                     self.totals.subagent_count += u64::from(engine.is_measuring());
                     match is_in_process {
                         true => self.start_in_process(engine, start, entry, template),
-                        false => self.submit(engine, start, template),
+                        false => self.submit(engine, start, group, template),
                     }
                 }
             }
@@ -117,38 +117,33 @@ impl BodyRunner {
         engine.pending.frames.push_back(frame);
     }
 
-    /// Passes a subagent to the coordination plane, at once or when an agent is free for it.
-    fn submit<P: Ports>(&mut self, engine: &mut Engine<P>, start: FrameStart, template: TaskId) {
+    /// Passes a subagent to the coordination plane, at once or when an agent can take it.
+    fn submit<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        start: FrameStart,
+        group: Group,
+        template: TaskId,
+    ) {
         let place = self.config.list[usize::from(start.body)].subagent.expect("a spawned body has a step");
         self.submitted_count += 1;
-        let parentage = Parentage {
-            group: start.group,
-            depth: start.depth,
-            agent: None,
-            has_begun: false,
-            is_turn: false,
-        };
+        let parent = Some(self.table.activation(group.frame).agent);
+        let parentage =
+            Parentage { group: start.group, depth: start.depth, parent, agent: None, has_begun: false };
         let task = steps::open_subagent(engine, template, start.key, place.entry, parentage);
-        match &mut self.free_agents {
-            Some(agents) => {
-                agents.place(engine, task, engine.workflows.graph().steps[usize::from(place.step)].role);
-            }
-            None => engine.pending.releases.push_back(task),
-        }
+        let role = engine.workflows.graph().steps[usize::from(place.step)].role;
+        self.place(engine, task, role, group);
     }
 
     /// Ends a subagent whose reply has reached its parent. If it has failed, so does a parent that still runs.
     pub(in crate::swarm) fn end_subagent<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId) {
+        self.end_wait_for(engine, task);
         let parentage = engine.workflows.parentage_mut(engine.tasks.get(task).workflow);
-        let parentage = parentage.expect("the workflow is a subagent");
-        let (group, agent) = (parentage.group.take().expect("a subagent ends once"), parentage.agent);
+        let group = parentage.and_then(|parentage| parentage.group.take()).expect("a subagent ends once");
         self.submitted_count -= 1;
         let parent = self.table.activation(self.groups[group as usize].frame);
         if parent.execution.is_some() && parent.fate == Fate::Open {
             parent.fate = engine.status(task);
-        }
-        if let Some((agents, agent)) = self.free_agents.as_mut().zip(agent) {
-            agents.vacate(engine, agent);
         }
         self.end_member(engine, group, task);
     }

@@ -24,6 +24,8 @@ pub(super) struct Frame {
     /// When the frame last requested a unit.
     pub(super) asked_at: SimTime,
     pub(super) state: State,
+    /// Whether the work for its last model call has yet to start.
+    pub(super) has_unreported_call: bool,
     /// The number of its groups that have not ended.
     pub(super) group_count: u32,
     /// The loops that the frame is in and the units that it holds, innermost last.
@@ -47,7 +49,7 @@ pub(super) struct FrameStart {
 /// What a frame waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
-    /// It is about to run.
+    /// It is about to run, or waits for the work that its last model call causes.
     Ready,
     /// A model call, whose output is added to the context if `appends`.
     Calling { appends: bool },
@@ -177,6 +179,7 @@ impl Frames {
             next_op: entry,
             asked_at: SimTime::ZERO,
             state: State::Ready,
+            has_unreported_call: false,
             group_count: 0,
             scopes,
             draw_count: 0,

@@ -1,7 +1,8 @@
-//! Finds a free agent for a subagent under early binding.
+//! Finds a free agent for a subagent that must not queue at a busy one.
 //!
-//! A parent holds its agent while it waits. If a subagent were bound to a busy agent, it could queue behind its own
-//! parent and deadlock although other agents are idle. So it takes a free agent of its role, or waits for one.
+//! If its parent holds a resource, a busy agent may come to wait for that resource, and so for the subagent. The agents of a
+//! replay are no limit, and the baseline has no rule for subagents unless the scenario names one. In these cases a subagent
+//! takes a free agent of its role, or waits for one.
 
 use std::collections::VecDeque;
 

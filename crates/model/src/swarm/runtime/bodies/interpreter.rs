@@ -37,6 +37,9 @@ impl BodyRunner {
         if self.table.fate(run.engine, index) != Fate::Open {
             return self.unwind(run.engine, index);
         }
+        if std::mem::take(&mut self.table.get(index).has_unreported_call) {
+            return Yield::Called;
+        }
         loop {
             if let Some(outcome) = self.execute(run, index) {
                 return outcome;
@@ -151,6 +154,7 @@ impl BodyRunner {
         } else if let Some((execution, task)) = self.table.activation(index).execution.take() {
             let activation = *self.table.activation(index);
             steps::copy_account(engine, account, task);
+            self.end_waits(engine, index);
             if activation.fate != Fate::Open {
                 engine.abort(task, activation.fate);
             }

@@ -45,8 +45,6 @@ pub(in crate::swarm) struct Hosts {
     used: Vec<Host>,
     /// Whether each host has a database.
     have_databases: bool,
-    /// The CPU time per second of a database's service.
-    database_speed: f64,
     /// By agent, in a run with faults: its reservations that may not have ended.
     reservations: Vec<Vec<Reservation>>,
     unspent_ns: u128,
@@ -122,7 +120,6 @@ impl Hosts {
             count: config.count(agent_count),
             used: Vec::new(),
             have_databases: database.is_some_and(|database| database.count.is_none()),
-            database_speed: database.map_or(1.0, DatabaseConfig::speed),
             reservations: Vec::new(),
             unspent_ns: 0,
         }
@@ -228,7 +225,6 @@ impl<P: Ports> Engine<P> {
             }
             _ => return now,
         };
-        let demand = if database.is_some() { demand.scaled(hosts.database_speed) } else { demand };
         if let Some(meter) = self.meter.get_mut() {
             meter.add_work(Metered::Hosts, now..now + demand);
         }

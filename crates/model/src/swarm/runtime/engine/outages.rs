@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::JobId;
 
-use crate::swarm::{AgentId, FaultLaw, FaultTarget, Message, Party, StationId};
+use crate::swarm::{AgentId, FaultLaw, FaultTarget, Kind, Message, Party, StationId};
 
 /// The stations that are stopped, slowed or unreachable now.
 pub(in crate::swarm) struct Outages {
@@ -119,9 +119,12 @@ impl Outages {
 
     /// Whether a message cannot reach its receiver, because its sender is stopped or a partition lies between them.
     pub(in crate::swarm) fn blocks(&self, message: &Message, agent_count: u32) -> bool {
-        let Party::Station(sender) = message.from else { return false };
         let is_partitioned = |station: StationId| {
             station.index() < 2 * agent_count as usize && self.partitioned.contains(&AgentId(station.0 / 2))
+        };
+        // A client reaches both sides, but the source of invalidations is on the near side.
+        let Party::Station(sender) = message.from else {
+            return message.kind == Kind::INVALIDATE && is_partitioned(message.to);
         };
         self.is_stopped(sender)
             || (!self.partitioned.is_empty()

@@ -1,61 +1,30 @@
-//! Delivers a post: each receiver gets a turn in its queue.
-
-use ceiling_core::random::{below, mixed};
+//! Gives the receiver of a post a turn in its queue.
 
 use super::Executor;
-use crate::swarm::behavior::posts::Receivers;
 use crate::swarm::runtime::bodies::Posting;
 use crate::swarm::runtime::engine::Engine;
-use crate::swarm::runtime::inboxes::SentPost;
+use crate::swarm::runtime::inboxes::DeliveredPost;
 use crate::swarm::runtime::workflows::steps;
-use crate::swarm::{AgentId, Fate, Part, Ports, TaskId, Team};
+use crate::swarm::{AgentId, Ports, TaskId};
 
 impl<P: Ports> Executor<P> {
-    /// Delivers the post that `frame` has just reached. It reaches nobody if its request has ended or failed.
-    #[inline(never)]
-    pub(super) fn post(&mut self, engine: &mut Engine<P>, frame: u32) {
-        let posting = self.bodies.present().posting(engine, frame);
-        let origin = engine.inboxes.present().cascades.open_origin(posting.account);
-        let Some(origin) = origin.filter(|origin| engine.workflows.status(origin.request) == Fate::Open)
-        else {
-            return;
-        };
-        for receiver in receivers(&posting, origin.sender) {
-            // The run ends after this event anyway.
-            if engine.tasks.count() > engine.settings.budget.in_flight {
-                return;
-            }
-            let (is_idle, is_measured) =
-                (engine.stations.has_free_core(receiver.mind()), engine.is_measuring());
-            if engine.inboxes.present().admits(receiver, is_idle, is_measured) {
-                let key = mixed(posting.key, u64::from(receiver.0) << 8 | 0xff);
-                let turn = steps::open_turn(engine, posting.account, key, posting.step, receiver);
-                let Posting { sender, body, tokens, .. } = posting;
-                let post = SentPost { turn, sender, receiver, body, tokens };
-                engine.inboxes.present().send_post(&post);
-                self.deliver_or_hold(engine, post);
-            } else if engine.inboxes.present().cancels() {
-                engine.workflows.abort(origin.request, Fate::GivenUp);
-                return engine.abort(posting.account, Fate::GivenUp);
-            }
+    /// Queues a turn at `receiver`, which continues the account of `posting`. Returns `false` if the inbox is full.
+    pub(in crate::swarm) fn deliver(
+        &mut self,
+        engine: &mut Engine<P>,
+        posting: &Posting,
+        receiver: AgentId,
+    ) -> bool {
+        let is_idle = engine.stations.has_free_core(receiver.mind());
+        let is_measured = engine.is_measuring();
+        if !engine.inboxes.present().admits(receiver, is_idle, is_measured) {
+            return false;
         }
-    }
-
-    /// Delivers the posts that no network partition holds any longer.
-    pub(in crate::swarm) fn deliver_held_posts(&mut self, engine: &mut Engine<P>) {
-        let Some(inboxes) = engine.inboxes.get_mut() else { return };
-        for post in std::mem::take(&mut inboxes.held) {
-            engine.latency.charge_task_only(&mut engine.tasks, post.turn, engine.calendar.now(), Part::Retry);
-            self.deliver_or_hold(engine, post);
-        }
-    }
-
-    fn deliver_or_hold(&mut self, engine: &mut Engine<P>, post: SentPost) {
-        if engine.is_partitioned(post.sender) != engine.is_partitioned(post.receiver) {
-            return engine.inboxes.present().held.push(post);
-        }
-        engine.inboxes.present().add_post(&post);
-        self.queue(engine, post.turn);
+        let Posting { sender, account, step, body, tokens, .. } = *posting;
+        let turn = steps::open_turn(engine, account, posting.key_of_turn(receiver), step, receiver);
+        engine.inboxes.present().add_post(&DeliveredPost { turn, sender, receiver, body, tokens });
+        self.queue(engine, turn);
+        true
     }
 
     /// Tells the inboxes of a step that is queued at `agent`, so that a batch can include it.
@@ -66,22 +35,4 @@ impl<P: Ports> Executor<P> {
             engine.inboxes.present().add_step(task, body.map(|body| (agent, body)));
         }
     }
-}
-
-/// The receivers of a post, starting after its sender. `woken_by` has caused the sender's turn.
-fn receivers(posting: &Posting, woken_by: Option<AgentId>) -> impl Iterator<Item = AgentId> + use<> {
-    let Team { first, count } = posting.team;
-    let own = posting.sender.0.checked_sub(first).filter(|position| *position < count);
-    let (start, other_count) = own.map_or((0, count), |position| (position + 1, count - 1));
-    let (offsets, outsider) = match posting.to {
-        Receivers::All => (0..other_count, None),
-        Receivers::Next => (0..1, None),
-        Receivers::One if other_count > 0 => {
-            let offset = below(mixed(posting.key, 0), other_count.into()) as u32;
-            (offset..offset + 1, None)
-        }
-        Receivers::One => (0..0, None),
-        Receivers::Sender => (0..0, woken_by),
-    };
-    offsets.map(move |offset| AgentId(first + (start + offset) % count)).chain(outsider)
 }

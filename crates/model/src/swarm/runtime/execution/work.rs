@@ -21,6 +21,18 @@ pub(in crate::swarm) enum PlainCall {
     TimedByModel,
 }
 
+/// What the event loop has to do for a frame that has stopped.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::swarm) enum FrameStop {
+    Nothing,
+    /// Send its post, and run it again.
+    SendPost,
+    /// Start the work for its model call.
+    FollowCall,
+    /// Continue the execution whose body has ended.
+    Unblock(JobId),
+}
+
 impl<P: Ports> Executor<P> {
     /// Reads the record of a step and new outcomes, and lets its agent choose between a reuse and a solution from scratch.
     #[inline(always)]
@@ -50,7 +62,13 @@ impl<P: Ports> Executor<P> {
     /// Whether the work on `task` is a model call or a body.
     #[inline]
     pub(super) fn is_delegated(&self, engine: &Engine<P>, task: TaskId) -> bool {
-        self.calls.is_some() || self.bodies.get().is_some_and(|bodies| bodies.body_of(engine, task).is_some())
+        self.calls.is_some() || self.has_body(engine, task)
+    }
+
+    /// Whether the step of `task` has a body.
+    #[inline]
+    pub(in crate::swarm) fn has_body(&self, engine: &Engine<P>, task: TaskId) -> bool {
+        self.bodies.get().is_some_and(|bodies| bodies.body_of(engine, task).is_some())
     }
 
     /// Starts the model call or the body of an execution.
@@ -136,15 +154,16 @@ impl<P: Ports> Executor<P> {
         None
     }
 
-    /// Runs a frame until it waits. Returns its execution if the body has ended.
+    /// Runs a frame until it waits, or needs a subsystem that the executor does not own.
     #[inline]
-    pub(in crate::swarm) fn run_frame(&mut self, engine: &mut Engine<P>, frame: u32) -> Option<JobId> {
+    pub(in crate::swarm) fn run_frame(&mut self, engine: &mut Engine<P>, frame: u32) -> FrameStop {
         loop {
             let mut run = Services { engine, calls: &mut self.calls, resources: &mut self.resources };
             match self.bodies.present().run(&mut run, frame) {
-                Yield::Waiting => return None,
+                Yield::Waiting => return FrameStop::Nothing,
                 Yield::Released(unit) => self.release_unit(engine, unit),
-                Yield::Posted => self.post(engine, frame),
+                Yield::Posted => return FrameStop::SendPost,
+                Yield::Called => return FrameStop::FollowCall,
                 Yield::Finished { execution: job, is_instant } => {
                     self.unlink_call(engine, job);
                     if is_instant {
@@ -152,7 +171,7 @@ impl<P: Ports> Executor<P> {
                         let station = engine.message(job).to;
                         engine.calendar.schedule(engine.now(), Event::Served { station, job });
                     }
-                    return (!is_instant).then_some(job);
+                    return if is_instant { FrameStop::Nothing } else { FrameStop::Unblock(job) };
                 }
             }
         }

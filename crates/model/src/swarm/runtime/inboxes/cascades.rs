@@ -20,7 +20,7 @@ struct Cascade {
     /// The turns that have begun. The request is the first.
     begun_count: u32,
     running_count: u32,
-    /// The letters that neither run nor have ended.
+    /// The letters that neither run nor have ended, and the posts that are on their way.
     waiting_count: u32,
     is_cut: bool,
     /// The last task of the request, once it waits for the turns.
@@ -70,7 +70,8 @@ impl Cascades {
         self.table[origin.request.slot()?].request
     }
 
-    pub(super) fn add_waiting(&mut self, task: TaskId, sender: AgentId) {
+    /// Lets the cascade of `task` wait for it. It is a letter or a post of `sender`.
+    pub(in crate::swarm) fn add_waiting(&mut self, task: TaskId, sender: AgentId) {
         self.origins[task.index()].sender = Some(sender);
         self.cascade(task).into_iter().for_each(|cascade| cascade.waiting_count += 1);
     }
@@ -84,8 +85,8 @@ impl Cascades {
         true
     }
 
-    /// Ends a letter. Returns where it comes from, unless its cascade is over.
-    pub(super) fn end_turn(&mut self, task: TaskId, has_run: bool) -> Option<Origin> {
+    /// Ends a letter or a post. Returns where it comes from, unless its cascade is over.
+    pub(in crate::swarm) fn end_turn(&mut self, task: TaskId, has_run: bool) -> Option<Origin> {
         let cascade = self.cascade(task)?;
         *(if has_run { &mut cascade.running_count } else { &mut cascade.waiting_count }) -= 1;
         Some(self.origins[task.index()])

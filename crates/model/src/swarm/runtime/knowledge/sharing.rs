@@ -5,7 +5,7 @@ use ceiling_outcome::{Ranking, Signature};
 
 use super::archive::{Archive, Emitted};
 use super::{Decision, Knowledge};
-use crate::swarm::matcher::Matcher;
+use crate::swarm::matcher::{Matcher, Moment};
 use crate::swarm::packet_queues::{PacketQueues, Stored};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{AgentId, ArchiveShape, KnowledgeLaw, Packet, Ports, Recorder, Task, TaskId, Workload};
@@ -26,10 +26,13 @@ impl Knowledge {
         task: TaskId,
         packet: &Packet,
     ) {
-        let (now_ns, policy) = (engine.now().as_ns(), self.config.policy);
+        let now = engine.now();
         let task = engine.tasks.get_mut(task);
-        if let Some(score) = self.matcher.score(packet, task.work.problem, now_ns) {
-            self.offers_mut(task).offer(score, packet, policy.top_k);
+        let moment =
+            task.agent().map_or(Moment::informed(now.as_ns()), |agent| self.moment(agent.inbox(), now));
+        if let Some(score) = self.matcher.score(packet, task.work.problem, moment) {
+            let top_k = self.config.policy.top_k;
+            self.offers_mut(task).offer(score, packet, top_k);
         }
     }
 
@@ -37,10 +40,11 @@ impl Knowledge {
     pub(in crate::swarm) fn offer_all(&mut self, task: &mut Task, found: &Ranking<Packet>, now: SimTime) {
         let top_k = self.config.policy.top_k;
         for (score, packet) in found.iter() {
-            if self.matcher.is_alive(packet, now.as_ns()) {
+            if self.matcher.is_alive(packet, Moment::uninformed(now.as_ns())) {
                 self.offers_mut(task).offer(score, packet, top_k);
             }
         }
+        self.note_search(task, now);
     }
 
     /// Offers the outcome that `agent` is publishing at this instant for its next `task`, if that has the same problem. The
@@ -184,13 +188,15 @@ impl Knowledge {
         if let Some(agent) = engine.tasks.get(task).agent() {
             self.apply_view(engine, agent, task);
         }
-        let now_ns = engine.now().as_ns();
+        let now = engine.now();
         let state = engine.tasks.get_mut(task);
         let problem = state.work.problem;
         let Some(mut archive) = self.archive.take_if(|_| problem.is_some()) else { return 0 };
+        let moment = self.moment(engine.stations.coordinator(0), now);
         let ranking = self.offers_mut(state);
-        archive.outcomes.rank(problem, now_ns, ranking);
+        archive.outcomes.rank(problem, moment, ranking);
         let bytes = ranking.iter().map(|(_, packet)| packet.bytes()).sum();
+        self.note_search(state, now);
         self.archive = Some(archive);
         bytes
     }

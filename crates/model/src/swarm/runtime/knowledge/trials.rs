@@ -21,6 +21,7 @@ use ceiling_outcome::Aggregation;
 use super::Knowledge;
 use super::views::Views;
 use crate::swarm::facts::Facts;
+use crate::swarm::matcher::Moment;
 use crate::swarm::runtime::execution::work_time::WorkTime;
 use crate::swarm::similarity::Likeness;
 use crate::swarm::task::Tokens;
@@ -73,13 +74,21 @@ impl Knowledge {
         }
         self.offers_mut(task);
         let deceives = self.deceives(agent);
+        let moment = self.moment(agent.inbox(), now);
         let (config, problem) = (&self.config, task.work.problem);
         let success_ratio_min = config.success_ratio_min_of(task);
         let ranking = &mut self.offers[task.offers as usize];
-        // Offered outcomes may have expired while the task was queued.
+        // Offered outcomes may have expired while the task was queued. The agent cannot know of an invalidation that their
+        // holder had missed.
+        let searched_ns = self.searched_at.get(task.offers as usize).map_or(0, |at| at.as_ns());
+        let is_alive = |packet: &Packet| {
+            let was_missed =
+                self.matcher.facts.invalidation_ns(packet).is_some_and(|at_ns| at_ns <= searched_ns);
+            self.matcher.is_alive(packet, if was_missed { Moment::uninformed(moment.now_ns) } else { moment })
+        };
         let is_believed = |packet: &Packet| !(deceives && packet.originator() == agent);
-        ranking.retain(|packet| self.matcher.is_alive(packet, now.as_ns()) && is_believed(packet));
-        self.memories.queues().rank(agent.index(), problem, now, ranking);
+        ranking.retain(|packet| is_alive(packet) && is_believed(packet));
+        self.memories.queues().rank(agent.index(), problem, moment, ranking);
         self.candidate_answers.clear();
         // Without a vote, the answers are not compared.
         let answer = |packet: &Packet| match config.aggregation {

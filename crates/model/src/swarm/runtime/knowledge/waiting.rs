@@ -12,7 +12,7 @@ use ceiling_core::kernel::SimDuration;
 
 use super::Knowledge;
 use crate::swarm::behavior::Reach;
-use crate::swarm::matcher::Matcher;
+use crate::swarm::matcher::{Matcher, Moment};
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::{Packet, Ports, Problem, TaskId, Workload};
 
@@ -175,7 +175,7 @@ impl Knowledge {
         let scored = |other: TaskId| {
             let other_state = engine.tasks.get(other);
             let outcome = Packet::new(other_state.agent()?, other_state.work.problem, now, 1.0, true, 0);
-            Some((self.matcher.score(&outcome, problem, now.as_ns())?, other))
+            Some((self.matcher.score(&outcome, problem, Moment::informed(now.as_ns()))?, other))
         };
         let candidates = solves.near(problem, &self.matcher, &engine.workload).filter_map(scored);
         let leader = candidates.max_by(|one, other| one.0.total_cmp(&other.0));

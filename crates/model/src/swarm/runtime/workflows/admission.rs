@@ -1,6 +1,6 @@
 //! Admission control: limits the requests or sessions in progress, and queues or rejects the others before any plane sees them.
-
-use std::collections::VecDeque;
+//!
+//! The waiting request with the highest priority is admitted first. A full queue rejects a request of any priority.
 
 use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::TimeWeightedLevel;
@@ -8,15 +8,15 @@ use ceiling_core::stations::Window;
 
 use crate::swarm::TaskId;
 use crate::swarm::behavior::AdmissionConfig;
+use crate::swarm::waiting_list::WaitingList;
 
 /// The state of admission control.
 pub(in crate::swarm) struct Admission {
     config: AdmissionConfig,
     in_progress: TimeWeightedLevel,
-    /// The waiting requests in order of arrival, each with the time at which it is rejected.
-    queue: VecDeque<(TaskId, SimTime)>,
-    /// By task: whether it is in the queue.
-    is_queued: Vec<bool>,
+    queue: WaitingList,
+    /// By task: the time at which it is rejected, if it is in the queue.
+    deadlines: Vec<Option<SimTime>>,
     waiting: TimeWeightedLevel,
     /// The number of admissions in the window.
     admitted_count: u64,
@@ -47,8 +47,8 @@ pub(in crate::swarm) enum Verdict {
 
 impl Admission {
     pub(in crate::swarm) fn new(config: AdmissionConfig) -> Admission {
-        let (in_progress, queue, is_queued, waiting, totals) = Default::default();
-        Admission { config, in_progress, queue, is_queued, waiting, admitted_count: 0, totals }
+        let (in_progress, queue, deadlines, waiting, totals) = Default::default();
+        Admission { config, in_progress, queue, deadlines, waiting, admitted_count: 0, totals }
     }
 
     pub(in crate::swarm) fn counts_sessions(&self) -> bool {
@@ -59,7 +59,13 @@ impl Admission {
         self.in_progress.level()
     }
 
-    pub(in crate::swarm) fn arrive(&mut self, now: SimTime, window: Window, task: TaskId) -> Verdict {
+    pub(in crate::swarm) fn arrive(
+        &mut self,
+        now: SimTime,
+        window: Window,
+        task: TaskId,
+        priority: u8,
+    ) -> Verdict {
         if self.in_progress.level() < self.config.in_progress_max.into() {
             self.in_progress.raise(now, 1, window);
             self.admitted_count += u64::from(window.contains(now));
@@ -69,16 +75,16 @@ impl Admission {
             return Verdict::Rejected;
         }
         let deadline = self.config.wait_max.map(|wait| now + wait);
-        self.queue.push_back((task, deadline.unwrap_or(SimTime::MAX)));
-        self.is_queued.resize(self.is_queued.len().max(task.index() + 1), false);
-        self.is_queued[task.index()] = true;
+        self.queue.push(task, priority);
+        self.deadlines.resize(self.deadlines.len().max(task.index() + 1), None);
+        self.deadlines[task.index()] = Some(deadline.unwrap_or(SimTime::MAX));
         self.waiting.raise(now, 1, window);
         Verdict::Queued(deadline)
     }
 
     /// Ends an admitted request. Returns the waiting request that is admitted in its place.
     pub(in crate::swarm) fn depart(&mut self, now: SimTime, window: Window) -> Option<TaskId> {
-        let next = self.dequeue();
+        let next = self.queue.pop().inspect(|task| self.deadlines[task.index()] = None);
         let level = if next.is_some() { &mut self.waiting } else { &mut self.in_progress };
         level.lower(now, 1, window);
         self.admitted_count += u64::from(next.is_some() && window.contains(now));
@@ -87,24 +93,19 @@ impl Admission {
 
     /// Removes a request that has waited too long, if there is one.
     pub(in crate::swarm) fn take_expired(&mut self, now: SimTime, window: Window) -> Option<TaskId> {
-        self.queue.front().filter(|(_, deadline)| *deadline <= now)?;
+        let task = self.queue.pop_if(|task| self.deadlines[task.index()] <= Some(now))?;
         self.waiting.lower(now, 1, window);
-        self.dequeue()
-    }
-
-    fn dequeue(&mut self) -> Option<TaskId> {
-        let (task, _) = self.queue.pop_front()?;
-        self.is_queued[task.index()] = false;
+        self.deadlines[task.index()] = None;
         Some(task)
     }
 
     pub(in crate::swarm) fn is_waiting(&self, task: TaskId) -> bool {
-        self.is_queued.get(task.index()) == Some(&true)
+        self.deadlines.get(task.index()).is_some_and(Option::is_some)
     }
 
     /// The requests that wait.
     pub(in crate::swarm) fn waiting(&self) -> impl Iterator<Item = TaskId> {
-        self.queue.iter().map(|(task, _)| *task)
+        self.queue.tasks()
     }
 
     /// Counts the rejection of a request that arrived at `arrived_at`.

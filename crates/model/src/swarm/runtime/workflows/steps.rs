@@ -130,7 +130,7 @@ pub(in crate::swarm) fn open_turn<P: Ports>(
     place: SubagentStep,
     agent: AgentId,
 ) -> TaskId {
-    let parentage = Parentage { group: None, depth: 0, agent: Some(agent), has_begun: false, is_turn: true };
+    let parentage = Parentage { group: None, depth: 0, parent: None, agent: Some(agent), has_begun: false };
     let turn = open_subagent(engine, sender, key, place.entry, parentage);
     let task = engine.tasks.get_mut(turn);
     *task = task.followed_by(place.step, task.work);

@@ -6,18 +6,18 @@ use crate::swarm::TaskId;
 
 /// One queue for each priority seen so far, in descending order of priority.
 #[derive(Clone, Debug, Default)]
-pub(super) struct WaitingList(Vec<(u8, VecDeque<TaskId>)>);
+pub(crate) struct WaitingList(Vec<(u8, VecDeque<TaskId>)>);
 
 impl WaitingList {
-    pub(super) fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.0.iter().map(|(_, queue)| queue.len()).sum()
     }
 
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.iter().all(|(_, queue)| queue.is_empty())
     }
 
-    pub(super) fn push(&mut self, task: TaskId, priority: u8) {
+    pub(crate) fn push(&mut self, task: TaskId, priority: u8) {
         let index = self.0.partition_point(|(other, _)| *other > priority);
         if self.0.get(index).is_none_or(|(other, _)| *other != priority) {
             self.0.insert(index, (priority, VecDeque::new()));
@@ -25,17 +25,27 @@ impl WaitingList {
         self.0[index].1.push_back(task);
     }
 
-    pub(super) fn pop(&mut self) -> Option<TaskId> {
+    pub(crate) fn pop(&mut self) -> Option<TaskId> {
         self.0.iter_mut().find_map(|(_, queue)| queue.pop_front())
     }
 
+    /// Removes a task for which `condition` holds, and that is the oldest of its priority.
+    pub(crate) fn pop_if(&mut self, condition: impl Fn(TaskId) -> bool) -> Option<TaskId> {
+        self.0.iter_mut().find_map(|(_, queue)| queue.pop_front_if(|task| condition(*task)))
+    }
+
+    /// All tasks, in the order in which they leave.
+    pub(crate) fn tasks(&self) -> impl Iterator<Item = TaskId> {
+        self.0.iter().flat_map(|(_, queue)| queue).copied()
+    }
+
     /// The oldest task of each priority.
-    pub(super) fn firsts(&self) -> impl Iterator<Item = TaskId> {
+    pub(crate) fn firsts(&self) -> impl Iterator<Item = TaskId> {
         self.0.iter().filter_map(|(_, queue)| queue.front().copied())
     }
 
     /// Removes `task`. Returns whether it was queued.
-    pub(super) fn remove(&mut self, task: TaskId) -> bool {
+    pub(crate) fn remove(&mut self, task: TaskId) -> bool {
         let mut queues = self.0.iter_mut().map(|(_, queue)| queue);
         queues.any(|queue| match queue.iter().position(|waiting| *waiting == task) {
             Some(index) => queue.remove(index).is_some(),

@@ -1,0 +1,103 @@
+//! The pairs of features in a scenario of which one ignores the other.
+
+use ceiling_model::internal::{Action, Bodies};
+use ceiling_model::swarm::Assignment;
+
+use crate::Model;
+use crate::file::ScenarioFile;
+use crate::subagents::is_plain_baseline;
+
+/// A feature that ignores another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ignored {
+    /// A log delivers work of any priority in order.
+    PriorityByLog,
+    /// A lock or a pool serves work of any priority in order.
+    PriorityByResource,
+    /// The queue and the quotas of a model treat calls of any priority alike.
+    PriorityByModel,
+    /// A subagent takes a free agent under any assignment, because a busy one may wait for a resource of its parent.
+    AssignmentByHeldResource,
+    /// A `cpu` that replaces a preset's is spent for each step, whatever calls its body makes.
+    CallsByOwnCpu,
+    /// A turn is no result, so it costs none of the stated work for each result.
+    TurnsByOwnCpu,
+    /// An autoscaler counts no posts, and an agent that it has stopped takes turns.
+    PostsByScaling,
+    /// A turn has no problem, so it reuses and publishes no outcome.
+    TurnsByLearning,
+    /// A step without a body has no context that a prompt cache could hold.
+    PlainStepsByCache,
+    /// The calls of a hub that is a language model pass no limit of the scenario's models.
+    ModelLimitsBySupervisor,
+    /// A strategy without messages hands work to an agent on the other side of a network partition.
+    PartitionByHandOffs,
+}
+
+impl Ignored {
+    /// The pairs that the topology at `index` has.
+    pub(crate) fn all(file: &ScenarioFile, model: &Model, index: usize) -> Vec<Ignored> {
+        let topology = &file.topology[index];
+        let effects = topology.coordination.effects();
+        let kinds = &model.workload.kinds.0;
+        let has_priorities = kinds.iter().any(|kind| kind.priority != kinds[0].priority);
+        let bodies = model.behavior.bodies.as_ref();
+        let has_posts = bodies.is_some_and(Bodies::have_posts);
+        let has_calls = bodies
+            .is_some_and(|all| all.actions().any(|one| matches!(one, Action::Call(_) | Action::Replay(_))));
+        let own_cpu = file
+            .result_of(index)
+            .filter(|result| file.does_stated_work(index) && result.measured_hub().is_none());
+        let has_hand_offs = file.workload.workflow.as_ref().is_some_and(|workflow| workflow.step.len() > 1);
+        let has_supervisor = file.hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
+        let has_rule =
+            model.topologies[index].assignment != Assignment::AnyIdle && !is_plain_baseline(topology);
+        let pairs = [
+            (Ignored::AssignmentByHeldResource, has_rule && model.holds_resources_across_spawns()),
+            (Ignored::PriorityByLog, has_priorities && effects.ignores_priority),
+            (Ignored::PriorityByResource, has_priorities && !file.resource.is_empty()),
+            (Ignored::PriorityByModel, has_priorities && has_model_limits(model)),
+            (Ignored::CallsByOwnCpu, has_calls && own_cpu.is_some_and(|result| result.preset.is_some())),
+            (Ignored::TurnsByOwnCpu, has_posts && own_cpu.is_some()),
+            (Ignored::PostsByScaling, has_posts && effects.scales_agents),
+            (Ignored::TurnsByLearning, has_posts && !topology.learning.description().is_baseline),
+            (
+                Ignored::PlainStepsByCache,
+                file.model.iter().any(|one| one.cache.is_some()) && has_plain_steps(file, bodies),
+            ),
+            (Ignored::ModelLimitsBySupervisor, has_supervisor && has_model_limits(model)),
+            (
+                Ignored::PartitionByHandOffs,
+                has_hand_offs && !effects.has_messages && file.fault.iter().any(|fault| fault.cut_off),
+            ),
+        ];
+        pairs.into_iter().filter_map(|(pair, is_present)| is_present.then_some(pair)).collect()
+    }
+}
+
+/// Whether calls can wait for a model, or be rate-limited.
+fn has_model_limits(model: &Model) -> bool {
+    model.behavior.models.as_ref().or(model.step_model.as_ref()).is_some_and(|models| {
+        let mut servers = models.servers.iter();
+        !models.quotas.is_empty()
+            || servers.any(|server| server.concurrency.is_some() || server.hosting.is_some())
+    })
+}
+
+/// Whether any agent executes a step without a body.
+fn has_plain_steps(file: &ScenarioFile, bodies: Option<&Bodies>) -> bool {
+    let gate_count =
+        file.workload.workflow.iter().flat_map(|all| &all.step).filter(|step| step.gate.is_some()).count();
+    bodies.is_none_or(|all| {
+        all.of_steps.iter().any(|steps| steps.iter().filter(|body| body.is_none()).count() > gate_count)
+    })
+}
+
+impl Model {
+    /// The features that ignore each other in the topology at `index`.
+    #[doc(hidden)]
+    pub fn ignored_in(&self, index: usize) -> impl Iterator<Item = Ignored> {
+        let name = &self.topologies[index].name;
+        self.ignored.iter().filter(move |(topology, _)| topology == name).map(|(_, pair)| *pair)
+    }
+}

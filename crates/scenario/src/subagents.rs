@@ -1,0 +1,41 @@
+//! How the subagents of each topology get their agents.
+
+use ceiling_model::swarm::Assignment;
+
+use crate::Model;
+use crate::file::{ScenarioFile, TopologyFile};
+
+/// The names of the topologies whose subagents take free agents. The agents of a replay are no limit.
+pub(crate) fn with_free_agents(file: &ScenarioFile, model: &Model) -> Vec<String> {
+    let is_everywhere = model.recording.is_some() || model.holds_resources_across_spawns();
+    let topologies = file.topology.iter().filter(|topology| is_everywhere || is_plain_baseline(topology));
+    topologies.map(|topology| topology.name.clone()).collect()
+}
+
+/// Whether a topology has no coordination, and names no assignment.
+pub(crate) fn is_plain_baseline(topology: &TopologyFile) -> bool {
+    topology.coordination.description().is_baseline && topology.assignment.is_none()
+}
+
+impl Model {
+    /// Whether subagents can queue behind waiting parents in the topology at `index`, while other agents are idle.
+    #[doc(hidden)]
+    pub fn queues_subagents_behind_parents(&self, index: usize) -> bool {
+        let topology = &self.topologies[index];
+        matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)
+            && !self.with_free_agents.contains(&topology.name)
+            && self
+                .behavior
+                .bodies
+                .as_ref()
+                .is_some_and(|all| all.mix_parents_and_subagents(&self.workload.blueprint))
+    }
+
+    /// Whether a parent may hold a resource for which a busy agent waits. A replay decides that for itself.
+    pub(crate) fn holds_resources_across_spawns(&self) -> bool {
+        let bodies = self.behavior.bodies.as_ref().filter(|_| self.recording.is_none());
+        bodies.is_some_and(|all| {
+            all.hold_resources_across_spawns(&self.workload.blueprint, &self.workload.held)
+        })
+    }
+}
