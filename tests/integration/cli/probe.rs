@@ -3,7 +3,8 @@
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::process::{Command, Stdio};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Condvar, Mutex, OnceLock};
 use std::thread;
 use std::time::Duration;
 
@@ -153,12 +154,22 @@ fn a_service_without_a_limit_supports_the_target_of_a_recording() {
     );
 }
 
+/// The first step has a single client and time for 24 requests. If even its requests waited, one fast slot would look like two
+/// slow ones. The lock is fair, because requests that overtake each other look like several slots that slow each other.
 #[test]
 fn a_lock_is_a_limit() {
-    let lock = Mutex::new(());
-    let service = Service::start("localhost", move || lock.lock().map_or("500 Error", |_held| work(30)));
+    let (ticket_count, turn, turn_changed) = (AtomicUsize::new(0), Mutex::new(0), Condvar::new());
+    let service = Service::start("localhost", move || {
+        let ticket = ticket_count.fetch_add(1, Ordering::SeqCst);
+        let wait = |held| turn_changed.wait_while(held, |turn| *turn != ticket);
+        drop(turn.lock().and_then(wait).expect("no thread has panicked"));
+        let status = work(20);
+        *turn.lock().expect("no thread has panicked") += 1;
+        turn_changed.notify_all();
+        status
+    });
     let (code, output) =
-        service.probe(&Sandbox::with(""), &["--clients", "16", "--duration", "2", "--", "sleep", "60"], drop);
+        service.probe(&Sandbox::with(""), &["--clients", "8", "--duration", "4", "--", "sleep", "60"], drop);
     assert!(code == Some(0) && output.contains("Found a limit: provider.concurrency = 1."), "{output}");
 }
 
