@@ -8,7 +8,7 @@ use crate::swarm::runtime::messaging;
 use crate::swarm::runtime::workflows::{self, context};
 use crate::swarm::{Coordination, Fabric, Kind, Learning, Message, Ports};
 
-/// Who handles a message.
+/// The part of the model that handles a message and decides its CPU time.
 enum Handler {
     Coordination,
     Learning,

@@ -1,4 +1,4 @@
-//! The jobs for results and model calls: their start, their end, and what waits for them.
+//! Starts and ends the jobs that a result or a model call causes at a database, a hub or an inbox, and resumes what waits for them.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::JobId;
