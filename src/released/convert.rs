@@ -225,11 +225,11 @@ macro_rules! delegate {
 
 /// Declares a frozen table. The module `current` has its current type. `$smallest` is a valid table,
 /// which gives each newer key its default. A table in which a newer
-/// key has another value does not convert, so a new key needs no change here.
+/// key has another value does not convert, so a new key needs no change here. `$renamed` is a key that is not its field's name.
 macro_rules! released_table {
     (
         $(#[$attribute:meta])*
-        $name:ident = $smallest:literal { $($same:ident: $same_type:ty),* ; $($other:ident: $other_type:ty),* }
+        $name:ident = $smallest:literal $(, also $renamed:literal)? { $($same:ident: $same_type:ty),* ; $($other:ident: $other_type:ty),* }
     ) => {
         $(#[$attribute])*
         pub struct $name { $(pub $same: $same_type,)* $(pub $other: $other_type,)* }
@@ -252,7 +252,7 @@ macro_rules! released_table {
             }
         }
 
-        forward_serde!($name, [$(stringify!($same),)* $(stringify!($other),)*]);
+        forward_serde!($name, [$(stringify!($same),)* $(stringify!($other),)* $($renamed)?]);
     };
 }
 

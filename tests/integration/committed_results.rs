@@ -38,6 +38,7 @@ directories! {
     ceiling_coverage = "oracles/ceiling"
     ceiling_recovery_ceilings = "ceiling_recovery"
     coordination_ceiling
+    dead_holder
     desk
     election_of_networks
     election_of_outcomes
@@ -86,6 +87,7 @@ directories! {
     smarter_with_size
     stale_and_stampede
     store_against_routing
+    swarm_without_hub
     when_routing_wins
     where_they_cross
     workflows_across_hubs

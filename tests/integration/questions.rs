@@ -50,6 +50,7 @@ scenarios! {
     merge_queue = "templates/merge_queue"
     model_supervisor = "templates/model_supervisor"
     orchestrator = "templates/orchestrator"
+    orchestrator_dies = "templates/orchestrator_dies"
     react_agent = "templates/react_agent"
     self_hosted = "templates/self_hosted"
     semantic_cache = "templates/semantic_cache"

@@ -31,6 +31,10 @@ pub enum LoopKind {
     KvCache,
     /// Stored outcomes expire.
     OutcomeExpiry,
+    /// Agents that are dropped reconnect, which delays the heartbeats and the attempts of others.
+    Reconnects,
+    /// Agents are dropped, so that their steps run again.
+    Drops,
 }
 
 /// A feedback loop of a coordination strategy.

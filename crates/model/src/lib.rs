@@ -23,6 +23,7 @@ pub mod internal {
     };
     pub use crate::swarm::behavior::count::DrawnCount;
     pub use crate::swarm::behavior::estimate::Estimate;
+    pub use crate::swarm::behavior::failover::FailoverConfig;
     pub use crate::swarm::behavior::models::{
         CacheConfig, Hosting, ModelConfig, Models, PROVIDER, ServerConfig,
     };
@@ -42,7 +43,7 @@ pub mod internal {
     pub use crate::swarm::features::{Configuration, Feature, Features};
     pub use crate::swarm::first_expiries::FirstExpiries;
     pub use crate::swarm::runtime::accounting::poll_spans::Growth;
-    pub use crate::swarm::runtime::accounting::trace::{Incident, TracedIncident};
+    pub use crate::swarm::runtime::accounting::trace::{AgentChange, Incident, TracedIncident};
     pub use crate::swarm::runtime::accounting::trace_log::{TraceLog, TraceOrder};
     pub use crate::swarm::runtime::bodies::BodyTotals;
     pub use crate::swarm::runtime::calls::hosted::HostedTotals;

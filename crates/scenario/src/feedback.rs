@@ -3,6 +3,7 @@
 //! A listed loop is only a suspect. Runs show whether it prevents a recovery, and whether a cure works.
 
 mod calls;
+mod silence;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_model::internal::{LoopKind, StrategyLoop};
@@ -79,9 +80,9 @@ impl Loaded {
     #[doc(hidden)]
     pub fn feedback_loops(&self, topology: usize) -> Vec<FeedbackLoop> {
         let mut joined: Vec<FeedbackLoop> = Vec::new();
-        for one in
-            [calls::loops(self), self.loops_of_strategy(topology), self.loops_of_work(topology)].concat()
-        {
+        let of_topology =
+            [self.loops_of_strategy(topology), silence::loops(self, topology), self.loops_of_work(topology)];
+        for one in calls::loops(self).into_iter().chain(of_topology.concat()) {
             match joined.iter_mut().find(|known| known.kind == one.kind) {
                 Some(known) => known.join(one),
                 None => joined.push(one),

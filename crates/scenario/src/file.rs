@@ -322,6 +322,15 @@ pub struct TopologyFile {
     /// `knowledge.memory`, whose own default is 0 for `hit = "return"` with a shared store or without `learning`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub memory: Option<u32>,
+    /// The silence after which others work around an agent or a shard: the timeout of a heartbeat or of a Kafka session.
+    /// The agent is dropped, and its steps restart elsewhere. With a hub's `heartbeat_interval`, it must be longer than that,
+    /// and no work may have `preempts`. Default: none, so work waits for the repair.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub takeover: Option<SimDuration>,
+    /// With `takeover`: a coordinator drops nobody during its own outage, and for this long after its repair or its
+    /// takeover. Default: none, so its outage counts as the silence of its agents.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub grace: Option<SimDuration>,
     /// The network: latency, bandwidth, message loss and retries.
     #[serde(default)]
     pub transport: TransportFile,

@@ -49,6 +49,9 @@ pub struct HubPreset {
     /// The milliseconds of its database. Empty if it has none.
     #[serde(default)]
     pub database_ms: Vec<f64>,
+    /// Whether its database has each step, so that a crash of its process loses no work.
+    #[serde(default)]
+    pub(crate) saves_steps: bool,
     /// Its own factors, if its machine is known to differ from that of the others.
     cpu_factors: Option<[f64; 2]>,
 }

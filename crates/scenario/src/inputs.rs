@@ -92,9 +92,9 @@ impl Input {
     }
 
     /// Whether a key without an effect may be a limit that was not reached.
-    /// A priority counts too, because only its rank matters.
+    /// A priority counts too, because only its rank matters, and so do timeouts that matter by being set at all.
     pub fn is_limit(&self) -> bool {
-        last_key(&self.path) == "priority"
+        ["priority", "takeover", "grace"].contains(&last_key(&self.path))
             || self.path.split(['.', '_', '[']).any(|word| LIMIT_WORDS.contains(&word))
     }
 

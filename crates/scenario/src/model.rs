@@ -121,6 +121,7 @@ impl Model {
         .with(Feature::Phases, !workload.phases.is_empty())
         .with(Feature::History, workload.history.is_some())
         .with_behavior(&self.behavior)
+        .with(Feature::Drops, self.topologies.iter().any(|topology| topology.failover.has_heartbeats))
         .with(Feature::MeasuredCosts, self.cpu.iter().any(|cpu| cpu.measured.is_some()));
         self.cpu.iter().fold(features, |features, cpu| features.with_results(&cpu.results))
     }

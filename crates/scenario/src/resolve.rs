@@ -21,6 +21,7 @@
 mod arrivals;
 mod behavior;
 mod cpu;
+mod failover;
 mod fan_out;
 mod faults;
 mod gates;

@@ -1,8 +1,9 @@
 //! A validated topology.
 
-use ceiling_model::coordination::CoordinationPlane;
+use ceiling_model::coordination::{CoordinationPlane, CoordinationVisitor};
+use ceiling_model::internal::FailoverConfig;
 use ceiling_model::learning::LearningPlane;
-use ceiling_model::swarm::{Assignment, ContextFlow, Transport};
+use ceiling_model::swarm::{Assignment, ContextFlow, Coordination, Learning, Transport};
 
 /// A named combination of a coordination strategy, a learning strategy and a network.
 #[derive(Clone, Debug)]
@@ -19,4 +20,70 @@ pub struct Topology {
     pub learning: LearningPlane,
     /// The network's latency, bandwidth, message loss and retries.
     pub transport: Transport,
+    /// How it handles the failures of agents and coordinators.
+    #[doc(hidden)]
+    pub failover: FailoverConfig,
+}
+
+#[doc(hidden)]
+impl Topology {
+    /// Whether it has a coordinator with this name in reports, or any if that is `None`.
+    pub fn has_coordinator(&self, wanted: Option<&str>, agent_count: u32) -> bool {
+        let names = self.coordinator_names(agent_count);
+        // Stations have numbers only if several have the same name.
+        let is_numbered = |(name, number): (&str, &str)| {
+            let count = names.iter().filter(|own| **own == name).count();
+            count > 1 && number.parse().is_ok_and(|number: usize| number < count)
+        };
+        wanted.map_or(!names.is_empty(), |name| {
+            names.contains(&name) || name.rsplit_once(' ').is_some_and(is_numbered)
+        })
+    }
+
+    /// The name of each coordinator, without its number.
+    pub(crate) fn coordinator_names(&self, agent_count: u32) -> Vec<&'static str> {
+        struct Names(u32);
+        impl CoordinationVisitor for Names {
+            type Outcome = Vec<&'static str>;
+            fn visit<C: Coordination + Clone>(self, plane: &C) -> Self::Outcome {
+                plane.coordinators(self.0).iter().map(|shape| shape.name).collect()
+            }
+        }
+        self.coordination.accept(Names(agent_count))
+    }
+
+    /// Whether its learning strategy has a store.
+    pub fn has_store(&self) -> bool {
+        !self.learning.stores(1).is_empty()
+    }
+
+    /// Whether agents ask other agents for outcomes.
+    pub fn has_holders(&self) -> bool {
+        self.learning.asks_agents()
+    }
+
+    /// Whether each partition of its log feeds one agent.
+    pub fn has_consumer_groups(&self) -> bool {
+        self.assignment == Assignment::Fixed && self.coordination.accept(ConsumerGroups)
+    }
+
+    /// Whether other shards take over from one that is down.
+    pub fn replaces_shards(&self) -> bool {
+        self.failover.takeover.is_some() && self.can_replace_shards()
+    }
+
+    /// Whether they would do so with `takeover`.
+    pub fn can_replace_shards(&self) -> bool {
+        self.coordination.description().replaces_coordinators && self.coordination.coordinator_count(1) > 1
+    }
+}
+
+struct ConsumerGroups;
+
+impl CoordinationVisitor for ConsumerGroups {
+    type Outcome = bool;
+
+    fn visit<C: Coordination + Clone>(self, plane: &C) -> bool {
+        plane.can_bind_to_partitions()
+    }
 }

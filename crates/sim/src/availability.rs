@@ -4,6 +4,8 @@ use ceiling_core::kernel::SimTime;
 use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_core::stations::Window;
 
+use super::delays::TaskEnds;
+
 /// The number of equal bins into which the measurement window is divided.
 const BIN_COUNT: usize = 4096;
 
@@ -23,6 +25,8 @@ pub(super) struct Completions {
     /// The number of active faults. `fault_began_at` is the time at which it last rose from zero.
     fault_count: u32,
     fault_began_at: SimTime,
+    fault_ended_at: SimTime,
+    pub(super) tasks: TaskEnds,
 }
 
 impl Completions {
@@ -35,6 +39,8 @@ impl Completions {
             completed_during_fault_count: 0,
             fault_count: 0,
             fault_began_at: SimTime::ZERO,
+            fault_ended_at: SimTime::ZERO,
+            tasks: TaskEnds::default(),
         }
     }
 
@@ -64,8 +70,14 @@ impl Completions {
         }
         self.fault_count -= 1;
         if self.fault_count == 0 {
+            self.fault_ended_at = now;
             self.add_fault_time_until(now);
         }
+    }
+
+    /// The end of the last fault, unless one is still active.
+    pub(super) fn faults_ended_at(&self) -> Option<SimTime> {
+        (self.fault_count == 0).then_some(self.fault_ended_at)
     }
 
     fn add_fault_time_until(&mut self, now: SimTime) {

@@ -36,6 +36,8 @@ pub(super) struct Losses {
     /// The service time in the window that had to be repeated.
     pub(super) redone_ns: u128,
     pub(super) adapted_count: u64,
+    /// The agents without a fault that were dropped in the window.
+    pub(super) false_death_count: u64,
 }
 
 /// The number and total wait of the visits to one gate, or of the acquisitions of one resource, in the measurement

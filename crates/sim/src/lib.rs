@@ -17,6 +17,7 @@ mod any_run;
 mod availability;
 mod backlog_record;
 mod counters;
+mod delays;
 mod difference;
 mod drain;
 mod election_record;

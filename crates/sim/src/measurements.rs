@@ -48,6 +48,7 @@ impl Measurements<'_, '_> {
             latencies: latencies.unwrap_or_default(),
             unshared: unshared_resources(self.request.scenario, self.request.agent_count),
             own_fractions: self.own_fractions(&metrics),
+            stranded_count: self.remains.stranded_count,
         });
         self.tokens_and_cost(&mut metrics);
         self.messages(&mut metrics);
@@ -138,6 +139,11 @@ impl Measurements<'_, '_> {
                 let cpu = scenario.cpu_of(self.request.topology);
                 cpu.is_some_and(|cpu| cpu.results.per_call.process_call_count.is_some())
             }
+            Kind::CONNECT => {
+                let topology = self.request.topology;
+                topology.failover.has_effect(!scenario.faults.is_empty())
+                    && topology.coordination.coordinator_count(1) > 0
+            }
             Kind::INVALIDATE => scenario.behavior.reuse.facts.has_invalidation(),
             _ => false,
         }
@@ -220,8 +226,13 @@ impl Measurements<'_, '_> {
         }
         if !scenario.faults.is_empty() {
             metrics.set(Lost, recorder.losses.lost_count as f64 / released);
+        }
+        let failover = self.request.topology.failover;
+        if !scenario.faults.is_empty() || failover.has_heartbeats {
             metrics.set(Redone, self.per_task(recorder.losses.redone_ns as f64 / 1e9));
         }
+        let false_deaths_hz = recorder.losses.false_death_count as f64 / self.window.length().as_s();
+        metrics.set(FalseDeaths, failover.takeover.map(|_| false_deaths_hz));
         let changes = |config: &FaultLaw| matches!(config.effect, FaultEffect::NewForm(_));
         let has_changes = scenario.faults.iter().any(changes);
         metrics.set(Adapted, has_changes.then_some(recorder.losses.adapted_count as f64));

@@ -124,8 +124,11 @@ impl Measurements<'_, '_> {
         let has_partitions =
             matches!(queue.of, Metered::Agents { .. }) && self.remains.partition_count.is_some();
         let is_counted = has_countable_units(queue) && !has_partitions;
+        // A consumer has no work while others have its partitions.
+        let is_replaced = has_partitions && self.request.topology.failover.takeover.is_some();
+        let loaded_ns = window_ns - if is_replaced { total(&queue.downtime) / queue.unit_count } else { 0.0 };
         // Otherwise the resource defines its own utilization, and the meter only shows how that varies over time.
-        let capacity = if is_counted { queue.unit_count } else { work_ns / window_ns / resource.busy_ratio };
+        let capacity = if is_counted { queue.unit_count } else { work_ns / loaded_ns / resource.busy_ratio };
         let up_units = |downtime_ns: f64, time_ns: f64| match is_counted {
             true => Some(capacity - downtime_ns / time_ns).filter(|count| *count >= UP_UNIT_COUNT_MIN),
             false => Some(capacity).filter(|capacity| capacity.is_normal()),

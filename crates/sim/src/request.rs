@@ -3,7 +3,7 @@
 use ceiling_core::kernel::{QueueKind, SimDuration, SimTime, TieOrder};
 use ceiling_core::random::{Address, Purpose};
 use ceiling_core::stations::Window;
-use ceiling_model::internal::{Behavior, FirstExpiries, Run, Topics};
+use ceiling_model::internal::{Behavior, FailoverConfig, FirstExpiries, Run, Topics};
 use ceiling_model::swarm::{
     AgentClass, BooksError, Coordination, Fabric, FabricParts, Gate, Learning, Ports, Recorder, Role,
     RunSettings, StationShape, WorkloadError,
@@ -149,8 +149,19 @@ impl<'a> RunRequest<'a> {
             reads_signatures,
             recorder,
             settings,
+            self.failover(is_built_in),
         )?;
         Ok(Run::new(coordination.clone(), learning.clone(), fabric))
+    }
+
+    /// How the run handles failures. A user's own plane cannot restart a step, so it runs without `takeover`.
+    fn failover(&self, is_built_in: bool) -> FailoverConfig {
+        let own = self.topology.failover;
+        if is_built_in {
+            own
+        } else {
+            FailoverConfig { saves_work: own.saves_work, ..FailoverConfig::default() }
+        }
     }
 
     /// Builds the part of a run that does not depend on the types of its planes.
@@ -162,6 +173,7 @@ impl<'a> RunRequest<'a> {
         reads_signatures: bool,
         recorder: R,
         settings: RunSettings,
+        failover: FailoverConfig,
     ) -> Result<Fabric<RunPorts<'a, IS_PLAIN, R>>, WorkloadError> {
         let gates = &self.scenario.workload.gates;
         let mut teams = Role::divide(&self.scenario.roles, self.agent_count);
@@ -173,7 +185,7 @@ impl<'a> RunRequest<'a> {
             .with_burst_jitter(behavior.burst_jitter)
             .with_queries(behavior.reuse.queries.map(|queries| queries.mix), has_signatures)
             .with_staggered_histories(self.scenario.staggers_clients());
-        let behavior = self.staggered_behavior(workload.topics());
+        let behavior = Behavior { failover, ..self.staggered_behavior(workload.topics()) };
         let parts = FabricParts {
             agent_count: self.agent_count,
             speeds: AgentClass::deal(&self.scenario.classes, self.agent_count),

@@ -66,6 +66,12 @@ impl Measurements<'_, '_> {
             (FaultTarget::Agent(_), _) if load.kind == ResourceKind::Agents => {
                 1.0 / f64::from(self.request.agent_count)
             }
+            // The other shards stay up, and their utilization includes the work that they take over.
+            (FaultTarget::Coordinator(_), ResourceId::Coordinator(_))
+                if self.request.topology.replaces_shards() =>
+            {
+                0.0
+            }
             (FaultTarget::Coordinator(name), ResourceId::Coordinator(own)) if target.is_coordinator() => {
                 name.as_ref().is_none_or(|name| name.starts_with(own)).into()
             }

@@ -88,9 +88,7 @@ fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, 
     };
     let (mut figures, status) = metrics_and_status(end, &mut measurements);
     if let Some(completions) = completions.filter(|_| status != RunStatus::Unstable) {
-        let baseline = without_faults(request, planes)?;
-        let recurs = |fault: &FaultLaw| matches!(fault.schedule, FaultSchedule::Repeated { .. });
-        completions.compare(&baseline, request.scenario.faults.iter().all(recurs), &mut figures);
+        compare_without_faults(request, planes, completions, &mut figures)?;
     }
     Ok(RunSummary {
         status,
@@ -132,6 +130,33 @@ fn needs_meter(scenario: &Model, coordinator_count: usize) -> bool {
     !scenario.workload.phases.is_empty()
         || !scenario.faults.is_empty()
         || (scenario.roles.len() > 1 && coordinator_count > 1)
+}
+
+/// Sets the metrics that compare a run, which has these `completions`, with the same run without faults.
+fn compare_without_faults(
+    request: &RunRequest<'_>,
+    planes: &dyn Planes,
+    completions: Completions,
+    figures: &mut Figures,
+) -> Result<(), RunError> {
+    let mut baseline = without_faults(request, planes)?;
+    let start = |fault: &FaultLaw| match fault.schedule {
+        FaultSchedule::Once { at, .. } => Some(SimTime::ZERO + at),
+        FaultSchedule::Repeated { .. } => None,
+    };
+    let starts = || request.scenario.faults.iter().map(start);
+    let (began_at, ended_at) = (starts().min().flatten(), completions.faults_ended_at());
+    completions.tasks.compare(std::mem::take(&mut baseline.tasks), request.window(), began_at, figures);
+    completions.compare(&baseline, starts().all(|start| start.is_none()), figures);
+    let Model { workload, faults, .. } = request.scenario;
+    let waits_for_agents =
+        request.topology.failover.takeover.is_none() || workload.blueprint.is_a_task_alone();
+    let is_closed = workload.arrivals.source(request.agent_count) != Source::Open;
+    if is_closed && waits_for_agents && faults.iter().any(|fault| fault.target.is_agents()) {
+        let outage = began_at.zip(ended_at).map(|(began_at, ended_at)| ended_at.since(began_at));
+        super::delays::include_missing_work(outage, figures);
+    }
+    Ok(())
 }
 
 /// Repeats the run without faults, and returns its completion times.

@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::kernel::SimTime;
-use ceiling_model::internal::{TraceLog, TraceOrder, TracedIncident};
+use ceiling_model::internal::{AgentChange, TraceLog, TraceOrder, TracedIncident};
 use ceiling_model::swarm::{
-    CompletedTask, Kind, Occupation, ServedJob, StationId, TaskAddress, TraceEntry, TracedDecision,
+    AgentId, CompletedTask, Kind, Occupation, ServedJob, StationId, TaskAddress, TraceEntry, TracedDecision,
 };
 
 use super::planes::{Planes, with_planes};
@@ -49,6 +49,9 @@ pub struct Trace {
     pub tasks: Vec<CompletedTask>,
     /// All jobs that were served in the span.
     pub jobs: Vec<ServedJob>,
+    /// The failures and connections of agents in the span, in order.
+    #[doc(hidden)]
+    pub agent_changes: Vec<(SimTime, AgentId, AgentChange)>,
     /// The number of jobs that were not logged because of `job_count_max`.
     pub left_out_count: u64,
     /// The start and end of the logged span.
@@ -119,6 +122,7 @@ fn trace_with(traced: &TraceRequest<'_>, planes: &dyn Planes) -> Result<Option<T
         decisions: log.decisions,
         tasks: log.tasks,
         jobs: log.jobs,
+        agent_changes: log.agent_changes,
         left_out_count: log.left_out_count,
         span,
         kinds: kinds(planes),

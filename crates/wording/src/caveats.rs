@@ -5,6 +5,7 @@ use ceiling_scenario::internal::Ignored;
 use ceiling_study::judge::{BeyondMeasured, Caveat};
 
 use crate::basis::seconds;
+use crate::faults;
 use crate::notation::Notation;
 use crate::phrases::{duration, limit_label, overload};
 use crate::terms::Terms;
@@ -24,6 +25,9 @@ pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
         Caveat::Overloaded(load) => format!("The requirements allow that {}.", overload(load, terms)),
         Caveat::Outage(Some(ratio)) => format!("Faults reduce availability to {}.", Notation::Percent.number(*ratio, 3)),
         Caveat::Outage(None) => "Utilization does not show how long work waits in an outage. To size for that, require a latency.".to_owned(),
+        Caveat::AfterFaults(after) => faults::effect(*after, None),
+        Caveat::FaultAssumption(assumption) => faults::assumption(*assumption).to_owned(),
+        Caveat::FalseDeaths(count) => faults::false_deaths(*count),
         Caveat::Pooled(limit) => format!("The requirement \"{}\" is judged over all phases and faults together.", limit_label(&limit.text)),
         Caveat::NoDeadlockSeen(seconds) => format!(
             "A deadlock is possible, because work waits while it holds an agent or a resource. None occurred in {} of simulated time.",

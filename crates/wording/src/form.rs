@@ -23,6 +23,8 @@ struct Entry {
     record: NoteRecord,
     /// Whether it continues the line of the note before it.
     is_sequel: bool,
+    /// Whether the short form has it even if it does not fit.
+    is_required: bool,
 }
 
 /// The verdicts of an answer with their notes.
@@ -126,7 +128,13 @@ impl Form {
         let mut own = self.notes.iter_mut().rev().take_while(|known| known.owner == owner);
         match own.find(|known| known.record.text == record.text) {
             Some(known) => known.rank = known.rank.min(rank),
-            None => self.notes.push(Entry { owner, rank, record, is_sequel: note.is_sequel() }),
+            None => self.notes.push(Entry {
+                owner,
+                rank,
+                record,
+                is_sequel: note.is_sequel(),
+                is_required: note.is_of_faults(),
+            }),
         }
     }
 
@@ -175,11 +183,15 @@ impl Form {
     }
 
     /// The verdicts, and the notes that fit into `line_count` lines. Notes share lines only if they must, and not for a hint.
+    /// The notes on faults come in addition.
     pub fn within(&self, line_count: usize) -> Brief {
         const SEPARATORS: [[&str; 2]; 3] = [["\n  ", "\n"], [" ", "\n"], [" ", " "]];
         let notes = self.merged();
-        let mut ranked: Vec<usize> =
-            (0..notes.len()).filter(|index| notes[*index].rank != Rank::Detail).collect();
+        let (required, mut ranked): (Vec<usize>, Vec<usize>) = (0..notes.len())
+            .filter(|index| notes[*index].rank != Rank::Detail)
+            .partition(|index| notes[*index].is_required);
+        let line_count = line_count
+            + required.iter().map(|index| notes[*index].record.text.len().div_ceil(WIDTH)).sum::<usize>();
         ranked.sort_by_key(|index| notes[*index].rank);
         // An alarm with a sequel keeps its own line against all but warnings.
         let sharing_below = if notes.iter().any(|note| note.is_sequel) { Rank::Result } else { Rank::Hint };
@@ -191,7 +203,7 @@ impl Form {
                 .map(|separators| wrapped(&self.text(&shown, separators), WIDTH));
             texts.find(|text| text.lines().count() <= line_count)
         };
-        let mut shown = Vec::new();
+        let mut shown = required;
         let mut omitted = Vec::new();
         for index in ranked {
             let mut more = [&shown[..], &[index]].concat();

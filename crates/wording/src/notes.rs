@@ -94,6 +94,8 @@ pub fn words(note: &Note, terms: &Terms) -> String {
             with(*agent_count, at, terms),
             percent(*ratio)
         ),
+        Note::AfterFaultsAt { after, at } => crate::faults::effect(*after, Some(at)),
+        Note::RandomChoice { .. } => remedies::RANDOM_CHOICE.to_owned(),
         Note::EarlyBinding { has_idle_assignment } => remedies::early_binding(*has_idle_assignment),
 
         // Self-hosted models.

@@ -176,6 +176,9 @@ fn violation(violation: &Violation, terms: &Terms) -> String {
         Violation::Stuck { left_count } => {
             format!("work is stuck, and {left_count} of the jobs can never finish")
         }
+        Violation::Stranded => {
+            "some tasks never finish, because they wait for agents that do not return".to_owned()
+        }
         Violation::NothingCompletes { timeout_s: None } => "no work completes".to_owned(),
         Violation::NothingCompletes { timeout_s: Some(timeout_s) } => {
             format!("no work completes, because model calls exceed their timeout of {}", duration(*timeout_s))

@@ -4,7 +4,7 @@ use ceiling_model::internal::LoopKind;
 use ceiling_model::swarm::FaultTarget;
 use ceiling_numbers::{RateUnit, counted, rounded};
 use ceiling_study::judge::{
-    Collapse, CollapseCause, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall,
+    Collapse, CollapseCause, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, SilenceAssumption, Stall,
 };
 use serde::{Deserialize, Serialize};
 
@@ -65,7 +65,11 @@ impl RecoveryRecord {
 pub(crate) fn in_brief(recovery: &Recovery) -> Option<&'static str> {
     match recovery.outcome {
         RecoveryOutcome::Collapses(_) => None,
-        RecoveryOutcome::Recovers => Some("Recovers from stalls."),
+        RecoveryOutcome::Recovers => Some(match recovery.assumption {
+            Some(SilenceAssumption::NoDrops) => "Recovers from stalls, if no agent is dropped.",
+            Some(SilenceAssumption::FreeReconnects) => "Recovers from stalls, if reconnecting is free.",
+            _ => "Recovers from stalls.",
+        }),
         _ => Some("Recovery is untested."),
     }
 }
@@ -81,7 +85,17 @@ pub(crate) fn result(recovery: &Recovery) -> String {
         recovery.collapse().into_iter().flat_map(causes).map(|(_, clause)| clause).collect();
     let cause =
         if clauses.is_empty() { String::new() } else { format!(", because {}", clauses.join(", and ")) };
-    format!("{}{cause}.", finding(recovery))
+    let assumption = match recovery.assumption {
+        Some(SilenceAssumption::NoDrops) => {
+            ", assuming that no agent is dropped and reconnects (no `takeover`)."
+        }
+        Some(SilenceAssumption::FreeReconnects) => {
+            ", assuming that reconnecting is free (no `connect`, a key of hubs)."
+        }
+        Some(SilenceAssumption::CostlyAttempts) => ". This assumes that abandoned attempts cost `connect`.",
+        None => ".",
+    };
+    format!("{}{cause}{assumption}", finding(recovery))
 }
 
 /// The sentences that follow the result if the system collapses.
@@ -215,6 +229,8 @@ fn causes(collapse: &Collapse) -> Vec<(&'static str, &'static str)> {
         LoopKind::PromptCache => ("prompt_cache", "cached prompts expire while calls wait"),
         LoopKind::KvCache => ("kv_cache", "contexts evict each other from the KV cache"),
         LoopKind::OutcomeExpiry => ("outcome_expiry", "stored outcomes expire"),
+        LoopKind::Reconnects => ("reconnects", "the dropped agents reconnect together"),
+        LoopKind::Drops => ("drops", "the steps of dropped agents run again"),
     };
     match &collapse.cause {
         Some(CollapseCause::Loops(kinds)) => kinds.iter().map(of_loop).collect(),

@@ -25,23 +25,23 @@ macro_rules! examples {
 }
 
 /// Templates of common systems, with placeholder numbers. Each runs in a few seconds.
-const TEMPLATES: [Example; 15] = examples![
+const TEMPLATES: [Example; 16] = examples![
     "scenarios/templates":
     "react_agent" "supervisor" "subagents" "coding_agent" "self_hosted" "semantic_cache" "provider_stall"
-    "orchestrator" "task_queue" "debate" "group_chat" "coding_swarm"
+    "orchestrator" "orchestrator_dies" "task_queue" "debate" "group_chat" "coding_swarm"
     "merge_queue" "model_supervisor" "log_pipeline"
 ];
 
 /// Examples that read no other file, in the order of scenarios/README.md.
-const SELF_CONTAINED: [Example; 55] = examples![
+const SELF_CONTAINED: [Example; 57] = examples![
     "scenarios":
     "coordination_ceiling" "ceiling_controls" "ceiling_recovery" "store_against_routing" "one_process" "when_routing_wins" "article_hub"
     "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
     "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees" "shards_and_locks"
     "one_job"
     "workflows_across_hubs" "polling_rate" "polling_storm" "fan_out_and_join" "human_gate" "provider_limit" "where_they_cross"
-    "hub_crash" "sequencer_failover" "network_partition" "agent_churn" "retry_storm" "rate_limit" "shared_lock"
-    "race_on_a_booking" "address_changes_mid_stream" "new_output_form"
+    "hub_crash" "sequencer_failover" "network_partition" "agent_churn" "swarm_without_hub" "dead_holder"
+    "retry_storm" "rate_limit" "shared_lock" "race_on_a_booking" "address_changes_mid_stream" "new_output_form"
     "hub_against_outcome_routing" "routing_at_scale" "hybrid" "how_much_repetition" "exact_or_similar" "hot_bucket"
     "shared_store_is_a_hub" "outcome_packet" "smarter_with_size" "loops_under_a_quota"
     "real_queries" "kinds_of_queries" "stale_and_stampede" "kv_collapse" "kv_collapse_joins"

@@ -225,6 +225,12 @@ pub(super) const EXTRAS: &[Extra] = &[
         r#"measured += { key = "agent.send", rates = ["$(1..9) /s"], cpu = ["$(1..900) us"] }"#,
         r#"range += { key = "agent.step_cpu", from = "$(1..50) us", to = "$(60..900) us" }"#,
     ]),
+    // Silence, takeover and reconnecting.
+    extra("topology", "fault", &[r#"takeover = "$(0|1|4|9) s""#, r#"grace = "$(0..9) s""#]),
+    extra("", "1/2 !preempts", &[r#"fault += { of = "agents", share = "$(20|50|100) %", $(at = "$(0..9) s"|mtbf = "$(5..40) s"), lasts = $(time $(1000|5000))$(|, keeps_work = true|, cut_off = true) }"#]),
+    extra("topology", "fault", &[r#"takeover = "$(0|1|4|9) s""#]),
+    extra("hub", "", &["connect = $(time $(1|100))", r#"connection_bytes = "$(1..9000) B""#]),
+    extra("peer", "", &["forwards = $(1|3|16)"]),
     // The network.
     extra("topology", "", &[
         r#"transport.latency = "$(0..20000) us""#, r#"transport.bandwidth = "$(1..200) MB/s""#,

@@ -21,7 +21,7 @@ released_struct! {
     #[derive(Clone, Debug)]
     Topology = ceiling_scenario::Topology {
         name: String, assignment: Assignment, context_flow: Option<ContextFlow>, transport: Transport;
-        coordination: CoordinationPlane, learning: LearningPlane
+        coordination: CoordinationPlane, learning: LearningPlane; failover
     }
 }
 
@@ -60,7 +60,8 @@ macro_rules! scenario {
                 // The patterns name every field, so a new one cannot be dropped unnoticed.
                 let Model { $($same,)* step_model, ceiling, topologies, behavior, cpu, memories, recording, recovery, origin: _, ignored: _, with_free_agents: _ } = model;
                 let Behavior {
-                    models, bodies, sessions, admission, reuse, hosts, conflict_retries, burst_jitter, unit_waits_max, results
+                    models, bodies, sessions, admission, reuse, hosts, conflict_retries, burst_jitter, unit_waits_max, results,
+                    failover: _
                 } = behavior;
                 if models.is_some() || bodies.is_some() || sessions.is_some() || admission.is_some() || recording.is_some() {
                     return Err(TooNew("models, bodies, recordings, sessions or admission control".to_owned()));
@@ -79,6 +80,9 @@ macro_rules! scenario {
                 }
                 if hosts.is_some() || !cpu.is_empty() || !results.is_empty() {
                     return Err(TooNew("`workload.result`, `hosts` or `measured`".to_owned()));
+                }
+                if topologies.iter().any(|topology| topology.failover != Default::default()) {
+                    return Err(TooNew("`takeover`, `connect` or `connection_bytes`".to_owned()));
                 }
                 Ok(Scenario {
                     $($same: $same.clone(),)*

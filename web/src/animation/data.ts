@@ -11,7 +11,7 @@ export interface Service {
 
 export interface Recording {
   seconds: number;
-  /** For each frame, a digit per agent: 0 is idle, 1 works, and 2 waits in the queue of a service. */
+  /** For each frame, a digit per agent: 0 is idle, 1 works, 2 waits in the queue of a service, 3 reconnects, and 4 is down. */
   agents: string[];
   services: Service[];
   waiting_at_agents: number[];
@@ -20,9 +20,17 @@ export interface Recording {
   messages: [sentS: number, from: Node, to: Node, isOutcome: boolean][];
 }
 
+/** The digits of `Recording.agents` that have a color of their own. */
+export const STATES = { working: "1", reconnecting: "3", down: "4" } as const;
+
 /** The frame at `progress`, which runs from 0 to 1. */
 export function frameAt({ agents }: Recording, progress: number): number {
   return Math.round(progress * (agents.length - 1));
+}
+
+/** Whether any agent is ever down or reconnects. */
+export function hasFailures({ agents }: Recording): boolean {
+  return agents.some((frame) => frame.includes(STATES.down) || frame.includes(STATES.reconnecting));
 }
 
 export function nameOf({ name, station_count }: Service): string {

@@ -1,12 +1,20 @@
 /** Draws a recording: the agents in a ring, the services inside it with their queues around them, and the messages. */
 
-import { frameAt, nameOf, type Node, type Recording, type Service } from "./data";
+import { frameAt, nameOf, STATES, type Node, type Recording, type Service } from "./data";
 
 /** A position, as fractions of the canvas from its center. */
 type Point = [x: number, y: number];
 
 /** The CSS variables of the colors. */
-export const COLORS = { working: "--strong", waiting: "--bad", idle: "--line", message: "--quiet", outcome: "--good" };
+export const COLORS = {
+  working: "--strong",
+  waiting: "--bad",
+  idle: "--line",
+  reconnecting: "--notice",
+  down: "--text",
+  message: "--quiet",
+  outcome: "--good",
+};
 
 /** The most services that are drawn. */
 const SERVICE_COUNT_MAX = 5;
@@ -82,8 +90,11 @@ export class Scene {
     };
     const frame = frameAt(this.recording, progress);
     const states = this.recording.agents[frame] ?? "";
-    dots(this.agents.points.filter((_, agent) => states[agent] !== "1"), this.agents.radius, COLORS.idle);
-    dots(this.agents.points.filter((_, agent) => states[agent] === "1"), this.agents.radius, COLORS.working);
+    const colored: string[] = Object.values(STATES);
+    dots(this.agents.points.filter((_, agent) => !colored.includes(states[agent] ?? "")), this.agents.radius, COLORS.idle);
+    for (const state of ["working", "reconnecting", "down"] as const) {
+      dots(this.agents.points.filter((_, agent) => states[agent] === STATES[state]), this.agents.radius, COLORS[state]);
+    }
     this.drawMessages(context, style, progress);
     for (const [{ waiting, served }, [x, y]] of this.services) {
       const queued = this.queue.points.slice(0, Math.ceil((waiting[frame] ?? 0) / this.jobsPerDot));

@@ -6,7 +6,7 @@ import { h, legend, section } from "../dom";
 import { count } from "../notation";
 import { Simulator } from "../simulator";
 import { slider } from "../slider";
-import { longestQueue, type Recording } from "./data";
+import { hasFailures, longestQueue, type Recording } from "./data";
 import { Player } from "./player";
 import { COLORS } from "./scene";
 import { Side } from "./side";
@@ -37,6 +37,12 @@ export class Animation {
   private readonly simulator = new Simulator();
   private readonly stage = h("div", { class: "stage" });
   private readonly status = h("p", { class: "quiet", role: "status" });
+  private readonly failures = h(
+    "div",
+    { class: "failures", hidden: "" },
+    legend([[`var(${COLORS.down})`, "down"], [`var(${COLORS.reconnecting})`, "reconnecting"]]),
+    h("p", { class: "quiet" }, "Faults that occur once are moved to the start of the run."),
+  );
   private readonly player = new Player((progress) => this.sides.forEach((side) => side.draw(progress)));
   private sides: Side[] = [];
   private names: string[] = [];
@@ -58,7 +64,7 @@ export class Animation {
       [`var(${COLORS.message})`, "other message"],
     ]);
     const note = "Each dot of the ring is an agent. This is the start of a simulated run. Messages are slowed down, and sampled if there are many.";
-    this.element = section("Watch the ceiling", this.stage, this.player.element, this.status, keys, h("p", { class: "quiet" }, note));
+    this.element = section("Watch the ceiling", this.stage, this.player.element, this.status, keys, this.failures, h("p", { class: "quiet" }, note));
     this.element.classList.add("animation");
     new IntersectionObserver((entries) => {
       this.isInView = entries.at(-1)?.isIntersecting ?? false;
@@ -141,6 +147,7 @@ export class Animation {
     }
     if (!(await this.agreement.permits()) || this.isStale) return;
     const valid = recordings.filter((recording) => typeof recording !== "string");
+    this.failures.hidden = !valid.some(hasFailures);
     const queueMax = Math.max(this.agentCount, ...valid.flatMap((recording) => longestQueue(recording).waiting));
     recordings.forEach((recording, index) => this.sides[index]?.show(recording, queueMax));
     if (valid[0]) this.player.start(valid[0].seconds);

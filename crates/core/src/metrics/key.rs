@@ -244,6 +244,9 @@ metrics! {
         DroppedMessages Loss "dropped_messages_ratio" "1" "Fraction of the posted messages that find their inbox full.";
         CutCascades Loss "cut_cascades_ratio" "1" "Fraction of the requests whose posts `inbox.max_turns` ends.";
         StaleAnswers Loss "stale_answers_ratio" "1" "With `knowledge.changes`: the fraction of answers that are wrong only because they reuse an outcome from before a change. They are part of wrong_by_reuse_ratio, whose rest are false matches and copied errors.";
+        FalseDeaths Burden "false_deaths_hz" "1/s" "With `takeover`: the agents per second that are dropped although they have no fault.";
+        Delayed Burden "delayed_ratio" "1" "Fraction of the tasks that faults delay by more than a tenth of the mean latency, compared with the same task in the same run without faults. Tasks that get faster by as much are subtracted, and lost tasks do not count.";
+        NormalAfter Burden "normal_after_s" "s" "Time from the start of the first fault until the last tasks that faults delay or lose have ended. Empty if a fault recurs, or if that takes until the end of the run.";
     }
 }
 

@@ -86,6 +86,8 @@ const LABELS: &[(&str, &str)] = &[
     ("disordered updates", "out of order updates"),
     ("done again", "duplicate completions"),
     ("speedup", "speed-up"),
+    ("delayed", "delayed tasks"),
+    ("normal after", "time until normal"),
 ];
 
 /// A metric with its label and the words of its column, both in lower case, and its statistic.

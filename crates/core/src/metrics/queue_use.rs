@@ -26,6 +26,9 @@ pub struct QueueReport {
     /// Agents and admission control, each with the fraction of its utilization in which work does not queue
     /// for another resource.
     pub own_fractions: Vec<(ResourceId, f64)>,
+    /// The tasks that wait for an agent that does not return.
+    #[serde(default)]
+    pub stranded_count: u64,
 }
 
 /// The work that is offered to one queue, as a fraction of its capacity.

@@ -93,6 +93,8 @@ streams! {
     REPLICA = 93, 1, 1;
     /// The jitter of the backoff after a write conflict. The draw is mixed with the attempt number.
     CONFLICT_BACKOFF = 94, 1, 1;
+    /// The agent to which a step is passed on, or at which it restarts. The draw is mixed with the occasion.
+    OTHER_AGENT = 95, 1, 1;
     /// Whether a problem is new, similar or from the catalog.
     PROBLEM_KIND = 96, 1, 1;
     /// The key of a problem that occurs only once.

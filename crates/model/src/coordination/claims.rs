@@ -84,6 +84,23 @@ impl Claims {
         if is_first { Finish::First(others) } else { Finish::Duplicate }
     }
 
+    /// Removes a copy that has become void. Returns whether its job must restart, because it is unfinished and has no
+    /// other copy.
+    pub(super) fn withdraw<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
+        let job = self.job_of.get(&task).and_then(|number| self.jobs.get_mut(number));
+        let Some(job) = job.filter(|job| job.copies.len() > 1) else {
+            return self.finish(task) != Finish::Duplicate;
+        };
+        job.copies.retain(|copy| *copy != task);
+        job.copy_count -= 1;
+        if fabric.task(task).is_released {
+            fabric.take_over(job.copies[0]);
+        }
+        self.job_of.remove(&task);
+        self.end_lease(task);
+        false
+    }
+
     /// Starts a lease on `task`, and returns the lease number.
     pub(super) fn begin_lease(&mut self, task: TaskId) -> u32 {
         self.lease_count = self.lease_count.wrapping_add(1);

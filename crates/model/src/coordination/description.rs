@@ -41,6 +41,8 @@ pub struct CoordinationDescription {
     pub has_agent_queues: bool,
     /// Whether each shard can use only its own agents. A replay then needs more spare agents.
     pub has_shards: bool,
+    /// Whether, with `takeover`, other coordinators take the agents of one that is silent.
+    pub replaces_coordinators: bool,
     /// Whether messages can pile up although tasks do not.
     pub can_pile_up_messages: bool,
     /// The message kinds which show that agents poll. Polls adapt to a saturated station, and so do not overload it.
@@ -100,6 +102,8 @@ pub struct CoordinationEffects {
     pub has_messages: bool,
     /// Whether agents start and stop with the number of jobs.
     pub scales_agents: bool,
+    /// Whether a step waits for a random agent, although `forwards` could pass it on.
+    pub chooses_at_random: bool,
     /// How a backlog causes more work, apart from the settings of a hub.
     pub feedback: Option<StrategyLoop>,
 }

@@ -1,11 +1,12 @@
 //! Assigns steps to agents, and queues steps for which no agent is idle.
 //!
 //! An agent stays reserved until the plane frees it. With early binding, a step is bound to one agent and waits for
-//! that agent. With late binding, it waits for any agent of its role. An agent that has turns is not idle: it is set
-//! aside until the plane's `on_available`, which must free it again.
+//! that agent. With late binding, it waits for any agent of its role. An agent that has turns or is absent is not idle: it is set
+//! aside until the plane's `on_available`, which must free it again. The steps of a dropped agent are bound late.
 
 mod loads;
 mod partners;
+mod takeover;
 
 use std::collections::VecDeque;
 
@@ -33,7 +34,7 @@ pub(super) struct Dispatcher {
     /// For each agent, whether it has a step. Used only with early binding.
     is_reserved: Vec<bool>,
     loads: LoadTree,
-    /// A reusable buffer for the agents that a subagent has skipped.
+    /// A reusable buffer for the agents that a step has skipped.
     skipped: Vec<AgentId>,
 }
 
@@ -43,12 +44,15 @@ struct Group {
     /// Index of the group's first agent in `Dispatcher::order`.
     first: u32,
     agent_count: u32,
+    dropped_count: u32,
     /// Idle agents, the longest idle first.
     idle: VecDeque<AgentId>,
     /// Steps that wait for any agent of the group.
     waiting: WaitingList,
     /// Offset of the next agent for `round_robin`.
     next: u32,
+    /// Offset of the agent at which the next search for an idle one begins, with early binding.
+    next_searched: u32,
     /// Whether the group is a human gate, which accepts any number of steps.
     is_gate: bool,
 }
@@ -56,7 +60,8 @@ struct Group {
 /// The group index of an agent without a role.
 const NO_GROUP: u32 = u32::MAX;
 
-/// The most agents that a subagent skips because they wait for it. After them, it keeps its random agent.
+/// The most agents that a step skips because they are dropped, or wait for it. After them, a subagent keeps its random
+/// agent, and another step is bound late.
 const SKIPPED_COUNT_MAX: usize = 64;
 
 /// The load that a skipped agent has meanwhile, so that it is not the least loaded again.
@@ -119,9 +124,10 @@ impl Dispatcher {
         self.group_of[agent.index()] as usize
     }
 
-    /// Whether a hub has an agent of a role.
+    /// Whether a hub has an agent of a role that is not dropped.
     pub(super) fn has_role(&self, hub: usize, role: u16) -> bool {
-        self.groups[self.group(hub, role)].agent_count > 0
+        let group = &self.groups[self.group(hub, role)];
+        group.agent_count > group.dropped_count
     }
 
     /// Binds `task` to an agent of `group`, idle or not. Returns `None` with late binding. Call this only once per
@@ -134,8 +140,12 @@ impl Dispatcher {
     ) -> Option<AgentId> {
         let agent = match fabric.assignment() {
             Assignment::AnyIdle => return None,
-            Assignment::Fixed => return Some(partner(task, fabric)),
-            _ if fabric.agent_of_subagent(task).is_some() => self.choose_for_subagent(task, group, fabric),
+            Assignment::Fixed => {
+                return Some(partner(task, fabric)).filter(|agent| !fabric.is_dropped(*agent));
+            }
+            _ if fabric.agent_of_subagent(task).is_some() || fabric.has_dropped_agents() => {
+                self.choose_suitable(task, group, fabric)?
+            }
             _ => self.choose(task, group, fabric),
         };
         self.change_load(agent, |load| load + 1);
@@ -155,17 +165,20 @@ impl Dispatcher {
         self.order[position as usize]
     }
 
-    /// Like [`Self::choose`], but skips the agents that wait for the subagent `task`.
-    fn choose_for_subagent<P: Ports>(
+    /// Like [`Self::choose`], but skips the agents that are dropped, or that wait for the subagent `task`.
+    fn choose_suitable<P: Ports>(
         &mut self,
         task: TaskId,
         group: usize,
         fabric: &mut Fabric<P>,
-    ) -> AgentId {
+    ) -> Option<AgentId> {
+        let is_subagent = fabric.agent_of_subagent(task).is_some();
         let mut skipped = std::mem::take(&mut self.skipped);
+        let mut chosen = None;
         while skipped.len() < SKIPPED_COUNT_MAX.min(self.groups[group].agent_count as usize) {
             let agent = self.choose(task, group, fabric);
-            if fabric.move_subagent(task, agent) {
+            if !fabric.is_dropped(agent) && (!is_subagent || fabric.move_subagent(task, agent)) {
+                chosen = Some(agent);
                 break;
             }
             self.change_load(agent, |load| load + SKIPPED_LOAD);
@@ -175,7 +188,7 @@ impl Dispatcher {
             self.change_load(agent, |load| load - SKIPPED_LOAD);
         }
         self.skipped = skipped;
-        partner(task, fabric)
+        fabric.agent_of_subagent(task).or(chosen).filter(|agent| !fabric.is_dropped(*agent))
     }
 
     /// Undoes [`Self::bind`] when another hand-off has already started the step.
@@ -197,8 +210,9 @@ impl Dispatcher {
         match partner {
             _ if self.groups[group].is_gate => self.groups[group].idle.front().copied(),
             Some(agent) => (!std::mem::replace(&mut self.is_reserved[agent.index()], true)).then_some(agent),
+            None if fabric.can_drop() && !self.bound.is_empty() => self.search_idle(group, fabric),
             None => std::iter::from_fn(|| self.groups[group].idle.pop_front())
-                .find(|agent| !fabric.set_aside_if_in_turns(*agent)),
+                .find(|agent| !fabric.set_aside_if_unavailable(*agent)),
         }
     }
 
@@ -272,15 +286,32 @@ impl Dispatcher {
         fabric: &mut Fabric<P>,
     ) -> Option<TaskId> {
         let partner = (!self.bound.is_empty()).then_some(agent);
-        if partner.is_none() && fabric.has_turns(agent) {
+        if fabric.is_absent(agent) || (partner.is_none() && fabric.is_unavailable(agent)) {
             return None;
         }
-        let (list, agent_count, role) = self.list(self.group_of(agent), partner);
+        let group = self.group_of(agent);
+        // A step that is bound late takes the place of the finished one in the agent's load.
+        if fabric.can_drop()
+            && let Some(task) = self.pop(group, None, fabric)
+        {
+            return Some(task);
+        }
+        self.pop(group, partner, fabric).inspect(|_| self.lower_load(agent))
+    }
+
+    /// Dequeues the next step of `partner`, or else of `group`.
+    #[inline]
+    fn pop<P: Ports>(
+        &mut self,
+        group: usize,
+        partner: Option<AgentId>,
+        fabric: &mut Fabric<P>,
+    ) -> Option<TaskId> {
+        let (list, agent_count, role) = self.list(group, partner);
         let task = list.pop()?;
         if list.is_empty() {
             fabric.set_awaited(role, agent_count, false);
         }
-        self.lower_load(agent);
         Some(task)
     }
 
@@ -299,6 +330,9 @@ impl Dispatcher {
     /// Marks a reserved agent as idle.
     #[inline]
     pub(super) fn idle<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        if fabric.set_aside_if(fabric.is_absent(agent), agent) {
+            return;
+        }
         self.lower_load(agent);
         let group = self.group_of(agent);
         if self.groups[group].is_gate {
@@ -306,7 +340,7 @@ impl Dispatcher {
         }
         if !self.bound.is_empty() {
             self.is_reserved[agent.index()] = false;
-        } else if !fabric.set_aside_if_in_turns(agent) {
+        } else if !fabric.set_aside_if_unavailable(agent) {
             self.groups[group].idle.push_back(agent);
         }
     }

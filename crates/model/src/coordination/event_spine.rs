@@ -39,8 +39,10 @@
 //!
 //! *Modeled costs*: the sequencer's appends, sends and handling of *ready* messages; replication; the agents' sending
 //! and handling (an agent sends all messages after a step in one job); the network; the size of the envelope.
-//! *Not modeled*: the replicas' disks and CPU, acknowledgments, subscribing, and group rebalancing.
+//! *Not modeled*: the replicas' disks and CPU, acknowledgments, subscribing, and the pause of a whole group during a
+//! rebalance.
 
+mod appending;
 mod closed_form;
 mod consumers;
 mod delivering;
@@ -50,19 +52,20 @@ mod log;
 mod parameters;
 mod publishing;
 mod record_order;
+mod takeover;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::{Sampler, Samplers};
 
 use self::delivery_order::Subscriptions;
-use self::log::{Binding, Events, Partition};
+use self::log::{Events, Partition};
 pub use self::parameters::EventSpineParameters;
 use self::record_order::RecordOrder;
 use super::dispatcher::Dispatcher;
 use super::{Bottleneck, PlaneParameters};
 use crate::swarm::{
-    AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Owner, Party,
-    Ports, Source, StationId, StationShape, Tag, TaskId, Timer,
+    AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Party, Ports,
+    Source, StationId, StationShape, Tag, TaskId, Timer,
 };
 
 /// The runtime state of the event spine.
@@ -80,6 +83,8 @@ pub struct EventSpine {
     record_order: RecordOrder,
     /// Whether an event goes to any ready member, instead of a fixed one.
     binds_late: bool,
+    /// Whether each agent has a subscription of its own, because single tasks are bound to it.
+    subscribes_by_agent: bool,
     /// Reusable buffer for the successors of a finished step.
     followers: Vec<TaskId>,
 }
@@ -109,6 +114,7 @@ impl PlaneParameters for EventSpineParameters {
             unbound_counts: Vec::new(),
             record_order: RecordOrder::default(),
             binds_late: false,
+            subscribes_by_agent: false,
             followers: Vec::new(),
         }
     }
@@ -150,106 +156,6 @@ impl EventSpine {
         };
         key as usize % self.partitions.len()
     }
-
-    /// Starts an append: numbers the event, and binds it to a member if one is ready. Returns the CPU time for the
-    /// append and for the deliveries that are sent with it.
-    fn begin_append<P: Ports>(&mut self, publish: &Message, fabric: &mut Fabric<P>) -> SimDuration {
-        let partition = self.partition(publish.task, fabric);
-        let mut demand = self.append(fabric.costs(), publish.bytes);
-        let mut rest = Some(publish.task);
-        while let Some(task) = rest {
-            let bytes = match self.events.get(task).binding {
-                Binding::Client => Some(Message::length(self.parameters.final_bytes)),
-                _ => {
-                    let binding = self.bind(task, fabric);
-                    self.events.get_mut(task).binding = binding;
-                    matches!(binding, Binding::To(_)).then(|| self.delivery_bytes(task, fabric))
-                }
-            };
-            demand += bytes.map_or(SimDuration::ZERO, |bytes| self.send(fabric.costs(), bytes));
-            let event = self.events.get_mut(task);
-            event.number = self.partitions[partition].number();
-            fabric.note_numbered(publish.to, event.number);
-            rest = event.next;
-        }
-        demand
-    }
-
-    /// Chooses the member that receives the event for `task`, if that is possible when the append starts.
-    fn bind<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> Binding {
-        if fabric.task(task).step().is_some() && !fabric.would_begin(task) {
-            return Binding::Incomplete;
-        }
-        if !self.binds_late {
-            return Binding::To(self.consumer(task, fabric));
-        }
-        // An event must not overtake earlier events of its group.
-        let role = fabric.role(task);
-        let unbound_count = &mut self.unbound_counts[usize::from(role)];
-        let group = self.dispatcher.group(0, role);
-        let may_be_held = self.parameters.orders_records && fabric.record_of(task).is_some();
-        let member = if *unbound_count == 0 && !may_be_held {
-            self.dispatcher.reserve(group, None, fabric)
-        } else {
-            None
-        };
-        let Some(member) = member else {
-            *unbound_count += 1;
-            return Binding::Unbound;
-        };
-        fabric.assign(task, member);
-        Binding::To(member)
-    }
-
-    /// Finishes an append. The steps that the event triggers are delivered once it is visible.
-    fn on_appended<P: Ports>(&mut self, publish: Message, fabric: &mut Fabric<P>) {
-        if let Some(record) = self.events.get(publish.task).frees {
-            self.release_ordered_record(record, fabric);
-        }
-        let partition = self.partition(publish.task, fabric);
-        self.retain_event(&publish, fabric);
-        let is_end = self.events.get(publish.task).binding == Binding::Client;
-        let kind = if is_end { FINAL } else { PUBLISH };
-        let replication = fabric.sample_hop(&self.replication, publish.task, kind, partition);
-        let replicated_at = fabric.now() + replication;
-        let visible_from = self.partitions[partition].visible_from(replicated_at);
-        let mut rest = Some(publish.task);
-        while let Some(task) = rest {
-            rest = self.events.get(task).next;
-            if task != publish.task {
-                fabric.share_account(publish.task, task);
-                fabric.end_visit(task);
-            }
-        }
-        let mut rest = Some(publish.task);
-        while let Some(task) = rest {
-            let event = *self.events.get(task);
-            rest = event.next;
-            let begins =
-                event.binding == Binding::Client || fabric.task(task).step().is_none() || fabric.gather(task);
-            if !begins {
-                continue;
-            }
-            if visible_from == fabric.now() && !self.partitions[partition].is_replicating() {
-                self.on_visible(task, fabric);
-            } else {
-                self.partitions[partition].replicate(task);
-                let timer = Timer { owner: Owner::Coordination, purpose: 0, entity: partition as u32 };
-                fabric.set_timer(visible_from - fabric.now(), timer);
-            }
-        }
-    }
-
-    /// Accounts for the memory of an event, which the log retains until the workflow ends.
-    fn retain_event<P: Ports>(&self, publish: &Message, fabric: &mut Fabric<P>) {
-        if fabric.has_steps() {
-            fabric.keep_for_workflow(publish.task, publish.bytes);
-        } else if self.events.get(publish.task).binding == Binding::Client {
-            fabric.discard(publish.bytes);
-        } else {
-            fabric.retain(publish.bytes);
-        }
-    }
 }
 
 impl Coordination for EventSpine {
@@ -270,6 +176,7 @@ impl Coordination for EventSpine {
         self.unbound_counts = vec![0; fabric.teams().len()];
         let is_home = !fabric.has_steps() && fabric.source() != Source::Open;
         self.binds_late = fabric.assignment() == Assignment::AnyIdle && !is_home;
+        self.subscribes_by_agent = !self.binds_late && !fabric.has_steps();
         if self.has_consumer_groups(fabric) {
             fabric.bind_to_partitions(self.parameters.partitions.get());
         }
@@ -365,6 +272,40 @@ impl Coordination for EventSpine {
 
     fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         self.free(agent, fabric);
+    }
+
+    fn can_bind_to_partitions(&self) -> bool {
+        self.parameters.is_kafka()
+    }
+
+    fn coordinator_of(&self, agent: AgentId, role: u16) -> Option<StationId> {
+        let key = if self.subscribes_by_agent { agent.index() } else { role.into() };
+        Some(self.partitions[key % self.partitions.len()].station)
+    }
+
+    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
+        self.handle(fabric.costs(), connect.bytes) + self.send(fabric.costs(), connect.bytes)
+    }
+
+    fn on_readmitted<P: Ports>(&mut self, agent: AgentId, _fabric: &mut Fabric<P>) {
+        self.dispatcher.on_readmitted(agent);
+    }
+
+    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        self.dispatcher
+            .on_dropped(agent, fabric)
+            .into_iter()
+            .for_each(|task| fabric.restart_later(task, agent));
+    }
+
+    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
+        self.redeliver(task, former, fabric);
+    }
+
+    fn on_discarded<P: Ports>(&mut self, agent: AgentId, _was_reported: bool, fabric: &mut Fabric<P>) {
+        if self.binds_late {
+            self.free(agent, fabric);
+        }
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {

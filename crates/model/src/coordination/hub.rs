@@ -23,9 +23,9 @@
 //! their clients.
 //!
 //! *Modeled costs*: sending and handling at both ends; the network; the hub's processing of each submission, result and
-//! instruction (or the supervisor's model call and its tokens); a per-agent term; heartbeats; the archive, if there is
+//! instruction (or the supervisor's model call and its tokens); a per-agent term; heartbeats; reconnecting; the archive, if there is
 //! one; the size of carried context, and its memory until the workflow ends.
-//! *Not modeled*: the CPU time to manage the task queue (its memory is counted), and failover.
+//! *Not modeled*: the CPU time to manage the task queue (its memory is counted). A standby is a crash as long as the failover.
 
 use ceiling_core::random::Samplers;
 
@@ -82,6 +82,7 @@ impl DescribedCoordination for HubParameters {
         assigns_single_tasks: false,
         has_agent_queues: false,
         has_shards: false,
+        replaces_coordinators: false,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,
@@ -110,6 +111,7 @@ impl DescribedCoordination for HubParameters {
             ignores_priority: false,
             has_messages: true,
             scales_agents: false,
+            chooses_at_random: false,
             feedback: None,
         }
     }

@@ -12,7 +12,9 @@ mod layout;
 mod parameters;
 mod queue;
 mod setup;
+mod single_tasks;
 mod supervisor;
+mod takeover;
 mod workflows;
 
 use ceiling_core::kernel::SimDuration;
@@ -25,6 +27,7 @@ pub(super) use self::queue::HubQueue;
 use self::supervisor::Supervisor;
 use self::workflows::Visits;
 use super::dispatcher::Dispatcher;
+use super::sender;
 use crate::swarm::{
     AgentId, Coordination, Fabric, Kind, Message, Owner, Party, Ports, Source, StationId, StationShape, Tag,
     TaskId, Timer,
@@ -39,6 +42,7 @@ pub struct Hubs<L> {
     serial: Option<Sampler>,
     instruction: Sampler,
     heartbeat: Sampler,
+    connect: Sampler,
     /// The language model that processes results, if any.
     supervisor: Option<Supervisor>,
     transfer: Sampler,
@@ -91,6 +95,23 @@ impl<L: Layout> Hubs<L> {
         job.to.index() - self.first_station.index()
     }
 
+    /// Counts the agents and the gates of each hub.
+    fn count_members(&mut self, member_count: u32) {
+        for queue in &mut self.queues {
+            queue.agent_count = 0;
+            queue.gate_count = 0;
+        }
+        for agent in (0..self.agent_count).map(AgentId) {
+            self.queues[self.layout.hub_of(agent)].agent_count += 1;
+        }
+        for gate in 0..member_count - self.agent_count {
+            self.queues[self.layout.hub_of_gate(gate)].gate_count += 1;
+        }
+        for queue in &mut self.queues {
+            queue.agents_cpu = self.parameters.per_agent.scaled(f64::from(queue.agent_count));
+        }
+    }
+
     /// Builds a message to `hub` for `task`.
     fn message(&self, from: Party, hub: usize, task: TaskId, kind: Kind) -> Message {
         Message::new(from, self.station(hub), task, self.length(kind), kind)
@@ -107,6 +128,10 @@ impl<L: Layout> Hubs<L> {
             fabric.task(task).agent().expect("a task is assigned to an agent before it is instructed");
         let from = Party::Station(self.station(self.hub_of_member(agent)));
         let bytes = self.length(INSTRUCTION).saturating_add(fabric.context_before(task));
+        // The agent of a closed-loop client gets its instruction before the task arrives.
+        if fabric.can_drop() && !fabric.needs_home(task) {
+            fabric.entrust(task);
+        }
         let bytes = bytes.saturating_add(fabric.brief(task));
         fabric.reply(Message::new(from, agent.inbox(), task, bytes, INSTRUCTION));
     }
@@ -138,67 +163,6 @@ impl<L: Layout> Hubs<L> {
         let agent =
             fabric.task(task).agent().expect("a task is assigned to an agent before it is instructed");
         fabric.serve(self.job(self.hub_of_member(agent), task, INSTRUCTION), demand);
-    }
-
-    /// Assigns an idle agent to a submitted task when its visit starts. Applies only to `dispatch = "with_result"`.
-    fn match_submit<P: Ports>(&mut self, hub: usize, task: TaskId, fabric: &mut Fabric<P>) -> Option<TaskId> {
-        let agent = if self.is_combined() { self.queues[hub].idle.pop_front() } else { None };
-        fabric.assign(task, agent?);
-        Some(task)
-    }
-
-    /// Assigns a queued task to `agent` when the visit for its result starts. Applies only to `dispatch =
-    /// "with_result"`.
-    fn match_result<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) -> Option<TaskId> {
-        let hub = self.hub_of_member(agent);
-        let queue = &mut self.queues[hub];
-        let is_combined = self.parameters.dispatch == Dispatch::WithResult;
-        let task = if is_combined { queue.waiting.pop() } else { None }?;
-        fabric.discard(self.length(SUBMIT));
-        fabric.assign_waiting(task, agent);
-        Some(task)
-    }
-
-    /// Assigns queued tasks to idle agents. Both can exist after a visit that found no match when it started.
-    pub(super) fn match_waiting<P: Ports>(&mut self, hub: usize, fabric: &mut Fabric<P>) {
-        while !self.queues[hub].waiting.is_empty()
-            && let Some(agent) = self.queues[hub].idle.pop_front()
-        {
-            let task = self.queues[hub].waiting.pop().expect("the queue is not empty");
-            fabric.discard(self.length(SUBMIT));
-            fabric.assign_waiting(task, agent);
-            self.dispatch(task, fabric);
-        }
-    }
-
-    fn on_submit_handled<P: Ports>(&mut self, submit: Message, fabric: &mut Fabric<P>) {
-        if submit.tag.get().is_some() {
-            return self.instruct(submit.task, fabric);
-        }
-        let hub = self.hub_of(&submit);
-        fabric.retain(self.length(SUBMIT));
-        self.queues[hub].waiting.push(submit.task, fabric.task(submit.task).work.priority);
-        self.match_waiting(hub, fabric);
-    }
-
-    fn on_result_handled<P: Ports>(&mut self, result: Message, fabric: &mut Fabric<P>) {
-        let agent = fabric.task(result.task).agent().expect("a result comes from an agent");
-        fabric.file_outcome(result.task);
-        if let Some(task) = fabric.complete(result.task) {
-            fabric.assign(task, agent);
-            if result.tag.get().is_some() {
-                self.instruct(task, fabric);
-            } else if self.is_combined() {
-                self.hold(self.hub_of(&result), task, fabric);
-            }
-        } else if let Some(task) = result.tag.get() {
-            fabric.end_visit(TaskId(task));
-            self.instruct(TaskId(task), fabric);
-        } else {
-            let hub = self.hub_of(&result);
-            self.queues[hub].idle.push_back(agent);
-            self.match_waiting(hub, fabric);
-        }
     }
 }
 
@@ -246,16 +210,7 @@ impl<L: Layout> Coordination for Hubs<L> {
         let agents = 0..self.agent_count;
         self.first_station = fabric.coordinator(0);
         self.layout.place(fabric);
-        for agent in agents.clone().map(AgentId) {
-            let hub = self.hub_of_member(agent);
-            self.queues[hub].agent_count += 1;
-        }
-        for gate in 0..fabric.member_count() - self.agent_count {
-            self.queues[self.layout.hub_of_gate(gate)].gate_count += 1;
-        }
-        for queue in &mut self.queues {
-            queue.agents_cpu = self.parameters.per_agent.scaled(f64::from(queue.agent_count));
-        }
+        self.count_members(fabric.member_count());
         self.is_open = fabric.source() == Source::Open;
         self.has_steps = fabric.has_steps();
         if self.supervisor.as_ref().is_some_and(|supervisor| !supervisor.has_no_history()) {
@@ -312,6 +267,9 @@ impl<L: Layout> Coordination for Hubs<L> {
     fn demand<P: Ports>(&mut self, message: &mut Message, fabric: &mut Fabric<P>) -> SimDuration {
         let Some(hub) = self.hub_at(message.to) else { return fabric.inbox_handling(message.bytes) };
         let handle = self.handle_bytes(fabric.costs(), message.bytes);
+        if fabric.can_drop() && message.kind == RESULT && !fabric.accept_result(message.task) {
+            return handle + self.result_demand(hub, message.task, fabric);
+        }
         if fabric.has_steps() && message.kind != HEARTBEAT {
             let own = match message.kind {
                 SUBMIT => fabric.sample(&self.submit, message.task, SUBMIT),
@@ -346,10 +304,17 @@ impl<L: Layout> Coordination for Hubs<L> {
     #[inline]
     fn on_handled<P: Ports>(&mut self, message: Message, fabric: &mut Fabric<P>) {
         match message.kind {
+            RESULT if fabric.is_void(message.task) => {
+                fabric.retire(message.task);
+                self.on_available(sender(&message), fabric);
+            }
+            HEARTBEAT => fabric.note_heartbeat(sender(&message)),
             SUBMIT | RESULT | TRANSFER if fabric.has_steps() => self.end_visit(message, fabric),
             SUBMIT => self.on_submit_handled(message, fabric),
             RESULT => self.on_result_handled(message, fabric),
-            INSTRUCTION if fabric.is_admitted(message.task) => fabric.decide(message.task),
+            INSTRUCTION if fabric.is_admitted(message.task) || fabric.is_void(message.task) => {
+                fabric.decide(message.task);
+            }
             INSTRUCTION => fabric.set_instructed(message.task),
             _ => (),
         }
@@ -372,7 +337,43 @@ impl<L: Layout> Coordination for Hubs<L> {
     }
 
     fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        self.free_agent(agent, fabric);
+        if self.has_steps {
+            self.free_agent(agent, fabric);
+        } else if self.is_open {
+            self.add_idle(agent, fabric);
+        }
+    }
+
+    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
+        self.admission_demand(connect, fabric)
+    }
+
+    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        let stranded = self.dispatcher.on_dropped(agent, fabric);
+        self.restart_queued(stranded, agent, fabric);
+    }
+
+    fn on_readmitted<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        if self.dispatcher.on_readmitted(agent) && self.queues.len() > 1 {
+            let stranded = self.dispatcher.take_stranded(fabric);
+            self.restart_queued(stranded, agent, fabric);
+        }
+    }
+
+    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
+        self.restart_at_hub(task, former, fabric);
+    }
+
+    fn on_discarded<P: Ports>(&mut self, agent: AgentId, _was_reported: bool, fabric: &mut Fabric<P>) {
+        self.on_available(agent, fabric);
+    }
+
+    fn replace<P: Ports>(&mut self, coordinator: StationId, fabric: &mut Fabric<P>) -> bool {
+        self.hub_at(coordinator).is_some_and(|hub| self.replace_hub(hub, fabric))
+    }
+
+    fn on_rejoined(&mut self, coordinator: StationId) {
+        self.hub_at(coordinator).inspect(|hub| self.layout.rejoin(*hub));
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
@@ -383,7 +384,9 @@ impl<L: Layout> Coordination for Hubs<L> {
         let agent = AgentId(timer.entity);
         let (from, hub) = (Party::Station(agent.inbox()), self.hub_of_member(agent));
         let heartbeat = self.message(from, hub, TaskId::NONE, HEARTBEAT);
-        fabric.send(Message { tag, ..heartbeat }, SimDuration::ZERO);
+        if fabric.sends_heartbeats(agent) {
+            fabric.send(Message { tag, is_expendable: fabric.can_drop(), ..heartbeat }, SimDuration::ZERO);
+        }
         fabric.set_timer(interval, timer);
     }
 }

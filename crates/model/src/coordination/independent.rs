@@ -67,6 +67,7 @@ impl DescribedCoordination for IndependentParameters {
         assigns_single_tasks: true,
         has_agent_queues: true,
         has_shards: false,
+        replaces_coordinators: false,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,
@@ -91,6 +92,7 @@ impl DescribedCoordination for IndependentParameters {
             ignores_priority: false,
             has_messages: false,
             scales_agents: false,
+            chooses_at_random: false,
             feedback: None,
         }
     }
@@ -173,7 +175,11 @@ impl Coordination for Independent {
         if self.dispatches_tasks {
             return self.dispatch(task, fabric);
         }
-        fabric.assign(task, fabric.home(task));
+        let home = fabric.home(task);
+        if fabric.is_dropped(home) {
+            return fabric.restart_later(task, home);
+        }
+        fabric.assign(task, home);
         fabric.decide(task);
     }
 
@@ -196,6 +202,35 @@ impl Coordination for Independent {
 
     fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         self.free(agent, fabric);
+    }
+
+    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        for task in self.dispatcher.on_dropped(agent, fabric) {
+            fabric.restart_later(task, agent);
+        }
+    }
+
+    fn on_readmitted<P: Ports>(&mut self, agent: AgentId, _fabric: &mut Fabric<P>) {
+        self.dispatcher.on_readmitted(agent);
+    }
+
+    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
+        let agent = if fabric.has_steps() || self.dispatches_tasks {
+            let group = self.dispatcher.group(0, fabric.role(task));
+            self.dispatcher.restart(task, fabric.task(task).work.priority, group, fabric)
+        } else {
+            fabric.agent_for_restart(task, former)
+        };
+        if let Some(agent) = agent {
+            fabric.assign(task, agent);
+            fabric.decide(task);
+        }
+    }
+
+    fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, fabric: &mut Fabric<P>) {
+        if !was_reported && (fabric.has_steps() || self.dispatches_tasks) {
+            self.free(agent, fabric);
+        }
     }
 
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {

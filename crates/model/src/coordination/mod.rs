@@ -41,3 +41,16 @@ pub use registry::{CoordinationChoice, CoordinationPlane, CoordinationVisitor, P
 pub use sharded_hub::{ShardedHub, ShardedHubParameters, Shards};
 pub use shared_list::{SharedList, SharedListParameters};
 pub use work_queue::{Fetch, LongPollParameters, PollParameters, WorkQueue, WorkQueueParameters};
+
+use crate::swarm::{AgentId, Message, Party};
+
+/// The agent that has sent `message`.
+fn sender(message: &Message) -> AgentId {
+    let Party::Station(inbox) = message.from else { panic!("the message comes from an agent") };
+    AgentId(inbox.0 / 2)
+}
+
+/// The agent or gate whose inbox handles `message`.
+fn receiver(message: &Message) -> AgentId {
+    AgentId(message.to.0 / 2)
+}

@@ -24,6 +24,9 @@
 //! A round polls each agent once, even for several steps. A lost poll or reply is not resent, because the next round
 //! replaces it. A round is skipped if `max_outstanding` polls are unanswered.
 //!
+//! With `takeover`, the step of a dropped agent goes to a random one. No partner polls that agent or is polled by it, so
+//! `start` messages notify it and its successors.
+//!
 //! *Modeled costs*: sending each poll, handling it and sending the reply (one job), and handling the reply; the
 //! network; the *poll gap*, from the end of a step until the first poll that detects it is sent. Polls slow other work
 //! only by competing for the inboxes.
@@ -32,18 +35,19 @@
 mod continuous_polling;
 mod description;
 mod parameters;
+mod polls;
 mod waiting_steps;
 
 use std::num::NonZeroU32;
 
-use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::random::Samplers;
 
 use self::continuous_polling::preceding;
 pub use self::parameters::{PointToPointParameters, Watch};
-use self::waiting_steps::{Waiter, Waiting, ancestors};
+use self::waiting_steps::{Waiting, ancestors};
 use super::dispatcher::{Partners, partner};
-use super::{Bottleneck, PlaneParameters};
+use super::{Bottleneck, PlaneParameters, receiver};
 use crate::coordination::registry::ParameterError;
 use crate::swarm::{
     AgentId, Assignment, Blueprint, ContextFlow, Coordination, Costs, Fabric, Kind, Message, Owner, Party,
@@ -62,6 +66,8 @@ pub struct PointToPoint {
     reply_bytes: u32,
     final_bytes: u32,
     waiting: Waiting,
+    /// Whether agents were dropped whose polls have yet to be replaced.
+    has_drops: bool,
     /// Indexed by agent. Used only with `role_standing`.
     standing: Vec<Standing>,
     /// For each role, the roles that its agents poll. Used only with `role_standing`.
@@ -82,6 +88,7 @@ struct Standing {
     outstanding: u32,
 }
 
+/// The start of a step whose join is complete has a tag.
 const START: Kind = Kind(0);
 const POLL: Kind = Kind(1);
 const REPLY: Kind = Kind(2);
@@ -92,6 +99,7 @@ const STEP: Kind = Kind(4);
 /// Timer purposes: the polls of a waiting step, and an agent's polls with `role_standing`.
 const STEP_POLL_TIMER: u8 = 0;
 const AGENT_POLL_TIMER: u8 = 1;
+const DROP_TIMER: u8 = 2;
 
 impl PlaneParameters for PointToPointParameters {
     type Plane = PointToPoint;
@@ -122,6 +130,7 @@ max_outstanding = 1
             waiting: Waiting::default(),
             standing: Vec::new(),
             preceding: Vec::new(),
+            has_drops: false,
             followers: Vec::new(),
             reported: Vec::new(),
             targets: Vec::new(),
@@ -174,84 +183,34 @@ impl PointToPoint {
         }
     }
 
-    /// Runs one round of polls for a waiting step.
-    fn poll_for_step<P: Ports>(&mut self, slot: u32, fabric: &mut Fabric<P>) {
-        if !self.waiting.on_timer(slot) {
-            return;
-        }
-        fabric.set_timer(self.poll_interval, timer(STEP_POLL_TIMER, slot));
-        let Waiter { asker, partners, unknown, outstanding, .. } = *self.waiting.get_mut(slot);
-        if outstanding >= self.outstanding_max {
-            return;
-        }
-        for step in unknown.iter() {
-            match self.watch {
-                Watch::Role => {
-                    let role = fabric.blueprint().steps[usize::from(step)].role;
-                    self.targets.extend(agents_of(fabric.teams()[usize::from(role)]));
-                }
-                _ => self.targets.push(partners.at(step, fabric)),
-            }
-        }
-        self.waiting.get_mut(slot).outstanding += self.send_polls(asker, Tag(slot), fabric);
-    }
-
-    /// Runs one round of polls for an agent with `role_standing`.
-    fn poll_for_agent<P: Ports>(&mut self, asker: AgentId, fabric: &mut Fabric<P>) {
-        fabric.set_timer(self.poll_interval, timer(AGENT_POLL_TIMER, asker.0));
-        let Standing { role, outstanding } = self.standing[asker.index()];
-        if outstanding >= self.outstanding_max {
-            return;
-        }
-        for role in &self.preceding[usize::from(role)] {
-            self.targets.extend(agents_of(fabric.teams()[usize::from(*role)]));
-        }
-        self.standing[asker.index()].outstanding += self.send_polls(asker, Tag::NONE, fabric);
-    }
-
-    /// Sends one poll to each distinct agent in `self.targets`, except the poller. Returns the number sent.
-    fn send_polls<P: Ports>(&mut self, asker: AgentId, waiter: Tag, fabric: &mut Fabric<P>) -> u32 {
-        let mut asked = std::mem::take(&mut self.targets);
-        asked.sort_unstable();
-        asked.dedup();
-        asked.retain(|agent| *agent != asker);
-        let poll_count = asked.len() as u32;
-        asked.drain(..).for_each(|agent| fabric.poll(asker, agent, waiter, self.poll_bytes, POLL));
-        self.targets = asked;
-        poll_count
-    }
-
-    /// Handles a reply, and accepts the hand-offs of the steps that it reports as done.
-    fn on_replied<P: Ports>(&mut self, reply: Message, fabric: &mut Fabric<P>) {
-        let mut reported = std::mem::take(&mut self.reported);
-        let PollEnd { asker, asked, seen_at } = fabric.hear(&reply, &mut reported);
-        self.end_poll(asker, reply.tag, Some((asked, seen_at)), fabric);
-        reported.drain(..).for_each(|task| self.accept(task, asker, fabric));
-        self.reported = reported;
-    }
-
-    /// Ends a poll. `seen` holds the polled agent and the time of its reported state, or is `None` if the poll or its
-    /// reply was lost.
-    fn end_poll<P: Ports>(
-        &mut self,
-        asker: AgentId,
-        waiter: Tag,
-        seen: Option<(AgentId, SimTime)>,
-        fabric: &Fabric<P>,
-    ) {
-        match waiter.get() {
-            Some(slot) => self.waiting.end_poll(slot, seen, fabric),
-            None => self.standing[asker.index()].outstanding -= 1,
-        }
-    }
-
     /// Notifies `agent` that a predecessor of `task` is done. The step starts if it waits for no other predecessor.
     fn accept<P: Ports>(&mut self, task: TaskId, agent: AgentId, fabric: &mut Fabric<P>) {
-        if fabric.gather(task) {
-            self.waiting.begin(fabric.place_of(task));
-            fabric.forget_unseen(task, agent);
+        if self.gather(task, fabric) {
             fabric.assign(task, agent);
             fabric.decide(task);
+        }
+    }
+
+    /// Adds a hand-off to the join before its step. Returns whether the step begins, and so polls no longer.
+    fn gather<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
+        if !fabric.has_steps() {
+            return true;
+        }
+        let begins = fabric.gather(task);
+        if begins {
+            self.waiting.begin(fabric.place_of(task));
+            fabric.forget_unseen(task, partner(task, fabric));
+        }
+        begins
+    }
+
+    /// Restarts the steps that wait for a poll from or to a dropped agent, of which `former` is one.
+    fn restart_unseen<P: Ports>(&mut self, former: AgentId, fabric: &mut Fabric<P>) {
+        self.has_drops = false;
+        for task in fabric.take_unseen_of_dropped() {
+            if self.gather(task, fabric) {
+                fabric.restart_later(task, former);
+            }
         }
     }
 
@@ -261,12 +220,16 @@ impl PointToPoint {
         self.waiting.note_done(fabric.place_of(task), fabric.now());
         let mut followers = std::mem::take(&mut self.followers);
         let context_bytes = fabric.context_behind(task);
+        let is_stand_in = fabric.can_drop() && partner(task, fabric) != agent;
         fabric.follow(task, &mut followers);
         fabric.retire(task);
         for next in followers.drain(..) {
             let asker = partner(next, fabric);
             if asker == agent || fabric.has_begun(next) {
                 self.accept(next, asker, fabric);
+            } else if is_stand_in || fabric.is_dropped(asker) {
+                let bytes = self.start_bytes.saturating_add(context_bytes);
+                fabric.reply(Message::new(Party::Station(agent.inbox()), asker.inbox(), next, bytes, START));
             } else {
                 let waiter = self.waiting.slot(fabric.place_of(next)).map_or(Tag::NONE, Tag);
                 fabric.leave_unseen(next, asker, agent, waiter, context_bytes);
@@ -331,9 +294,9 @@ impl Coordination for PointToPoint {
         match message.kind {
             POLL => fabric.answer(message, self.reply_length(&message, fabric), REPLY),
             REPLY => self.on_replied(message, fabric),
-            _ if fabric.has_steps() => self.accept(message.task, partner(message.task, fabric), fabric),
+            _ if message.tag == Tag::NONE => self.accept(message.task, receiver(&message), fabric),
             _ => {
-                fabric.assign(message.task, fabric.home(message.task));
+                fabric.assign(message.task, receiver(&message));
                 fabric.decide(message.task);
             }
         }
@@ -358,13 +321,33 @@ impl Coordination for PointToPoint {
     }
 
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {
-        let agent = partner(job.task, fabric);
-        self.hand_off(agent, job.task, fabric);
+        self.hand_off(receiver(&job), job.task, fabric);
+    }
+
+    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        // One search serves all agents that are dropped at this instant.
+        if !std::mem::replace(&mut self.has_drops, true) {
+            fabric.set_timer(SimDuration::from_ns(1), timer(DROP_TIMER, agent.0));
+        }
+    }
+
+    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
+        if let Some(agent) = fabric.agent_for_restart(task, former) {
+            let start = Message::new(Party::Client, agent.inbox(), task, self.start_bytes, START);
+            fabric.reply(Message { tag: Tag(0), ..start });
+        }
+    }
+
+    fn on_undeliverable<P: Ports>(&mut self, start: Message, fabric: &mut Fabric<P>) {
+        if start.tag != Tag::NONE || self.gather(start.task, fabric) {
+            fabric.restart_later(start.task, receiver(&start));
+        }
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
         match timer.purpose {
             STEP_POLL_TIMER => self.poll_for_step(timer.entity, fabric),
+            DROP_TIMER => self.restart_unseen(AgentId(timer.entity), fabric),
             _ => self.poll_for_agent(AgentId(timer.entity), fabric),
         }
     }

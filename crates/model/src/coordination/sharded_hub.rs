@@ -28,14 +28,18 @@
 //! costs a transfer. The shard that handles a final step sends the final response. If there are several final steps, no
 //! shard knows when all are done, so each notifies the client, as in `peer`.
 //!
+//! With `takeover`, a shard that is silent for that long leaves the ring until its repair. Each of its agents connects to
+//! the next shard on the ring, and stays there. Its queued tasks are submitted again, and its queued steps restart.
+//!
 //! *Modeled costs*: the costs of `hub` at each shard; sending, network transit and handling of transfers.
-//! *Not modeled*: looking up an agent's shard (the ring is replicated), synchronizing the ring, and moving agents.
+//! *Not modeled*: looking up an agent's shard (the ring is replicated), synchronizing the ring, and rebalancing after a repair.
 //!
 //! No shard sees every result, so this plane does not support `hub_memory`.
 
 mod description;
 mod ring;
 
+use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 
 use ceiling_core::kernel::SimDuration;
@@ -78,6 +82,10 @@ pub struct Shards {
     point_count: u32,
     /// The shard of each agent.
     shard_of: Vec<u32>,
+    /// The shard of each gate.
+    shard_of_gate: Vec<u32>,
+    /// The shards that have left the ring.
+    absent: BTreeSet<u32>,
 }
 
 /// The maximum number of shards, and of points on the ring in total.
@@ -123,7 +131,13 @@ result = { exponential = { mean = "40 ms" } }
 
     fn prepare(&self, samplers: &mut Samplers<'_>) -> ShardedHub {
         let shard_count = self.shards.get().min(SHARDS_MAX);
-        let shards = Shards { shard_count, point_count: self.points.get(), shard_of: Vec::new() };
+        let shards = Shards {
+            shard_count,
+            point_count: self.points.get(),
+            shard_of: Vec::new(),
+            shard_of_gate: Vec::new(),
+            absent: BTreeSet::new(),
+        };
         let bytes = Message::length(self.transfer_bytes);
         let transfer = Transfer { demand: self.transfer.clone(), bytes };
         Hubs::new(&self.hub, "hub.", &transfer, shards, samplers)
@@ -172,9 +186,34 @@ impl Layout for Shards {
 
     fn place<P: Ports>(&mut self, fabric: &Fabric<P>) {
         self.shard_of = self.divide(fabric.agent_count(), fabric.seed()).collect();
+        self.shard_of_gate =
+            (0..fabric.member_count() - fabric.agent_count()).map(|gate| gate % self.shard_count).collect();
     }
 
     fn hub_of(&self, agent: AgentId) -> usize {
         self.shard_of[agent.index()] as usize
+    }
+
+    fn hub_of_gate(&self, gate: u32) -> usize {
+        self.shard_of_gate.get(gate as usize).copied().unwrap_or(gate % self.shard_count) as usize
+    }
+
+    fn leave<P: Ports>(&mut self, hub: usize, fabric: &Fabric<P>) -> bool {
+        if self.absent.len() + 1 >= self.hub_count() {
+            return false;
+        }
+        self.absent.insert(hub as u32);
+        let mut ring = Ring::new(self.shard_count, self.point_count, fabric.seed());
+        ring.remove(&self.absent);
+        for (member, shard) in (0..).zip(self.shard_of.iter_mut().chain(&mut self.shard_of_gate)) {
+            if *shard == hub as u32 {
+                *shard = ring.shard_of(AgentId(member));
+            }
+        }
+        true
+    }
+
+    fn rejoin(&mut self, hub: usize) {
+        self.absent.remove(&(hub as u32));
     }
 }

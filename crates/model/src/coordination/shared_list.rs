@@ -8,7 +8,8 @@
 //!
 //! A free agent picks one of the jobs of its role and of the highest priority at random. A job stays in the list until
 //! others see its claim, or until an agent has finished it. The first agent to finish decides the job, also if it
-//! fails. The others do not notice, and finish too. An agent that crashes keeps its claim.
+//! fails. The others do not notice, and finish too. An agent that crashes keeps its claim, unless
+//! `takeover` ends it.
 //!
 //! *Modeled costs*: only the agent's `step_cpu`. There are no messages.
 //! *Not modeled*: the server that holds the list. `work_queue` has one.
@@ -119,6 +120,11 @@ impl SharedList {
             return fabric.decide(task);
         }
         self.jobs.add(task, role, fabric.task(task).work.priority);
+        self.announce(role, fabric);
+    }
+
+    /// Lets the idle agents of `role` see a new job.
+    fn announce<P: Ports>(&mut self, role: u16, fabric: &mut Fabric<P>) {
         if self.claim_delay.is_zero() {
             self.wake(role, fabric);
         } else if !self.idle[usize::from(role)].is_empty() && !std::mem::replace(&mut self.is_waking, true) {
@@ -199,7 +205,7 @@ impl SharedList {
 
 /// Whether `agent` cannot look at the list now. The plane's `on_available` then follows.
 fn is_set_aside<P: Ports>(agent: AgentId, fabric: &mut Fabric<P>) -> bool {
-    fabric.set_aside_if_in_turns(agent) || fabric.set_aside_if_stopped(agent)
+    fabric.set_aside_if_unavailable(agent) || fabric.set_aside_if_stopped(agent)
 }
 
 impl Coordination for SharedList {
@@ -260,6 +266,22 @@ impl Coordination for SharedList {
 
     fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         self.look(agent, fabric);
+    }
+
+    fn on_voided<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
+        self.jobs.remove(task);
+        self.claims.withdraw(task, fabric)
+    }
+
+    fn restart<P: Ports>(&mut self, task: TaskId, _former: AgentId, fabric: &mut Fabric<P>) {
+        self.jobs.add_first(task, fabric.role(task), fabric.task(task).work.priority);
+        self.announce(fabric.role(task), fabric);
+    }
+
+    fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, fabric: &mut Fabric<P>) {
+        if !was_reported {
+            self.free(agent, fabric);
+        }
     }
 
     fn on_served<P: Ports>(&mut self, job: Message, fabric: &mut Fabric<P>) {

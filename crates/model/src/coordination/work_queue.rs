@@ -21,6 +21,9 @@
 //! a `lease`, a job is requeued when its lease expires, even if its agent is still working on it. The first agent to
 //! finish a job completes it.
 //!
+//! With `takeover`, the jobs of a dropped agent go to the front of the queue, unless an expired lease has requeued them.
+//! An agent that has crashed gets no further job, but the held request of one that has stalled is still answered.
+//!
 //! With `scaling`, agents start and stop according to the backlog, and the scenario's number of agents is the maximum.
 //!
 //! A single task is complete when the queue has handled its `done` message, and a multi-step workflow when its client
@@ -48,8 +51,9 @@ use self::serving::Visits;
 use self::workers::Workers;
 use super::bottleneck::JobDemand;
 use super::claims::Claims;
-use super::{Bottleneck, PlaneParameters};
+use super::{Bottleneck, PlaneParameters, receiver, sender};
 use crate::coordination::registry::ParameterError;
+use crate::swarm::waiting_list::WaitingList;
 use crate::swarm::{
     AgentId, Assignment, ContextFlow, Coordination, Costs, Discipline, Fabric, Kind, Message, Owner, Part,
     Party, Ports, Source, StationId, StationShape, Tag, TaskId, Timer,
@@ -257,7 +261,7 @@ impl Coordination for WorkQueue {
         match message.kind {
             PUT | DONE => self.end_visit(message, fabric),
             FETCH => self.on_fetched(sender(&message), fabric),
-            EMPTY => self.on_empty(AgentId(message.to.0 / 2), fabric),
+            EMPTY => self.on_empty(receiver(&message), fabric),
             _ => self.on_delivered(&message, fabric),
         }
     }
@@ -279,13 +283,27 @@ impl Coordination for WorkQueue {
         let bytes = Message::length(self.parameters.done_bytes).saturating_add(fabric.context_of(task));
         let done = Message::new(Party::Station(agent.inbox()), self.station, task, bytes, DONE);
         fabric.send(done, fabric.step_cpu(task));
-        if fabric.is_gate(agent) {
-            return;
+        if !fabric.is_gate(agent) {
+            self.end_job(agent, fabric);
         }
-        let worker = self.workers.get_mut(agent);
-        worker.unfinished_count -= 1;
-        if worker.unfinished_count == 0 {
-            self.request_work(agent, fabric);
+    }
+
+    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
+        self.handle(fabric.costs(), connect.bytes) + self.sending(connect.bytes, fabric)
+    }
+
+    fn on_voided<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
+        self.queues[usize::from(fabric.role(task))].read.retain(|(read, _)| *read != task);
+        self.claims.withdraw(task, fabric)
+    }
+
+    fn restart<P: Ports>(&mut self, task: TaskId, _former: AgentId, fabric: &mut Fabric<P>) {
+        self.offer_by(WaitingList::push_front, task, fabric);
+    }
+
+    fn on_discarded<P: Ports>(&mut self, agent: AgentId, was_reported: bool, fabric: &mut Fabric<P>) {
+        if !was_reported {
+            self.end_job(agent, fabric);
         }
     }
 
@@ -338,11 +356,6 @@ impl Coordination for WorkQueue {
             }
         }
     }
-}
-
-fn sender(message: &Message) -> AgentId {
-    let Party::Station(inbox) = message.from else { panic!("a fetch request comes from an agent") };
-    AgentId(inbox.0 / 2)
 }
 
 fn timer(purpose: u8, agent: AgentId) -> Timer {

@@ -24,14 +24,14 @@
 //!
 //! A pull also subscribes the agent. With `mode = "push"` there are no pulls, so an agent subscribes to each unknown
 //! problem that it encounters. With `delivery = "at_most_once"`, lost packets, replicas and subscriptions are not
-//! resent. Pulls and answers are always resent, because an agent waits for them.
+//! resent. Pulls and answers are resent, because an agent waits for them, but a pull misses at an agent that has crashed.
 //!
 //! A popular bucket makes its rendezvous agent a hot spot. Replicas spread its pulls, although with Chord they all
 //! still pass through the owner's predecessor. `split = true` spreads all of the bucket's messages by signature, which
 //! keeps messages about the same problem together.
 //!
 //! A bucket loses its packets if all its holders change or if it is split, and loses its subscriptions if its owner
-//! changes.
+//! changes. With `takeover`, an agent leaves the overlay when its fault has lasted that long, and returns at its repair.
 //!
 //! *Modeled costs*: sending, network transit and handling of every hop, push, replica, answer, subscription and
 //! renewal; with churn, the lookups for each finger or prefix, the packets handed over to new holders, and index
@@ -282,6 +282,7 @@ impl Learning for OutcomeRouting {
         self.is_search_free = self.look_up.is_zero() && fabric.scan_demand(1).is_zero();
         if self.pulls() {
             fabric.look_up_at_start(Reach::Matching);
+            fabric.miss_at_dead_stations(PULL, ANSWER);
         }
         self.start_upkeep(fabric);
         if self.pushes() {
@@ -362,6 +363,10 @@ impl Learning for OutcomeRouting {
         }
     }
 
+    fn on_presence_changed<P: Ports>(&mut self, agent: AgentId, is_gone: bool, fabric: &mut Fabric<P>) {
+        self.upkeep.note_presence(agent, is_gone, fabric);
+    }
+
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {
         self.on_upkeep_due(timer, fabric);
     }
@@ -369,6 +374,10 @@ impl Learning for OutcomeRouting {
     /// Every agent can receive the outcomes of every other agent through the rendezvous agents.
     fn synthesis_paths(&self, agent_count: u32) -> u64 {
         super::pairs(agent_count)
+    }
+
+    fn asks_agents(&self) -> bool {
+        self.pulls()
     }
 
     fn reads_signatures(&self) -> bool {

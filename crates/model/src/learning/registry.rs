@@ -235,6 +235,14 @@ macro_rules! learning_planes {
                 match self { $(LearningPlane::$variant(plane) => plane.on_lost(message, fabric),)* }
             }
 
+            fn on_presence_changed<P: Ports>(&mut self, agent: AgentId, is_gone: bool, fabric: &mut Fabric<P>) {
+                match self { $(LearningPlane::$variant(plane) => plane.on_presence_changed(agent, is_gone, fabric),)* }
+            }
+
+            fn asks_agents(&self) -> bool {
+                match self { $(LearningPlane::$variant(plane) => plane.asks_agents(),)* }
+            }
+
             fn reads_signatures(&self) -> bool {
                 match self { $(LearningPlane::$variant(plane) => plane.reads_signatures(),)* }
             }

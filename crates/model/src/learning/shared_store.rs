@@ -262,6 +262,7 @@ impl Learning for SharedStore {
     fn start<P: Ports>(&mut self, fabric: &mut Fabric<P>) {
         let is_cache = self.parameters.kind == StoreKind::Cache;
         fabric.look_up_at_start(if is_cache { Reach::Identical } else { Reach::Matching });
+        fabric.miss_at_dead_stations(QUERY, ANSWER);
         self.matcher = fabric.matcher().with_capacity(self.parameters.capacity.get() as usize);
         if self.parameters.kind == StoreKind::VectorIndex {
             self.contents = Contents::VectorIndex(Box::new(OutcomeStore::new(self.matcher)));

@@ -4,6 +4,7 @@ pub(crate) mod actions;
 mod branching;
 pub(crate) mod count;
 pub(crate) mod estimate;
+pub(crate) mod failover;
 pub(crate) mod models;
 pub(crate) mod posts;
 pub(crate) mod quotas;
@@ -20,6 +21,7 @@ use ceiling_core::random::Sampler;
 
 use self::actions::Bodies;
 use self::count::DrawnCount;
+use self::failover::FailoverConfig;
 use self::models::Models;
 use self::posts::{InboxConfig, WhenFull};
 use self::replay::Replay;
@@ -51,6 +53,8 @@ pub struct Behavior {
     pub unit_waits_max: Vec<Option<SimDuration>>,
     /// The database and the growth of results. Each run sets those of its topology.
     pub results: ResultConfig,
+    /// How failures are handled. Each run sets that of its topology.
+    pub failover: FailoverConfig,
 }
 
 /// The hosts whose cores the agents share.

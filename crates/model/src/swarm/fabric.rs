@@ -10,8 +10,10 @@ mod messages;
 pub(super) mod parts;
 mod reporting;
 mod steps;
+mod takeover;
 mod tasks;
 
+use super::behavior::failover::FailoverConfig;
 use super::features::Features;
 use super::runtime::engine::{Engine, Optional};
 use super::runtime::execution::Executor;
@@ -20,6 +22,7 @@ use super::runtime::messaging::Messaging;
 use super::runtime::messaging::polling::Polling;
 use super::runtime::posts::Posts;
 use super::runtime::results::Results;
+use super::runtime::takeover::Takeover;
 use super::runtime::workflows::Arrivals;
 use super::runtime::workflows::context::StepContext;
 use super::{Assignment, Ports, Team};
@@ -40,6 +43,8 @@ pub struct Fabric<P: Ports> {
     posts: Posts,
     results: Optional<P, Box<Results>>,
     faults: Optional<P, Faults>,
+    takeover: Optional<P, Box<Takeover>>,
+    failover: FailoverConfig,
     teams: Vec<Team>,
     assignment: Assignment,
     features: Features,

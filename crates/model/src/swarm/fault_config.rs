@@ -83,6 +83,12 @@ impl FaultTarget {
             || *self == FaultTarget::Provider
     }
 
+    /// Whether the target is one agent, or several.
+    #[doc(hidden)]
+    pub fn is_agents(&self) -> bool {
+        matches!(self, FaultTarget::Agent(_) | FaultTarget::Agents(_))
+    }
+
     /// Whether the target is a database.
     #[doc(hidden)]
     pub fn is_database(&self) -> bool {

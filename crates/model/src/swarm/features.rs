@@ -49,6 +49,8 @@ pub enum Feature {
     Database,
     /// CPU times that grow with the conversation.
     GrowingResults,
+    /// Late heartbeats that drop agents.
+    Drops,
 }
 
 impl Feature {
@@ -58,9 +60,8 @@ impl Feature {
         match self {
             Backlog | History | MeasuredCosts => true,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Knowledge
-            | Provider | CallFailures | Faults | Phases | Behavior | Hosts | Database | GrowingResults => {
-                false
-            }
+            | Provider | CallFailures | Faults | Phases | Behavior | Hosts | Database | GrowingResults
+            | Drops => false,
         }
     }
 
@@ -72,7 +73,7 @@ impl Feature {
         match self {
             Knowledge | History | Hosts | MeasuredCosts | Database => false,
             Steps | ContextChanges | Gates | Kinds | Resources | Records | RecordConflicts | Provider
-            | CallFailures | Faults | Backlog | Phases | Behavior | GrowingResults => true,
+            | CallFailures | Faults | Backlog | Phases | Behavior | GrowingResults | Drops => true,
         }
     }
 
@@ -83,7 +84,7 @@ impl Feature {
         match self {
             Steps | ContextChanges | Gates | Records | Knowledge | Provider => true,
             Kinds | Resources | RecordConflicts | CallFailures | Faults | Backlog | Phases | History
-            | Behavior | Hosts | MeasuredCosts | Database | GrowingResults => false,
+            | Behavior | Hosts | MeasuredCosts | Database | GrowingResults | Drops => false,
         }
     }
 }
@@ -137,6 +138,7 @@ impl Features {
     pub fn with_behavior(self, behavior: &Behavior) -> Features {
         self.with(Feature::Behavior, !behavior.is_empty())
             .with(Feature::Hosts, behavior.hosts.is_some())
+            .with(Feature::Drops, behavior.failover.has_heartbeats)
             .with_results(&behavior.results)
     }
 

@@ -15,7 +15,10 @@ impl Kind {
     /// The maximum number of kinds in a run.
     pub const COUNT: usize = 32;
 
-    /// A post on its way to an agent. It is the first of the kinds that precede those of a learning plane.
+    /// An agent's attempt to connect to its coordinator. It is the first of the kinds that precede those of a learning plane.
+    #[doc(hidden)]
+    pub const CONNECT: Kind = Kind(10);
+    /// A post on its way to an agent.
     #[doc(hidden)]
     pub const POST: Kind = Kind(11);
     /// The result of a subagent on its way to its parent.
@@ -33,12 +36,13 @@ impl Kind {
 
     /// These kinds, with their names.
     #[doc(hidden)]
-    pub const OF_FEATURES: [(&'static str, Kind); 5] = [
+    pub const OF_FEATURES: [(&'static str, Kind); 6] = [
         ("post", Kind::POST),
         ("subagent_result", Kind::SUBAGENT_RESULT),
         ("call", Kind::CALL),
         ("invalidate", Kind::INVALIDATE),
         ("write", Kind::WRITE),
+        ("connect", Kind::CONNECT),
     ];
 
     /// The index into tables of kinds.

@@ -159,6 +159,10 @@ pub trait Recorder {
     /// Called when a fault begins or ends.
     fn on_fault(&mut self, _now: SimTime, _begins: bool) {}
 
+    /// Called when an agent without a fault is dropped.
+    #[doc(hidden)]
+    fn on_false_death(&mut self, _now: SimTime) {}
+
     /// Called when a receiver adapts to a new message schema.
     fn on_adapted(&mut self, _now: SimTime) {}
 

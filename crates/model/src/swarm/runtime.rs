@@ -19,6 +19,7 @@
 //! | `posts` | the posts that are on their way |
 //! | `results` | the work for each result and each model call, and the database |
 //! | `faults` | injected failures and repairs |
+//! | `takeover` | the silence of agents and coordinators, connections, and the steps that restart |
 //! | `deadlock` | none: it inspects the others at the end of a run |
 
 pub(crate) mod accounting;
@@ -30,10 +31,11 @@ pub(super) mod execution;
 pub(super) mod faults;
 pub(crate) mod inboxes;
 pub(crate) mod knowledge;
-pub(super) mod messaging;
+pub(crate) mod messaging;
 pub(crate) mod meter;
 mod optional;
 pub(super) mod posts;
 pub(super) mod resources;
 pub(crate) mod results;
+pub(super) mod takeover;
 pub(crate) mod workflows;

@@ -142,7 +142,7 @@ pub struct Task {
     pub is_released: bool,
     /// Whether the instruction for the task has reached its agent. Only the coordination plane uses this flag.
     pub is_instructed: bool,
-    /// The status of a single task. A multi-step workflow has its status in the workflow table.
+    /// The status of a single task or a void step. A multi-step workflow has its status in the workflow table.
     pub(super) status: Fate,
     /// The view under which the agent sees the task's problem.
     view: View,

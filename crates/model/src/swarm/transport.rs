@@ -124,6 +124,11 @@ impl Wire {
         self.transport.retry.wait(attempt, uniform(address.block().draw(0)))
     }
 
+    /// The time after which a sender notices that a message has no answer.
+    pub(super) fn timeout(&self) -> SimDuration {
+        self.transport.retry.timeout
+    }
+
     /// The random draw for the next message of `sender`; `None` if the transport makes no draws.
     fn next_draw(&mut self, sender: usize) -> Option<u64> {
         let (key, number) = self.senders.get_mut(sender)?;

@@ -18,11 +18,21 @@ impl WaitingList {
     }
 
     pub(crate) fn push(&mut self, task: TaskId, priority: u8) {
+        self.queue(priority).push_back(task);
+    }
+
+    /// Adds `task` ahead of those with the same priority.
+    pub(crate) fn push_front(&mut self, task: TaskId, priority: u8) {
+        self.queue(priority).push_front(task);
+    }
+
+    #[inline]
+    fn queue(&mut self, priority: u8) -> &mut VecDeque<TaskId> {
         let index = self.0.partition_point(|(other, _)| *other > priority);
         if self.0.get(index).is_none_or(|(other, _)| *other != priority) {
             self.0.insert(index, (priority, VecDeque::new()));
         }
-        self.0[index].1.push_back(task);
+        &mut self.0[index].1
     }
 
     pub(crate) fn pop(&mut self) -> Option<TaskId> {

@@ -1,5 +1,7 @@
 //! Records the start of a run as frames, for the page's animation.
 
+mod failures;
+
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -29,12 +31,14 @@ const MESSAGE_COUNT_MAX: usize = 3_000;
 const IDLE: u8 = b'0';
 const WORKING: u8 = b'1';
 const WAITING: u8 = b'2';
+const RECONNECTING: u8 = b'3';
+const DOWN: u8 = b'4';
 
 /// The state of a run at evenly spaced times, from zero to `seconds`.
 #[derive(Debug, Serialize)]
 pub(super) struct Animation {
     seconds: f64,
-    /// For each frame, a digit per agent: 0 is idle, 1 works, and 2 waits in the queue of a service.
+    /// For each frame, a digit per agent: 0 is idle, 1 works, 2 waits in the queue of a service, 3 reconnects, and 4 is down.
     agents: Vec<String>,
     services: Vec<Service>,
     /// For each frame, the jobs in the agents' own queues.
@@ -138,6 +142,7 @@ impl Animation {
                 None => (),
             }
         }
+        failures::mark(trace, seconds, &mut states);
         let mut in_progress = vec![0; FRAME_COUNT];
         for task in &trace.tasks {
             count(&mut in_progress[frames(task.released_at, task.completed_at, seconds)]);
@@ -161,7 +166,7 @@ fn shortened(scenario: &Model) -> (Model, f64) {
         None => scenario.workload.task.solve_s_mean(),
     };
     let mut short = scenario.clone();
-    let length = SimDuration::from_s(STEP_COUNT * step_s.max(0.01));
+    let length = failures::bring_forward(&mut short, SimDuration::from_s(STEP_COUNT * step_s.max(0.01)));
     let length = scenario.horizon.duration.map_or(length, |duration| duration.min(length));
     short.horizon.duration = scenario.horizon.duration.map(|_| length);
     short.horizon.warm_up = Some(SimDuration::ZERO);
@@ -271,6 +276,24 @@ topology = [{ name = "hub", coordination.hub = { cores = 1, result = "100 ms" } 
         assert!(last.bytes().filter(|state| *state == WAITING).count().abs_diff(queue as usize) < 20);
         assert!((990..=1_000).contains(&many.in_progress[FRAME_COUNT - 1]), "{:?}", many.in_progress);
         assert!((560..=600).contains(&many.completed[FRAME_COUNT - 1]), "{:?}", many.completed);
+    }
+
+    #[test]
+    fn a_late_fault_is_brought_forward_and_shows_who_is_down_and_who_reconnects() {
+        let with_fault = |fault: &str| {
+            let text = HUB.replace("name = \"hub\",", "name = \"hub\", takeover = \"5 s\",");
+            let text = format!("{text}fault = [{{ {fault}, at = \"5 min\", duration = \"20 s\" }}]");
+            Animation::of(&Model::from_text(&text).unwrap(), 0, 20).unwrap()
+        };
+        // The fault lasts from second 15 to second 35 of 80.
+        let count = |animation: &Animation, second: usize, state: u8| {
+            animation.agents[3 * second].bytes().filter(|own| *own == state).count()
+        };
+        let agents = with_fault("of = \"agents\", share = \"25 %\"");
+        assert_eq!([10, 30, 40].map(|second| count(&agents, second, DOWN)), [0, 5, 0]);
+        let hub = with_fault("of = \"hub\"");
+        assert_eq!([10, 30, 79].map(|second| count(&hub, second, RECONNECTING)), [0, 20, 0]);
+        assert_eq!(count(&hub, 30, DOWN), 0);
     }
 
     #[test]

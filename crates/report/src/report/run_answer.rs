@@ -105,7 +105,8 @@ fn add_topology(form: &mut Form, swept: &SweepStudy<'_>, topology: usize, has_re
     } else {
         add_notes(form, &first, topology, has_reuse)?;
     }
-    form.add(notes::of_binding(&first, topology));
+    form.add(notes::of_faults(swept, topology));
+    form.add(notes::of_random_choice(&first, topology).or_else(|| notes::of_binding(&first, topology)));
     Some(())
 }
 

@@ -35,7 +35,7 @@ pub struct FaultFile {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mttr: Option<SimDuration>,
     /// If true, the target stalls: its work pauses, and resumes after the repair. Arrivals and timeouts continue. A
-    /// stalled lock or pool grants no unit. Default: false.
+    /// stalled lock or pool grants no unit, and lookups wait for a stalled store. Default: false.
     #[serde(default)]
     pub keeps_work: bool,
     /// Instead of crashing, the target runs at this fraction of its normal speed.

@@ -5,9 +5,8 @@ use std::num::NonZeroU32;
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::quantities::{Positive, Share, listed};
 use ceiling_core::random::Distribution;
-use ceiling_model::coordination::CoordinationVisitor;
 use ceiling_model::internal::DATABASE;
-use ceiling_model::swarm::{Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+use ceiling_model::swarm::{FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 
 use super::samplers::with_samplers;
 use crate::Topology;
@@ -158,7 +157,7 @@ pub(super) fn target(
         ("coordinator", "") => Some(FaultTarget::Coordinator(None)),
         ("agents", "") => Some(FaultTarget::Agents(fault.share.map_or(1.0, Share::get))),
         ("wire", "") => Some(FaultTarget::Wire),
-        ("store", "") if topologies.iter().any(has_store) => Some(FaultTarget::Store),
+        ("store", "") if topologies.iter().any(Topology::has_store) => Some(FaultTarget::Store),
         ("store", "") => reject(
             "no topology has a store".to_owned(),
             "remove the fault, or add `learning.shared_store = {}` to a topology".to_owned(),
@@ -200,28 +199,9 @@ pub(super) fn target(
     }
 }
 
-fn has_store(topology: &Topology) -> bool {
-    struct StoreCount;
-    impl ceiling_model::learning::LearningVisitor for StoreCount {
-        type Outcome = usize;
-        fn visit<L: ceiling_model::swarm::Learning + Clone>(self, plane: &L) -> usize {
-            plane.stores(1).len()
-        }
-    }
-    topology.learning.accept(StoreCount) > 0
-}
-
 /// Returns the names of the coordinators of all topologies, sorted and without duplicates.
 fn coordinator_names(topologies: &[Topology]) -> Vec<&'static str> {
-    struct Names;
-    impl CoordinationVisitor for Names {
-        type Outcome = Vec<&'static str>;
-        fn visit<C: Coordination + Clone>(self, plane: &C) -> Self::Outcome {
-            plane.coordinators(1).iter().map(|shape| shape.name).collect()
-        }
-    }
-    let mut names: Vec<&str> =
-        topologies.iter().flat_map(|topology| topology.coordination.accept(Names)).collect();
+    let mut names: Vec<&str> = topologies.iter().flat_map(|topology| topology.coordinator_names(1)).collect();
     names.sort_unstable();
     names.dedup();
     names

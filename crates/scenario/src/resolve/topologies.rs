@@ -62,6 +62,7 @@ pub(super) fn topology(
     let learning = with_samplers(plane, findings, files, |samplers| topology.learning.prepare(samplers));
     Topology {
         name: topology.name.clone(),
+        failover: super::failover::of_topology(file, index, coordination.coordinator_count(1) > 0, findings),
         coordination,
         assignment: assignment(file, index, findings),
         context_flow: context_flow(file, index, findings),

@@ -7,6 +7,7 @@ use ceiling_model::swarm::{AgentId, ContextAge, Decision, Fate, Packet, Recorder
 use super::StandardRecorder;
 use crate::agent_time::Waste;
 use crate::counters::GateVisits;
+use crate::delays::Ending;
 use crate::latency_record::LatencyRecord;
 
 impl StandardRecorder {
@@ -104,6 +105,7 @@ impl Recorder for StandardRecorder {
         }
         if let Some(completions) = &mut self.completions {
             completions.count(now);
+            completions.tasks.note(now, task, Ending::Completed);
         }
         if let Some(timeline) = &mut self.timeline {
             timeline.count_completed(now);
@@ -126,6 +128,7 @@ impl Recorder for StandardRecorder {
     }
 
     fn on_censored(&mut self, now: SimTime, task: &Task) {
+        self.completions.iter_mut().for_each(|all| all.tasks.note(now, task, Ending::Unfinished));
         // The time elapsed so far is a lower bound on the latency.
         if self.window.contains(task.released_at) {
             self.record_latency(now, task);
@@ -167,6 +170,7 @@ impl Recorder for StandardRecorder {
     }
 
     fn on_lost(&mut self, now: SimTime, task: &Task, fate: Fate) {
+        self.completions.iter_mut().for_each(|all| all.tasks.note(now, task, Ending::Lost));
         self.losses.ended_count += u64::from(self.window.contains(now));
         self.backlog.iter_mut().for_each(|backlog| backlog.note_ended(now, task, fate));
         self.agent_time.iter_mut().for_each(|time| time.note_failed_job(task));
@@ -257,6 +261,10 @@ impl Recorder for StandardRecorder {
         if self.window.contains(now) {
             self.losses.redone_ns += u128::from(spent.as_ns());
         }
+    }
+
+    fn on_false_death(&mut self, now: SimTime) {
+        self.losses.false_death_count += u64::from(self.window.contains(now));
     }
 
     fn on_adapted(&mut self, _now: SimTime) {

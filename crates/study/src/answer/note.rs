@@ -16,8 +16,8 @@ use self::gap::Gap;
 use self::table::table;
 use crate::analysis::{Estimate, ScalingTable};
 use crate::judge::{
-    Caveat, DeadlockedRuns, DecidingDefault, Effect, ForecastChecks, NextLimit, Plateau, Rank, Recovery,
-    Support, Unlimited,
+    AfterFaults, Caveat, DeadlockedRuns, DecidingDefault, Effect, ForecastChecks, NextLimit, Plateau, Rank,
+    Recovery, Support, Unlimited,
 };
 use crate::search::Level;
 
@@ -102,6 +102,10 @@ table! {
         Rejections { agent_count: u32, at: Option<String>, ratio: f64 } => "rejections", Rank::Warning, Effect::Ratio(*ratio);
         /// Work waits at a busy agent by default.
         EarlyBinding { has_idle_assignment: bool } => "early_binding", Rank::Ranking, Effect::Unknown;
+        /// What the faults have done in one combination of a sweep.
+        AfterFaultsAt { after: AfterFaults, at: String } => "after_faults_at", Rank::Alarm, Effect::Ratio(after.delayed_ratio);
+        /// Peers choose at random and never pass work on, so this fraction of the latency is a wait for a busy agent.
+        RandomChoice { ratio: f64 } => "random_choice", Rank::Warning, Effect::Ratio(*ratio);
 
         // Self-hosted models.
 
@@ -244,6 +248,15 @@ impl Note {
     /// Whether the note follows those that only one command adds to a verdict.
     pub fn is_closing(&self) -> bool {
         matches!(self, Note::RangeOfCostAndTime { .. } | Note::Caveat { caveat: Caveat::NoDeadlockSeen(_) })
+    }
+
+    /// Whether it is part of the answer to a question about faults, so that no form omits it.
+    pub fn is_of_faults(&self) -> bool {
+        matches!(
+            self,
+            Note::AfterFaultsAt { .. }
+                | Note::Caveat { caveat: Caveat::AfterFaults(_) | Caveat::FaultAssumption(_) }
+        )
     }
 }
 

@@ -10,6 +10,7 @@
 mod beyond_measured;
 mod caveat;
 mod doubt;
+mod faults;
 mod forecast;
 mod limits;
 mod needs;
@@ -26,6 +27,7 @@ use crate::run::{QueueLoad, RunResult, queue_loads};
 pub use beyond_measured::BeyondMeasured;
 pub use caveat::Caveat;
 pub use doubt::Doubt;
+pub use faults::{AfterFaults, FaultAssumption};
 pub use forecast::{CheckedLoad, ForecastChecks, Reach, contesting};
 pub use limits::{LimitCheck, Standing, is_of_cost};
 pub use needs::{Need, NeedSubject};

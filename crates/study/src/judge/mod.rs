@@ -20,15 +20,17 @@ pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
 pub use extrapolation::Extrapolation;
 pub use judgement::{
-    BeyondMeasured, Caveat, CheckedLoad, Doubt, ForecastChecks, Judgement, LimitCheck, Need, NeedSubject,
-    Reach, Sample, Standing, Support, Violation, contesting, is_of_cost, judge,
+    AfterFaults, BeyondMeasured, Caveat, CheckedLoad, Doubt, FaultAssumption, ForecastChecks, Judgement,
+    LimitCheck, Need, NeedSubject, Reach, Sample, Standing, Support, Violation, contesting, is_of_cost,
+    judge,
 };
 pub use long_quotas::LongQuotas;
 pub use outlook::{NextLimit, Outlook, Unlimited, allowed_utilization};
 pub use plateau::Plateau;
 pub use rank::{Effect, Rank};
 pub use recovery::{
-    Collapse, CollapseCause, Course, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall,
+    Collapse, CollapseCause, Course, Cure, LoadUnit, Obstacle, Recovery, RecoveryOutcome, SilenceAssumption,
+    Stall,
 };
 pub use session_start::SessionStart;
 pub use stored_caveat::{INPUT, REQUESTS_FAILED, StoredCaveat, StoredHeading};

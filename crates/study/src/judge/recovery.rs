@@ -38,6 +38,19 @@ pub struct Recovery {
     pub load: f64,
     /// What the runs at that load show.
     pub outcome: RecoveryOutcome,
+    /// What the result assumes about the silence that the stall causes.
+    pub assumption: Option<SilenceAssumption>,
+}
+
+/// What a test of recovery assumes about the agents of a coordinator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SilenceAssumption {
+    /// The topology has no `takeover`.
+    NoDrops,
+    /// It has no `connect`.
+    FreeReconnects,
+    /// An attempt that its agent has abandoned still costs `connect`.
+    CostlyAttempts,
 }
 
 /// The result of a test of recovery.

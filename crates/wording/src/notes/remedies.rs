@@ -42,6 +42,9 @@ pub(super) fn against_small_quota(keys: &[String], has_fallback: bool) -> String
     format!("Raise {}, {others}.", keys.join(" or "))
 }
 
+pub(super) const RANDOM_CHOICE: &str =
+    "Each job waits for a random agent, even if others are idle. With `forwards`, busy agents pass it on.";
+
 pub(super) fn early_binding(has_idle_assignment: bool) -> String {
     let remedy = match has_idle_assignment {
         true => "set `assignment = \"any_idle\"`",

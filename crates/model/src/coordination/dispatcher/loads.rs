@@ -93,6 +93,11 @@ impl LoadTree {
         }
     }
 
+    /// The load of `agent`; 0 in an empty tree.
+    pub(super) fn get(&self, agent: u32) -> u32 {
+        self.nodes.get(agent as usize + self.nodes.len() / 2).map_or(0, |node| node.load)
+    }
+
     pub(super) fn change(&mut self, agent: u32, change: impl Fn(u32) -> u32) {
         let mut node = agent as usize + self.nodes.len() / 2;
         self.nodes[node].load = change(self.nodes[node].load);

@@ -18,29 +18,37 @@ impl EventSpine {
         self.parameters.is_kafka() && fabric.assignment() == Assignment::Fixed
     }
 
-    /// The member that gets the event for `task`.
+    /// The member that gets the event for `task`, unless it is dropped.
     pub(super) fn consumer<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> AgentId {
-        let usual =
-            if fabric.task(task).step().is_some() { partner(task, fabric) } else { fabric.home(task) };
-        if !self.has_consumer_groups(fabric)
-            || fabric.is_gate(usual)
-            || fabric.agent_of_subagent(task).is_some()
-        {
-            return usual;
+        let Some(partition) = self.consumed_partition(task, fabric) else {
+            return if fabric.task(task).step().is_some() {
+                partner(task, fabric)
+            } else {
+                fabric.home(task)
+            };
+        };
+        let Team { first, count } = fabric.teams()[usize::from(fabric.role(task))];
+        AgentId(first + partition % count)
+    }
+
+    /// The partition whose consumer gets the event for `task`, if a partition decides that.
+    #[inline]
+    pub(super) fn consumed_partition<P: Ports>(&self, task: TaskId, fabric: &Fabric<P>) -> Option<u32> {
+        if !self.has_consumer_groups(fabric) || fabric.agent_of_subagent(task).is_some() {
+            return None;
         }
         let Team { first, count } = fabric.teams()[usize::from(fabric.role(task))];
         let partition_count = self.parameters.partitions.get();
         // With enough partitions, each closed-loop client has its own.
-        if count <= partition_count && fabric.source() != Source::Open {
-            return usual;
+        if fabric.is_gate(AgentId(first)) || (count <= partition_count && fabric.source() != Source::Open) {
+            return None;
         }
-        let partition = match fabric.task(task).client() {
+        Some(match fabric.task(task).client() {
             Task::NO_CLIENT => {
                 let key = mixed(fabric.conversation_key(task), fabric.role(task).into());
                 below(key, partition_count.into()) as u32
             }
             client => client % partition_count,
-        };
-        AgentId(first + partition % count)
+        })
     }
 }

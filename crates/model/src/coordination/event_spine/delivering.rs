@@ -32,6 +32,9 @@ impl EventSpine {
                 let bytes = Message::length(self.parameters.final_bytes);
                 fabric.reply(Message::new(from, StationId::CLIENT, task, bytes, FINAL));
             }
+            Binding::To(member) if !self.binds_late && fabric.is_dropped(member) => {
+                fabric.restart_later(task, member);
+            }
             Binding::To(member) => self.deliver(member, task, fabric),
             Binding::Incomplete => unreachable!("only events that start a step become visible"),
             Binding::Unbound => {
@@ -56,7 +59,12 @@ impl EventSpine {
         let from = Party::Station(self.partitions[self.partition(task, fabric)].station);
         let bytes = self.delivery_bytes(task, fabric);
         self.begin_record_transit(task, fabric);
+        fabric.entrust(task);
         let event = self.events.get_mut(task);
+        if fabric.can_drop() {
+            // A member that takes over gets events that are older than its last, or from another partition.
+            event.number = event.number.max(self.subscriptions.last_sent(member) + 1);
+        }
         let delivery = self.subscriptions.send(member, task, event.number);
         event.previous = delivery.previous;
         let is_in_order = delivery.previous < delivery.number || self.parameters.orders_records;
@@ -65,7 +73,7 @@ impl EventSpine {
     }
 
     /// Queues a job to send an event whose member was chosen after the append.
-    fn queue_delivery<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+    pub(super) fn queue_delivery<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
         let bytes = self.delivery_bytes(task, fabric);
         let demand = self.send(fabric.costs(), bytes);
         let agent = fabric.task(task).agent().expect("an event is assigned to a member before it is sent");

@@ -45,6 +45,11 @@ impl Subscriptions {
         Delivery { task, number, previous: std::mem::replace(&mut cursor.sent, number) }
     }
 
+    /// The number of the last event that was sent to `member`.
+    pub(super) fn last_sent(&self, member: AgentId) -> u64 {
+        self.cursors[member.index()].sent
+    }
+
     /// Buffers a delivery that has arrived at `member`.
     pub(super) fn receive(&mut self, member: AgentId, delivery: Delivery) {
         self.held.insert((member, delivery.previous), delivery);

@@ -13,6 +13,7 @@ impl DescribedCoordination for EventSpineParameters {
         assigns_single_tasks: false,
         has_agent_queues: false,
         has_shards: false,
+        replaces_coordinators: false,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,
@@ -37,6 +38,7 @@ impl DescribedCoordination for EventSpineParameters {
             ignores_priority: true,
             has_messages: true,
             scales_agents: false,
+            chooses_at_random: false,
             feedback: None,
         }
     }

@@ -55,6 +55,7 @@ impl EventSpine {
         let is_ready = self.binds_late && !fabric.is_gate(agent);
         let done_record = self.ordered_record(task, fabric);
         if Self::is_end(task, fabric) {
+            fabric.accept_result(task);
             let ready = is_ready.then(|| fabric.split(task));
             fabric.let_go(task);
             self.events.insert(task, None);

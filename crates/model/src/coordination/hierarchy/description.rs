@@ -15,6 +15,7 @@ impl DescribedCoordination for HierarchyParameters {
         assigns_single_tasks: false,
         has_agent_queues: false,
         has_shards: false,
+        replaces_coordinators: false,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,
@@ -43,6 +44,7 @@ impl DescribedCoordination for HierarchyParameters {
             ignores_priority: false,
             has_messages: true,
             scales_agents: false,
+            chooses_at_random: false,
             feedback: None,
         }
     }

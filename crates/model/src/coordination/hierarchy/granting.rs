@@ -258,12 +258,15 @@ impl Hierarchy {
         let Request { tasks, instructed_count, .. } = &mut self.requests[request as usize];
         state.open_request_count -= 1;
         if self.is_pooled {
-            let batch_count = if is_combined { tasks.len().min(queue.idle.len()) } else { 0 };
-            *instructed_count = batch_count;
-            state.incoming_count += (tasks.len() - batch_count) as u32;
-            for (task, agent) in tasks.iter().zip(queue.idle.drain(..batch_count)) {
-                fabric.assign(*task, agent);
+            *instructed_count = 0;
+            while is_combined
+                && *instructed_count < tasks.len()
+                && let Some(agent) = queue.take_idle(fabric)
+            {
+                fabric.assign(tasks[*instructed_count], agent);
+                *instructed_count += 1;
             }
+            state.incoming_count += (tasks.len() - *instructed_count) as u32;
         } else {
             let batch_count = if is_combined { state.held.len().min(quota as usize) } else { 0 };
             *instructed_count = batch_count;

@@ -181,7 +181,8 @@ impl Coordination for Hierarchy {
                 self.use_permits(hub, fabric);
             }
             REQUEST | GRANT => self.forward(hub, message, fabric),
-            SUMMARY | HEARTBEAT => (),
+            SUMMARY => (),
+            HEARTBEAT => self.hubs.on_handled(message, fabric),
             SUBMIT if self.is_pooled => self.end_submit(message, fabric),
             _ => {
                 if self.will_be_idle(&message) {
@@ -210,6 +211,27 @@ impl Coordination for Hierarchy {
     fn on_available<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
         self.hubs.on_available(agent, fabric);
         self.use_permits(self.hubs.hub_of_member(agent), fabric);
+    }
+
+    fn connect_demand<P: Ports>(&self, connect: &Message, fabric: &Fabric<P>) -> SimDuration {
+        self.hubs.connect_demand(connect, fabric)
+    }
+
+    fn on_dropped<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        self.hubs.on_dropped(agent, fabric);
+    }
+
+    fn on_readmitted<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        self.hubs.on_readmitted(agent, fabric);
+    }
+
+    fn restart<P: Ports>(&mut self, task: TaskId, former: AgentId, fabric: &mut Fabric<P>) {
+        let leaf = self.hubs.restart_at_hub(task, former, fabric);
+        self.use_permits(leaf, fabric);
+    }
+
+    fn on_discarded<P: Ports>(&mut self, agent: AgentId, _was_reported: bool, fabric: &mut Fabric<P>) {
+        self.on_available(agent, fabric);
     }
 
     fn on_timer_fired<P: Ports>(&mut self, timer: Timer, fabric: &mut Fabric<P>) {

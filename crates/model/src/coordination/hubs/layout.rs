@@ -48,6 +48,16 @@ pub trait Layout: Clone {
 
     /// Holds the instruction for `task` until the hub has a permit.
     fn hold(&mut self, _hub: usize, _task: TaskId) {}
+
+    /// Gives the agents and gates of `hub` to other hubs. Returns `false` if none can take them.
+    #[doc(hidden)]
+    fn leave<P: Ports>(&mut self, _hub: usize, _fabric: &Fabric<P>) -> bool {
+        false
+    }
+
+    /// Lets a hub that has left take the agents of the next one that leaves.
+    #[doc(hidden)]
+    fn rejoin(&mut self, _hub: usize) {}
 }
 
 /// The cost of a hand-off between hubs, in addition to `send` and `handle`.

@@ -44,10 +44,17 @@ pub struct HubParameters {
     /// replaces `result` and `per_agent`, and `cores` is the number of concurrent calls. Default: no supervisor.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub supervisor: Option<SupervisorParameters>,
-    /// Interval at which each agent sends a heartbeat. Default: no heartbeats.
+    /// Interval at which each agent sends a heartbeat. The topology's `takeover` is their timeout. Default: no heartbeats.
     pub heartbeat_interval: Option<SimDuration>,
     /// CPU time to process a heartbeat, in addition to `handle`. Default: 0 s (assumed).
     pub heartbeat: Distribution<SimDuration>,
+    /// CPU time to admit an agent that reconnects after a crash or a drop, in addition to `handle` and `send`. An attempt
+    /// that its agent has abandoned costs as much. Default: 0 s (assumed).
+    #[serde(skip_serializing_if = "is_free")]
+    pub connect: Distribution<SimDuration>,
+    /// Memory for each connected agent, which counts in `state_bytes`. Default: 0 B.
+    #[serde(skip_serializing_if = "is_empty")]
+    pub connection_bytes: Bytes,
     /// CPU time for the hub to handle any message. Default: the same as for agent inboxes.
     pub handle: Option<SimDuration>,
     /// CPU time for the hub to send any message. Default: the same as for agent inboxes.
@@ -72,6 +79,15 @@ fn is_zero_duration(duration: &SimDuration) -> bool {
     duration.is_zero()
 }
 
+fn is_free(demand: &Distribution<SimDuration>) -> bool {
+    *demand == Distribution::Constant(SimDuration::ZERO)
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes references")]
+fn is_empty(bytes: &Bytes) -> bool {
+    bytes.get() == 0
+}
+
 /// How the hub sends instructions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
@@ -91,6 +107,13 @@ impl HubParameters {
                 "heartbeat_interval",
                 message,
                 "use a duration greater than zero, or remove the key to disable heartbeats",
+            ));
+        }
+        if self.connection_bytes.get() > 1 << 30 {
+            return Some((
+                "connection_bytes",
+                "a connection needs more than 1 GiB",
+                "state the memory of one connection",
             ));
         }
         if self.serial.is_some() && self.discipline == Discipline::ProcessorSharing {
@@ -122,6 +145,7 @@ impl HubParameters {
         let (key, message, help) = self.validation_error()?;
         let key = match key {
             "heartbeat_interval" => "hub.heartbeat_interval",
+            "connection_bytes" => "hub.connection_bytes",
             "result" => "hub.result",
             "serial" => "hub.serial",
             "supervisor.longest" => "hub.supervisor.longest",
@@ -146,6 +170,8 @@ impl Default for HubParameters {
             supervisor: None,
             heartbeat_interval: None,
             heartbeat: Distribution::Constant(SimDuration::ZERO),
+            connect: Distribution::Constant(SimDuration::ZERO),
+            connection_bytes: Bytes::new(0),
             handle: None,
             send: None,
             queue_places: None,

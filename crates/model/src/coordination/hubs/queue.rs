@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use ceiling_core::kernel::SimDuration;
 
-use crate::swarm::AgentId;
 use crate::swarm::waiting_list::WaitingList;
+use crate::swarm::{AgentId, Fabric, Ports};
 
 /// The state of one hub.
 #[derive(Clone, Debug, Default)]
@@ -20,4 +20,13 @@ pub(in crate::coordination) struct HubQueue {
     pub(super) agents_cpu: SimDuration,
     /// The length of the supervisor's history of single tasks.
     pub(super) history_tokens: u32,
+}
+
+impl HubQueue {
+    /// Removes the longest idle agent that is not absent.
+    #[inline]
+    pub(in crate::coordination) fn take_idle<P: Ports>(&mut self, fabric: &mut Fabric<P>) -> Option<AgentId> {
+        std::iter::from_fn(|| self.idle.pop_front())
+            .find(|agent| !fabric.set_aside_if(fabric.is_absent(*agent), *agent))
+    }
 }

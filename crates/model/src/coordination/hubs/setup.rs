@@ -21,6 +21,7 @@ impl<L: Layout> Hubs<L> {
             serial: parameters.serial.as_ref().map(|distribution| make("serial", distribution)),
             instruction: make("instruction", &parameters.instruction),
             heartbeat: make("heartbeat", &parameters.heartbeat),
+            connect: make("connect", &parameters.connect),
             supervisor: parameters
                 .supervisor
                 .as_ref()

@@ -140,9 +140,9 @@ impl<L: Layout> Hubs<L> {
         let agent = self.dispatcher.reserve(group, partner, fabric).or_else(|| {
             let own = idle_agent.filter(|own| match partner {
                 Some(partner) => partner == *own,
-                None => self.dispatcher.group_of(*own) == group && !fabric.has_turns(*own),
+                None => self.dispatcher.group_of(*own) == group && !fabric.is_unavailable(*own),
             })?;
-            self.dispatcher.lower_load(own);
+            partner.inspect(|_| self.dispatcher.lower_load(own));
             idle_agent.take()
         });
         let Some(agent) = agent else { return Binding::NoneIdle(partner) };
@@ -212,7 +212,12 @@ impl<L: Layout> Hubs<L> {
         if !has_partner && self.dispatcher.has_role(home, fabric.role(task)) {
             return home;
         }
-        self.hub_of_member(partner(task, fabric))
+        let partner = partner(task, fabric);
+        let hub = self.hub_of_member(partner);
+        if fabric.has_dropped_agents() && !self.dispatcher.has_role(hub, fabric.role(task)) {
+            return fabric.other_agent(task, partner, 0).map_or(hub, |other| self.hub_of_member(other));
+        }
+        hub
     }
 
     /// Completes a hand-off when its visit ends. The step starts, or waits for other hand-offs or for an agent.
@@ -237,11 +242,19 @@ impl<L: Layout> Hubs<L> {
             return;
         }
         fabric.end_visit(task);
+        let is_queued = matches!(binding, Binding::NoneIdle(_) | Binding::Incomplete);
+        if is_queued && fabric.can_drop() && !self.dispatcher.has_role(hub, fabric.role(task)) {
+            // The hub has lost its agents of the role since the visit began.
+            if let Binding::NoneIdle(partner) = binding {
+                self.dispatcher.unbind(partner);
+            }
+            return fabric.restart_later(task, fabric.home(task));
+        }
         let group = self.dispatcher.group(hub, fabric.role(task));
         let partner = match binding {
             Binding::Reserved(_) => return self.instruct(task, fabric),
             Binding::NoPermit(_) => return self.hold(hub, task, fabric),
-            Binding::NoneIdle(partner) => partner,
+            Binding::NoneIdle(partner) => self.dispatcher.unless_dropped(partner, fabric),
             Binding::OtherHub(_) | Binding::Incomplete => self.dispatcher.bind(task, group, fabric),
         };
         if let Some(agent) = self.dispatcher.reserve(group, partner, fabric) {

@@ -14,6 +14,7 @@ impl DescribedCoordination for PointToPointParameters {
         assigns_single_tasks: false,
         has_agent_queues: true,
         has_shards: false,
+        replaces_coordinators: false,
         can_pile_up_messages: true,
         poll_kinds: &["poll"],
         reports_fetches: false,
@@ -39,6 +40,7 @@ impl DescribedCoordination for PointToPointParameters {
             ignores_priority: false,
             has_messages: true,
             scales_agents: false,
+            chooses_at_random: false,
             feedback: (self.watch != Watch::RoleStanding).then_some(StrategyLoop {
                 kind: LoopKind::Polling,
                 key: "poll_interval",

@@ -13,6 +13,7 @@ impl DescribedCoordination for ShardedHubParameters {
         assigns_single_tasks: false,
         has_agent_queues: false,
         has_shards: true,
+        replaces_coordinators: true,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,
@@ -41,6 +42,7 @@ impl DescribedCoordination for ShardedHubParameters {
             ignores_priority: false,
             has_messages: true,
             scales_agents: false,
+            chooses_at_random: false,
             feedback: None,
         }
     }

@@ -3,6 +3,8 @@
 //! A point's position depends only on its shard and its index, and an agent's position only on its ID. Adding shards or
 //! agents therefore moves no existing position.
 
+use std::collections::BTreeSet;
+
 use ceiling_core::random::{Address, Purpose};
 use rand::Rng;
 
@@ -27,6 +29,11 @@ impl Ring {
         }
         points.sort_unstable();
         Ring { points, seed }
+    }
+
+    /// Removes the points of `shards`.
+    pub(super) fn remove(&mut self, shards: &BTreeSet<u32>) {
+        self.points.retain(|(_, shard)| !shards.contains(shard));
     }
 
     /// Returns the shard of the first point at or after the agent's hash.

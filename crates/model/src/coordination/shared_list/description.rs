@@ -17,6 +17,7 @@ impl DescribedCoordination for SharedListParameters {
         assigns_single_tasks: false,
         has_agent_queues: false,
         has_shards: false,
+        replaces_coordinators: false,
         can_pile_up_messages: false,
         poll_kinds: &[],
         reports_fetches: false,
@@ -43,6 +44,7 @@ impl DescribedCoordination for SharedListParameters {
             ignores_priority: false,
             has_messages: false,
             scales_agents: false,
+            chooses_at_random: false,
             feedback: shares_jobs.then_some(StrategyLoop {
                 kind: LoopKind::Claims,
                 key: "claim_delay",

@@ -52,6 +52,13 @@ impl OpenJobs {
         self.entries[task.index()] = Some(Entry { role, priority, position, seen_at: None });
     }
 
+    /// Like [`OpenJobs::add`], but ahead of the jobs that are no choice yet.
+    pub(super) fn add_first(&mut self, task: TaskId, role: u16, priority: u8) {
+        self.add(task, role, priority);
+        let later = &mut self.list(role, priority).later;
+        later.rotate_right(later.len().min(1));
+    }
+
     /// The jobs among which an agent of `role` chooses now.
     pub(super) fn choices(&mut self, role: u16, now: SimTime) -> &[TaskId] {
         while let Some((seen_at, task)) = self.claimed.pop_front_if(|(seen_at, _)| *seen_at <= now) {

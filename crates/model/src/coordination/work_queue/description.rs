@@ -14,6 +14,7 @@ impl DescribedCoordination for WorkQueueParameters {
         assigns_single_tasks: false,
         has_agent_queues: false,
         has_shards: false,
+        replaces_coordinators: false,
         can_pile_up_messages: false,
         poll_kinds: &["empty"],
         reports_fetches: true,
@@ -54,6 +55,7 @@ impl DescribedCoordination for WorkQueueParameters {
             ignores_priority: false,
             has_messages: true,
             scales_agents: self.scaling.is_some(),
+            chooses_at_random: false,
             feedback: match self.lease {
                 Some(time) => Some(StrategyLoop { kind: LoopKind::Leases, key: "lease", time }),
                 None => shares_jobs.then_some(StrategyLoop {

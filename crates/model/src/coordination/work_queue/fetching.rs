@@ -2,13 +2,25 @@
 
 use ceiling_core::kernel::{SimDuration, SimTime};
 
-use super::{FETCH, Fetch, LEASE_TIMER, LONG_POLL_TIMER, POLL_TIMER, WorkQueue, sender, timer};
+use super::{FETCH, Fetch, LEASE_TIMER, LONG_POLL_TIMER, POLL_TIMER, WorkQueue, receiver, sender, timer};
 use crate::swarm::{AgentId, Fabric, Message, Owner, Part, Party, Ports, TaskId, Timer};
 
 impl WorkQueue {
-    /// Sends a fetch request, unless the agent is not running or has turns, or the autoscaler stops it.
+    /// Counts a job of `agent` as ended. After the last of its batch, the agent fetches more.
+    pub(super) fn end_job<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        let worker = self.workers.get_mut(agent);
+        worker.unfinished_count -= 1;
+        if worker.unfinished_count == 0 {
+            self.request_work(agent, fabric);
+        }
+    }
+
+    /// Sends a fetch request, unless the agent is not running or is unavailable, or the autoscaler stops it.
     pub(super) fn request_work<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
-        if self.is_up(agent) && !fabric.set_aside_if_in_turns(agent) && !self.stop_if_surplus(agent, fabric) {
+        if self.is_up(agent)
+            && !fabric.set_aside_if_unavailable(agent)
+            && !self.stop_if_surplus(agent, fabric)
+        {
             self.fetch(agent, fabric);
         }
     }
@@ -35,7 +47,9 @@ impl WorkQueue {
     pub(super) fn begin_fetch<P: Ports>(&mut self, fetch: &Message, fabric: &mut Fabric<P>) -> SimDuration {
         let agent = sender(fetch);
         fabric.note_idle(agent, Part::PollGap);
-        self.take_batch(agent, fabric);
+        if !fabric.is_disconnected(agent) {
+            self.take_batch(agent, fabric);
+        }
         let worker = self.workers.get(agent);
         let lookup = fabric.sample_beat(&self.take, agent.inbox().0, worker.fetch_count.into());
         let bytes = match (worker.batch.is_empty(), self.parameters.fetch) {
@@ -109,6 +123,9 @@ impl WorkQueue {
             }
             return self.deliver(agent, fabric);
         }
+        if fabric.set_aside_if(fabric.is_disconnected(agent), agent) {
+            return;
+        }
         if matches!(self.parameters.fetch, Fetch::Poll(_)) {
             return self.reply_empty(agent, fabric);
         }
@@ -139,7 +156,7 @@ impl WorkQueue {
 
     /// Handles a delivered batch, whose jobs the agent runs sequentially.
     pub(super) fn on_delivered<P: Ports>(&mut self, delivery: &Message, fabric: &mut Fabric<P>) {
-        let agent = AgentId(delivery.to.0 / 2);
+        let agent = receiver(delivery);
         if fabric.is_gate(agent) {
             return fabric.decide(delivery.task);
         }

@@ -22,14 +22,14 @@ pub(super) struct Waiting {
 }
 
 impl Waiting {
-    pub(super) fn put(&mut self, task: TaskId, priority: u8, bytes: u32, now: SimTime) {
+    /// Records the size and the time of a job that is enqueued.
+    pub(super) fn note_put(&mut self, task: TaskId, bytes: u32, now: SimTime) {
         if self.since.len() <= task.index() {
             self.since.resize(task.index() + 1, SimTime::ZERO);
             self.bytes.resize(task.index() + 1, 0);
         }
         self.bytes[task.index()] = bytes;
         self.since[task.index()] = now;
-        self.waiting.push(task, priority);
     }
 
     /// How long the oldest job has waited.

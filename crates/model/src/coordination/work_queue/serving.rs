@@ -8,6 +8,7 @@ use ceiling_core::kernel::SimDuration;
 
 use super::{DELIVER, DONE, EMPTY, FINAL, PUT, WorkQueue};
 use crate::coordination::claims::Finish;
+use crate::swarm::waiting_list::WaitingList;
 use crate::swarm::{AgentId, Fabric, Message, Party, Ports, StationId, Tag, TaskId};
 
 /// The visits in progress.
@@ -74,9 +75,12 @@ impl WorkQueue {
         (Tag(number), demand)
     }
 
-    /// Marks `task` as finished, and returns whether another copy of its job finished earlier. If not, all other copies
-    /// become redundant.
+    /// Marks `task` as finished, and returns whether it is void, or another copy of its job finished earlier. If not, all
+    /// other copies become redundant.
     fn finish_copy<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) -> bool {
+        if !fabric.accept_result(task) {
+            return true;
+        }
         let finish = self.claims.finish(task);
         let others = if let Finish::First(others) = &finish { others.as_slice() } else { &[] };
         for queue in &mut self.queues {
@@ -148,12 +152,24 @@ impl WorkQueue {
 
     /// Sends a job to a waiting agent, or enqueues it if no agent is waiting.
     pub(super) fn offer<P: Ports>(&mut self, task: TaskId, fabric: &mut Fabric<P>) {
+        self.offer_by(WaitingList::push, task, fabric);
+    }
+
+    /// Like [`WorkQueue::offer`]. `enqueue` adds the job with its priority to the queue.
+    #[inline]
+    pub(super) fn offer_by<P: Ports>(
+        &mut self,
+        enqueue: fn(&mut WaitingList, TaskId, u8),
+        task: TaskId,
+        fabric: &mut Fabric<P>,
+    ) {
         let role = fabric.role(task);
         let Some(agent) = self.workers.take_waiting(role, fabric) else {
             let bytes = self.job_length(task, fabric);
             fabric.retain(bytes);
-            let priority = fabric.task(task).work.priority;
-            self.queues[usize::from(role)].put(task, priority, bytes, fabric.now());
+            let queue = &mut self.queues[usize::from(role)];
+            queue.note_put(task, bytes, fabric.now());
+            enqueue(&mut queue.waiting, task, fabric.task(task).work.priority);
             return self.report_queue(role.into(), fabric);
         };
         fabric.assign(task, agent);
@@ -179,6 +195,7 @@ impl WorkQueue {
 
     /// Sends `agent` its batch. The job that just ended included the CPU time for sending.
     pub(super) fn deliver<P: Ports>(&mut self, agent: AgentId, fabric: &mut Fabric<P>) {
+        self.workers.get(agent).batch.iter().for_each(|task| fabric.entrust(*task));
         let (first, bytes) = (self.workers.get(agent).batch[0], self.batch_length(agent, fabric));
         fabric.reply(Message::new(self.party(), agent.inbox(), first, bytes, DELIVER));
     }

@@ -70,7 +70,8 @@ impl Workers {
         &mut self.all[agent.index()]
     }
 
-    /// Removes and returns the agent of a role that has waited longest for work. One that has turns withdraws its request.
+    /// Removes and returns the agent of a role that has waited longest for work. One that has turns or no
+    /// connection withdraws its request.
     pub(super) fn take_waiting<P: Ports>(&mut self, role: u16, fabric: &mut Fabric<P>) -> Option<AgentId> {
         let role = usize::from(role);
         if self.gates[role].is_some() {
@@ -80,7 +81,7 @@ impl Workers {
             let worker = &mut self.all[agent.index()];
             if worker.wait_number == number
                 && worker.waits_until.take().is_some()
-                && !fabric.set_aside_if_in_turns(agent)
+                && !fabric.set_aside_if(fabric.is_unavailable(agent) || fabric.is_disconnected(agent), agent)
             {
                 return Some(agent);
             }

@@ -186,6 +186,14 @@ impl Directory {
         *version = (*version).max(batch);
     }
 
+    /// Lets all agents know the changes at once, unless batches carry them.
+    pub(super) fn publish_unless_tracked(&mut self) {
+        if !self.can_be_stale() {
+            self.batch += 1;
+            self.change_count = 0;
+        }
+    }
+
     /// Starts tracking each agent's index version.
     pub(super) fn track_versions(&mut self, agent_count: u32) {
         self.versions = vec![0; agent_count as usize];

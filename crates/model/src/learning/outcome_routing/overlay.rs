@@ -1,5 +1,7 @@
 //! Finds the holders of a key and the next hop toward it, using Chord or Kademlia.
 
+use std::collections::BTreeSet;
+
 use ceiling_core::kernel::prefetch_read;
 use ceiling_core::random::below;
 
@@ -23,13 +25,23 @@ pub(super) struct Overlay {
     contact_count_max: usize,
     /// By agent. Empty unless the DHT is Chord, and [`Overlay::store_fingers`] was called.
     fingers: Vec<Fingers>,
+    /// The agents that keep their IDs, but hold no bucket and forward no message.
+    gone: BTreeSet<AgentId>,
     /// Reusable buffer for the ranks of candidate agents.
     ranks: Vec<u32>,
+    /// Reusable buffer for the owner of a key.
+    owners: Vec<AgentId>,
 }
 
 impl Overlay {
     pub(super) fn new(ids: NodeIds, dht: Dht, contact_count_max: usize) -> Self {
-        Overlay { ids, dht, contact_count_max, fingers: Vec::new(), ranks: Vec::new() }
+        Overlay { ids, dht, contact_count_max, ..Overlay::default() }
+    }
+
+    /// Takes `agent` out of the overlay, or back in. The caller must move the buckets.
+    pub(super) fn set_gone(&mut self, agent: AgentId, is_gone: bool) {
+        self.fingers = Vec::new();
+        _ = if is_gone { self.gone.insert(agent) } else { self.gone.remove(&agent) };
     }
 
     /// Makes [`Overlay::hop_to_bucket`] faster. No ID may change afterward.
@@ -60,37 +72,63 @@ impl Overlay {
 
     /// The agent that owns `key`.
     pub(super) fn owner(&mut self, key: u64) -> AgentId {
-        let rank = match self.dht {
-            Dht::Chord => chord::owner(&self.ids, key),
-            Dht::Kademlia => {
-                kademlia::closest(&self.ids, key, 1, &mut self.ranks);
-                self.ranks[0] as usize
-            }
-        };
-        self.ids.agent(rank)
+        let mut holders = std::mem::take(&mut self.owners);
+        self.holders(key, 1, &mut holders);
+        self.owners = holders;
+        self.owners[0]
     }
 
     /// Fills `holders` with up to `count` agents: the owner of `key`, then its successors (Chord) or the next closest
-    /// agents (Kademlia).
+    /// agents (Kademlia). Agents that are gone come last.
     pub(super) fn holders(&mut self, key: u64, count: usize, holders: &mut Vec<AgentId>) {
         holders.clear();
-        let Overlay { ids, ranks, .. } = self;
+        let Overlay { ids, ranks, gone, .. } = self;
+        let is_live = |agent: &AgentId| !gone.contains(agent);
         match self.dht {
             Dht::Chord => {
                 let owner = chord::owner(ids, key);
-                let following = (owner..ids.count()).chain(0..owner).take(count);
-                holders.extend(following.map(|rank| ids.agent(rank)));
+                let following = (owner..ids.count()).chain(0..owner).map(|rank| ids.agent(rank));
+                holders.extend(following.filter(is_live).take(count));
             }
             Dht::Kademlia => {
-                kademlia::closest(ids, key, count, ranks);
-                holders.extend(ranks.iter().map(|rank| ids.agent(*rank as usize)));
+                let mut wanted_count = count;
+                loop {
+                    kademlia::closest(ids, key, wanted_count, ranks);
+                    holders.extend(
+                        ranks.iter().map(|rank| ids.agent(*rank as usize)).filter(is_live).take(count),
+                    );
+                    if holders.len() == count || wanted_count >= ids.count() {
+                        break;
+                    }
+                    holders.clear();
+                    wanted_count *= 2;
+                }
             }
         }
+        holders.extend(gone.iter().take(count - holders.len()));
     }
 
     /// The next hop from `at` toward the `owner` of `key`. `at` must not be the owner.
     #[inline]
     pub(super) fn next_hop(&mut self, at: AgentId, key: u64, owner: AgentId) -> AgentId {
+        if self.gone.is_empty() { self.usual_hop(at, key, owner) } else { self.hop_past_gone(at, key, owner) }
+    }
+
+    /// A finger that is gone is replaced by its successor. Otherwise a message goes around such an agent to the owner.
+    #[inline(never)]
+    fn hop_past_gone(&mut self, at: AgentId, key: u64, owner: AgentId) -> AgentId {
+        if self.gone.contains(&at) {
+            self.ranks.clear();
+            return owner;
+        }
+        let usual = self.usual_hop(at, key, owner);
+        let (rank, count) = (self.ids.rank(usual), if self.dht == Dht::Chord { self.ids.count() } else { 1 });
+        let mut following = (rank..rank + count).map(|rank| self.ids.agent(rank % self.ids.count()));
+        following.find(|agent| *agent == owner || !self.gone.contains(agent)).unwrap_or(owner)
+    }
+
+    #[inline]
+    fn usual_hop(&mut self, at: AgentId, key: u64, owner: AgentId) -> AgentId {
         let Overlay { ids, ranks, .. } = self;
         let from = ids.rank(at);
         let rank = match self.dht {

@@ -12,17 +12,30 @@ use ceiling_core::random::{Address, Purpose, below, uniform};
 use super::{FINGER, INDEX_UPDATE, JOIN, OutcomeRouting, Route, SUBSCRIBE, agent_at};
 use crate::swarm::{AgentId, Fabric, Message, Owner, Party, Ports, Tag, Timer};
 
-/// The state of the churn process.
+/// The state of the churn process, and of takeovers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Upkeep {
     /// The number of departures so far, which addresses the random draws of the next one.
     departure_count: u64,
+    /// The agents that are gone or back since the buckets last moved.
+    presences: Vec<(AgentId, bool)>,
 }
 
-/// Timer purposes: renew subscriptions, remove and re-add an agent, and send index changes.
+impl Upkeep {
+    /// Records that `agent` is gone or back. The buckets move once for all agents of an instant.
+    pub(super) fn note_presence<P: Ports>(&mut self, agent: AgentId, is_gone: bool, fabric: &mut Fabric<P>) {
+        if self.presences.is_empty() {
+            fabric.set_timer(SimDuration::from_ns(1), timer(TAKEOVER, 0));
+        }
+        self.presences.push((agent, is_gone));
+    }
+}
+
+/// Timer purposes: renew subscriptions, remove and re-add an agent, send index changes, and move buckets after faults.
 const LEASE: u8 = 0;
 const CHURN: u8 = 1;
 const INDEX: u8 = 2;
+const TAKEOVER: u8 = 3;
 
 /// The number of times that a subscription is renewed per lease period.
 const RENEWALS_PER_LEASE: f64 = 2.0;
@@ -107,6 +120,13 @@ impl OutcomeRouting {
             CHURN => {
                 self.depart(fabric);
                 self.schedule_departure(fabric);
+            }
+            TAKEOVER => {
+                for (agent, is_gone) in std::mem::take(&mut self.upkeep.presences) {
+                    self.directory.overlay.set_gone(agent, is_gone);
+                }
+                self.move_buckets(fabric);
+                self.directory.publish_unless_tracked();
             }
             _ => {
                 self.send_index(fabric);

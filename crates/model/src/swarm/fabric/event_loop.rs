@@ -13,6 +13,7 @@ mod prefetch;
 mod relays;
 mod stall;
 mod starts;
+mod takeover;
 pub(crate) mod totals;
 
 use ceiling_core::kernel::{Digest, SimTime};
@@ -75,7 +76,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         learning.start(&mut fabric);
         coordination.start(&mut fabric);
         let earliest_end = fabric.engine.settings.window.closes_at();
-        Run {
+        let mut run = Run {
             coordination,
             learning,
             fabric,
@@ -86,7 +87,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             needs_load: None,
             has_arrivals: true,
             held: Vec::new(),
-        }
+        };
+        run.connect_all();
+        run
     }
 
     /// Continues the run until `instant` even if all measured work ends earlier.

@@ -14,6 +14,7 @@ use crate::swarm::runtime::calls::CallClient;
 use crate::swarm::runtime::engine::hosts::Hosts;
 use crate::swarm::runtime::engine::outages::Outages;
 use crate::swarm::runtime::engine::partial_cores::PartialCores;
+use crate::swarm::runtime::engine::roster::Roster;
 use crate::swarm::runtime::engine::{Agents, Engine, Optional, Pending};
 use crate::swarm::runtime::execution::{Executor, LookUps, PlainCall, Priorities};
 use crate::swarm::runtime::faults::Faults;
@@ -25,6 +26,7 @@ use crate::swarm::runtime::posts::Posts;
 use crate::swarm::runtime::resources::Resources;
 use crate::swarm::runtime::resources::records::Records;
 use crate::swarm::runtime::results::Results;
+use crate::swarm::runtime::takeover::Takeover;
 use crate::swarm::runtime::workflows::Arrivals;
 use crate::swarm::runtime::workflows::admission::Admission;
 use crate::swarm::runtime::workflows::changes::Changes;
@@ -115,8 +117,9 @@ impl<P: Ports> Fabric<P> {
         settings: RunSettings,
     ) -> Self {
         let features = parts.features(step_model.as_ref()).with_behavior(&behavior);
-        let has_simple_inboxes = parts.faults.is_empty() && behavior.hosts.is_none();
-        let Behavior { models, bodies, sessions, admission, reuse, hosts, results, .. } = behavior;
+        let Behavior { models, bodies, sessions, admission, reuse, hosts, results, failover, .. } = behavior;
+        let can_drop = failover.has_effect(!parts.faults.is_empty());
+        let has_simple_inboxes = parts.faults.is_empty() && hosts.is_none() && !can_drop;
         let inboxes = bodies.as_ref().and_then(|bodies| Inboxes::new(bodies, parts.agent_count));
         let (plain_call, models) = called_models(models, step_model);
         let conversations = Conversations::new(models.as_ref().map_or(0, cached_model_count));
@@ -130,20 +133,16 @@ impl<P: Ports> Fabric<P> {
             Stations::new(&parts, &databases(&results, hosts.as_ref()), servers, tools, settings.window);
         let messaging = messaging(&parts, &stations, settings.seed);
         let bodies = bodies.map(|config| body_runner(config, &parts, &stations, &results));
+        let knowledge = |config| Knowledge::new(config, reuse, agent_count as usize, settings.seed);
+        let calls = |config| CallClient::new(config, stations.model_server(0), body_count, settings.window);
         let executor = Executor {
             priorities: Optional::new(Priorities::new(&parts.kinds, agent_count)),
             records: Optional::new(Records::new(parts.records, behavior.conflict_retries, &parts.held)),
             resources: Optional::new(Resources::new(parts.held, behavior.unit_waits_max)),
-            knowledge: Optional::new(
-                parts
-                    .knowledge
-                    .map(|config| Knowledge::new(config, reuse, agent_count as usize, settings.seed)),
-            ),
+            knowledge: Optional::new(parts.knowledge.map(knowledge)),
             look_ups: Optional::new(reuse.coalesces.map(|_| LookUps::default())),
             plain_call,
-            calls: Optional::new(models.map(|config| {
-                CallClient::new(config, stations.model_server(0), body_count, settings.window)
-            })),
+            calls: Optional::new(models.map(calls)),
             bodies: Optional::new(bodies),
         };
         let engine = Engine {
@@ -161,7 +160,8 @@ impl<P: Ports> Fabric<P> {
             hosts: Optional::new(hosts.map(Box::new)),
             partial_cores: Optional::new(partial_cores(&results, &stations)),
             meter: Optional::new(None),
-            outages: Optional::new(Outages::new(&parts.faults, stations.member_count())),
+            outages: Optional::new(Outages::new(&parts.faults, stations.member_count(), can_drop)),
+            roster: Optional::new(can_drop.then(|| Box::new(Roster::new(&parts.teams, agent_count)))),
             changes: Optional::new(Changes::new(parts.blueprint.changes_hz)),
             workflows: Workflows::new(parts.blueprint),
             conversations,
@@ -179,7 +179,9 @@ impl<P: Ports> Fabric<P> {
             context: StepContext::new(parts.context_flow),
             posts: Posts::default(),
             results: Optional::new(Results::new(results).map(Box::new)),
-            faults: Optional::new(Faults::new(parts.faults)),
+            faults: Optional::new(Faults::new(parts.faults, can_drop)),
+            takeover: Optional::new(can_drop.then(|| Box::new(Takeover::new(failover, agent_count)))),
+            failover,
             teams: parts.teams,
             assignment: parts.assignment,
             features,

@@ -1,7 +1,6 @@
 //! The fabric's methods for agents and tasks.
 
 use ceiling_core::kernel::SimTime;
-use ceiling_core::random::below;
 
 use super::Fabric;
 use crate::swarm::runtime::engine::Optional;
@@ -55,10 +54,7 @@ impl<P: Ports> Fabric<P> {
     /// The agent of the task's client, or a random agent for an open arrival. All steps of a workflow and all
     /// requests of a session have the same.
     pub fn home(&self, task: TaskId) -> AgentId {
-        AgentId(match self.task(task).client {
-            Task::NO_CLIENT => below(self.conversation_key(task), self.agent_count().into()) as u32,
-            client => client % self.agent_count(),
-        })
+        self.engine.home(task)
     }
 
     /// The key of the session of `task`, or else of its workflow.
@@ -105,16 +101,16 @@ impl<P: Ports> Fabric<P> {
         self.engine.latency.charge_wait_for(&mut self.engine.tasks, task, agent, self.engine.calendar.now());
     }
 
-    /// Whether turns run or wait at `agent`. With late binding, such an agent takes no other work.
+    /// Whether `agent` has turns or is [absent](Fabric::is_absent). With late binding, such an agent takes no work.
     #[inline]
-    pub(crate) fn has_turns(&self, agent: AgentId) -> bool {
-        self.engine.has_turns(agent)
+    pub(crate) fn is_unavailable(&self, agent: AgentId) -> bool {
+        self.engine.has_turns(agent) || self.is_absent(agent)
     }
 
-    /// Returns whether `agent` has turns. If so, the plane's `on_available` is called after the last.
+    /// Returns whether `agent` is unavailable. If so, the plane's `on_available` is called when that ends.
     #[inline]
-    pub(crate) fn set_aside_if_in_turns(&mut self, agent: AgentId) -> bool {
-        self.set_aside_if(self.has_turns(agent), agent)
+    pub(crate) fn set_aside_if_unavailable(&mut self, agent: AgentId) -> bool {
+        self.set_aside_if(self.is_unavailable(agent), agent)
     }
 
     /// Returns whether `agent` has crashed. If so, the plane's `on_available` is called after its repair.
@@ -122,8 +118,9 @@ impl<P: Ports> Fabric<P> {
         self.set_aside_if(self.engine.outages.get().is_some_and(|all| all.is_stopped(agent.mind())), agent)
     }
 
+    /// Returns `condition`. If it holds, the plane's `on_available` is called at the next change that may end it.
     #[inline]
-    fn set_aside_if(&mut self, condition: bool, agent: AgentId) -> bool {
+    pub(crate) fn set_aside_if(&mut self, condition: bool, agent: AgentId) -> bool {
         if condition {
             self.engine.agents.set_aside.insert(agent);
         }
@@ -167,6 +164,7 @@ impl<P: Ports> Fabric<P> {
     /// Lets the agent of `task` execute it. The coordination plane's `on_decided` is called when it is done.
     #[inline]
     pub fn decide(&mut self, task: TaskId) {
+        self.entrust(task);
         steps::record_agent(&mut self.engine, task);
         self.engine.pending.starts.push_back(task);
     }

@@ -1,22 +1,26 @@
 //! The tables that all subsystems share: the event queue, stations, tasks and workflows.
 
+pub(in crate::swarm) mod duties;
 pub(in crate::swarm) mod hosts;
 mod inbox;
 pub(in crate::swarm) mod locks;
 pub(in crate::swarm) mod outages;
 pub(in crate::swarm) mod partial_cores;
+pub(in crate::swarm) mod roster;
 mod service;
 
 use std::collections::{BTreeSet, VecDeque};
 
 use ceiling_core::kernel::{Calendar, SimDuration, SimTime};
 use ceiling_core::metrics::TimeWeightedLevel;
+use ceiling_core::random::below;
 use ceiling_core::stations::JobId;
 
 use self::hosts::Hosts;
 use self::locks::SerialLocks;
 use self::outages::Outages;
 use self::partial_cores::PartialCores;
+use self::roster::Roster;
 use super::accounting::{Counters, LatencyAccounts};
 use super::inboxes::Inboxes;
 use super::meter::Meter;
@@ -30,7 +34,9 @@ use crate::swarm::state::stations::Stations;
 use crate::swarm::state::workflow::Workflows;
 use crate::swarm::task::{Tasks, Tokens};
 use crate::swarm::work_event::WorkEvent;
-use crate::swarm::{AgentId, Event, Fate, Message, Part, Ports, Recorder, RunSettings, StationId, TaskId};
+use crate::swarm::{
+    AgentId, Event, Fate, Message, Part, Ports, Recorder, RunSettings, StationId, Task, TaskId,
+};
 
 /// The shared tables. Each table keeps its own fields private.
 pub(in crate::swarm) struct Engine<P: Ports> {
@@ -55,6 +61,8 @@ pub(in crate::swarm) struct Engine<P: Ports> {
     pub(in crate::swarm) hosts: Optional<P, Box<Hosts>>,
     pub(in crate::swarm) partial_cores: Optional<P, Box<PartialCores>>,
     pub(in crate::swarm) outages: Optional<P, Outages>,
+    /// Exists if agents can be dropped or lose their connections.
+    pub(in crate::swarm) roster: Optional<P, Box<Roster>>,
     pub(in crate::swarm) changes: Optional<P, Changes>,
     pub(in crate::swarm) conversations: Conversations,
     pub(in crate::swarm) sessions: Optional<P, Sessions>,
@@ -103,7 +111,7 @@ pub(in crate::swarm) struct Agents {
     count: u32,
     /// By agent; empty if all have speed 1.
     speeds: Vec<f64>,
-    /// The idle agents that the coordination plane has set aside until their turns or faults end.
+    /// The idle agents that the coordination plane has set aside until their turns, faults or absences end.
     pub(in crate::swarm) set_aside: BTreeSet<AgentId>,
     /// The most agents of a role that get work, if a log binds them to its partitions.
     pub(in crate::swarm) partition_count: Option<u32>,
@@ -233,10 +241,20 @@ impl<P: Ports> Engine<P> {
         self.sessions.get().and_then(|sessions| sessions.key(task)).unwrap_or_else(|| self.workflow_key(task))
     }
 
+    /// The agent of the task's client, or a random agent for an open arrival.
+    #[inline]
+    pub(in crate::swarm) fn home(&self, task: TaskId) -> AgentId {
+        AgentId(match self.tasks.get(task).client {
+            Task::NO_CLIENT => below(self.conversation_key(task), self.agents.count.into()) as u32,
+            client => client % self.agents.count,
+        })
+    }
+
+    /// The status of the workflow of `task`. A void step has its own.
     #[inline]
     pub(in crate::swarm) fn status(&self, task: TaskId) -> Fate {
         let task = self.tasks.get(task);
-        if !P::IS_PLAIN && task.workflow.is_some() {
+        if !P::IS_PLAIN && task.workflow.is_some() && task.status == Fate::Open {
             self.workflows.status(task.workflow)
         } else {
             task.status

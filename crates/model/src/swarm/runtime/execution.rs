@@ -218,7 +218,8 @@ impl<P: Ports> Executor<P> {
             return SimDuration::ZERO;
         }
         let state = engine.tasks.get(task);
-        if state.before().is_none() && state.is_released && !engine.is_subagent(task) {
+        let is_first = state.before().is_none() && state.parts_ns()[Part::Decide as usize] == 0;
+        if is_first && state.is_released && !engine.is_subagent(task) {
             engine.recorder.on_begun(now, state);
         }
         if self.is_delegated(engine, task) || self.needs_resources(engine, task) {

@@ -3,15 +3,17 @@
 //! A crash stops a station. The jobs in service restart when the station is repaired. Its queued messages are lost, and
 //! their senders retry, as they do for messages that arrive during the crash. Workflows whose state existed only at
 //! that station are lost. The work of a crashed agent is redone after the repair if a coordinator watches the agent,
-//! and is lost otherwise. A station that *keeps its work* loses nothing: all its jobs wait and then resume.
+//! and is lost otherwise. With `takeover`, other agents redo it. A station that *keeps its work* loses nothing: all its jobs wait and then resume.
 //!
-//! Replicas are not modeled: a failover is a crash of that duration. No agent takes over the work of a crashed agent.
+//! Replicas are not modeled: a failover is a crash of that duration.
 //!
 //! After a `new_form` fault, a coordinator forwards messages in its own schema, even where a real log would forward
 //! them unread.
 
+mod evictions;
 mod stalls;
 mod stops;
+mod stranded;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -21,14 +23,16 @@ use ceiling_core::random::{Address, Purpose};
 use ceiling_core::stations::JobId;
 
 use self::stops::Stops;
+use super::accounting::trace::AgentChange;
+use super::accounting::trace_log::log_agent;
 use super::engine::Engine;
 use super::execution::Executor;
 use super::messaging::Messaging;
 use super::workflows::admission::Admission;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
-    AgentId, Event, Fate, FaultEffect, FaultLaw, FaultSchedule, FaultTarget, Message, Party, Ports, Recorder,
-    StationId, TaskId,
+    AgentId, Event, Fate, FaultEffect, FaultLaw, FaultSchedule, FaultTarget, Kind, Message, Party, Ports,
+    Recorder, StationId, TaskId,
 };
 
 /// The faults of a run.
@@ -69,10 +73,20 @@ pub(in crate::swarm) enum Crash {
     OfAgent(AgentId),
 }
 
+/// The next beginning or end of a fault that silences an agent or a coordinator.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::swarm) struct Silencing {
+    /// The agent, or `None` for the coordinator that is the fault's entity.
+    pub(in crate::swarm) agent: Option<AgentId>,
+    pub(in crate::swarm) begins: bool,
+    /// Whether the target loses its state.
+    pub(in crate::swarm) is_crash: bool,
+}
+
 impl Faults {
-    /// Returns `None` if there are no faults.
-    pub(in crate::swarm) fn new(configs: Vec<FaultLaw>) -> Option<Self> {
-        (!configs.is_empty()).then(|| Faults {
+    /// Returns `None` if there are no faults, and no agent can be dropped.
+    pub(in crate::swarm) fn new(configs: Vec<FaultLaw>, can_drop: bool) -> Option<Self> {
+        (can_drop || !configs.is_empty()).then(|| Faults {
             configs,
             toggle_counts: BTreeMap::new(),
             stops: Stops::default(),
@@ -173,6 +187,17 @@ impl Faults {
         faults
     }
 
+    /// What the next [`Faults::toggle`] of `fault` does, if it concerns the silence of an agent or a coordinator.
+    pub(in crate::swarm) fn silencing(&self, fault: FaultId) -> Option<Silencing> {
+        let FaultLaw { target, effect, .. } = &self.configs[usize::from(fault.config_index)];
+        let agent = target.is_agents().then_some(AgentId(fault.entity));
+        (effect.is_outage() && (agent.is_some() || target.is_coordinator())).then(|| Silencing {
+            agent,
+            begins: !self.toggle_counts[&fault].is_multiple_of(2),
+            is_crash: matches!(effect, FaultEffect::Crash { keeps_work: false }),
+        })
+    }
+
     /// Begins or ends a fault. Afterwards the caller must use the cores from [`Faults::take_freed_core`].
     pub(in crate::swarm) fn toggle<P: Ports>(
         &mut self,
@@ -183,8 +208,7 @@ impl Faults {
         let next_at = self.schedule_toggle(run.engine, fault);
         run.engine.recorder.on_fault(run.engine.now(), begins);
         let FaultLaw { target, effect, .. } = &self.configs[usize::from(fault.config_index)];
-        let agent =
-            matches!(target, FaultTarget::Agent(_) | FaultTarget::Agents(_)).then_some(AgentId(fault.entity));
+        let agent = target.is_agents().then_some(AgentId(fault.entity));
         let stations = stations_of(target, fault.entity);
         if let Some(meter) = run.engine.meter.get_mut().filter(|_| effect.is_outage()) {
             for station in &stations {
@@ -195,6 +219,9 @@ impl Faults {
                     begins,
                 );
             }
+        }
+        if let Some(agent) = agent.filter(|_| effect.is_outage()) {
+            log_agent(run.engine, agent, if begins { AgentChange::Failed } else { AgentChange::Repaired });
         }
         let calls = run.executor.calls.get_mut();
         match *effect {
@@ -332,7 +359,11 @@ fn entities<P: Ports>(engine: &Engine<P>, target: &FaultTarget) -> Vec<u32> {
 /// The tasks that a coordinator may know of: those that have arrived and have no message from their client in flight.
 pub(in crate::swarm) fn submitted_tasks<P: Ports>(engine: &Engine<P>) -> Vec<TaskId> {
     let mut is_known = engine.tasks.released();
-    let from_clients = engine.stations.jobs.iter().filter(|(_, job)| job.message.from == Party::Client);
+    let from_clients = engine
+        .stations
+        .jobs
+        .iter()
+        .filter(|(_, job)| job.message.from == Party::Client && job.message.kind < Kind::CONNECT);
     for (_, job) in from_clients.filter(|(_, job)| !job.stage.is_execution() && job.message.task.is_task()) {
         is_known[job.message.task.index()] = false;
     }

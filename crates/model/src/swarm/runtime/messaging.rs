@@ -1,12 +1,15 @@
 //! The path of a message: it is sent at one station, crosses the network, and is handled at another.
 //!
-//! A message that is lost or rejected is sent again after a backoff, unless it is expendable.
+//! A message that is lost or rejected is sent again after a backoff, unless it is expendable, belongs to a lookup at a
+//! dead station, or waits for an agent to return.
 
+pub(crate) mod misses;
 pub(in crate::swarm) mod polling;
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::{JobId, Visit, VisitTable};
 
+use self::misses::LookUpKinds;
 use super::accounting::trace_log;
 use super::engine::Engine;
 use crate::swarm::state::job::Stage;
@@ -21,6 +24,7 @@ pub(in crate::swarm) struct Messaging {
     traffic: Traffic,
     /// Set if agents learn. They then have many partners, whose inboxes are rarely in the CPU cache.
     prefetches_receivers: bool,
+    look_up_kinds: Option<LookUpKinds>,
 }
 
 impl Messaging {
@@ -30,7 +34,13 @@ impl Messaging {
         station_count: usize,
         agents_learn: bool,
     ) -> Messaging {
-        Messaging { wire, costs, traffic: Traffic::new(station_count), prefetches_receivers: agents_learn }
+        Messaging {
+            wire,
+            costs,
+            traffic: Traffic::new(station_count),
+            prefetches_receivers: agents_learn,
+            look_up_kinds: None,
+        }
     }
 
     #[inline]
@@ -106,11 +116,16 @@ impl Messaging {
 
     #[inline(never)]
     fn deliver_or_lose<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
+        if engine.roster.is_some() {
+            engine.redirect(job);
+        }
         let (now, message) = (engine.now(), engine.message(job));
         if let Some(log) = engine.latency.trace() {
             log.note_sent(job, now);
         }
-        if engine.outages.get().is_some_and(|outages| outages.blocks(&message, engine.agents.count())) {
+        if engine.outages.get().is_some_and(|outages| outages.blocks(&message, engine.agents.count()))
+            || engine.roster.get().is_some_and(|roster| roster.blocks(&message))
+        {
             return self.reject(engine, job);
         }
         match self.wire.delivery(sender_index(engine, &message), message.bytes) {
@@ -157,15 +172,27 @@ impl Messaging {
             let message = remove(engine, job);
             return engine.pending.lost.push_back(message);
         }
+        if self.miss(engine, job) || engine.hold_message(job) {
+            return;
+        }
         let attempt = engine.stations.jobs.get_mut(job).await_retry(Stage::AwaitingResend);
         let delay = self.wire.backoff(attempt, sender_index(engine, &engine.message(job)));
         engine.retry_after(job, delay);
     }
 
+    /// The delay before the retry number `attempt`, counted from zero, of `sender`.
+    pub(in crate::swarm) fn backoff(&mut self, attempt: u16, sender: StationId) -> SimDuration {
+        self.wire.backoff(attempt, sender.index())
+    }
+
     /// Sends a message again after its backoff.
     pub(in crate::swarm) fn resend<P: Ports>(&mut self, engine: &mut Engine<P>, job: JobId) {
+        engine.redirect(job);
         let message = engine.message(job);
         engine.charge(message.task, Part::Retry);
+        if self.miss(engine, job) || engine.hold_message(job) {
+            return;
+        }
         if let Party::Station(sender) = message.from {
             let demand = self
                 .costs

@@ -163,7 +163,12 @@ pub(in crate::swarm) fn notify_client<P: Ports>(
     task: TaskId,
 ) {
     let workflow = engine.tasks.get(task).workflow;
-    if !workflow.is_some() || engine.workflows.is_done(workflow) || steps::finish_final_step(engine, task) {
+    if engine.is_void(task) {
+        steps::retire(engine, task);
+    } else if !workflow.is_some()
+        || engine.workflows.is_done(workflow)
+        || steps::finish_final_step(engine, task)
+    {
         complete(engine, executor, task);
     } else {
         steps::retire(engine, task);
@@ -201,6 +206,7 @@ pub(in crate::swarm) fn complete<P: Ports>(
     executor: &mut Executor<P>,
     task: TaskId,
 ) -> Option<TaskId> {
+    engine.close_duty(task);
     if engine.is_subagent(task) {
         executor.bodies.present().end_subagent(engine, task);
         engine.workflows.complete(engine.tasks.get(task).workflow);

@@ -170,6 +170,10 @@ fn is_lower_bound(cell: &CellResult) -> bool {
     let sum = |of: fn(&RunCounts) -> u64| cell.runs.iter().map(|run| of(&run.summary.counts)).sum::<u64>();
     cell.status() == RunStatus::NoSteadyState
         || 200 * sum(|counts| counts.censored) > sum(|counts| counts.released)
+        || cell
+            .runs
+            .iter()
+            .any(|run| run.summary.counts.censored > 0 && run.summary.figures.queues().stranded_count > 0)
 }
 
 fn cut(name: &str) -> String {

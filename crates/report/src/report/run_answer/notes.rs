@@ -1,12 +1,16 @@
-//! The notes of an answer on what its cost or its sweep omits, and on work that waits at a busy agent by default.
+//! The notes of an answer on what its cost or its sweep omits, on its faults, and on work that waits at a busy agent by default.
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::Assignment;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_study::answer::{MissingCost, Note};
+use ceiling_study::judge::Caveat;
 
 use crate::report::table::unpriced_models;
 use crate::report::{RunStudy, SweepStudy};
+
+/// The least fraction of the latency from which the wait for a random agent matters in a comparison.
+const WAIT_RATIO_MIN: f64 = 0.1;
 
 /// Says what is missing if the cost is unknown or incomplete, although the scenario has prices or is one job with tokens.
 pub(super) fn of_cost(study: &RunStudy<'_>) -> Option<Note> {
@@ -44,6 +48,49 @@ pub(super) fn of_swept_preset(study: &SweepStudy<'_>) -> Option<Note> {
     let has_preset =
         first.topologies().into_iter().any(|topology| first.loaded.measured_hub(topology).is_some());
     (study.is_swept() && has_preset).then_some(Note::SweptPreset)
+}
+
+/// What the faults do, and what the runs assume about them. In a sweep, it states the effect at both ends of the first
+/// axis, and the assumptions of all combinations.
+pub(super) fn of_faults(swept: &SweepStudy<'_>, topology: usize) -> Vec<Note> {
+    let (mut effects, mut assumptions, mut index) = (Vec::new(), Vec::new(), 0);
+    let mut first_others = None;
+    swept.visit(|values, study| {
+        let at = swept.combination(index);
+        let others = values.get(1..).unwrap_or_default();
+        let is_on_axis =
+            *first_others.get_or_insert_with(|| others.to_vec()) == others || swept.loaded.is_zipped();
+        index += 1;
+        if study.loaded.scenario.faults.is_empty() {
+            return;
+        }
+        let sizes = study.supported_sizes(topology);
+        let size = if at.is_some() { sizes.all.last() } else { sizes.reported() };
+        for caveat in size.iter().flat_map(|size| &size.judgement.caveats) {
+            match (caveat, &at) {
+                (Caveat::AfterFaults(after), Some(at)) if is_on_axis => {
+                    effects.push(Note::AfterFaultsAt { after: *after, at: at.clone() });
+                }
+                (Caveat::AfterFaults(_), None) => effects.push(caveat.into()),
+                (Caveat::FaultAssumption(_), _) => assumptions.push(caveat.into()),
+                _ => (),
+            }
+        }
+    });
+    effects.first().into_iter().chain(effects.last()).cloned().chain(assumptions).collect()
+}
+
+/// A note if peers that never pass work on are compared with other topologies, and their work waits at busy agents.
+pub(super) fn of_random_choice(study: &RunStudy<'_>, topology: usize) -> Option<Note> {
+    let is_random = study.loaded.file.topology[topology].coordination.effects().chooses_at_random;
+    let shared = study.of_topology(topology).filter(|cell| cell.cell.agent_count > 1);
+    let ratios = shared.filter_map(|cell| {
+        let latency_s = cell.estimate_of(MetricKey::TaskLatencyMean)?.mean;
+        Some(cell.estimate_of(MetricKey::WaitForAgentMean)?.mean / latency_s)
+    });
+    let ratio = ratios.fold(0.0, f64::max);
+    (is_random && study.topologies().len() > 1 && ratio >= WAIT_RATIO_MIN)
+        .then_some(Note::RandomChoice { ratio })
 }
 
 /// A note if a backlog or admitted work waits at busy agents, although the scenario does not ask for that.

@@ -84,8 +84,8 @@ fn caveats(sizes: &SupportedSizes<'_>, reported: &SizeJudgement<'_>) -> Vec<Note
     let of_search =
         sizes.found.and_then(|found| found.check()).into_iter().flat_map(|check| &check.judgement.caveats);
     let of_runs =
-        reported.judgement.caveats.iter().filter(|caveat| sizes.found.is_none() || !caveat.qualifies_no());
-    let all = of_runs.chain(of_search.filter(|caveat| caveat.qualifies_no()));
+        reported.judgement.caveats.iter().filter(|caveat| sizes.found.is_none() || !caveat.is_of_search());
+    let all = of_runs.chain(of_search.filter(|caveat| caveat.is_of_search()));
     let is_unsupported = reported.judgement.support() == Support::Unsupported
         || reported.judgement.doubt == Some(Doubt::BeyondMeasured);
     Note::of_caveats(all.filter(|caveat| !is_unsupported || caveat.qualifies_no()))

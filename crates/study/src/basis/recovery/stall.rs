@@ -4,16 +4,15 @@ use ceiling_core::internal::Renewal;
 use ceiling_core::internal::{ResourceId, Server};
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
-use ceiling_model::coordination::CoordinationVisitor;
-use ceiling_model::internal::Models;
-use ceiling_model::swarm::{Coordination, FaultTarget};
+use ceiling_model::internal::{LoopKind, Models};
+use ceiling_model::swarm::FaultTarget;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_numbers::rounded;
-use ceiling_scenario::Model;
 use ceiling_scenario::internal::{FeedbackLoop, RecoveryQuestion};
+use ceiling_scenario::{Model, Topology};
 
 use super::stalled_run::PERIOD_MIN;
-use crate::judge::{Obstacle, Stall};
+use crate::judge::{CollapseCause, Obstacle, RecoveryOutcome, SilenceAssumption, Stall};
 use crate::run::{Cell, QueueLoad, RunResult, queue_loads};
 
 /// A stall outlasts the longest timer by this factor, so that every loop reaches its full effect.
@@ -36,13 +35,50 @@ pub(super) fn chosen(scenario: &Model, loops: &[FeedbackLoop], runs: &[RunResult
 
 /// A stall of all models, if they have a limit. The `first` stall may release its backlog too slowly to overload them.
 pub(super) fn of_models(scenario: &Model, loops: &[FeedbackLoop], first: &Stall) -> Option<Stall> {
-    let is_stated = scenario.recovery.as_ref().is_some_and(|recovery| recovery.target.is_some());
     let has_limit = |models: &Models| {
         !models.quotas.is_empty()
             || models.servers.iter().any(|one| one.concurrency.is_some() || one.hosting.is_some())
     };
-    (!is_stated && first.target != FaultTarget::Provider && !loops.is_empty() && has_limit(models(scenario)?))
-        .then_some(Stall { target: FaultTarget::Provider, duration: first.duration })
+    (!has_stated_target(scenario)
+        && first.target != FaultTarget::Provider
+        && !loops.is_empty()
+        && has_limit(models(scenario)?))
+    .then_some(Stall { target: FaultTarget::Provider, duration: first.duration })
+}
+
+/// A stall of the coordinator, if that would drop its agents.
+pub(super) fn of_coordinator(scenario: &Model, loops: &[FeedbackLoop], first: &Stall) -> Option<Stall> {
+    let drops = loops.iter().any(|one| one.kind == LoopKind::Drops);
+    (drops && !has_stated_target(scenario) && !first.target.is_coordinator())
+        .then_some(Stall { target: FaultTarget::Coordinator(None), duration: first.duration })
+}
+
+fn has_stated_target(scenario: &Model) -> bool {
+    scenario.recovery.as_ref().is_some_and(|recovery| recovery.target.is_some())
+}
+
+/// What the `outcome` of a stall assumes, if that stall silences the agents of a coordinator.
+pub(super) fn assumption(
+    topology: &Topology,
+    stall: &Stall,
+    outcome: &RecoveryOutcome,
+) -> Option<SilenceAssumption> {
+    let failover = topology.failover;
+    let is_silence =
+        (stall.target.is_coordinator() || stall.target.is_agents()) && topology.has_coordinator(None, 1);
+    match outcome {
+        RecoveryOutcome::Recovers if is_silence && failover.takeover.is_none() => {
+            Some(SilenceAssumption::NoDrops)
+        }
+        RecoveryOutcome::Recovers if is_silence && !failover.has_connect_cost => {
+            Some(SilenceAssumption::FreeReconnects)
+        }
+        RecoveryOutcome::Collapses(collapse) if failover.has_heartbeats => {
+            let is_storm = matches!(&collapse.cause, Some(CollapseCause::Loops(kinds)) if kinds.contains(&LoopKind::Reconnects));
+            is_storm.then_some(SilenceAssumption::CostlyAttempts)
+        }
+        _ => None,
+    }
 }
 
 /// What keeps `stall` from testing the `cell` that has these `runs`.
@@ -55,9 +91,7 @@ pub(super) fn obstacle(scenario: &Model, cell: Cell, stall: &Stall, runs: &[RunR
     let has_target = match &stall.target {
         target if target.is_database() => resources.any(ResourceLoad::is_database),
         target @ FaultTarget::Coordinator(name) if target.is_coordinator() => {
-            let names =
-                scenario.topologies[cell.topology].coordination.accept(CoordinatorNames(cell.agent_count));
-            name.as_ref().map_or(!names.is_empty(), |name| has_station(&names, name))
+            scenario.topologies[cell.topology].has_coordinator(name.as_deref(), cell.agent_count)
         }
         FaultTarget::Store => resources.any(|one| one.kind == ResourceKind::Store && !one.is_database()),
         _ => true,
@@ -69,26 +103,6 @@ pub(super) fn obstacle(scenario: &Model, cell: Cell, stall: &Stall, runs: &[RunR
         (preempts, Obstacle::Preemption),
     ];
     all.into_iter().find_map(|(applies, obstacle)| applies.then_some(obstacle))
-}
-
-/// Lists the name of each coordinator at this agent count, without its number.
-struct CoordinatorNames(u32);
-
-impl CoordinationVisitor for CoordinatorNames {
-    type Outcome = Vec<&'static str>;
-
-    fn visit<C: Coordination + Clone>(self, plane: &C) -> Self::Outcome {
-        plane.coordinators(self.0).iter().map(|shape| shape.name).collect()
-    }
-}
-
-/// Stations have numbers only if several have the same name.
-fn has_station(names: &[&str], wanted: &str) -> bool {
-    let is_numbered = |(name, number): (&str, &str)| {
-        let count = names.iter().filter(|own| **own == name).count();
-        count > 1 && number.parse().is_ok_and(|number: usize| number < count)
-    };
-    names.contains(&wanted) || wanted.rsplit_once(' ').is_some_and(is_numbered)
 }
 
 fn station_of(scenario: &Model, resource: &ResourceLoad) -> Option<FaultTarget> {

@@ -230,7 +230,9 @@ impl StalledRun {
     }
 
     fn early_verdict(&self, ticks: &[RunCounts]) -> Option<bool> {
-        if self.is_diverging(ticks, 3) {
+        // A storm of reconnects stops all work, and yet can end by itself as the backoffs grow.
+        let can_storm = self.scenario.topologies[self.cell.topology].failover.has_heartbeats;
+        if !can_storm && self.is_diverging(ticks, 3) {
             return Some(false);
         }
         let (latest, before) = (self.latest(ticks)?, self.before(ticks));

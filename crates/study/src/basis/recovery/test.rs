@@ -83,22 +83,26 @@ impl Study {
         let obstacle = stall::obstacle(&scenario, cell, &stall, runs);
         let Some(undisturbed) = undisturbed(runs).filter(|_| obstacle.is_none()) else {
             let outcome = RecoveryOutcome::Impossible(obstacle.unwrap_or(Obstacle::NoLastingLoad));
-            return Ok(is_required.then_some(Recovery { stall, unit, load, outcome }));
+            return Ok(is_required.then_some(Recovery { stall, unit, load, outcome, assumption: None }));
         };
 
-        // A load that recovers from it may not recover from a stall of the models.
-        let second = stall::of_models(&scenario, &loops, &stall);
+        // A load that recovers from it may not recover from a stall of the models, or of a coordinator that drops agents.
+        let others =
+            [stall::of_models(&scenario, &loops, &stall), stall::of_coordinator(&scenario, &loops, &stall)];
         let (effort, left_count) = budget.divided(loaded.scenario.ceiling.event_count_max);
         let trials =
             Trials { topology: &loaded.scenario.topologies[cell.topology].name, execution, left_count };
         let mut test =
             Test { original, requested, request, loops, stall, unit, load, undisturbed, trials, effort };
         let mut outcome = test.outcome()?;
-        if let (RecoveryOutcome::Recovers, Some(second)) = (&outcome, second) {
-            test.stall = second;
-            outcome = test.outcome()?;
+        for other in others.into_iter().flatten() {
+            if matches!(outcome, RecoveryOutcome::Recovers) {
+                test.stall = other;
+                outcome = test.outcome()?;
+            }
         }
-        Ok(Some(Recovery { stall: test.stall, unit, load, outcome }))
+        let assumption = stall::assumption(&scenario.topologies[cell.topology], &test.stall, &outcome);
+        Ok(Some(Recovery { stall: test.stall, unit, load, outcome, assumption }))
     }
 }
 

@@ -9,8 +9,8 @@ use ceiling_scenario::internal::Ignored;
 
 use crate::analysis::{start_up_bias, work_bias};
 use crate::judge::{
-    BeyondMeasured, DeadlockedRuns, Effect, LimitCheck, LongQuotas, Rank, Sample, SessionStart, Standing,
-    StoredCaveat, StoredHeading, may_deadlock,
+    AfterFaults, BeyondMeasured, DeadlockedRuns, Effect, FaultAssumption, LimitCheck, LongQuotas, Rank,
+    Sample, SessionStart, Standing, StoredCaveat, StoredHeading, may_deadlock,
 };
 use crate::run::QueueLoad;
 
@@ -39,6 +39,12 @@ pub enum Caveat {
     Overloaded(QueueLoad),
     /// Something is down for a while, and then has no utilization. Holds the availability, if it is low.
     Outage(Option<f64>),
+    /// What the faults have done to the tasks.
+    AfterFaults(AfterFaults),
+    /// How the runs treat a fault.
+    FaultAssumption(FaultAssumption),
+    /// A run drops a healthy agent this many times, and no fault explains that.
+    FalseDeaths(f64),
     /// The metric of this limit is measured over all periods together.
     Pooled(Limit),
     /// A deadlock is possible, but did not occur in this many simulated seconds.
@@ -92,6 +98,9 @@ names! {
     YoungSessions => "young_sessions",
     Overloaded => "overloaded",
     Outage => "outage",
+    AfterFaults => "after_faults",
+    FaultAssumption => "fault_assumption",
+    FalseDeaths => "false_deaths",
     Pooled => "pooled",
     NoDeadlockSeen => "no_deadlock_seen",
     NeverRestored => "never_restored",
@@ -112,7 +121,17 @@ names! {
 impl Caveat {
     /// Whether the caveat also matters for a load that is not supported. Most only weaken a "yes".
     pub fn qualifies_no(&self) -> bool {
+        self.is_of_search() || self.is_of_failures()
+    }
+
+    /// Whether a search for the ceiling knows it better than the runs at one load do.
+    pub fn is_of_search(&self) -> bool {
         matches!(self, Caveat::BeyondMeasured(_) | Caveat::Ignored(_))
+    }
+
+    /// Whether the caveat is part of the answer to a scenario with faults or drops.
+    fn is_of_failures(&self) -> bool {
+        matches!(self, Caveat::AfterFaults(_) | Caveat::FaultAssumption(_) | Caveat::FalseDeaths(_))
     }
 
     /// Its importance in the short form of an answer.
@@ -121,6 +140,7 @@ impl Caveat {
             Caveat::Imported(text) if StoredCaveat::read(text).heading == StoredHeading::Warning => {
                 Rank::Alarm
             }
+            _ if self.is_of_failures() => Rank::Alarm,
             Caveat::NoDeadlockSeen(_) => Rank::Detail,
             _ => Rank::Warning,
         }
@@ -135,6 +155,7 @@ impl Caveat {
             | Caveat::SkippedSubagents(ratio)
             | Caveat::DroppedMessages(ratio)
             | Caveat::CutCascades(ratio) => Effect::Ratio(*ratio),
+            Caveat::AfterFaults(after) => Effect::Ratio(after.delayed_ratio),
             Caveat::Outage(Some(availability)) => Effect::Ratio(1.0 - availability),
             Caveat::NoDeadlockSeen(_) | Caveat::NeverRestored(_) | Caveat::QueuedSubagents => Effect::Verdict,
             _ => Effect::Unknown,
@@ -187,13 +208,14 @@ pub(super) fn all(sample: Sample<'_>, checks: &[LimitCheck], bottleneck: Option<
     of_runs.into_iter().flatten().chain(pooled).chain(of_scenario(sample, bottleneck)).collect()
 }
 
-/// The caveats that do not depend on any metric.
+/// The caveats that also hold for runs without metrics.
 pub(super) fn of_scenario(sample: Sample<'_>, bottleneck: Option<&QueueLoad>) -> Vec<Caveat> {
     let scenario = sample.scenario;
     let imported =
         scenario.origin.caveats.iter().filter(|one| one.applies(bottleneck.map(|queue| &queue.resource)));
     let never_restored = LongQuotas::of(scenario).never_restored.into_iter().map(Caveat::NeverRestored);
-    never_restored
+    (super::faults::caveats(sample).into_iter())
+        .chain(never_restored)
         .chain(scenario.models_with_own_limits().map(|name| Caveat::OwnLimits(name.to_owned())))
         .chain(bottleneck.and_then(|queue| BeyondMeasured::at(sample, queue)).map(Caveat::BeyondMeasured))
         .chain(scenario.ignored_in(sample.topology).map(Caveat::Ignored))
@@ -229,5 +251,7 @@ fn outage(sample: Sample<'_>) -> Option<Caveat> {
     let mut outages = sample.scenario.faults.iter().filter(|fault| fault.effect.is_outage());
     let availability = sample.mean(MetricKey::Availability).filter(|ratio| *ratio < AVAILABILITY_MIN);
     let has_outage = outages.any(|fault| !matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. }));
-    has_outage.then_some(Caveat::Outage(availability))
+    // The delayed tasks show what the utilization does not.
+    let is_shown = availability.is_none() && sample.mean(MetricKey::Delayed).is_some();
+    (has_outage && !is_shown).then_some(Caveat::Outage(availability))
 }

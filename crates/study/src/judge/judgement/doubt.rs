@@ -287,7 +287,7 @@ impl Sample<'_> {
         !self.scenario.lasts_until_done() && all.into_iter().any(is_missed)
     }
 
-    fn misses_fault(&self) -> bool {
+    pub(super) fn misses_fault(&self) -> bool {
         let (opens_s, closes_s) = self.window_s();
         let is_outside = |fault: &FaultLaw| match &fault.schedule {
             FaultSchedule::Once { at, lasts } => {

@@ -8,6 +8,7 @@
 //! - Nothing completes in ten times a workflow's duration.
 //! - A backlog is stuck if no step ends in a million recurring events and one simulated hour.
 //! - A component that stays down stops over 1 % of the work, or half if only calls or messages fail.
+//! - No open-loop task may wait for an agent that never returns.
 //! - Work hangs if 1 % of it, or 10 % of the clients, wait 20 times the median latency.
 //! - There is no steady state if queues grow in most runs, or stay above 102 % load.
 //! - A period is overloaded at 102 % load, if there is a requirement on utilization.
@@ -66,6 +67,8 @@ pub enum Violation {
     /// Work hangs: it takes far longer than usual, and is unfinished when the run ends. `ratio` is the affected
     /// fraction of the closed-loop clients if `is_of_clients` is set, and of the work otherwise.
     Unfinished { ratio: f64, is_of_clients: bool },
+    /// Tasks wait for agents that never return.
+    Stranded,
     /// Work is lost or abandoned.
     Failed(FailedWork),
     /// A fraction `ratio` of the work exceeds the time `allowed` by the scenario key `key`.
@@ -120,15 +123,15 @@ pub(super) fn violations(sample: Sample<'_>, queues: &[QueueLoad]) -> Vec<Violat
     let is_growing = scenario.ceiling.is_stability_asked && 2 * growing_count > sample.runs.len();
     // The runs do not show which of several outages stops the work, so blame a shared component first as the likelier
     // cause.
-    let targets_agents =
-        |fault: &&FaultLaw| matches!(fault.target, FaultTarget::Agent(_) | FaultTarget::Agents(_));
     let (agent_faults, shared): (Vec<&FaultLaw>, Vec<&FaultLaw>) =
-        scenario.faults.iter().partition(targets_agents);
+        scenario.faults.iter().partition(|fault| fault.target.is_agents());
     let outage = shared.into_iter().chain(agent_faults).find_map(|fault| outage(sample, fault));
     let all = [
         DeadlockedRuns::of(sample.runs).map(Violation::Deadlock).or_else(|| stuck(sample)),
         failed.is_none().then(|| nothing_completes(sample)).flatten(),
-        outage.or_else(|| (!is_growing).then(|| unfinished(sample, failed.is_some())).flatten()),
+        outage
+            .or_else(|| stranded(sample))
+            .or_else(|| (!is_growing).then(|| unfinished(sample, failed.is_some())).flatten()),
         failed.and_then(|failed| failed.not_covered_by(limits)).map(Violation::Failed),
         is_growing.then_some(Violation::NoSteadyState),
         (!is_growing).then(|| overload(sample, queues)).flatten(),
@@ -160,6 +163,13 @@ fn stuck(sample: Sample<'_>) -> Option<Violation> {
     let left: Vec<u64> = stuck.map(|run| run.summary.counts.in_progress).collect();
     let left_count = left.iter().sum::<u64>().checked_div(left.len() as u64)?;
     Some(Violation::Stuck { left_count })
+}
+
+/// A closed-loop client of a dead agent is gone with it, and the halted work shows that.
+fn stranded(sample: Sample<'_>) -> Option<Violation> {
+    let has_any = sample.runs.iter().any(|run| run.summary.figures.queues().stranded_count > 0);
+    let is_open = !matches!(sample.scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    (is_open && has_any).then_some(Violation::Stranded)
 }
 
 fn nothing_completes(sample: Sample<'_>) -> Option<Violation> {
@@ -231,7 +241,11 @@ fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
     let ends_s = closes_s + sample.scenario.horizon.drain.map_or(closes_s - opens_s, SimDuration::as_s);
     let is_permanent =
         at.as_s() < closes_s && lasts.as_ref().is_none_or(|lasts| at.as_s() + lasts.mean() >= ends_s);
-    if !is_permanent || matches!(fault.effect, FaultEffect::Slow(_)) {
+    let is_worked_around = match fault.target {
+        FaultTarget::Store => matches!(fault.effect, FaultEffect::Crash { keeps_work: false }),
+        _ => fault.target.is_coordinator() && survives_shard_outages(sample),
+    };
+    if !is_permanent || is_worked_around || matches!(fault.effect, FaultEffect::Slow(_)) {
         return None;
     }
     let is_down = fault.effect.is_outage();
@@ -263,12 +277,24 @@ fn outage(sample: Sample<'_>, fault: &FaultLaw) -> Option<Violation> {
     stops_work.then(|| Violation::Outage { target: fault.target.clone(), is_down, from: *at, stopped_ratio })
 }
 
+/// Whether a shard is left that takes over from all that fail.
+fn survives_shard_outages(sample: Sample<'_>) -> bool {
+    let topology = &sample.scenario.topologies[sample.topology];
+    let outages = sample
+        .scenario
+        .faults
+        .iter()
+        .filter(|fault| fault.target.is_coordinator() && fault.effect.is_outage());
+    topology.replaces_shards()
+        && outages.count() < topology.coordination.coordinator_count(sample.agent_count)
+}
+
 /// Whether open arrivals go to agents regardless of their state, and work is left in every run.
 fn is_bound_blindly(sample: Sample<'_>) -> bool {
-    matches!(
-        sample.scenario.topologies[sample.topology].assignment,
-        Assignment::Fixed | Assignment::RoundRobin
-    ) && !matches!(sample.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
+    let topology = &sample.scenario.topologies[sample.topology];
+    matches!(topology.assignment, Assignment::Fixed | Assignment::RoundRobin)
+        && topology.failover.takeover.is_none()
+        && !matches!(sample.scenario.workload.arrivals, ArrivalPlan::Closed { .. })
         && sample.runs.iter().all(|run| run.summary.counts.censored > 1)
 }
 

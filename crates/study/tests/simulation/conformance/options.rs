@@ -1,7 +1,7 @@
 //! Options that only some strategies accept, as overrides relative to the strategy's table.
 
 /// Options of coordination strategies.
-pub(super) const COORDINATION_OPTIONS: [&[&str]; 34] = [
+pub(super) const COORDINATION_OPTIONS: [&[&str]; 37] = [
     &["queue_capacity=1"],
     &["queue_capacity=0", "cores=1"],
     &["dispatch=separate"],
@@ -37,6 +37,9 @@ pub(super) const COORDINATION_OPTIONS: [&[&str]; 34] = [
     &["batch=3", "fetch={ long_poll = { wait = '700 ms' } }"],
     &["claim_gap=400 ms", "fetch={ poll = { interval = '200 ms' } }"],
     &["lease=1500 ms", "batch=2"],
+    &["connect=5 ms", "connection_bytes=2 kB"],
+    &["hub.connect=5 ms", "hub.connection_bytes=2 kB"],
+    &["forwards=3"],
     &["scaling={ least = 2, every = '3 s', start = '2 s', stop_after = '6 s' }"],
 ];
 

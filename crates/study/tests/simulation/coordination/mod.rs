@@ -3,6 +3,7 @@
 mod hierarchy;
 mod profiles;
 mod sharded_hub;
+mod takeover;
 
 use ceiling_core::metrics::{MetricKey, RunSummary};
 use ceiling_testing::sized;

@@ -26,11 +26,14 @@ fn only_the_first_task_of_each_agent_is_solved_in_a_backlog_of_one_problem() {
 }
 
 #[test]
-fn queued_tasks_wait_while_their_agent_asks_a_crashed_store() {
+fn queued_tasks_wait_for_a_stalled_store_and_miss_at_a_crashed_one() {
     let text = "agents = [1]\nreplicates = 1\n\
                 workload = { backlog.jobs = 10, task.solve = '1 s', problems.new = 1 }\n\
                 fault = [{ of = 'store', at = '0.5 s', duration = '100 s' }]\n\
                 topology = [{ name = 'only', coordination.independent = {}, learning.shared_store = {} }]";
+    let end_s = |settings| super::metric_value(&run_of(text, settings), TaskLatencyMax);
     // The second task cannot start before the repair.
-    assert!(super::metric_value(&run_of(text, &[]), TaskLatencyMax) > 100.5 + 9.0);
+    assert!(end_s(&["fault[0].keeps_work=true"]) > 100.5 + 9.0);
+    // Nine lookups take the timeout of 1 s.
+    assert!((end_s(&[]) - 19.0).abs() < 0.1, "{}", end_s(&[]));
 }

@@ -1,7 +1,7 @@
 //! Early binding, which assigns a step to an agent in advance: its queueing delay, and the pairs of agents that it
 //! links.
 
-use ceiling_core::metrics::MetricKey::{Links, TaskLatencyMean};
+use ceiling_core::metrics::MetricKey::{Links, Messages, TaskLatencyMean};
 use ceiling_testing::two_forms;
 
 use super::assert_agrees;
@@ -45,6 +45,31 @@ fn a_one_step_workflow_waits_as_long_as_a_single_task() {
         );
         println!("{topology}");
         assert_agrees(&Sweep::of_text(&text, &[]), "one", 10, &[(TaskLatencyMean, latency_s)]);
+    }
+}
+
+/// With many agents, a step reaches a busy agent for the last time with the probability ρ^forwards. A busy agent is then an
+/// M/G/1 queue with the load ρ^(forwards + 1).
+#[test]
+fn a_peer_that_passes_work_on_is_m_g_1_with_a_lower_load() {
+    two_forms!(36);
+    for (forward_count, solve, cv) in [(1, "{ exponential = { mean = '1 s' } }", 1.0), (3, "'1 s'", 0.0)] {
+        let text = format!(
+            "agents = [2000]\nreplicates = 12\nduration = '150 s'\nwarm_up = '30 s'\n\
+             agent = {{ send = '0 s', handle = '0 s' }}\n\
+             workload.arrivals.poisson.rate = '1200 /s'\nworkload.task.solve = {solve}\n\
+             [[topology]]\nname = 'one'\ntransport.latency = '0 s'\ncoordination.peer.forwards = {forward_count}\n"
+        );
+        let load = libm::pow(0.6, f64::from(forward_count + 1));
+        let latency_s = 1.0 + load * (1.0 + cv * cv) / (2.0 * (1.0 - load));
+        // The hand-off, its forwards and the response.
+        let message_count = (1.0 - load) / (1.0 - 0.6) + 1.0;
+        assert_agrees(
+            &Sweep::of_text(&text, &[]),
+            "one",
+            2000,
+            &[(TaskLatencyMean, latency_s), (Messages, message_count)],
+        );
     }
 }
 

@@ -1,5 +1,6 @@
 //! Tests on whole systems whose true values are known from outside the simulator.
 
+mod failures;
 mod known;
 mod reported;
 mod teams;

@@ -8,6 +8,7 @@ use crate::swarm::runtime::engine::locks;
 use crate::swarm::runtime::execution::FrameStop;
 use crate::swarm::runtime::faults::FaultId;
 use crate::swarm::runtime::messaging;
+use crate::swarm::runtime::takeover::Alarm;
 use crate::swarm::runtime::workflows;
 use crate::swarm::state::job::Stage;
 use crate::swarm::{
@@ -69,6 +70,11 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 executor.calls.present().on_timeout(engine, Tag(call), try_number, redraw);
             }
             Event::TimerFired(timer) => match timer.owner {
+                Owner::Coordination
+                    if let Some(alarm) = self.fabric.takeover.get().and_then(|_| Alarm::of(timer)) =>
+                {
+                    self.on_alarm(alarm, timer.entity);
+                }
                 Owner::Coordination => self.coordination.on_timer_fired(timer, &mut self.fabric),
                 Owner::Learning => self.learning.on_timer_fired(timer, &mut self.fabric),
             },
@@ -125,6 +131,10 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         while let Some(message) = self.fabric.engine.pending.lost.pop_front() {
             if message.kind.is_learning() {
                 self.learning.on_lost(message, &mut self.fabric);
+            } else if let Some(takeover) =
+                self.fabric.takeover.get_mut().filter(|_| message.kind == Kind::CONNECT)
+            {
+                takeover.on_connect_lost(&mut self.fabric.engine, &mut self.fabric.messaging, &message);
             } else {
                 self.coordination.on_lost(message, &mut self.fabric);
             }
@@ -240,10 +250,10 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
     }
 
-    /// Returns an agent to the plane that has set it aside, unless it has turns. The plane checks the rest.
+    /// Returns an agent to the plane that has set it aside, unless it is unavailable. The plane checks the rest.
     #[inline(never)]
     pub(super) fn take_back(&mut self, agent: AgentId) {
-        if !self.fabric.has_turns(agent) && self.fabric.engine.agents.set_aside.remove(&agent) {
+        if !self.fabric.is_unavailable(agent) && self.fabric.engine.agents.set_aside.remove(&agent) {
             self.coordination.on_available(agent, &mut self.fabric);
         }
     }
@@ -304,6 +314,8 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                     self.end_work_for_result(work);
                 } else if work.kind.is_learning() {
                     self.learning.on_served(work, &mut self.fabric);
+                } else if self.fabric.is_void(work.task) {
+                    self.discard(AgentId(work.to.0 / 2), work.task, true);
                 } else {
                     self.coordination.on_served(work, &mut self.fabric);
                 }

@@ -13,6 +13,12 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     #[inline(always)]
     pub(super) fn finish_execution(&mut self, job: JobId) {
         let Fabric { engine, executor, context, results, .. } = &mut self.fabric;
+        if let Some(roster) = engine.roster.get_mut() {
+            let entry = engine.stations.jobs.get(job);
+            roster
+                .duties
+                .note_finished(entry.message.task, engine.calendar.now().since(entry.visit.began_at));
+        }
         let Message { task, tag, .. } = engine.stations.jobs.remove(job);
         // The coordination plane may end the task, so its agent and problem are read first.
         let state = engine.tasks.get(task);
@@ -59,9 +65,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         if self.fabric.engine.is_turn(task) {
             workflows::end_turn(&mut self.fabric.engine, &mut self.fabric.executor, task);
             self.take_back(agent);
-        } else if self.is_cut_off_from_parent(agent, task) {
+        } else if self.is_cut_off_from_parent(agent, task) && !self.fabric.is_void(task) {
             self.held.push(Held::Result(agent, task));
-        } else {
+        } else if !(self.fabric.can_drop() && self.withholds(agent, task)) {
             self.coordination.on_decided(agent, task, &mut self.fabric);
         }
     }

@@ -7,9 +7,10 @@ use crate::swarm::{AgentId, Coordination, Fabric, Fate, Learning, Ports};
 impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
     #[inline(never)]
     pub(super) fn toggle_fault(&mut self, fault: FaultId) {
-        let Fabric { engine, messaging, executor, faults, .. } = &mut self.fabric;
+        self.note_silencing(fault);
+        let Fabric { engine, messaging, executor, faults, failover, .. } = &mut self.fabric;
         match faults.present().toggle(&mut Affected { engine, messaging, executor }, fault) {
-            Some(Crash::OfCoordinator(station)) => {
+            Some(Crash::OfCoordinator(station)) if !failover.saves_work => {
                 for task in faults::submitted_tasks(engine) {
                     if self.coordination.memory_of(task, &self.fabric) == Some(station) {
                         self.fabric.engine.abort(task, Fate::Lost);
@@ -17,16 +18,14 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
                 }
             }
             Some(Crash::OfAgent(agent)) => {
-                if !C::WATCHES_AGENTS {
+                if !C::WATCHES_AGENTS && failover.takeover.is_none() {
                     faults.present().lose_work_of(engine, agent);
                 }
                 self.end_waiting_frames(agent);
             }
-            None => (),
+            Some(Crash::OfCoordinator(_)) | None => (),
         }
-        while let Some(station) = self.fabric.faults.present().take_freed_core() {
-            self.free_core(station);
-        }
+        self.use_freed_cores();
         let Fabric { engine, executor, posts, results, .. } = &mut self.fabric;
         let agent = AgentId(fault.entity);
         if let Some(knowledge) = executor.knowledge.get_mut() {
@@ -40,9 +39,15 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         self.take_back(agent);
     }
 
+    pub(super) fn use_freed_cores(&mut self) {
+        while let Some(station) = self.fabric.faults.present().take_freed_core() {
+            self.free_core(station);
+        }
+    }
+
     /// Lets the frames of a crashed agent end although their calls have not been processed, so that they release their
     /// resources.
-    fn end_waiting_frames(&mut self, agent: AgentId) {
+    pub(super) fn end_waiting_frames(&mut self, agent: AgentId) {
         let Fabric { engine, faults, results, .. } = &mut self.fabric;
         let Some(results) = results.get_mut().filter(|results| results.per_call().is_any()) else { return };
         let jobs = faults.present().jobs_at(engine, agent.inbox());

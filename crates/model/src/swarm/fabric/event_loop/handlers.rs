@@ -23,8 +23,11 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
             return if kind == Kind::INVALIDATE { Handler::Fabric } else { Handler::Learning };
         }
         let is_of_fabric = !P::IS_PLAIN
-            && kind >= Kind::POST
-            && (kind.is_look_back() || self.fabric.executor.bodies.is_some());
+            && kind >= Kind::CONNECT
+            && match kind {
+                Kind::CONNECT => self.fabric.can_drop(),
+                _ => kind.is_look_back() || self.fabric.executor.bodies.is_some(),
+            };
         if is_of_fabric { Handler::Fabric } else { Handler::Coordination }
     }
 
@@ -76,6 +79,9 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         if message.kind.is_look_back() {
             return context::demand(&self.fabric.engine, self.fabric.costs(), &message);
         }
+        if message.kind == Kind::CONNECT {
+            return self.coordination.connect_demand(&message, &self.fabric);
+        }
         if !self.is_relayed(&message) {
             return self.fabric.inbox_handling(message.bytes);
         }
@@ -90,6 +96,7 @@ impl<C: Coordination, L: Learning, P: Ports> Run<C, L, P> {
         }
         let Fabric { engine, messaging, executor, posts, .. } = &mut self.fabric;
         match message.kind {
+            Kind::CONNECT => self.on_connect_handled(&message),
             Kind::POST => posts.deliver(engine, executor, message.tag),
             Kind::SUBAGENT_RESULT => workflows::notify_client(engine, executor, message.task),
             Kind::INVALIDATE => executor.knowledge.present().on_invalidated(&message),

@@ -67,6 +67,8 @@ pub struct RunTotals<R> {
     pub partition_count: Option<u32>,
     /// By role: the mean number of agents for which a step waits in a plane's queue. Empty if no step has waited.
     pub awaited_counts: Vec<f64>,
+    /// The tasks that never finish, because they wait for an agent that never returns.
+    pub stranded_count: u64,
     /// The deadlock in which the run has ended, if any.
     pub deadlock: Option<Deadlock>,
     /// The work that was offered to each queue, if that was measured.
@@ -81,6 +83,10 @@ pub(super) fn close<P: Ports>(
     fabric: Fabric<P>,
     deadlock: Option<Deadlock>,
 ) -> Result<RunTotals<P::Recorder>, BooksError> {
+    let stranded_count = fabric.faults.get().map_or(0, |faults| match fabric.failover.takeover {
+        Some(_) => faults.stranded_at_coordinators(&fabric.engine),
+        None => faults.stranded_at_agents(&fabric.engine),
+    });
     let Fabric { mut engine, messaging, polling, mut executor, teams, arrivals, results, .. } = fabric;
     if let Some(error) = engine.counters.take_error() {
         return Err(error);
@@ -120,6 +126,7 @@ pub(super) fn close<P: Ports>(
         unspent_cpu_ns: engine.hosts.get().map_or(0, |hosts| hosts.unspent_ns()),
         partition_count: engine.agents.partition_count,
         awaited_counts: engine.agents.awaited.iter().map(|level| level.mean_to_the_end(window)).collect(),
+        stranded_count,
         deadlock,
         meter,
         updating_ns: executor.records.get().map_or_else(Vec::new, Records::updating_ns),

@@ -113,6 +113,19 @@ pub struct TracedDecision {
     pub reused: Option<(AgentId, bool)>,
 }
 
+/// A change in the health or the connection of an agent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AgentChange {
+    /// A crash, a stall or a partition begins.
+    Failed,
+    /// One of them ends.
+    Repaired,
+    /// It loses its connection to its coordinator.
+    Disconnected,
+    /// It has that connection again.
+    Connected,
+}
+
 /// A task that has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CompletedTask {

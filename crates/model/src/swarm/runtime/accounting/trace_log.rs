@@ -8,7 +8,8 @@ use ceiling_core::kernel::SimTime;
 use ceiling_core::stations::JobId;
 
 use super::trace::{
-    CompletedTask, Incident, Occupation, ServedJob, TaskAddress, TraceEntry, TracedDecision, TracedIncident,
+    AgentChange, CompletedTask, Incident, Occupation, ServedJob, TaskAddress, TraceEntry, TracedDecision,
+    TracedIncident,
 };
 use crate::swarm::runtime::engine::Engine;
 use crate::swarm::state::job::{Job, Stage};
@@ -49,6 +50,8 @@ pub struct TraceLog {
     pub tasks: Vec<CompletedTask>,
     /// The jobs that were served in the span.
     pub jobs: Vec<ServedJob>,
+    /// The failures and connections of agents, in order.
+    pub agent_changes: Vec<(SimTime, AgentId, AgentChange)>,
     /// The number of jobs beyond `job_count_max`.
     pub left_out_count: u64,
 }
@@ -99,6 +102,7 @@ impl TraceLog {
             decisions: Vec::new(),
             tasks: Vec::new(),
             jobs: Vec::new(),
+            agent_changes: Vec::new(),
             left_out_count: 0,
         }
     }
@@ -268,4 +272,12 @@ fn task_of<'e, P: Ports>(engine: &'e Engine<P>, job: &Job) -> Option<&'e Task> {
         return Some(engine.tasks.get(id));
     }
     (id.is_branch() && !id.is_poll()).then(|| engine.tasks.get(engine.latency.parent_of(id)))
+}
+
+/// Logs a change of `agent`, if the run is traced.
+pub(in crate::swarm) fn log_agent<P: Ports>(engine: &mut Engine<P>, agent: AgentId, change: AgentChange) {
+    let now = engine.now();
+    if let Some(log) = engine.latency.trace().filter(|log| log.is_in_span(now)) {
+        log.agent_changes.push((now, agent, change));
+    }
 }

@@ -58,6 +58,11 @@ impl FreeAgents {
         bind(engine, task, agent);
     }
 
+    /// The number of an agent's executions, and of the subagents that are bound to it.
+    pub(super) fn load(&self, agent: AgentId) -> u32 {
+        self.agents[agent.index()].load
+    }
+
     /// Counts work for an agent.
     pub(super) fn occupy(&mut self, agent: AgentId) {
         let Some(state) = self.agents.get_mut(agent.index()) else { return };

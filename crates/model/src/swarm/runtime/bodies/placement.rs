@@ -146,13 +146,43 @@ impl BodyRunner {
         if self.free_agents.is_some() {
             return true;
         }
-        let mut budget = FOLLOWED_COUNT_MAX;
-        let parent = self.running_parent(engine, task).zip(self.placement.as_mut());
-        let is_allowed = parent.is_none_or(|(parent, all)| !all.may_wait_for(agent, parent, &mut budget));
+        let is_allowed = self.can_queue_at(engine, task, agent);
         if is_allowed {
             self.set_agent(engine, task, agent);
         }
         is_allowed
+    }
+
+    /// Whether the subagent `task` can queue at `agent` without a deadlock.
+    pub(in crate::swarm) fn can_queue_at<P: Ports>(
+        &mut self,
+        engine: &Engine<P>,
+        task: TaskId,
+        agent: AgentId,
+    ) -> bool {
+        if let Some(agents) = &self.free_agents {
+            let own = engine.workflows.parentage(engine.tasks.get(task).workflow).and_then(|one| one.agent);
+            return agents.load(agent) <= u32::from(own == Some(agent));
+        }
+        let mut budget = FOLLOWED_COUNT_MAX;
+        let parent = self.running_parent(engine, task).zip(self.placement.as_mut());
+        parent.is_none_or(|(parent, all)| !all.may_wait_for(agent, parent, &mut budget))
+    }
+
+    /// Records that `task` runs at `agent`, if it is a subagent that was bound to another.
+    pub(in crate::swarm) fn rebind<P: Ports>(
+        &mut self,
+        engine: &mut Engine<P>,
+        task: TaskId,
+        agent: AgentId,
+    ) {
+        let bound = engine.workflows.parentage(engine.tasks.get(task).workflow).and_then(|one| one.agent);
+        let Some(earlier) = bound.filter(|earlier| *earlier != agent) else { return };
+        self.set_agent(engine, task, agent);
+        if let Some(agents) = &mut self.free_agents {
+            agents.occupy(agent);
+            agents.vacate(engine, earlier);
+        }
     }
 
     fn set_agent<P: Ports>(&mut self, engine: &mut Engine<P>, task: TaskId, agent: AgentId) {

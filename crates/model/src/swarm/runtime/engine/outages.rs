@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::stations::JobId;
 
-use crate::swarm::{AgentId, FaultLaw, FaultTarget, Kind, Message, Party, StationId};
+use crate::swarm::{AgentId, FaultLaw, Kind, Message, Party, StationId};
 
 /// The stations that are stopped, slowed or unreachable now.
 pub(in crate::swarm) struct Outages {
@@ -17,7 +17,7 @@ pub(in crate::swarm) struct Outages {
     speeds: BTreeMap<StationId, f64>,
     /// The agents on the far side of a network partition.
     partitioned: BTreeSet<AgentId>,
-    /// By station of an agent or gate: the job that it started last. Empty if no fault affects agents.
+    /// By station of an agent or gate: the job that it started last. Empty if nothing interrupts agents.
     last_started: Vec<JobId>,
 }
 
@@ -33,12 +33,12 @@ pub(in crate::swarm) struct Stall {
 }
 
 impl Outages {
-    /// Returns `None` if there are no faults.
-    pub(in crate::swarm) fn new(configs: &[FaultLaw], member_count: u32) -> Option<Outages> {
-        let hits_agents =
-            |config: &FaultLaw| matches!(config.target, FaultTarget::Agent(_) | FaultTarget::Agents(_));
-        let station_count = if configs.iter().any(hits_agents) { 2 * member_count as usize } else { 0 };
-        (!configs.is_empty()).then(|| Outages {
+    /// Returns `None` if there are no faults, and no agent can be dropped.
+    pub(in crate::swarm) fn new(configs: &[FaultLaw], member_count: u32, can_drop: bool) -> Option<Outages> {
+        let hits_agents = |config: &FaultLaw| config.target.is_agents();
+        let station_count =
+            if can_drop || configs.iter().any(hits_agents) { 2 * member_count as usize } else { 0 };
+        (can_drop || !configs.is_empty()).then(|| Outages {
             stopped: BTreeMap::new(),
             stalls: BTreeMap::new(),
             speeds: BTreeMap::new(),

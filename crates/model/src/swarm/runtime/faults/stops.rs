@@ -10,7 +10,7 @@ use crate::swarm::runtime::calls::CallRequest;
 use crate::swarm::runtime::engine::{Engine, locks};
 use crate::swarm::runtime::execution::processing_component;
 use crate::swarm::state::job::{Job, Stage};
-use crate::swarm::{Event, Part, Ports, Recorder, StationId};
+use crate::swarm::{AgentId, Event, Part, Ports, Recorder, StationId};
 
 /// The stopped stations.
 #[derive(Debug, Default)]
@@ -37,6 +37,9 @@ struct Interrupted {
     demand: SimDuration,
     /// The rest of its model call, if it keeps that work.
     call: Option<CallRequest>,
+    /// The time and the fraction of a model call that it had received. They are lost if it restarts.
+    spent: SimDuration,
+    done_ratio: Option<f64>,
 }
 
 impl Stops {
@@ -74,6 +77,57 @@ impl Stops {
             locks.stop(station, now, speed, keeps_work);
         }
         stop.idle_core_count = run.engine.stations.block(station);
+        let is_missed = |run: &Affected<'_, P>, job: &Job| {
+            job.stage == Stage::Handling && run.messaging.is_missed(run.engine, &job.message)
+        };
+        self.evict(run, station, is_missed);
+    }
+
+    /// Lets a stalled station of an agent lose the work that it has kept.
+    pub(super) fn turn_into_crash<P: Ports>(&mut self, run: &mut Affected<'_, P>, station: StationId) {
+        let Some(stop) = self.stations.get_mut(&station).filter(|stop| stop.keeps_work) else { return };
+        let Affected { engine, executor, .. } = run;
+        stop.keeps_work = false;
+        engine.outages.present().stop(station, false);
+        for entry in &mut stop.interrupted {
+            if engine.stage(entry.job) != Stage::Executing {
+                continue;
+            }
+            if executor.runs_body(engine, entry.job) {
+                executor.cancel(engine, entry.job);
+                executor.bodies.present().resume(engine, AgentId(station.0 / 2));
+            }
+            entry.call = None;
+            executor.discard_work(engine, engine.message(entry.job).task, entry.done_ratio);
+            engine.recorder.on_redone(engine.now(), entry.spent);
+        }
+    }
+
+    /// Returns the messages at a stopped station for which `is_evicted` holds to their senders.
+    pub(super) fn evict<P: Ports>(
+        &mut self,
+        run: &mut Affected<'_, P>,
+        station: StationId,
+        is_evicted: impl Fn(&Affected<'_, P>, &Job) -> bool,
+    ) {
+        let Some(stop) = self.stations.get_mut(&station) else { return };
+        let begun =
+            stop.interrupted.extract_if(.., |entry| is_evicted(run, run.engine.stations.jobs.get(entry.job)));
+        for Interrupted { job, .. } in begun.collect::<Vec<_>>() {
+            let now = run.engine.now();
+            run.engine.stations.resume(now, station, job, SimDuration::ZERO);
+            run.engine.stations.depart(now, station, job);
+            stop.idle_core_count += 1;
+            run.messaging.back_off(run.engine, job);
+        }
+        evict_queued(run, station, is_evicted);
+    }
+
+    /// Restarts a station whatever its faults, but without its queued messages.
+    pub(super) fn drain<P: Ports>(&mut self, run: &mut Affected<'_, P>, station: StationId) {
+        lose_queued_messages(run, station);
+        self.stations.entry(station).and_modify(|stop| stop.fault_count = 1);
+        self.restart(run, station);
     }
 
     pub(super) fn restart<P: Ports>(&mut self, run: &mut Affected<'_, P>, station: StationId) {
@@ -176,7 +230,8 @@ fn interrupt<P: Ports>(
     let is_agent_step = stage == Stage::Executing && !engine.is_at_gate(station);
     let was_blocked = is_agent_step && executor.is_blocked(engine, old_slot);
     let call = (was_blocked && keeps_work).then(|| executor.rest_of_call(engine, old_slot)).flatten();
-    let done_ratio = (is_agent_step && !keeps_work).then(|| executor.done_ratio(engine, old_slot));
+    let done_ratio = is_agent_step.then(|| executor.done_ratio(engine, old_slot)).flatten();
+    let is_discarded = is_agent_step && !keeps_work;
     // A body that keeps its work only pauses.
     if is_agent_step && !(keeps_work && executor.runs_body(engine, old_slot)) {
         executor.cancel(engine, old_slot);
@@ -185,7 +240,9 @@ fn interrupt<P: Ports>(
     let part =
         if stage == Stage::Executing { processing_component(engine, station) } else { Part::StationService };
     engine.charge(message.task, part);
-    done_ratio.inspect(|ratio| executor.discard_work(engine, message.task, *ratio));
+    if is_discarded {
+        executor.discard_work(engine, message.task, done_ratio);
+    }
     let remaining = engine.interrupt(station, old_slot);
     if !keeps_work {
         engine.recorder.on_redone(now, now - visit.began_at);
@@ -195,18 +252,32 @@ fn interrupt<P: Ports>(
     let parallel_part = engine.locks.as_mut().and_then(|locks| locks.move_job(old_slot, job, keeps_work));
     let demand = if keeps_work { remaining } else { visit.demand };
     let demand = engine.outages.present().speed(station).map_or(demand, |speed| demand.scaled(speed));
-    if done_ratio.is_some()
+    if is_discarded
         && let Some(followers) = executor.knowledge.get_mut().and_then(|all| all.take_followers(message.task))
     {
         executor.release_followers(engine, followers, None);
     }
-    Interrupted { job, demand: parallel_part.unwrap_or(demand), call }
+    Interrupted {
+        job,
+        demand: parallel_part.unwrap_or(demand),
+        call,
+        spent: now.since(visit.began_at),
+        done_ratio,
+    }
 }
 
 /// Drops the messages in the queue of a station. Their senders retry.
 fn lose_queued_messages<P: Ports>(run: &mut Affected<'_, P>, station: StationId) {
+    evict_queued(run, station, |_, job| job.stage == Stage::Handling);
+}
+
+fn evict_queued<P: Ports>(
+    run: &mut Affected<'_, P>,
+    station: StationId,
+    is_evicted: impl Fn(&Affected<'_, P>, &Job) -> bool,
+) {
     for job in run.engine.stations.waiting(station) {
-        if run.engine.stage(job) == Stage::Handling {
+        if is_evicted(run, run.engine.stations.jobs.get(job)) {
             run.engine.withdraw(station, job);
             let moved = run.engine.stations.jobs.relocate(job);
             run.messaging.back_off(run.engine, moved);
@@ -221,7 +292,7 @@ fn resume<P: Ports>(
     keeps_work: bool,
 ) {
     let Affected { engine, executor, .. } = run;
-    let Interrupted { job, demand, call } = interrupted;
+    let Interrupted { job, demand, call, .. } = interrupted;
     let (is_execution, task) = (engine.stage(job) == Stage::Executing, engine.message(job).task);
     engine.charge(task, Part::Retry);
     if is_execution && executor.runs_body(engine, job) {

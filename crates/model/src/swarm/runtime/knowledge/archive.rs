@@ -96,3 +96,12 @@ impl Archive {
         self.carried.get_mut(task.index()).map_or_else(Emitted::default, std::mem::take)
     }
 }
+
+impl super::Knowledge {
+    /// Forgets the outcomes that the result of `task` carries to the archive.
+    pub(in crate::swarm) fn discard_result(&mut self, task: TaskId) {
+        if let Some(archive) = &mut self.archive {
+            archive.attach(task, Emitted::default());
+        }
+    }
+}

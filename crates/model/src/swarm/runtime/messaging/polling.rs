@@ -73,6 +73,16 @@ impl Polling {
         }
     }
 
+    /// Removes the results that wait for a poll from or to an agent that `is_dropped`, and returns their tasks.
+    pub(in crate::swarm) fn take_all_of(&mut self, is_dropped: impl Fn(AgentId) -> bool) -> Vec<TaskId> {
+        let mut tasks = Vec::new();
+        for (asker, unseen) in (0..).map(AgentId).zip(&mut self.unseen) {
+            let taken = unseen.extract_if(.., |result| is_dropped(asker) || is_dropped(result.asked));
+            tasks.extend(taken.map(|result| result.task));
+        }
+        tasks
+    }
+
     /// Charges the unreported results at the end of the run, with the first poll in flight that would report each.
     pub(in crate::swarm) fn charge_unseen<P: Ports>(&self, engine: &mut Engine<P>, until: SimTime) {
         let spans = std::mem::take(engine.latency.polls_mut());

@@ -11,6 +11,8 @@
 //! sender. A request is handled and answered in one job. With serial requests, the handling of an answer includes
 //! sending the next request.
 //!
+//! With `takeover`, the context of an agent that is gone costs nothing, as if it had been saved.
+//!
 //! If no step looks back, no context is carried either. Otherwise every step adds to it. Context that steps look back
 //! at is retained until the workflow ends. Each plane decides how much of a carried context it retains.
 
@@ -19,8 +21,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::swarm::runtime::engine::Engine;
+use crate::swarm::runtime::engine::roster::Roster;
 use crate::swarm::runtime::messaging::Messaging;
-use crate::swarm::{Costs, Kind, Message, Party, Ports, Recorder, StepSet, Tag, TaskId};
+use crate::swarm::{AgentId, Costs, Kind, Message, Party, Ports, Recorder, StepSet, Tag, TaskId};
 
 /// How a step gets the context that earlier steps have produced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -103,7 +106,7 @@ impl StepContext {
     /// Records that the step of `task` is done, and retains its context if later steps look back at it.
     #[inline]
     pub(in crate::swarm) fn end_step<P: Ports>(self, engine: &mut Engine<P>, task: TaskId) {
-        if !engine.has_steps() || !engine.tasks.get(task).workflow.is_some() {
+        if !engine.has_steps() || !engine.tasks.get(task).workflow.is_some() || engine.is_void(task) {
             return;
         }
         let (now, state) = (engine.now(), engine.tasks.get(task));
@@ -194,6 +197,18 @@ pub(in crate::swarm) fn on_handled<P: Ports>(
     }
 }
 
+/// Replaces a request to an agent that is gone, or its answer, with an answer that needs no agent.
+pub(in crate::swarm) fn without_gone_agents(message: Message, roster: &Roster) -> Message {
+    let answer = Message { from: Party::Client, kind: Kind::CONTEXT, ..message };
+    match (message.kind, message.from) {
+        (Kind::LOOK_BACK, Party::Station(asker)) if roster.is_gone(message.to) => {
+            Message { to: asker, ..answer }
+        }
+        (Kind::CONTEXT, Party::Station(asked)) if roster.is_gone(asked) => answer,
+        _ => message,
+    }
+}
+
 fn bytes_of<P: Ports>(engine: &Engine<P>, step: u16) -> u32 {
     engine.workflows.graph().steps[usize::from(step)].context_bytes
 }
@@ -207,9 +222,12 @@ fn done_ancestors<P: Ports>(engine: &Engine<P>, task: TaskId) -> StepSet {
 /// The first finished ancestor after `last` that another agent executed.
 fn next_to_ask<P: Ports>(engine: &Engine<P>, task: TaskId, last: Option<u16>) -> Option<u16> {
     let state = engine.tasks.get(task);
-    let is_next =
-        |step: &u16| Some(*step) > last && engine.workflows.agent(state.workflow, *step) != state.agent();
-    done_ancestors(engine, task).iter().find(is_next)
+    let is_gone = |agent: AgentId| engine.roster.get().is_some_and(|roster| roster.is_gone(agent.inbox()));
+    let is_next = |step: &u16| {
+        let agent = engine.workflows.agent(state.workflow, *step);
+        Some(*step) > last && agent != state.agent() && !agent.is_some_and(is_gone)
+    };
+    done_ancestors(engine, task).iter().find(is_next).filter(|_| !engine.is_void(task))
 }
 
 /// The request that follows an answer, if the requests are serial.

@@ -30,7 +30,7 @@ pub(in crate::swarm) fn assign<P: Ports>(engine: &mut Engine<P>, task: TaskId, a
 /// Records the agent of a step in its workflow, so that later steps can ask it for context.
 #[inline]
 pub(in crate::swarm) fn record_agent<P: Ports>(engine: &mut Engine<P>, task: TaskId) {
-    if engine.has_steps() {
+    if engine.has_steps() && !engine.is_void(task) {
         let task = engine.tasks.get(task);
         if let Some((step, agent)) = task.step().zip(task.agent()) {
             engine.workflows.set_agent(task.workflow, step, agent);
@@ -40,6 +40,7 @@ pub(in crate::swarm) fn record_agent<P: Ports>(engine: &mut Engine<P>, task: Tas
 
 /// Creates a task for each successor of the step of `task`, and appends it to `followers`.
 pub(in crate::swarm) fn follow<P: Ports>(engine: &mut Engine<P>, task: TaskId, followers: &mut Vec<TaskId>) {
+    engine.close_duty(task);
     let state = *engine.tasks.get(task);
     for step in engine.workflows.followers(state.workflow, state.step()).iter() {
         let work = match engine.is_subagent(task) {
@@ -73,6 +74,7 @@ pub(in crate::swarm) fn finish_final_step<P: Ports>(engine: &mut Engine<P>, task
 
 /// Ends a task without ending its workflow.
 pub(in crate::swarm) fn retire<P: Ports>(engine: &mut Engine<P>, task: TaskId) {
+    engine.close_duty(task);
     let workflow = engine.tasks.end(task).workflow;
     if workflow.is_some() {
         let retained_bytes = engine.workflows.remove_task(workflow);

@@ -1,0 +1,152 @@
+//! Measures how many tasks faults delay, and for how long, by comparing each task with itself in the run without faults.
+//!
+//! A fault can also change who waits for whom, so that some tasks get slower and others faster. The faster ones measure
+//! that noise, and are subtracted.
+
+use ceiling_core::kernel::{SimDuration, SimTime};
+use ceiling_core::metrics::{Figures, MetricKey};
+use ceiling_core::random::mixed;
+use ceiling_core::stations::Window;
+use ceiling_model::swarm::Task;
+
+/// A run keeps at most this many tasks. Beyond them it keeps a sample, which is the same in both runs.
+const TASK_COUNT_MAX: usize = 1 << 17;
+
+/// A task is delayed if it takes longer by this fraction of the mean latency without faults.
+const DELAY_RATIO_MIN: f64 = 0.1;
+
+/// The system counts as normal again only if it then stays so for this fraction of the time that it was disturbed.
+const CALM_RATIO_MIN: f64 = 0.2;
+
+/// The delayed tasks count only beyond this many standard deviations of the noise.
+const DEVIATION_COUNT: f64 = 3.0;
+
+/// The factor by which delayed tasks must outnumber the faster ones to be a disturbance, and must get rarer at its end.
+const LASTING_FACTOR_MIN: usize = 4;
+
+/// A closed loop that loses this fraction of its throughput is not normal.
+const HALTED_RATIO_MIN: f64 = 0.05;
+
+/// The tasks of a run that have ended, or are unfinished at its end.
+#[derive(Clone, Debug, Default)]
+pub(super) struct TaskEnds {
+    ends: Vec<TaskEnd>,
+    /// The sample has one task in 2 to the power of this number.
+    halving_count: u32,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct TaskEnd {
+    /// A hash of the task's client and number.
+    key: u64,
+    arrived_at: SimTime,
+    ended_at: SimTime,
+    ending: Ending,
+}
+
+/// How a task has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Ending {
+    Completed,
+    Lost,
+    Unfinished,
+}
+
+impl TaskEnd {
+    fn latency_s(&self) -> f64 {
+        (self.ended_at - self.arrived_at).as_s()
+    }
+
+    /// 1 if the task is delayed or lost compared with `usual`, −1 if it is faster, and otherwise 0.
+    fn change(&self, usual: &TaskEnd, delay_s_min: f64) -> i32 {
+        let delay_s = self.latency_s() - usual.latency_s();
+        match self.ending {
+            _ if self.ending == Ending::Lost || delay_s > delay_s_min => 1,
+            Ending::Completed if delay_s < -delay_s_min => -1,
+            _ => 0,
+        }
+    }
+}
+
+impl TaskEnds {
+    pub(super) fn note(&mut self, now: SimTime, task: &Task, ending: Ending) {
+        let key = mixed(task.client().into(), task.number().into());
+        if key.leading_zeros() < self.halving_count {
+            return;
+        }
+        self.ends.push(TaskEnd { key, arrived_at: task.released_at, ended_at: now, ending });
+        if self.ends.len() > TASK_COUNT_MAX {
+            self.halving_count += 1;
+            self.ends.retain(|end| end.key.leading_zeros() >= self.halving_count);
+        }
+    }
+
+    /// Sets the metrics of delays. `began_at` is the start of the first fault, unless a fault recurs.
+    pub(super) fn compare(
+        &self,
+        mut baseline: TaskEnds,
+        window: Window,
+        began_at: Option<SimTime>,
+        metrics: &mut Figures,
+    ) {
+        baseline.ends.retain(|end| end.ending == Ending::Completed);
+        baseline.ends.sort_unstable_by_key(|end| end.key);
+        let mean_s = baseline.ends.iter().map(TaskEnd::latency_s).sum::<f64>() / baseline.ends.len() as f64;
+        let with_change = |end: &TaskEnd| {
+            let usual = baseline.ends.binary_search_by_key(&end.key, |usual| usual.key).ok()?;
+            Some((*end, end.change(&baseline.ends[usual], DELAY_RATIO_MIN * mean_s)))
+        };
+        let changes: Vec<(TaskEnd, i32)> = self.ends.iter().filter_map(with_change).collect();
+        let measured = || changes.iter().filter(|(end, _)| window.contains(end.arrived_at));
+        let net_count: i32 =
+            measured().filter(|(end, _)| end.ending != Ending::Lost).map(|(_, change)| change).sum();
+        metrics.set(MetricKey::Delayed, f64::from(net_count.max(0)) / measured().count() as f64);
+        let disturbed = began_at.and_then(|began_at| disturbed_time(&changes, began_at, window.closes_at()));
+        metrics.set(MetricKey::NormalAfter, disturbed.map(SimDuration::as_s));
+    }
+}
+
+/// Lets the disturbance of a closed loop last at least as long as its `outage`, if that costs throughput. A client that waits
+/// for its agent sends no tasks that could be delayed. `outage` is `None` if it has not ended.
+pub(super) fn include_missing_work(outage: Option<SimDuration>, metrics: &mut Figures) {
+    if metrics.value(MetricKey::Halted) >= Some(HALTED_RATIO_MIN) {
+        let times = metrics.value(MetricKey::NormalAfter).zip(outage);
+        metrics.set(MetricKey::NormalAfter, times.map(|(time_s, outage)| time_s.max(outage.as_s())));
+    }
+}
+
+/// The time until the delayed tasks stop outweighing the noise: the peak of their cumulative sum (Page 1954), in the order
+/// of their ends. Returns `None` if the run ends too soon after it, or if delays hardly get rarer.
+fn disturbed_time(changes: &[(TaskEnd, i32)], began_at: SimTime, closes_at: SimTime) -> Option<SimDuration> {
+    let later = || changes.iter().filter(|(end, _)| end.ended_at >= began_at);
+    let noise = later().filter(|(_, change)| *change < 0).count() as f64 / later().count().max(1) as f64;
+    let noise = noise + 2.0 * slight_shift(changes);
+    let (mut sum, mut faster_count) = (0.0, 0.0);
+    let mut peak = (0.0, began_at);
+    for (end, change) in later() {
+        sum += f64::from(*change) - noise;
+        faster_count += f64::from(*change < 0);
+        // Chance delays as many tasks as it speeds up, which gives the variance of the sum.
+        let excess = sum - DEVIATION_COUNT * f64::sqrt(2.0 * faster_count);
+        if excess > peak.0 {
+            peak = (excess, end.ended_at);
+        }
+    }
+    let time = peak.1 - began_at;
+    let net_ratio = |is_after: bool| {
+        let own = || later().filter(|(end, _)| (end.ended_at > peak.1) == is_after);
+        f64::from(own().map(|(_, change)| change).sum::<i32>()) / own().count().max(1) as f64
+    };
+    let has_ended = time.is_zero() || LASTING_FACTOR_MIN as f64 * net_ratio(true) < net_ratio(false);
+    (later().next().is_some() && has_ended && peak.1 + time.scaled(CALM_RATIO_MIN) < closes_at)
+        .then_some(time)
+}
+
+/// The net fraction of delayed tasks at the end of the run, if that is hardly above the noise. The system has then settled
+/// with a little more load, as after the takeover of one agent.
+fn slight_shift(changes: &[(TaskEnd, i32)]) -> f64 {
+    let last = &changes[changes.len() - (CALM_RATIO_MIN * changes.len() as f64) as usize..];
+    let [faster, delayed] = [-1, 1].map(|wanted| last.iter().filter(|(_, change)| *change == wanted).count());
+    let is_slight = delayed <= LASTING_FACTOR_MIN * faster;
+    if is_slight { delayed.saturating_sub(faster) as f64 / last.len().max(1) as f64 } else { 0.0 }
+}

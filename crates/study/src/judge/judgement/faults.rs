@@ -1,0 +1,135 @@
+//! What an answer says about faults: what they have done, and what the runs assume about them.
+
+use ceiling_core::metrics::MetricKey;
+use ceiling_model::coordination::CoordinationVisitor;
+use ceiling_model::swarm::{Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
+
+use crate::judge::{Caveat, Sample};
+
+/// What the faults of a scenario have done to its tasks.
+#[derive(Clone, Copy, Debug)]
+pub struct AfterFaults {
+    /// The fraction of the tasks that they have delayed.
+    pub delayed_ratio: f64,
+    /// The time from the start of the first until the system is normal again. `None` if any run is not by its end.
+    pub normal_after_s: Option<f64>,
+    /// Whether any fault recurs, so that there is no such time.
+    pub is_recurring: bool,
+    /// How often a run drops a healthy agent.
+    pub false_death_count: f64,
+    /// The number of faults.
+    pub fault_count: usize,
+}
+
+/// How the runs treat a fault, although a real system may differ.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FaultAssumption {
+    /// Without `takeover`, work waits for a silent agent.
+    WaitsForAgent,
+    /// Without `takeover`, a job waits for a silent agent until its lease expires.
+    WaitsForLease,
+    /// Without `takeover`, a silent consumer keeps its partitions of a log.
+    KeepsPartitions,
+    /// Without `takeover` and a coordinator, the work of a crashed agent is lost.
+    LosesWorkOfAgent,
+    /// Without `takeover`, no shard takes the agents of another.
+    WaitsForShard,
+    /// Without `takeover`, the outage of a coordinator drops no agent.
+    NoDrops,
+    /// Agents reconnect without any cost of admission.
+    FreeReconnects,
+    /// A coordinator has its state only in memory.
+    StateInMemory,
+    /// Lookups miss at a crashed store.
+    MissesAtStore,
+    /// Lookups miss at a crashed holder of a bucket, which keeps it without `takeover`.
+    MissesAtHolder,
+    /// The topology has none of the components that fail.
+    NoTarget,
+}
+
+/// The caveats of the faults that affect the topology of `sample`.
+pub(super) fn caveats(sample: Sample<'_>) -> Vec<Caveat> {
+    let faults: Vec<&FaultLaw> =
+        sample.scenario.faults.iter().filter(|fault| has_target(sample, fault)).collect();
+    let mut assumed: Vec<FaultAssumption> =
+        faults.iter().flat_map(|fault| assumptions(sample, fault)).collect();
+    assumed.sort_unstable();
+    assumed.dedup();
+    if faults.is_empty() && !sample.scenario.faults.is_empty() {
+        assumed.push(FaultAssumption::NoTarget);
+    }
+    let (opens_s, closes_s) = sample.window_s();
+    let false_death_count = sample.mean(MetricKey::FalseDeaths).unwrap_or(0.0) * (closes_s - opens_s);
+    let after = (after_faults(sample, &faults, false_death_count).map(Caveat::AfterFaults))
+        .or((false_death_count > 0.0).then_some(Caveat::FalseDeaths(false_death_count)));
+    after.into_iter().chain(assumed.into_iter().map(Caveat::FaultAssumption)).collect()
+}
+
+fn after_faults(sample: Sample<'_>, faults: &[&FaultLaw], false_death_count: f64) -> Option<AfterFaults> {
+    let has_time = sample.runs.iter().all(|run| run.summary.figures.value(MetricKey::NormalAfter).is_some());
+    let recurs = |fault: &FaultLaw| matches!(fault.schedule, FaultSchedule::Repeated { .. });
+    Some(AfterFaults {
+        delayed_ratio: sample
+            .mean(MetricKey::Delayed)
+            .filter(|_| !faults.is_empty() && !sample.misses_fault())?,
+        normal_after_s: sample.mean(MetricKey::NormalAfter).filter(|_| has_time),
+        is_recurring: sample.scenario.faults.iter().any(recurs),
+        false_death_count,
+        fault_count: faults.len(),
+    })
+}
+
+/// Whether the topology has the part that `fault` affects.
+fn has_target(sample: Sample<'_>, fault: &FaultLaw) -> bool {
+    let topology = &sample.scenario.topologies[sample.topology];
+    match &fault.target {
+        FaultTarget::Coordinator(name) if fault.target.is_coordinator() => {
+            topology.has_coordinator(name.as_deref(), sample.agent_count)
+        }
+        FaultTarget::Store => topology.has_store(),
+        target if target.is_database() => sample.scenario.database_of(topology).is_some(),
+        _ => true,
+    }
+}
+
+fn assumptions(sample: Sample<'_>, fault: &FaultLaw) -> Vec<FaultAssumption> {
+    let topology = &sample.scenario.topologies[sample.topology];
+    let has_takeover = topology.failover.takeover.is_some();
+    let is_crash = matches!(fault.effect, FaultEffect::Crash { keeps_work: false });
+    let is_of_coordinator = fault.effect.is_outage() && fault.target.is_coordinator();
+    let is_of_agents = fault.effect.is_outage() && fault.target.is_agents() && !has_takeover;
+    let of_agents = match () {
+        () if is_crash && !topology.coordination.accept(WatchesAgents) => FaultAssumption::LosesWorkOfAgent,
+        () if topology.has_consumer_groups() => FaultAssumption::KeepsPartitions,
+        () if topology.failover.has_lease => FaultAssumption::WaitsForLease,
+        () => FaultAssumption::WaitsForAgent,
+    };
+    let has_losses = sample.mean(MetricKey::Lost) > Some(0.0);
+    let all = [
+        (is_of_agents, of_agents),
+        (is_of_agents && is_crash && topology.has_holders(), FaultAssumption::MissesAtHolder),
+        (is_crash && fault.target == FaultTarget::Store, FaultAssumption::MissesAtStore),
+        (
+            is_of_coordinator && is_crash && has_losses && !topology.failover.saves_work,
+            FaultAssumption::StateInMemory,
+        ),
+        (is_of_coordinator && !has_takeover && topology.can_replace_shards(), FaultAssumption::WaitsForShard),
+        (is_of_coordinator && !has_takeover && !topology.can_replace_shards(), FaultAssumption::NoDrops),
+        (
+            is_of_coordinator && has_takeover && !topology.failover.has_connect_cost,
+            FaultAssumption::FreeReconnects,
+        ),
+    ];
+    all.into_iter().filter_map(|(applies, assumption)| applies.then_some(assumption)).collect()
+}
+
+struct WatchesAgents;
+
+impl CoordinationVisitor for WatchesAgents {
+    type Outcome = bool;
+
+    fn visit<C: Coordination + Clone>(self, _plane: &C) -> bool {
+        C::WATCHES_AGENTS
+    }
+}

@@ -1,0 +1,71 @@
+//! Words what faults have done, and what the runs assume about them.
+
+use ceiling_numbers::rounded;
+use ceiling_study::judge::{AfterFaults, FaultAssumption};
+
+use crate::notation::Notation;
+use crate::phrases::{duration, integer};
+
+/// Below this fraction, the delayed tasks are too few to tell from the noise of a comparison.
+const DELAYED_RATIO_MIN: f64 = 0.0005;
+
+/// The tasks that faults delay, and the time until the system is normal again. `at` is the combination of a sweep.
+pub(crate) fn effect(after: AfterFaults, at: Option<&str>) -> String {
+    let is_one = after.fault_count == 1 && !after.is_recurring;
+    let (subject, start) = if is_one { ("fault delays", "it") } else { ("faults delay", "the first") };
+    let tasks = match after.delayed_ratio {
+        ..DELAYED_RATIO_MIN => "less than 0.05 %".to_owned(),
+        ratio => Notation::Percent.number(ratio, 2),
+    };
+    let normal = match after.normal_after_s {
+        _ if after.is_recurring => String::new(),
+        None => ", and the system is not normal again when the runs end".to_owned(),
+        Some(0.0) => ", and the system stays normal".to_owned(),
+        Some(time_s) => {
+            format!(", and the system is normal again {} after {start} begins", duration(rounded(time_s, 2)))
+        }
+    };
+    let opening = at.map_or_else(|| "The".to_owned(), |at| format!("At {at}, the"));
+    let drops =
+        (after.false_death_count > 0.0).then(|| format!(" {}", false_deaths(after.false_death_count)));
+    format!("{opening} {subject} {tasks} of the tasks{normal}.{}", drops.unwrap_or_default())
+}
+
+/// `count` is the mean over the runs.
+pub(crate) fn false_deaths(count: f64) -> String {
+    let times = match count {
+        ..1.5 => "in some runs".to_owned(),
+        _ => format!("about {} times in a run", integer(rounded(count, 2).round())),
+    };
+    format!("Healthy agents are dropped for their silence {times}, and their steps run again.")
+}
+
+pub(crate) fn assumption(assumption: FaultAssumption) -> &'static str {
+    match assumption {
+        FaultAssumption::WaitsForAgent => "Work waits for a failed agent until its repair (no `takeover`).",
+        FaultAssumption::WaitsForLease => {
+            "The job of a failed agent waits until its `lease` ends (no `takeover`)."
+        }
+        FaultAssumption::NoTarget => "No fault occurs, because this topology lacks the component that fails.",
+        FaultAssumption::KeepsPartitions => {
+            "A failed consumer keeps its partitions until its repair: none is reassigned (no `takeover`)."
+        }
+        FaultAssumption::LosesWorkOfAgent => {
+            "A crashed agent's work is lost, and new work waits for its repair (no `takeover`)."
+        }
+        FaultAssumption::WaitsForShard => {
+            "The agents of a failed shard wait for its repair, and none is dropped (no `takeover`)."
+        }
+        FaultAssumption::NoDrops => "This assumes that the outage drops no agent (no `takeover`).",
+        FaultAssumption::FreeReconnects => {
+            "This assumes that reconnecting is free (no `connect`, a key of hubs)."
+        }
+        FaultAssumption::StateInMemory => {
+            "This assumes state in memory. A synchronous `database` would save the lost work."
+        }
+        FaultAssumption::MissesAtStore => "Lookups miss while the store is down.",
+        FaultAssumption::MissesAtHolder => {
+            "Lookups at a crashed agent miss after a timeout, until its repair (no `takeover`)."
+        }
+    }
+}
