@@ -43,6 +43,7 @@ fn demand_s(table: &str, key: &str, time: &str) -> f64 {
         ["topology", plane, strategy] if strategy != "hub" => {
             vec![format!("topology[0].{plane}={{ {strategy} = {{}} }}")]
         }
+        _ if key == "connect" => vec!["fault=[{ of = 'agents', at = '20 s', duration = '1 s' }]".to_owned()],
         _ => Vec::new(),
     };
     settings.extend((table != "body.do").then(|| format!("{table}.{key}='{time}'")));
