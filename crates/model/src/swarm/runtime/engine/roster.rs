@@ -1,4 +1,5 @@
-//! Which agents are connected, dropped or gone, and what waits for the others. The `takeover` subsystem sets these states.
+//! The connection state of each agent, and the messages and results that are held until an agent is reachable again.
+//! The `takeover` subsystem sets these states.
 //!
 //! An agent is *absent* while it is dropped or has no connection. It then gets no work, and the messages of the
 //! coordination plane between it and others are held. It is *gone* once a fault has lasted for the time of `takeover`.

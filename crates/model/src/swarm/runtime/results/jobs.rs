@@ -1,4 +1,5 @@
-//! Starts and ends the jobs that a result or a model call causes at a database, a hub or an inbox, and resumes what waits for them.
+//! Runs the CPU jobs that a result or a model call causes at a database, a hub or an inbox. When such a job ends, the
+//! work that waits for it continues.
 
 use ceiling_core::kernel::SimDuration;
 use ceiling_core::stations::JobId;
