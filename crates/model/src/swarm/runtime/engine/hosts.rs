@@ -235,11 +235,14 @@ impl<P: Ports> Engine<P> {
         begins_at
     }
 
-    /// Treats a job that still waits for a core of its host, or for the end of a stall, as if it had just started. Call
+    /// Treats a job that still waits for a whole core, or for the end of a stall, as if it had just started. Call
     /// this before its service is cut short. The host has counted its CPU time, so it waits again
     /// only if it has to repeat its work.
     pub(in crate::swarm) fn end_wait_for_host(&mut self, job: JobId, until: SimTime) {
-        if self.hosts.is_some() || self.outages.get().is_some_and(|outages| !outages.stalls.is_empty()) {
+        if self.hosts.is_some()
+            || self.partial_cores.is_some()
+            || self.outages.get().is_some_and(|outages| !outages.stalls.is_empty())
+        {
             let visit = self.stations.jobs.visit_mut(job);
             visit.began_at = visit.began_at.min(until).max(visit.arrived_at);
         }

@@ -7,7 +7,8 @@
 //! ```
 //!
 //! A write takes a whole core if one is free. So an idle database is as fast as its whole cores, a saturated one does the
-//! work of all its cores, and a larger quota never slows a write.
+//! work of all its cores, and a larger quota never slows a write. The time that a write loses on the partial core counts as a
+//! wait before its service, as the wait for a core of a host does.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -29,8 +30,6 @@ pub(in crate::swarm) struct PartialCores {
 struct Instance {
     /// For each whole core that has work: when it is free again.
     free_at: BinaryHeap<Reverse<SimTime>>,
-    /// The time in the window that writes have spent on the partial core.
-    slow_ns: u64,
 }
 
 impl PartialCores {
@@ -41,26 +40,23 @@ impl PartialCores {
             .then(|| PartialCores { cores, instances: vec![Instance::default(); instance_count] })
     }
 
-    /// Starts a write. Returns its duration.
-    fn start(&mut self, instance: usize, now: SimTime, demand: SimDuration, window: Window) -> SimDuration {
-        let Instance { free_at, slow_ns } = &mut self.instances[instance];
+    /// Starts a write. Returns the time that it loses.
+    fn start(&mut self, instance: usize, now: SimTime, demand: SimDuration) -> SimDuration {
+        let free_at = &mut self.instances[instance].free_at;
         while free_at.peek().is_some_and(|first| first.0 <= now) {
             free_at.pop();
         }
         if free_at.len() < self.cores as usize {
             free_at.push(Reverse(now + demand));
-            return demand;
+            return SimDuration::ZERO;
         }
         let speed = self.cores.fract();
-        let mut slow_until = now + demand.scaled(1.0 / speed);
-        let mut ends_at = slow_until;
-        if let Some(mut first) = free_at.peek_mut().filter(|first| first.0 < slow_until) {
-            slow_until = first.0;
-            ends_at = slow_until + demand.saturating_sub((slow_until - now).scaled(speed));
+        let mut ends_at = now + demand.scaled(1.0 / speed);
+        if let Some(mut first) = free_at.peek_mut().filter(|first| first.0 < ends_at) {
+            ends_at = first.0 + demand.saturating_sub((first.0 - now).scaled(speed));
             first.0 = ends_at;
         }
-        *slow_ns += window.overlap_ns(now, slow_until);
-        ends_at - now
+        (ends_at - now).saturating_sub(demand)
     }
 
     /// The factor from CPU time to the busy time of a station, which has the next whole number of cores.
@@ -70,10 +66,9 @@ impl PartialCores {
 
     /// Changes the busy times of the instances, so that their utilization is their work ÷ their cores.
     pub(in crate::swarm) fn correct(&self, accounts: &mut [StationAccount], window: Window) {
-        for (account, instance) in accounts.iter_mut().zip(&self.instances) {
-            let work_ns = account.busy_ns as f64 - (1.0 - self.cores.fract()) * instance.slow_ns as f64;
+        for account in accounts {
             let available_ns = f64::from(account.cores) * window.length().as_ns() as f64;
-            account.busy_ns = (work_ns * self.busy_factor()).min(available_ns) as u64;
+            account.busy_ns = (account.busy_ns as f64 * self.busy_factor()).min(available_ns) as u64;
         }
     }
 }
@@ -85,15 +80,14 @@ impl<P: Ports> Engine<P> {
         self.partial_cores.is_some() && self.stations.database_index(station).is_some()
     }
 
-    /// Starts the service of `job` at a station with a partial core. Returns its duration. Only the `demand` is work,
-    /// so the meter measures that now.
+    /// Gives `job` a core of a station with a partial core. Returns the time at which its service counts as beginning.
     #[inline(never)]
     pub(super) fn start_with_partial_core(
         &mut self,
         job: JobId,
         begins_at: SimTime,
         demand: SimDuration,
-    ) -> SimDuration {
+    ) -> SimTime {
         let entry = self.stations.jobs.get(job);
         let station = entry.station();
         let cores = self.partial_cores.present();
@@ -102,6 +96,6 @@ impl<P: Ports> Engine<P> {
             meter.add_service_at(station, span, begins_at - entry.visit.arrived_at);
         }
         let instance = self.stations.database_index(station).expect("only a database has a partial core");
-        cores.start(instance, begins_at, demand, self.settings.window)
+        begins_at + cores.start(instance, begins_at, demand)
     }
 }

@@ -64,13 +64,13 @@ impl<P: Ports> Engine<P> {
         let entry = self.stations.jobs.get(job);
         let (station, kind, stage) = (entry.station(), entry.message.kind, entry.stage);
         let demand = self.locks.as_mut().map_or(demand, |locks| locks.parallel_part(job, demand));
-        let mut demand = self.at_current_speed(station, job, demand);
+        let demand = self.at_current_speed(station, job, demand);
         let mut begins_at = now;
         if !stage.is_execution() {
             self.counters.add_cpu(now, kind, demand);
             begins_at = self.start_on_host(station, demand);
             if self.has_partial_core(station) {
-                demand = self.start_with_partial_core(job, begins_at, demand);
+                begins_at = self.start_with_partial_core(job, begins_at, demand);
             }
         }
         self.with_load_reported(
