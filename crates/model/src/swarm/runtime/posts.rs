@@ -77,6 +77,9 @@ impl Posts {
             if is_over_budget(engine) {
                 return;
             }
+            if posting.is_missed_by(receiver, engine) {
+                continue;
+            }
             let message = self.message(engine, posting, Receivers::One(receiver), from, receiver.inbox());
             messaging.send(engine, message, SimDuration::ZERO);
         }
@@ -94,6 +97,9 @@ impl Posts {
         for receiver in posting.receivers() {
             if is_over_budget(engine) {
                 return;
+            }
+            if posting.is_missed_by(receiver, engine) {
+                continue;
             }
             if engine.are_separated(posting.sender, receiver) {
                 let envelope = self.open(engine, posting, Receivers::One(receiver));
@@ -192,6 +198,7 @@ impl Posts {
         let is_lost = engine.is_aborted(posting.account);
         for group in hops.chunk_by(share_a_message).filter(|_| !is_lost) {
             let (to, receivers) = match group[0] {
+                (None, receiver) if posting.is_missed_by(receiver, engine) => continue,
                 (None, receiver) => (receiver.inbox(), Receivers::One(receiver)),
                 (Some(relay), _) => {
                     let list = self.lists.reuse_or(Vec::new);

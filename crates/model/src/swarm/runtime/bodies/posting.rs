@@ -46,6 +46,11 @@ impl Posting {
         mixed(self.key, u64::from(offset) << 8 | 0xff)
     }
 
+    /// Whether `receiver` misses a post to all because it has crashed. A post to one agent hands work over, and so waits.
+    pub(in crate::swarm) fn is_missed_by<P: Ports>(&self, receiver: AgentId, engine: &Engine<P>) -> bool {
+        self.to == Receivers::All && engine.is_down(receiver.inbox())
+    }
+
     pub(in crate::swarm) fn receiver_count(&self) -> usize {
         self.receivers().size_hint().0
     }
