@@ -64,7 +64,7 @@ fn form(plan: &CapacityPlan) -> Form {
 
 fn statement(plan: &CapacityPlan) -> VerdictText {
     let heading = VerdictText::of_values(plan.wording.heading.clone());
-    let added_count = if plan.recovery.is_some() { 3 } else { 0 };
+    let added_count = if plan.recovery.as_ref().is_some_and(|one| one.is_suspected) { 3 } else { 0 };
     match word_count(plan.answer()) + added_count > VERDICT_WORD_COUNT_MAX {
         true => heading.with_notes([Note::RestOfVerdict { text: plan.wording.reason.clone() }]),
         false => heading + " " + &plan.wording.reason,

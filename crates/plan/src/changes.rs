@@ -33,6 +33,8 @@ const BISECTION_COUNT_MAX: usize = 5;
 const NEXT_FACTOR_MAX: f64 = 100.0;
 /// The slope of the throughput near a peak is measured over this fraction of the load.
 const PEAK_STEP_RATIO: f64 = 0.15;
+/// A change costs throughput from this fraction upward.
+const LOST_RATIO_MIN: f64 = 0.1;
 /// Raising a resource whose utilization is below this does not help.
 const RELEVANT_RATIO_MIN: f64 = 0.05;
 
@@ -137,6 +139,13 @@ impl<'a> TriedChange<'a> {
             && judgement.checks.iter().all(|check| check.limit.holds(check.value.mean))
     }
 
+    /// A note if closed-loop clients complete less work at the `changed` point than without the change.
+    fn lost_throughput(&self, changed: &Point) -> Option<Note> {
+        let before_hz = self.survey.performance(self.survey.target).throughput_hz;
+        let ratio = 1.0 - changed.throughput_hz / before_hz;
+        (self.survey.runner.is_closed() && ratio >= LOST_RATIO_MIN).then_some(Note::SlowerChange { ratio })
+    }
+
     /// Describes a variant, with its performance at the target itself if it reaches that.
     pub(crate) fn change(
         &self,
@@ -154,7 +163,8 @@ impl<'a> TriedChange<'a> {
         let fails = point.as_ref().is_some_and(|point| point.judgement.support() == Support::Unsupported);
         let (reaches_target, point) = if fails { (PlanVerdict::No, None) } else { (reaches_target, point) };
         let unseen = point.iter().flat_map(|point| Note::of_unseen(&point.judgement.caveats)).next();
-        let remark = unseen.map(|note| words(&note, &names::terms(self.survey)));
+        let slower = point.as_ref().and_then(|point| self.lost_throughput(point));
+        let remark = unseen.or(slower).map(|note| words(&note, &names::terms(self.survey)));
         let topologies = &self.survey.runner.scenario().topologies;
         Ok(Change {
             what,

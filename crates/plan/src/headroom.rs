@@ -18,6 +18,12 @@ use crate::survey::Survey;
 /// The least relative error of a saturation, which also covers the pace of closed-loop clients.
 const ERROR_RATIO_MIN: f64 = 0.01;
 
+/// Runs near a saturation replace its projection if they differ by this factor. Otherwise the projection is more precise.
+const CORRECTED_FACTOR_MIN: f64 = 1.1;
+
+/// The least relative error of a saturation that a few runs near it have shown.
+const CORRECTED_ERROR_RATIO: f64 = 0.05;
+
 /// A resource, with its utilization over the requests per second.
 #[derive(Clone, Debug)]
 pub(crate) struct Demand {
@@ -50,6 +56,24 @@ impl Demand {
     pub(crate) fn with_capacity(resource: &ResourceLoad, capacity: Interval, hz_per_load: f64) -> Demand {
         let curve = DemandCurve::with_capacity(capacity.value * hz_per_load);
         Demand { resource: resource.clone(), curve, saturation: Some(capacity) }
+    }
+
+    /// Bends the curve so that it leads from the utilization at `reference` to saturation at `load`, unless it already
+    /// saturates near that load.
+    pub(crate) fn saturate_at(&mut self, load: f64, reference: &Point, hz_per_load: f64) {
+        if self.saturation.is_some_and(|own| own.value.max(load) < CORRECTED_FACTOR_MIN * own.value.min(load))
+        {
+            return;
+        }
+        let utilization = reference.utilization(&self.resource);
+        self.curve = DemandCurve::bent(load * hz_per_load, reference.load * hz_per_load, utilization);
+        let error_ratio = error_ratio(&self.resource, reference).max(CORRECTED_ERROR_RATIO);
+        self.saturation = Some(Interval::around(load, load * error_ratio));
+    }
+
+    /// A resource that never saturates comes last.
+    pub(crate) fn saturation_or_max(&self) -> f64 {
+        self.saturation.map_or(f64::MAX, |load| load.value)
     }
 
     fn measured(resource: &ResourceLoad, curve: DemandCurve, reference: &Point, hz_per_load: f64) -> Demand {

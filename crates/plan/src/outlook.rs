@@ -19,9 +19,17 @@ pub(crate) fn paces<'a>(usable: impl Iterator<Item = &'a Point>, reference: &Poi
     Vec::from_iter(Some(1.0 / cycle_s).filter(|hz| *hz > 0.0 && hz.is_finite()))
 }
 
+/// The outlook of the search, if that has the bottleneck of the survey.
+pub(crate) fn of_search<'a>(survey: &'a Survey<'_>) -> Option<&'a Outlook> {
+    let is_same = survey.found.bottleneck.as_ref()?.id == survey.bottleneck()?.id;
+    survey.found.outlook().filter(|_| is_same)
+}
+
 /// The limits after the bottleneck, and the needs of the load that the target offers.
 pub(crate) fn at_target(survey: &Survey<'_>) -> Option<Outlook> {
-    let next = survey.demands.iter().skip(1).map(|demand| (demand.resource.clone(), demand.curve));
-    let outlook = survey.reference().judgement.outlook.clone()?;
+    let next = survey.demands.iter().skip(1).filter(|demand| demand.saturation.is_some());
+    let next = next.map(|demand| (demand.resource.clone(), demand.curve));
+    let mut outlook = survey.reference().judgement.outlook.clone()?;
+    outlook.simulated_limits = of_search(survey).and_then(|own| own.simulated_limits.clone());
     Some(outlook.with_curves(survey.runner.scenario(), survey.target * survey.pace.hz_per_load, next))
 }

@@ -5,7 +5,7 @@ use ceiling_numbers::rough_percent;
 use ceiling_scenario::{Limit, Model};
 use ceiling_study::analysis::utilization::SATURATED_RATIO;
 use ceiling_study::answer::Answer;
-use ceiling_study::judge::{Doubt, LimitCheck, Standing, Support, Violation};
+use ceiling_study::judge::{Doubt, LimitCheck, Support, Violation};
 use ceiling_study::search::Criterion;
 use ceiling_wording::metrics::{unit_written_in, value};
 use ceiling_wording::phrases;
@@ -118,10 +118,12 @@ fn observed(survey: &Survey<'_>, answer: &Answer, limit: &Limit, support: Suppor
         },
     };
     let fails_anyway =
-        support == Support::Unsupported && check.is_some_and(|check| check.standing == Standing::Holds);
+        support == Support::Unsupported && check.is_some_and(|check| limit.holds(check.value.mean));
     match judgement.and_then(|judgement| judgement.violations.first()).filter(|_| fails_anyway) {
-        Some(first) if first.is_overload() => value + ", but the system is overloaded",
-        Some(_) => value + ", but the work fails",
+        Some(first) if first.is_overload() => {
+            value + ", which does not count because the system is overloaded"
+        }
+        Some(_) => value + ", which does not count because the work fails",
         None => value,
     }
 }

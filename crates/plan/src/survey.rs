@@ -6,7 +6,7 @@ use ceiling_core::metrics::{ResourceKind, ResourceLoad};
 use ceiling_import::summary::ImportSummary;
 use ceiling_study::analysis::utilization::CONGESTED_RATIO;
 use ceiling_study::answer::Answer;
-use ceiling_study::judge::Doubt;
+use ceiling_study::judge::{Doubt, Support};
 use ceiling_study::run::StudyError;
 use ceiling_study::search::FoundCeiling;
 use ceiling_study::search::what_if::{Budget, Part};
@@ -312,9 +312,10 @@ impl<'a> Survey<'a> {
         self.bottleneck().is_some_and(|resource| quotas.contains(&resource.kind))
     }
 
-    /// The utilization of a resource at a load. From the capacity upward, it is what the load would need.
+    /// The utilization of a resource at a load. From the capacity upward, it is what an unsupported load would need.
     pub(crate) fn utilization(&self, demand: &Demand, load: f64) -> f64 {
-        let is_served = self.capacity().is_none_or(|capacity| load < capacity.value);
+        let is_supported = self.at(load).is_some_and(|point| point.judgement.support() == Support::Supported);
+        let is_served = is_supported || self.capacity().is_none_or(|capacity| load < capacity.value);
         let is_of_peak = self.found.peak().is_some_and(|peak| peak.cache.id == demand.resource.id);
         let measured = self.measured_at(load).filter(|_| is_served && !is_of_peak && self.runner.is_closed());
         measured.map_or_else(

@@ -1,6 +1,7 @@
 //! Lists the feedback loops of a topology: what repeats or slows work under a backlog, and which settings may cure that.
 //!
-//! A listed loop is only a suspect. Runs show whether it prevents a recovery, and whether a cure works.
+//! A stalled run decides whether a load recovers, with or without a listed loop. The list gives the stall its length, and
+//! offers causes and cures, which runs then try.
 
 mod calls;
 mod silence;

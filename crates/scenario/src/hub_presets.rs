@@ -136,10 +136,11 @@ impl ResultFile {
         }
     }
 
-    /// Whether `database_cpu` is the value of the preset.
+    /// The preset from which `database_cpu` comes, with that time.
     #[doc(hidden)]
-    pub fn has_preset_database(&self) -> bool {
-        self.measured_hub().is_some() && self.measured_database().is_some()
+    pub fn preset_database(&self) -> Option<(&'static HubPreset, SimDuration)> {
+        let preset = self.measured_database()?;
+        Some((preset, preset.database_at(self.history?.get())?))
     }
 
     /// The orchestrator from which `database_cpu` comes, unless the scenario has replaced that value.

@@ -18,8 +18,9 @@ pub enum Ignored {
     PriorityByModel,
     /// A subagent takes a free agent under any assignment, because a busy one may wait for a resource of its parent.
     AssignmentByHeldResource,
-    /// A `cpu` that replaces a preset's is spent for each step, whatever calls its body makes.
-    CallsByOwnCpu,
+    /// A `cpu` that replaces a preset's is spent for each step, whatever calls its body makes. Holds the calls in a result of
+    /// the preset.
+    CallsByOwnCpu(u32),
     /// A turn is no result, so it costs none of the stated work for each result.
     TurnsByOwnCpu,
     /// An autoscaler counts no posts, and an agent that it has stopped takes turns.
@@ -48,6 +49,7 @@ impl Ignored {
         let own_cpu = file
             .result_of(index)
             .filter(|result| file.does_stated_work(index) && result.measured_hub().is_none());
+        let replaced = own_cpu.and_then(crate::file::cpu::ResultFile::named_preset);
         let has_hand_offs = file.workload.workflow.as_ref().is_some_and(|workflow| workflow.step.len() > 1);
         let has_supervisor = file.hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
         let has_rule =
@@ -57,7 +59,10 @@ impl Ignored {
             (Ignored::PriorityByLog, has_priorities && effects.ignores_priority),
             (Ignored::PriorityByResource, has_priorities && !file.resource.is_empty()),
             (Ignored::PriorityByModel, has_priorities && has_model_limits(model)),
-            (Ignored::CallsByOwnCpu, has_calls && own_cpu.is_some_and(|result| result.preset.is_some())),
+            (
+                Ignored::CallsByOwnCpu(replaced.map_or(0, |preset| preset.calls)),
+                has_calls && replaced.is_some(),
+            ),
             (Ignored::TurnsByOwnCpu, has_posts && own_cpu.is_some()),
             (Ignored::PostsByScaling, has_posts && effects.scales_agents),
             (Ignored::TurnsByLearning, has_posts && !topology.learning.description().is_baseline),

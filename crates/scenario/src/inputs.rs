@@ -6,7 +6,7 @@ use ceiling_numbers::rounded;
 
 use crate::document::Document;
 use crate::document::spelling::Spelling;
-use crate::{Loaded, Parameter, number_and_unit};
+use crate::{Loaded, Parameter, implied, number_and_unit};
 
 /// The families of distributions, whose name stands between a key and its parameters.
 const FAMILIES: [&str; 9] =
@@ -53,6 +53,8 @@ pub struct Input {
     pub kind: InputKind,
     /// Whether the file or an override has this key.
     pub is_set: bool,
+    /// The other parameters of its distribution in TOML syntax, if an override has to state them too.
+    pub(crate) siblings: Option<String>,
 }
 
 impl Input {
@@ -68,7 +70,8 @@ impl Input {
         };
         let table = if path.starts_with("topology") { "topology." } else { "" };
         let key = format!("{table}{}", without_distribution(&label));
-        Input { key: Spelling::standard_path(&key), is_set: document.states(&path), path, text, kind }
+        let is_set = document.states(&path);
+        Input { key: Spelling::standard_path(&key), is_set, path, text, kind, siblings: None }
     }
 
     /// The override that multiplies the value by `factor`. A whole number stays at least 1. Returns `None` if nothing changes.
@@ -81,7 +84,10 @@ impl Input {
             _ if unit.is_empty() => format!("{:?}", rounded(number * factor, 12)),
             _ => format!("\"{} {unit}\"", rounded(number * factor, 12)),
         };
-        Some(format!("{}={value}", self.path))
+        Some(match self.siblings.as_ref().zip(self.path.rsplit_once('.')) {
+            Some((siblings, (table, key))) => format!("{table}={{ {key} = {value}, {siblings} }}"),
+            None => format!("{}={value}", self.path),
+        })
     }
 
     /// The override that spreads the duration of a step or a pause by 1 %, if it is a constant.
@@ -139,7 +145,8 @@ pub(crate) fn defaults(document: &Document, loaded: &Loaded, topology: usize) ->
         _ => input.path.starts_with("workload.workflow.") && !document.has("workload.workflow"),
     };
     let all = loaded.file.parameters(topology).into_iter().map(|parameter| Input::of(parameter, document));
-    all.filter(|input| input.is_assumed() && !is_of_preset(input) && !is_copy(input)).collect()
+    let own = all.filter(|input| input.is_assumed() && !is_of_preset(input) && !is_copy(input));
+    own.chain(implied::defaults(document, loaded, topology)).collect()
 }
 
 fn last_key(path: &str) -> &str {

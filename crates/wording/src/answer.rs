@@ -85,6 +85,7 @@ struct NextLimitRecord {
     queue: String,
     throughput_hz: f64,
     agents: Option<f64>,
+    grounds: &'static str,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -139,6 +140,7 @@ impl AnswerRecord {
             queue: phrases::resource(&next.resource),
             throughput_hz: next.throughput_hz,
             agents: next.agent_count,
+            grounds: next.grounds.name(),
         };
         let of_need = |(resource, cores): (Unlimited, f64)| NeedRecord {
             resource: resource.name(),

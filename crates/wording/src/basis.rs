@@ -79,7 +79,10 @@ pub(crate) fn defaults(defaults: &[DecidingDefault]) -> String {
 /// Lists defaults with their values.
 pub(crate) fn keys_of(defaults: &[DecidingDefault]) -> String {
     let named: Vec<String> = defaults.iter().map(|one| format!("`{}` ({})", one.key, one.value)).collect();
-    named.join(" and ")
+    match named.split_last() {
+        Some((last, rest @ [_, ..])) => format!("{} and {last}", rest.join(", ")),
+        _ => named.concat(),
+    }
 }
 
 pub(crate) fn ranged_keys(keys: &[(String, [String; 2])]) -> String {
@@ -91,8 +94,14 @@ pub(crate) fn ranged_keys(keys: &[(String, [String; 2])]) -> String {
     format!("The range follows from {}.", named.join(" and "))
 }
 
-pub(crate) fn ranged_presets(ends_s: &[[f64; 2]], is_per_call: bool, follows_keys: bool) -> String {
+pub(crate) fn ranged_presets(
+    ends_s: &[[f64; 2]],
+    is_per_call: bool,
+    is_of_database: bool,
+    follows_keys: bool,
+) -> String {
     let time = match ends_s {
+        [ends_s] if is_of_database => format!("a preset's CPU time in the database, {}", seconds(*ends_s)),
         [ends_s] => format!("a preset's CPU time, {}", seconds(*ends_s)),
         _ => "the presets' CPU times".to_owned(),
     };

@@ -1,6 +1,6 @@
 //! The sentences of an answer's caveats.
 
-use ceiling_numbers::{RateUnit, rounded};
+use ceiling_numbers::{RateUnit, counted, rounded};
 use ceiling_scenario::internal::Ignored;
 use ceiling_study::judge::{BeyondMeasured, Caveat};
 
@@ -54,13 +54,13 @@ pub(crate) fn sentence(caveat: &Caveat, terms: &Terms) -> String {
         Caveat::QueuedSubagents => "With this `assignment`, subagents queue behind waiting parents, so a burst can deadlock the agents. \
             Set `admission.max_in_progress`, or give the subagents a role."
             .to_owned(),
-        Caveat::Ignored(pair) => ignored(*pair).to_owned(),
+        Caveat::Ignored(pair) => ignored(*pair),
         Caveat::Imported(text) => text.replace(char::is_control, " "),
     }
 }
 
-fn ignored(pair: Ignored) -> &'static str {
-    match pair {
+fn ignored(pair: Ignored) -> String {
+    let sentence = match pair {
         Ignored::PriorityByLog => {
             "An `event_spine` ignores `priority`: it delivers work in the order of its log."
         }
@@ -71,8 +71,12 @@ fn ignored(pair: Ignored) -> &'static str {
         Ignored::AssignmentByHeldResource => {
             "Subagents ignore `assignment` and take free agents, because a busy one could wait for a resource that their parent holds."
         }
-        Ignored::CallsByOwnCpu => {
-            "Your own `cpu` is spent once for each step, whatever calls it makes. Remove it to spend the preset's for each call."
+        Ignored::CallsByOwnCpu(count) => {
+            return format!(
+                "Your own `cpu` is spent once for each step, whatever calls it makes. The preset has {} in a result; remove \
+                 `cpu` to pay for each call.",
+                counted(count, "model call")
+            );
         }
         Ignored::TurnsByOwnCpu => {
             "`result.cpu` ignores the turns that posts cause. Add a `cpu` action to their body, or use a preset."
@@ -92,7 +96,8 @@ fn ignored(pair: Ignored) -> &'static str {
         Ignored::PartitionByHandOffs => {
             "A strategy without messages ignores `cut_off` when it hands a step to the next agent."
         }
-    }
+    };
+    sentence.to_owned()
 }
 
 /// States what the measurements of a CPU time leave open.

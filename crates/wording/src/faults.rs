@@ -9,7 +9,7 @@ use crate::phrases::{duration, integer};
 /// Below this fraction, the delayed tasks are too few to tell from the noise of a comparison.
 const DELAYED_RATIO_MIN: f64 = 0.0005;
 
-/// The tasks that faults delay, and the time until the system is normal again. `at` is the combination of a sweep.
+/// The tasks that faults delay, and the time until the system is back to normal. `at` is the combination of a sweep.
 pub(crate) fn effect(after: AfterFaults, at: Option<&str>) -> String {
     let is_one = after.fault_count == 1 && !after.is_recurring;
     let (subject, start) = if is_one { ("fault delays", "it") } else { ("faults delay", "the first") };
@@ -19,10 +19,13 @@ pub(crate) fn effect(after: AfterFaults, at: Option<&str>) -> String {
     };
     let normal = match after.normal_after_s {
         _ if after.is_recurring => String::new(),
-        None => ", and the system is not normal again when the runs end".to_owned(),
+        None => ", and the system is not back to normal when the runs end".to_owned(),
         Some(0.0) => ", and the system stays normal".to_owned(),
         Some(time_s) => {
-            format!(", and the system is normal again {} after {start} begins", duration(rounded(time_s, 2)))
+            format!(
+                ", and the system is back to normal {} after {start} begins",
+                duration(rounded(time_s, 2))
+            )
         }
     };
     let opening = at.map_or_else(|| "The".to_owned(), |at| format!("At {at}, the"));
@@ -52,6 +55,9 @@ pub(crate) fn assumption(assumption: FaultAssumption) -> &'static str {
         }
         FaultAssumption::LosesWorkOfAgent => {
             "A crashed agent's work is lost, and new work waits for its repair (no `takeover`)."
+        }
+        FaultAssumption::PostsWait => {
+            "A crashed agent misses posts to all. Other posts, and their requests, wait for its repair."
         }
         FaultAssumption::WaitsForShard => {
             "The agents of a failed shard wait for its repair, and none is dropped (no `takeover`)."

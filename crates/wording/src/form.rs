@@ -1,8 +1,10 @@
 //! The form of an answer: a verdict for each topology, and as many notes as fit a few lines. It chooses them by
-//! their types, measures their text, and prints the same text only once.
+//! their effects, measures their text, and prints the same text only once.
+
+use std::cmp::Ordering;
 
 use ceiling_study::answer::Note;
-use ceiling_study::judge::{Rank, Recovery};
+use ceiling_study::judge::{Effect, Rank, Recovery};
 use serde::Serialize;
 
 use crate::columns::wrapped;
@@ -20,6 +22,7 @@ struct Entry {
     /// The index of its verdict, or `None` if it is about all.
     owner: Option<usize>,
     rank: Rank,
+    effect: Effect,
     record: NoteRecord,
     /// Whether it continues the line of the note before it.
     is_sequel: bool,
@@ -93,6 +96,12 @@ impl Form {
         self.add(Note::of_recovery(recovery, is_asked));
     }
 
+    /// Whether the last verdict has a note of this kind.
+    pub fn has(&self, kind: &str) -> bool {
+        let owner = self.verdicts.len().checked_sub(1);
+        self.notes.iter().rev().take_while(|note| note.owner == owner).any(|note| note.record.kind == kind)
+    }
+
     /// Adds notes to the last verdict.
     pub fn add(&mut self, notes: impl IntoIterator<Item = Note>) {
         let owner = self.verdicts.len().checked_sub(1);
@@ -131,9 +140,10 @@ impl Form {
             None => self.notes.push(Entry {
                 owner,
                 rank,
+                effect: note.effect(),
                 record,
                 is_sequel: note.is_sequel(),
-                is_required: note.is_of_faults(),
+                is_required: note.is_required(),
             }),
         }
     }
@@ -183,16 +193,13 @@ impl Form {
     }
 
     /// The verdicts, and the notes that fit into `line_count` lines. Notes share lines only if they must, and not for a hint.
-    /// The notes on faults come in addition.
+    /// A [required](Note::is_required) note stays even if it does not fit.
     pub fn within(&self, line_count: usize) -> Brief {
         const SEPARATORS: [[&str; 2]; 3] = [["\n  ", "\n"], [" ", "\n"], [" ", " "]];
         let notes = self.merged();
-        let (required, mut ranked): (Vec<usize>, Vec<usize>) = (0..notes.len())
-            .filter(|index| notes[*index].rank != Rank::Detail)
-            .partition(|index| notes[*index].is_required);
-        let line_count = line_count
-            + required.iter().map(|index| notes[*index].record.text.len().div_ceil(WIDTH)).sum::<usize>();
-        ranked.sort_by_key(|index| notes[*index].rank);
+        let mut ranked: Vec<usize> =
+            (0..notes.len()).filter(|index| notes[*index].rank != Rank::Detail).collect();
+        ranked.sort_by(|one, other| notes[*one].order(&notes[*other]));
         // An alarm with a sequel keeps its own line against all but warnings.
         let sharing_below = if notes.iter().any(|note| note.is_sequel) { Rank::Result } else { Rank::Hint };
         let fitting = |shown: &[usize], last: Rank| {
@@ -203,16 +210,16 @@ impl Form {
                 .map(|separators| wrapped(&self.text(&shown, separators), WIDTH));
             texts.find(|text| text.lines().count() <= line_count)
         };
-        let mut shown = required;
+        let mut shown = Vec::new();
         let mut omitted = Vec::new();
         for index in ranked {
             let mut more = [&shown[..], &[index]].concat();
             more.sort_unstable();
             // With very many topologies, trying every note would take quadratic time.
-            if omitted.len() < line_count.min(20)
-                && shown.len() < 100
-                && (!notes[index].is_sequel || shown.contains(&(index - 1)))
-                && fitting(&more, notes[index].rank).is_some()
+            let is_tried = omitted.len() < line_count.min(20) && shown.len() < 100;
+            let has_start = !notes[index].is_sequel || shown.contains(&(index - 1));
+            if has_start
+                && (notes[index].is_required || is_tried && fitting(&more, notes[index].rank).is_some())
             {
                 shown = more;
             } else {
@@ -270,6 +277,19 @@ impl Form {
     }
 }
 
+impl Entry {
+    /// Alarms, warnings and results come first by rank, then the other required notes, and then the rest. Within each group,
+    /// the larger effect comes first.
+    fn order(&self, other: &Entry) -> Ordering {
+        let group = |note: &Entry| match note.effect {
+            Effect::Ratio(_) if note.rank == Rank::Warning && !note.is_required => (Rank::Basis, true),
+            _ if note.is_required => (note.rank.min(Rank::Basis), false),
+            _ => (note.rank, true),
+        };
+        group(self).cmp(&group(other)).then(other.effect.size().total_cmp(&self.effect.size()))
+    }
+}
+
 impl LineRecord {
     /// Whether it is a verdict, and no note.
     pub fn is_verdict(&self) -> bool {
@@ -312,34 +332,52 @@ mod tests {
         form
     }
 
+    /// A note without an effect.
     fn repeated(word: &str, count: usize) -> [Note; 1] {
-        [Note::RestOfVerdict { text: vec![word; count].join(" ") }]
+        [Note::InsufficientChanges { changes: vec![vec![word; count].join(" ")] }]
     }
 
     #[test]
     fn notes_of_a_later_rank_yield_and_the_footer_counts_them() {
         let mut form = form_of(&["a"], &[]);
         form.add_as(Rank::Hint, repeated("hint", 50));
-        form.add(repeated("warn", 60));
+        form.add_as(Rank::Warning, repeated("warn", 60));
         form.add_common_details(repeated("detail", 1));
         let brief = form.brief();
         assert!(
             brief.text.lines().count() <= 5 && brief.text.contains("warn") && !brief.text.contains("hint")
         );
         assert_eq!(brief.footer("the rest"), "`--verbose` prints 1 more note, and the rest.\n");
-        assert!(form.full().contains("hint") && form.full().ends_with("\ndetail\n"));
+        assert!(form.full().contains("hint") && form.full().ends_with("detail.\n"));
         let folded: Vec<bool> = form.lines().iter().map(|line| line.is_folded).collect();
         assert_eq!(folded, [false, true, false, true]);
+    }
+
+    #[test]
+    fn the_larger_effect_comes_first_and_a_decisive_one_is_never_omitted() {
+        let shown = |ratios: [f64; 2], line_count| {
+            let caveats = [Caveat::Rejected(ratios[0]), Caveat::Fallbacks(ratios[1])];
+            let text = form_of(&["a"], &caveats.each_ref().map(Note::from)).within(line_count).text;
+            ["rejects", "fallback"].map(|word| text.contains(word))
+        };
+        assert_eq!(shown([0.02, 0.2], 0), [false, false]);
+        assert_eq!(shown([0.02, 0.2], 2), [true, true]);
+        assert_eq!(shown([0.02, 0.3], 0), [false, true]);
+        assert_eq!(shown([0.9, 0.3], 0), [true, true]);
+        let mut form = form_of(&[&"a".repeat(40)], &[]);
+        form.add([Caveat::Rejected(0.02), Caveat::Fallbacks(0.2)].each_ref().map(Note::from));
+        let text = form.within(1).text;
+        assert!(text.contains("fallback") && !text.contains("rejects"), "{text}");
     }
 
     #[test]
     fn an_alarm_stays_if_its_sequel_does_not_fit() {
         let mut form = form_of(&["a"], &[]);
         form.add_as(Rank::Alarm, repeated("alarm", 1));
-        form.add(repeated("cure", 40));
+        form.add_as(Rank::Warning, repeated("cure", 40));
         form.notes[1].is_sequel = true;
-        assert_eq!(form.within(2).text, "a: yes.\n  alarm\n");
-        assert!(form.brief().text.contains("alarm cure"));
+        assert_eq!(form.within(2).text, "a: yes.\n  Not enough alone: alarm.\n");
+        assert!(form.brief().text.contains("alarm. Not enough alone: cure"));
     }
 
     #[test]

@@ -7,7 +7,7 @@ mod plan;
 pub mod remedies;
 pub mod reuse;
 
-use ceiling_numbers::{percent, rounded};
+use ceiling_numbers::{percent, rough_percent, rounded};
 use ceiling_study::answer::Note;
 use ceiling_study::judge::{Effect, INPUT};
 use serde::Serialize;
@@ -15,6 +15,7 @@ use serde::Serialize;
 use crate::gaps::{self, OpenQuestion};
 use crate::notation::{Notation, money};
 use crate::phrases::{self, agents, duration, integer};
+use crate::reasons::reason;
 use crate::terms::Terms;
 use crate::{basis, caveats, forecast, hosting, outlook, recovery, replay, scaling_table};
 
@@ -57,13 +58,18 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         Note::TooLittleThroughput => {
             "Warning: more agents may meet it. A ceiling is an upper bound; `--knob agents=1..10000` finds the fewest agents.".to_owned()
         }
+        Note::TooFew { agent_count, judgement } => {
+            format!("A smaller team can fail. {} too few: {}.", terms.count_is(*agent_count), reason(judgement, terms))
+        }
         Note::UngatedVerdict => "Only the requirements below the table decide the exit code.".to_owned(),
         Note::RestOfVerdict { text } => text.clone(),
 
         // What an answer rests on, and what comes next.
         Note::DecidingDefaults { defaults } => basis::defaults(defaults),
         Note::RangedKeys { keys, .. } => basis::ranged_keys(keys),
-        Note::RangedPresets { ends_s, is_per_call, follows_keys, .. } => basis::ranged_presets(ends_s, *is_per_call, *follows_keys),
+        Note::RangedPresets { ends_s, is_per_call, is_of_database, follows_keys, .. } => {
+            basis::ranged_presets(ends_s, *is_per_call, *is_of_database, *follows_keys)
+        }
         Note::RangeOfCostAndTime { job_agent_count, cost, time_s } => basis::cost_and_time(*job_agent_count, *cost, *time_s),
         Note::SweptPreset => "The sweep uses a preset's central CPU time. `ceiling find` gives each ceiling its range.".to_owned(),
         Note::NextLimit { next } => outlook::next_limit(next, terms),
@@ -143,6 +149,7 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         Note::RankingByLatency { best, leads, agent_count, is_of_backlog } => {
             comparison::by_latency(best, leads, &terms.count(*agent_count), *is_of_backlog)
         }
+        Note::Slower { slower } => comparison::slower(slower),
         Note::RankingOfSweep { metric, case_count, wins, tie_count } => comparison::of_sweep(*metric, *case_count, wins, *tie_count),
         Note::UnequalCores { agent_count, names_by_cores } => comparison::unequal_cores(*agent_count, names_by_cores, terms),
         Note::UnequalWork { work, at } => comparison::unequal_work(work, &aside(at)),
@@ -175,6 +182,9 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         Note::Input { clause } => format!("{INPUT}{}.", clause.replace(char::is_control, " ")),
         Note::FailedRequirement { limit, observed } => format!("The requirement \"{limit}\" fails: {observed}."),
         Note::Change { what, reaches, is_forecast, remark } => plan::change(what, *reaches, *is_forecast, remark.as_deref()),
+        Note::SlowerChange { ratio } => {
+            format!("But it is slower, and completes {} less work than the unchanged system.", rough_percent(*ratio))
+        }
         Note::InsufficientChanges { changes } => format!("Not enough alone: {}.", changes.join("; ")),
         Note::NoChange { cause } => plan::no_change(*cause).to_owned(),
         Note::NeededQuotas { level, calls_at_once, calls_per_minute, tokens_per_minute } => {

@@ -2,7 +2,7 @@
 
 use ceiling_numbers::{RateUnit, rounded, significant};
 use ceiling_study::answer::NamedLoad;
-use ceiling_study::judge::{NextLimit, Plateau, Unlimited};
+use ceiling_study::judge::{Grounds, NextLimit, Plateau, Unlimited};
 
 use crate::phrases::integer;
 use crate::terms::Terms;
@@ -26,13 +26,13 @@ pub(crate) fn next_limit(next: &NextLimit, terms: &Terms) -> String {
     let unit = terms.rate_unit;
     let count =
         next.agent_count.map(|count| format!(" or {}", terms.count(rounded(count, 2).round().max(1.0))));
-    format!(
-        "Next limit: {}, at about {} {}{} (projected).",
-        terms.resource(&next.resource),
-        integer(rounded(next.throughput_hz * unit.seconds(), 2)),
-        unit.tasks_label(),
-        count.unwrap_or_default()
-    )
+    let rate = format!("{} {}", integer(rounded(next.throughput_hz * unit.seconds(), 2)), unit.tasks_label());
+    let load = match next.grounds {
+        Grounds::Simulated => format!("about {rate}{}", count.unwrap_or_default()),
+        Grounds::Projected => format!("about {rate}{} (projected)", count.unwrap_or_default()),
+        Grounds::LowerBound => format!("{rate} or more (projected)"),
+    };
+    format!("Next limit: {}, at {load}.", terms.resource(&next.resource))
 }
 
 pub(crate) fn plateau(Plateau { from, to, gain }: Plateau, terms: &Terms) -> String {

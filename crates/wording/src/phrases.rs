@@ -197,6 +197,7 @@ fn violation(violation: &Violation, terms: &Terms) -> String {
             format!("{} of the work misses its `{key}` ({allowed})", brief(*ratio))
         }
         Violation::LostUpdates(ratio) => format!("{} of the updates are lost", brief(*ratio)),
+        Violation::BeyondPeak(count) => format!("the throughput peaks near {}", terms.count(*count)),
         Violation::NoSteadyState => "the system is overloaded and has no steady state".to_owned(),
         Violation::Overload(load) => overload(load, terms),
         Violation::Limit(check) => broken(check, terms),

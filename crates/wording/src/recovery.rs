@@ -65,6 +65,7 @@ impl RecoveryRecord {
 pub(crate) fn in_brief(recovery: &Recovery) -> Option<&'static str> {
     match recovery.outcome {
         RecoveryOutcome::Collapses(_) => None,
+        _ if !recovery.is_suspected => None,
         RecoveryOutcome::Recovers => Some(match recovery.assumption {
             Some(SilenceAssumption::NoDrops) => "Recovers from stalls, if no agent is dropped.",
             Some(SilenceAssumption::FreeReconnects) => "Recovers from stalls, if reconnecting is free.",
@@ -234,6 +235,9 @@ fn causes(collapse: &Collapse) -> Vec<(&'static str, &'static str)> {
     };
     match &collapse.cause {
         Some(CollapseCause::Loops(kinds)) => kinds.iter().map(of_loop).collect(),
+        Some(CollapseCause::Deadlock) => {
+            vec![("deadlock", "the waiting tasks hold all units, and each needs another")]
+        }
         Some(CollapseCause::Backlog) => vec![("backlog", "too little capacity is left for the backlog")],
         None => Vec::new(),
     }

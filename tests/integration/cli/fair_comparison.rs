@@ -56,7 +56,7 @@ fn unequal_cores_that_limit_a_topology_are_stated_and_give_no_ratio_to_the_large
     let one_count = run(&[]);
     assert_says(
         &one_count,
-        "times as fast as `hub`.\nThe cores that process results are unequal with 200 agents",
+        "more queueing (`coordination.hub.cores`).\nThe cores that process results are unequal with 200 agents",
     );
     assert_says(&one_count, "1 in `hub`; 200 in `bus`.");
     if sized(false, true) {

@@ -193,16 +193,12 @@ fn a_search_by_cost_stops_where_the_work_fails() {
 }
 
 #[test]
-fn only_the_full_answer_states_the_time_without_a_possible_deadlock() {
+fn the_short_answer_states_the_time_without_a_possible_deadlock() {
     let scenario = PARENTS.replace("hub = { result = \"1 ms\" }", "work_queue.batch = 2")
         + "workload.arrivals.poisson.rate = '1 /min'";
-    let run = |more: &[&str]| {
-        Sandbox::with(&scenario)
-            .ceiling(&[&["run", "scenario.toml", "--quiet", "--agents", "20"], more].concat())
-            .stdout
-    };
-    assert!(!run(&[]).contains("deadlock"));
-    let answer = run(&["--verbose"]);
+    let answer =
+        Sandbox::with(&scenario).ceiling(&["run", "scenario.toml", "--quiet", "--agents", "20"]).stdout;
+    let answer = answer.replace("\n    ", " ");
     assert!(
         answer.contains("A deadlock is possible") && answer.contains("None occurred in 25 min"),
         "{answer}"

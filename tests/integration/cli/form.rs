@@ -3,6 +3,7 @@
 use std::fs;
 
 use ceiling_testing::{in_repository, sized, two_forms};
+use serde_json::Value;
 
 use super::Sandbox;
 
@@ -34,21 +35,35 @@ fn assert_is_tidy(text: &str) {
     }
 }
 
+/// The kinds of notes that may add their lines to a short answer, because they are never omitted.
+const REQUIRED_KINDS: [&str; 4] = ["deciding_defaults", "no_deadlock_seen", "imported", "of_import"];
+
+/// Runs a scenario, and asserts that its answer has two lines for each topology and three more.
 #[track_caller]
-fn assert_is_short(text: &str, topology_count: usize) {
+fn assert_is_short(sandbox: &Sandbox, arguments: &[&str], topology_count: usize) {
+    let output = sandbox.narrow(&[&["run", "--quiet", "--out", "short"], arguments].concat());
+    assert_eq!(output.stderr, "", "{arguments:?}");
+    let text = output.data();
     assert_is_tidy(text);
+    let manifest: Value =
+        serde_json::from_slice(&fs::read(sandbox.path("short/manifest.json")).unwrap()).unwrap();
+    let lines = manifest["answer_lines"].as_array().unwrap().iter();
+    let required = lines.filter(|line| REQUIRED_KINDS.iter().any(|kind| line["kind"] == *kind));
+    let added_count: usize = required.map(|line| line["text"].as_str().unwrap().len().div_ceil(100)).sum();
     let line_count = text.lines().take_while(|line| !line.is_empty()).count();
-    assert!((topology_count..=2 * topology_count + 3).contains(&line_count), "{text}");
+    assert!((topology_count..=2 * topology_count + 3 + added_count).contains(&line_count), "{text}");
 }
 
 #[test]
 fn the_answer_for_a_template_has_two_lines_for_each_topology_and_three_more() {
     two_forms!();
-    for path in files("scenarios/templates", ".toml", &["debate", "model_supervisor", "orchestrator"]) {
+    for path in files(
+        "scenarios/templates",
+        ".toml",
+        &["debate", "model_supervisor", "orchestrator", "orchestrator_dies"],
+    ) {
         let scenario: toml::Table = fs::read_to_string(&path).unwrap().parse().unwrap();
-        let output = Sandbox::with("").narrow(&["run", &path, "--quiet"]);
-        assert_eq!(output.stderr, "", "{path}");
-        assert_is_short(output.data(), scenario["topology"].as_array().unwrap().len());
+        assert_is_short(&Sandbox::with(""), &[&path], scenario["topology"].as_array().unwrap().len());
     }
 }
 
@@ -64,7 +79,7 @@ fn the_plan_for_a_recording_fits_twenty_lines() {
         assert!((4..=20).contains(&plan.lines().count()), "{plan}");
         assert!(plan.lines().next().is_some_and(|line| line.split(' ').count() <= 30), "{plan}");
         sandbox.narrow(&["import", &path, "--out", "mine.toml", "--holdout", "0"]);
-        assert_is_short(sandbox.narrow(&[&["run", "mine.toml", "--quiet"], brief()].concat()).data(), 1);
+        assert_is_short(&sandbox, &[&["mine.toml"], brief()].concat(), 1);
     }
 }
 

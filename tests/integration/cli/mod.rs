@@ -63,6 +63,7 @@ mod resources;
 mod run;
 mod run_cache;
 mod semantic_cache;
+mod sentences;
 mod servers;
 mod shared;
 mod sharing;

@@ -90,7 +90,7 @@ fn a_kv_cache_matches_an_independent_simulation() {
 fn the_controls_get_no_second_ceiling() {
     two_forms!();
     assert_eq!(found(&data("bounded_queue.toml"), &[])["verdict"], "yes");
-    assert_eq!(found(&data("closed_loop.toml"), &[]), Value::Null);
+    assert_eq!(found(&data("closed_loop.toml"), &[])["verdict"], "yes");
     if sized(false, true) {
         assert_eq!(found(&data("closed_loop.toml"), &["--set", "recovery={}"])["verdict"], "yes");
     }

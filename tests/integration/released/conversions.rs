@@ -108,6 +108,6 @@ fn a_search_keeps_its_check_and_its_basis_on_the_way_through_a_frozen_type() {
     // Without its evaluations, the same result has lost them.
     let mut bare = frozen;
     bare.ceilings[0].found.evaluations.clear();
-    let has_basis = |csv: Vec<u8>| String::from_utf8_lossy(&csv).contains("default of");
+    let has_basis = |csv: Vec<u8>| String::from_utf8_lossy(&csv).contains("rests on the default");
     assert!(has_basis(direct) && !has_basis(coordination_ceiling::report::ceilings_csv(&bare)));
 }

@@ -3,6 +3,7 @@
 //! Nothing here has a default. A new strategy does not compile until it has answered every question, and a new question
 //! does not compile until every strategy has answered it.
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_core::metrics::ResourceKind;
 
 use super::{LearningChoice, LearningParameters};
@@ -57,6 +58,8 @@ pub struct LearningEffects {
     pub scanned_count_max: Option<u32>,
     /// If a lookup cannot return several outcomes: the message and the help of the error about a quorum above 1.
     pub quorum_error: Option<(&'static str, &'static str)>,
+    /// An unset key of a CPU time, with its default, if that depends on other keys and so is not in the resolved file.
+    pub implied_time: Option<(&'static str, SimDuration)>,
 }
 
 /// The counts that determine the memory of a learning strategy, fitted to the peak memory of release builds.

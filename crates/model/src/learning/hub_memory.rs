@@ -82,7 +82,11 @@ impl DescribedLearning for HubMemoryParameters {
     };
 
     fn effects(&self) -> LearningEffects {
-        LearningEffects { scanned_count_max: Some(self.capacity.get()), quorum_error: None }
+        LearningEffects {
+            implied_time: None,
+            scanned_count_max: Some(self.capacity.get()),
+            quorum_error: None,
+        }
     }
 
     fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool, _has_queries: bool) {}

@@ -42,7 +42,11 @@ impl DescribedLearning for NoneParameters {
     };
 
     fn effects(&self) -> LearningEffects {
-        LearningEffects { scanned_count_max: Option::None, quorum_error: Option::None }
+        LearningEffects {
+            implied_time: Option::None,
+            scanned_count_max: Option::None,
+            quorum_error: Option::None,
+        }
     }
 
     fn adjust_defaults(&mut self, _is_default: &dyn Fn(&str) -> bool, _has_queries: bool) {}

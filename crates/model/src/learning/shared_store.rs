@@ -97,11 +97,8 @@ eviction = "lru"
 
     fn prepare(&self, samplers: &mut Samplers<'_>) -> SharedStore {
         let parameters = self.with_profile();
-        let (query, growth_ratio) = match parameters.kind {
-            StoreKind::Cache => (SimDuration::from_us(10), 0.0),
-            StoreKind::VectorIndex => (search_cost::VECTOR_QUERY, search_cost::VECTOR_GROWTH_RATIO),
-        };
-        let query = Distribution::Constant(query);
+        let growth_ratio = if parameters.is_cache() { 0.0 } else { search_cost::VECTOR_GROWTH_RATIO };
+        let query = Distribution::Constant(parameters.default_query());
         let query = parameters.query.as_ref().unwrap_or(&query);
         SharedStore {
             insert: samplers.make("insert", parameters.insert.as_ref().unwrap_or(query)),

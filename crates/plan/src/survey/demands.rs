@@ -1,6 +1,7 @@
 //! Measures the demand on each resource at the highest load at which the system works normally.
 
 use ceiling_core::metrics::{ResourceKind, ResourceLoad};
+use ceiling_study::judge::{CapacityCheck, Grounds, allowed_utilization};
 
 use super::{FAILURE_RATIO_MAX, REFERENCE_RATIO_MAX, Survey};
 use crate::headroom::Demand;
@@ -44,7 +45,7 @@ impl Survey<'_> {
                 }
             }
         }
-        let saturation = |demand: &Demand| demand.saturation.map_or(f64::MAX, |load| load.value);
+        let saturation = Demand::saturation_or_max;
         demands.sort_by(|one, other| saturation(one).total_cmp(&saturation(other)));
         if let Some((peak, load)) = self.found.peak().zip(self.peak()) {
             demands.retain(|demand| demand.resource.id != peak.cache.id);
@@ -52,8 +53,40 @@ impl Survey<'_> {
                 demands.partition_point(|demand| !peak.sets_ceiling && saturation(demand) < load.value);
             demands.insert(index, Demand::with_capacity(&peak.cache, load, self.pace.hz_per_load));
         }
+        // More agents bring their own arrivals, so theirs only seems to grow while they wait for the bottleneck.
+        let scenario = self.runner.scenario();
+        if scenario.grows_with_agents() && !self.runner.is_closed() && !scenario.has_growing_posts() {
+            let own = demands.iter_mut().skip(1).filter(|demand| demand.resource.is_of_agents());
+            own.for_each(|demand| demand.saturation = None);
+            demands.sort_by_key(|demand| demand.saturation.is_none());
+        }
         self.demands = demands;
+        self.correct_demands();
         self.pace.capacity_hz =
             self.capacity().map_or(f64::INFINITY, |load| load.value * self.pace.hz_per_load);
+    }
+
+    /// Replaces the projected saturations by those that runs beyond the ceiling have shown.
+    fn correct_demands(&mut self) -> Option<()> {
+        let outlook = outlook::of_search(self)?.clone();
+        let axis = &self.runner.axis;
+        let hz_per_load = self.pace.hz_per_load;
+        let reference = &self.points[self.reference];
+        let is_checked = outlook.capacity_check.is_some_and(|check| check != CapacityCheck::Missing);
+        // Only the search measures the period of a fault.
+        let has_faults = outlook.capacity_check.is_some() && !self.runner.scenario().faults.is_empty();
+        if let Some(capacity) = self.found.capacity().filter(|_| is_checked || has_faults) {
+            self.demands[0].saturate_at(axis.of_searched(capacity), reference, hz_per_load);
+        }
+        let next =
+            outlook.simulated_limits?.into_iter().next().filter(|next| next.grounds == Grounds::Simulated)?;
+        let level = allowed_utilization(self.runner.scenario(), &next.resource);
+        let load = next.agent_count.map_or(next.throughput_hz / hz_per_load, |count| axis.of_searched(count))
+            / level;
+        let index = self.demands.iter().position(|demand| demand.resource.id == next.resource.id)?;
+        self.demands[index].saturate_at(load, reference, hz_per_load);
+        // That load is one without the bottleneck, which therefore stays first.
+        self.demands[1..].sort_by(|one, other| one.saturation_or_max().total_cmp(&other.saturation_or_max()));
+        Some(())
     }
 }

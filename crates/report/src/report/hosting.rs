@@ -22,8 +22,11 @@ pub(super) fn notes_of_run(study: &RunStudy<'_>, topology: usize) -> Vec<Note> {
     levels.sort_by(|one, other| one.value.total_cmp(&other.value));
     let mut notes: Vec<Note> = gaps_of_parameters(scenario).map(Note::from).collect();
     if notes.is_empty() && !levels.is_empty() {
-        notes.push(match Level::collapse(&levels).filter(|_| scenario.grows_with_agents()) {
-            Some((top, beyond)) => Note::Peak { top, beyond, is_located: false, is_exceeded: false },
+        let located = study.supported_sizes(topology).found.and_then(|found| found.peak());
+        let is_located = located.is_some();
+        let collapse = located.map(|peak| (peak.top, peak.beyond)).or_else(|| Level::collapse(&levels));
+        notes.push(match collapse.filter(|_| scenario.grows_with_agents()) {
+            Some((top, beyond)) => Note::Peak { top, beyond, is_located, is_exceeded: false },
             None => Note::UnseenCollapse,
         });
     }

@@ -23,6 +23,7 @@ mod headline_metric;
 mod hosting;
 pub(crate) mod junit;
 pub(crate) mod latency_components;
+mod latency_difference;
 pub(crate) mod manifest;
 pub(crate) mod markdown_text;
 #[cfg(feature = "charts")]

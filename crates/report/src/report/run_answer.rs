@@ -88,7 +88,9 @@ fn add_verdict(form: &mut Form, swept: &SweepStudy<'_>, topology: usize, capacit
     form.add_verdict(name, verdict);
     let rank = if own.support == Support::Supported { Rank::Detail } else { Rank::Warning };
     form.add_as(rank, [Note::RestOfVerdict { text: capacity.sentence() }]);
-    form.add_as(rank, capacity.notes);
+    for note in capacity.notes {
+        form.add_as(if note.is_required() { note.rank() } else { rank }, [note]);
+    }
 }
 
 fn add_topology(form: &mut Form, swept: &SweepStudy<'_>, topology: usize, has_reuse: bool) -> Option<()> {
@@ -105,7 +107,10 @@ fn add_topology(form: &mut Form, swept: &SweepStudy<'_>, topology: usize, has_re
     } else {
         add_notes(form, &first, topology, has_reuse)?;
     }
-    form.add(notes::of_faults(swept, topology));
+    // The verdict may have stated the effect of the faults at its ceiling.
+    let has_effect = form.has("after_faults") || form.has("after_faults_at");
+    let is_new = |note: &Note| !has_effect || note.kind() != "after_faults";
+    form.add(notes::of_faults(swept, topology).into_iter().filter(is_new));
     form.add(notes::of_random_choice(&first, topology).or_else(|| notes::of_binding(&first, topology)));
     Some(())
 }
@@ -125,7 +130,7 @@ fn add_notes(form: &mut Form, study: &RunStudy<'_>, topology: usize, has_reuse: 
     form.add(reuse_note(study, topology).filter(|_| !has_reuse));
     form.add_as(if scenario.is_one_job() { Rank::Detail } else { Rank::Result }, cost(study, topology));
     form.add(closing);
-    form.add(Note::of_unseen(&answer.judgement?.caveats));
+    form.add(Note::of_unseen(&answer.judgement.filter(|_| !answer.basis.has_deadlocked())?.caveats));
     Some(())
 }
 

@@ -87,6 +87,11 @@ impl RangeFile {
         Ok(values)
     }
 
+    /// The value with this `index`, which may equal its neighbor. Returns `None` if the range is invalid.
+    pub(crate) fn value(&self, index: u32) -> Option<SweptValue> {
+        Some(self.sequence("").ok()?.value(index))
+    }
+
     fn sequence(&self, path: &str) -> Result<Sequence, Mistake> {
         let at = |key: &str| format!("{path}.{key}");
         let (from, to, kind) = self.ends(path)?;

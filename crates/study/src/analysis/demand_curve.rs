@@ -93,6 +93,15 @@ impl DemandCurve {
         DemandCurve::proportional(Reading { load: capacity, utilization: 1.0 })
     }
 
+    /// The power of the load that has `utilization` at a lighter `load`, and saturates at `capacity`. It is at most
+    /// the square.
+    pub fn bent(capacity: f64, load: f64, utilization: f64) -> DemandCurve {
+        let saturated = Reading { load: capacity, utilization: 1.0 };
+        let exponent = saturated.exponent_since(Reading { load, utilization });
+        let is_known = exponent.is_finite() && exponent > 0.0;
+        DemandCurve::power(saturated, if is_known { exponent.min(2.0) } else { 1.0 })
+    }
+
     /// A constant demand per task.
     pub(crate) fn proportional(reference: Reading) -> DemandCurve {
         DemandCurve::power(reference, 1.0)

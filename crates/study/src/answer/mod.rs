@@ -10,7 +10,8 @@ pub use evidence::Evidence;
 pub use follow_up::{FollowUp, FollowUps};
 pub use note::Note;
 pub use note::facts::{
-    Lead, MissingCost, NamedLoad, Rival, Saved, Speedup, Unchanged, UnequalWork, WayToLimit,
+    Difference, Lead, MissingCost, NamedLoad, Rival, Saved, Slower, Speedup, Unchanged, UnequalWork,
+    WayToLimit,
 };
 pub use note::gap::{Gap, LoadTest, Narrowing, OpenQuotas, Unreached};
 pub use result::{Answer, Bounds};

@@ -11,13 +11,13 @@ use ceiling_core::internal::Deadlock;
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_scenario::internal::Settings;
 
-use self::facts::{Lead, MissingCost, Rival, Saved, Speedup, Unchanged, UnequalWork, WayToLimit};
+use self::facts::{Lead, MissingCost, Rival, Saved, Slower, Speedup, Unchanged, UnequalWork, WayToLimit};
 use self::gap::Gap;
 use self::table::table;
 use crate::analysis::{Estimate, ScalingTable};
 use crate::judge::{
-    AfterFaults, Caveat, DeadlockedRuns, DecidingDefault, Effect, ForecastChecks, NextLimit, Plateau, Rank,
-    Recovery, Support, Unlimited,
+    AfterFaults, Caveat, DeadlockedRuns, DecidingDefault, Effect, ForecastChecks, Judgement, NextLimit,
+    Plateau, Rank, Recovery, Support, Unlimited,
 };
 use crate::search::Level;
 
@@ -38,6 +38,8 @@ table! {
         Plateau { plateau: Plateau } => "unknown_cause", Rank::Warning, Effect::Unknown;
         /// A search for a ceiling has ended at once, because its fewest agents complete too little.
         TooLittleThroughput => "too_little_throughput", Rank::Alarm, Effect::Verdict;
+        /// A smaller team than the one that the verdict names is not supported.
+        TooFew { agent_count: u32, judgement: Box<Judgement> } => "too_few", Rank::Alarm, Effect::Verdict;
         /// A "no" by the scenario's own limits does not fail a run that has other requirements.
         UngatedVerdict => "ungated_verdict", Rank::Warning, Effect::None;
         /// The rest of a verdict that does not fit its line, or a verdict that another question has displaced.
@@ -51,8 +53,8 @@ table! {
         /// The keys whose ranges move the answer, with their ends in TOML syntax. `spread` is the widest relative range.
         RangedKeys { keys: Vec<(String, [String; 2])>, spread: f64 } => "ranged_keys", Rank::Basis, Effect::Ratio(*spread);
         /// The ranges of the presets' CPU times that move the answer.
-        RangedPresets { ends_s: Vec<[f64; 2]>, is_per_call: bool, follows_keys: bool, spread: f64 } => "ranged_presets", Rank::Basis,
-            Effect::Ratio(*spread);
+        RangedPresets { ends_s: Vec<[f64; 2]>, is_per_call: bool, is_of_database: bool, follows_keys: bool, spread: f64 }
+            => "ranged_presets", Rank::Basis, Effect::Ratio(*spread);
         /// The ranges of the cost and the time of a request, or of one job with this many agents.
         RangeOfCostAndTime { job_agent_count: Option<u32>, cost: Option<[f64; 2]>, time_s: Option<[f64; 2]> }
             => "range_of_cost_and_time", if job_agent_count.is_some() { Rank::Alarm } else { Rank::Result },
@@ -164,6 +166,8 @@ table! {
         /// The best topology by the mean latency, or by the time for a backlog.
         RankingByLatency { best: String, leads: Vec<Lead>, agent_count: u32, is_of_backlog: bool }
             => "ranking_by_latency", Rank::Ranking, Effect::None;
+        /// A topology supports more agents than another, but is slower.
+        Slower { slower: Box<Slower> } => "slower", Rank::Ranking, Effect::Ratio(slower.latencies_s[0] / slower.latencies_s[1] - 1.0);
         /// The cases of a sweep in which each topology is the only best one.
         RankingOfSweep { metric: MetricKey, case_count: usize, wins: Vec<(String, usize)>, tie_count: usize }
             => "ranking_of_sweep", Rank::Ranking, Effect::None;
@@ -212,6 +216,8 @@ table! {
         FailedRequirement { limit: String, observed: String } => "failed_requirement", Rank::Result, Effect::Verdict;
         /// A change, and whether it reaches the target. A forecast from a recording may meet another limit.
         Change { what: String, reaches: Support, is_forecast: bool, remark: Option<String> } => "change", Rank::Result, Effect::None;
+        /// A change meets the requirements only because closed-loop clients complete this fraction less work.
+        SlowerChange { ratio: f64 } => "slower_change", Rank::Result, Effect::Ratio(*ratio);
         /// The changes that do not reach the target.
         InsufficientChanges { changes: Vec<String> } => "insufficient_changes", Rank::Result, Effect::None;
         /// Why a plan lists no change.
@@ -250,13 +256,13 @@ impl Note {
         matches!(self, Note::RangeOfCostAndTime { .. } | Note::Caveat { caveat: Caveat::NoDeadlockSeen(_) })
     }
 
-    /// Whether it is part of the answer to a question about faults, so that no form omits it.
-    pub fn is_of_faults(&self) -> bool {
-        matches!(
-            self,
-            Note::AfterFaultsAt { .. }
-                | Note::Caveat { caveat: Caveat::AfterFaults(_) | Caveat::FaultAssumption(_) }
-        )
+    /// Whether no form omits it: it may change the verdict or a headline number by a quarter, or it answers a question
+    /// about faults. An effect that no run has measured may be that large, unless the note only looks ahead.
+    pub fn is_required(&self) -> bool {
+        let is_of_faults =
+            matches!(self, Note::AfterFaultsAt { .. } | Note::Caveat { caveat: Caveat::AfterFaults(_) });
+        let may_be_large = self.effect() == Effect::Unknown && self.rank() < Rank::Outlook;
+        self.effect().is_decisive() || may_be_large || is_of_faults
     }
 }
 

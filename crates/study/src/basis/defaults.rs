@@ -8,13 +8,10 @@ use ceiling_scenario::internal::{Input, InputKind};
 
 use super::effect::{DECIDING_RATIO, Headlines};
 use super::subject::Subject;
-use crate::judge::DecidingDefault;
+use crate::judge::{DecidingDefault, Effect};
 use crate::run::original::Text;
 use crate::run::{ExperimentError, RunResult, fullest_resource};
 use crate::search::what_if::{Edit, Effort, Part, Searched, Variant};
-
-/// An answer names at most this many defaults.
-const NAMED_COUNT_MAX: usize = 2;
 
 /// No defaults are sought if the shortest run that resembles the scenario takes more than this multiple of the wanted events.
 const OVERRUN_FACTOR_MAX: f64 = 50.0;
@@ -25,9 +22,6 @@ const GROUP_EFFECT_MIN: f64 = 0.07;
 /// The largest effects are measured again, with another seed and this multiple of the events.
 const CONFIRMED_COUNT_MAX: usize = 4;
 const CONFIRMING_FACTOR: f64 = 3.0;
-
-/// A spread overturns an answer if it changes a headline number by this fraction.
-const OVERTURNING_RATIO: f64 = 0.25;
 
 /// At most this many constants are spread one by one.
 const CONSTANT_COUNT_MAX: usize = 16;
@@ -70,18 +64,20 @@ impl Subject<'_> {
             return Ok((Vec::new(), None));
         }
         if let Some(longer) = Pairs::of(self, &headlines, CONFIRMING_FACTOR * event_count, 1)? {
-            candidates.truncate(CONFIRMED_COUNT_MAX);
+            let large_count = candidates.iter().filter(|one| one.effect >= Effect::LARGE_RATIO).count();
+            candidates.truncate(CONFIRMED_COUNT_MAX.max(large_count));
             for candidate in &mut candidates {
                 candidate.effect = longer.effect(&[candidate.input], candidate.factor)?.unwrap_or(0.0);
             }
             constant = if constant.is_some() { longer.overturning(&constants)? } else { None };
         }
         candidates.retain(|candidate| candidate.effect >= DECIDING_RATIO);
-        candidates.sort_by(|one, other| other.effect.total_cmp(&one.effect));
-        let named = candidates.iter().take(NAMED_COUNT_MAX).map(|Candidate { input, effect, .. }| {
-            DecidingDefault { key: input.key.clone(), value: described(input, &defaults), effect: *effect }
+        let all = candidates.iter().map(|Candidate { input, effect, .. }| DecidingDefault {
+            key: input.key.clone(),
+            value: described(input, &defaults),
+            effect: *effect,
         });
-        Ok((named.collect(), constant))
+        Ok((DecidingDefault::named(all), constant))
     }
 
     /// The steady load that is nearest to the ceiling, with other values of defaults.
@@ -96,7 +92,10 @@ impl Subject<'_> {
         if let Searched::Load(varied) | Searched::Need(varied, _) = self.searched {
             all.retain(|input| last(&input.key) != last(&varied.key));
         }
-        all.retain(|input| self.loaded.file.range.iter().all(|range| range.key != input.key));
+        let is_within = |key: &str, table: &str| {
+            key.strip_prefix(table).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+        };
+        all.retain(|input| self.loaded.file.range.iter().all(|range| !is_within(&range.key, &input.key)));
         // A stored answer is returned without a test that could fail.
         let returns = self.loaded.scenario.behavior.reuse.returns_answers;
         all.retain(|input| !(returns && input.key.starts_with("knowledge.works_")));
@@ -182,7 +181,7 @@ impl<'a> Pairs<'a> {
     fn overturning(&self, constants: &[Input]) -> Result<Option<String>, ExperimentError> {
         let effect =
             |inputs: &[Input]| self.effect_of(&inputs.iter().filter_map(Input::spread).collect::<Vec<_>>());
-        if effect(constants)? < Some(OVERTURNING_RATIO) {
+        if effect(constants)? < Some(Effect::LARGE_RATIO) {
             return Ok(None);
         }
         let mut largest = (None, None);

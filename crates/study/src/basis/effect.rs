@@ -1,9 +1,11 @@
 //! Measures how far the headline numbers of an answer move between two paired runs.
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus};
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Limited;
 
 use super::subject::Subject;
+use crate::analysis::utilization::SATURATED_RATIO;
 use crate::judge::allowed_utilization;
 use crate::run::{RunResult, pooled_estimate, queue_loads};
 
@@ -27,6 +29,8 @@ pub(super) struct Headlines {
     has_ceiling: bool,
     /// Whether the ceiling is a number of agents whose load grows with them, so that the throughput there follows the demand.
     grows: bool,
+    /// Whether work arrives regardless of the work in progress.
+    is_open: bool,
 }
 
 impl Headlines {
@@ -65,6 +69,7 @@ impl Headlines {
             printed: printed.into_iter().flatten().collect(),
             has_ceiling,
             grows: scenario.grows_with_agents(),
+            is_open: !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. }),
         }
     }
 
@@ -86,7 +91,12 @@ impl Headlines {
                 let own = run.summary.figures.loads().iter().find(|one| one.id == resource.id);
                 own.map(|one| one.busy_ratio).filter(|ratio| *ratio > 0.0)
             };
-            (*closeness, busy_ratio(base).zip(busy_ratio(varied)).map_or(1.0, |(old, new)| new / old))
+            // A saturated resource hides how much more it would need. The work that open arrivals leave undone shows that.
+            let needed = |new: f64| match self.is_open && new >= SATURATED_RATIO {
+                true => new / factor(MetricKey::Throughput).clamp(0.1, 1.0),
+                false => new,
+            };
+            (*closeness, busy_ratio(base).zip(busy_ratio(varied)).map_or(1.0, |(old, new)| needed(new) / old))
         });
         let of_limits = self.limited.iter().map(|(metric, closeness)| (*closeness, factor(*metric)));
         let nearest = |(old, new): (f64, f64), (closeness, factor): (f64, f64)| {

@@ -4,8 +4,8 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::internal::{HubPresets, ResultFile};
 
+use super::ranges::PresetTimes;
 use super::subject::Subject;
 use crate::analysis::utilization::SATURATED_RATIO;
 use crate::judge::outlook::cpu_fractions;
@@ -65,20 +65,17 @@ impl Subject<'_> {
     }
 
     /// The relative change of the demand on `resource` if the preset's CPU times are at the `end` of their range.
-    fn added_ratio(&self, resource: &ResourceLoad, end: usize) -> f64 {
-        let cpu_factor =
-            self.loaded.measured_hub(self.topology).map_or(1.0, |(preset, _)| preset.cpu_factors()[end]);
-        let has_database =
-            self.loaded.file.result_of(self.topology).is_some_and(ResultFile::has_preset_database);
-        let fractions = cpu_fractions(self.sample(self.nearest), resource).into_iter();
-        let added = fractions.map(|(key, fraction)| match key.as_str() {
-            "workload.result.cpu" => fraction * (cpu_factor - 1.0),
-            "workload.result.database_cpu" if has_database => {
-                fraction * (HubPresets::all().database_factors[end] - 1.0)
-            }
-            _ => 0.0,
-        });
-        added.sum()
+    pub(super) fn added_ratio(&self, resource: &ResourceLoad, end: usize) -> f64 {
+        let Some(times) = PresetTimes::of(self.loaded, self.topology) else { return 0.0 };
+        let added = |(key, fraction): (String, f64)| {
+            let (_, factors) = match key.as_str() {
+                "workload.result.cpu" => times.cpu,
+                "workload.result.database_cpu" => times.database,
+                _ => None,
+            }?;
+            Some(fraction * (factors[end] - 1.0))
+        };
+        cpu_fractions(self.sample(self.nearest), resource).into_iter().filter_map(added).sum()
     }
 
     /// Whether only utilization limits a load that the searched variable multiplies.

@@ -60,6 +60,7 @@ impl Study {
         found: &mut FoundCeiling,
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
+        self.confirm_projections((loaded, topology), searched, found, execution)?;
         let Some(nearest) = Load::nearest(found) else { return Ok(()) };
         // A parameter that takes whole numbers has no estimate between them.
         let enough = found.breaks_at.and(found.holds_at).filter(|_| matches!(searched, Searched::Need(..)));
@@ -87,6 +88,9 @@ impl Study {
         mut ceilings: Vec<(usize, FoundCeiling)>,
         execution: &Execution<'_>,
     ) -> Result<Vec<FollowUp>, ExperimentError> {
+        for (topology, found) in &mut ceilings {
+            self.confirm_projections((self.base(), *topology), &Searched::Agents, found, execution)?;
+        }
         let all: Vec<&[CellResult]> =
             cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).collect();
         let position = |ceilings: &[(usize, FoundCeiling)], topology| {

@@ -1,6 +1,12 @@
 //! What an answer rests on: the ranges of its inputs, the defaults that decide it, and the absence of stalls.
 
-use super::{Recovery, Support};
+use super::{CollapseCause, Effect, Recovery, Support};
+
+/// An answer names this many defaults, and every further one with a large effect.
+const DEFAULT_COUNT: usize = 2;
+
+/// Several inputs together move a number if they take it this fraction beyond what the others do. Less may be chance.
+const JOINT_RATIO_MIN: f64 = 0.05;
 
 /// The ends of a range differ if they are this fraction apart.
 const DIFFERENCE_RATIO_MIN: f64 = 0.01;
@@ -29,6 +35,30 @@ pub struct DecidingDefault {
     pub effect: f64,
 }
 
+impl Basis {
+    /// Whether a stall has led to a deadlock.
+    pub fn has_deadlocked(&self) -> bool {
+        let collapse = self.recovery.as_ref().and_then(Recovery::collapse);
+        collapse.is_some_and(|collapse| collapse.cause == Some(CollapseCause::Deadlock))
+    }
+}
+
+impl DecidingDefault {
+    /// Those among `all` that an answer names, the most important first.
+    pub(crate) fn named(all: impl Iterator<Item = DecidingDefault>) -> Vec<DecidingDefault> {
+        let mut all: Vec<DecidingDefault> = all.collect();
+        all.sort_by(|one, other| other.effect.total_cmp(&one.effect));
+        let mut named: Vec<DecidingDefault> = Vec::new();
+        for default in all {
+            let is_new = named.iter().all(|one| one.key != default.key || one.value != default.value);
+            if is_new && (named.len() < DEFAULT_COUNT || default.effect >= Effect::LARGE_RATIO) {
+                named.push(default);
+            }
+        }
+        named
+    }
+}
+
 /// An input with a range.
 #[derive(Clone, Debug, PartialEq)]
 pub enum RangedInput {
@@ -47,6 +77,8 @@ pub enum RangedInput {
         ends_s: [f64; 2],
         /// Whether they are those of a model call, and not of a result.
         is_per_call: bool,
+        /// Whether they are the database's, because the user has stated the hub's time or its range.
+        is_of_database: bool,
     },
     /// The times in `[[measured]]`, beyond the loads of their measurements.
     Measured {
@@ -55,8 +87,27 @@ pub enum RangedInput {
     },
 }
 
-/// For each input with a range: the index of the end that it has, or `None` for its central value.
-pub(crate) type Corner = Vec<Option<usize>>;
+/// A value within the range of an input, as the number of steps from its first end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Position(pub(crate) u32);
+
+impl Position {
+    /// The steps from one end to the other.
+    pub(crate) const STEP_COUNT: u32 = 32;
+    pub(crate) const ENDS: [Position; 2] = [Position(0), Position(Position::STEP_COUNT)];
+
+    /// The index of the end that it is.
+    pub(crate) fn end(self) -> Option<usize> {
+        Position::ENDS.iter().position(|end| *end == self)
+    }
+
+    pub(crate) fn opposite(self) -> Position {
+        Position(Position::STEP_COUNT - self.0)
+    }
+}
+
+/// For each input with a range: its position, or `None` for its central value.
+pub(crate) type Corner = Vec<Option<Position>>;
 
 /// The headline numbers of an answer.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -75,7 +126,7 @@ pub struct Headline {
     pub wrong_ratio: Option<f64>,
 }
 
-/// An answer at the ends of its inputs' ranges. It is no confidence interval.
+/// An answer within its inputs' ranges. It is no confidence interval.
 #[derive(Clone, Debug)]
 pub struct AnswerRange {
     /// The inputs of the scenario that have a range.
@@ -121,13 +172,30 @@ impl AnswerRange {
 
     /// The inputs whose range moves a headline number, or the verdict.
     pub fn moving_inputs(&self) -> impl Iterator<Item = &RangedInput> {
-        let moves = |index: usize| {
-            let is_own = |corner: &Corner| corner[index].is_some() && corner.iter().flatten().count() == 1;
-            let ends = self.ends.iter().filter(|(corner, _)| is_own(corner)).cloned().collect();
-            let own = AnswerRange { inputs: Vec::new(), ends, ..*self };
-            own.changes_verdict() || Headline::NUMBERS.iter().any(|number| own.of(number).is_some())
-        };
+        let moves = |index: usize| self.moves_alone(index) || self.moves_with_others(index);
         self.inputs.iter().enumerate().filter(move |(index, _)| moves(*index)).map(|(_, input)| input)
+    }
+
+    fn moves_alone(&self, index: usize) -> bool {
+        let own = self.part(|corner| corner[index].is_some() && corner.iter().flatten().count() == 1);
+        own.changes_verdict() || Headline::NUMBERS.iter().any(|number| own.of(number).is_some())
+    }
+
+    /// Whether the corners that only this input reaches change the answer, beyond what each input does alone.
+    fn moves_with_others(&self, index: usize) -> bool {
+        let rest = self.part(|corner| corner[index].is_none() || corner.iter().flatten().count() == 1);
+        let is_wider =
+            self.ceilings().zip(self.central.ceiling).is_some_and(|([lowest, highest], central)| {
+                let [lower, upper] = rest.ceilings().unwrap_or([central; 2]);
+                lowest < (1.0 - JOINT_RATIO_MIN) * lower || highest > (1.0 + JOINT_RATIO_MIN) * upper
+            });
+        is_wider || self.changes_verdict() != rest.changes_verdict()
+    }
+
+    /// The answer at some of the corners.
+    fn part(&self, is_kept: impl Fn(&Corner) -> bool) -> AnswerRange {
+        let ends = self.ends.iter().filter(|(corner, _)| is_kept(corner)).cloned().collect();
+        AnswerRange { inputs: Vec::new(), ends, ..*self }
     }
 
     /// Whether a CPU time beyond its measurements may lift the ceiling to `load`, or else may change the verdict.

@@ -15,7 +15,7 @@ mod recovery;
 mod session_start;
 mod stored_caveat;
 
-pub use basis::{AnswerRange, Basis, DecidingDefault, Headline, RangedInput};
+pub use basis::{AnswerRange, Basis, DecidingDefault, Headline, Position, RangedInput};
 pub use deadlock::{DeadlockedRuns, may_deadlock};
 pub use demand::{Trend, Usage};
 pub use extrapolation::Extrapolation;
@@ -25,7 +25,7 @@ pub use judgement::{
     judge,
 };
 pub use long_quotas::LongQuotas;
-pub use outlook::{NextLimit, Outlook, Unlimited, allowed_utilization};
+pub use outlook::{CapacityCheck, Grounds, NextLimit, Outlook, Unlimited, allowed_utilization};
 pub use plateau::Plateau;
 pub use rank::{Effect, Rank};
 pub use recovery::{

@@ -2,7 +2,7 @@
 //!
 //! The [curve](DemandCurve) of each resource gives the throughput at which it reaches its requirement, without a further run.
 
-use ceiling_core::internal::Payer;
+use ceiling_core::internal::{Payer, ResourceId};
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
@@ -27,6 +27,10 @@ pub struct Outlook {
     pub cpu_fractions: Vec<(String, f64)>,
     /// Set if more agents complete hardly more work, although no resource is saturated.
     pub plateau: Option<Plateau>,
+    /// What runs near the capacity have shown. It is unset if the capacity is no projection to a higher load.
+    pub capacity_check: Option<CapacityCheck>,
+    /// The next limits, if runs without the bottleneck have looked for them.
+    pub simulated_limits: Option<Vec<NextLimit>>,
     /// The utilizations at the simulated throughput.
     usage: Usage,
     /// The simulated agents, if the throughput is proportional to their number.
@@ -34,6 +38,17 @@ pub struct Outlook {
     resources: Vec<Projected>,
     /// The core-seconds per task of each resource without a limit.
     unlimited: Vec<(Unlimited, f64)>,
+}
+
+/// The result of the runs near a projected capacity.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum CapacityCheck {
+    /// The projection holds.
+    Confirmed,
+    /// The bottleneck saturates at this load instead.
+    Corrected(f64),
+    /// Such runs cost too much, or cannot show a capacity.
+    Missing,
 }
 
 /// A limited resource at the simulated load.
@@ -44,6 +59,8 @@ struct Projected {
     level: f64,
     /// Whether its capacity grows with the agents, as that of their inboxes does.
     grows_with_agents: bool,
+    /// Whether its demand per task may fall with more load, or without the bottleneck.
+    may_fall: bool,
     /// Its utilization over the throughput.
     curve: DemandCurve,
 }
@@ -57,6 +74,30 @@ pub struct NextLimit {
     pub throughput_hz: f64,
     /// The projected number of agents, if the runs can tell.
     pub agent_count: Option<f64>,
+    /// How these numbers are known.
+    pub grounds: Grounds,
+}
+
+/// How the load at a next limit is known.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Grounds {
+    /// Runs without the bottleneck came close to it.
+    Simulated,
+    /// It follows from the demand per task at a lighter load.
+    Projected,
+    /// That demand may fall, so the limit may come later.
+    LowerBound,
+}
+
+impl Grounds {
+    /// The name in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Grounds::Simulated => "simulated",
+            Grounds::Projected => "projected",
+            Grounds::LowerBound => "lower_bound",
+        }
+    }
 }
 
 /// A resource whose cores the scenario does not limit.
@@ -71,8 +112,25 @@ pub enum Unlimited {
 }
 
 impl Outlook {
+    /// The load at which the bottleneck saturates, if runs near it have corrected the projection.
+    pub fn corrected_capacity(&self) -> Option<f64> {
+        if let Some(CapacityCheck::Corrected(load)) = self.capacity_check { Some(load) } else { None }
+    }
+
     /// Returns `None` if no work completes.
     pub(crate) fn of(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Outlook> {
+        let mut outlook = Outlook::with_bottleneck(sample, queues)?;
+        let bottleneck = QueueLoad::fullest(queues).map(|queue| &queue.resource);
+        if let Some(reached) = bottleneck
+            .filter(|one| one.busy_ratio * REACHED_FACTOR_MAX >= allowed_utilization(sample.scenario, one))
+        {
+            outlook.set_reached(reached);
+        }
+        Some(outlook)
+    }
+
+    /// Like [`Outlook::of`], but the bottleneck is among the next limits even if it has reached its requirement.
+    pub(crate) fn with_bottleneck(sample: Sample<'_>, queues: &[QueueLoad]) -> Option<Outlook> {
         let simulated_hz = mean(sample.runs, |run| run.summary.figures.value(MetricKey::Throughput))
             .filter(|hz| *hz > 0.0)?;
         let bottleneck = QueueLoad::fullest(queues).map(|queue| &queue.resource);
@@ -81,10 +139,12 @@ impl Outlook {
         // With reuse, an agent gets faster as the swarm grows.
         let is_proportional =
             sample.scenario.grows_with_agents() && sample.scenario.knowledge.is_none() && !is_congested;
-        let mut outlook = Outlook {
+        Some(Outlook {
             throughput_hz: simulated_hz,
             cpu_fractions: bottleneck.map_or_else(Vec::new, |resource| cpu_fractions(sample, resource)),
             plateau: None,
+            capacity_check: None,
+            simulated_limits: None,
             agent_count: is_proportional.then_some(sample.agent_count.into()),
             resources: usage
                 .resources
@@ -93,13 +153,7 @@ impl Outlook {
                 .collect(),
             usage,
             unlimited: unlimited(sample),
-        };
-        if let Some(reached) = bottleneck
-            .filter(|one| one.busy_ratio * REACHED_FACTOR_MAX >= allowed_utilization(sample.scenario, one))
-        {
-            outlook.set_reached(reached);
-        }
-        Some(outlook)
+        })
     }
 
     /// The outlook at `throughput_hz` of a caller that has measured the `curves` of the next limits itself.
@@ -112,6 +166,7 @@ impl Outlook {
     ) -> Outlook {
         let resources = curves.map(|(resource, curve)| Projected {
             level: allowed_utilization(scenario, &resource),
+            may_fall: may_fall(scenario, &resource, true) || waits_for_lock(&self.usage, &resource),
             resource,
             grows_with_agents: false,
             curve,
@@ -124,16 +179,19 @@ impl Outlook {
         self.resources.retain(|one| one.resource.id != resource.id);
     }
 
-    /// Lets each demand per task follow its trend since the runs of a `lighter` load, if it rises.
-    pub(crate) fn follow_trend(&mut self, lighter: &Outlook) {
+    /// Lets each demand per task follow its `trend` since the runs of a `lighter` load.
+    pub(crate) fn follow_trend(&mut self, lighter: &Outlook, trend: Trend) {
         for one in &mut self.resources {
             one.grows_with_agents &= self.usage.is_spread(&one.resource, &lighter.usage) != Some(false);
-            one.curve = self.usage.curve(&one.resource, &lighter.usage, Trend::Rising);
+            one.curve = self.usage.curve(&one.resource, &lighter.usage, trend);
         }
     }
 
     /// The limits other than the one that is reached, the nearest first. A plateau leaves them without a basis.
     pub fn next_limits(&self) -> Vec<NextLimit> {
+        if let Some(simulated) = self.simulated_limits.as_ref().filter(|_| self.plateau.is_none()) {
+            return simulated.clone();
+        }
         let limiting = self.resources.iter().filter(|one| !one.grows_with_agents && self.plateau.is_none());
         let mut all: Vec<NextLimit> = limiting.filter_map(|one| self.limit_of(one)).collect();
         all.sort_by(|one, other| one.throughput_hz.total_cmp(&other.throughput_hz));
@@ -147,6 +205,7 @@ impl Outlook {
             resource: projected.resource.clone(),
             throughput_hz,
             agent_count: self.agent_count.filter(|_| factor <= AGENTS_FACTOR_MAX).map(|count| factor * count),
+            grounds: if projected.may_fall { Grounds::LowerBound } else { Grounds::Projected },
         })
     }
 
@@ -158,6 +217,7 @@ impl Outlook {
 
 impl Projected {
     fn of(sample: Sample<'_>, usage: &Usage, resource: &ResourceLoad) -> Projected {
+        let has_bottleneck = usage.resources.iter().any(|other| other.busy_ratio > resource.busy_ratio);
         Projected {
             // Equal databases differ only by chance.
             resource: match resource.is_database() {
@@ -166,6 +226,7 @@ impl Projected {
             },
             level: allowed_utilization(sample.scenario, resource),
             grows_with_agents: grows_with_agents(sample, resource),
+            may_fall: may_fall(sample.scenario, resource, has_bottleneck) || waits_for_lock(usage, resource),
             curve: usage.proportional(resource),
         }
     }
@@ -206,8 +267,23 @@ pub fn allowed_utilization(scenario: &Model, resource: &ResourceLoad) -> f64 {
     own.map(|limit| limit.level).fold(1.0, f64::min)
 }
 
+/// Work holds agents and units also while it waits for a fuller resource. Reuse spares more model calls as the load grows.
+fn may_fall(scenario: &Model, resource: &ResourceLoad, has_bottleneck: bool) -> bool {
+    let is_held = matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held);
+    is_held && has_bottleneck || scenario.knowledge.is_some() && resource.server().is_some()
+}
+
+/// A core of a coordinator also counts as busy while it waits for the serial part.
+fn waits_for_lock(usage: &Usage, resource: &ResourceLoad) -> bool {
+    resource.kind == ResourceKind::Coordinator
+        && usage
+            .resources
+            .iter()
+            .any(|one| one.id == ResourceId::SerialPart && one.busy_ratio > resource.busy_ratio)
+}
+
 /// Whether more agents bring more of `resource` along with their load.
-fn grows_with_agents(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
+pub(crate) fn grows_with_agents(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     let (scenario, topology) = (sample.scenario, &sample.scenario.topologies[sample.topology]);
     let hosts_grow = scenario.behavior.hosts.is_some_and(|hosts| hosts.agents_each.is_some());
     let coordinator_count =

@@ -18,6 +18,9 @@ const CLIENT_FACTOR_MIN: f64 = 1.5;
 /// With fewer completed tasks at the smaller load, a low gain may be chance.
 const TASK_COUNT_MIN: u64 = 50;
 
+/// The fraction of delayed tasks, or of lost cache hits, that explains a plateau.
+const LOST_RATIO_MIN: f64 = 0.05;
+
 /// Two agent counts with nearly the same throughput.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Plateau {
@@ -44,7 +47,7 @@ impl Plateau {
             let gain = throughput_hz(heavier)? / throughput_hz(lighter)?;
             let is_flat = gain < libm::pow(DOUBLED_GAIN_MIN, libm::log2(factor(*to)))
                 && lighter.iter().map(|run| run.summary.counts.completed).sum::<u64>() >= TASK_COUNT_MIN;
-            let is_explained = || has_cause(lighter, heavier, gain) || FailedWork::of(heavier).is_some();
+            let is_explained = || has_cause(lighter, heavier, gain) || has_lost_work(lighter, heavier);
             (is_flat && !is_explained()).then_some(Plateau { from: *from, to: *to, gain })
         })
     }
@@ -59,4 +62,14 @@ fn has_cause(lighter: &[RunResult], heavier: &[RunResult], gain: f64) -> bool {
     fullest_resource(heavier).is_some_and(|resource| {
         resource.busy_ratio >= CONGESTED_RATIO && (!resource.is_admission() || was_near())
     })
+}
+
+/// Whether work fails or is delayed by a fault, or a KV cache evicts more than it did at the `lighter` load.
+fn has_lost_work(lighter: &[RunResult], heavier: &[RunResult]) -> bool {
+    let mean = |runs, metric| pooled_estimate(runs, metric).map_or(0.0, |estimate| estimate.mean);
+    let has_lost_hits =
+        mean(heavier, MetricKey::CacheHits) < (1.0 - LOST_RATIO_MIN) * mean(lighter, MetricKey::CacheHits);
+    FailedWork::of(heavier).is_some()
+        || mean(heavier, MetricKey::Delayed) >= LOST_RATIO_MIN
+        || has_lost_hits && mean(heavier, MetricKey::Evictions) > 0.0
 }

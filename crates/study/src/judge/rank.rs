@@ -1,6 +1,7 @@
 //! How much a caveat or another note matters.
 
-/// The importance of a note. If not all notes fit, those of a later rank are left to `--verbose`.
+/// The importance of a note. If not all notes fit, those of a later rank are left to `--verbose`, unless their
+/// [effect](Effect) is decisive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Rank {
     /// The verdict may be wrong, or may not last.
@@ -35,6 +36,24 @@ pub enum Effect {
 }
 
 impl Effect {
+    /// From this fraction upward, an effect is large.
+    pub(crate) const LARGE_RATIO: f64 = 0.25;
+
+    /// Whether it may reverse the verdict, or is known to be large.
+    pub fn is_decisive(self) -> bool {
+        self.size() >= Effect::LARGE_RATIO
+    }
+
+    /// A number by which effects are ordered. An unknown effect comes before all that are known to be small.
+    pub fn size(self) -> f64 {
+        match self {
+            Effect::Verdict => f64::INFINITY,
+            Effect::Ratio(ratio) => ratio,
+            Effect::Unknown => Effect::LARGE_RATIO.next_down(),
+            Effect::None => 0.0,
+        }
+    }
+
     /// The effect of the largest of these fractions.
     pub(crate) fn largest(ratios: impl Iterator<Item = f64>) -> Effect {
         ratios.reduce(f64::max).map_or(Effect::Unknown, Effect::Ratio)

@@ -40,6 +40,8 @@ pub struct Recovery {
     pub outcome: RecoveryOutcome,
     /// What the result assumes about the silence that the stall causes.
     pub assumption: Option<SilenceAssumption>,
+    /// Whether the user has asked, or the scenario has a known way to collapse. Otherwise an answer omits a success.
+    pub is_suspected: bool,
 }
 
 /// What a test of recovery assumes about the agents of a coordinator.
@@ -101,6 +103,8 @@ pub struct Collapse {
 pub enum CollapseCause {
     /// It recovers without these loops.
     Loops(Vec<LoopKind>),
+    /// It recovers with more units of the resources that tasks hold while they wait for others.
+    Deadlock,
     /// Even without any loop, the backlog outlasts the test.
     Backlog,
 }

@@ -58,6 +58,11 @@ pub(super) fn within_memory<T>(
     attempt(bytes)
 }
 
+/// The work in flight that each of two runs at once can have.
+pub(crate) fn in_flight_of_pair(scenario: &Model, agent_count: u32) -> usize {
+    in_flight_max(scenario, agent_count, *BYTES / 2).min(scenario.budget.in_flight)
+}
+
 /// The tasks or jobs that fit into `bytes`. It is at least what the run has without any queue, because the command has
 /// checked that with a finer estimate.
 fn in_flight_max(scenario: &Model, agent_count: u32, bytes: u64) -> usize {

@@ -13,7 +13,7 @@ pub(crate) mod execute;
 mod execute_sweep;
 mod failed_work;
 mod machine;
-mod memory;
+pub(crate) mod memory;
 mod memory_cache;
 pub(crate) mod original;
 mod plan;

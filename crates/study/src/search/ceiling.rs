@@ -27,6 +27,7 @@ mod find;
 mod fixtures;
 mod found;
 mod from_known;
+mod larger_teams;
 mod law_counts;
 mod length;
 mod look_ahead;

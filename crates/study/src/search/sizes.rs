@@ -1,13 +1,17 @@
 //! Determines which range of the simulated agent counts a topology supports.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 
-use super::FoundCeiling;
+use super::ceiling::collapse::fullest_cache;
+use super::{FoundCeiling, Level};
 use crate::analysis::DemandCurve;
 use crate::analysis::demand_curve::Reading;
 use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
-use crate::judge::{Basis, Caveat, Judgement, Outlook, Plateau, Sample, Support, judge};
+use crate::judge::{
+    Basis, Caveat, Judgement, Outlook, Plateau, Sample, Support, Trend, Violation, allowed_utilization, judge,
+};
 use crate::run::CellResult;
 
 /// The ceiling is interpolated between two agent counts that differ by at most this factor.
@@ -64,11 +68,11 @@ impl<'a> SupportedSizes<'a> {
             let sample = Sample { scenario, topology, agent_count, runs: &cell.runs, solo_throughput_hz };
             SizeJudgement { cell, judgement: judge(sample) }
         };
-        let all: Vec<SizeJudgement<'a>> = cells.into_iter().map(judged).collect();
-        let is_supported = |size: &SizeJudgement<'_>| size.judgement.support() == Support::Supported;
-        let range = all.iter().position(is_supported).map(|first| {
-            (first, first + all[first..].iter().take_while(|size| is_supported(size)).count() - 1)
-        });
+        let mut all: Vec<SizeJudgement<'a>> = cells.into_iter().map(judged).collect();
+        if let Some(count) = peak_count(scenario, &all) {
+            reject_near_peak(&mut all, count, count);
+        }
+        let range = supported_range(&all);
         let loads: Vec<_> = all.iter().map(|size| (size.agent_count(), &size.cell.runs[..])).collect();
         let plateau = Plateau::first(scenario, &loads);
         let mut sizes = SupportedSizes {
@@ -94,7 +98,13 @@ impl<'a> SupportedSizes<'a> {
 
     /// Adds the result of a search, unless it has no estimate, is in doubt, or contradicts the verdict on an agent count.
     #[must_use]
-    pub fn narrowed(self, found: Option<&'a FoundCeiling>) -> Self {
+    pub fn narrowed(mut self, found: Option<&'a FoundCeiling>) -> Self {
+        // No single count shows how near it is to a peak.
+        let by_peak = found.filter(|found| found.is_set_by_peak());
+        if let Some((ceiling, peak)) = by_peak.and_then(|found| found.estimate.zip(found.peak())) {
+            reject_near_peak(&mut self.all, ceiling.mean, peak.top.value);
+            self.range = supported_range(&self.all);
+        }
         let agrees = |found: &&FoundCeiling| {
             let (Some(estimate), Some(check)) = (found.estimate, found.check()) else { return false };
             let is_on_its_side = |size: &SizeJudgement<'_>| {
@@ -184,7 +194,7 @@ impl<'a> SupportedSizes<'a> {
         let lighter = self.all.iter().rfind(|size| size.agent_count() < reported.agent_count());
         lighter
             .and_then(|size| size.judgement.outlook.as_ref())
-            .inspect(|lighter| outlook.follow_trend(lighter));
+            .inspect(|lighter| outlook.follow_trend(lighter, Trend::Rising));
         let exceeded = self.beyond().and_then(|size| size.judgement.exceeded()?.queue.as_ref());
         exceeded.inspect(|queue| outlook.set_reached(&queue.resource));
         if let Some(count) = self.ceiling() {
@@ -229,7 +239,7 @@ impl<'a> SupportedSizes<'a> {
             .checks
             .iter()
             .all(|check| check.limit == *limit || check.limit.holds(check.value.mean))
-            && upper.judgement.violations.iter().all(crate::judge::Violation::is_overload);
+            && upper.judgement.violations.iter().all(Violation::is_overload);
         if !is_only_cause || !limit.limited.is_busy_share() || !limit.relation.is_upper() {
             return None;
         }
@@ -245,5 +255,33 @@ impl<'a> SupportedSizes<'a> {
         let reached =
             DemandCurve::proportional(Reading { load: from, utilization: low }).reaches(limit.level)?;
         (reached <= EXTRAPOLATED_FACTOR_MAX * from).then(|| reached.min(to))
+    }
+}
+
+/// The first and last index of the first contiguous range of supported agent counts.
+fn supported_range(all: &[SizeJudgement<'_>]) -> Option<(usize, usize)> {
+    let is_supported = |size: &SizeJudgement<'_>| size.judgement.support() == Support::Supported;
+    let first = all.iter().position(is_supported)?;
+    Some((first, first + all[first..].iter().take_while(|size| is_supported(size)).count() - 1))
+}
+
+/// The agent count with the highest throughput, if a collapse follows it and a requirement limits the utilization.
+fn peak_count(scenario: &Model, all: &[SizeJudgement<'_>]) -> Option<f64> {
+    let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+    let is_known = scenario.grows_with_agents() && scenario.hosted().all(|(_, one)| !one.is_prefill_guessed);
+    let cells = all.iter().map(|size| size.cell).filter(|_| is_known);
+    let levels: Vec<Level> =
+        cells.filter_map(|cell| Level::of(cell.cell.agent_count.into(), &cell.runs, is_open)).collect();
+    let (top, _) = Level::collapse(&levels)?;
+    let cache = fullest_cache(&all.last()?.cell.runs)?;
+    (allowed_utilization(scenario, &cache) < 1.0).then_some(top.value)
+}
+
+/// A peak of the throughput is a capacity, so the counts above `count_max` are not supported, whatever their utilization.
+fn reject_near_peak(all: &mut [SizeJudgement<'_>], count_max: f64, peak_count: f64) {
+    for size in all.iter_mut().filter(|size| f64::from(size.agent_count()) > count_max) {
+        if size.judgement.support() != Support::Unsupported {
+            size.judgement.violations.push(Violation::BeyondPeak(peak_count as u32));
+        }
     }
 }

@@ -5,7 +5,7 @@
 
 use ceiling_core::metrics::MetricKey;
 
-use crate::judge::{Caveat, Support};
+use crate::judge::{Caveat, Support, Violation};
 use crate::run::{CellResult, Execution, ExperimentError, Study, is_of_speedup, search_each};
 use crate::search::ceiling::check::differs_from_search;
 use crate::search::what_if::{Budget, Part, SearchEffort, Searched};
@@ -80,7 +80,11 @@ fn range(sizes: &SupportedSizes<'_>, cells: &[CellResult]) -> Option<(u32, u32, 
     let is_settled = |size: &&SizeJudgement<'_>| {
         size.judgement.doubt.is_some()
             || size.judgement.caveats.iter().any(|one| matches!(one, Caveat::SustainedPosts(_)))
-            || size.judgement.violations.iter().any(|one| !one.is_overload())
+            || size
+                .judgement
+                .violations
+                .iter()
+                .any(|one| !one.is_overload() && !matches!(one, Violation::BeyondPeak(_)))
     };
     if Some(reported).iter().chain(&sizes.beyond()).any(is_settled) {
         return None;

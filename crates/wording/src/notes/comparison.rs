@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_core::quantities::listed;
-use ceiling_study::answer::{Lead, UnequalWork};
+use ceiling_study::answer::{Difference, Lead, Slower, UnequalWork};
 
 use crate::basis::Ranged;
 use crate::metrics::phrase;
@@ -38,7 +38,41 @@ pub(super) fn by_latency(best: &str, leads: &[Lead], load: &str, is_of_backlog: 
         )
     });
     let measure = if is_of_backlog { "the time for the backlog" } else { "mean latency" };
-    format!("By {measure} with {load}, `{best}` is {}.{}", joined(clauses.collect()), reversal(leads))
+    let causes = leads
+        .iter()
+        .take(OTHER_COUNT_MAX)
+        .filter_map(|lead| Some(difference(&lead.over, lead.cause.as_ref()?)));
+    let causes: String = causes.collect();
+    format!("By {measure} with {load}, `{best}` is {}.{causes}{}", joined(clauses.collect()), reversal(leads))
+}
+
+pub(super) fn slower(Slower { names: [name, other], latencies_s, completes_more, cause }: &Slower) -> String {
+    let [own_time, other_time] = latencies_s.map(|time_s| Notation::Seconds.number(time_s, 2));
+    let link = if *completes_more { ", but it is slower" } else { " only because it is slower" };
+    let cause = cause.as_ref().map(|cause| difference(name, cause)).unwrap_or_default();
+    format!(
+        "`{name}` supports more agents than `{other}`{link}: a task takes {own_time} instead of {other_time}.{cause}"
+    )
+}
+
+/// A sentence, after a space, on the time that the topology with this `name` loses.
+fn difference(name: &str, Difference { component, added_s, key }: &Difference) -> String {
+    let activity = match component {
+        MetricKey::DecideMean => "executing its steps",
+        MetricKey::WaitForAgentMean => "waiting for an agent",
+        MetricKey::StationWaitMean => "queueing",
+        MetricKey::StationServiceMean => "in coordination work",
+        MetricKey::WireMean => "on the network",
+        MetricKey::RetryMean => "waiting for retries",
+        MetricKey::ReplicationMean => "in replication",
+        MetricKey::PollGapMean => "waiting for polls",
+        MetricKey::HumanMean => "waiting for people",
+        _ => "waiting for the model",
+    };
+    format!(
+        " In `{name}`, a task spends {} more {activity} (`{key}`).",
+        Notation::Seconds.number(*added_s, 2)
+    )
 }
 
 /// Joins the comparisons with the other topologies, which are in order of rank.

@@ -24,6 +24,7 @@ impl DescribedLearning for OutcomeRoutingParameters {
 
     fn effects(&self) -> LearningEffects {
         LearningEffects {
+            implied_time: None,
             scanned_count_max: Some(self.bucket_packets.saturating_mul(FULL_BUCKET_COUNT)),
             quorum_error: None,
         }

@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::super::delivery::Delivery;
+use super::super::search_cost;
 use crate::swarm::ServiceProfile;
 
 /// Configuration of a store of outcomes that all agents share.
@@ -99,6 +100,11 @@ impl SharedStoreParameters {
     /// Whether the store is a cache, which holds one outcome per problem and matches only identical problems.
     pub fn is_cache(&self) -> bool {
         self.kind == StoreKind::Cache || self.profile == Some(ServiceProfile::Redis)
+    }
+
+    /// The CPU time of a query if neither `query` nor a profile states it.
+    pub(super) fn default_query(&self) -> SimDuration {
+        if self.is_cache() { SimDuration::from_us(10) } else { search_cost::VECTOR_QUERY }
     }
 
     /// Returns a copy in which the profile's costs replace unset values.

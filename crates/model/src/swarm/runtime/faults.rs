@@ -347,7 +347,8 @@ fn entities<P: Ports>(engine: &Engine<P>, target: &FaultTarget) -> Vec<u32> {
         FaultTarget::Store => station(engine.stations.first_store()),
         FaultTarget::Provider => Vec::new(),
         FaultTarget::Gate(index) => vec![AgentId(agent_count + index).mind().0],
-        FaultTarget::Agent(agent) => Some(*agent).filter(|agent| *agent < agent_count).into_iter().collect(),
+        // Only a search tries a team without that agent. It must not escape the fault.
+        FaultTarget::Agent(agent) => vec![(*agent).min(agent_count - 1)],
         FaultTarget::Agents(ratio) => {
             let hit_among = |count: u32| (f64::from(count) * ratio + 1e-9).floor();
             (0..agent_count).filter(|agent| hit_among(agent + 1) > hit_among(*agent)).collect()

@@ -20,7 +20,9 @@ use ceiling_wording::verdict::{Claim, VerdictText};
 
 use super::cause::{Unit, cause, cause_with};
 use super::deadlock::remedy;
-use super::notes::{add_cpu_notes, add_recovery, projection, quota_of_backlog, rate, too_little_throughput};
+use super::notes::{
+    add_cpu_notes, add_recovery, projection, quota_of_backlog, rate, slower, too_few, too_little_throughput,
+};
 use super::value::{CeilingValue, counts_users};
 use super::{CeilingStudy, exact, hosted, in_agents, replayed};
 use crate::report::caveats::{assumptions, exhausted_quota, notes_on_verdict};
@@ -43,9 +45,11 @@ pub(super) fn form(study: &CeilingStudy<'_>) -> Form {
         let closing = add_topology(&mut form, study, row);
         form.add(cost(study, &row.found));
         form.add(closing);
-        form.add(row.found.check().into_iter().flat_map(|check| Note::of_unseen(&check.judgement.caveats)));
+        let check = row.found.check().filter(|_| !row.found.basis.has_deadlocked());
+        form.add(check.into_iter().flat_map(|check| Note::of_unseen(&check.judgement.caveats)));
     }
     let bases: Vec<&Basis> = study.ceilings.iter().filter_map(|row| row.found.basis()).collect();
+    form.add_common(slower(study));
     form.add_common(Note::of_bases(&bases));
     form.add_common(gap_of_threshold(&study.loaded.scenario).map(Note::from));
     add_cpu_notes(study, &mut form);
@@ -86,6 +90,7 @@ fn add_topology(form: &mut Form, study: &CeilingStudy<'_>, row: &CeilingRow) -> 
     form.add_verdict(Some(study.name(row.topology)), verdict(study, found));
     add_recovery(form, scenario, found);
     form.add(too_little_throughput(found));
+    form.add(too_few(found));
     form.add(quota_of_backlog(scenario, found));
     let [opening, closing] = notes_on_verdict(&found.answer(), scenario);
     form.add(opening);
@@ -251,8 +256,13 @@ fn own_size(found: &FoundCeiling, terms: &Terms) -> String {
         && found.holds_at.is_some()
         && found.remedy().is_none();
     let Some(size) = answer.load.filter(|_| is_own) else { return String::new() };
-    let is_few = found.is_need
-        && found.too_many.as_ref().is_none_or(|upper| upper.holds_at.is_none_or(|holds_at| size <= holds_at));
+    let is_below = too_few(found).is_some() && found.holds_at.is_some_and(|holds_at| size < holds_at);
+    let is_few = is_below
+        || found.is_need
+            && found
+                .too_many
+                .as_ref()
+                .is_none_or(|upper| upper.holds_at.is_none_or(|holds_at| size <= holds_at));
     let verdict = match (answer.verdict, &answer.judgement) {
         (Support::Supported, _) => "within the requirements".to_owned(),
         (Support::Unsupported, Some(one)) if !one.violations.iter().all(Violation::is_overload) => {

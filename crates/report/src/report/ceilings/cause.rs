@@ -1,5 +1,6 @@
 //! Names what sets a ceiling: its bottleneck, or the requirement that is violated first.
 
+use ceiling_study::judge::CapacityCheck;
 use ceiling_study::run::{QueueLoad, queue_loads};
 use ceiling_study::search::{Criterion, FoundCeiling};
 use ceiling_wording::notation::Notation;
@@ -85,7 +86,11 @@ pub(super) fn cause_with(found: &FoundCeiling, unit: Unit<'_>, terms: &Terms, is
                 (false, true) => ("above ", " with fewer agents"),
                 (false, false) => ("above ", ""),
             };
-            let capacity = capacity.map(|capacity| format!("; saturates at {}", unit.format(capacity)));
+            let is_projected =
+                found.outlook().is_some_and(|outlook| outlook.capacity_check == Some(CapacityCheck::Missing));
+            let grounds = if is_projected { " by projection" } else { "" };
+            let capacity =
+                capacity.map(|capacity| format!("; saturates at {}{grounds}", unit.format(capacity)));
             if is_crossing && is_ranged && limit.level == DEFAULT_UTILIZATION_LIMIT {
                 return format!("Bottleneck: {bottleneck}.");
             }

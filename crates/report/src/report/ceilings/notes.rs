@@ -6,13 +6,16 @@ use ceiling_scenario::Model;
 use ceiling_study::answer::{NamedLoad, Note};
 use ceiling_study::judge::Support;
 use ceiling_study::run::{pooled_estimate, queue_loads};
+use ceiling_study::search::what_if::Searched;
 use ceiling_study::search::{Criterion, FoundCeiling};
+use ceiling_study::session::CeilingRow;
 use ceiling_wording::form::Form;
 use ceiling_wording::outlook::tasks;
 use ceiling_wording::phrases::integer;
 
 use super::CeilingStudy;
 use crate::report::cpu_notes::{Side, cores_note, measured_hubs, unequal_work};
+use crate::report::latency_difference::{Compared, SupportedLoad, slower_notes};
 
 /// Adds the notes on CPU, from the runs that are nearest to each answer.
 pub(super) fn add_cpu_notes(study: &CeilingStudy<'_>, form: &mut Form) {
@@ -40,6 +43,23 @@ pub(super) fn add_cpu_notes(study: &CeilingStudy<'_>, form: &mut Form) {
     }
 }
 
+/// A note on each topology that supports more agents than a faster one.
+pub(super) fn slower(study: &CeilingStudy<'_>) -> Vec<Note> {
+    let mut all = Vec::new();
+    for CeilingRow { topology, found } in study.ceilings.iter().filter(|_| study.searched == Searched::Agents)
+    {
+        let answer = found.answer();
+        let count = answer.ceiling.value.or(answer.ceiling.holds_at).filter(|_| !found.is_need);
+        let near = count.and_then(|count| found.best_near(count));
+        all.extend(count.zip(near).zip(answer.outlook).map(|((agent_count, near), outlook)| SupportedLoad {
+            near: Compared { topology: *topology, runs: &near.runs },
+            agent_count,
+            throughput_hz: outlook.throughput_hz,
+        }));
+    }
+    slower_notes(study.loaded, &all)
+}
+
 /// Marks a value that was not simulated.
 pub(super) fn projection(found: &FoundCeiling) -> String {
     found.projected_from().map(|from| format!(" (projected from {})", integer(from))).unwrap_or_default()
@@ -60,6 +80,12 @@ pub(super) fn rate(found: &FoundCeiling, unit: RateUnit, is_ranged: bool) -> Str
 pub(super) fn too_little_throughput(found: &FoundCeiling) -> Option<Note> {
     let is_of_throughput = matches!(&found.broke_first, Some(Criterion::Limit(limit)) if limit.figure() == Some(MetricKey::Throughput) && !limit.relation.is_upper());
     (is_of_throughput && found.holds_at.is_none() && !found.is_need).then_some(Note::TooLittleThroughput)
+}
+
+/// A warning if a smaller team than the ceiling fails.
+pub(super) fn too_few(found: &FoundCeiling) -> Option<Note> {
+    let (agent_count, judgement) = found.check()?.too_few.clone()?;
+    Some(Note::TooFew { agent_count, judgement: Box::new(judgement) })
 }
 
 /// Adds whether the reported load recovers from a stall.

@@ -16,8 +16,8 @@ pub(super) struct RecoveryChange {
 }
 
 impl RecoveryChange {
-    /// A side without a test has no feedback loop, and so recovers from any load that it supports. `base` must not come
-    /// from a version without these tests.
+    /// A side without a test has no known way to collapse, and is taken to recover from any load that it supports. `base`
+    /// must not come from a version without these tests.
     pub(super) fn of(base: &SavedCeiling, new: &SavedCeiling, threshold: f64) -> Option<RecoveryChange> {
         let after = new.work.recovery.as_ref()?;
         let (before, had_failed) = match &base.work.recovery {

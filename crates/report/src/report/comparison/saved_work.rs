@@ -6,7 +6,7 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 use ceiling_study::analysis::{Change, Gate};
-use ceiling_study::judge::Basis;
+use ceiling_study::judge::{Basis, Support};
 use ceiling_study::run::{RunResult, pooled_estimate};
 use ceiling_study::search::{Evaluation, FoundCeiling};
 use ceiling_wording::recovery::RecoveryRecord;
@@ -56,13 +56,12 @@ impl SavedWork {
             .with_recovery(found.basis())
     }
 
-    /// Adds the test of recovery that an answer has.
+    /// Adds the test of recovery that an answer has, unless it has no result and no collapse is suspected.
     #[must_use]
     pub fn with_recovery(self, basis: Option<&Basis>) -> SavedWork {
-        SavedWork {
-            recovery: basis.and_then(|basis| basis.recovery.as_ref()).map(RecoveryRecord::of),
-            ..self
-        }
+        let recovery = basis.and_then(|basis| basis.recovery.as_ref());
+        let recovery = recovery.filter(|one| one.is_suspected || one.support() != Support::Unknown);
+        SavedWork { recovery: recovery.map(RecoveryRecord::of), ..self }
     }
 
     /// Adds the metrics of the runs at one load.

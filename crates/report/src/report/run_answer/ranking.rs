@@ -8,6 +8,7 @@ use ceiling_study::run::CellResult;
 
 use super::backlog::end_of_backlog;
 use crate::report::RunStudy;
+use crate::report::latency_difference::{Compared, SupportedLoad, slower_notes};
 use crate::report::unequal_cores::UnequalCores;
 
 /// The ranking, if at least two topologies can be compared. If unequal cores limit a topology, a warning states them. It then
@@ -25,7 +26,27 @@ pub(super) fn notes(study: &RunStudy<'_>) -> Vec<Note> {
     let has_ceiling =
         |topology| study.supported_sizes(topology).found.is_some_and(|found| found.estimate.is_some());
     let is_measured = !is_by_ceiling || study.topologies().into_iter().all(has_ceiling);
-    ranking.filter(|_| is_measured || cores.is_none()).into_iter().chain(cores).collect()
+    let ranking = ranking.filter(|_| is_measured || cores.is_none());
+    let supported: Vec<_> =
+        study.topologies().into_iter().filter_map(|one| supported_load(study, one)).collect();
+    ranking.into_iter().chain(slower_notes(study.loaded, &supported)).chain(cores).collect()
+}
+
+/// The ceiling of a topology, or else the largest agent count that it supports.
+fn supported_load<'a>(study: &'a RunStudy<'_>, topology: usize) -> Option<SupportedLoad<'a>> {
+    let sizes = study.supported_sizes(topology);
+    let largest = sizes.largest().filter(|_| sizes.grows)?.cell;
+    let answer = sizes.answer()?;
+    let near = sizes.found.and_then(|found| found.best_near(answer.ceiling.value?));
+    Some(SupportedLoad {
+        near: Compared { topology, runs: near.map_or(&largest.runs, |near| &near.runs) },
+        agent_count: answer.ceiling.value.unwrap_or(largest.cell.agent_count.into()),
+        throughput_hz: answer.outlook?.throughput_hz,
+    })
+}
+
+fn compared(cell: &CellResult) -> Compared<'_> {
+    Compared { topology: cell.cell.topology, runs: &cell.runs }
 }
 
 fn name(study: &RunStudy<'_>, topology: usize) -> String {
@@ -55,6 +76,7 @@ fn by_ceiling(study: &RunStudy<'_>) -> Option<Note> {
             ratio: Estimate { mean, half_width, ..*best },
             range: ratios_in_range(study, [*first, *topology], |headline| headline.throughput_hz),
             is_lower_bound: false,
+            cause: None,
         });
     }
     let is_partial = all.len() < study.topologies().len();
@@ -110,6 +132,7 @@ fn by_latency(study: &RunStudy<'_>) -> Option<Note> {
             ratio,
             range: range.filter(|_| is_reported(cell) && is_reported(best)),
             is_lower_bound: cell.status() == RunStatus::NoSteadyState,
+            cause: compared(cell).difference(compared(best), study.loaded),
         }));
     }
     (!leads.is_empty()).then(|| Note::RankingByLatency {

@@ -3,7 +3,7 @@
 use ceiling_numbers::percent;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::Note;
-use ceiling_study::judge::{Doubt, Support, Violation};
+use ceiling_study::judge::{Caveat, Doubt, Support, Violation};
 use ceiling_study::search::{SizeJudgement, SupportedSizes};
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::tasks;
@@ -50,7 +50,16 @@ pub(super) fn supported(
             Claim::Supports(load)
                 + &format!("{rate}, the largest count simulated ({}).", reason(&reported.judgement, terms))
         }
-        None => clause(reported) + ".",
+        None => match sizes.all[1..]
+            .iter()
+            .rfind(|size| sizes.grows && size.judgement.support() == Support::Unknown)
+        {
+            // More agents are not always harder.
+            Some(larger) if reported.judgement.support() == Support::Unsupported => {
+                clause(reported).and("; ", clause(larger)) + "."
+            }
+            _ => clause(reported) + ".",
+        },
     };
     if let Some(found) = sizes.found.filter(|_| replacing.is_none()) {
         let start = if has_most { " At most, it " } else { " It " };
@@ -75,20 +84,39 @@ pub(super) fn supported(
 
     // An estimated ceiling names only the bottleneck.
     let boundary = boundary.filter(|_| replacing.is_none() && (!sizes.grows || sizes.ceiling().is_none()));
-    let verdict = verdict.with_notes(caveats(sizes, reported));
+    let verdict = verdict.with_notes(caveats(sizes, reported, replacing.is_some(), terms));
     Some(Draft::about(verdict, [Some(reported), boundary, opposite].into_iter().flatten()))
 }
 
-fn caveats(sizes: &SupportedSizes<'_>, reported: &SizeJudgement<'_>) -> Vec<Note> {
+/// The caveats of the `reported` count, or of the search's ceiling if the verdict `is_of_search`.
+fn caveats(
+    sizes: &SupportedSizes<'_>,
+    reported: &SizeJudgement<'_>,
+    is_of_search: bool,
+    terms: &Terms,
+) -> Vec<Note> {
     // Only a search knows the range of a ceiling beyond the measured loads.
+    let is_searched = |caveat: &&Caveat| {
+        sizes.found.is_some() && caveat.is_of_search() || is_of_search && caveat.depends_on_load()
+    };
     let of_search =
         sizes.found.and_then(|found| found.check()).into_iter().flat_map(|check| &check.judgement.caveats);
-    let of_runs =
-        reported.judgement.caveats.iter().filter(|caveat| sizes.found.is_none() || !caveat.is_of_search());
-    let all = of_runs.chain(of_search.filter(|caveat| caveat.is_of_search()));
+    let of_runs = reported.judgement.caveats.iter().filter(|caveat| !is_searched(caveat));
+    let mut all: Vec<&Caveat> = of_runs.chain(of_search.filter(is_searched)).collect();
+    all.sort_by_key(|caveat| matches!(caveat, Caveat::FaultAssumption(_)));
     let is_unsupported = reported.judgement.support() == Support::Unsupported
         || reported.judgement.doubt == Some(Doubt::BeyondMeasured);
-    Note::of_caveats(all.filter(|caveat| !is_unsupported || caveat.qualifies_no()))
+    all.retain(|caveat| !is_unsupported || caveat.qualifies_no());
+
+    // An interpolated ceiling has no runs of its own.
+    let is_interpolated = !is_of_search && sizes.ceiling().is_some();
+    let with_load = |note| match note {
+        Note::Caveat { caveat: Caveat::AfterFaults(after) } if is_interpolated => {
+            Note::AfterFaultsAt { after, at: terms.count(reported.agent_count()) }
+        }
+        note => note,
+    };
+    Note::of_caveats(all).into_iter().map(with_load).collect()
 }
 
 /// The throughput at the load that the answer reports.

@@ -1,5 +1,7 @@
 //! The facts of the notes that have more than a few.
 
+use ceiling_core::metrics::MetricKey;
+
 use crate::analysis::Estimate;
 use crate::judge::{Effect, Recovery, RecoveryOutcome};
 use crate::run::CostBasis;
@@ -77,6 +79,32 @@ pub struct Lead {
     pub range: Option<[f64; 2]>,
     /// Whether the other has no steady state, so that the factor may be larger.
     pub is_lower_bound: bool,
+    /// What decides a lead in latency, unless it is small.
+    pub cause: Option<Difference>,
+}
+
+/// The latency component in which a slower topology differs most from a faster one.
+#[derive(Clone, Debug)]
+pub struct Difference {
+    /// The component.
+    pub component: MetricKey,
+    /// The further seconds per task.
+    pub added_s: f64,
+    /// The key that governs it in the slower topology.
+    pub key: String,
+}
+
+/// A topology that supports more closed-loop agents than another, and whose tasks take longer.
+#[derive(Clone, Debug)]
+pub struct Slower {
+    /// Its name, and that of the other.
+    pub names: [String; 2],
+    /// Their mean latencies.
+    pub latencies_s: [f64; 2],
+    /// Whether it also completes more work.
+    pub completes_more: bool,
+    /// What makes it slower.
+    pub cause: Option<Difference>,
 }
 
 /// The topologies with the most and the least coordination work.

@@ -8,9 +8,6 @@ use crate::judge::{
     AnswerRange, Basis, Caveat, DecidingDefault, Headline, Outlook, RangedInput, Recovery, Support, Unlimited,
 };
 
-/// An answer names at most this many defaults.
-const DEFAULT_COUNT_MAX: usize = 2;
-
 /// A range of the latency is stated from this factor upward.
 const LATENCY_FACTOR_MIN: f64 = 1.1;
 
@@ -62,10 +59,13 @@ impl Note {
         caveats.iter().filter(|caveat| matches!(caveat, Caveat::NoDeadlockSeen(_))).map(Note::from)
     }
 
-    /// The result of a test of recovery, and what follows from a collapse.
+    /// The result of a test of recovery, and what follows from a collapse. An expected success has no note.
     pub fn of_recovery(recovery: &Recovery, is_asked: bool) -> Vec<Note> {
         let mut notes = vec![Note::Recovery { recovery: recovery.clone(), is_asked }];
-        let Some(collapse) = recovery.collapse() else { return notes };
+        let Some(collapse) = recovery.collapse() else {
+            let is_expected = !recovery.is_suspected && recovery.support() == Support::Supported;
+            return if is_expected { Vec::new() } else { notes };
+        };
         if collapse.falls_with_longer_stall || collapse.assumes_dropped_calls || collapse.cure.is_some() {
             notes.push(Note::AfterCollapse { recovery: recovery.clone() });
         }
@@ -144,15 +144,7 @@ fn is_shown(range: &AnswerRange) -> bool {
 }
 
 fn defaults(bases: &[&Basis]) -> Option<Note> {
-    let mut all: Vec<&DecidingDefault> = bases.iter().flat_map(|basis| &basis.defaults).collect();
-    all.sort_by(|one, other| other.effect.total_cmp(&one.effect));
-    let mut defaults: Vec<DecidingDefault> = Vec::new();
-    for default in all {
-        let is_named = defaults.iter().any(|one| one.key == default.key && one.value == default.value);
-        if !is_named && defaults.len() < DEFAULT_COUNT_MAX {
-            defaults.push(default.clone());
-        }
-    }
+    let defaults = DecidingDefault::named(bases.iter().flat_map(|basis| basis.defaults.clone()));
     (!defaults.is_empty()).then_some(Note::DecidingDefaults { defaults })
 }
 
@@ -161,17 +153,19 @@ fn inputs(ranges: &[&AnswerRange]) -> impl Iterator<Item = Note> + use<> {
     let mut keys = Vec::new();
     let mut ends_s = Vec::new();
     let mut is_per_call = false;
+    let mut is_of_database = true;
     for input in ranges.iter().flat_map(|range| range.moving_inputs()) {
         match input {
             RangedInput::Stated { key, ends } => {
                 let stated = (key.clone(), ends.clone());
                 keys.extend((!keys.contains(&stated)).then_some(stated));
             }
-            RangedInput::Preset { ends_s: own, is_per_call: is_own_per_call, .. }
-                if !ends_s.contains(own) =>
-            {
+            RangedInput::Preset {
+                ends_s: own, is_per_call: per_call, is_of_database: of_database, ..
+            } if !ends_s.contains(own) => {
                 ends_s.push(*own);
-                is_per_call |= is_own_per_call;
+                is_per_call |= per_call;
+                is_of_database &= of_database;
             }
             _ => (),
         }
@@ -181,7 +175,12 @@ fn inputs(ranges: &[&AnswerRange]) -> impl Iterator<Item = Note> + use<> {
     let ends = ranges.iter().flat_map(|range| Headline::NUMBERS.map(|number| range.of(number))).flatten();
     let spread = ends.map(|ends| spread(&ends)).fold(0.0, f64::max);
     let follows_keys = !keys.is_empty();
-    let of_presets =
-        (!ends_s.is_empty()).then_some(Note::RangedPresets { ends_s, is_per_call, follows_keys, spread });
+    let of_presets = (!ends_s.is_empty()).then_some(Note::RangedPresets {
+        ends_s,
+        is_per_call,
+        is_of_database,
+        follows_keys,
+        spread,
+    });
     follows_keys.then_some(Note::RangedKeys { keys, spread }).into_iter().chain(of_presets)
 }

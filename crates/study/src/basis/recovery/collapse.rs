@@ -7,7 +7,7 @@ use ceiling_scenario::internal::Settings;
 
 use super::test::Test;
 use crate::judge::{Collapse, CollapseCause, Course, Cure, LoadUnit, Stall, Standing, judge, may_deadlock};
-use crate::run::{ExperimentError, pooled_estimate};
+use crate::run::{ExperimentError, fullest_resource, pooled_estimate};
 use crate::search::what_if::{Bisection, Bracket, Effort, Scale};
 
 /// The search halves the load down to this fraction, and then bisects until its bounds are within this factor.
@@ -23,6 +23,12 @@ const LONGER_FACTOR: f64 = 4.0;
 
 /// Without a stall, a cure keeps the latency within this multiple.
 const CURED_LATENCY_FACTOR_MAX: f64 = 1.5;
+
+/// Above this utilization, a plain backlog may outlast the test.
+const NEAR_SATURATION_RATIO: f64 = 0.85;
+
+/// No backlog needs more units of a resource.
+const AMPLE_UNIT_COUNT: u32 = 100_000;
 
 impl Test<'_> {
     /// Does the steps in the order of their use, because the events may not suffice for all.
@@ -72,11 +78,28 @@ impl Test<'_> {
                 return Ok(Some(CollapseCause::Loops(group.iter().map(|one| one.kind).collect())));
             }
         }
+        if let Some(units) = self.ample_units()
+            && self.seems_to_recover(load, &units, &stall)? == Some(true)
+        {
+            return Ok(Some(CollapseCause::Deadlock));
+        }
         // A plain backlog lasts that long near saturation, or if it piles up at one of several queues.
         let peak = pooled_estimate(self.request.runs, MetricKey::BusiestResource);
-        let is_near_saturation = peak.is_some_and(|peak| peak.mean * load / self.load > 0.85);
+        let is_near_saturation =
+            peak.is_some_and(|peak| peak.mean * load / self.load > NEAR_SATURATION_RATIO);
         let has_no_other = loops.is_empty() && !may_deadlock(&self.request.loaded.scenario);
         Ok((verdict.is_some() && (is_near_saturation || has_no_other)).then_some(CollapseCause::Backlog))
+    }
+
+    /// The settings with which no task waits for a resource, if tasks can deadlock on them and these are not congested.
+    fn ample_units(&self) -> Option<Settings> {
+        let loaded = self.request.loaded;
+        let indices = 0..loaded.file.resource.len();
+        let settings: Settings =
+            indices.map(|index| format!("resource[{index}].units={AMPLE_UNIT_COUNT}")).collect();
+        let is_congested =
+            fullest_resource(self.request.runs).is_some_and(|one| one.busy_ratio > NEAR_SATURATION_RATIO);
+        (may_deadlock(&loaded.scenario) && !settings.is_empty() && !is_congested).then_some(settings)
     }
 
     /// The first change with which the load in question recovers, or else a load halfway there.

@@ -18,6 +18,7 @@ use ceiling_sim::{RunError, RunRequest};
 
 use crate::judge::Stall;
 use crate::run::Cell;
+use crate::run::memory::in_flight_of_pair;
 use crate::search::what_if::{TASK_COUNT_MIN, Traffic, Window};
 
 /// The shortest period, and the shortest default stall.
@@ -215,6 +216,7 @@ impl StalledRun {
     ) -> Result<Watched, RunError> {
         let mut scenario = self.scenario.changed(|model| model.faults.extend(fault.cloned()));
         scenario.budget.events = scenario.budget.events.min(event_count_max);
+        scenario.budget.in_flight = in_flight_of_pair(&scenario, self.cell.agent_count);
         let request = RunRequest {
             scenario: &scenario,
             topology: &scenario.topologies[self.cell.topology],

@@ -7,8 +7,9 @@ use ceiling_scenario::{Loaded, Model};
 use super::stall;
 use super::stalled_run::{StalledRun, Undisturbed};
 use super::trials::{TrialEffort, Trials};
-use crate::judge::{LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall};
-use crate::run::{Cell, Execution, ExperimentError, RunResult, Study};
+use crate::judge::{LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall, may_deadlock};
+use crate::run::queues::IDLE_RATIO;
+use crate::run::{Cell, Execution, ExperimentError, RunResult, Study, fullest_resource};
 use crate::search::what_if::{Budget, Edit, Part, Variant};
 
 /// A load whose recovery is in question.
@@ -33,7 +34,7 @@ pub enum RecoveryBudget {
     OfRun(Budget),
     /// It follows a search.
     OfSearch(Budget),
-    /// The user has asked for it, so it runs even without a feedback loop, and up to `ceiling.events_max`.
+    /// The user has asked for it, so it runs even where no work waits, and up to `ceiling.events_max`.
     Required,
 }
 
@@ -54,8 +55,8 @@ pub(super) struct Test<'a> {
 }
 
 impl Study {
-    /// Tests whether a load recovers from a stall. Returns `None` if no work can repeat or slow down, or the load does not
-    /// last, unless the test is required.
+    /// Tests whether a load recovers from a stall. Returns `None` if no work can wait, or the load does not last, unless
+    /// the test is required.
     ///
     /// # Errors
     /// Fails if a run fails.
@@ -70,7 +71,8 @@ impl Study {
             if loaded.scenario.recovery.is_some() { RecoveryBudget::Required } else { request.budget };
         let loops = loaded.feedback_loops(cell.topology);
         let is_required = budget == RecoveryBudget::Required;
-        if !is_required && loops.is_empty() {
+        let is_suspected = is_required || !loops.is_empty() || may_deadlock(&loaded.scenario);
+        if !is_suspected && fullest_resource(runs).is_none_or(|resource| resource.busy_ratio < IDLE_RATIO) {
             return Ok(None);
         }
         let original = self.variant(loaded, cell.topology, execution).in_cell(cell).edited(Edit::BeforeStall);
@@ -83,13 +85,20 @@ impl Study {
         let obstacle = stall::obstacle(&scenario, cell, &stall, runs);
         let Some(undisturbed) = undisturbed(runs).filter(|_| obstacle.is_none()) else {
             let outcome = RecoveryOutcome::Impossible(obstacle.unwrap_or(Obstacle::NoLastingLoad));
-            return Ok(is_required.then_some(Recovery { stall, unit, load, outcome, assumption: None }));
+            return Ok(is_required.then_some(Recovery {
+                stall,
+                unit,
+                load,
+                outcome,
+                assumption: None,
+                is_suspected,
+            }));
         };
 
         // A load that recovers from it may not recover from a stall of the models, or of a coordinator that drops agents.
         let others =
             [stall::of_models(&scenario, &loops, &stall), stall::of_coordinator(&scenario, &loops, &stall)];
-        let (effort, left_count) = budget.divided(loaded.scenario.ceiling.event_count_max);
+        let (effort, left_count) = budget.divided(loaded.scenario.ceiling.event_count_max, is_suspected);
         let trials =
             Trials { topology: &loaded.scenario.topologies[cell.topology].name, execution, left_count };
         let mut test =
@@ -102,23 +111,31 @@ impl Study {
             }
         }
         let assumption = stall::assumption(&scenario.topologies[cell.topology], &test.stall, &outcome);
-        Ok(Some(Recovery { stall: test.stall, unit, load, outcome, assumption }))
+        Ok(Some(Recovery { stall: test.stall, unit, load, outcome, assumption, is_suspected }))
     }
 }
 
 impl RecoveryBudget {
-    /// The effort for the first load, and the events of the whole test.
-    fn divided(self, event_count_max: u64) -> (TrialEffort, u64) {
+    /// The effort for the first load, and the events of the whole test. One run that recovers settles a load, unless a
+    /// collapse `is_suspected`.
+    fn divided(self, event_count_max: u64, is_suspected: bool) -> (TrialEffort, u64) {
         let (budget, healthy) = match self {
             RecoveryBudget::OfRun(budget) => (budget, Part::HealthyAfterRun),
             RecoveryBudget::OfSearch(budget) => (budget, Part::HealthyAfterSearch),
             RecoveryBudget::Required => {
                 let event_count = Budget::INITIAL.of(Part::RequiredStalledLoad) as u64;
-                return (TrialEffort { event_count, healthy_count: event_count_max }, event_count_max);
+                return (
+                    TrialEffort { event_count, healthy_count: event_count_max, trusts_one_run: false },
+                    event_count_max,
+                );
             }
         };
         let of = |part| (budget.of(part) as u64).min(event_count_max);
-        (TrialEffort { event_count: of(Part::StalledLoad), healthy_count: of(healthy) }, of(Part::Recovery))
+        let healthy_count =
+            if is_suspected { of(healthy) } else { of(healthy).min(of(Part::OnlyStalledRun)) };
+        let effort =
+            TrialEffort { event_count: of(Part::StalledLoad), healthy_count, trusts_one_run: !is_suspected };
+        (effort, of(Part::Recovery))
     }
 }
 
@@ -146,7 +163,8 @@ impl<'a> Test<'a> {
         settings: &[String],
     ) -> Result<Option<bool>, ExperimentError> {
         let Some(run) = self.stalled_run(load, settings, &self.stall_with(settings)) else { return Ok(None) };
-        self.trials.recovers(&run, TrialEffort { healthy_count: u64::MAX, ..self.effort })
+        self.trials
+            .recovers(&run, TrialEffort { healthy_count: u64::MAX, trusts_one_run: false, ..self.effort })
     }
 
     /// The stall, which grows with a timer that `settings` lengthen. Otherwise any timer beyond it would pass for a cure.
@@ -168,8 +186,14 @@ impl<'a> Test<'a> {
         stall: &Stall,
     ) -> Result<Option<bool>, ExperimentError> {
         let Some(run) = self.stalled_run(load, settings, stall) else { return Ok(None) };
-        self.trials
-            .recovers(&run, TrialEffort { event_count: self.effort.event_count / 4, healthy_count: u64::MAX })
+        self.trials.recovers(
+            &run,
+            TrialEffort {
+                event_count: self.effort.event_count / 4,
+                healthy_count: u64::MAX,
+                trusts_one_run: false,
+            },
+        )
     }
 
     pub(super) fn stalled_run(&self, load: f64, settings: &[String], stall: &Stall) -> Option<StalledRun> {

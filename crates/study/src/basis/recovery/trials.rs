@@ -28,6 +28,8 @@ pub(crate) struct TrialEffort {
     pub(crate) event_count: u64,
     /// The events that one run may take without a sign of a collapse.
     pub(crate) healthy_count: u64,
+    /// Whether a first run that recovers settles the load.
+    pub(crate) trusts_one_run: bool,
 }
 
 impl Trials<'_> {
@@ -58,7 +60,9 @@ impl Trials<'_> {
             if verdicts.len() < next as usize {
                 return Ok((failure_count > 0).then_some(false));
             }
-            if is_unanimous && expected_count > effort.event_count {
+            if is_unanimous
+                && (expected_count > effort.event_count || effort.trusts_one_run && failure_count == 0)
+            {
                 return Ok(Some(failure_count == 0));
             }
         }

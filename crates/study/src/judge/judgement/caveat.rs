@@ -129,6 +129,20 @@ impl Caveat {
         matches!(self, Caveat::BeyondMeasured(_) | Caveat::Ignored(_))
     }
 
+    /// Whether its number changes with the load, so that it belongs to the load that the verdict names.
+    pub fn depends_on_load(&self) -> bool {
+        matches!(
+            self,
+            Caveat::AfterFaults(_)
+                | Caveat::FalseDeaths(_)
+                | Caveat::Rejected(_)
+                | Caveat::Fallbacks(_)
+                | Caveat::SkippedSubagents(_)
+                | Caveat::DroppedMessages(_)
+                | Caveat::CutCascades(_)
+        )
+    }
+
     /// Whether the caveat is part of the answer to a scenario with faults or drops.
     fn is_of_failures(&self) -> bool {
         matches!(self, Caveat::AfterFaults(_) | Caveat::FaultAssumption(_) | Caveat::FalseDeaths(_))
@@ -141,7 +155,6 @@ impl Caveat {
                 Rank::Alarm
             }
             _ if self.is_of_failures() => Rank::Alarm,
-            Caveat::NoDeadlockSeen(_) => Rank::Detail,
             _ => Rank::Warning,
         }
     }

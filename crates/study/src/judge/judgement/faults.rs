@@ -2,6 +2,7 @@
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::coordination::CoordinationVisitor;
+use ceiling_model::internal::Bodies;
 use ceiling_model::swarm::{Coordination, FaultEffect, FaultLaw, FaultSchedule, FaultTarget};
 
 use crate::judge::{Caveat, Sample};
@@ -11,7 +12,7 @@ use crate::judge::{Caveat, Sample};
 pub struct AfterFaults {
     /// The fraction of the tasks that they have delayed.
     pub delayed_ratio: f64,
-    /// The time from the start of the first until the system is normal again. `None` if any run is not by its end.
+    /// The time from the start of the first until the system is back to normal. `None` if any run is not by its end.
     pub normal_after_s: Option<f64>,
     /// Whether any fault recurs, so that there is no such time.
     pub is_recurring: bool,
@@ -32,6 +33,8 @@ pub enum FaultAssumption {
     KeepsPartitions,
     /// Without `takeover` and a coordinator, the work of a crashed agent is lost.
     LosesWorkOfAgent,
+    /// A crashed agent misses the posts to all. Any other post waits for its receiver, even with `takeover`.
+    PostsWait,
     /// Without `takeover`, no shard takes the agents of another.
     WaitsForShard,
     /// Without `takeover`, the outage of a coordinator drops no agent.
@@ -106,7 +109,9 @@ fn assumptions(sample: Sample<'_>, fault: &FaultLaw) -> Vec<FaultAssumption> {
         () => FaultAssumption::WaitsForAgent,
     };
     let has_losses = sample.mean(MetricKey::Lost) > Some(0.0);
+    let has_posts = sample.scenario.behavior.bodies.as_ref().is_some_and(Bodies::have_posts);
     let all = [
+        (fault.effect.is_outage() && fault.target.is_agents() && has_posts, FaultAssumption::PostsWait),
         (is_of_agents, of_agents),
         (is_of_agents && is_crash && topology.has_holders(), FaultAssumption::MissesAtHolder),
         (is_crash && fault.target == FaultTarget::Store, FaultAssumption::MissesAtStore),

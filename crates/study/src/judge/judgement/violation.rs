@@ -75,6 +75,8 @@ pub enum Violation {
     Late { metric: MetricKey, ratio: f64, key: &'static str, allowed: SimDuration },
     /// This fraction of the writes overwrites an update that the writer had not read.
     LostUpdates(f64),
+    /// A KV cache collapses beyond this smaller agent count, which has the highest throughput.
+    BeyondPeak(u32),
     /// Queues grow without bound.
     NoSteadyState,
     /// A queue gets more work than it can serve, over all phases. The allowance of a quota can hide that for a whole run.

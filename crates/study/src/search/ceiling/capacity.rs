@@ -10,8 +10,9 @@ use super::evaluation::Evaluation;
 use super::found::FoundCeiling;
 use super::outlook::LIGHT_RATIO;
 use crate::analysis::log_log_slope;
+use crate::analysis::utilization::SATURATED_RATIO;
 use crate::judge::demand::PooledUsage;
-use crate::judge::{Trend, Usage};
+use crate::judge::{Outlook, Trend, Usage};
 use crate::run::{QueueLoad, pooled_estimate, queue_loads};
 
 /// Below this fraction of the ceiling, runs have too little work to measure utilization.
@@ -23,11 +24,14 @@ const NEAR_RATIO: f64 = 0.2;
 /// At or above this fraction of the required agent count, all work gets done.
 const ENOUGH_RATIO: f64 = 0.97;
 
+/// Waiting clients may seem this much faster than those of a light load by chance.
+const PACE_FACTOR_MAX: f64 = 1.03;
+
 impl FoundCeiling {
     /// Returns the value at which the bottleneck would reach 100 % utilization, extrapolated from the per-agent
     /// throughput at light load.
     ///
-    /// Returns `None` if the extrapolation puts saturation before the ceiling, or if work fails at the ceiling.
+    /// Returns `None` if only an extrapolation puts saturation before the ceiling, or if work fails at the ceiling.
     pub fn capacity(&self) -> Option<f64> {
         self.saturation().filter(|_| self.failed_work().is_none())
     }
@@ -36,24 +40,34 @@ impl FoundCeiling {
     #[doc(hidden)]
     pub fn saturation(&self) -> Option<f64> {
         let mean = self.estimate.filter(|_| self.violation().is_none())?.mean;
-        // Calls slow down as they fill a replica's memory or slots, so these cannot be extrapolated.
-        match self.bottleneck.as_ref()?.id.server_limit() {
-            Some(ServerLimit::KvCache) => return self.peak().map(|peak| peak.top.value),
-            Some(ServerLimit::Slots) => return None,
-            _ => (),
+        if self.bottleneck.as_ref()?.is_kv_cache() {
+            return self.peak().map(|peak| peak.top.value);
         }
+        let corrected = self.outlook().and_then(Outlook::corrected_capacity);
+        let projected =
+            || self.projected_capacity(mean).filter(|capacity| (*capacity > mean) != self.is_need);
+        corrected
+            .or_else(projected)
+            .filter(|capacity| self.peak().is_none_or(|peak| *capacity < peak.top.value))
+    }
+
+    /// The capacity that the search's own runs project, which may lie on either side of the ceiling `mean`.
+    pub(crate) fn projected_capacity(&self, mean: f64) -> Option<f64> {
         // Posts add more than proportional load with every agent.
         let has_posts = |one: &Evaluation| one.first().figures.value(MetricKey::BranchingFactor).is_some();
-        if self.is_over_agents() && self.evaluations.iter().any(has_posts) {
+        // Calls slow down as they fill a replica's memory or slots, so these cannot be extrapolated.
+        let is_filling = matches!(
+            self.bottleneck.as_ref()?.id.server_limit(),
+            Some(ServerLimit::KvCache | ServerLimit::Slots)
+        );
+        if is_filling || self.is_over_agents() && self.evaluations.iter().any(has_posts) {
             return None;
         }
-        let capacity = match () {
+        match () {
             () if self.is_need => self.capacity_of_size(mean),
             () if !self.is_over_agents() => self.capacity_of_load(mean),
             () => self.capacity_with_reuse(mean).or_else(|| self.capacity_of_agents(mean)),
-        };
-        let capacity = capacity.filter(|capacity| (*capacity > mean) != self.is_need);
-        capacity.filter(|capacity| self.peak().is_none_or(|peak| *capacity < peak.top.value))
+        }
     }
 
     /// The size that a fixed load saturates.
@@ -74,7 +88,13 @@ impl FoundCeiling {
         let near = self.pooled(|one| self.is_near(one, ceiling));
         // In an open system, queueing does not reduce arrivals, so the more numerous runs near the ceiling give the pace.
         let light = self.pooled(|one| is_light(one, ceiling) && is_closed(one));
-        let pace_hz = light.pace_hz().or(near.pace_hz()).filter(|hz| *hz > 0.0)?;
+        let is_hindered =
+            self.evaluations.iter().all(is_closed) && self.bottleneck.as_ref()?.busy_ratio >= SATURATED_RATIO;
+        // A few agents may be no whole number of clients, which then seem slower than those at the ceiling.
+        let light_hz = light
+            .pace_hz()
+            .map(|hz| near.pace_hz().filter(|near_hz| *near_hz > PACE_FACTOR_MAX * hz).unwrap_or(hz));
+        let pace_hz = light_hz.or(near.pace_hz().filter(|_| !is_hindered)).filter(|hz| *hz > 0.0)?;
         Some(near.over_throughput()?.reaches(1.0)? / pace_hz)
     }
 

@@ -11,13 +11,18 @@ use ceiling_scenario::{CeilingQuestion, Model};
 use super::ending::Ending;
 use super::evaluation::Evaluation;
 use super::found::{Check, Criterion, FoundCeiling};
-use crate::judge::{Caveat, DeadlockedRuns, Doubt, Judgement, LimitCheck, Sample, Violation, judge};
+use crate::judge::{
+    Caveat, DeadlockedRuns, Doubt, Judgement, LimitCheck, Sample, Standing, Violation, judge,
+};
 use crate::run::execute::runs_of_cell;
 use crate::run::{Cell, Execution, ExperimentError, RunResult};
 use crate::search::what_if::{Budget, Part};
 
 /// The fraction by which a metric may exceed its limit at the reported value.
 const BROKEN_MARGIN: f64 = 0.1;
+
+/// Fewer tasks do not show that a value holds.
+const TASK_COUNT_MIN: u64 = 100;
 
 /// Returns the original scenario and its agent count at a value of the searched variable.
 pub(super) type OriginalScenario<'a> = &'a dyn Fn(f64) -> Option<(Model, u32)>;
@@ -34,6 +39,26 @@ impl FoundCeiling {
         if let Some(check) = &mut self.check {
             check.beyond = Some(violation);
         }
+    }
+
+    /// Steps back to the next smaller value if the events ran out at one that the check refutes, or that only a few tasks
+    /// have passed. Returns whether it has.
+    pub(super) fn retreat(&mut self) -> bool {
+        let is_refuted = self.check().is_some_and(|check| {
+            Some(check.value) == self.holds_at && check.judgement.first(Standing::Broken).is_some()
+        });
+        let is_rough = self.ending == Ending::BudgetSpent && self.estimate.is_none() && !self.is_need;
+        let smaller = self.evaluations.iter().rfind(|one| Some(one.value) < self.holds_at);
+        let holding = self.evaluations.iter().rfind(|one| Some(one.value) == self.holds_at);
+        let is_unfounded = holding.is_some_and(|one| {
+            one.runs.iter().map(|run| run.summary.counts.released).sum::<u64>() < TASK_COUNT_MIN
+        });
+        let Some(smaller) = smaller.filter(|_| (is_refuted || is_unfounded) && is_rough) else {
+            return false;
+        };
+        self.breaks_at = if is_refuted { self.holds_at } else { self.breaks_at };
+        self.holds_at = Some(smaller.value);
+        true
     }
 
     /// The deadlocks at the nearest value that violates a criterion, if they are that violation.

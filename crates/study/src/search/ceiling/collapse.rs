@@ -123,7 +123,7 @@ pub(super) fn highest(levels: &[Level]) -> Option<usize> {
     }
 }
 
-pub(super) fn fullest_cache(runs: &[RunResult]) -> Option<ResourceLoad> {
+pub(crate) fn fullest_cache(runs: &[RunResult]) -> Option<ResourceLoad> {
     let caches = queue_loads(runs).into_iter().map(|queue| queue.resource).filter(ResourceLoad::is_kv_cache);
     caches.max_by(|one, other| one.busy_ratio.total_cmp(&other.busy_ratio))
 }

@@ -9,6 +9,7 @@ use super::arrivals::WindowArrivals;
 use super::length::{LONG_EVENT_COUNT, Length, Volume};
 use crate::judge::DeadlockedRuns;
 use crate::run::RunResult;
+use crate::search::what_if::Effort;
 
 /// With this many workflows, a surplus is within about 1 % of one. That bounds the noise that it adds to a load which does
 /// not come from arrivals, such as that of heartbeats.
@@ -39,6 +40,11 @@ impl Evaluation {
     pub fn closes_s(&self, scenario: &Model) -> f64 {
         let chosen = self.length.horizon.and_then(|horizon| horizon.duration);
         chosen.map_or_else(|| scenario.closes_at(self.agent_count).as_s(), SimDuration::as_s)
+    }
+
+    /// Further runs of the same length.
+    pub(crate) fn effort(&self, replicate_count: u32) -> Effort {
+        Effort { horizon: self.length.horizon, is_cached: false, ..Effort::of_count(replicate_count) }
     }
 
     /// Whether the runs are so long that a control variate costs less than further replicates, and can do little harm.

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use ceiling_core::metrics::MetricKey;
-
+use ceiling_model::swarm::{FaultLaw, FaultTarget};
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
 
 use super::bracket::{bracket_at_ends, bracket_from_above};
@@ -14,6 +14,7 @@ use super::evaluation::Evaluation;
 use super::evaluations::{Evaluations, Halt};
 use super::failure_limit::with_failure_limit;
 use super::found::{Criterion, FoundCeiling};
+use super::larger_teams::LargerTeams;
 use super::length::BIAS_MAX;
 use super::objective::Criteria;
 use super::paired::Anchor;
@@ -92,6 +93,9 @@ fn find(
         .filter(|_| question.is_stability_asked);
     let range = Range { max: runaway.map_or(range.max, |count| (count - 1).into()), ..range };
     let mut found = find_in(range)?;
+    if let Some(larger) = LargerTeams::after(&found, &searched, topology, question, execution) {
+        found = larger.searched(range, find_in)?.unwrap_or(found);
+    }
     if let Some((count, factor)) = runaway.and_then(|count| Some((count, searched.branching_factor(count)?)))
     {
         found.end_at(count.into(), Violation::Runaway(factor));
@@ -170,7 +174,13 @@ fn find_in(
     }
     let reported = found.whole().map(|whole| (whole as f64).max(range.min));
     let reported = reported.or(found.projected_from()).or(found.holds_at);
-    found.checked(reported, topology, question, execution, &|size| Some((original.clone(), size as u32)))
+    let original = &|size| Some((original.clone(), size as u32));
+    let mut found = found.checked(reported, topology, question, execution, original)?;
+    while found.retreat() {
+        let reported = found.holds_at;
+        found = found.checked(reported, topology, question, execution, original)?;
+    }
+    Ok(found)
 }
 
 /// The agent count at which a search starts. Agents that wake each other can be both too few and too many for a fixed
@@ -243,9 +253,10 @@ fn enough_agents(
     })
 }
 
-/// Returns the range of agent counts to search. It starts at the smallest count that gives every role an agent.
+/// Returns the range of agent counts to search. It starts at the smallest count that gives every role an agent, and with
+/// which its faults occur.
 pub(super) fn sizes(scenario: &Model, question: &CeilingQuestion) -> Range {
-    let min = f64::from(scenario.agent_count_min());
+    let min = f64::from(scenario.agent_count_min().max(fewest_with_faults(scenario)));
     // If a backlog is the only work, there is no use for more agents than it has steps.
     let step_count = scenario.workload.blueprint.steps.len().max(1) as f64;
     let wakes_agents =
@@ -254,6 +265,16 @@ pub(super) fn sizes(scenario: &Model, question: &CeilingQuestion) -> Range {
     let backlog = scenario.workload.backlog.filter(|_| has_ends);
     let most = backlog.map_or(f64::INFINITY, |backlog| f64::from(backlog.job_count) * step_count);
     Range { min, max: f64::from(question.agent_count_max).min(most).max(min), is_whole: true }
+}
+
+/// The fewest agents of whom each failing fraction is at least one. A smaller team would pass only because it escapes the fault.
+fn fewest_with_faults(scenario: &Model) -> u32 {
+    let own_count = scenario.agent_counts.last().copied().unwrap_or_default();
+    let of_fault = |fault: &FaultLaw| match fault.target {
+        FaultTarget::Agents(ratio) if scenario.grows_with_agents() => Some((1.0 / ratio).ceil() as u32),
+        _ => None,
+    };
+    scenario.faults.iter().filter_map(of_fault).filter(|count| *count <= own_count).max().unwrap_or(0)
 }
 
 /// Searches for the value at which the first criterion is violated. `begin` implements the search strategy.

@@ -96,6 +96,8 @@ pub struct Check {
     pub own: Option<(f64, Option<Judgement>)>,
     /// The violation at the next agent count, if it is known without a run.
     pub beyond: Option<Violation>,
+    /// A smaller agent count that is not supported, with its judgement.
+    pub too_few: Option<(u32, Judgement)>,
 }
 
 impl Criterion {
@@ -171,6 +173,13 @@ impl FoundCeiling {
     pub(crate) fn verdict_at(&self, size: f64) -> SizeVerdict {
         if self.remedy().and_then(Remedy::enough_agents).is_some_and(|enough| size < enough.into()) {
             return SizeVerdict::TooSmall;
+        }
+        if let Some((count, _)) = self.check().and_then(|check| check.too_few.as_ref()) {
+            if size <= f64::from(*count) {
+                return SizeVerdict::TooSmall;
+            } else if self.evaluations.first().is_some_and(|smallest| size < smallest.value) {
+                return SizeVerdict::NotTried;
+            }
         }
         let broken = if self.is_need { SizeVerdict::TooSmall } else { SizeVerdict::TooLarge };
         // The criteria hold above a required agent count, but below a ceiling.

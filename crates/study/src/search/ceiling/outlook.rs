@@ -6,7 +6,7 @@ use ceiling_scenario::{CeilingQuestion, Model};
 use super::check::OriginalScenario;
 use super::evaluation::Evaluation;
 use super::found::{Criterion, FoundCeiling};
-use crate::judge::{Outlook, Plateau, Sample};
+use crate::judge::{Outlook, Plateau, Sample, Trend};
 use crate::run::{fullest_resource, queue_loads};
 
 /// Runs within this relative distance of the reported value stand for it.
@@ -49,7 +49,7 @@ impl FoundCeiling {
         if is_of_agents && scenario.grows_with_agents() {
             self.lighter_than(nearest.value)
                 .and_then(|one| outlook_of(one, &scenario))
-                .inspect(|lighter| outlook.follow_trend(lighter));
+                .inspect(|lighter| outlook.follow_trend(lighter, Trend::Rising));
             let loads: Vec<_> = self.evaluations.iter().map(|one| (one.agent_count, &one.runs[..])).collect();
             outlook.plateau = Plateau::first(&scenario, &loads);
             outlook.throughput_hz *= value / nearest.value;
@@ -76,7 +76,7 @@ impl FoundCeiling {
     }
 
     /// The evaluation from which a demand at `value` takes its trend.
-    pub(super) fn lighter_than(&self, value: f64) -> Option<&Evaluation> {
+    pub(crate) fn lighter_than(&self, value: f64) -> Option<&Evaluation> {
         self.evaluations.iter().rfind(|one| one.value <= LIGHT_RATIO * value)
     }
 

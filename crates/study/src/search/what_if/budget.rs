@@ -22,6 +22,12 @@ pub enum Part {
     Narrowing,
     /// That search after few events, if this part is larger.
     SmallNarrowing,
+    /// All runs that look for a larger team, after a failure that the load does not explain.
+    LargerTeam,
+    /// All runs that confirm a capacity.
+    Capacity,
+    /// All runs that confirm a next limit.
+    NextLimit,
     /// The search at one corner of the inputs' ranges.
     RangeEnd,
     /// The search with one variation of a parameter, in `explain`.
@@ -42,6 +48,8 @@ pub enum Part {
     HealthyAfterRun,
     /// One stalled run that shows no collapse, after a search.
     HealthyAfterSearch,
+    /// That run if the scenario has no known way to collapse.
+    OnlyStalledRun,
     /// All stalled runs, including those for the cause and the cure of a collapse.
     Recovery,
     /// All runs that choose the page's sliders, while the user waits.
@@ -76,6 +84,9 @@ impl Part {
             Part::Check => (1.0, 30e6, ANY),
             Part::Narrowing => (1.0, 1e6, ANY),
             Part::SmallNarrowing => (40.0, 1e6, 4e6),
+            Part::LargerTeam => (0.5, 2e6, ANY),
+            Part::Capacity => (0.05, 500e3, ANY),
+            Part::NextLimit => (0.08, 1.5e6, ANY),
             Part::RangeEnd => (2.0, 4e6, ANY),
             Part::Sensitivity => (6.0, 0.0, ANY),
             Part::Default => (1.0 / 400.0, 4e3, ANY),
@@ -86,6 +97,7 @@ impl Part {
             Part::RequiredStalledLoad => (0.0, 10e6, ANY),
             Part::HealthyAfterRun => (0.25, 300e3, ANY),
             Part::HealthyAfterSearch => (0.25, 2e6, ANY),
+            Part::OnlyStalledRun => (0.08, 1e6, ANY),
             Part::Recovery => (2.0, 30e6, ANY),
             Part::Sliders | Part::CurveRun | Part::PlanOverrun => (0.0, 2e6, ANY),
             Part::PlanSearch => (0.0, 100e6, ANY),

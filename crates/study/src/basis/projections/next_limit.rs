@@ -1,0 +1,78 @@
+//! Simulates the next limit: lifts the bottleneck, and steps to the load at which another resource reaches its requirement.
+
+use ceiling_scenario::VariedKey;
+
+use super::Beyond;
+use crate::analysis::utilization::SATURATED_RATIO;
+use crate::judge::{Grounds, NextLimit, Outlook, Trend};
+use crate::run::{ExperimentError, queue_loads};
+use crate::search::what_if::{Part, Searched};
+
+/// The bottleneck gets this multiple of what the projected load needs, so that hardly any work waits for it.
+const LIFT_FACTOR: f64 = 8.0;
+
+/// Runs confirm a limit that they project within this factor of their own throughput.
+const NEAR_FACTOR: f64 = 1.12;
+
+/// Two throughputs show the trend of a demand if they differ by this factor.
+const TREND_FACTOR_MIN: f64 = 1.25;
+
+/// The step after runs that were saturated, and so hide how far the limit is exceeded.
+const RETREAT_FACTOR: f64 = 0.6;
+
+const ROUND_COUNT_MAX: usize = 4;
+
+impl Beyond<'_> {
+    /// The next limits from the last runs that were affordable. Returns `None` if there were none.
+    pub(super) fn next_limits(&self) -> Result<Option<Vec<NextLimit>>, ExperimentError> {
+        let Some(mut earlier) = self.found.outlook().cloned() else { return Ok(None) };
+        let projected = earlier.next_limits();
+        let Some(first) = projected.first().filter(|one| one.resource.id != self.bottleneck.id) else {
+            return Ok(None);
+        };
+        let factor = (first.throughput_hz / earlier.throughput_hz).max(1.0);
+        let Some(lift) = self.lift(LIFT_FACTOR * factor) else { return Ok(None) };
+
+        let mut value = self.nearest(factor * self.ceiling);
+        let mut left_count = self.budget(Part::NextLimit);
+        let mut known = None;
+        for _ in 0..ROUND_COUNT_MAX {
+            let Some(done) = self.run(value, std::slice::from_ref(&lift), &mut left_count)? else { break };
+            let Some(mut outlook) = Outlook::with_bottleneck(done.sample(), &queue_loads(&done.runs)) else {
+                break;
+            };
+            outlook.set_reached(self.bottleneck);
+            let gain = outlook.throughput_hz / earlier.throughput_hz;
+            // The demand on what work holds has changed with the bottleneck, which is no trend.
+            let has_trend = known.is_some() && gain.max(1.0 / gain) >= TREND_FACTOR_MIN;
+            outlook.follow_trend(&earlier, if has_trend { Trend::Power } else { Trend::Rising });
+
+            let mut limits = outlook.next_limits();
+            let Some(first) = limits.first_mut() else { break };
+            let factor = first.throughput_hz / outlook.throughput_hz;
+            let is_saturated = first.resource.busy_ratio >= SATURATED_RATIO;
+            if !is_saturated && factor.max(1.0 / factor) <= NEAR_FACTOR {
+                first.grounds = Grounds::Simulated;
+                first.agent_count = (*self.searched == Searched::Agents).then_some(factor * value);
+                return Ok(Some(limits));
+            }
+            let next = self.nearest(value * if is_saturated { RETREAT_FACTOR } else { factor });
+            known = Some(limits);
+            earlier = outlook;
+            if std::mem::replace(&mut value, next) == next {
+                break;
+            }
+        }
+        Ok(known)
+    }
+
+    /// The override that gives the bottleneck `factor` times its size. Returns `None` if no key sizes it.
+    fn lift(&self, factor: f64) -> Option<String> {
+        let file = &self.loaded.file;
+        let size = VariedKey::in_file(
+            file,
+            &file.size_of(self.original.cell().topology, &self.bottleneck.id)?.path,
+        )?;
+        Some(size.assignment((factor * size.value).ceil()))
+    }
+}

@@ -1,0 +1,194 @@
+//! Tests the sentences around a ceiling on scenarios whose right numbers are known. Each file in `tests/data/sentences` says
+//! what is special about it.
+
+use std::fs;
+use std::ops::RangeInclusive;
+
+use ceiling_testing::in_repository;
+use serde_json::Value;
+
+use super::Sandbox;
+
+fn sandbox(name: &str) -> Sandbox {
+    Sandbox::with(fs::read_to_string(in_repository(&format!("tests/data/sentences/{name}.toml"))).unwrap())
+}
+
+fn json(name: &str, command: &[&str]) -> Value {
+    let output =
+        sandbox(name).ceiling(&[command, &["scenario.toml", "--quiet", "--format", "json"]].concat());
+    serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("{}", output.stderr))
+}
+
+fn found(name: &str) -> Value {
+    json(name, &["find"])["answers"][0].take()
+}
+
+/// The short answer on one line.
+fn brief(name: &str, command: &str) -> String {
+    let text = sandbox(name).narrow(&[command, "scenario.toml", "--quiet"]).stdout;
+    text.split("\n\n").next().unwrap().split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[track_caller]
+fn assert_within(value: &Value, range: RangeInclusive<f64>) {
+    assert!(value.as_f64().is_some_and(|value| range.contains(&value)), "{value} is outside {range:?}");
+}
+
+#[track_caller]
+fn assert_says(text: &str, part: &str) {
+    assert!(text.contains(part), "{text}");
+}
+
+#[test]
+fn two_harmless_ranges_together_reveal_a_third_limit() {
+    // The database allows 0.8 × 1.2 ÷ 0.14 s = 6.9 tasks per second, each of 10 s.
+    let range = &found("two_ranges")["range"];
+    assert_within(&range["ceiling"][0], 65.0..=75.0);
+    assert_eq!(range["inputs"].as_array().unwrap().len(), 2);
+}
+
+#[test]
+fn a_range_of_the_hub_keeps_that_of_a_presets_database() {
+    let ends = &found("own_cpu_range")["range"]["ceiling"];
+    assert_within(&ends[0], 115.0..=145.0);
+    assert_within(&ends[1], 500.0..=620.0);
+}
+
+#[test]
+fn the_best_value_between_the_ends_of_a_range_is_found() {
+    // A lifetime of 45 s gives 190 agents.
+    assert_within(&found("best_lifetime_inside")["range"]["ceiling"][1], 180.0..=250.0);
+}
+
+#[test]
+fn the_default_duration_of_a_task_is_named() {
+    assert_says(&brief("default_task_time", "find"), "default of `workload.task.solve` (mean 9.75 s)");
+}
+
+#[test]
+fn the_default_time_of_a_stores_query_is_named() {
+    assert_says(&brief("default_query_time", "find"), "`topology.learning.shared_store.query` (800 ");
+}
+
+#[test]
+fn a_next_limit_is_simulated_without_the_bottleneck() {
+    // 12 sandboxes × 80 % ÷ 10 s is 0.96 tasks per second. A search with 64 cores for the hub finds 58.5.
+    for (name, range) in [("pool_held_while_queued", 0.9..=1.02), ("quota_behind_cache", 54.0..=63.0)] {
+        let next = &found(name)["next_limits"][0];
+        assert_within(&next["throughput_hz"], range);
+        assert_eq!(next["grounds"], "simulated");
+    }
+}
+
+#[test]
+fn a_capacity_follows_a_demand_that_rises_and_clients_that_slow_down() {
+    // N agents need N² × 100 µs in each second.
+    assert_within(&found("scan_saturates")["capacity"], 97.0..=103.0);
+    assert_within(&found("admission_hides_the_load")["capacity"], 23.0..=27.0);
+    let plan = json("slower_under_load", &["plan", "--users", "30"]);
+    assert_within(&plan["capacity"]["value"], 35.0..=50.0);
+    assert_within(&plan["limits"][0]["utilization_at_target"], 0.7..=0.8);
+}
+
+#[test]
+fn a_search_looks_above_a_team_that_is_too_small_for_a_crash() {
+    let text = brief("one_dead_agent_small_team", "find");
+    assert!(text.starts_with("app: supports 2") && !text.contains("cause is unknown"), "{text}");
+    assert_says(&text, "A smaller team can fail.");
+}
+
+#[test]
+fn a_stall_that_overloads_each_agent_leaves_no_supported_count() {
+    let answer = found("stall_sets_ceiling");
+    assert!(answer["holds_at"].is_null() && answer["verdict"] == "no", "{answer}");
+}
+
+#[test]
+fn run_supports_no_count_beyond_a_peak() {
+    let text = brief("past_the_peak", "run");
+    assert!(text.starts_with("agents: supports 6 users") && !text.contains("cause is unknown"), "{text}");
+    assert_says(&text, "Throughput peaks near 8 users");
+}
+
+#[test]
+fn a_search_goes_below_the_number_of_a_failing_agent() {
+    // Two cores at 80 % handle 4 results per second, and a task takes 10.4 s.
+    assert_within(&found("fault_of_a_late_agent")["ceiling"], 39.0..=45.0);
+}
+
+#[test]
+fn a_capacity_is_confirmed_beyond_the_limit_of_the_search() {
+    let output = json("scan_saturates", &["find", "--agents-max", "92"]);
+    assert_within(&output["answers"][0]["capacity"], 97.0..=103.0);
+}
+
+#[test]
+fn the_effect_of_a_fault_is_that_at_the_ceiling() {
+    let delayed = |command| {
+        let text = brief("outage_near_the_ceiling", command);
+        let [_, rest] = text.split("fault delays ").collect::<Vec<_>>()[..] else { panic!("{text}") };
+        rest.split(' ').next().unwrap().parse::<f64>().unwrap()
+    };
+    // With the 60 agents of the scenario, it delays 13 % of the tasks.
+    assert!(delayed("run") > 25.0 && delayed("find") > 25.0);
+}
+
+#[test]
+fn a_plan_says_that_a_topology_passes_only_by_being_slower() {
+    let output = sandbox("slow_network").narrow(&["plan", "scenario.toml", "--users", "45", "--verbose"]);
+    assert_says(&output.stdout.split_whitespace().collect::<Vec<_>>().join(" "), "But it is slower");
+}
+
+#[test]
+fn a_pool_that_deadlocks_after_a_stall_has_a_recovery_ceiling() {
+    // 30 waiting tasks take one of the 30 connections each.
+    assert_says(
+        &brief("stall_deadlocks_pool", "run"),
+        "only up to about 29 agents, because the waiting tasks hold all units",
+    );
+}
+
+#[test]
+fn the_short_answer_keeps_the_time_until_an_outage_is_over() {
+    assert_says(&brief("hub_outage", "run"), "the system is back to normal");
+}
+
+#[test]
+fn a_comparison_names_its_cause_and_a_slower_design_is_no_winner() {
+    let cause = "more waiting for an agent (`coordination.peer.forwards`)";
+    assert_says(&brief("same_cores", "run"), cause);
+    let text = brief("hand_offs", "run");
+    assert_says(&text, "`peer` supports more agents than `hub` only because it is slower");
+    assert_says(&text, cause);
+}
+
+#[test]
+fn a_range_follows_the_pace_of_closed_loop_clients() {
+    // At worst, the hub allows 4 tasks per second, each of 7 s. At best, it allows 16 and the provider 28.8 ÷ 1.8 s.
+    let ends = &found("shorter_tasks_strain_the_hub")["range"]["ceiling"];
+    assert_within(&ends[0], 25.0..=31.0);
+    assert_within(&ends[1], 112.0..=132.0);
+}
+
+#[test]
+fn a_plan_has_the_capacity_that_runs_have_confirmed() {
+    assert_within(&json("slowdown_and_pool", &["plan", "--users", "48"])["capacity"]["value"], 38.0..=42.0);
+}
+
+#[test]
+fn cores_that_wait_for_a_lock_give_only_a_bound_and_the_lock_is_named() {
+    let answers = json("serial_part", &["find", "--topology", "lock"]);
+    assert_eq!(answers["answers"][0]["next_limits"][0]["grounds"], "lower_bound");
+    assert_says(&brief("serial_part", "run"), "(`coordination.hub.serial`)");
+}
+
+#[test]
+fn a_post_to_all_does_not_wait_for_a_crashed_agent() {
+    let throughputs = |options: &[&str]| {
+        let output = json("broadcast_to_a_crashed_agent", &[&["run"], options].concat());
+        let cells = output["cells"].as_array().unwrap().iter();
+        cells.map(|cell| cell["metrics"]["throughput_hz"]["mean"].as_f64().unwrap()).collect::<Vec<_>>()
+    };
+    let pairs: Vec<_> = throughputs(&[]).into_iter().zip(throughputs(&["--set", "fault=[]"])).collect();
+    assert!(pairs.len() == 2 && pairs.iter().all(|(own, healthy)| *own > 0.85 * healthy), "{pairs:?}");
+}
