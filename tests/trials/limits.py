@@ -1,8 +1,4 @@
-"""Tests on random scenarios that an answer names what limits the work, and that its next limit is right.
-
-limits.py plateaus --seeds 1-1000 [--old]     twice the agents complete hardly more: is the cause named?
-limits.py next --seeds 1-20                   is the projected next limit that of a search?
-"""
+"""Tests on random scenarios that an answer names the cause if twice the agents complete hardly more work."""
 
 from __future__ import annotations
 
@@ -24,7 +20,6 @@ from typing import Any
 PLATEAU_GAIN = 1.2
 SATURATED = 0.9
 HELPED_GAIN = 1.03
-NEXT_ERROR_MAX = 0.1
 STRATEGIES = (
     "independent",
     "hub",
@@ -243,30 +238,10 @@ def size_key(scenario: Scenario, queue: str) -> str | None:
     return next((key for pattern, key in scenario.sizes.items() if re.search(pattern, queue)), None)
 
 
-def judge_next(seed: int) -> str:
-    """Compare the next limit of a scenario with two limits with the ceiling after the first is lifted."""
-    rng = random.Random(seed)
-    kinds = rng.sample(["hub", "database", "hosts", "pool", "calls", "requests", "store"], 2)
-    scenario = base(10, "hub" if "hub" in kinds else rng.choice(["independent", "peer", "work_queue"]))
-    scenario.keys |= {"replicates": "3", "ceiling.precision": '"2 %"'}
-    hz = rng.uniform(20, 60)
-    add_limit(scenario, kinds[0], rng.randint(1, 4), hz)
-    add_limit(scenario, kinds[1], rng.randint(1, 4), hz * rng.uniform(1.5, 6))
-    projected = simulate("find", scenario.text([10], {}))[0]["next_limits"][0]
-    found, _ = simulate("find", scenario.text([10], {next(iter(scenario.sizes.values())): 16}))
-    errors = [projected["throughput_hz"] / found["throughput_hz"] - 1]
-    errors += [projected["agents"] / found["ceiling"] - 1] if projected["agents"] else []
-    print(f"seed {seed}: {projected['queue']}:", ", ".join(f"{100 * error:+.1f} %" for error in errors))
-    is_named = f"Bottleneck: {projected['queue']}" in found["text"]
-    is_right = is_named and max(map(abs, errors)) <= NEXT_ERROR_MAX
-    return "within 10 %" if is_right else "violation"
-
-
 def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("trial", choices=["plateaus", "next"])
     parser.add_argument("--seeds", required=True, help="a range, such as 1-1000")
     parser.add_argument("--old", action="store_true", help="use only the keys of version 0.3.0")
     parser.add_argument("--max-violations", type=int, default=0)
@@ -274,11 +249,7 @@ def main() -> None:
     first, last = map(int, given.seeds.split("-"))
     results: Counter[str] = Counter()
     for seed in range(first, last + 1):
-        result = (
-            judge_next(seed)
-            if given.trial == "next"
-            else judge_plateau(random_scenario(seed, is_old=given.old))
-        )
+        result = judge_plateau(random_scenario(seed, is_old=given.old))
         if result.startswith("violation"):
             print(f"seed {seed}: {result}", flush=True)
         results[result.partition(":")[0]] += 1

@@ -1,5 +1,7 @@
 //! Tests that the notes of an answer reach programs and the page by their kinds.
 
+use ceiling_study::answer::Note;
+use ceiling_testing::in_repository;
 use serde_json::Value;
 
 use super::Sandbox;
@@ -34,4 +36,30 @@ fn a_note_has_its_kind_and_effect_in_the_json_and_its_line_in_the_manifest() {
     let printed: Vec<&str> =
         manifest["answer"].as_str().expect("it has the answer").lines().map(str::trim_start).collect();
     assert_eq!(lines.iter().filter_map(|line| line["text"].as_str()).collect::<Vec<_>>(), printed);
+}
+
+#[test]
+fn every_kind_of_note_that_states_a_number_has_a_law_in_the_audit() {
+    let read = |name: &str| std::fs::read_to_string(in_repository("tests/audit").join(name)).unwrap();
+    let mut groups: toml::Table = read("notes.toml").parse().unwrap();
+    let laws = groups.remove("laws").unwrap();
+    let lists = groups.values().chain(laws.as_table().unwrap().values());
+    let mut listed: Vec<&str> =
+        lists.flat_map(|list| list.as_array().unwrap()).filter_map(toml::Value::as_str).collect();
+    let mut kinds: Vec<&str> = Note::kinds().collect();
+    listed.sort_unstable();
+    kinds.sort_unstable();
+    assert_eq!(listed, kinds, "list each kind once in tests/audit/notes.toml");
+    assert!(groups.keys().eq(["quoting", "without_numbers"]), "a note with a number needs a law");
+
+    let documented = read("README.md");
+    assert!(laws.as_table().unwrap().keys().all(|law| documented.contains(&format!("| `{law}` |"))));
+    for (law, file) in
+        [("notes", "claims.py"), ("recordings", "laws_of_imports.py"), ("tables", "laws_of_imports.py")]
+    {
+        let claims = read(file);
+        for kind in laws[law].as_array().unwrap() {
+            assert!(claims.contains(&kind.to_string()), "{kind} has no claim in {file}");
+        }
+    }
 }
