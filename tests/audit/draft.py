@@ -162,6 +162,8 @@ def compose(rng: random.Random, features: Sequence[Feature], required: Sequence[
     for stage in Stage:
         if stage == Stage.EVENT:
             _complete(draft)
+            # A feature may have removed the key of an earlier one.
+            draft.uncertain = [key for key in draft.uncertain if draft.scenario.get(key) is not None]
         for one in chosen:
             if one.stage == stage and one.fits(draft):
                 one.apply(draft)

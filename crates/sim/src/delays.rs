@@ -24,6 +24,9 @@ const DEVIATION_COUNT: f64 = 3.0;
 /// The factor by which delayed tasks must outnumber the faster ones to be a disturbance, and must get rarer at its end.
 const LASTING_FACTOR_MIN: usize = 4;
 
+/// After the loss of agents, the others queue more often. That is normal if it briefly delays at most this fraction of the tasks.
+const QUEUED_RATIO_MAX: f64 = 0.03;
+
 /// A closed loop that loses this fraction of its throughput is not normal.
 const HALTED_RATIO_MIN: f64 = 0.05;
 
@@ -87,22 +90,42 @@ impl TaskEnds {
         mut baseline: TaskEnds,
         window: Window,
         began_at: Option<SimTime>,
+        loses_agents: bool,
         metrics: &mut Figures,
     ) {
         baseline.ends.retain(|end| end.ending == Ending::Completed);
         baseline.ends.sort_unstable_by_key(|end| end.key);
         let mean_s = baseline.ends.iter().map(TaskEnd::latency_s).sum::<f64>() / baseline.ends.len() as f64;
-        let with_change = |end: &TaskEnd| {
+        let with_change = |end: &TaskEnd, delay_ratio: f64| {
             let usual = baseline.ends.binary_search_by_key(&end.key, |usual| usual.key).ok()?;
-            Some((*end, end.change(&baseline.ends[usual], DELAY_RATIO_MIN * mean_s)))
+            Some((*end, end.change(&baseline.ends[usual], delay_ratio * mean_s)))
         };
-        let changes: Vec<(TaskEnd, i32)> = self.ends.iter().filter_map(with_change).collect();
+        let mut changes: Vec<(TaskEnd, i32)> =
+            self.ends.iter().filter_map(|end| with_change(end, DELAY_RATIO_MIN)).collect();
         let measured = || changes.iter().filter(|(end, _)| window.contains(end.arrived_at));
         let net_count: i32 =
             measured().filter(|(end, _)| end.ending != Ending::Lost).map(|(_, change)| change).sum();
         metrics.set(MetricKey::Delayed, f64::from(net_count.max(0)) / measured().count() as f64);
+        if let Some(began_at) = began_at.filter(|_| loses_agents) {
+            ignore_rare_queueing(&mut changes, began_at, |end| matches!(with_change(end, 1.0), Some((_, 0))));
+        }
         let disturbed = began_at.and_then(|began_at| disturbed_time(&changes, began_at, window.closes_at()));
         metrics.set(MetricKey::NormalAfter, disturbed.map(SimDuration::as_s));
+    }
+}
+
+/// Removes the brief delays of the tasks that arrive after `began_at`, if they are rare. Otherwise the last of them would
+/// set the time until normal, which would grow with the length of the run.
+fn ignore_rare_queueing(
+    changes: &mut [(TaskEnd, i32)],
+    began_at: SimTime,
+    is_brief: impl Fn(&TaskEnd) -> bool,
+) {
+    let mut later: Vec<_> = changes.iter_mut().filter(|(end, _)| end.arrived_at > began_at).collect();
+    let count_max = QUEUED_RATIO_MAX * later.len() as f64;
+    later.retain(|(end, change)| *change > 0 && is_brief(end));
+    if later.len() as f64 <= count_max {
+        later.into_iter().for_each(|(_, change)| *change = 0);
     }
 }
 

@@ -146,7 +146,16 @@ fn compare_without_faults(
     };
     let starts = || request.scenario.faults.iter().map(start);
     let (began_at, ended_at) = (starts().min().flatten(), completions.faults_ended_at());
-    completions.tasks.compare(std::mem::take(&mut baseline.tasks), request.window(), began_at, figures);
+    let loses_agents = request.scenario.faults.iter().any(|fault| {
+        fault.target.is_agents() && matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
+    });
+    completions.tasks.compare(
+        std::mem::take(&mut baseline.tasks),
+        request.window(),
+        began_at,
+        loses_agents,
+        figures,
+    );
     completions.compare(&baseline, starts().all(|start| start.is_none()), figures);
     let Model { workload, faults, .. } = request.scenario;
     let waits_for_agents =

@@ -263,7 +263,7 @@ pub fn doubt(doubt: Doubt) -> String {
         Doubt::Unmeasured => "a run ended without any metrics".to_owned(),
         Doubt::NoValue(metric) => format!("a requirement is on {}, which these runs do not measure", metric.spoken()),
         Doubt::NoSteadyState => "the runs show no steady state; increase `duration`, or set `warm_up`".to_owned(),
-        Doubt::NearSaturation => "a queue is so near saturation that it may grow without bound".to_owned(),
+        Doubt::NearSaturation => "the runs cannot rule out that a queue is saturated, and may grow without bound".to_owned(),
         Doubt::PeakNotReached => "the runs do not include each phase with a high load; increase `duration`".to_owned(),
         Doubt::FaultNotReached => "the runs do not measure each fault; move it between `warm_up` and `duration`".to_owned(),
         Doubt::Batches => "the work arrives in batches, and the mean utilization does not show how long they take; require a latency".to_owned(),

@@ -192,3 +192,37 @@ fn a_post_to_all_does_not_wait_for_a_crashed_agent() {
     let pairs: Vec<_> = throughputs(&[]).into_iter().zip(throughputs(&["--set", "fault=[]"])).collect();
     assert!(pairs.len() == 2 && pairs.iter().all(|(own, healthy)| *own > 0.85 * healthy), "{pairs:?}");
 }
+
+#[test]
+fn agents_with_their_own_arrivals_have_no_capacity() {
+    let answer = found("own_arrivals");
+    assert!(answer["ceiling"].is_number() && answer["capacity"].is_null(), "{answer}");
+}
+
+#[test]
+fn a_cpu_time_that_was_measured_by_load_is_a_projected_next_limit() {
+    // With many connections, plain runs have the hub at 81 % with 2.87 tasks per second.
+    let next = &found("measured_next_limit")["next_limits"][0];
+    assert_within(&next["throughput_hz"], 2.5..=3.2);
+    assert_eq!(next["grounds"], "projected");
+}
+
+#[test]
+fn the_time_until_normal_does_not_grow_with_the_run() {
+    // The takeover, and one or two tasks of 4 s.
+    for duration in ["duration=1000s", "duration=3000s"] {
+        let output = json("half_of_the_agents_lost", &["run", "--set", duration]);
+        assert_within(&output["cells"][0]["metrics"]["normal_after_s"]["mean"], 33.0..=42.0);
+    }
+}
+
+#[test]
+fn a_capacity_is_no_smaller_than_a_size_that_the_search_has_seen_saturated() {
+    assert_within(&found("waiting_adds_work")["capacity"], 7.0..=7.5);
+}
+
+#[test]
+fn a_lock_stays_the_next_limit_if_the_confirming_runs_overshoot_it() {
+    // 0.8 ÷ 250 ms
+    assert_within(&found("second_lock")["next_limits"][0]["throughput_hz"], 2.9..=3.5);
+}

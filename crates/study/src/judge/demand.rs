@@ -187,14 +187,15 @@ fn own_demand(queue: &QueueLoad, bottleneck: Option<&ResourceLoad>) -> Option<Re
 /// Whether the utilization of `resource` follows from the mean throughput.
 ///
 /// The replicas of a self-hosted model slow down as they fill. The worst period of a fault has another throughput than the
-/// mean, and a CPU time that was measured by load has a trend of its own.
+/// mean, and the CPU time of an imported table only stands in for an unknown resource.
 fn has_curve(sample: Sample<'_>, resource: &ResourceLoad) -> bool {
     let scenario = sample.scenario;
     scenario.faults.is_empty()
         && resource.is_limit()
         && resource.busy_ratio > 0.0
         && resource.hosting_server().is_none()
-        && scenario.curves_at(&scenario.topologies[sample.topology], resource).is_empty()
+        && (scenario.origin.written.table.is_none()
+            || scenario.curves_at(&scenario.topologies[sample.topology], resource).is_empty())
 }
 
 /// The runs of a search at several values, for one resource. Together they measure its demand more precisely than one value.

@@ -1,11 +1,12 @@
 //! Simulates the next limit: lifts the bottleneck, and steps to the load at which another resource reaches its requirement.
 
+use ceiling_core::metrics::ResourceKind;
 use ceiling_scenario::VariedKey;
 
 use super::Beyond;
-use crate::analysis::utilization::SATURATED_RATIO;
+use crate::analysis::utilization::{CONGESTED_RATIO, SATURATED_RATIO};
 use crate::judge::{Grounds, NextLimit, Outlook, Trend};
-use crate::run::{ExperimentError, queue_loads};
+use crate::run::{ExperimentError, RunResult, fullest_resource, queue_loads};
 use crate::search::what_if::{Part, Searched};
 
 /// The bottleneck gets this multiple of what the projected load needs, so that hardly any work waits for it.
@@ -19,6 +20,9 @@ const TREND_FACTOR_MIN: f64 = 1.25;
 
 /// The step after runs that were saturated, and so hide how far the limit is exceeded.
 const RETREAT_FACTOR: f64 = 0.6;
+
+/// The step after runs in which a lock or a pool was congested.
+const HELD_RETREAT_FACTOR: f64 = 0.8;
 
 const ROUND_COUNT_MAX: usize = 4;
 
@@ -38,6 +42,11 @@ impl Beyond<'_> {
         let mut known = None;
         for _ in 0..ROUND_COUNT_MAX {
             let Some(done) = self.run(value, std::slice::from_ref(&lift), &mut left_count)? else { break };
+            // A congested lock or pool has no curve, so these runs would name a later limit.
+            if self.congests_what_work_holds(&done.runs) {
+                value = self.nearest(HELD_RETREAT_FACTOR * value);
+                continue;
+            }
             let Some(mut outlook) = Outlook::with_bottleneck(done.sample(), &queue_loads(&done.runs)) else {
                 break;
             };
@@ -52,7 +61,10 @@ impl Beyond<'_> {
             let factor = first.throughput_hz / outlook.throughput_hz;
             let is_saturated = first.resource.busy_ratio >= SATURATED_RATIO;
             if !is_saturated && factor.max(1.0 / factor) <= NEAR_FACTOR {
-                first.grounds = Grounds::Simulated;
+                // The runs extrapolate a CPU time that was measured by load.
+                let curves =
+                    done.scenario.curves_at(&done.scenario.topologies[done.cell.topology], &first.resource);
+                first.grounds = if curves.is_empty() { Grounds::Simulated } else { Grounds::Projected };
                 first.agent_count = (*self.searched == Searched::Agents).then_some(factor * value);
                 return Ok(Some(limits));
             }
@@ -64,6 +76,15 @@ impl Beyond<'_> {
             }
         }
         Ok(known)
+    }
+
+    fn congests_what_work_holds(&self, runs: &[RunResult]) -> bool {
+        fullest_resource(runs).is_some_and(|one| {
+            one.kind == ResourceKind::Held
+                && !one.is_admission()
+                && one.busy_ratio >= CONGESTED_RATIO
+                && one.id != self.bottleneck.id
+        })
     }
 
     /// The override that gives the bottleneck `factor` times its size. Returns `None` if no key sizes it.

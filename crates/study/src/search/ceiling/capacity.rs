@@ -4,10 +4,10 @@
 //! has no interval.
 
 use ceiling_core::internal::ServerLimit;
-use ceiling_core::metrics::MetricKey;
+use ceiling_core::metrics::{MetricKey, ResourceLoad};
 
 use super::evaluation::Evaluation;
-use super::found::FoundCeiling;
+use super::found::{Criterion, FoundCeiling};
 use super::outlook::LIGHT_RATIO;
 use crate::analysis::log_log_slope;
 use crate::analysis::utilization::SATURATED_RATIO;
@@ -23,6 +23,9 @@ const NEAR_RATIO: f64 = 0.2;
 
 /// At or above this fraction of the required agent count, all work gets done.
 const ENOUGH_RATIO: f64 = 0.97;
+
+/// A saturated size contradicts a projection from this multiple of it.
+const CONTRADICTING_FACTOR: f64 = 1.1;
 
 /// Waiting clients may seem this much faster than those of a light load by chance.
 const PACE_FACTOR_MAX: f64 = 1.03;
@@ -43,12 +46,25 @@ impl FoundCeiling {
         if self.bottleneck.as_ref()?.is_kv_cache() {
             return self.peak().map(|peak| peak.top.value);
         }
+        // At a plateau, the throughput stops growing before the bottleneck saturates.
+        if self.has_only_own_arrivals() || self.outlook().is_some_and(|outlook| outlook.plateau.is_some()) {
+            return None;
+        }
         let corrected = self.outlook().and_then(Outlook::corrected_capacity);
         let projected =
             || self.projected_capacity(mean).filter(|capacity| (*capacity > mean) != self.is_need);
         corrected
             .or_else(projected)
             .filter(|capacity| self.peak().is_none_or(|peak| *capacity < peak.top.value))
+    }
+
+    /// Whether the agents are the most utilized resource only by their own arrivals, which more agents do not increase.
+    fn has_only_own_arrivals(&self) -> bool {
+        let is_by_utilization =
+            !matches!(&self.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_busy_share());
+        self.bottleneck.as_ref().is_some_and(ResourceLoad::is_of_agents)
+            && self.is_over_agents()
+            && !(self.is_need || is_by_utilization || self.evaluations.iter().all(is_closed))
     }
 
     /// The capacity that the search's own runs project, which may lie on either side of the ceiling `mean`.
@@ -72,7 +88,16 @@ impl FoundCeiling {
 
     /// The size that a fixed load saturates.
     fn capacity_of_size(&self, need: f64) -> Option<f64> {
-        self.pooled(|one| one.value >= ENOUGH_RATIO * need).over_size()?.reaches(1.0)
+        let projected = self.pooled(|one| one.value >= ENOUGH_RATIO * need).over_size()?.reaches(1.0)?;
+        // Waiting can add work, as when it lets outcomes expire. The search's own runs then saturate a larger size.
+        let is_saturated = |one: &&Evaluation| {
+            self.bottleneck_in(one).is_some_and(|queue| queue.resource.busy_ratio >= SATURATED_RATIO)
+        };
+        let larger = self
+            .evaluations
+            .iter()
+            .filter(|one| (CONTRADICTING_FACTOR * projected..need).contains(&one.value));
+        Some(larger.filter(is_saturated).map(|one| one.value).fold(projected, f64::max))
     }
 
     /// The value of a parameter that adds load. One that reduces the load cannot be extrapolated.
