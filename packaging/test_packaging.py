@@ -435,6 +435,21 @@ def test_inputs_never_run_as_code(job: Job) -> None:
     assert not (job.workspace / "ran").exists()
 
 
+@pytest.mark.lint
+def test_a_release_needs_the_simulator_of_exactly_its_version(tmp_path: Path) -> None:
+    steps = yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())["jobs"]["build"]["steps"]
+    (script,) = (step["run"] for step in steps if step.get("name") == "Check the tag")
+    version = expect(execute("node", "web/simulator/version.mjs", cwd=ROOT), 0).strip()
+    assert re.fullmatch(r"\d+\.\d+\.\d+(-\S+)?", version)
+
+    (tmp_path / "Cargo.toml").write_text('version = "9.1.0"\n')
+    (tmp_path / "web/simulator").mkdir(parents=True)
+    environment = {**os.environ, "GITHUB_REF_NAME": "v9.1.0"}
+    for simulator, code in (("9.1.0", 0), ("9.1.0-dev", 1), ("19.1.0", 1)):
+        (tmp_path / "web/simulator/version.mjs").write_text(f'console.log("{simulator}");')
+        expect(execute("bash", "-e", "-c", script, cwd=tmp_path, env=environment), code)
+
+
 def test_the_documented_workflow_detects_a_regression(job: Job) -> None:
     steps = yaml.safe_load(documented_workflow())["jobs"]["ceiling"]["steps"]
     (given,) = [step["with"] for step in steps if "scenario" in step.get("with", {})]

@@ -38,9 +38,9 @@ jobs:
             echo "::error::$GITHUB_REF_NAME is a version between releases"
             exit 1
           fi
-          gzip --decompress --stdout crates/report/src/page/assets/simulator.wasm.gz >"$RUNNER_TEMP/simulator.wasm"
-          if ! grep -qaF "${GITHUB_REF_NAME#v}" "$RUNNER_TEMP/simulator.wasm"; then
-            echo "::error::the page's simulator is older than this release; run 'web/build --simulator'"
+          simulator=$(node web/simulator/version.mjs)
+          if [ "$simulator" != "${GITHUB_REF_NAME#v}" ]; then
+            echo "::error::the page's simulator has version $simulator; run 'web/build --simulator'"
             exit 1
           fi
       - uses: actions/setup-python@v6
@@ -91,7 +91,8 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
-        run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes dist/*
+          PRERELEASE: ${{ contains(github.ref_name, '-') }}
+        run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes "--prerelease=$PRERELEASE" dist/*
 
   pages:
     # A prerelease does not replace the page.
