@@ -221,6 +221,8 @@ runs:
           original=$directory/tree/$("${git[@]}" rev-parse --show-prefix)$(basename -- "$SCENARIO")
           [ -f "$original" ] || not_compared "${label@Q} has no ${SCENARIO@Q}" 97
           BASELINE=$directory/$name
+          # `compare` may simulate the base again, and finds its input files next to it.
+          compare+=("--scenario=$original")
           # The base is not under test: it may fail its expectations, and it stays out of the summary.
           env -u GITHUB_STEP_SUMMARY ceiling run --quiet "--out=$BASELINE" "${both[@]}" -- "$original" >/dev/null 2>"$directory/log" || {
             code=$?

@@ -271,7 +271,8 @@ impl Study {
         let searched = study.search_variable(over, knob, !metrics.is_empty()).map_err(request_error)?;
         let found = run_in_background(py, progress.as_ref(), move |watch| -> Result<Found, CallError> {
             let topologies = topologies_named(&study.base().scenario, &topologies)?;
-            let request = FindRequest { topologies, searched, crossovers: metrics };
+            let request =
+                FindRequest { topologies, searched, crossovers: metrics, own_limits: Default::default() };
             Ok(Found::Ceilings(watch.session(&study, jobs).find(study.base(), &request).map_err(failed)?))
         })??;
         Ok(Results::new(Arc::clone(&self.0), found))

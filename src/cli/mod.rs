@@ -1,7 +1,7 @@
 //! The `ceiling` command line. The library crates do the computation.
 //!
-//! Each command has a directory, or a file in the directory of its group. `terminal`, `machine`, `options`, `files` and
-//! `http` have what the commands share.
+//! Each command has a directory, or a file in the directory of its group. `terminal`, `machine`, `options`, `files`,
+//! `requirements` and `http` have what the commands share.
 //!
 //! Data goes to stdout, messages to stderr. A broken pipe is success.
 
@@ -18,6 +18,7 @@ mod machine;
 mod options;
 mod page;
 mod reproduce;
+mod requirements;
 mod run;
 mod scenario;
 mod self_check;

@@ -2,7 +2,8 @@
 
 gates.py --seeds 1-300
 
-By its seed, a pair is harmful, an improvement, or without effect. Runs that are 30 times as long confirm that.
+The scenarios have the features of the audit. By its seed, a change is harmful, an improvement, or without effect.
+Many further runs confirm that. Each pair is then compared after `run`, `find` and `plan`.
 """
 
 from __future__ import annotations
@@ -11,188 +12,119 @@ import argparse
 import json
 import os
 import random
+import shutil
 import subprocess
 import sys
 import tempfile
 from collections import Counter
-from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
+from typing import TYPE_CHECKING
+
+sys.path.insert(0, str(Path(__file__).parents[1] / "audit"))
+
+import features
+from audit import draw, features_among, seed_range, wider_features
+from product import Product
+from scenario import scaled
+
+if TYPE_CHECKING:
+    from draft import Draft
+    from scenario import Changes, Scenario
 
 KINDS = ("harmful", "improvement", "neutral")
+COMMANDS = ("run", "find", "plan")
 HARM_RATIO = 0.15
 NEUTRAL_RATIO = 0.02
-LONG_FACTOR = 30
-# The change of a loss or a utilization is relative to at least this.
+ERROR_RATIO_MAX = 0.01
+DISAGREEMENT_RATIO_MAX = 0.02
+TRUE_REPLICATE_COUNT = 40
+SCENARIO_COUNT_MAX = 30
+CHANGE_COUNT_MAX = 3
+"""After this many changes of another kind, a seed draws another scenario."""
 FRACTION_MIN = 0.05
-LATENCIES = ("task_latency_s_mean", "task_latency_s_p99")
-LOSSES = ("given_up_ratio", "lost_ratio", "dropped_messages_ratio")
+"""The change of a loss or a utilization is relative to at least this."""
+AMOUNTS = ("task_latency_s_mean", "task_latency_s_p99", "cost_per_task", "backlog_done_s_max")
+LOSSES = (
+    "given_up_ratio",
+    "lost_ratio",
+    "late_ratio",
+    "late_starts_ratio",
+    "lost_updates_ratio",
+    "dropped_messages_ratio",
+    "wrong_answers_ratio",
+)
+SHARING = {"workload.queries.preset": "support_desk", "knowledge.time_to_live": "5 min"}
+STRATEGIES: tuple[Changes, ...] = (
+    {"outcome_routing": {"route": "topic", "mode": "pull"}},
+    {"shared_store": {}},
+)
 
 Metrics = dict[str, float]
 
 
 @dataclass(frozen=True)
-class System:
-    """The parameters of a scenario."""
-
-    seed: int
-    replicates: int
-    duration_s: float
-    work: str
-    coordination: str
-    agents: int
-    solve_s: float
-    sigma: float
-    is_open: bool
-    rate_hz: float
-    think_s: float
-    result_s: float
-    cores: int
-    peak: float
-    outage_s: float
-    failures: float
-    attempts: int
-    inbox: int
-    network_ms: float = 1
-    message_bytes: int = 512
-    concurrency: int = 5000
+class Pair:
+    old: Scenario
+    new: Scenario
+    label: str
 
 
-def random_system(rng: random.Random) -> System:
-    agents, solve_s = rng.choice([5, 10, 30]), rng.choice([1, 3, 10])
-    work = rng.choice(["task", "task", "workflow", "posts"])
-    rate_hz = rng.uniform(0.3, 0.6) * agents / solve_s / (2 if work == "posts" else 1)
-    cores = rng.choice([1, 2, 4])
-    coordinations = {
-        "task": ["independent", "hub", "hub", "work_queue"],
-        "workflow": ["hub", "peer"],
-        "posts": ["peer"],
+def changes_of(draft: Draft, kind: str, rng: random.Random) -> list[Changes]:
+    """Changes that may be of this kind. Each of a draft's uncertain keys is a demand, and each size a supply."""
+    scenario = draft.scenario
+    large = rng.uniform(1.2, 1.6)
+    factor = {"harmful": large, "improvement": 1 / large, "neutral": rng.uniform(0.99, 1.01)}[kind]
+    demands = [key for key in draft.uncertain if "arrivals" not in key and key not in draft.sizes.values()]
+    changes: list[Changes] = [{key: scaled(scenario.get(key), factor)} for key in demands]
+    supply_factor = 2 if kind == "improvement" else 1 / factor
+    sizes = [key for key in draft.sizes.values() if scenario.get(key)]
+    changes += [{key: scaled(scenario.get(key), supply_factor)} for key in sizes]
+    if draft.has("workload.queries"):
+        threshold = {"harmful": 0.75, "improvement": 0.86, "neutral": 0.8505}[kind]
+        changes += [{"knowledge.threshold": threshold}, {"knowledge.time_to_live": scaled("5 min", factor)}]
+    if kind == "harmful":
+        changes.append({"provider.failures": "10 %", "provider.retry.max_attempts": 1})
+        changes.append({"fault": [{"of": "agents", "mtbf": "5 min", "mttr": "30 s"}]})
+    elif kind == "improvement":
+        changes += draft.harms.values()
+    else:
+        changes.append({"topology.transport.latency": "1.3 ms"})
+        changes.append({"replicates": scenario.get("replicates") + 1})
+    return [one for one in changes if scenario.changed(one).text() != scenario.text()]
+
+
+def random_draft(rng: random.Random) -> Draft:
+    own = features_among(vars(features).values()) + wider_features()
+    draft = draw(rng.randrange(10**9), Product(os.environ["CEILING"]), own, [])
+    draft.set({"name": "app", "seed": rng.randint(1, 10**6), "replicates": rng.randint(1, 5), "range": None})
+    # The truth is known at one agent count.
+    draft.set({"agents": draft.scenario.get("agents")[:1], "ceiling.events_max": 1_000_000})
+    if rng.random() < 0.2 and not draft.has("knowledge"):
+        draft.set({**SHARING, "topology.learning": rng.choice(STRATEGIES)})
+    return draft
+
+
+def ceiling(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
+    command = [os.environ["CEILING"], *arguments, "--quiet", "--jobs", "1"]
+    return subprocess.run(command, capture_output=True, text=True, check=False, cwd=directory)
+
+
+def truth(directory: Path, scenario: Scenario) -> tuple[Metrics, str]:
+    """The metrics and the verdict, from runs that the gate does not see."""
+    changes = {
+        "seed": 0,
+        "replicates": TRUE_REPLICATE_COUNT,
     }
-    return System(
-        seed=rng.randint(1, 10**6),
-        replicates=rng.randint(1, 5),
-        duration_s=round(rng.choice([500, 1500, 4000]) / rate_hz),
-        work=work,
-        coordination=rng.choice(coordinations[work]),
-        agents=agents,
-        solve_s=solve_s,
-        sigma=rng.choice([0.3, 0.6, 1]),
-        is_open=work == "posts" or rng.random() < 0.5,
-        rate_hz=rate_hz,
-        think_s=solve_s,
-        result_s=rng.uniform(0.05, 0.5) * cores / rate_hz / (2 if work == "workflow" else 1),
-        cores=cores,
-        peak=rng.choice([1, 1, 1.3]),
-        outage_s=rng.choice([0, 0, 3 * solve_s]),
-        failures=rng.choice([0, 0, 0.1, 0.2]) * (work != "posts"),
-        attempts=rng.choice([1, 2, 4]),
-        inbox=rng.choice([2, 50]),
-    )
-
-
-def text_of(system: System) -> str:
-    def time(mean_s: float) -> str:
-        median_s = mean_s / 2.718 ** (system.sigma**2 / 2)
-        return f'{{ lognormal = {{ median = "{median_s:.5f} s", sigma = {system.sigma} }} }}'
-
-    period_s = 40 * system.solve_s
-    lines = [
-        f'name = "app"\nseed = {system.seed}\nreplicates = {system.replicates}\nagents = [{system.agents}]',
-        f'duration = "{system.duration_s + period_s} s"\nwarm_up = "{period_s} s"',
-    ]
-    if system.is_open:
-        lines.append(f'workload.arrivals.poisson.rate = "{system.rate_hz:.5f} /s"')
-    else:
-        lines.append(f'workload.arrivals.closed.think.exponential.mean = "{system.think_s:.4f} s"')
-    if system.is_open and system.peak != 1:
-        phases = [f'{{ duration = "{period_s} s", load = {load} }}' for load in (1, system.peak)]
-        lines.append(f"workload.phase = [{', '.join(phases)}]")
-    if system.outage_s:
-        lines.append(
-            f'fault = [{{ of = "agents", mtbf = "{60 * system.solve_s} s", mttr = "{system.outage_s} s" }}]'
-        )
-    if system.work == "posts":
-        call = f'{{ call = "provider", time = {time(system.solve_s)} }}'
-        post = f'{{ post = "turn", to = "all", probability = {0.5 / (system.agents - 1):.4f} }}'
-        lines.append(f'inbox.capacity = {system.inbox}\nbody = [{{ name = "turn", do = [{call}, {post}] }}]')
-    else:
-        lines.append(f"provider.concurrency = {system.concurrency}")
-    if system.failures:
-        lines.append(
-            f"provider.failures = {system.failures}\nprovider.retry.max_attempts = {system.attempts}"
-        )
-    if system.work == "task":
-        lines.append(f"workload.task.solve = {time(system.solve_s)}")
-    if system.work == "workflow":
-        step = f"solve = {time(system.solve_s / 2)}"
-        lines.append(
-            f'workload.workflow.step = [{{ name = "a", {step} }}, {{ name = "b", after = ["a"], {step} }}]'
-        )
-    hub = f'cores = {system.cores}, result = "{system.result_s:.6f} s", result_bytes = "{system.message_bytes} B"'
-    lines.append(f'[[topology]]\nname = "app"\ntransport.latency = "{system.network_ms} ms"')
-    lines.append(f"coordination.{system.coordination} = {{ {hub * (system.coordination == 'hub')} }}")
-    return "\n".join(lines) + "\n"
-
-
-Change = Callable[[System, float], System]
-
-# Each gets a system and a factor from 1.15 to 1.6.
-CHANGES: dict[str, dict[str, Change]] = {
-    "harmful": {
-        "slower tasks": lambda one, factor: replace(one, solve_s=one.solve_s * factor),
-        "slower hub": lambda one, factor: replace(one, result_s=one.result_s * factor),
-        "fewer cores": lambda one, _: replace(one, cores=max(1, one.cores // 2)),
-        "more failures": lambda one, factor: replace(one, failures=(one.failures or 0.05) * factor),
-        "fewer attempts": lambda one, _: replace(one, attempts=1),
-        "longer outages": lambda one, factor: replace(
-            one, outage_s=(one.outage_s or one.solve_s) * 2 * factor
-        ),
-        "smaller inboxes": lambda one, _: replace(one, inbox=1),
-        "higher peak": lambda one, factor: replace(one, peak=one.peak * factor),
-        "fewer model slots": lambda one, _: replace(one, concurrency=round(0.6 * one.agents)),
-        "longer tail": lambda one, factor: replace(one, sigma=one.sigma * factor),
-    },
-    "improvement": {
-        "faster tasks": lambda one, factor: replace(one, solve_s=one.solve_s / factor),
-        "faster hub": lambda one, factor: replace(one, result_s=one.result_s / factor),
-        "more cores": lambda one, _: replace(one, cores=2 * one.cores),
-        "no hub": lambda one, _: replace(one, coordination="independent") if one.work == "task" else one,
-        "no failures": lambda one, _: replace(one, failures=0),
-        "no faults": lambda one, _: replace(one, outage_s=0),
-        "shorter outages": lambda one, factor: replace(one, outage_s=one.outage_s / 2 / factor),
-        "no peak": lambda one, _: replace(one, peak=1),
-        "shorter tail": lambda one, factor: replace(one, sigma=one.sigma / factor),
-    },
-    "neutral": {
-        "slower network": lambda one, factor: replace(one, network_ms=one.network_ms * factor),
-        "larger results": lambda one, factor: replace(one, message_bytes=round(512 * factor)),
-        "distant quota": lambda one, _: replace(one, concurrency=10_000),
-        "tasks by 1 %": lambda one, factor: replace(one, solve_s=one.solve_s * (1 + (factor - 1.4) / 25)),
-        "hub by 1 %": lambda one, factor: replace(one, result_s=one.result_s * (1 + (factor - 1.4) / 25)),
-        "another replicate": lambda one, _: replace(one, replicates=one.replicates + 1),
-    },
-}
-
-
-def changed_text(system: System, changed: System) -> str:
-    """The text of the changed system, with the durations of the run and its schedules as they were."""
-    kept = ("duration", "warm_up")
-    old = [line for line in text_of(system).splitlines() if line.startswith(kept)]
-    text = text_of(changed).replace(f'"{40 * changed.solve_s} s"', f'"{40 * system.solve_s} s"')
-    text = text.replace(f'mtbf = "{60 * changed.solve_s} s"', f'mtbf = "{60 * system.solve_s} s"')
-    return "\n".join(old + [line for line in text.splitlines() if not line.startswith(kept)]) + "\n"
-
-
-def run(directory: Path, name: str, text: str, *more: str) -> Metrics | None:
-    """The metrics of a scenario, or None if it is invalid."""
-    (directory / f"{name}.toml").write_text(text)
-    flags = ("--out", name, "--format", "json", "--quiet", "--jobs", "1", *more)
-    command = [os.environ["CEILING"], "run", f"{name}.toml", *flags]
-    done = subprocess.run(command, capture_output=True, text=True, check=False, cwd=directory)
+    (directory / "long.toml").write_text(scenario.changed(changes).text())
+    # No search follows the runs of a sweep.
+    sweep = "sweep.axis=[{ key = 'budget.events', values = [2000000] }]"
+    done = ceiling(directory, "run", "long.toml", "--set", sweep, "--out", "long", "--format", "json")
     if done.returncode != 0:
-        return None
-    metrics = json.loads(done.stdout)["cells"][0]["metrics"]
-    return {key: value["mean"] for key, value in metrics.items() if value and value["mean"] is not None}
+        return {}, "invalid"
+    (output,) = json.loads(done.stdout)
+    metrics = {key: value["mean"] for key, value in output["cells"][0]["metrics"].items() if value}
+    return metrics, output["answers"][0]["verdict"]
 
 
 def harms(base: Metrics, new: Metrics) -> list[float]:
@@ -202,7 +134,7 @@ def harms(base: Metrics, new: Metrics) -> list[float]:
     return [
         1 - gain,
         (now / max(gain, 1) - old) / max(old, FRACTION_MIN),
-        *(new[key] / base[key] - 1 for key in LATENCIES if key in base and key in new),
+        *(new[key] / base[key] - 1 for key in AMOUNTS if base.get(key) and key in new),
         *((new.get(key, 0) - base.get(key, 0)) / max(base.get(key, 0), FRACTION_MIN) for key in LOSSES),
     ]
 
@@ -213,59 +145,79 @@ def is_of_kind(kind: str, changes: list[float]) -> bool:
     return max(changes) <= NEUTRAL_RATIO and (min(changes) < -NEUTRAL_RATIO) == (kind == "improvement")
 
 
-def make_pair(seed: int, directory: Path) -> str:
-    """Write the results of a pair of the seed's kind to `old` and `new`, and return the name of the change."""
+def random_pair(seed: int, directory: Path) -> Pair:
+    """A pair of the seed's kind, whose baseline supports its load."""
     rng, kind = random.Random(seed), KINDS[seed % 3]
-    while True:
-        system, name = random_system(rng), rng.choice(list(CHANGES[kind]))
-        texts = [text_of(system), changed_text(system, CHANGES[kind][name](system, rng.uniform(1.15, 1.6)))]
-        if sorted(texts[0].splitlines()) == sorted(texts[1].splitlines()):
+    for _ in range(SCENARIO_COUNT_MAX):
+        draft = random_draft(rng)
+        changes = changes_of(draft, kind, rng)
+        base, verdict = truth(directory, draft.scenario)
+        if verdict != "yes" or not base.get("throughput_hz"):
             continue
-        long = ["--replicates", "1", "--set", "ceiling.events_max=1"]
-        long += ["--set", f"duration={LONG_FACTOR * system.duration_s}s"]
-        base, new = (run(directory, "long", text, *long) for text in texts)
-        if base and new and "throughput_hz" in base and is_of_kind(kind, harms(base, new)):
-            run(directory, "old", texts[0])
-            run(directory, "new", texts[1])
-            return f"{name}; {system.work}, {system.coordination}, {system.replicates} replicates"
+        for change in rng.sample(changes, min(len(changes), CHANGE_COUNT_MAX)):
+            changed = draft.scenario.changed(change)
+            new, _ = truth(directory, changed)
+            if new and is_of_kind(kind, harms(base, new)):
+                label = f"{kind} {change}; {', '.join([draft.strategy, draft.arrivals, *draft.features])}"
+                return Pair(draft.scenario, changed, label)
+    sys.exit(f"seed {seed} has no {kind} change")
 
 
-def main() -> None:
+def compared(pair: Pair, directory: Path) -> dict[str, subprocess.CompletedProcess[str]]:
+    """The comparison after each command that accepts the pair. A backlog has no plan."""
+    (directory / "old.toml").write_text(pair.old.text())
+    (directory / "new.toml").write_text(pair.new.text())
+    outputs = {}
+    for command in COMMANDS:
+        results = [
+            ceiling(directory, command, f"{side}.toml", "--out", f"{command}/{side}")
+            for side in ("old", "new")
+        ]
+        if all(done.returncode != 2 for done in results):
+            outputs[command] = ceiling(directory, "compare", f"{command}/old", f"{command}/new")
+    return outputs
+
+
+def try_seed(seed: int, keep: Path | None) -> dict[str, bool]:
+    """Whether the gate is wrong after each command."""
+    with tempfile.TemporaryDirectory() as scratch:
+        pair = random_pair(seed, Path(scratch))
+        outputs = compared(pair, Path(scratch))
+        expected = 98 if KINDS[seed % 3] == "harmful" else 0
+        wrong = {command: done for command, done in outputs.items() if done.returncode != expected}
+        if wrong:
+            print(f"seed {seed}: {pair.label}")
+            for command, done in wrong.items():
+                text = " ".join((done.stdout or done.stderr).split())
+                print(f"  {command}, exit {done.returncode}: {text[:250]}", flush=True)
+        if wrong and keep:
+            shutil.copytree(scratch, keep / str(seed), dirs_exist_ok=True)
+    return {command: command in wrong for command in outputs}
+
+
+def main() -> int:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("--seeds", required=True, help="a range, such as 1-300")
-    parser.add_argument(
-        "--also", action="append", default=[], help="another binary that compares the same results"
-    )
-    parser.add_argument("--keep", type=Path, help="a directory in which the pairs are kept and reused")
+    parser.add_argument("--seeds", type=seed_range, required=True, help="a range, such as 1-300")
+    parser.add_argument("--keep", type=Path, help="a directory for the pairs that get a wrong verdict")
     arguments = parser.parse_args()
-    first, last = map(int, arguments.seeds.split("-"))
-    binaries = [os.environ["CEILING"], *arguments.also]
-    counts, errors = Counter[bool](), Counter[tuple[str, bool]]()
-    for seed in range(first, last + 1):
-        with tempfile.TemporaryDirectory() as scratch:
-            directory = (arguments.keep or Path(scratch)) / str(seed)
-            directory.mkdir(parents=True, exist_ok=True)
-            if not (directory / "change").exists():
-                (directory / "change").write_text(make_pair(seed, directory))
-            is_harmful = KINDS[seed % 3] == "harmful"
-            counts[is_harmful] += 1
-            for binary in binaries:
-                command = [binary, "compare", "old", "new"]
-                code = subprocess.run(command, capture_output=True, check=False, cwd=directory).returncode
-                errors[binary, is_harmful] += (code == 0) == is_harmful
-                if (code == 0) == is_harmful and binary == binaries[0]:
-                    print(f"seed {seed}: exit {code}: {(directory / 'change').read_text()}", flush=True)
-    for binary in binaries:
-        passed, failed = errors[binary, True], errors[binary, False]
-        print(
-            f"{binary}: {passed} of {counts[True]} harmful pairs pass; {failed} of {counts[False]} others fail"
-        )
-    sys.exit(
-        errors[binaries[0], True] > 0.01 * counts[True] or errors[binaries[0], False] > 0.02 * counts[False]
-    )
+    os.environ["CEILING"] = str(Path(shutil.which(os.environ["CEILING"]) or "").resolve())
+    counts, errors = Counter[tuple[str, bool]](), Counter[tuple[str, bool]]()
+    disagreement_count = 0
+    for seed in arguments.seeds:
+        verdicts = try_seed(seed, arguments.keep)
+        disagreement_count += len(set(verdicts.values())) > 1
+        for command, is_wrong in verdicts.items():
+            counts[command, KINDS[seed % 3] == "harmful"] += 1
+            errors[command, KINDS[seed % 3] == "harmful"] += is_wrong
+    for command in COMMANDS:
+        passed, failed = (f"{errors[command, kind]} of {counts[command, kind]}" for kind in (True, False))
+        print(f"{command}: {passed} harmful pairs pass; {failed} others fail")
+    print(f"the commands disagree on {disagreement_count} of {len(arguments.seeds)} pairs")
+    has_errors = any(errors[key] > ERROR_RATIO_MAX * count for key, count in counts.items())
+    return int(has_errors or disagreement_count > DISAGREEMENT_RATIO_MAX * len(arguments.seeds))
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

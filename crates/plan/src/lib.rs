@@ -9,6 +9,7 @@ mod changes;
 mod diagram;
 mod evidence;
 mod formats;
+mod further;
 mod headroom;
 #[cfg(feature = "files")]
 mod html;
@@ -22,6 +23,7 @@ mod question;
 mod recovery;
 mod requirement_rows;
 mod runner;
+mod saved;
 mod search;
 mod sections;
 mod setting;
@@ -127,6 +129,9 @@ pub struct CapacityPlan {
     /// The rows and the forecast, if the plan rests on measurements instead of runs.
     #[serde(skip_serializing_if = "Option::is_none")]
     table: Option<TableView>,
+    /// The scenario, if its runs describe the system.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    inputs: Option<saved::Inputs>,
     /// The parts of `answer`, and what it cites.
     #[serde(skip)]
     wording: Wording,
@@ -236,9 +241,7 @@ impl CapacityPlan {
             cost_per_request: at_target.cost_per_request,
             thresholds: requirement_rows::at_target(&survey, &answer, &wording.cited),
             requirements: runner.scenario().question(),
-            work: ceiling_report::internal::SavedWork::at_ceiling(&survey.found, runner.scenario())
-                .with_own_load(survey.at(survey.target).map(|point| (point.load, &point.runs[..])))
-                .with_recovery(Some(&answer.basis)),
+            work: saved::work(&survey, &answer),
             unknowns: unknowns::of(&survey, &answer, &evidence, &at_target),
             curve: survey.points.iter().map(|point| survey.performance(point.load)).collect(),
             answers: [AnswerRecord::of(runner.scenario(), runner.topology_name(), &answer)],
@@ -255,6 +258,7 @@ impl CapacityPlan {
             input: unknowns::of_input(runner.scenario(), survey.report),
             notes: notes(&answer, runner.scenario()),
             terms: terms(&survey, &answer),
+            inputs: (!evidence.is_contradicted).then(|| saved::Inputs::of(study, &survey)),
             wording,
             recovery: answer.basis.recovery,
             is_recovery_asked: recovery::is_required(study, runner.topology_name())

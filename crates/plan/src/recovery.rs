@@ -12,7 +12,7 @@ use ceiling_wording::verdict::Claim;
 
 use crate::survey::Survey;
 use crate::verdict::{Cited, Wording};
-use crate::{CapacityPlan, PlanVerdict, Threshold};
+use crate::{CapacityPlan, Threshold};
 
 /// Tests the target, unless it fails without a stall.
 pub(crate) fn at_target(survey: &Survey<'_>, answer: &Answer) -> Result<Option<Recovery>, StudyError> {
@@ -48,17 +48,10 @@ impl CapacityPlan {
         let untested = "Only a target that holds in a simulation is tested for recovery";
         let support = self.recovery.as_ref().map_or(Support::Unknown, Recovery::support);
         let observed = self.recovery.as_ref().map_or(untested.to_owned(), finding);
-        let overrules = self.verdict == PlanVerdict::Yes && support != Support::Supported;
-        if overrules {
-            let requirement = format!("the requirement \"recovers\" at {}", self.unit.format(self.target));
-            let reason = self.recovery.as_ref().map_or(format!("{untested}."), sentences);
-            let cited = Cited { has_recovery: true, ..Cited::default() };
-            self.wording = Wording::new(&Claim::OnRequirement(support, requirement), reason, cited);
-            self.answer = self.wording.text();
-            self.answers[0].overrule(support, &observed);
-            self.verdict = support.into();
-        }
-        self.thresholds
-            .push(Threshold { is_cited: overrules, ..Threshold::new("recovers", support.into(), observed) });
+        let requirement = format!("the requirement \"recovers\" at {}", self.unit.format(self.target));
+        let reason = self.recovery.as_ref().map_or(format!("{untested}."), sentences);
+        let cited = Cited { has_recovery: true, ..Cited::default() };
+        let wording = Wording::new(&Claim::OnRequirement(support, requirement), reason, cited);
+        self.add_requirement(Threshold::new("recovers", support.into(), observed), support, wording);
     }
 }

@@ -138,6 +138,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         curve: table.sizes().iter().map(|size| performance(table, *size)).collect(),
         answers: [AnswerRecord::without_runs(&topology, verdict.into(), target, bounds)],
         table: Some(view(table, &axis, target)),
+        inputs: None,
         input: of_input(scenario, None),
         notes: Vec::new(),
         terms: Terms::default(),

@@ -98,6 +98,17 @@ impl Requirement {
         }))
     }
 
+    /// Splits a bound on a metric of one topology into that topology, and the limit without its name.
+    pub(crate) fn limit_of_topology(&self) -> Option<(usize, Limit)> {
+        let words = match (self.quantity, self.other, self.agent_count) {
+            (Quantity::Limited(Limited::Metric(metric)), None, None) => metric.spoken(),
+            (Quantity::Limited(Limited::Efficiency), None, None) => "efficiency".to_owned(),
+            _ => return None,
+        };
+        let (_, sign, _, value) = splits(&self.text).last()?;
+        Some((self.topology?, Limit::from_text(&format!("{words} {sign} {value}")).ok()?))
+    }
+
     /// Converts a requirement that may define a ceiling.
     pub(crate) fn into_limit(self) -> Result<Limit, Mistake> {
         match self {
@@ -106,10 +117,10 @@ impl Requirement {
             }
             Requirement { quantity: Quantity::Recovers | Quantity::RecoveryCeiling, .. } => {
                 Err(Mistake::new("recovery cannot define the ceiling, because it has a ceiling of its own")
-                    .help("`find` reports both; require it with `ceiling run --require`, or with `ceiling plan --require recovers`"))
+                    .help("move it to the top-level key `require`, or pass it with `--require`"))
             }
             _ => Err(Mistake::new("a requirement that defines the ceiling cannot name a topology, an agent count or the ceiling")
-                .help("write only a metric and its bound, or check this one with `ceiling run --require`")),
+                .help("write only a metric and its bound, or pass this one to `run`, `find` or `plan` with `--require`")),
         }
     }
 }

@@ -1,13 +1,14 @@
 //! `ceiling compare`: compares results with a baseline, and fails on a regression.
 //!
-//! Runs are paired. A mean beyond the threshold fails, as *undecided* if the change is not significant. If only the
-//! interval reaches beyond, the change passes as *inconclusive*. A utilization may rise with the throughput. Coordination
+//! Runs are paired. What the results lack or leave undecided is simulated. A change that stays undecided passes as
+//! *inconclusive*, unless a harm is likely and matters. A utilization may rise with the throughput. Coordination
 //! latency and redundant solves count only if task latency or cost rises by a fifth of the threshold. A small loss of
 //! availability counts only if throughput or latency worsens too.
 
 mod ci_output;
 mod options;
 mod side;
+mod simulate;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_report::internal::ComparisonReport;
@@ -65,19 +66,17 @@ fn report(options: &CompareOptions) -> Result<(ComparisonReport, Vec<String>), F
             );
         }
     }
-    if new.runs.is_empty() && !options.metric.is_empty() {
-        let failure = Failure::usage("`--metric` needs the results of `run`, and these have only ceilings");
+    let gate = options.gate();
+    let mut pairs = pairs(base, new, &gate);
+    simulate::settle(&mut pairs, &gate, options)?;
+    let mut report = ComparisonReport::of(&pairs, gate);
+    if report.lacks_chosen_metrics() {
+        let failure = Failure::usage(
+            "`--metric` needs runs, but these results have only ceilings, and cannot be simulated",
+        );
         return Err(failure.help("omit `--metric` to compare the ceilings"));
     }
-    let metrics = (!new.runs.is_empty()).then(|| Comparison::of(&pairs(base.runs, new.runs), options.gate()));
-    let is_gated = metrics.as_ref().is_none_or(|metrics| {
-        options.metric.is_empty() && metrics.verdict() != ComparisonVerdict::NoBaseline
-    });
-    let mut report = ComparisonReport::new(metrics, options.gate());
     report.is_accepted = options.accept;
-    for (_, base, new) in pairs(base.ceilings, new.ceilings).into_iter().filter(|_| is_gated) {
-        report.add_ceilings(&base.unwrap_or_default(), &new.unwrap_or_default());
-    }
     Ok((report, names))
 }
 

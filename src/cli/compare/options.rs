@@ -1,5 +1,6 @@
 //! The options of `ceiling compare`, and the regression thresholds (`Gate`) that they define.
 
+use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use ceiling_core::metrics::MetricKey;
@@ -7,6 +8,8 @@ use ceiling_core::quantities::{Quantity, QuantityError, Share, closest, split_he
 use ceiling_scenario::LevelFile;
 use ceiling_study::analysis::Gate;
 use clap::Args;
+
+use crate::cli::options::values::job_count;
 
 /// Options of `compare`.
 #[derive(Args, Debug)]
@@ -49,12 +52,23 @@ pub(in crate::cli) struct CompareOptions {
     /// Write the comparison to FILE as JUnit XML, for a CI server.
     #[arg(long, value_name = "FILE")]
     pub(super) junit: Option<PathBuf>,
-    /// Attach GitHub annotations to the topologies in FILE, the scenario of the new results. Can be repeated.
+    /// Attach GitHub annotations to the topologies in FILE, the scenario of the new results, and look next to it for the
+    /// traces and tables that the results have read. Can be repeated.
     #[arg(long, value_name = "FILE")]
     pub(super) scenario: Vec<PathBuf>,
     /// Print the full comparison as JSON instead of a table.
     #[arg(long)]
     pub(super) json: bool,
+    /// Judge only what is stored. By default, what is missing or undecided is simulated, with up to three times the events
+    /// of both results, or 20 million if that is more.
+    #[arg(long)]
+    pub(super) no_simulate: bool,
+    /// Number of threads. Does not affect the verdict. [default: one per core]
+    #[arg(long, value_name = "N", value_parser = job_count, allow_negative_numbers = true)]
+    pub(super) jobs: Option<NonZeroUsize>,
+    /// Do not print progress.
+    #[arg(long, short)]
+    pub(super) quiet: bool,
 }
 
 /// One `--min-delta` value: the smallest change that counts, for each metric that it applies to.

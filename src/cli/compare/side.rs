@@ -1,12 +1,12 @@
 //! Reads one side of a comparison, and pairs its results with those of the other.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use ceiling_core::quantities::listed;
-use ceiling_report::internal::{SavedCeilings, saved_ceilings};
+use ceiling_report::internal::{ResultPair, SavedCeilings, SavedResult, saved_ceilings};
 use ceiling_report::report::{ResultsError, recorded_studies};
-use ceiling_study::analysis::RecordedStudy;
+use ceiling_study::analysis::{Gate, RecordedStudy};
 
 use crate::cli::reproduce::RUN_HASHES;
 use crate::cli::terminal::exit::Failure;
@@ -14,8 +14,8 @@ use crate::cli::terminal::shell_quote;
 
 /// The results in a directory, each with its name.
 pub(super) struct Side {
-    pub(super) runs: Vec<(String, RecordedStudy)>,
-    pub(super) ceilings: Vec<(String, SavedCeilings)>,
+    runs: Vec<(String, RecordedStudy)>,
+    ceilings: Vec<(String, SavedCeilings)>,
 }
 
 impl Side {
@@ -65,23 +65,31 @@ impl Side {
         let ceilings = self.ceilings.into_iter().map(|(own, saved)| (own, saved.of_topology(topology, name)));
         Ok(Side { runs: self.runs, ceilings: ceilings.collect() })
     }
+
+    fn by_name(self) -> BTreeMap<String, SavedResult> {
+        let mut all: BTreeMap<String, SavedResult> = BTreeMap::new();
+        for (name, runs) in self.runs {
+            all.entry(name).or_default().runs = Some(runs);
+        }
+        for (name, ceilings) in self.ceilings {
+            all.entry(name).or_default().ceilings = ceilings;
+        }
+        all
+    }
 }
 
 /// Pairs baseline and new results by name. If each side has exactly one, pairs them regardless of name.
-pub(super) fn pairs<T>(base: Vec<(String, T)>, new: Vec<(String, T)>) -> Vec<(String, Option<T>, Option<T>)> {
-    if let ([_], [(name, _)]) = (base.as_slice(), new.as_slice()) {
-        let name = name.clone();
-        let first = |all: Vec<(String, T)>| all.into_iter().next().map(|(_, results)| results);
-        return vec![(name, first(base), first(new))];
+pub(super) fn pairs(base: Side, new: Side, gate: &Gate) -> Vec<ResultPair> {
+    let [mut base, mut new] = [base, new].map(Side::by_name);
+    if base.len() == 1 && new.len() == 1 {
+        base = new.keys().cloned().zip(base.into_values()).collect();
     }
-    let mut pairs: BTreeMap<String, (Option<T>, Option<T>)> = BTreeMap::new();
-    for (name, results) in base {
-        pairs.entry(name).or_default().0 = Some(results);
-    }
-    for (name, results) in new {
-        pairs.entry(name).or_default().1 = Some(results);
-    }
-    pairs.into_iter().map(|(name, (base, new))| (name, base, new)).collect()
+    let names: BTreeSet<String> = base.keys().chain(new.keys()).cloned().collect();
+    let pair = |name: String| {
+        let sides = [&mut base, &mut new].map(|side| side.remove(&name).unwrap_or_default());
+        ResultPair::new(name, sides, gate)
+    };
+    names.into_iter().map(pair).collect()
 }
 
 fn unreadable(error: &ResultsError, folder: &Path) -> Failure {

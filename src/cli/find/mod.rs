@@ -11,7 +11,8 @@ use std::sync::Arc;
 use ceiling_model::internal::PROVIDER;
 use ceiling_report::report::{CeilingStudy, OutputFolder};
 use ceiling_scenario::Model;
-use ceiling_study::judge::{is_of_cost, may_deadlock};
+use ceiling_study::answer::Bounds;
+use ceiling_study::judge::{Support, is_of_cost, may_deadlock};
 use ceiling_study::run::{is_of_speedup, topologies_named};
 use ceiling_study::search::what_if::Searched;
 use ceiling_study::session::{FindRequest, metric_named};
@@ -25,9 +26,10 @@ use crate::cli::files::run_cache::{ResultsCache, opening};
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::values::{job_count, whole};
 use crate::cli::options::{Changes, Format};
+use crate::cli::requirements::{Checked, Requirements, is_common_limit};
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed, unwritable};
-use crate::cli::terminal::output::eprint_text;
+use crate::cli::terminal::output::{eprint_text, print_text};
 use crate::cli::terminal::progress::Progress;
 
 /// Options of `find`.
@@ -85,7 +87,8 @@ pub(super) struct QuestionOptions {
     #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
     pub(super) topology: Vec<String>,
     /// A requirement that must hold at the ceiling, such as "p99 coordination latency < 30 s". Can be repeated. Replaces all
-    /// of the scenario's requirements.
+    /// of the scenario's requirements. `find` takes every text that `run --require` does, and only reports one that defines no
+    /// ceiling, such as "hub ceiling >= 200".
     #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
     limit: Vec<String>,
     /// Stop when the 95 % confidence interval is within FRACTION of the ceiling, such as 2%.
@@ -129,17 +132,28 @@ fn search(
     interrupt: &Interrupt,
     mut on_result: impl FnMut(&CeilingStudy<'_>, &Input, &OutputFolder, &str) -> Outcome,
 ) -> Outcome {
-    let changes = options.question.added_to(&options.changes);
-    let input = load(&options.scenario, &changes)?;
+    let mut common = options.question.clone();
+    common.limit.retain(|text| is_common_limit(text));
+    let mut input = load(&options.scenario, &common.added_to(&options.changes))?;
+    let topologies = topologies_named(&input.base().scenario, &options.question.topology)?;
+    let requirements =
+        Requirements::sorted(&mut input, &options.question.limit, &topologies, Failure::invalid)?;
     let loaded = input.loaded.base();
-    let topologies = topologies_named(&loaded.scenario, &options.question.topology)?;
     let metrics = options.crossover.iter().map(|label| metric_named(label)).collect::<Result<Vec<_>, _>>()?;
     let knob = options.knob.first().map(String::as_str);
     let searched = input.search_variable(options.over.as_deref(), knob, !metrics.is_empty())?;
     check_format_for_sweep(&input, options)?;
-    check_no_speedup(&loaded.scenario)?;
-    check_backlog_has_deadline(&loaded.scenario)?;
-    check_prices(&loaded.scenario)?;
+    let request = FindRequest {
+        topologies,
+        searched,
+        crossovers: metrics,
+        own_limits: requirements.own_limits.clone(),
+    };
+    for asked in request.topologies.iter().map(|topology| request.asked_of(loaded, *topology)) {
+        check_no_speedup(&asked.scenario)?;
+        check_backlog_has_deadline(&asked.scenario)?;
+        check_prices(&asked.scenario)?;
+    }
     if !options.quiet && loaded.scenario.of_steady_work().is_some() {
         eprint_text(
             "note: the search considers only ongoing arrivals; the initial backlog is ignored unless \
@@ -153,12 +167,11 @@ fn search(
     warn_of_unused_keys(input.unread_keys());
     if !options.quiet {
         note_trace_issues(&input);
-        note_ignored_options(&options.changes, searched == Searched::Agents);
+        note_ignored_options(&options.changes, request.searched == Searched::Agents);
     }
     crate::cli::files::overwrite::check_folder(&input, folder.path())?;
     interrupt.while_deferred(|| folder.probe()).map_err(|error| unwritable(&error))?;
     let cache = ResultsCache::open(folder.path(), opening(options.fresh), options.quiet, interrupt)?;
-    let request = FindRequest { topologies, searched, crossovers: metrics };
     (0..input.loaded.combination_count()).try_for_each(|combination| {
         let mut loaded = input.loaded.combination(combination);
         let job_count = memory::fit(&input, &mut loaded, &request.searched, options)?;
@@ -168,9 +181,37 @@ fn search(
         interrupt.set_work(&progress, folder.path());
         let found = progress.session(&input).with_cache(cache.runs()).find(&loaded, &request);
         let study = CeilingStudy::new(&loaded, found.map_err(|error| failed(&error, ""))?);
+        let checked = match requirements.has_checks() {
+            true => {
+                requirements.check(&input.at(combination)?, &[], &ceilings_in_agents(&study), &progress)?
+            }
+            false => Vec::new(),
+        };
         progress.finish();
-        on_result(&study, &input, &folder, &input.loaded.words(combination))
+        on_result(&study, &input, &folder, &input.loaded.words(combination))?;
+        print_checks(&checked, options.format)
     })
+}
+
+fn ceilings_in_agents(study: &CeilingStudy<'_>) -> Vec<(usize, Bounds)> {
+    let rows = study.ceilings.iter().filter(|_| study.searched == Searched::Agents);
+    rows.filter_map(|row| Some((row.topology, row.found.answer().firm_ceiling()?))).collect()
+}
+
+/// Prints the verdicts on the checks. They go to stderr if stdout is for a program.
+fn print_checks(checked: &[Checked], format: Format) -> Outcome {
+    for sentence in checked.iter().map(Checked::sentence) {
+        match format {
+            Format::Table => print_text(&(sentence + "\n"))?,
+            Format::Csv | Format::Json => eprint_text(sentence),
+        }
+    }
+    if checked.iter().any(|one| one.support != Support::Supported) {
+        eprint_text(
+            "note: `find` exits with 0 although a requirement is not met; `run --require` exits with 99",
+        );
+    }
+    Ok(())
 }
 
 /// The suffix of the default output directory, which keeps different kinds of search from overwriting each other.

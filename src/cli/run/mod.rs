@@ -4,7 +4,6 @@ pub(super) mod cluster;
 pub(super) mod dry_run;
 pub(super) mod expectations;
 mod options;
-mod require;
 pub(super) mod results;
 
 use std::path::{Path, PathBuf};
@@ -19,7 +18,6 @@ use self::cluster::{Cluster, Remote};
 use self::dry_run::dry_run;
 use self::expectations::Expectations;
 pub(super) use self::options::RunOptions;
-use self::require::with_requirements;
 use self::results::{Target, write_results};
 use crate::cli::files::input::{Input, load_all};
 use crate::cli::files::junit;
@@ -31,6 +29,7 @@ use crate::cli::machine::clock::default_job_count;
 use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::machine::memory::Capacity;
 use crate::cli::options::Format;
+use crate::cli::requirements::with_requirements;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::{failed_in, unwritable};
 use crate::cli::terminal::output::{eprint, print_as};
@@ -44,10 +43,8 @@ pub(super) fn run(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcom
 
 fn run_all(options: &RunOptions, cluster: Option<&dyn Cluster>) -> Outcome {
     let inputs = load_all(&options.scenarios, &options.changes, &options.topology)?;
-    let inputs = inputs
-        .into_iter()
-        .zip(&options.scenarios)
-        .map(|(input, path)| with_requirements(input, path, options));
+    let inputs =
+        inputs.into_iter().map(|input| with_requirements(input, &options.require, &options.topology));
     let inputs = inputs.collect::<Result<Vec<Input>, Failure>>()?;
     options.junit.iter().try_for_each(|path| FileType::Junit.check(path, "--junit"))?;
     if options.list_cells {

@@ -50,7 +50,7 @@ released_struct! {
     #[derive(Clone, Debug)]
     CellComparison = current::CellComparison {
         key: CellKey, replicate_count: usize, unpaired_count: usize, statuses: [RunStatus; 2], is_identical: bool;
-        changes: Vec<Change>, one_sided: Vec<OneSided>
+        changes: Vec<Change>, one_sided: Vec<OneSided>; reuse
     }
     fn verdict() -> ComparisonVerdict;
     fn has_worse_status() -> bool;

@@ -39,7 +39,7 @@ impl Released for Searched {
 
 released_struct! {
     #[derive(Clone, Debug)]
-    CeilingRow = session::CeilingRow { topology: usize; found: FoundCeiling }
+    CeilingRow = session::CeilingRow { topology: usize; found: FoundCeiling; own_limits }
 }
 
 released_struct! {

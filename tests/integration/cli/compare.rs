@@ -45,7 +45,7 @@ pub(super) fn run(sandbox: &Sandbox, out: &str, changes: &[&str]) {
 }
 
 pub(super) fn compare(sandbox: &Sandbox, new: &str, options: &[&str]) -> CommandOutput {
-    sandbox.ceiling(&[&["compare", "base", new], options].concat())
+    sandbox.ceiling(&[&["compare", "base", new, "--quiet"], options].concat())
 }
 
 /// Replaces `runs.csv` in a results directory with `text`, and updates its hash in the manifest.
@@ -133,7 +133,8 @@ fn an_unusable_baseline_is_reported_with_the_reason_and_a_fix() {
       = help: runs can only be paired if they use the same random numbers; rerun one side with the `--seed` of the other
     ");
     run(&sandbox, "sizes", &["--agents", "10"]);
-    insta::assert_snapshot!(compare(&sandbox, "sizes", &[]).code_and_stderr(), @"
+    assert_eq!(compare(&sandbox, "sizes", &[]).code, Some(0));
+    insta::assert_snapshot!(compare(&sandbox, "sizes", &["--no-simulate"]).code_and_stderr(), @"
     exit code: 97
     error: base is not a comparable baseline for sizes: the baseline and the new results have no run with the same topology, agent count and replicate
       = help: run the same `--topology`, `--agents` and `--replicates` on both sides, or make a new baseline
@@ -156,8 +157,8 @@ fn missing_cells_are_listed_first_and_fail_without_allow_missing() {
     run(&sandbox, "sizes", &["--agents", "20,40"]);
     let output = compare(&sandbox, "sizes", &[]);
     insta::assert_snapshot!(output.stdout, @"
-    hub: 107 agents, unchanged
-    independent: 80 or more → 40 or more agents
+    hub: 107 agents, unchanged; no major change for users at 20 agents
+    independent: 80 or more → 40 or more agents; no major change for users at 20 agents
     incomplete: the new results are missing 2 cells of the baseline; no metric worsened by more than 5 % in 2 cells (10 pairs of runs)
 
     missing: hub: hub (80 agents)
@@ -177,7 +178,9 @@ fn missing_cells_are_listed_first_and_fail_without_allow_missing() {
     assert!(output.stdout.contains("missing: hub: hub (80 agents)"), "{}", output.stdout);
     // Cells that exist only in the new results do not fail the comparison.
     run(&sandbox, "more", &["--agents", "20,40,80", "--jobs", "2"]);
-    assert!(compare(&sandbox, "more", &[]).data().contains("identical: no metric changed in 4 cells"));
+    let json: serde_json::Value =
+        serde_json::from_str(compare(&sandbox, "more", &["--json"]).data()).expect("valid JSON");
+    assert_eq!(json["studies"][0]["verdict"], "identical");
 }
 
 #[test]

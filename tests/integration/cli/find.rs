@@ -100,8 +100,11 @@ fn an_invalid_limit_is_reported_at_its_location() {
     let sandbox = Sandbox::with(GOOD);
     let error =
         sandbox.ceiling(&["find", "scenario.toml", "--limit", "p99 coordnation latency < 30 s"]).failure();
-    assert!(error.starts_with("exit code: 65\nerror: unknown metric `p99 coordnation latency`"), "{error}");
-    assert!(error.contains("ceiling.limits=[\"p99 coordnation latency < 30 s\"]"), "{error}");
+    assert!(
+        error.starts_with("exit code: 65\nerror: --require \"p99 coordnation latency < 30 s\""),
+        "{error}"
+    );
+    assert!(error.contains("unknown metric `p99 coordnation latency`"), "{error}");
     let table =
         "[ceiling]\nlimits = [\"hub CPU 80 %\", \"hub CPU < 80 ms\"]\nprecision = \"0 %\"\n[[topology]]";
     let error = check_error("[[topology]]", table);

@@ -1,4 +1,4 @@
-//! Tests that `compare` fails on each loss and on doubt, passes what has been mended, and tells CI the same.
+//! Tests that `compare` fails on each loss, passes what has been mended, and tells CI the same.
 
 use ceiling_testing::{first_or_all, sized, two_forms};
 
@@ -79,7 +79,7 @@ fn a_harm_fails_with_any_number_of_replicates() {
         let sandbox = with_change(&scenario, "workload.task.solve.exponential.mean=3s");
         let output = with_report(&sandbox, &["compare", "old", "new"]);
         assert_eq!(output.code, Some(98), "{count}: {output:?}");
-        assert!(count != 2 || output.stdout.contains("replicates would settle it"), "{output:?}");
+        assert!(output.stdout.contains("\nregressed: "), "{output:?}");
     }
 }
 
@@ -172,7 +172,7 @@ fn searches_and_plans_gate_the_work_at_the_own_load() {
         let compare =
             |new: &str| sandbox.ceiling(&["compare", &format!("{command}/old"), &format!("{command}/{new}")]);
         let (slow, fast) = (compare("slow"), compare("fast"));
-        assert!(slow.code == Some(98) && slow.stdout.contains("; at 4 agents, "), "{slow:?}");
+        assert!(slow.code == Some(98) && slow.stdout.contains("at 4 agents, mean task latency"), "{slow:?}");
         assert_eq!(fast.code, Some(0), "{fast:?}");
     }
 }

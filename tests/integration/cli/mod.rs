@@ -59,12 +59,14 @@ mod readme_command;
 mod record;
 mod recovery;
 mod reproduce;
+mod require;
 mod resources;
 mod run;
 mod run_cache;
 mod semantic_cache;
 mod sentences;
 mod servers;
+mod settling;
 mod shared;
 mod sharing;
 mod signals;
@@ -177,7 +179,8 @@ impl Sandbox {
             text.replace(&*self.directory.path().to_string_lossy(), "[FOLDER]")
         };
         let (stdout, stderr) = (text(&output.stdout), text(&output.stderr));
-        record_numbers(&stdout);
+        // The JSON of a plan ends with its scenario and the program's version, which are no results.
+        record_numbers(stdout.split("\n  \"inputs\": {").next().unwrap_or_default());
         CommandOutput { code: output.status.code(), stdout, stderr }
     }
 

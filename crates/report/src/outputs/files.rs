@@ -8,8 +8,9 @@ use ceiling_study::basis::Sensitivity;
 use ceiling_study::run::{Study, StudyError};
 
 use crate::report::comparison::saved_ceilings::{CEILINGS_KEY, REQUIREMENTS_KEY, WORK_KEY};
+use crate::report::comparison::saved_scenario::table_hashes;
 use crate::report::comparison::saved_work::SavedWork;
-use crate::report::manifest::{ANSWER_LINES, SEARCH_LINES, with_value};
+use crate::report::manifest::{ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, with_value};
 use crate::report::models::{MODELS, models};
 use crate::report::rate_unit::manifest_value;
 use crate::report::run_answer::form;
@@ -47,7 +48,7 @@ pub fn run_files(
     let form = form(runs, false);
     let files = with_value(files, ANSWER_LINES, serde_json::json!(form.lines()));
     let files = with_text(files, "brief_answer", form.brief().lines.trim_end());
-    Ok((with_overrides(study, with_text(files, "answer", form.full().trim_end())), note))
+    Ok((with_inputs(study, with_text(files, "answer", form.full().trim_end())), note))
 }
 
 /// The files of `ceiling find`.
@@ -69,7 +70,7 @@ pub fn ceiling_files(study: &Study, found: &CeilingStudy<'_>) -> Result<Vec<Outp
     });
     let files = with_value(files, WORK_KEY, work.collect());
     let files = with_value(files, SEARCH_LINES, serde_json::json!(found.verdict_lines()));
-    Ok(with_overrides(study, with_value(files, REQUIREMENTS_KEY, scenario.question().into())))
+    Ok(with_inputs(study, with_value(files, REQUIREMENTS_KEY, found.requirements().into())))
 }
 
 /// Builds the files of `ceiling explain`. Without `sensitivities`, only the latency breakdown is included.
@@ -84,11 +85,15 @@ pub fn explanation_files(
     let mut files = written(explanation_tables(cells, sensitivities));
     let named = RunStudy { loaded: &for_charts(study, cells.loaded), ..*cells };
     files.extend(explanation_charts(&named, sensitivities.unwrap_or_default())?);
-    Ok(with_overrides(study, with_manifest(cells, &study.traces, None, files)))
+    Ok(with_inputs(study, with_manifest(cells, &study.traces, None, files)))
 }
 
-/// Records the `--set` overrides in the manifest among `files`, so that the page can show them.
-fn with_overrides(study: &Study, files: Vec<OutputFile>) -> Vec<OutputFile> {
+/// Records in the manifest among `files` the hashes of the input tables, for `compare`, and the `--set` overrides, for the page.
+fn with_inputs(study: &Study, mut files: Vec<OutputFile>) -> Vec<OutputFile> {
+    let tables = table_hashes(study);
+    if !tables.is_empty() {
+        files = with_value(files, INPUT_TABLES, serde_json::json!(tables));
+    }
     with_text(files, "overrides", &study.loaded.overrides().join("\n"))
 }
 

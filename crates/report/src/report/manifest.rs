@@ -9,6 +9,7 @@ use ceiling_study::analysis::Precision;
 use ceiling_study::run::TraceRecord;
 use serde_json::{Map, Value, json};
 
+use super::comparison::saved_ceilings::CEILINGS_KEY;
 use super::{OutputFile, RunStudy};
 
 pub(super) const MANIFEST: &str = "manifest.json";
@@ -22,6 +23,8 @@ pub(super) const RUNS: &str = "runs.csv";
 /// The keys of the verdicts and notes of `run`, and of the verdicts of `find`.
 pub(crate) const ANSWER_LINES: &str = "answer_lines";
 pub(crate) const SEARCH_LINES: &str = "search_lines";
+/// The key for the hashes of the tables that the scenario reads.
+pub(crate) const INPUT_TABLES: &str = "tables_blake3";
 /// The key for the tables and their hashes.
 pub(super) const HASHED: &str = "files_blake3";
 
@@ -62,11 +65,7 @@ fn document(
         "scenario": study.loaded.scenario.name,
         "scenario_blake3": blake3::hash(resolved.as_bytes()).to_hex().as_str(),
         "seed": study.loaded.scenario.seed,
-        "trace": match traces {
-            [] => Value::Null,
-            [trace] => record(trace),
-            traces => traces.iter().map(record).collect(),
-        },
+        "trace": trace_record(traces),
         HASHED: hashes.collect::<Map<_, _>>(),
         "resolved_scenario": resolved,
     });
@@ -148,14 +147,26 @@ fn chart_of_version(svg: &str, _version: &str) -> String {
     svg.to_owned()
 }
 
-/// Returns `files` without the lines of their answer in the manifest, if the `saved` manifest is older and has none.
+/// Returns `files` without those parts of the manifest that an older `saved` one lacks: the lines of the answer, the
+/// hashes of the input tables, and interpolated ceilings.
 pub fn with_keys_of(mut files: Vec<OutputFile>, saved: &Value) -> Vec<OutputFile> {
     if let Some(file) = files.iter_mut().find(|file| file.name == MANIFEST)
         && let Ok(mut document) = serde_json::from_slice::<Map<String, Value>>(&file.bytes)
     {
         document.retain(|key, _| {
-            ![ANSWER_LINES, SEARCH_LINES].contains(&key.as_str()) || saved.get(key).is_some()
+            ![ANSWER_LINES, SEARCH_LINES, INPUT_TABLES].contains(&key.as_str()) || saved.get(key).is_some()
         });
+        let ceilings = document.get_mut(CEILINGS_KEY).and_then(Value::as_array_mut).into_iter().flatten();
+        for (index, own) in
+            ceilings.enumerate().filter_map(|(index, own)| Some((index, own.as_object_mut()?)))
+        {
+            if own.contains_key("is_interpolated") && saved[CEILINGS_KEY][index]["ceiling"].is_null() {
+                own.retain(|key, _| {
+                    !["is_interpolated", "throughput_hz", "latency_s"].contains(&key.as_str())
+                });
+                own.insert("ceiling".to_owned(), Value::Null);
+            }
+        }
         file.bytes = bytes(&document.into());
     }
     files
@@ -239,8 +250,14 @@ fn unhashed_files_in(folder: &Path) -> Vec<String> {
     names.chain([TIMING.to_owned()]).collect()
 }
 
-fn record(trace: &TraceRecord) -> Value {
-    json!({ "file": trace.file, "blake3": trace.blake3 })
+/// The name and hash of the trace, or a list of them for a sweep with several.
+pub(super) fn trace_record(traces: &[TraceRecord]) -> Value {
+    let record = |trace: &TraceRecord| json!({ "file": trace.file, "blake3": trace.blake3 });
+    match traces {
+        [] => Value::Null,
+        [trace] => record(trace),
+        traces => traces.iter().map(record).collect(),
+    }
 }
 
 fn bytes(manifest: &Value) -> Vec<u8> {

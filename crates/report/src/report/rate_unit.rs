@@ -22,7 +22,7 @@ impl RunStudy<'_> {
 
 impl SweepStudy<'_> {
     /// One unit for all combinations.
-    pub(crate) fn rate_unit(&self) -> RateUnit {
+    pub fn rate_unit(&self) -> RateUnit {
         unit_of_limits(self.loaded.base())
             .or_else(|| self.loaded.axes().iter().find_map(unit_of_axis))
             .unwrap_or_else(|| {

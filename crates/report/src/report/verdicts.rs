@@ -84,6 +84,11 @@ impl<'a> Judged<'a> {
 
     /// The statement, with the measured value and where it was measured.
     pub fn sentence(&self, rate_unit: RateUnit) -> String {
+        format!("{}: {}", self.statement.says, self.observed(rate_unit))
+    }
+
+    /// The measured value, where it was measured, and what else decides.
+    pub fn observed(&self, rate_unit: RateUnit) -> String {
         let VerdictFields { setting, found, .. } = VerdictFields::of(self, rate_unit);
         let found = match self.judgement.verdict {
             Verdict::NotRun => "not run".to_owned(),
@@ -101,7 +106,7 @@ impl<'a> Judged<'a> {
             && self.judgement.margin.is_some();
         let remedy =
             remedy.or(is_open_search.then(|| "a lower `ceiling.precision` may settle it".to_owned()));
-        let head = format!("{}: {found}{setting}", self.statement.says);
+        let head = format!("{found}{setting}");
         let clauses = [Some(head), Some(self.cause.clone()).filter(|cause| !cause.is_empty()), remedy];
         clauses.into_iter().flatten().collect::<Vec<String>>().join("; ")
     }

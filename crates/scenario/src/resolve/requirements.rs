@@ -3,7 +3,7 @@
 use crate::Loaded;
 use crate::document::{Findings, Mistake};
 use crate::file::ScenarioFile;
-use crate::limit::Limited;
+use crate::limit::{Limit, Limited};
 use crate::requirement::{Quantity, Requirement};
 use crate::statement::{Bound, Bounds, Measure, REQUIRE, Sizes, Statement, StatementKind, Subject};
 
@@ -24,6 +24,12 @@ pub(super) fn requirements(file: &ScenarioFile, findings: &mut Findings) -> Vec<
 }
 
 impl Loaded {
+    /// The topology and the limit of a requirement such as `"hub p95 latency < 60 s"`. Returns `None` for any other form.
+    #[doc(hidden)]
+    pub fn limit_of_topology(&self, text: &str) -> Option<(usize, Limit)> {
+        checked(text, &self.file).ok()?.limit_of_topology()
+    }
+
     /// The entries of `require` that apply `text` to the `chosen` topologies, or to all if there are none.
     ///
     /// # Errors

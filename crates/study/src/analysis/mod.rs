@@ -5,8 +5,8 @@
 //! - **A verdict needs the whole interval** on one side of the bound. A censored latency can only prove that a bound is
 //!   exceeded. Expectations do not affect the simulation, so a test evaluates the shipped ones on the committed
 //!   results.
-//! - **A regression must be significant.** Runs are paired by seed and replicate, and Holm's procedure corrects for all
-//!   cells and metrics.
+//! - **Noise is no regression.** Runs are paired by seed and replicate, and the error rates hold over all cells, metrics
+//!   and looks.
 //! - **Comparisons between topologies**, such as the wait due to early binding, are computed here and not in a run. A
 //!   study has message columns only for its own planes, so adding a plane changes no existing result.
 
@@ -37,9 +37,11 @@ mod verdict;
 pub use binding::late_binding;
 pub use closed_form::{ClosedForm, FiniteSource, OpenQueue, saturation_agents, saturation_agents_growing};
 pub use closed_form_ceiling::closed_form_ceiling;
+#[cfg(feature = "experiment")]
+pub(crate) use comparison::PairedRuns;
 pub use comparison::{
-    CellComparison, Change, Comparison, ComparisonVerdict, Gate, Incomparable, Missing, OneSided, Pair,
-    PairedStudy, Standing, StudyComparison, UnknownMetric,
+    CellComparison, Change, Comparison, ComparisonVerdict, Decision, Gate, Harm, Incomparable, Missing,
+    OneSided, PAIR_COUNT_FIRST, PAIR_COUNT_MAX, Pair, PairedStudy, Standing, StudyComparison, UnknownMetric,
 };
 pub use crossing::LocalCurves;
 #[cfg(feature = "experiment")]

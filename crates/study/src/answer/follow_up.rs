@@ -8,12 +8,12 @@ use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{CeilingQuestion, Limited, Loaded, LoadedSweep, Measure, Sizes, Statement, Subject};
 
 use super::evidence::{joined, pairs};
-use super::ruling::search_for_check;
-use super::{Evidence, Ruling};
+use super::ruling::{is_decided, search_for_check};
+use super::{Bounds, Evidence, Ruling};
 use crate::analysis::{Estimate, Side};
 use crate::judge::Basis;
-use crate::run::{Execution, ExperimentError, SweepError, SweepPlan};
-use crate::search::{Ending, FoundCeiling, find_crossover};
+use crate::run::{CellResult, Execution, ExperimentError, SweepError, SweepPlan};
+use crate::search::{Ending, FoundCeiling, SupportedSizes, find_crossover};
 
 /// The results of the searches that follow the runs of a scenario.
 #[derive(Clone, Debug, Default)]
@@ -94,6 +94,39 @@ impl FollowUps {
                 .extend(evidence(statement, loaded, from, &question, execution)?.map(|found| (key, found))),
         }
         Ok(())
+    }
+
+    /// Lets the answer of a run decide each requirement on a ceiling that its own search has left open.
+    pub(crate) fn decide_by_answers(&mut self, loaded: &LoadedSweep, cells: &[Vec<CellResult>]) {
+        for (&(index, combination), ruling) in &mut self.rulings {
+            let statement = &loaded.base().statements[index];
+            if statement.measure != Measure::Ceiling || is_decided(ruling.judgement.verdict) {
+                continue;
+            }
+            let topology = statement.subject.topologies()[0];
+            let own = cells[combination].iter().filter(|one| one.cell.topology == topology);
+            let found = self
+                .follow_ups
+                .iter()
+                .find(|one| one.topology == topology)
+                .and_then(|one| one.found.as_ref());
+            let sizes = SupportedSizes::of(&loaded.shared(combination).scenario, own).narrowed(found);
+            let ceiling = sizes.answer().and_then(|answer| answer.firm_ceiling());
+            let stated = ceiling.map(|ceiling| Ruling::of_stated_ceiling(statement, ceiling));
+            if let Some(stated) = stated.filter(|one| is_decided(one.judgement.verdict)) {
+                *ruling = stated;
+            }
+        }
+    }
+
+    /// Rules on the requirements on the ceiling of a `topology` by the `ceiling` that a search or a plan states.
+    pub(crate) fn rule_by(&mut self, loaded: &Loaded, topology: usize, ceiling: Bounds) {
+        for (&(index, _), ruling) in &mut self.rulings {
+            let statement = &loaded.statements[index];
+            if statement.measure == Measure::Ceiling && statement.subject == Subject::Topology(topology) {
+                *ruling = Ruling::of_stated_ceiling(statement, ceiling);
+            }
+        }
     }
 
     /// Stores a ruling by the indices of its check and its combination.

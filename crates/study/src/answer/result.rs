@@ -40,6 +40,12 @@ pub struct Bounds {
 }
 
 impl Answer {
+    /// The bounds of the largest supported load, unless they are in doubt.
+    pub fn firm_ceiling(&self) -> Option<Bounds> {
+        let has_doubt = self.judgement.as_ref().is_some_and(|judgement| judgement.doubt.is_some());
+        (!self.is_need && !has_doubt).then_some(self.ceiling)
+    }
+
     /// Converts the loads to a unit in which they are `factor` times as large.
     #[must_use]
     pub fn scaled(mut self, factor: f64) -> Answer {

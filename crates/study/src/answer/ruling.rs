@@ -4,8 +4,8 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::{CeilingQuestion, Limit, Limited, Loaded, Measure, Model, Statement, Subject};
 
-use super::Evidence;
 use super::evidence::sizes;
+use super::{Bounds, Evidence};
 use crate::analysis;
 use crate::analysis::{Estimate, Side, Verdict};
 use crate::judge::{Judgement, Recovery, Sample, Support, judge};
@@ -159,7 +159,6 @@ impl Ruling {
     ) -> Result<Ruling, ExperimentError> {
         let with =
             |value: Option<Estimate>, side| analysis::Judgement::of_estimate(value, side, &statement.bounds);
-        let exactly = |mean: f64| Estimate { mean, half_width: Some(0.0), count: 2 };
         let of_search =
             |judgement| Ok(Ruling { agent_counts: Vec::new(), judgement, load: None, recovery: None });
         if !scenario.grows_with_agents() {
@@ -187,6 +186,22 @@ impl Ruling {
             }
         };
         Ok(Ruling { agent_counts: vec![agent_count], judgement, load: Some(load), recovery: None })
+    }
+
+    /// The ruling on a requirement on the `ceiling` that an answer states.
+    pub(super) fn of_stated_ceiling(statement: &Statement, ceiling: Bounds) -> Ruling {
+        let Bounds { value, half_width, holds_at, breaks_at } = ceiling;
+        let estimate = value.zip(half_width).map(|(mean, _)| Estimate { half_width, ..exactly(mean) });
+        let at_least = holds_at.map(|count| exactly(value.map_or(count, |value| value.min(count))));
+        let at_most = breaks_at.map(|count| exactly((count - 1.0).max(value.unwrap_or(0.0))));
+        let all = [(estimate, Side::Exact), (at_least, Side::AtLeast), (at_most, Side::AtMost)]
+            .map(|(value, side)| analysis::Judgement::of_estimate(value, side, &statement.bounds));
+        let undecided = match estimate {
+            Some(_) => all[0],
+            None => overruled(all[1], Verdict::Undecided { replicate_count: None }),
+        };
+        let judgement = all.into_iter().find(|one| is_decided(one.verdict)).unwrap_or(undecided);
+        Ruling { judgement, ..Ruling::without_data(statement) }
     }
 
     /// The ruling on a requirement that `agent_count` agents recover from a stall.
@@ -262,4 +277,13 @@ fn first_above_bound(statement: &Statement) -> u32 {
 /// Gives a `verdict` that the value does not explain.
 fn overruled(judgement: analysis::Judgement, verdict: Verdict) -> analysis::Judgement {
     analysis::Judgement { verdict, margin: None, margin_ratio: None, ..judgement }
+}
+
+/// Whether the verdict is yes or no.
+pub(super) fn is_decided(verdict: Verdict) -> bool {
+    matches!(verdict, Verdict::Holds | Verdict::DoesNotHold)
+}
+
+fn exactly(mean: f64) -> Estimate {
+    Estimate { mean, half_width: Some(0.0), count: 2 }
 }

@@ -7,6 +7,7 @@
 //! | change settings or the load | [`Variant`] |
 //! | know how many events the question may take | [`Budget`], with the question's [`Part`] |
 //! | run a variant | [`Variant::run`], with an [`Effort`] |
+//! | compare two scenarios at one load | [`VariantPair`] |
 //! | choose the length of a run | [`Variant::shortened`], or [`Traffic::window_s`] |
 //! | find a variant's ceiling | [`Variant::search`], with a [`SearchEffort`] |
 //! | find the value that just passes a test | [`Bisection`] |
@@ -18,6 +19,7 @@ mod budget;
 mod known_runs;
 mod length;
 mod of_study;
+mod pair;
 mod run;
 mod search;
 mod searched;
@@ -27,6 +29,7 @@ pub use bisection::{Bisection, Bracket, Scale};
 pub use budget::{Budget, Part};
 pub(crate) use length::TASK_COUNT_MIN;
 pub use length::{Shortened, Traffic, WARM_UP_CYCLE_COUNT, WINDOW_CYCLE_COUNT, Window};
+pub use pair::{PairRuns, VariantPair};
 pub use run::{Effort, VariantRuns};
 pub use search::SearchEffort;
 pub use searched::Searched;

@@ -1,9 +1,11 @@
 //! The steps of a search for the ceilings of a scenario.
 
+use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_scenario::Loaded;
+use ceiling_scenario::{Limit, Loaded};
 
 use super::{CeilingRow, CrossoverRow, Session, Stage, crossovers};
 use crate::run::{ExperimentError, search_each};
@@ -18,6 +20,8 @@ pub struct FindRequest {
     pub searched: Searched,
     /// The metrics in which to search for the crossover of each pair of topologies.
     pub crossovers: Vec<MetricKey>,
+    /// The requirements of the topologies that do not have the scenario's.
+    pub own_limits: BTreeMap<usize, Vec<Limit>>,
 }
 
 impl FindRequest {
@@ -27,7 +31,17 @@ impl FindRequest {
             topologies: (0..loaded.scenario.topologies.len()).collect(),
             searched: Searched::load_of(loaded),
             crossovers: Vec::new(),
+            own_limits: BTreeMap::new(),
         }
+    }
+
+    /// `loaded` with the requirements of one topology.
+    pub fn asked_of<'a>(&self, loaded: &'a Loaded, topology: usize) -> Cow<'a, Loaded> {
+        let mut asked = Cow::Borrowed(loaded);
+        if let Some(limits) = self.own_limits.get(&topology) {
+            asked.to_mut().scenario.ceiling.limits.clone_from(limits);
+        }
+        asked
     }
 }
 
@@ -48,13 +62,15 @@ impl Session<'_> {
     /// # Errors
     /// Fails if a run fails.
     pub fn find(&self, loaded: &Loaded, request: &FindRequest) -> Result<FoundCeilings, ExperimentError> {
-        let FindRequest { topologies, searched, crossovers: metrics } = request;
+        let FindRequest { topologies, searched, crossovers: metrics, own_limits } = request;
         let count = topologies.len();
         let done = AtomicUsize::new(0);
         let ceilings = search_each(&self.execution, count, |index| {
+            let loaded = &*request.asked_of(loaded, topologies[index]);
             let topology = &loaded.scenario.topologies[topologies[index]].name;
             self.watcher.on_stage(Stage::SearchStarted { topology, number: index + 1, count });
             let mut row = self.study.search_topology(loaded, topologies[index], searched, &self.execution)?;
+            row.own_limits = own_limits.get(&row.topology).cloned();
             row.found.basis.recovery = self.study.recovery_at_ceiling(
                 (loaded, row.topology),
                 searched,

@@ -4,7 +4,7 @@ use std::sync::Once;
 
 use super::{Session, Stage};
 use crate::analysis::Precision;
-use crate::answer::FollowUps;
+use crate::answer::{Bounds, FollowUps};
 use crate::run::{
     CellResult, Execution, Key, MemoryCache, Observer, OnPreliminary, Piece, PlanError, Portion, StudyError,
     SweepPlan, execute_cell, execute_portion, execute_sweep_with, missing_portions,
@@ -59,6 +59,25 @@ impl<'a> Session<'a> {
         let cells = self.run_cells(&plan, settings)?;
         let searched = if settings.skips_searches { None } else { Some(self.search_after(&plan, &cells)?) };
         Ok(Runs { cells, searched, precision: settings.precision })
+    }
+
+    /// Runs only what the scenario's checks need. `ceilings` has those that are already known, by topology.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn run_checks(&self, ceilings: &[(usize, Bounds)]) -> Result<Runs, StudyError> {
+        let loaded = self.study.base();
+        let checked = loaded.statements.iter().flat_map(|one| one.subject.topologies());
+        let names: Vec<String> =
+            checked.map(|index| loaded.scenario.topologies[index].name.clone()).collect();
+        let settings = RunSettings::cells_of(&names);
+        let plan = self.plan(&settings)?;
+        let cells = self.run_cells(&plan, &settings)?;
+        let mut searched = self.search_for_checks(&plan, &self.execution)?;
+        for (topology, ceiling) in ceilings {
+            searched.rule_by(loaded, *topology, *ceiling);
+        }
+        Ok(Runs { cells, searched: Some(searched), precision: None })
     }
 
     /// Runs only the cells of `plan`, which may be a sample of all.
@@ -130,9 +149,7 @@ impl<'a> Session<'a> {
             first_run: Once::new(),
         };
         let execution = Execution { observer: &uncounted, keeping: None, ..self.execution };
-        let mut searched =
-            FollowUps::for_statements(&self.study.loaded, plan, &execution).map_err(StudyError::Run)?;
-        self.study.rule_on_recovery(plan, &mut searched, &execution).map_err(StudyError::Search)?;
+        let mut searched = self.search_for_checks(plan, &execution)?;
         if self.study.loaded.axes().is_empty() {
             let ceilings = self.study.narrow(cells, &execution).map_err(StudyError::Search)?;
             searched.follow_ups =
@@ -142,6 +159,18 @@ impl<'a> Session<'a> {
                 .keys_without_effect(&cells[0], &searched.follow_ups, &execution)
                 .map_err(StudyError::Search)?;
         }
+        searched.decide_by_answers(&self.study.loaded, cells);
+        Ok(searched)
+    }
+
+    fn search_for_checks(
+        &self,
+        plan: &SweepPlan,
+        execution: &Execution<'_>,
+    ) -> Result<FollowUps, StudyError> {
+        let mut searched =
+            FollowUps::for_statements(&self.study.loaded, plan, execution).map_err(StudyError::Run)?;
+        self.study.rule_on_recovery(plan, &mut searched, execution).map_err(StudyError::Search)?;
         Ok(searched)
     }
 

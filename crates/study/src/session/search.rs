@@ -25,7 +25,7 @@ impl Study {
     ) -> Result<CeilingRow, ExperimentError> {
         let original = self.variant(loaded, topology, execution);
         let found = original.search(searched, SearchEffort { is_answer: true, ..SearchEffort::FULL })?;
-        let mut row = CeilingRow { topology, found };
+        let mut row = CeilingRow { topology, found, own_limits: None };
         self.add_basis((loaded, topology), searched, &mut row.found, execution)?;
         let own_load = match (searched, &loaded.scenario.agent_counts[..]) {
             (Searched::Agents, [agent_count]) => Some(f64::from(*agent_count)),

@@ -1,6 +1,7 @@
 //! The results of a study's searches.
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::Limit;
 
 use crate::search::{FoundCeiling, FoundCrossover};
 
@@ -11,6 +12,8 @@ pub struct CeilingRow {
     pub topology: usize,
     /// The result of the search.
     pub found: FoundCeiling,
+    /// The requirements that the ceiling meets, unless they are the scenario's.
+    pub own_limits: Option<Vec<Limit>>,
 }
 
 /// The agent count at which two topologies swap rank in a metric.

@@ -18,7 +18,8 @@ use ceiling_plan::{
     plan_markdown, plan_text,
 };
 use ceiling_report::report::{Annotation, OutputFile, OutputFolder, Severity};
-use ceiling_scenario::Limit;
+use ceiling_scenario::internal::is_of_recovery;
+use ceiling_study::run::topologies_named;
 use ceiling_tables::internal::reason;
 use clap::{Args, ValueEnum};
 
@@ -31,6 +32,7 @@ use crate::cli::machine::interrupt::Interrupt;
 use crate::cli::options::Changes;
 use crate::cli::options::values::{job_count, one_or_more};
 use crate::cli::page::report;
+use crate::cli::requirements::Requirements;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::terminal::failures::unwritable;
 use crate::cli::terminal::github;
@@ -47,7 +49,8 @@ pub(in crate::cli) struct PlanOptions {
     #[command(flatten)]
     target: TargetOptions,
     /// A requirement that must hold at the target, such as "p95 latency < 30 s". Can be repeated. Replaces all of the
-    /// scenario's requirements. "recovers" adds that the target recovers from a stall. [default: "peak utilization <= 80 %"]
+    /// scenario's requirements. Every other text of `run --require`, such as "recovers" or "ceiling >= 200", is added to them.
+    /// [default: "peak utilization <= 80 %"]
     #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
     limit: Vec<String>,
     /// The topology in use. The scenario's others are tried as changes. [default: the first]
@@ -143,12 +146,6 @@ impl TargetOptions {
 impl PlanOptions {
     /// Rejects what can be seen to be wrong before any file is read.
     fn check(&self) -> Outcome {
-        for limit in self.limit.iter().filter(|text| !ceiling_scenario::internal::is_of_recovery(text)) {
-            Limit::from_text(limit).map_err(|error| {
-                let help = "write only a metric, an operator and a value, such as \"p95 latency < 30 s\" or \"abandoned < 1 %\", or the word \"recovers\"; `ceiling list metrics` lists the metrics";
-                Failure::usage(format!("`--require {limit:?}`: {}", error.message())).help(help)
-            })?;
-        }
         if self.changes.agents.len() > 1 {
             return Err(Failure::usage(
                 "a plan needs a single value for `--agents`, which is today's number",
@@ -225,7 +222,10 @@ fn planned(
     on_stage: &dyn Fn(&str),
 ) -> Result<(System, CapacityPlan), Failure> {
     let queries = options.queries.as_deref().map(query_fit).transpose()?;
-    let system = System::read(options, on_stage)?;
+    let mut system = System::read(options, on_stage)?;
+    let topology = topologies_named(&system.study.base().scenario, options.topology.as_slice())?[0];
+    let texts: Vec<String> = options.limit.iter().filter(|text| !is_of_recovery(text)).cloned().collect();
+    let requirements = Requirements::sorted(&mut system.study, &texts, &[topology], Failure::usage)?;
     interrupt
         .while_deferred(|| OutputFolder::new(&system.folder).probe())
         .map_err(|error| unwritable(&error))?;
@@ -237,8 +237,19 @@ fn planned(
         queries,
         is_quick: false,
     };
-    let plan =
+    let mut plan =
         CapacityPlan::of(&system.study, &request, &progress.session(&system.study).execution(), on_stage)?;
+    if requirements.has_checks() {
+        let ceilings = Vec::from_iter(plan.firm_ceiling().map(|ceiling| (topology, ceiling)));
+        for one in requirements.check(
+            &system.study,
+            &plan.settings_at_target(&system.study)?,
+            &ceilings,
+            progress,
+        )? {
+            plan.require(&one.requirement, one.support, &one.observed);
+        }
+    }
     Ok((system, plan))
 }
 

@@ -8,12 +8,14 @@ use ceiling_import::{Import, told_to_programs};
 use ceiling_report::report::OutputFile;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
+use ceiling_scenario::internal::is_of_recovery;
 use ceiling_study::run::Study;
 
 use super::PlanOptions;
 use crate::cli::files::input::{as_written, overrides, read};
 use crate::cli::files::overwrite::is_same_file;
 use crate::cli::options::Changes;
+use crate::cli::requirements::is_common_limit;
 use crate::cli::terminal::exit::{Failure, Outcome};
 use crate::cli::traces::imported::with_later_limits;
 use crate::cli::traces::recordings::{ReadingOptions, all_files, failure};
@@ -36,9 +38,11 @@ pub(super) struct System {
 
 impl System {
     pub(super) fn read(options: &PlanOptions, on_stage: &dyn Fn(&str)) -> Result<System, Failure> {
-        let (of_recovery, limits): (Vec<String>, _) =
-            options.limit.iter().cloned().partition(|text| ceiling_scenario::internal::is_of_recovery(text));
-        let lists = [("ceiling.limits", limits), ("require", of_recovery)].into_iter();
+        let those = |is_meant: fn(&str) -> bool| {
+            options.limit.iter().filter(|text| is_meant(text)).cloned().collect::<Vec<_>>()
+        };
+        let lists =
+            [("ceiling.limits", those(is_common_limit)), ("require", those(is_of_recovery))].into_iter();
         let limits = lists
             .filter(|(_, list)| !list.is_empty())
             .map(|(key, list)| format!("{key}={}", toml::Value::from(list)));

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use ceiling_core::metrics::MetricKey;
 use ceiling_numbers::significant;
-use ceiling_scenario::{Limit, Model};
+use ceiling_scenario::Model;
 use ceiling_study::answer::Note;
 use ceiling_study::judge::{Basis, Doubt, Support, Violation, is_of_cost};
 use ceiling_study::search::what_if::Searched;
@@ -199,11 +199,7 @@ pub(super) fn failure(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Option<
 
 /// The claim of a search in which no limit was violated.
 fn all_holds(study: &CeilingStudy<'_>, up_to: String) -> Claim {
-    let limits = &study.loaded.scenario.ceiling.limits;
-    let covers_all_resources = |limit: &Limit| {
-        matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
-    };
-    if limits.iter().any(covers_all_resources) { Claim::NoBottleneck(up_to) } else { Claim::MeetsAll(up_to) }
+    if study.limits_all_resources() { Claim::NoBottleneck(up_to) } else { Claim::MeetsAll(up_to) }
 }
 
 fn supported(study: &CeilingStudy<'_>, found: &FoundCeiling, terms: &Terms) -> VerdictText {

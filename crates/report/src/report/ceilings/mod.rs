@@ -15,7 +15,8 @@ mod value;
 
 use std::borrow::Cow;
 
-use ceiling_scenario::{Loaded, Model};
+use ceiling_core::metrics::MetricKey;
+use ceiling_scenario::{Limit, Loaded, Model};
 use ceiling_study::analysis::{Estimate, ScalabilityLaw, closed_form_ceiling, saturation};
 use ceiling_study::search::FoundCeiling;
 use ceiling_study::search::what_if::Searched;
@@ -63,6 +64,26 @@ impl<'a> CeilingStudy<'a> {
             .iter()
             .map(|row| AnswerRecord::of(&self.loaded.scenario, self.name(row.topology), &row.found.answer()))
             .collect()
+    }
+
+    /// All that the ceilings meet. A requirement on one topology starts with its name.
+    pub(crate) fn requirements(&self) -> Vec<String> {
+        let mut all = self.loaded.scenario.question();
+        for row in &self.ceilings {
+            all.extend(
+                row.own_limits.iter().flatten().map(|limit| format!("{}: {limit}", self.name(row.topology))),
+            );
+        }
+        all
+    }
+
+    /// Whether every topology has a requirement on the utilization of all its resources.
+    fn limits_all_resources(&self) -> bool {
+        let covers_all = |limit: &Limit| {
+            matches!(limit.figure(), Some(MetricKey::BusiestResource | MetricKey::HottestStation))
+        };
+        let common = &self.loaded.scenario.ceiling.limits;
+        self.ceilings.iter().all(|row| row.own_limits.as_ref().unwrap_or(common).iter().any(covers_all))
     }
 
     /// The verdict on each topology, for the page.
@@ -128,7 +149,7 @@ impl<'a> CeilingStudy<'a> {
         let scenario = &*self.scenario();
         let of_topology =
             || closed_form_ceiling(scenario, &scenario.topologies[row.topology], &scenario.ceiling);
-        if self.has_theory() { of_topology() } else { None }
+        if self.has_theory() && row.own_limits.is_none() { of_topology() } else { None }
     }
 
     /// The capacity predicted by theory, if the search was over the agent count.

@@ -46,7 +46,8 @@ pub(super) fn add_cpu_notes(study: &CeilingStudy<'_>, form: &mut Form) {
 /// A note on each topology that supports more agents than a faster one.
 pub(super) fn slower(study: &CeilingStudy<'_>) -> Vec<Note> {
     let mut all = Vec::new();
-    for CeilingRow { topology, found } in study.ceilings.iter().filter(|_| study.searched == Searched::Agents)
+    for CeilingRow { topology, found, .. } in
+        study.ceilings.iter().filter(|_| study.searched == Searched::Agents)
     {
         let answer = found.answer();
         let count = answer.ceiling.value.or(answer.ceiling.holds_at).filter(|_| !found.is_need);

@@ -117,7 +117,7 @@ mod tests {
         assert_eq!(lines.len(), 10);
         assert!(
             lines[9].contains(
-                "title=ceiling%3A 3 cells regressed in addition to those shown::regressed: 12 changes"
+                "title=ceiling%3A 3 cells regressed in addition to those shown::regressed: 12 likely"
             ),
             "{}",
             lines[9]

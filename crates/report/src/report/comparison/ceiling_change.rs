@@ -1,21 +1,27 @@
 //! Judges how the ceiling and the verdicts of a topology have changed.
 
-use ceiling_numbers::{significant, with_separators};
-use ceiling_study::analysis::{Change, Estimate, Gate, Standing};
-use ceiling_wording::notation::Notation;
+mod sentence;
 
+use ceiling_study::analysis::{Decision, Estimate, Gate, Harm, Standing};
+use ceiling_study::judge::Support;
+
+pub(super) use self::sentence::number;
+use super::at_load::AtLoad;
+use super::common_load::CommonLoad;
 use super::recovery_change::RecoveryChange;
-use super::saved_ceilings::{SavedCeiling, SavedCeilings};
-use super::sentences::replicates;
+use super::saved_ceilings::{Command, SavedCeiling, SavedCeilings, Variable};
+
+/// The largest error of the change between ceilings with two digits.
+const INTERPOLATED_ERROR_RATIO: f64 = 0.1;
+
+/// One more agent always counts if fewer than this many were needed.
+const STEP_COUNT_MIN: f64 = 3.0;
+
+/// A plan does not save its replicates. Its search has about this many.
+const PLAN_REPLICATE_COUNT: usize = 10;
 
 /// Faster tasks explain fewer agents if the latency has fallen by this fraction of what the agents have.
 const EXPLAINED_RATIO: f64 = 0.5;
-
-/// A sentence states the change of the throughput if it differs from that of the ceiling by this much.
-const OTHER_WORK_RATIO: f64 = 0.04;
-
-/// A smaller change of the throughput is stated as none.
-const SAME_WORK_RATIO: f64 = 0.02;
 
 /// The change of one topology.
 #[derive(Clone, Debug)]
@@ -25,136 +31,135 @@ pub(super) struct CeilingChange {
     pub(super) new: SavedCeiling,
     /// The relative change, if both sides have an estimate.
     pub(super) change: Option<Estimate>,
+    /// The loss, if it has an interval.
+    pub(super) harm: Option<Harm>,
     /// The first load that was supported, and no longer is.
     pub(super) flipped: Option<f64>,
-    /// The worst failing change at the scenario's own load, with that load.
-    harm: Option<(f64, Change)>,
+    /// Whether its verdict is now "no" instead of "unknown".
+    is_refuted: bool,
+    /// A load of only the new results, which they do not support.
+    other_load: Option<f64>,
+    /// The name of the common load.
+    pub(super) load: Option<String>,
+    /// The changes there, or at a load where they are worse.
+    pub(super) at_load: Option<AtLoad>,
     recovery: Option<RecoveryChange>,
     pub(super) standing: Standing,
-    /// Whether it passes, although the results leave room for a regression.
+    /// Whether the results leave room for a regression.
     pub(super) is_open: bool,
 }
 
 impl CeilingChange {
-    /// Compares the topologies that both sides have, and about which either says anything.
-    pub(super) fn all(base: &SavedCeilings, new: &SavedCeilings, gate: &Gate) -> Vec<CeilingChange> {
+    /// Compares two ceilings of one topology, from the two `results`. Returns `None` if they count different things.
+    pub(super) fn of(
+        results: [&SavedCeilings; 2],
+        sides: [&SavedCeiling; 2],
+        gate: &Gate,
+    ) -> Option<CeilingChange> {
+        // A search over a key that finds no crossing cannot tell a need from a ceiling.
+        let may_be_either = sides.iter().any(|side| side.holds_at.zip(side.breaks_at).is_none())
+            && sides[1].unit.contains(['.', ' ']);
+        if !sides[0].has_unit_of(sides[1]) || sides[0].is_needed != sides[1].is_needed && !may_be_either {
+            return None;
+        }
+        let is_needed = sides.iter().any(|side| side.is_needed);
+        let [base, new] = sides.map(|side| SavedCeiling { is_needed, ..side.clone() });
         let threshold = gate.increase_max;
-        let of_new = |own: &SavedCeiling| {
-            let is_same = |one: &&SavedCeiling| {
-                // A search that finds no crossing cannot tell a need from a ceiling.
-                let is_open = [*one, own].iter().any(|side| side.holds_at.zip(side.breaks_at).is_none());
-                (&one.topology, &one.combination, &one.unit) == (&own.topology, &own.combination, &own.unit)
-                    && (one.is_needed == own.is_needed || (is_open && own.unit.contains(['.', ' '])))
-            };
-            let before = base.all.iter().find(is_same)?;
-            let is_needed = before.is_needed || own.is_needed;
-            let [before, own] = &[before, own].map(|side| SavedCeiling { is_needed, ..side.clone() });
-            let change = relative_change(before, own, base.seed == new.seed);
-            let lost_to = |loads: &[f64]| before.supported.iter().copied().find(|load| loads.contains(load));
-            let (refuted, doubted) = (lost_to(&own.unsupported), lost_to(&own.unconfirmed));
-            let of_loads = refuted.map(|_| Standing::Regressed).or(doubted.map(|_| Standing::Unproven));
-            let harm = own.work.harm_since(&before.work, gate).filter(|_| base.seed == new.seed);
-            // The metrics of runs show a harm themselves, and their only count may be undecided by chance.
-            let of_search = (!new.has_runs && has_lost_all(before, own)).then_some(Standing::Regressed);
-            let recovery = RecoveryChange::of(before, own, threshold).filter(|_| base.requirements.is_some());
-            let of_recovery = recovery.as_ref().filter(|one| one.has_regressed).map(|_| Standing::Regressed);
-            let is_open =
-                is_open(before, own, change, threshold) || recovery.as_ref().is_some_and(|one| one.is_open);
-            let others = [of_loads, of_search, of_recovery, harm.as_ref().map(|(_, change)| change.standing)]
-                .into_iter()
-                .flatten();
-            let standing = others.fold(standing(before, own, change, threshold), Standing::max);
-            let flipped = refuted.or(doubted);
-            Some(CeilingChange {
-                study: new.name.clone(),
-                base: before.clone(),
-                new: own.clone(),
-                change,
-                flipped,
-                harm,
-                recovery,
-                standing,
-                is_open: standing == Standing::Within && is_open,
-            })
-        };
-        new.all.iter().filter_map(of_new).collect()
+        let change = relative_change(&base, &new, results[0].seed == results[1].seed);
+        let harm = change
+            .filter(|change| change.half_width.is_some() && base != new && !is_one_step(&base, &new))
+            .map(|change| Harm {
+                size: Estimate { mean: loss(&base, &new, change.mean), ..change },
+                allowed: threshold,
+            });
+        let recovery =
+            RecoveryChange::of(&base, &new, threshold).filter(|_| results[0].requirements.is_some());
+        // The metrics of runs show a harm themselves, and their only count may be undecided by chance.
+        let has_regressed = results[1].command != Command::Run && has_lost_all(&base, &new)
+            || recovery.as_ref().is_some_and(|one| one.has_regressed);
+        Some(CeilingChange {
+            study: results[1].name.clone(),
+            standing: if has_regressed {
+                Standing::Regressed
+            } else {
+                standing(&base, &new, harm, threshold)
+            },
+            is_open: base != new
+                && harm.is_none_or(|harm| harm.decision(1) != Decision::Passes)
+                && is_open(&base, &new, change, threshold)
+                || recovery.as_ref().is_some_and(|one| one.is_open),
+            base,
+            new,
+            change,
+            harm,
+            flipped: None,
+            is_refuted: false,
+            other_load: None,
+            load: None,
+            at_load: None,
+            recovery,
+        })
     }
 
-    /// The topology, with the values of a sweep.
-    pub(super) fn label(&self) -> String {
-        let SavedCeiling { topology, combination, .. } = &self.new;
-        if combination.is_empty() { topology.clone() } else { format!("{topology} ({combination})") }
-    }
-
-    /// Such as `hub: 69 → 34 agents (−50 ± 1 %): regressed`.
-    pub(super) fn sentence(&self) -> String {
-        let (before, after, unit) = (self.base.text(), self.new.text(), &self.new.unit);
-        let verb = if self.new.is_needed { "needs " } else { "" };
-        let change = self.change.filter(|change| change.mean != 0.0).map(|change| {
-            let interval =
-                change.half_width.map(|half_width| format!(" ± {}", Notation::Percent.number(half_width, 1)));
-            format!(" ({}{})", Notation::Percent.signed(change.mean), interval.unwrap_or_default())
-        });
-        let values = match change {
-            None if before == after && self.new.ceiling.is_none() => format!("{after} {unit} in both"),
-            None if before == after => format!("{after} {unit}, unchanged"),
-            change => format!("{before} → {after} {unit}{}", change.unwrap_or_default()),
-        };
-        let flipped = self.flipped.map_or_else(String::new, |load| {
-            let state =
-                if self.new.unsupported.contains(&load) { "supported" } else { "shown to be supported" };
-            format!("; {} {unit} no longer {state}", number(load))
-        });
-        let harm = self.harm.as_ref().map_or_else(String::new, |(load, change)| {
-            let size = match change.ratio() {
-                ratio if ratio.is_finite() => Notation::Percent.signed(ratio),
-                _ => "above zero".to_owned(),
-            };
-            format!("; at {} {unit}, {} {size}", number(*load), change.metric.spoken())
-        });
-        let recovery = self.recovery.as_ref().map(|one| format!("; {}", one.clause)).unwrap_or_default();
-        let standing = match self.standing {
-            Standing::Regressed => ": regressed".to_owned(),
-            Standing::Unproven => format!(": fails, undecided; {}", self.settling()),
-            _ if self.is_open => ": inconclusive".to_owned(),
-            Standing::Within | Standing::Identical => String::new(),
-        };
-        format!(
-            "{}: {verb}{values}{}{flipped}{harm}{recovery}{standing}",
-            self.label(),
-            self.work().unwrap_or_default()
-        )
-    }
-
-    /// The change of the throughput at the ceiling, if the ceiling itself does not show it.
-    fn work(&self) -> Option<String> {
-        let (of_load, of_work) = (self.change?.mean, throughput_change(&self.base, &self.new)?);
-        let amount = match of_work {
-            _ if of_work.abs() < SAME_WORK_RATIO => "as many".to_owned(),
-            ..0.0 => format!("{} fewer", Notation::Percent.number(-of_work, 2)),
-            _ => format!("{} more", Notation::Percent.number(of_work, 2)),
-        };
-        ((of_load - of_work).abs() > OTHER_WORK_RATIO).then(|| format!(", which complete {amount} tasks"))
-    }
-
-    /// Says how many replicates would narrow the interval until it excludes "no change".
-    fn settling(&self) -> String {
-        if let Some(count) = self.harm.as_ref().and_then(|(_, change)| change.replicates_needed) {
-            return format!("{} would settle it", replicates(count));
+    /// Judges the loads that the baseline supports. The runs of the comparison replace the stored verdict at the `common` load.
+    pub(super) fn judge_loads(&mut self, common: Option<&CommonLoad>) {
+        let simulated = common.and_then(|load| load.value.zip(load.supports));
+        let verdict_at =
+            |load: f64| simulated.filter(|(value, _)| *value == load).map(|(_, supports)| supports[1]);
+        let supported =
+            self.base.supported.iter().copied().filter(|load| verdict_at(*load) != Some(Support::Supported));
+        let mut lost = supported
+            .filter(|load| self.new.unsupported.contains(load) || self.new.unconfirmed.contains(load));
+        let of_stored =
+            lost.clone().find(|load| self.new.unsupported.contains(load) && verdict_at(*load).is_none());
+        let of_common =
+            simulated.filter(|(_, supports)| *supports == [Support::Supported, Support::Unsupported]);
+        let refuted = of_stored.or(of_common.map(|(value, _)| value));
+        self.flipped = refuted.or(lost.next());
+        self.is_refuted = refuted.is_some();
+        // Faster agents are more load, so that count is not the load that the baseline has supported.
+        if self.flipped.is_some() && !self.has_fewer_but_faster_agents() {
+            self.is_open = true;
+            self.standing =
+                self.standing.max(if self.is_refuted { Standing::Regressed } else { Standing::Within });
         }
-        if self.flipped.is_some() {
-            return "the answer of `run` says what would settle it".to_owned();
+    }
+
+    /// Judges new results that support none of their own loads, which are others than those of the baseline.
+    pub(super) fn judge_other_loads(&mut self, fails: bool) {
+        if self.flipped.is_none() && !self.base.supported.is_empty() && self.new.supported.is_empty() {
+            let is_other =
+                |load: &f64| !self.base.supported.contains(load) && !self.base.unsupported.contains(load);
+            self.other_load = self.new.unsupported.iter().copied().find(is_other);
         }
-        let factor =
-            self.change.and_then(|change| Some(change.half_width? / change.mean.abs())).unwrap_or(1.0);
-        let count = (factor * factor * self.new.crossings.len().max(2) as f64).ceil() as u64 + 1;
-        format!("a smaller `ceiling.precision` with about {} would settle it", replicates(count))
+        if self.other_load.is_some() {
+            self.is_open = true;
+            self.standing = self.standing.max(if fails { Standing::Regressed } else { Standing::Within });
+        }
+    }
+
+    fn has_fewer_but_faster_agents(&self) -> bool {
+        let fall = self.change.filter(|change| -change.mean > change.half_width.unwrap_or(0.0));
+        self.base.variable == Variable::Count
+            && fall.is_some_and(|change| are_faster(&self.base, &self.new, -change.mean))
+    }
+
+    /// The mean latencies at both ceilings, if clearly more agents complete no more work. Their tasks are then slower.
+    pub(super) fn latencies_of_slower_tasks(&self, threshold: f64) -> Option<[f64; 2]> {
+        let gain = throughput_change(&self.base, &self.new)?;
+        let latencies_s = [self.base.work.latency_s?, self.new.work.latency_s?];
+        (gain <= threshold && self.change?.mean - gain > 2.0 * threshold).then_some(latencies_s)
+    }
+
+    /// The standing of the ceiling together with that of the changes at a load.
+    pub(super) fn worst_standing(&self) -> Standing {
+        self.at_load.iter().map(|at_load| at_load.standing).fold(self.standing, Standing::max)
     }
 }
 
 /// Replicates with the same seed have the same work, so their crossings are paired.
 fn relative_change(base: &SavedCeiling, new: &SavedCeiling, is_paired: bool) -> Option<Estimate> {
-    let (before, after) = (base.ceiling.filter(|ceiling| *ceiling > 0.0)?, new.ceiling?);
+    let (before, after) = (base.searched().filter(|ceiling| *ceiling > 0.0)?, new.searched()?);
     let pairs: Vec<(f64, f64)> = new.crossings.iter().copied().zip(base.crossings.iter().copied()).collect();
     let paired = Estimate::of_ratio(&pairs).filter(|_| is_paired).and_then(|ratio| ratio.half_width);
     let unpaired = base
@@ -162,7 +167,8 @@ fn relative_change(base: &SavedCeiling, new: &SavedCeiling, is_paired: bool) -> 
         .zip(new.half_width)
         .map(|(one, other)| libm::hypot(one * after / before, other) / before);
     let half_width = paired.into_iter().chain(unpaired).reduce(f64::min);
-    Some(Estimate { half_width, ..Estimate::of(&[after / before - 1.0])? })
+    let count = if pairs.is_empty() { PLAN_REPLICATE_COUNT } else { pairs.len() };
+    Some(Estimate { mean: after / before - 1.0, half_width, count })
 }
 
 fn throughput_change(base: &SavedCeiling, new: &SavedCeiling) -> Option<f64> {
@@ -176,26 +182,49 @@ fn throughput_change(base: &SavedCeiling, new: &SavedCeiling) -> Option<f64> {
 fn loss(base: &SavedCeiling, new: &SavedCeiling, change: f64) -> f64 {
     let of_load = if new.is_needed { change } else { -change };
     let Some(of_work) = throughput_change(base, new).map(|change| -change) else { return of_load };
-    let speed = base.work.latency_s.zip(new.work.latency_s).map(|(before, after)| 1.0 - after / before);
     // Only fewer agents or slower tasks can lower the throughput. The rest is noise of the search's short runs.
-    let of_work = speed.map_or(of_work, |speed| of_work.min(of_load + (-speed).max(0.0)));
-    if speed >= Some(EXPLAINED_RATIO * of_load) { of_work } else { of_work.max(of_load) }
+    let of_work = saved_time(base, new).map_or(of_work, |saved| of_work.min(of_load + (-saved).max(0.0)));
+    if are_faster(base, new, of_load) { of_work } else { of_work.max(of_load) }
 }
 
-fn standing(base: &SavedCeiling, new: &SavedCeiling, change: Option<Estimate>, threshold: f64) -> Standing {
-    match (change, base.ceiling.or(base.holds_at), new.ceiling.or(new.breaks_at)) {
+/// Whether faster tasks explain that the agents have fallen by the fraction `fall`.
+fn are_faster(base: &SavedCeiling, new: &SavedCeiling, fall: f64) -> bool {
+    saved_time(base, new) >= Some(EXPLAINED_RATIO * fall)
+}
+
+/// The fraction by which the latency at the ceiling has fallen.
+fn saved_time(base: &SavedCeiling, new: &SavedCeiling) -> Option<f64> {
+    Some(1.0 - new.work.latency_s? / base.work.latency_s?)
+}
+
+fn standing(base: &SavedCeiling, new: &SavedCeiling, harm: Option<Harm>, threshold: f64) -> Standing {
+    let exceeds = |ends: Option<(f64, f64)>, allowed| {
+        ends.is_some_and(|(before, after)| loss(base, new, after / before - 1.0) > allowed)
+    };
+    match harm {
         _ if base == new => Standing::Identical,
-        (Some(change), ..) => match loss(base, new, change.mean) {
-            loss if loss <= threshold => Standing::Within,
-            loss if change.half_width >= Some(loss) => Standing::Unproven,
-            _ => Standing::Regressed,
-        },
-        // Without an estimate, only the bounds can show a loss.
-        (None, Some(before), Some(after)) if loss(base, new, after / before - 1.0) > threshold => {
+        _ if is_one_step(base, new) => Standing::Within,
+        Some(harm) if !harm.is_likely() => Standing::Within,
+        Some(harm) if harm.size.half_width >= Some(harm.size.mean) => Standing::Unproven,
+        Some(_) => Standing::Regressed,
+        // Without an interval, the bounds or a large change can show a loss.
+        None if exceeds(
+            base.searched().or(base.holds_at).zip(new.searched().or(new.breaks_at)),
+            threshold,
+        ) || exceeds(base.ceiling.zip(new.ceiling), threshold + INTERPOLATED_ERROR_RATIO) =>
+        {
             Standing::Regressed
         }
-        (None, ..) => Standing::Within,
+        None => Standing::Within,
     }
+}
+
+/// Whether a need has moved from one whole number to the next. The smallest change can cause that, so the metrics decide.
+fn is_one_step(base: &SavedCeiling, new: &SavedCeiling) -> bool {
+    let is_step = |(before, after): (f64, f64)| before >= STEP_COUNT_MIN && after == before + 1.0;
+    base.is_needed
+        && base.variable == Variable::Count
+        && base.searched().zip(new.searched()).is_some_and(is_step)
 }
 
 /// Whether no load is known to work any more, although none has been refuted.
@@ -211,34 +240,10 @@ fn is_open(base: &SavedCeiling, new: &SavedCeiling, change: Option<Estimate>, th
     }
     let bounds = |one: &SavedCeiling| (one.ceiling, one.holds_at, one.breaks_at);
     let has_end = new.ceiling.or(new.breaks_at).is_some();
-    let may_have_fallen = match (base.ceiling.or(base.breaks_at), new.ceiling.or(new.holds_at)) {
+    let may_have_fallen = match (base.searched().or(base.breaks_at), new.searched().or(new.holds_at)) {
         (Some(best), Some(worst)) => loss(base, new, worst / best - 1.0) > threshold,
         (None, _) => has_end,
         (Some(_), None) => true,
     };
     base.ceiling.or(base.holds_at).is_some() && bounds(base) != bounds(new) && may_have_fallen
-}
-
-impl SavedCeiling {
-    /// The ceiling, or what bounds it.
-    fn text(&self) -> String {
-        let (good, bad) = if self.is_needed { ("or fewer", "more than") } else { ("or more", "fewer than") };
-        let good = if self.is_projected { "or more (projected)" } else { good };
-        match (self.ceiling, self.holds_at, self.breaks_at) {
-            (Some(ceiling), ..) if matches!(&*self.unit, "agents" | "users") && ceiling >= 10.0 => {
-                number(if self.is_needed { ceiling.ceil() } else { ceiling.floor() })
-            }
-            (Some(ceiling), ..) => number(ceiling),
-            (None, Some(holds_at), Some(breaks_at)) => {
-                format!("{} to {}", number(holds_at.min(breaks_at)), number(holds_at.max(breaks_at)))
-            }
-            (None, Some(holds_at), None) => format!("{} {good}", number(holds_at)),
-            (None, None, Some(breaks_at)) => format!("{bad} {}", number(breaks_at)),
-            (None, None, None) => "an unknown number of".to_owned(),
-        }
-    }
-}
-
-fn number(value: f64) -> String {
-    with_separators(&if value.fract() == 0.0 { value.to_string() } else { significant(value, 3) })
 }

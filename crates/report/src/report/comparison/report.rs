@@ -1,6 +1,8 @@
 //! A whole comparison in each of its forms: the ceilings first, and then the metrics of the runs.
 
-use ceiling_numbers::counted;
+mod of_pairs;
+
+use ceiling_numbers::{counted, counted_as, significant};
 use ceiling_study::analysis::{Comparison, ComparisonVerdict, Gate, Standing};
 use serde_json::{Value, json};
 
@@ -9,9 +11,9 @@ use super::ceiling_change::CeilingChange;
 use super::json::{document, name};
 use super::markdown::{changes_markdown, mark};
 use super::question::Questions;
-use super::saved_ceilings::SavedCeilings;
+use super::settling::Spent;
 use super::table::changes_table;
-use super::{comparison_table, junit, sentences};
+use super::{junit, sentences};
 use crate::report::junit::{Case, CaseOutcome, Suite, report};
 use crate::report::markdown_text::{escaped, truncated};
 use crate::report::{Annotation, Severity};
@@ -27,47 +29,28 @@ const UNRECORDED: &str =
 pub struct ComparisonReport {
     /// The ceilings and verdicts.
     ceilings: Vec<CeilingChange>,
-    /// The metrics of the runs. The results of `find` and `plan` have none.
+    /// The metrics of the stored and the simulated runs, if there are any.
     pub metrics: Option<Comparison>,
     /// The number of ceilings in a baseline without runs that the new results must have, but lack.
     lacking_count: usize,
     /// How the questions of each pair of results relate.
     questions: Vec<Questions>,
+    /// What has been simulated for all pairs of results.
+    spent: Spent,
+    /// Why nothing could be simulated for some of them.
+    obstacles: Vec<String>,
+    /// Whether a topology may have changed, but has not been compared at a common load.
+    lacks_load: bool,
     gate: Gate,
     /// Whether the user has accepted the changes, so that nothing fails.
     pub is_accepted: bool,
 }
 
 impl ComparisonReport {
-    /// A comparison without ceilings.
-    pub fn new(metrics: Option<Comparison>, gate: Gate) -> ComparisonReport {
-        ComparisonReport {
-            ceilings: Vec::new(),
-            metrics,
-            lacking_count: 0,
-            questions: Vec::new(),
-            gate,
-            is_accepted: false,
-        }
-    }
-
-    /// Compares the ceilings of one pair of results, unless they answer different questions.
-    pub fn add_ceilings(&mut self, base: &SavedCeilings, new: &SavedCeilings) {
-        let questions = Questions::of(base, new);
-        if !matches!(questions, Questions::Different(_)) {
-            let changes = CeilingChange::all(base, new, &self.gate);
-            // Runs report their missing cells themselves.
-            if !(self.gate.allows_missing || (base.has_runs && self.metrics.is_some())) {
-                self.lacking_count += base.topologies().count().saturating_sub(changes.len());
-            }
-            self.ceilings.extend(changes);
-        }
-        self.questions.push(questions);
-    }
-
     /// The worst verdict.
     pub fn verdict(&self) -> ComparisonVerdict {
-        let of_ceilings = self.ceilings.iter().map(|change| match change.standing {
+        let of_ceilings = self.ceilings.iter().map(|change| match change.worst_standing() {
+            Standing::Identical if self.lacks_load => ComparisonVerdict::Within,
             Standing::Identical => ComparisonVerdict::Identical,
             Standing::Within => ComparisonVerdict::Within,
             Standing::Unproven | Standing::Regressed => ComparisonVerdict::Regressed,
@@ -83,6 +66,11 @@ impl ComparisonReport {
         worst.map_or(ComparisonVerdict::NoBaseline, |worst| worst.max(least))
     }
 
+    /// Whether the user has chosen metrics, but there are no runs because nothing could be simulated.
+    pub fn lacks_chosen_metrics(&self) -> bool {
+        !self.gate.has_default_metrics() && self.metrics.is_none() && !self.obstacles.is_empty()
+    }
+
     /// The first pair of requirements that differ, as a clause.
     pub fn other_question(&self) -> Option<&str> {
         self.questions.iter().find_map(|questions| match questions {
@@ -96,7 +84,7 @@ impl ComparisonReport {
         let own = match (self.verdict_of_metrics(), self.verdict()) {
             (Some(metrics), _) => sentences::verdict(metrics),
             (_, ComparisonVerdict::Regressed) => {
-                format!("regressed: {}", counted(self.regressed().count(), "ceiling"))
+                format!("regressed: {}", counted_as(self.regressed().count(), "topology", "topologies"))
             }
             (_, ComparisonVerdict::Incomplete | ComparisonVerdict::NoBaseline)
                 if self.other_question().is_some() =>
@@ -110,8 +98,14 @@ impl ComparisonReport {
             (_, ComparisonVerdict::Within) if self.other_question().is_some() => {
                 "passed, but the ceilings were not compared".to_owned()
             }
+            (_, ComparisonVerdict::Within) if self.lacks_load => {
+                format!(
+                    "{}: latency, losses and cost were not compared at a common load",
+                    sentences::INCONCLUSIVE
+                )
+            }
             (_, ComparisonVerdict::Within) if self.is_open() => {
-                format!("{}: the results cannot rule out that a ceiling has fallen", sentences::INCONCLUSIVE)
+                format!("{}: the results cannot rule out a regression", sentences::INCONCLUSIVE)
             }
             (_, ComparisonVerdict::Within) => "no regression".to_owned(),
             (_, ComparisonVerdict::Identical) => "identical".to_owned(),
@@ -121,7 +115,7 @@ impl ComparisonReport {
 
     /// The metrics, if their verdict is that of the whole.
     fn verdict_of_metrics(&self) -> Option<&Comparison> {
-        let has_doubt = self.is_open() || self.other_question().is_some();
+        let has_doubt = self.is_open() || self.lacks_load || self.other_question().is_some();
         let hides_doubt = self.verdict() == ComparisonVerdict::Within && has_doubt;
         self.metrics.as_ref().filter(|metrics| metrics.verdict() == self.verdict() && !hides_doubt)
     }
@@ -136,14 +130,38 @@ impl ComparisonReport {
     }
 
     fn regressed(&self) -> impl Iterator<Item = &CeilingChange> {
-        self.ceilings.iter().filter(|change| change.standing >= Standing::Unproven)
+        self.ceilings.iter().filter(|change| self.fails(change))
+    }
+
+    /// Whether a topology fails for a reason that no cell reports.
+    fn fails(&self, change: &CeilingChange) -> bool {
+        let has_cells =
+            self.metrics.as_ref().is_some_and(|metrics| metrics.verdict() == ComparisonVerdict::Regressed);
+        (if has_cells { change.standing } else { change.worst_standing() }) >= Standing::Unproven
+    }
+
+    /// Says what was simulated, and why nothing could be.
+    fn notes(&self) -> Vec<String> {
+        let Spent { pair_count, search_count, event_count, event_count_max } = self.spent;
+        let [events, budget] = [event_count, event_count_max].map(|count| significant(count / 1e6, 2));
+        let pairs = counted_as(pair_count as usize, "pair of runs", "pairs of runs");
+        let searches = counted_as(search_count as usize, "search", "searches");
+        let work = if search_count > 0 { format!("{pairs} and {searches}") } else { pairs };
+        let spent = (event_count > 0.0).then(|| {
+            format!("simulated {work}, with {events} million events of a budget of {budget} million")
+        });
+        let obstacles = self
+            .obstacles
+            .iter()
+            .map(|why| format!("judged only what is stored, and cannot simulate: {why}"));
+        spent.into_iter().chain(obstacles).collect()
     }
 
     /// A line for each ceiling, the worst first, and the notes on their questions.
     fn lines(&self) -> Vec<String> {
         let has_studies = self.ceilings.iter().any(|change| change.study != self.ceilings[0].study);
         let mut all: Vec<&CeilingChange> = self.ceilings.iter().collect();
-        all.sort_by_key(|change| std::cmp::Reverse(change.standing));
+        all.sort_by_key(|change| std::cmp::Reverse((change.worst_standing(), change.is_open)));
         let line = |change: &&CeilingChange| {
             if has_studies { format!("{}: {}", change.study, change.sentence()) } else { change.sentence() }
         };
@@ -157,26 +175,17 @@ impl ComparisonReport {
     /// The text for the terminal.
     pub fn text(&self) -> String {
         let lines: String = self.lines().into_iter().map(|line| line + "\n").collect();
-        match &self.metrics {
-            Some(metrics) if self.verdict_of_metrics().is_some() => {
-                format!("{lines}{}\n{}", self.sentence(), changes_table(metrics))
-            }
-            Some(metrics) => {
-                format!(
-                    "{lines}{}\n\nMetrics, without the ceilings:\n{}",
-                    self.sentence(),
-                    comparison_table(metrics)
-                )
-            }
-            None => format!("{lines}{}\n", self.sentence()),
-        }
+        let table = self.metrics.as_ref().map(changes_table).unwrap_or_default();
+        let notes: String = self.notes().into_iter().map(|note| note + "\n").collect();
+        format!("{lines}{}\n{table}{notes}", self.sentence())
     }
 
     /// Markdown of at most `bytes_max` bytes.
     pub fn markdown(&self, bytes_max: usize) -> String {
         let mark = if self.is_overruled() { "⚠️" } else { mark(self.verdict()) };
         let head = format!("### {mark} ceiling: {}\n", escaped(&self.sentence()));
-        let lines: Vec<String> = self.lines().iter().map(|line| format!("- {}\n", escaped(line))).collect();
+        let lines: Vec<String> =
+            self.lines().iter().chain(&self.notes()).map(|line| format!("- {}\n", escaped(line))).collect();
         let lines = truncated(&lines, bytes_max / 4, "ceiling");
         let head = if lines.is_empty() { head } else { format!("{head}\n{lines}") };
         let metrics = self
@@ -190,11 +199,9 @@ impl ComparisonReport {
     pub fn junit(&self) -> String {
         let case = |change: &CeilingChange| Case {
             name: format!("{}: {}", change.study, change.label()),
-            outcome: match change.standing {
-                Standing::Unproven | Standing::Regressed => {
-                    CaseOutcome::Failed("regression", vec![change.sentence()])
-                }
-                _ => CaseOutcome::Passed,
+            outcome: match self.fails(change) {
+                true => CaseOutcome::Failed("regression", vec![change.sentence()]),
+                false => CaseOutcome::Passed,
             },
         };
         let mut cases: Vec<Case> = self.ceilings.iter().map(case).collect();
@@ -226,12 +233,13 @@ impl ComparisonReport {
             json!({
                 "study": change.study,
                 "sentence": change.sentence(),
-                "regressed": change.standing >= Standing::Unproven,
+                "regressed": change.worst_standing() >= Standing::Unproven,
                 "change": change.change.map(|change| change.mean),
                 "half_width": change.change.and_then(|change| change.half_width),
                 "no_longer_supported": change.flipped,
                 "baseline": change.base,
                 "new": change.new,
+                "common_load": change.load,
             })
         };
         document["verdict"] = name(self.verdict()).into();
@@ -239,6 +247,13 @@ impl ComparisonReport {
         document["accepted"] = self.is_overruled().into();
         document["other_question"] = self.other_question().into();
         document["ceilings"] = self.ceilings.iter().map(of_change).collect::<Value>();
+        document["simulated"] = json!({
+            "pairs": self.spent.pair_count,
+            "searches": self.spent.search_count,
+            "events": self.spent.event_count as u64,
+            "events_max": self.spent.event_count_max as u64,
+            "obstacles": self.obstacles,
+        });
         serde_json::to_string_pretty(&document).expect("numbers and names can be written as JSON") + "\n"
     }
 

@@ -9,7 +9,7 @@ use ceiling_study::analysis::{
 };
 use ceiling_wording::notation::Notation;
 
-use super::sentences::{cell_label, replicates};
+use super::sentences::{LIKELY, cell_label};
 
 /// A change in a cell.
 pub(super) struct Row<'a> {
@@ -94,7 +94,9 @@ impl Row<'_> {
     /// The baseline value and the new value.
     pub(super) fn values(&self) -> [String; 2] {
         match self.changed {
-            Changed::Metric(change) => [change.base, change.new].map(|value| number(change.metric, value)),
+            Changed::Metric(change) => {
+                [change.base, change.new].map(|value| number(change.metric, value, DIGITS))
+            }
             Changed::ValueCount(one_sided) => [0, 1].map(|side| mean_or_count(one_sided, side, self.cell)),
             Changed::Status => self.cell.statuses.map(|status| status.name().replace('_', " ")),
         }
@@ -111,10 +113,7 @@ impl Row<'_> {
     /// The text of the verdict column.
     pub(super) fn judgement(&self) -> String {
         match (self.standing(), self.changed) {
-            (Standing::Unproven, Changed::Metric(Change { replicates_needed: Some(count), .. })) => {
-                format!("fails, undecided: try {}", replicates(*count))
-            }
-            (Standing::Unproven, _) => "fails, undecided".to_owned(),
+            (Standing::Unproven, _) => LIKELY.to_owned(),
             (Standing::Within, Changed::Metric(change)) if change.is_open() => "inconclusive".to_owned(),
             (Standing::Regressed, Changed::ValueCount(OneSided { figure_counts: [_, 0], .. })) => {
                 "regressed: no longer has a value".to_owned()
@@ -149,23 +148,23 @@ pub(super) fn verdict_name(verdict: ComparisonVerdict) -> &'static str {
 /// Significant digits of a metric value: enough to show a change of 1 %.
 const DIGITS: usize = 4;
 
-fn number(metric: MetricKey, value: f64) -> String {
+pub(super) fn number(metric: MetricKey, value: f64, digits: usize) -> String {
     match metric.unit() {
-        "s" => Notation::Seconds.number(value, DIGITS),
-        "1/s" => format!("{} /s", ceiling_numbers::significant(value, DIGITS)),
+        "s" => Notation::Seconds.number(value, digits),
+        "1/s" => format!("{} /s", ceiling_numbers::significant(value, digits)),
         "currency" => price(value),
-        "B" => format!("{} B", Notation::Plain.number(value, DIGITS)),
+        "B" => format!("{} B", Notation::Plain.number(value, digits)),
         _ if metric != MetricKey::LoadImbalance && metric.name().contains("_ratio") => {
-            Notation::Percent.number(value, DIGITS)
+            Notation::Percent.number(value, digits)
         }
-        _ => Notation::Plain.number(value, DIGITS),
+        _ => Notation::Plain.number(value, digits),
     }
 }
 
 /// The mean of a metric on one side, or the number of runs with a value if some runs have none.
 fn mean_or_count(one_sided: &OneSided, side: usize, cell: &CellComparison) -> String {
     match (one_sided.figure_counts[side], one_sided.means[side]) {
-        (count, Some(mean)) if count == cell.replicate_count => number(one_sided.metric, mean),
+        (count, Some(mean)) if count == cell.replicate_count => number(one_sided.metric, mean, DIGITS),
         (0, _) => "no value".to_owned(),
         (count, _) => format!("in {count} of {} runs", cell.replicate_count),
     }
@@ -199,10 +198,10 @@ mod tests {
     #[test]
     fn values_are_formatted_in_the_unit_of_their_metric() {
         let formatted = [
-            number(MetricKey::TaskLatencyP99, 0.012_345),
-            number(MetricKey::Throughput, 12.0),
-            number(MetricKey::HubCpu, 0.8123),
-            number(MetricKey::LoadImbalance, 1.5),
+            number(MetricKey::TaskLatencyP99, 0.012_345, DIGITS),
+            number(MetricKey::Throughput, 12.0, DIGITS),
+            number(MetricKey::HubCpu, 0.8123, DIGITS),
+            number(MetricKey::LoadImbalance, 1.5, DIGITS),
         ];
         assert_eq!(formatted, ["12.35 ms", "12.00 /s", "81.23 %", "1.500"]);
     }

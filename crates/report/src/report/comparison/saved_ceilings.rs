@@ -1,17 +1,17 @@
-//! The ceilings and verdicts of saved results: how `run` writes them, and how those of `run`, `find` and `plan` are read.
+//! The ceilings and verdicts of saved results, and how `run` writes them.
 
-use std::collections::BTreeMap;
-use std::fs;
-use std::path::{Path, PathBuf};
+mod read;
 
+use std::path::PathBuf;
+
+use ceiling_scenario::{Loaded, VariedKey};
 use ceiling_study::judge::Support;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
+pub use self::read::saved_ceilings;
+use super::saved_scenario::SavedScenario;
 use super::saved_work::SavedWork;
-use crate::report::manifest::{HASHED, MANIFEST, RUNS_MANIFEST};
-use crate::report::recorded::{DAMAGED, is_hash_of, text};
-use crate::report::{ResultsError, SweepStudy, spreadsheet_text};
+use crate::report::SweepStudy;
 
 /// The key of the ceilings in the manifest of `ceiling run`.
 pub(crate) const CEILINGS_KEY: &str = "ceilings";
@@ -41,6 +41,11 @@ pub(crate) struct SavedCeiling {
     pub(super) half_width: Option<f64>,
     pub(super) holds_at: Option<f64>,
     pub(super) breaks_at: Option<f64>,
+    /// Whether `ceiling` lies between two agent counts without a search. It then has two digits, and no interval.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_interpolated: bool,
+    #[serde(skip)]
+    pub(super) variable: Variable,
     /// Whether `holds_at` was not simulated.
     #[serde(skip)]
     pub(super) is_projected: bool,
@@ -50,7 +55,7 @@ pub(crate) struct SavedCeiling {
     /// The loads with the verdict "yes", and those with "no".
     pub(super) supported: Vec<f64>,
     pub(super) unsupported: Vec<f64>,
-    /// The loads at which "unknown" fails: the target of a plan, or runs that are in doubt or whose mean violates a
+    /// The loads at which "unknown" matters: the target of a plan, or runs that are in doubt or whose mean violates a
     /// requirement.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) unconfirmed: Vec<f64>,
@@ -58,13 +63,45 @@ pub(crate) struct SavedCeiling {
     pub(super) work: SavedWork,
 }
 
+/// What the loads of a ceiling are values of.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Variable {
+    /// The agents or users.
+    #[default]
+    Count,
+    /// The requests per second in the peak phase, as in a plan.
+    PeakRate,
+    /// The key of the total arrival rate.
+    RateKey,
+    /// Any other key.
+    Setting,
+}
+
+/// The command that has written a result.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Command {
+    #[default]
+    Run,
+    Find,
+    Plan,
+}
+
 /// The ceilings of one result directory.
 #[derive(Clone, Debug, Default)]
 pub struct SavedCeilings {
     /// The name of the scenario or, among several results, of the directory.
     pub name: String,
-    /// Whether the directory also has the runs of `ceiling run`.
-    pub has_runs: bool,
+    pub(super) folder: PathBuf,
+    pub(super) command: Command,
+    pub(super) scenario: Option<SavedScenario>,
+    /// The name in the scenario of the only topology, if it is compared under another.
+    pub(super) selected: Option<String>,
+    /// Today's agents of a plan.
+    pub(super) agent_count: Option<u32>,
+    /// The events of a search or a plan.
+    pub(super) event_count: u64,
+    /// Whether a plan rests on measurements instead of runs.
+    pub(super) is_measured: bool,
     pub(super) seed: Option<u64>,
     /// The question that the ceilings answer. Results of version 0.3.0 and earlier lack it.
     pub(super) requirements: Option<Vec<String>>,
@@ -95,8 +132,9 @@ impl SweepStudy<'_> {
                     topology: study.loaded.scenario.topologies[topology].name.clone(),
                     unit: study.size_noun().to_owned(),
                     is_needed: !sizes.grows,
-                    // An interpolated ceiling has two digits and no interval, so it cannot show a change of a few percent.
-                    ceiling: bounds.value.filter(|_| sizes.found.is_some()),
+                    ceiling: bounds.value,
+                    is_interpolated: bounds.value.is_some() && sizes.found.is_none(),
+                    variable: Variable::Count,
                     half_width: bounds.half_width,
                     holds_at: bounds.holds_at,
                     breaks_at: bounds.breaks_at,
@@ -104,11 +142,7 @@ impl SweepStudy<'_> {
                     supported: with(Support::Supported),
                     unsupported: with(Support::Unsupported),
                     unconfirmed: with(Support::Unknown),
-                    work: sizes
-                        .found
-                        .map(|found| SavedWork::at_ceiling(found, &study.loaded.scenario))
-                        .unwrap_or_default()
-                        .with_recovery(sizes.basis),
+                    work: SavedWork::of_sizes(&sizes, &study.loaded.scenario),
                 });
             }
             index += 1;
@@ -117,128 +151,62 @@ impl SweepStudy<'_> {
     }
 }
 
+impl SavedCeiling {
+    /// The ceiling, if a search has estimated it.
+    pub(super) fn searched(&self) -> Option<f64> {
+        self.ceiling.filter(|_| !self.is_interpolated)
+    }
+
+    /// Whether both are about the same topology and combination.
+    pub(super) fn has_subject_of(&self, other: &SavedCeiling) -> bool {
+        (&self.topology, &self.combination) == (&other.topology, &other.combination)
+    }
+
+    /// Whether the loads of both can be compared. The commands may call the same count agents or users.
+    pub(super) fn has_unit_of(&self, other: &SavedCeiling) -> bool {
+        self.unit == other.unit || [self.variable, other.variable] == [Variable::Count; 2]
+    }
+}
+
+impl Variable {
+    /// The scenario's own value, if the variable is a rate.
+    pub(super) fn rate_in(self, loaded: &Loaded) -> Option<f64> {
+        let scenario = &loaded.scenario;
+        match self {
+            Variable::PeakRate => {
+                Some(scenario.workload.arrivals.rate_hz(1)? * scenario.peak_load().unwrap_or(1.0))
+            }
+            Variable::RateKey => Some(rate_key(loaded)?.value),
+            Variable::Count | Variable::Setting => None,
+        }
+    }
+
+    fn of_key(key: &str) -> Variable {
+        let varied = VariedKey { key: key.to_owned(), value: 1.0, unit: String::new(), is_whole: false };
+        match key {
+            "agents" => Variable::Count,
+            _ if varied.is_total_rate() => Variable::RateKey,
+            _ => Variable::Setting,
+        }
+    }
+}
+
+/// The key of a scenario's total arrival rate.
+pub(super) fn rate_key(loaded: &Loaded) -> Option<VariedKey> {
+    VariedKey::in_file(&loaded.file, "workload.arrivals.rate").filter(VariedKey::is_total_rate)
+}
+
 impl SavedCeilings {
     /// Keeps only one topology, under a new name.
     #[must_use]
     pub fn of_topology(mut self, topology: &str, name: &str) -> SavedCeilings {
         self.all.retain(|one| one.topology == topology);
         self.all.iter_mut().for_each(|one| name.clone_into(&mut one.topology));
-        self
+        SavedCeilings { selected: Some(topology.to_owned()), ..self }
     }
 
     /// The names of the topologies.
     pub fn topologies(&self) -> impl Iterator<Item = &str> {
         self.all.iter().map(|one| one.topology.as_str())
     }
-}
-
-/// Reads the ceilings in `folder` or, if it has none, in its subdirectories. Runs of version 0.2.0 and earlier have none.
-///
-/// # Errors
-/// Fails if a file is damaged.
-pub fn saved_ceilings(folder: &Path) -> Result<Vec<SavedCeilings>, ResultsError> {
-    if let Some(own) = of_folder(folder)? {
-        return Ok(vec![own]);
-    }
-    let mut folders: Vec<PathBuf> =
-        fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect();
-    folders.sort();
-    let mut all = Vec::new();
-    for path in folders {
-        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        if !name.starts_with('.') {
-            all.extend(of_folder(&path)?.map(|saved| SavedCeilings { name, ..saved }));
-        }
-    }
-    Ok(all)
-}
-
-fn of_folder(folder: &Path) -> Result<Option<SavedCeilings>, ResultsError> {
-    let json = |name: &str| -> Result<Value, ResultsError> {
-        let path = folder.join(name);
-        if !path.is_file() {
-            return Ok(Value::Null);
-        }
-        serde_json::from_str(&text(&path)?)
-            .map_err(|error| ResultsError::Invalid { path, what: error.to_string() })
-    };
-    let (manifest, plan) = (json(MANIFEST)?, json("plan.json")?);
-    // The runs come first, so that a search into their directory does not change what is compared.
-    let has_runs = !manifest[CEILINGS_KEY].is_null() || folder.join(RUNS_MANIFEST).is_file();
-    let (all, source) = match &manifest[HASHED]["ceilings.csv"] {
-        Value::String(_) if !has_runs => (of_search(folder, &manifest)?, manifest),
-        _ if manifest.is_null() && !plan.is_null() => (vec![of_plan(&plan)], plan),
-        _ => {
-            let manifest = if manifest[CEILINGS_KEY].is_null() { json(RUNS_MANIFEST)? } else { manifest };
-            (Vec::deserialize(&manifest[CEILINGS_KEY]).unwrap_or_default(), manifest)
-        }
-    };
-    let name = source["scenario"].as_str().unwrap_or_default().to_owned();
-    let (seed, requirements) = (source["seed"].as_u64(), Vec::deserialize(&source[REQUIREMENTS_KEY]).ok());
-    Ok((!all.is_empty()).then_some(SavedCeilings { name, has_runs, seed, requirements, all }))
-}
-
-fn of_plan(plan: &Value) -> SavedCeiling {
-    let (ceiling, text) = (&plan["ceiling"], |key: &str| plan[key].as_str().unwrap_or_default().to_owned());
-    let target =
-        |verdict: &str| Vec::from_iter(plan["target"].as_f64().filter(|_| plan["verdict"] == verdict));
-    SavedCeiling {
-        topology: text("topology"),
-        unit: text("unit"),
-        ceiling: ceiling["value"].as_f64(),
-        half_width: ceiling["upper"]
-            .as_f64()
-            .zip(ceiling["lower"].as_f64())
-            .map(|(upper, lower)| (upper - lower) / 2.0),
-        holds_at: target("yes").pop(),
-        breaks_at: target("no").pop(),
-        supported: target("yes"),
-        unsupported: target("no"),
-        unconfirmed: target("unknown"),
-        work: SavedWork::deserialize(&plan[WORK_KEY]).unwrap_or_default(),
-        ..SavedCeiling::default()
-    }
-}
-
-fn of_search(folder: &Path, manifest: &Value) -> Result<Vec<SavedCeiling>, ResultsError> {
-    let rows = |name: &str| -> Result<Vec<BTreeMap<String, String>>, ResultsError> {
-        let (path, invalid) =
-            (folder.join(name), |what: String| ResultsError::Invalid { path: folder.join(name), what });
-        let text = text(&path)?;
-        if manifest[HASHED][name].as_str().is_some_and(|hash| !is_hash_of(hash, &text)) {
-            return Err(invalid(DAMAGED.to_owned()));
-        }
-        csv::Reader::from_reader(text.as_bytes())
-            .deserialize()
-            .collect::<Result<_, _>>()
-            .map_err(|error| invalid(error.to_string()))
-    };
-    let crossings = rows("crossings.csv")?;
-    let of_row = |row: &BTreeMap<String, String>| {
-        let field = |column: &str| row.get(column).map_or("", |text| spreadsheet_text::unescaped(text));
-        // If the work fails at the reported value, that value is no ceiling.
-        let number =
-            |column: &str| field(column).parse::<f64>().ok().filter(|_| field("violation").is_empty());
-        let own = crossings.iter().filter(|crossing| crossing.get("topology") == row.get("topology"));
-        SavedCeiling {
-            combination: manifest["combination"].as_str().unwrap_or_default().to_owned(),
-            topology: field("topology").to_owned(),
-            unit: match (field("searched"), field("unit")) {
-                ("agents", "") => "agents".to_owned(),
-                ("agents", unit) => unit.to_owned(),
-                (key, unit) => format!("{unit} of {key}").trim_start().to_owned(),
-            },
-            is_needed: field("is_needed") == "true"
-                || number("breaks_at").zip(number("holds_at")).is_some_and(|(breaks, holds)| breaks < holds),
-            ceiling: number("ceiling"),
-            half_width: number("half_width"),
-            holds_at: number("holds_at"),
-            breaks_at: number("breaks_at"),
-            is_projected: number("projected_from").is_some(),
-            crossings: own.filter_map(|crossing| crossing.get("ceiling")?.parse().ok()).collect(),
-            work: SavedWork::deserialize(&manifest[WORK_KEY][field("topology")]).unwrap_or_default(),
-            ..SavedCeiling::default()
-        }
-    };
-    Ok(rows("ceilings.csv")?.iter().map(of_row).collect())
 }

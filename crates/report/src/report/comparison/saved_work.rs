@@ -8,7 +8,7 @@ use ceiling_scenario::Model;
 use ceiling_study::analysis::{Change, Gate};
 use ceiling_study::judge::{Basis, Support};
 use ceiling_study::run::{RunResult, pooled_estimate};
-use ceiling_study::search::{Evaluation, FoundCeiling};
+use ceiling_study::search::{Evaluation, FoundCeiling, SupportedSizes};
 use ceiling_wording::recovery::RecoveryRecord;
 use serde::{Deserialize, Serialize};
 
@@ -20,7 +20,7 @@ pub struct SavedWork {
     pub(super) throughput_hz: Option<f64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) latency_s: Option<f64>,
-    /// Only `find` and `plan` have it, because they save no runs.
+    /// Only `find` and `plan` have it, because they save no runs. A comparison reads it if it cannot simulate.
     #[serde(skip_serializing_if = "Option::is_none")]
     own_load: Option<OwnLoad>,
     /// The test of recovery, if there was one.
@@ -45,6 +45,20 @@ impl SavedWork {
             latency_s: found.and_then(|found| latency_s(found.best_near(found.estimate?.mean)?, scenario)),
             ..SavedWork::default()
         }
+    }
+
+    /// The work at the ceiling that `run` states. An interpolated one has the latency of the nearest supported count.
+    pub(super) fn of_sizes(sizes: &SupportedSizes<'_>, scenario: &Model) -> SavedWork {
+        let work = match (sizes.found, sizes.ceiling().and(sizes.largest())) {
+            (Some(found), _) => SavedWork::at_ceiling(found, scenario),
+            (None, Some(size)) => SavedWork {
+                throughput_hz: sizes.outlook().map(|outlook| outlook.throughput_hz),
+                latency_s: size.cell.estimate_of(MetricKey::TaskLatencyMean).map(|latency| latency.mean),
+                ..SavedWork::default()
+            },
+            (None, None) => SavedWork::default(),
+        };
+        work.with_recovery(sizes.basis)
     }
 
     /// Also has the metrics at the load that the answer is about, if the search has simulated it.
@@ -85,19 +99,23 @@ impl SavedWork {
         SavedWork { own_load: Some(OwnLoad { load, metrics }), ..SavedWork::default() }
     }
 
-    /// The worst change since `base` that fails the `gate`, with its load. Both sides must be about the same load.
-    pub(super) fn harm_since(&self, base: &SavedWork, gate: &Gate) -> Option<(f64, Change)> {
+    /// The changes since `base`, with their load. Both sides must be about the same load.
+    pub(super) fn changes_since(
+        &self,
+        base: &SavedWork,
+        gate: &Gate,
+        is_measured: bool,
+    ) -> Option<(f64, Vec<Change>)> {
         let (before, after) = (base.own_load.as_ref()?, self.own_load.as_ref()?);
         let of_metric = |metric: MetricKey| {
             let new = after.metrics.get(metric.name())?;
             let implied = is_omitted_as_zero(metric).then(|| vec![0.0; new.len()]);
             let base = before.metrics.get(metric.name()).or(implied.as_ref())?;
             let count = base.len().min(new.len());
-            gate.failing_change(metric, &base[..count], &new[..count])
+            gate.judged(metric, [&base[..count], &new[..count]], is_measured)
         };
         let changes = Gate::metrics_of_topologies().into_iter().filter_map(of_metric);
-        let worst = changes.rev().max_by_key(|change| change.standing);
-        worst.filter(|_| before.load == after.load).map(|change| (after.load, change))
+        (before.load == after.load).then(|| (after.load, changes.collect()))
     }
 }
 

@@ -3,12 +3,15 @@
 use ceiling_core::quantities::listed;
 use ceiling_numbers::{counted, counted_as, exact_percent};
 use ceiling_study::analysis::{
-    CellKey, Change, Comparison, ComparisonVerdict, Incomparable, PairedStudy, Standing, UnknownMetric,
+    CellKey, Comparison, ComparisonVerdict, Incomparable, PairedStudy, Standing, UnknownMetric,
 };
 use ceiling_wording::phrases::agents;
 
 /// The head of a verdict that passes, although a regression may hide in the noise.
 pub(super) const INCONCLUSIVE: &str = "passed, but inconclusive";
+
+/// The mark of an undecided change that fails.
+pub(super) const LIKELY: &str = "likely regressed";
 
 /// The verdict in one line.
 pub(super) fn verdict(comparison: &Comparison) -> String {
@@ -20,16 +23,17 @@ pub(super) fn verdict(comparison: &Comparison) -> String {
     let count =
         |standing: Standing| comparison.changes().filter(|change| change.standing == standing).count();
     let open_count = comparison.changes().filter(|change| change.is_open()).count();
-    let no_regression = || {
-        let line = format!("no metric worsened by more than {threshold} in {extent}");
-        match open_count {
-            0 => line,
-            _ => format!(
-                "{line}, but {} beyond that; {}",
-                counted_as(open_count, "interval reaches", "intervals reach"),
-                settling(comparison, Standing::Within)
-            ),
+    let no_regression = || match open_count {
+        0 if comparison.changes().any(|change| change.worsening() > Some(comparison.gate.increase_max)) => {
+            format!(
+                "in {extent}, each change beyond {threshold} is a gain, is tiny, or follows from a harmless one"
+            )
         }
+        0 => format!("no metric worsened by more than {threshold} in {extent}"),
+        _ => format!(
+            "{} may be worse than the {threshold} threshold in {extent}",
+            counted(open_count, "undecided change")
+        ),
     };
     match comparison.verdict() {
         ComparisonVerdict::NoBaseline => "no comparable baseline".to_owned(),
@@ -48,22 +52,17 @@ pub(super) fn verdict(comparison: &Comparison) -> String {
         ComparisonVerdict::Within => format!("no regression: {}", no_regression()),
         ComparisonVerdict::Regressed => {
             let statuses = comparison.cells().filter(|cell| cell.has_worse_status()).count();
-            let changes = count(Standing::Regressed) + count(Standing::Unproven);
+            let [changes, likely] = [Standing::Regressed, Standing::Unproven].map(count);
             let gone: usize = comparison.cells().map(|cell| cell.gone().count()).sum();
             let parts = [
                 (statuses, counted_as(statuses, "cell with a worse status", "cells with a worse status")),
                 (gone, counted_as(gone, "metric with missing values", "metrics with missing values")),
                 (changes, format!("{} worse than the {threshold} threshold", counted(changes, "change"))),
+                (likely, counted(likely, "likely regression")),
             ];
             let parts = parts.into_iter().filter(|(count, _)| *count > 0).map(|(_, part)| part);
-            let mut regressed =
+            let regressed =
                 format!("regressed: {} in {extent}", parts.collect::<Vec<String>>().join(" and "));
-            if let undecided_count @ 1.. = count(Standing::Unproven) {
-                regressed += &format!(
-                    "; {undecided_count} undecided, and {}",
-                    settling(comparison, Standing::Unproven)
-                );
-            }
             if comparison.lacking_count() > 0 && !comparison.gate.allows_missing {
                 format!("{regressed}; {}", comparison_lacking(comparison))
             } else {
@@ -71,19 +70,6 @@ pub(super) fn verdict(comparison: &Comparison) -> String {
             }
         }
     }
-}
-
-/// Says how many replicates would settle all undecided changes with this `standing`.
-fn settling(comparison: &Comparison, standing: Standing) -> String {
-    let undecided = comparison.changes().filter(|change| change.standing == standing);
-    let count = undecided.filter_map(|change| change.replicates_needed).max().unwrap_or_default();
-    format!("{} would settle it", replicates(count))
-}
-
-/// Such as `12 replicates`.
-pub(super) fn replicates(count: u64) -> String {
-    let more = if count >= Change::REPLICATE_COUNT_MAX { " or more" } else { "" };
-    format!("{}{more}", counted(count as usize, "replicate"))
 }
 
 /// States how many cells of the baseline are missing from the new results.
@@ -135,10 +121,9 @@ pub(super) fn notes(comparison: &Comparison) -> Vec<String> {
         unmeasured.map(|metric| format!("not compared: {} has no value in any cell", metric.spoken())),
     );
     if comparison.changes().any(|change| change.standing == Standing::Unproven) {
-        notes.push(
-            "undecided: the mean change exceeds the threshold, but is not statistically significant"
-                .to_owned(),
-        );
+        notes.push(format!(
+            "{LIKELY}: the change is undecided, but a harm is likely and large enough to matter"
+        ));
     }
     if comparison.cells().any(|cell| cell.replicate_count == 1 && !cell.changes.is_empty()) {
         notes.push(

@@ -4,6 +4,9 @@ use ceiling_core::metrics::{Better, MetricKey};
 use ceiling_core::random::special::{student_cdf, student_quantile};
 
 use super::gate::Gate;
+use super::harm::{
+    Decision, Harm, LIKELY_ERROR_RATIO, PAIR_COUNT_FIRST, error_ratio_of_look, margin, standard_error,
+};
 use super::holm::ERROR_RATIO;
 use crate::analysis::Estimate;
 
@@ -23,8 +26,7 @@ pub struct Change {
     pub p_value: Option<f64>,
     /// Whether the change is a regression.
     pub standing: Standing,
-    /// The number of replicates that would settle an undecided change at the observed variance. A change within the gate
-    /// is undecided if its interval reaches beyond it.
+    /// The number of replicates that would settle an undecided change at the observed variance.
     pub replicates_needed: Option<u64>,
 }
 
@@ -61,9 +63,9 @@ impl OneSided {
 pub enum Standing {
     /// There is no change.
     Identical,
-    /// The metric improved, or worsened by no more than the gate allows.
+    /// The metric improved, or is not shown to have worsened by more than the gate allows.
     Within,
-    /// The metric worsened by more than the gate allows, but the change is not statistically significant. It fails too.
+    /// The change is undecided, but a harm is likely and matters in absolute terms. It fails too.
     Unproven,
     /// The metric worsened by more than the gate allows.
     Regressed,
@@ -95,41 +97,76 @@ impl Change {
 
     /// The relative change for the worse, negative for an improvement; `None` if neither direction is better.
     pub fn worsening(&self) -> Option<f64> {
-        Some(match self.metric.better()? {
-            Better::Lower => self.ratio(),
-            Better::Higher => -self.ratio(),
-        })
+        Some(self.worse_sign()? * self.ratio())
     }
 
-    /// Whether the change passes, although its interval reaches beyond the gate.
+    /// Whether the change passes, although it is undecided.
     pub fn is_open(&self) -> bool {
         self.standing == Standing::Within && self.replicates_needed.is_some()
     }
 
-    /// Decides whether the change is a regression.
-    pub(super) fn judge(&mut self, is_significant: bool, test_count: usize, gate: &Gate) {
-        let Some(worsening) = self.worsening() else { return };
-        let worse_by = self.difference.mean.abs().copysign(worsening);
-        // An availability counts by the loss that it leaves.
-        let is_availability = self.metric == MetricKey::Availability;
-        let scale = if is_availability { 1.0 - self.base } else { self.base.abs() };
-        let allowed = (gate.increase_max * scale).max(gate.delta_min(self.metric));
-        let is_beyond = worsening > gate.increase_max || (is_availability && worse_by > allowed);
-        if is_beyond && worse_by >= gate.delta_min(self.metric) {
-            self.standing = if is_significant { Standing::Regressed } else { Standing::Unproven };
+    /// Whether the change exceeds both the threshold and its own interval, in either direction.
+    pub fn is_notable(&self, gate: &Gate) -> bool {
+        self.difference.mean.abs() > gate.allowed(self).max(self.difference.half_width.unwrap_or(0.0))
+    }
+
+    /// Applies the sequential rule. `all` has the changes of the same cell.
+    pub(super) fn decision(&self, all: &[Change], check_count: usize, gate: &Gate) -> Decision {
+        match self.harm(all, gate).map_or(Decision::Passes, |harm| harm.decision(check_count)) {
+            Decision::Fails if self.may_be_excused(all, error_ratio_of_look(check_count), gate) => {
+                Decision::Undecided
+            }
+            decision => decision,
+        }
+    }
+
+    /// Sets the standing, when no more pairs will come.
+    pub(super) fn judge(&mut self, all: &[Change], is_significant: bool, test_count: usize, gate: &Gate) {
+        let harm = self.harm(all, gate).filter(|harm| harm.decision(test_count) != Decision::Passes);
+        let Some(harm) = harm else { return };
+        let is_likely = harm.is_likely() && !self.may_be_excused(all, LIKELY_ERROR_RATIO, gate);
+        if is_likely && is_significant {
+            self.standing = Standing::Regressed;
+        } else if harm.is_beyond() {
+            if is_likely && harm.size.mean >= gate.undecided_delta_min(self.metric) {
+                self.standing = Standing::Unproven;
+            }
             // Holm's procedure has no stricter level than this.
             let error_ratio = ERROR_RATIO / test_count.max(1) as f64;
-            self.replicates_needed = (!is_significant).then(|| self.replicates_for(worse_by, error_ratio));
-        } else if self.difference.half_width.is_some_and(|noise| noise > 0.0 && worse_by + noise > allowed) {
-            self.replicates_needed = Some(self.replicates_for(allowed - worse_by, ERROR_RATIO));
+            self.replicates_needed = Some(self.replicates_for(harm.size.mean, error_ratio));
+        } else if harm.size.half_width.is_none_or(|noise| harm.size.mean + noise > harm.allowed) {
+            self.replicates_needed = Some(self.replicates_for(harm.allowed - harm.size.mean, ERROR_RATIO));
         }
+    }
+
+    /// Returns `None` if the change cannot harm anybody.
+    fn harm(&self, all: &[Change], gate: &Gate) -> Option<Harm> {
+        if self.standing == Standing::Identical || gate.excuses(self, all) {
+            return None;
+        }
+        let mean = self.worse_sign()? * self.difference.mean - gate.due_to_throughput(self, all);
+        Some(Harm { size: Estimate { mean, ..self.difference }, allowed: gate.allowed(self) })
+    }
+
+    /// Whether the gate would excuse the change if `all` changes were at the better end of their intervals.
+    fn may_be_excused(&self, all: &[Change], error_ratio: f64, gate: &Gate) -> bool {
+        let mut at_best = all.to_vec();
+        for one in &mut at_best {
+            one.difference.mean -= one.worse_sign().unwrap_or(0.0) * margin(one.difference, error_ratio);
+        }
+        gate.excuses(self, &at_best)
+    }
+
+    /// The sign of a change for the worse.
+    fn worse_sign(&self) -> Option<f64> {
+        Some(if self.metric.better()? == Better::Lower { 1.0 } else { -1.0 })
     }
 
     /// The number of replicates at which the half-width at this `error_ratio` would be within `distance`, if the variance
     /// of the differences stays the same.
     fn replicates_for(&self, distance: f64, error_ratio: f64) -> u64 {
-        let deviation =
-            standard_error(&self.difference).unwrap_or(0.0) * (self.difference.count as f64).sqrt();
+        let Some(error) = standard_error(&self.difference) else { return PAIR_COUNT_FIRST.into() };
+        let deviation = error * (self.difference.count as f64).sqrt();
         let is_enough = |count: &u64| {
             let count = *count as f64;
             student_quantile(count - 1.0, 1.0 - error_ratio / 2.0) * deviation / count.sqrt() <= distance
@@ -141,12 +178,6 @@ impl Change {
         }
         enough.max(too_few + 1)
     }
-}
-
-/// Recovers the standard error of a mean from the half-width of its 95 % confidence interval.
-fn standard_error(estimate: &Estimate) -> Option<f64> {
-    let freedom = estimate.count.checked_sub(1).filter(|freedom| *freedom > 0)? as f64;
-    Some(estimate.half_width? / student_quantile(freedom, 0.975))
 }
 
 /// Returns the two-sided p-value of Student's t-test, or `None` for a single pair.

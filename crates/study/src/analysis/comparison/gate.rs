@@ -3,11 +3,17 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::Limited;
 
-use super::{Change, ComparisonVerdict, Standing};
+use super::{Change, ComparisonVerdict};
 
 /// The default of the smallest change that counts, for a loss and for a utilization.
 const LOSS_DELTA_MIN: f64 = 0.001;
 const UTILIZATION_DELTA_MIN: f64 = 0.005;
+
+/// An undecided change of a loss or a utilization matters from this multiple of its default.
+const UNDECIDED_FACTOR: f64 = 10.0;
+
+/// An undecided change of a latency matters from this size.
+const UNDECIDED_LATENCY_S: f64 = 0.1;
 
 /// A part of the latency counts if the whole worsens by this fraction of the threshold.
 const NOTICED_RATIO: f64 = 0.2;
@@ -57,7 +63,7 @@ impl Gate {
     }
 
     /// Whether the metrics are one of the default sets, and not the user's choice.
-    pub(super) fn has_default_metrics(&self) -> bool {
+    pub fn has_default_metrics(&self) -> bool {
         [Gate::HEADLINE.to_vec(), Gate::usual_metrics(), Gate::metrics_of_topologies()]
             .contains(&self.metrics)
     }
@@ -69,12 +75,46 @@ impl Gate {
 
     /// The smallest changes that count among the default metrics. A fraction near zero changes by any factor by chance.
     pub fn usual_deltas() -> Vec<(MetricKey, f64)> {
-        let delta = |metric: MetricKey| match metric {
-            _ if metric.is_loss() || metric == MetricKey::Availability => Some((metric, LOSS_DELTA_MIN)),
-            _ if Limited::Metric(metric).is_busy_share() => Some((metric, UTILIZATION_DELTA_MIN)),
+        Gate::usual_metrics().into_iter().filter_map(|metric| Some((metric, usual_delta(metric)?))).collect()
+    }
+
+    /// The largest change for the worse that passes, in the unit of the metric.
+    pub(super) fn allowed(&self, change: &Change) -> f64 {
+        let scale = match change.metric {
+            // An availability counts by the loss that it leaves.
+            MetricKey::Availability => change.base.min(1.0 - change.base),
+            _ => change.base.abs(),
+        };
+        (self.increase_max * scale).max(self.delta_min(change.metric))
+    }
+
+    /// The smallest change that fails although it is undecided. It is the user's own minimum, if there is one.
+    pub(super) fn undecided_delta_min(&self, metric: MetricKey) -> f64 {
+        match self.delta_min(metric) {
+            delta if !self.has_default_metrics() => delta,
+            delta if usual_delta(metric) == Some(delta) => UNDECIDED_FACTOR * delta,
+            0.0 if metric.is_of_latency() => UNDECIDED_LATENCY_S,
+            delta => delta,
+        }
+    }
+
+    /// The rise of the wrong answers that a higher throughput explains. A system that solves more tasks from scratch per
+    /// second has more outcomes to reuse, as the baseline would at that rate. A gain that comes from reuse explains nothing.
+    pub(super) fn due_to_throughput(&self, change: &Change, all: &[Change]) -> f64 {
+        let of = |metric| all.iter().find(|one| one.metric == metric);
+        let by_reuse = match change.metric {
+            _ if !self.has_default_metrics() => None,
+            MetricKey::WrongAnswers => of(MetricKey::WrongByReuse),
+            MetricKey::WrongByReuse | MetricKey::StaleAnswers => Some(change),
             _ => None,
         };
-        Gate::usual_metrics().into_iter().filter_map(delta).collect()
+        let (Some(by_reuse), Some(hz), Some(reuse)) =
+            (by_reuse, of(MetricKey::Throughput), of(MetricKey::Reuse))
+        else {
+            return 0.0;
+        };
+        let factor = (1.0 + hz.ratio()) * ((1.0 - reuse.new) / (1.0 - reuse.base)).min(1.0);
+        if factor.is_finite() { by_reuse.base * (factor - 1.0).max(0.0) } else { 0.0 }
     }
 
     /// Whether `all` changes of a cell show that `change` harms nobody: a utilization has only followed the throughput,
@@ -117,12 +157,17 @@ impl Gate {
         }
     }
 
-    /// The change between paired values, if it fails.
+    /// The assessed change between paired values. A single pair has no interval, and counts as exact if it `is_measured`.
     #[doc(hidden)]
-    pub fn failing_change(&self, metric: MetricKey, base: &[f64], new: &[f64]) -> Option<Change> {
+    pub fn judged(&self, metric: MetricKey, [base, new]: [&[f64]; 2], is_measured: bool) -> Option<Change> {
         let mut change = Change::of(metric, base, new)?;
-        change.judge(change.p_value.is_none_or(|p_value| p_value <= super::holm::ERROR_RATIO), 1, self);
-        Some(change).filter(|change| change.standing >= Standing::Unproven)
+        change.judge(
+            &[],
+            change.p_value.map_or(is_measured, |p_value| p_value <= super::holm::ERROR_RATIO),
+            1,
+            self,
+        );
+        Some(Change { replicates_needed: change.replicates_needed.filter(|_| !is_measured), ..change })
     }
 
     /// Returns the verdict for new results that lack a cell of the baseline. It is never `Identical`.
@@ -134,5 +179,13 @@ impl Gate {
     pub fn delta_min(&self, metric: MetricKey) -> f64 {
         let asked = self.deltas_min.iter().rev().find(|(asked, _)| *asked == metric);
         asked.map_or(0.0, |(_, delta)| *delta)
+    }
+}
+
+fn usual_delta(metric: MetricKey) -> Option<f64> {
+    match metric {
+        _ if metric.is_loss() || metric == MetricKey::Availability => Some(LOSS_DELTA_MIN),
+        _ if Limited::Metric(metric).is_busy_share() => Some(UTILIZATION_DELTA_MIN),
+        _ => None,
     }
 }

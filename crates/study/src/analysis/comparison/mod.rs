@@ -1,21 +1,28 @@
 //! Detects regressions against a baseline, using pairs of runs with common random numbers.
 //!
 //! A run is a pure function of its scenario, so the same scenario and program give identical results. The change of a
-//! metric is the mean difference between paired runs. It fails if the metric worsened by more than the gate allows.
-//! A paired t-test at a family-wise error rate of 5 % over all cells and metrics (Holm, 1979) says only whether that
-//! failure is proven or undecided. So a harm cannot pass for lack of replicates.
+//! metric is the mean difference between paired runs. `harm` has the rule that says whether more pairs are needed.
+//!
+//! When no more will come, a likely harm is a regression if a paired t-test shows the change, at a family-wise error rate
+//! of 5 % over all cells and metrics (Holm, 1979). Otherwise it is undecided, and fails only if it matters in absolute terms.
 
+mod cell;
 mod change;
 mod gate;
+mod harm;
 mod holm;
 mod paired;
 mod releases;
 #[cfg(test)]
 mod tests;
 
+pub use cell::CellComparison;
+#[cfg(feature = "experiment")]
+pub(crate) use cell::PairedRuns;
 pub use change::{Change, OneSided, Standing};
 pub use gate::Gate;
-pub use paired::{CellComparison, Incomparable, Missing, PairedStudy};
+pub use harm::{Decision, Harm, PAIR_COUNT_FIRST, PAIR_COUNT_MAX};
+pub use paired::{Incomparable, Missing, PairedStudy};
 pub use releases::UnknownMetric;
 
 use ceiling_core::metrics::MetricKey;
@@ -60,18 +67,30 @@ pub struct Comparison {
 /// The name of a study, its baseline and its new results. Either side may be missing.
 pub type Pair = (String, Option<RecordedStudy>, Option<RecordedStudy>);
 
+impl StudyComparison {
+    /// Pairs the runs of a study with those of its baseline, without assessing the changes.
+    pub fn of(name: &str, base: Option<&RecordedStudy>, new: Option<&RecordedStudy>, gate: &Gate) -> Self {
+        let outcome = match (base, new) {
+            (Some(base), Some(new)) => paired::pair(base, new, gate),
+            (None, _) => Err(Incomparable::OnlyNew),
+            (Some(base), None) => Err(Incomparable::OnlyBaseline { cell_count: base.cells.len() }),
+        };
+        StudyComparison { name: name.to_owned(), outcome }
+    }
+}
+
 impl Comparison {
     /// Compares the new results of every pair with the baseline.
     pub fn of(pairs: &[Pair], gate: Gate) -> Comparison {
-        let compared = pairs.iter().map(|(name, base, new)| StudyComparison {
-            name: name.clone(),
-            outcome: match (base, new) {
-                (Some(base), Some(new)) => paired::pair(base, new, &gate),
-                (None, _) => Err(Incomparable::OnlyNew),
-                (Some(base), None) => Err(Incomparable::OnlyBaseline { cell_count: base.cells.len() }),
-            },
-        });
-        let mut comparison = Comparison { studies: compared.collect(), test_count: 0, gate };
+        let studies = pairs
+            .iter()
+            .map(|(name, base, new)| StudyComparison::of(name, base.as_ref(), new.as_ref(), &gate));
+        Comparison::of_studies(studies.collect(), gate)
+    }
+
+    /// Assesses the changes of `studies`.
+    pub fn of_studies(studies: Vec<StudyComparison>, gate: Gate) -> Comparison {
+        let mut comparison = Comparison { studies, test_count: 0, gate };
         comparison.judge();
         comparison
     }
@@ -152,12 +171,10 @@ impl Comparison {
         let (test_count, mut rejections) = (self.test_count, holm::rejections(&p_values).into_iter());
         let studies = self.studies.iter_mut().filter_map(|study| study.outcome.as_mut().ok());
         for cell in studies.flat_map(|study| &mut study.cells) {
-            let all = cell.changes.clone();
+            let all = cell.explaining_changes();
             for change in &mut cell.changes {
-                let is_significant = change.p_value.is_none() || rejections.next().unwrap_or(false);
-                if !self.gate.excuses(change, &all) {
-                    change.judge(is_significant, test_count, &self.gate);
-                }
+                let is_significant = change.p_value.is_some() && rejections.next().unwrap_or(false);
+                change.judge(&all, is_significant, test_count, &self.gate);
             }
         }
     }

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use ceiling_core::metrics::{MetricKey, RunStatus};
+use ceiling_core::metrics::MetricKey;
 
 use super::ComparisonVerdict;
-use super::change::{Change, OneSided, Standing};
+use super::cell::{CellComparison, PairedRuns};
 use super::gate::Gate;
 use super::releases::UnknownMetric;
 use crate::analysis::recorded::{CellKey, RecordedCell, RecordedRun, RecordedStudy};
@@ -38,25 +38,6 @@ pub struct Missing {
     pub key: CellKey,
     /// `true` if only the baseline has the cell, and `false` if only the new results have it.
     pub is_in_baseline: bool,
-}
-
-/// The comparison of one cell with its baseline.
-#[derive(Clone, Debug)]
-pub struct CellComparison {
-    /// The cell.
-    pub key: CellKey,
-    /// How many runs were paired.
-    pub replicate_count: usize,
-    /// The number of runs, on either side, that have no counterpart.
-    pub unpaired_count: usize,
-    /// The worst status among the paired runs, in the baseline and in the new results.
-    pub statuses: [RunStatus; 2],
-    /// Whether every field that both sides have is the same.
-    pub is_identical: bool,
-    /// The changes of the metrics that have values on both sides, except metrics that lost values.
-    pub changes: Vec<Change>,
-    /// The metrics that have values in more runs on one side than on the other.
-    pub one_sided: Vec<OneSided>,
 }
 
 /// Why two studies cannot be compared.
@@ -204,35 +185,14 @@ impl Columns {
         let pairs = base.runs.iter().filter_map(|run| Some([run, partner(run)?]));
         let pairs: Vec<[&RecordedRun; 2]> = pairs.collect();
         let worst = |side: usize| pairs.iter().map(|pair| pair[side].status).max();
-        let metric_values: Vec<(MetricKey, [Vec<Option<f64>>; 2])> =
-            self.metrics.iter().filter_map(|metric| Some((*metric, self.values(*metric, &pairs)?))).collect();
-        let one_sided =
-            metric_values.iter().filter_map(|(metric, [base, new])| OneSided::of(*metric, base, new));
-        let one_sided: Vec<OneSided> = one_sided.collect();
-        let is_gone = |metric: MetricKey| {
-            let mut gone = one_sided.iter().filter(|one| one.standing() == Standing::Regressed);
-            gone.any(|one| one.metric == metric)
-        };
-        let changes = metric_values.iter().filter(|(metric, _)| !is_gone(*metric));
-        Some(CellComparison {
-            key: base.key.clone(),
-            replicate_count: pairs.len(),
-            unpaired_count: base.runs.len() + new.runs.len() - 2 * pairs.len(),
+        let runs = PairedRuns {
+            count: pairs.len(),
             statuses: [worst(0)?, worst(1)?],
             is_identical: pairs.iter().all(|pair| self.is_same(pair)),
-            changes: changes.filter_map(|(metric, sides)| change(*metric, sides)).collect(),
-            one_sided,
-        })
-    }
-
-    /// The values of `metric` in the runs of each side, or `None` if no run has any. What cannot occur in a run is zero there.
-    fn values(&self, metric: MetricKey, pairs: &[[&RecordedRun; 2]]) -> Option<[Vec<Option<f64>>; 2]> {
-        let written =
-            |pair: &[&RecordedRun; 2], side: usize, own| pair[side].figure(*self.indices[side].get(&own)?);
-        let is_written = pairs.iter().any(|pair| (0..2).any(|side| written(pair, side, metric).is_some()));
-        let of_side =
-            |side| pairs.iter().map(|pair| metric.value_or_implied(|own| written(pair, side, own))).collect();
-        is_written.then(|| [0, 1].map(of_side))
+            value: &|pair, side, metric| pairs[pair][side].figure(*self.indices[side].get(&metric)?),
+        };
+        let unpaired_count = base.runs.len() + new.runs.len() - 2 * pairs.len();
+        Some(CellComparison { unpaired_count, ..runs.compared(base.key.clone(), &self.metrics) })
     }
 
     fn is_same(&self, pair: &[&RecordedRun; 2]) -> bool {
@@ -241,14 +201,21 @@ impl Columns {
     }
 }
 
-/// Computes the change of a metric over the pairs in which both runs have a value.
-fn change(metric: MetricKey, [base, new]: &[Vec<Option<f64>>; 2]) -> Option<Change> {
-    let both = base.iter().zip(new).filter_map(|(base, new)| Some(((*base)?, (*new)?)));
-    let (base, new): (Vec<f64>, Vec<f64>) = both.unzip();
-    Change::of(metric, &base, &new)
-}
-
 impl PairedStudy {
+    /// Two results of one `version` that have no stored cell in common.
+    pub fn without_cells(scenario: &str, seed: u64, version: &str, gate: &Gate) -> PairedStudy {
+        PairedStudy {
+            scenario: scenario.to_owned(),
+            seed,
+            versions: [version.to_owned(), version.to_owned()],
+            axes: Vec::new(),
+            cells: Vec::new(),
+            missing: Vec::new(),
+            verdict_of_missing: gate.verdict_of_missing(),
+            unknown: Vec::new(),
+        }
+    }
+
     /// Returns the worst verdict over the compared and the missing cells.
     pub fn verdict(&self) -> ComparisonVerdict {
         let missing = self.lacking().map(|_| self.verdict_of_missing);
@@ -259,31 +226,5 @@ impl PairedStudy {
     /// The cells of the baseline that the new results lack.
     pub fn lacking(&self) -> impl Iterator<Item = &Missing> {
         self.missing.iter().filter(|missing| missing.is_in_baseline)
-    }
-}
-
-impl CellComparison {
-    /// Returns the verdict for this cell.
-    pub fn verdict(&self) -> ComparisonVerdict {
-        let is_worse = |change: &Change| change.standing >= Standing::Unproven;
-        let is_same = |change: &Change| change.standing == Standing::Identical;
-        if self.has_worse_status() || self.changes.iter().any(is_worse) || self.gone().next().is_some() {
-            ComparisonVerdict::Regressed
-        } else if self.is_identical && self.one_sided.is_empty() && self.changes.iter().all(is_same) {
-            ComparisonVerdict::Identical
-        } else {
-            ComparisonVerdict::Within
-        }
-    }
-
-    /// Whether its runs have a worse status than in the baseline. Being censored does not count, since that may depend
-    /// on a single task.
-    pub fn has_worse_status(&self) -> bool {
-        self.statuses[1] > self.statuses[0].max(RunStatus::Censored)
-    }
-
-    /// Returns the metrics that have fewer values in the new results than in the baseline.
-    pub fn gone(&self) -> impl Iterator<Item = &OneSided> {
-        self.one_sided.iter().filter(|one| one.standing() == Standing::Regressed)
     }
 }

@@ -80,12 +80,34 @@ fn an_improvement_passes() {
 }
 
 #[test]
-fn an_undecided_change_beyond_the_threshold_fails_and_reports_the_replicates_needed() {
+fn an_undecided_change_beyond_the_threshold_passes_and_reports_the_replicates_needed() {
     let comparison = compared(study(&["1", "1", "1"]), study(&["1.5", "0.9", "1.1"]), gate());
     let change = comparison.changes().next().expect("one metric");
-    assert_eq!((comparison.verdict(), change.standing), (ComparisonVerdict::Regressed, Standing::Unproven));
+    assert_eq!((comparison.verdict(), change.standing), (ComparisonVerdict::Within, Standing::Within));
     // Mean 1/6, s = 0.30551: t(0.975, 15) = 2.1314 · s/√16 = 0.1628, t(0.975, 14) = 2.1448 · s/√15 = 0.1692.
     assert_eq!(change.replicates_needed, Some(16));
+}
+
+#[test]
+fn an_undecided_change_fails_if_a_harm_is_likely_and_matters() {
+    // t = 3.9 with two degrees of freedom: the two-sided test at 5 % needs 4.3, and the one-sided one 2.9.
+    let standing = |base: &str, new: &[&str]| {
+        let gate = Gate { metrics: Gate::usual_metrics(), ..gate() };
+        compared(study(&[base; 3]), study(new), gate).changes().next().expect("one metric").standing
+    };
+    assert_eq!(standing("1", &["1.5", "1.9", "2.3"]), Standing::Unproven);
+    assert_eq!(standing("0.01", &["0.015", "0.019", "0.023"]), Standing::Within);
+}
+
+#[test]
+fn only_more_solves_from_scratch_explain_more_wrong_answers() {
+    let change = |metric, base: f64, new: f64| Change::of(metric, &[base], &[new]).expect("one pair");
+    let explained = |reuse_ratio| {
+        let all = [change(MetricKey::Throughput, 10.0, 20.0), change(MetricKey::Reuse, 0.5, reuse_ratio)];
+        let gate = Gate { metrics: Gate::usual_metrics(), ..gate() };
+        gate.due_to_throughput(&change(MetricKey::WrongByReuse, 0.02, 0.03), &all)
+    };
+    assert_eq!([explained(0.5), explained(0.75)], [0.02, 0.0]);
 }
 
 #[test]

@@ -70,6 +70,8 @@ pub enum Part {
     CurveRun,
     /// One such run whose events have doubled by retries. The curve ends with the first that takes more.
     RetryingRun,
+    /// All runs and searches with which `compare` decides the checks of two results.
+    Comparison,
     /// What a paired run may take beyond its [overrun](Budget::overrun).
     PairedOverrun,
     /// What a run of a plan may take beyond its overrun.
@@ -107,6 +109,7 @@ impl Part {
             Part::QuickWrittenLoad => (0.0, 3e6, ANY),
             Part::HopelessRun => (0.0, 200e3, ANY),
             Part::RetryingRun => (0.0, 150e3, ANY),
+            Part::Comparison => (3.0, 20e6, ANY),
             Part::PairedOverrun => (0.0, 100e3, ANY),
         }
     }

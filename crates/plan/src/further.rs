@@ -1,0 +1,56 @@
+//! The requirements that define no ceiling, but must hold for a yes.
+
+use ceiling_study::answer::Bounds;
+use ceiling_study::judge::Support;
+use ceiling_study::run::Study;
+use ceiling_study::session::RequestError;
+use ceiling_wording::verdict::Claim;
+
+use crate::load::{LoadAxis, Unit};
+use crate::verdict::{Cited, Wording};
+use crate::{CapacityPlan, PlanVerdict, Threshold};
+
+impl CapacityPlan {
+    /// Adds the verdict on a further requirement. `observed` is a clause with its value.
+    pub fn require(&mut self, requirement: &str, support: Support, observed: &str) {
+        let claim = Claim::OnRequirement(support, format!("the requirement \"{requirement}\""));
+        let wording = Wording::new(&claim, format!("Found: {observed}."), Cited::default());
+        self.add_requirement(Threshold::new(requirement, support.into(), observed), support, wording);
+    }
+
+    /// A requirement that does not hold replaces a yes by its own verdict and `wording`.
+    pub(crate) fn add_requirement(&mut self, row: Threshold, support: Support, wording: Wording) {
+        let overrules = self.verdict == PlanVerdict::Yes && support != Support::Supported;
+        if overrules {
+            self.answer = wording.text();
+            self.wording = wording;
+            self.answers[0].overrule(support, &row.observed);
+            self.verdict = support.into();
+        }
+        self.thresholds.push(Threshold { is_cited: overrules, ..row });
+    }
+
+    /// The overrides that put `study`, the scenario of this plan, at the target.
+    ///
+    /// # Errors
+    /// Fails if the scenario has no load.
+    pub fn settings_at_target(&self, study: &Study) -> Result<Vec<String>, RequestError> {
+        let axis = LoadAxis::of(study.base(), self.request.report.as_ref())?;
+        let rate = axis.assignment(self.target);
+        let agent_count = if rate.is_some() { axis.agent_count } else { self.target as u32 };
+        Ok([format!("agents=[{agent_count}]")].into_iter().chain(rate).collect())
+    }
+
+    /// The ceiling in agents, unless it rests on a recording, which may hide a limit.
+    pub fn firm_ceiling(&self) -> Option<Bounds> {
+        let ceiling =
+            self.ceiling.filter(|_| self.unit == Unit::Agents && self.verdict != PlanVerdict::Unknown)?;
+        let half_width = (ceiling.upper - ceiling.value).max(ceiling.value - ceiling.lower);
+        Some(Bounds {
+            value: Some(ceiling.value),
+            half_width: Some(half_width),
+            holds_at: Some(ceiling.lower),
+            breaks_at: None,
+        })
+    }
+}

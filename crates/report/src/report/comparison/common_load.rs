@@ -1,0 +1,139 @@
+//! Chooses the one load at which a topology's latency, losses, cost and wrong answers are compared.
+//!
+//! It is the stated target of a plan, or else the hardest of the user's own loads that the baseline supports. If the baseline
+//! supports none of them, it lies a fifth within the baseline's ceiling.
+
+use ceiling_model::workload::{ArrivalPlan, OpenRate};
+use ceiling_numbers::rounded;
+use ceiling_scenario::{Loaded, Model};
+use ceiling_study::judge::Support;
+
+use super::ceiling_change::number;
+use super::saved_ceilings::{SavedCeiling, Variable};
+
+/// A load that the user has not stated is this fraction of the ceiling.
+const CEILING_RATIO: f64 = 0.8;
+
+/// The common load of one topology.
+#[derive(Clone, Debug)]
+pub(super) struct CommonLoad {
+    /// The agents of each side. They differ only if they serve a fixed load.
+    pub(super) agent_counts: [u32; 2],
+    /// The total arrival rate of both sides, unless each keeps its own.
+    pub(super) rate_hz: Option<f64>,
+    /// The load in the unit of the ceiling, if that has one for both sides.
+    pub(super) value: Option<f64>,
+    /// Such as `500 agents`.
+    pub(super) label: String,
+    /// The index of its cell in the study, once it has runs.
+    pub(super) cell: Option<usize>,
+    /// The verdict of each side, if the comparison has simulated it.
+    pub(super) supports: Option<[Support; 2]>,
+}
+
+impl CommonLoad {
+    /// The load of both scenarios with `agent_count` agents.
+    pub(super) fn of_count(base: &SavedCeiling, agent_count: u32) -> CommonLoad {
+        let is_count = base.variable == Variable::Count;
+        let noun = if base.unit == "users" { "user" } else { "agent" };
+        CommonLoad {
+            agent_counts: [agent_count; 2],
+            rate_hz: None,
+            value: is_count.then_some(agent_count.into()),
+            label: ceiling_numbers::counted(f64::from(agent_count), noun),
+            cell: None,
+            supports: None,
+        }
+    }
+
+    /// Chooses a load to simulate. `counts` has the agent counts that each side states, and `target` that of a plan.
+    pub(super) fn chosen(
+        base: &SavedCeiling,
+        sides: [&Loaded; 2],
+        counts: [&[u32]; 2],
+        target: Option<f64>,
+    ) -> CommonLoad {
+        let scenario = &sides[0].scenario;
+        let agent_count = match base.variable {
+            Variable::Count => base.chosen_count(counts[0], target).max(scenario.agent_count_min()),
+            _ => counts[0][0],
+        };
+        let mut load = CommonLoad::of_count(base, agent_count);
+        if scenario.grows_with_agents() {
+            return load;
+        }
+
+        if let Some((rate_hz, new_hz)) = total_rate_hz(scenario).zip(total_rate_hz(&sides[1].scenario)) {
+            let own = base.variable.rate_in(sides[0]);
+            let value = own.map(|own| base.chosen_rate(own, target));
+            let factor = value.zip(own).map_or(1.0, |(value, own)| rounded(value / own, 5));
+            let peak_hz = factor * rate_hz * scenario.peak_load().unwrap_or(1.0);
+            load.rate_hz = Some(factor * rate_hz);
+            load.value = load.value.or(value);
+            let mut rate = format!("{} requests/s", number(rounded(peak_hz, 3)));
+            // A rate that the user has raised is under test. That of a recording only says when it was made.
+            if factor == 1.0 && new_hz > rate_hz && scenario.recording.is_none() {
+                load.rate_hz = None;
+                load.value = load.value.filter(|_| value.is_none());
+                rate += &format!(" (now {})", number(rounded(peak_hz * new_hz / rate_hz, 3)));
+            }
+            load.label = format!("{rate} with {}", load.label);
+        }
+        // The agents of a fixed load are a resource, so a change of their number is under test.
+        if let ([before], [after]) = (counts[0], counts[1])
+            && *before == agent_count
+            && before != after
+        {
+            load.agent_counts[1] = *after;
+            load.value = load.value.filter(|_| base.variable != Variable::Count);
+            load.label += &format!(" (now {})", number((*after).into()));
+        }
+        load
+    }
+}
+
+impl SavedCeiling {
+    /// The supported one of `counts` that is nearest to the ceiling.
+    pub(super) fn hardest_supported(&self, counts: &[u32]) -> Option<u32> {
+        let supported = counts.iter().copied().filter(|count| self.supports((*count).into()));
+        if self.is_needed { supported.min() } else { supported.max() }
+    }
+
+    /// The one of `counts` with the best chance to be supported.
+    pub(super) fn easiest(&self, counts: &[u32]) -> Option<u32> {
+        if self.is_needed { counts.iter().max() } else { counts.iter().min() }.copied()
+    }
+
+    fn chosen_count(&self, counts: &[u32], target: Option<f64>) -> u32 {
+        // Without a target, a plan is about the first count.
+        let stated = target.filter(|target| *target != f64::from(counts[0]) && self.supports(*target));
+        let within =
+            self.within_ceiling().map(|load| if self.is_needed { load.ceil() } else { load.max(1.0) });
+        let count = stated.or(self.hardest_supported(counts).map(f64::from)).or(within).or(target);
+        count.map(|count| count as u32).or(self.easiest(counts)).unwrap_or(1)
+    }
+
+    fn chosen_rate(&self, own: f64, target: Option<f64>) -> f64 {
+        let supported = target.into_iter().chain([own]).find(|rate| self.supports(*rate));
+        supported.or(self.within_ceiling().map(|rate| rounded(rate, 2))).unwrap_or(own)
+    }
+
+    fn supports(&self, load: f64) -> bool {
+        let is_within = |end: f64| if self.is_needed { load >= end } else { load <= end };
+        self.supported.contains(&load)
+            || !self.unsupported.contains(&load) && self.ceiling.or(self.holds_at).is_some_and(is_within)
+    }
+
+    fn within_ceiling(&self) -> Option<f64> {
+        let end = self.ceiling.or(self.holds_at).filter(|end| *end > 0.0)?;
+        Some(if self.is_needed { end / CEILING_RATIO } else { end * CEILING_RATIO })
+    }
+}
+
+/// The arrival rate, if it can be set and does not depend on the agents.
+pub(super) fn total_rate_hz(scenario: &Model) -> Option<f64> {
+    match scenario.workload.arrivals {
+        ArrivalPlan::Open { rate: OpenRate::Total(hz), .. } if hz > 0.0 => Some(hz),
+        _ => None,
+    }
+}

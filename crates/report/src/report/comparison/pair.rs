@@ -1,0 +1,193 @@
+//! Compares one result with its baseline: first what both have stored, and then what the simulator adds.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use ceiling_study::analysis::{
+    CellComparison, Gate, Incomparable, PairedStudy, RecordedStudy, StudyComparison,
+};
+use ceiling_study::run::{ExperimentError, Study};
+
+use super::common_load::CommonLoad;
+use super::saved_ceilings::{SavedCeiling, SavedCeilings};
+use super::saved_scenario::{Obstacle, VERSION};
+use super::settling::{Settling, Simulator, Spent, Stop};
+
+/// What one result directory has. Both parts are empty if there is no such result.
+#[derive(Default)]
+pub struct SavedResult {
+    /// The runs of `ceiling run`.
+    pub runs: Option<RecordedStudy>,
+    /// The ceilings, with their scenario.
+    pub ceilings: SavedCeilings,
+}
+
+/// A result and its baseline.
+pub struct ResultPair {
+    pub(super) name: String,
+    /// The baseline comes first.
+    pub(super) sides: [SavedResult; 2],
+    /// The paired runs, or why the stored ones cannot be compared.
+    pub(super) runs: Option<Result<PairedStudy, Incomparable>>,
+    /// Whether `runs` rests on stored cells, and so reports those that are missing.
+    pub(super) has_stored_cells: bool,
+    /// The common loads, by the index of the baseline's ceiling.
+    pub(super) loads: BTreeMap<usize, CommonLoad>,
+    pub(super) spent: Spent,
+    pub(super) obstacle: Option<Obstacle>,
+}
+
+impl ResultPair {
+    /// Pairs the stored runs of both sides.
+    pub fn new(name: String, sides: [SavedResult; 2], gate: &Gate) -> ResultPair {
+        let [base, new] = sides.each_ref().map(|side| side.runs.as_ref());
+        let have_ceilings = sides.iter().all(|side| !side.ceilings.all.is_empty());
+        let has_stored_cells = if have_ceilings { base.and(new) } else { base.or(new) }.is_some();
+        let runs = has_stored_cells.then(|| StudyComparison::of(&name, base, new, gate).outcome);
+        let mut pair = ResultPair {
+            name,
+            sides,
+            runs,
+            has_stored_cells,
+            loads: BTreeMap::new(),
+            spent: Spent::default(),
+            obstacle: None,
+        };
+        let ceilings = pair.sides[0].ceilings.all.iter().enumerate();
+        pair.loads = ceilings.filter_map(|(index, base)| Some((index, pair.stored_load(base)?))).collect();
+        pair
+    }
+
+    /// Simulates what the stored results lack or leave undecided. Without a `simulator`, that is forbidden.
+    ///
+    /// # Errors
+    /// Fails if a run fails.
+    pub fn settle(&mut self, gate: &Gate, simulator: Option<&Simulator<'_>>) -> Result<(), ExperimentError> {
+        if self.has_same_scenario() {
+            self.share_ceilings();
+        } else if self.is_comparable() {
+            match self.simulate(gate, simulator) {
+                Ok(()) => (),
+                Err(Stop::Obstacle(obstacle)) => self.obstacle = Some(obstacle),
+                Err(Stop::Failed(error)) => return Err(error),
+            }
+        }
+        Ok(())
+    }
+
+    fn simulate(&mut self, gate: &Gate, simulator: Option<&Simulator<'_>>) -> Result<(), Stop> {
+        let simulator = simulator.ok_or(Obstacle::Forbidden)?;
+        let [base, new] = self.sides.each_ref().map(|side| side.ceilings.open(simulator.scenario_files));
+        Settling::new(self, [base?, new?], gate, simulator).settle()
+    }
+
+    /// Whether both sides have the same runs at every load.
+    pub(super) fn has_same_scenario(&self) -> bool {
+        let [base, new] = self.ceilings();
+        let scenarios = base.scenario.as_ref().zip(new.scenario.as_ref());
+        base.selected == new.selected && scenarios.is_some_and(|(base, new)| base.is_same(new))
+    }
+
+    /// Two commands estimate the ceilings of the same scenario differently, which is no change.
+    fn share_ceilings(&mut self) {
+        let [base, new] = self.sides.each_mut().map(|side| &mut side.ceilings);
+        for own in new.all.iter_mut().filter(|_| base.command != new.command) {
+            if let Some(before) = base.all.iter().find(|one| one.has_subject_of(own)) {
+                own.clone_from(before);
+            }
+        }
+    }
+
+    fn is_comparable(&self) -> bool {
+        match &self.runs {
+            Some(Ok(_)) => true,
+            None | Some(Err(Incomparable::NoCommonRuns)) => !self.subjects().is_empty(),
+            Some(Err(_)) => false,
+        }
+    }
+
+    pub(super) fn ceilings(&self) -> [&SavedCeilings; 2] {
+        self.sides.each_ref().map(|side| &side.ceilings)
+    }
+
+    /// The indices on each side of the ceilings that both have.
+    pub(super) fn subjects(&self) -> Vec<[usize; 2]> {
+        let [base, new] = self.ceilings();
+        let in_new = |base| new.all.iter().position(|own| own.has_subject_of(base));
+        base.all.iter().enumerate().filter_map(|(index, base)| Some([index, in_new(base)?])).collect()
+    }
+
+    pub(super) fn cells(&self) -> &[CellComparison] {
+        if let Some(Ok(paired)) = &self.runs { &paired.cells } else { &[] }
+    }
+
+    /// Replaces the cell at `index`, or adds one. Returns its index.
+    pub(super) fn set_cell(
+        &mut self,
+        index: Option<usize>,
+        cell: CellComparison,
+        base: &Study,
+        gate: &Gate,
+    ) -> usize {
+        let mut paired = self.runs.take().and_then(Result::ok).unwrap_or_else(|| {
+            self.has_stored_cells = false;
+            let scenario = &base.base().scenario;
+            let axes = self.sides[0].runs.as_ref().map(|runs| runs.axes().to_vec()).unwrap_or_default();
+            PairedStudy { axes, ..PairedStudy::without_cells(&scenario.name, scenario.seed, VERSION, gate) }
+        });
+        match index {
+            Some(index) => paired.cells[index] = cell,
+            None => paired.cells.push(cell),
+        }
+        let index = index.unwrap_or(paired.cells.len() - 1);
+        self.runs = Some(Ok(paired));
+        index
+    }
+
+    /// The indices of the cells with the topology and the combination of `base`, a ceiling of the baseline.
+    pub(super) fn cells_of(&self, base: &SavedCeiling) -> Vec<usize> {
+        let axes = self.axes_of(base);
+        let cells = self.cells().iter().enumerate();
+        let own = cells.filter(|(_, cell)| cell.key.topology == base.topology && cell.key.axes == axes);
+        own.map(|(index, _)| index).collect()
+    }
+
+    /// The swept values of a ceiling of the baseline, as its runs have them.
+    pub(super) fn axes_of(&self, base: &SavedCeiling) -> Vec<String> {
+        let mut combinations =
+            self.sides[0].ceilings.all.chunk_by(|one, other| one.combination == other.combination);
+        let index = combinations.position(|chunk| chunk[0].combination == base.combination);
+        index.and_then(|index| self.sides[0].combinations().nth(index)).cloned().unwrap_or_default()
+    }
+
+    fn stored_load(&self, base: &SavedCeiling) -> Option<CommonLoad> {
+        let cells = self.cells_of(base);
+        let counts: Vec<u32> =
+            cells.iter().map(|index| self.cells()[*index].key.agent_count as u32).collect();
+        let count = base.hardest_supported(&counts).or(base.easiest(&counts))?;
+        let cell = counts.iter().position(|own| *own == count).map(|position| cells[position]);
+        Some(CommonLoad { cell, ..CommonLoad::of_count(base, count) })
+    }
+}
+
+impl SavedResult {
+    /// The swept values of each combination that has runs, in the order of the sweep.
+    pub(super) fn combinations(&self) -> impl Iterator<Item = &Vec<String>> {
+        let chunks = self
+            .runs
+            .iter()
+            .flat_map(|runs| runs.cells.chunk_by(|one, other| one.key.axes == other.key.axes));
+        chunks.map(|cells| &cells[0].key.axes)
+    }
+}
+
+impl SavedCeilings {
+    /// Opens the saved scenario. Its input files may lie next to one of the `scenario_files`, in the result directory or
+    /// above it, in the working directory, or in `scenarios`.
+    fn open(&self, scenario_files: &[PathBuf]) -> Result<Study, Obstacle> {
+        let folders = self.folder.ancestors().chain(["", "scenarios"].map(Path::new));
+        let usual = folders.map(|folder| folder.join(format!("{}.toml", self.name)));
+        let paths: Vec<PathBuf> = scenario_files.iter().cloned().chain(usual).collect();
+        self.scenario.as_ref().ok_or(Obstacle::NoScenario)?.open(&paths)
+    }
+}

@@ -1,0 +1,41 @@
+//! Gives a comparison the threads to simulate with, and shows its progress.
+
+use std::io::IsTerminal;
+use std::sync::Arc;
+
+use ceiling_report::internal::{ResultPair, Simulator};
+use ceiling_study::analysis::Gate;
+use ceiling_study::run::{Execution, execution};
+
+use super::CompareOptions;
+use crate::cli::machine::clock::wall_ns;
+use crate::cli::machine::interrupt::Interrupt;
+use crate::cli::machine::memory::Capacity;
+use crate::cli::terminal::exit::Outcome;
+use crate::cli::terminal::failures::failed;
+use crate::cli::terminal::output::eprint;
+use crate::cli::terminal::progress::Progress;
+
+/// Simulates what the stored results lack or leave undecided, unless the options forbid that. Writes no file.
+pub(super) fn settle(pairs: &mut [ResultPair], gate: &Gate, options: &CompareOptions) -> Outcome {
+    let progress = Arc::new(Progress::of_search(options.quiet, options.jobs));
+    Interrupt::listen()?.set_work(&progress, None);
+    let simulator = Simulator {
+        execution: Execution { clock: wall_ns, observer: &*progress, ..execution() },
+        job_count: &|loaded, cell| {
+            let capacity = Capacity::for_size(loaded, &[cell.topology], cell.agent_count).ok()?;
+            Some(capacity.job_count(options.jobs, true))
+        },
+        scenario_files: &options.scenario,
+        on_stage: &|stage| {
+            progress.begin_search(stage);
+            if !options.quiet && !std::io::stderr().is_terminal() {
+                eprint(stage);
+            }
+        },
+    };
+    let settled =
+        pairs.iter_mut().try_for_each(|pair| pair.settle(gate, (!options.no_simulate).then_some(&simulator)));
+    progress.finish();
+    settled.map_err(|error| failed(&error, ""))
+}
