@@ -43,7 +43,7 @@ impl Beyond<'_> {
         for _ in 0..ROUND_COUNT_MAX {
             let Some(done) = self.run(value, std::slice::from_ref(&lift), &mut left_count)? else { break };
             // A congested lock or pool has no curve, so these runs would name a later limit.
-            if self.congests_what_work_holds(&done.runs) {
+            if self.congests_lock_or_pool(&done.runs) {
                 value = self.nearest(HELD_RETREAT_FACTOR * value);
                 continue;
             }
@@ -52,7 +52,7 @@ impl Beyond<'_> {
             };
             outlook.set_reached(self.bottleneck);
             let gain = outlook.throughput_hz / earlier.throughput_hz;
-            // The demand on what work holds has changed with the bottleneck, which is no trend.
+            // Without the bottleneck, tasks hold agents and pools for less time. So only two rounds without it show a trend.
             let has_trend = known.is_some() && gain.max(1.0 / gain) >= TREND_FACTOR_MIN;
             outlook.follow_trend(&earlier, if has_trend { Trend::Power } else { Trend::Rising });
 
@@ -78,7 +78,7 @@ impl Beyond<'_> {
         Ok(known)
     }
 
-    fn congests_what_work_holds(&self, runs: &[RunResult]) -> bool {
+    fn congests_lock_or_pool(&self, runs: &[RunResult]) -> bool {
         fullest_resource(runs).is_some_and(|one| {
             one.kind == ResourceKind::Held
                 && !one.is_admission()
