@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import math
-import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from stated import COUNT, NUMBER, mean, number
 
 if TYPE_CHECKING:
+    import re
     from collections.abc import Callable
 
     from case import Case
@@ -72,14 +72,10 @@ def _saved_ratio(facts: Facts) -> float:
 
 
 def _coordination_s(facts: Facts) -> float:
-    """The work at the agent count at which the answer compares the topologies, with that of a database."""
-    named = re.search(rf"(?:Busy cores in total|By mean latency) with {COUNT}", facts.output["text"])
-    counts = [round(number(named["agents"]))] if named else [cell["agents"] for cell in facts.output["cells"]]
+    """The coordination work, with that of a database."""
     scenario = facts.case.scenario
     has_database = scenario.get("workload.result.database_cpu") or scenario.get("workload.result.preset")
-    metric = "cluster_cpu_s_per_task" if has_database else "coordination_cpu_s_per_task"
-    values = [mean(facts.output, metric, count) for count in counts]
-    return min(values, key=lambda value: abs(value - number(facts.stated["value"])))
+    return facts("cluster_cpu_s_per_task" if has_database else "coordination_cpu_s_per_task")
 
 
 def _busy_cores(facts: Facts) -> float:
@@ -215,7 +211,7 @@ OF_RUNS = [
     Claim("cost_of_start", f"With {COUNT}, the first {NUMBER} cost {VALUE}", "total_cost"),
     Claim("time_use", f"Time of {COUNT}: {VALUE} useful", "useful_time_ratio"),
     Claim("busy_cores", f"Busy cores in total with {COUNT}[^:]*: {VALUE} in `app`", _busy_cores, 0.1),
-    Claim("unequal_work", f"work per task is unequal: {VALUE} in `app`", _coordination_s),
+    Claim("unequal_work", f"work per task is unequal(?: with {COUNT})?: {VALUE} in `app`", _coordination_s),
 ]
 """The claims in the answer of `run`."""
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import math
 import random
 import re
 from dataclasses import dataclass
@@ -129,7 +130,7 @@ def _truths(recording: Recording, rate_hz: float) -> list[Truth]:
         ("needed_quotas", f"calls at once, and {NUMBER} requests and {VALUE} tokens", tokens / LEVEL),
         ("needs_of_target", f"The target needs {VALUE} request", at_once),
         ("needs_of_target", f"requests? and {VALUE} model calls? at once", at_once),
-        ("unreached", f"the system must handle {VALUE} (?:request|model call)", at_once / LEVEL),
+        ("unreached", f"the system must handle {VALUE} (?:request|model call)", math.ceil(at_once / LEVEL)),
         ("mocked_provider", f"your provider allows {VALUE} calls", calls / LEVEL),
         ("mocked_provider", f"your provider allows {NUMBER} calls and {VALUE} tokens", tokens / LEVEL),
         ("no_known_limit", f"the recording has up to {VALUE} calls?", recording.peak_call_count),

@@ -24,8 +24,8 @@ const DEVIATION_COUNT: f64 = 3.0;
 /// The factor by which delayed tasks must outnumber the faster ones to be a disturbance, and must get rarer at its end.
 const LASTING_FACTOR_MIN: usize = 4;
 
-/// After the loss of agents, the others queue more often. That is normal if it briefly delays at most this fraction of the tasks.
-const QUEUED_RATIO_MAX: f64 = 0.03;
+/// A delay of this multiple of the longest one at the end of a run is no ordinary wait for the agents that are left.
+const UNUSUAL_FACTOR_MIN: f64 = 2.0;
 
 /// A closed loop that loses this fraction of its throughput is not normal.
 const HALTED_RATIO_MIN: f64 = 0.05;
@@ -55,19 +55,28 @@ pub(super) enum Ending {
     Unfinished,
 }
 
+/// A task, compared with itself in the run without faults.
+#[derive(Clone, Copy, Debug)]
+struct Compared {
+    end: TaskEnd,
+    delay_s: f64,
+    /// 1 if the task is delayed or lost, −1 if it is faster, and otherwise 0.
+    change: i32,
+}
+
 impl TaskEnd {
     fn latency_s(&self) -> f64 {
         (self.ended_at - self.arrived_at).as_s()
     }
 
-    /// 1 if the task is delayed or lost compared with `usual`, −1 if it is faster, and otherwise 0.
-    fn change(&self, usual: &TaskEnd, delay_s_min: f64) -> i32 {
+    fn compared(self, usual: &TaskEnd, delay_s_min: f64) -> Compared {
         let delay_s = self.latency_s() - usual.latency_s();
-        match self.ending {
+        let change = match self.ending {
             _ if self.ending == Ending::Lost || delay_s > delay_s_min => 1,
             Ending::Completed if delay_s < -delay_s_min => -1,
             _ => 0,
-        }
+        };
+        Compared { end: self, delay_s, change }
     }
 }
 
@@ -96,37 +105,57 @@ impl TaskEnds {
         baseline.ends.retain(|end| end.ending == Ending::Completed);
         baseline.ends.sort_unstable_by_key(|end| end.key);
         let mean_s = baseline.ends.iter().map(TaskEnd::latency_s).sum::<f64>() / baseline.ends.len() as f64;
-        let with_change = |end: &TaskEnd, delay_ratio: f64| {
+        let compared = |end: &TaskEnd| {
             let usual = baseline.ends.binary_search_by_key(&end.key, |usual| usual.key).ok()?;
-            Some((*end, end.change(&baseline.ends[usual], delay_ratio * mean_s)))
+            Some(end.compared(&baseline.ends[usual], DELAY_RATIO_MIN * mean_s))
         };
-        let mut changes: Vec<(TaskEnd, i32)> =
-            self.ends.iter().filter_map(|end| with_change(end, DELAY_RATIO_MIN)).collect();
-        let measured = || changes.iter().filter(|(end, _)| window.contains(end.arrived_at));
+        let mut tasks: Vec<Compared> = self.ends.iter().filter_map(compared).collect();
+        let measured = || tasks.iter().filter(|task| window.contains(task.end.arrived_at));
         let net_count: i32 =
-            measured().filter(|(end, _)| end.ending != Ending::Lost).map(|(_, change)| change).sum();
+            measured().filter(|task| task.end.ending != Ending::Lost).map(|task| task.change).sum();
         metrics.set(MetricKey::Delayed, f64::from(net_count.max(0)) / measured().count() as f64);
         if let Some(began_at) = began_at.filter(|_| loses_agents) {
-            ignore_rare_queueing(&mut changes, began_at, |end| matches!(with_change(end, 1.0), Some((_, 0))));
+            ignore_usual_queueing(&mut tasks, began_at, mean_s);
         }
-        let disturbed = began_at.and_then(|began_at| disturbed_time(&changes, began_at, window.closes_at()));
+        let disturbed = began_at.and_then(|began_at| disturbed_time(&tasks, began_at, window.closes_at()));
         metrics.set(MetricKey::NormalAfter, disturbed.map(SimDuration::as_s));
     }
 }
 
-/// Removes the brief delays of the tasks that arrive after `began_at`, if they are rare. Otherwise the last of them would
-/// set the time until normal, which would grow with the length of the run.
-fn ignore_rare_queueing(
-    changes: &mut [(TaskEnd, i32)],
-    began_at: SimTime,
-    is_brief: impl Fn(&TaskEnd) -> bool,
-) {
-    let mut later: Vec<_> = changes.iter_mut().filter(|(end, _)| end.arrived_at > began_at).collect();
-    let count_max = QUEUED_RATIO_MAX * later.len() as f64;
-    later.retain(|(end, change)| *change > 0 && is_brief(end));
-    if later.len() as f64 <= count_max {
-        later.into_iter().for_each(|(_, change)| *change = 0);
+/// After a lasting loss of agents, tasks wait more often for the others. The last such wait would set the time until normal,
+/// which would grow with the length of the run.
+///
+/// If the average task at the end of the run is not delayed, the delays there are usual. A somewhat longer delay counts only
+/// if its task arrives before the earlier delayed tasks have ended.
+fn ignore_usual_queueing(tasks: &mut [Compared], began_at: SimTime, mean_s: f64) {
+    let delays = || last_part(tasks).iter().map(|task| task.delay_s);
+    let is_hit = |task: &Compared| {
+        task.end.arrived_at <= began_at || task.end.ending == Ending::Unfinished && task.change > 0
+    };
+    let has_settled = delays().sum::<f64>() <= DELAY_RATIO_MIN * mean_s * delays().count() as f64
+        && !last_part(tasks).iter().any(is_hit);
+    if !has_settled {
+        return;
     }
+    let usual_s = delays().fold(0.0, f64::max);
+    let unusual_s = mean_s.max(UNUSUAL_FACTOR_MIN * usual_s);
+    let mut changed: Vec<&mut Compared> = tasks.iter_mut().filter(|task| task.change != 0).collect();
+    changed.sort_unstable_by_key(|task| (task.end.arrived_at, task.end.key));
+    let mut disturbed_until = began_at;
+    for task in changed {
+        let TaskEnd { arrived_at, ended_at, ending, .. } = task.end;
+        let delay_s_min = if arrived_at <= disturbed_until { usual_s } else { unusual_s };
+        if arrived_at <= began_at || ending == Ending::Lost || task.delay_s.abs() > delay_s_min {
+            disturbed_until = disturbed_until.max(ended_at);
+        } else {
+            task.change = 0;
+        }
+    }
+}
+
+/// The tasks that show the state in which a run ends.
+fn last_part(tasks: &[Compared]) -> &[Compared] {
+    &tasks[tasks.len() - (CALM_RATIO_MIN * tasks.len() as f64) as usize..]
 }
 
 /// Lets the disturbance of a closed loop last at least as long as its `outage`, if that costs throughput. A client that waits
@@ -140,13 +169,13 @@ pub(super) fn include_missing_work(outage: Option<SimDuration>, metrics: &mut Fi
 
 /// The time until the delayed tasks stop outweighing the noise: the peak of their cumulative sum (Page 1954), in the order
 /// of their ends. Returns `None` if the run ends too soon after it, or if delays hardly get rarer.
-fn disturbed_time(changes: &[(TaskEnd, i32)], began_at: SimTime, closes_at: SimTime) -> Option<SimDuration> {
-    let later = || changes.iter().filter(|(end, _)| end.ended_at >= began_at);
-    let noise = later().filter(|(_, change)| *change < 0).count() as f64 / later().count().max(1) as f64;
-    let noise = noise + 2.0 * slight_shift(changes);
+fn disturbed_time(tasks: &[Compared], began_at: SimTime, closes_at: SimTime) -> Option<SimDuration> {
+    let later = || tasks.iter().filter(|task| task.end.ended_at >= began_at);
+    let noise = later().filter(|task| task.change < 0).count() as f64 / later().count().max(1) as f64;
+    let noise = noise + 2.0 * slight_shift(tasks);
     let (mut sum, mut faster_count) = (0.0, 0.0);
     let mut peak = (0.0, began_at);
-    for (end, change) in later() {
+    for Compared { end, change, .. } in later() {
         sum += f64::from(*change) - noise;
         faster_count += f64::from(*change < 0);
         // Chance delays as many tasks as it speeds up, which gives the variance of the sum.
@@ -157,8 +186,8 @@ fn disturbed_time(changes: &[(TaskEnd, i32)], began_at: SimTime, closes_at: SimT
     }
     let time = peak.1 - began_at;
     let net_ratio = |is_after: bool| {
-        let own = || later().filter(|(end, _)| (end.ended_at > peak.1) == is_after);
-        f64::from(own().map(|(_, change)| change).sum::<i32>()) / own().count().max(1) as f64
+        let own = || later().filter(|task| (task.end.ended_at > peak.1) == is_after);
+        f64::from(own().map(|task| task.change).sum::<i32>()) / own().count().max(1) as f64
     };
     let has_ended = time.is_zero() || LASTING_FACTOR_MIN as f64 * net_ratio(true) < net_ratio(false);
     (later().next().is_some() && has_ended && peak.1 + time.scaled(CALM_RATIO_MIN) < closes_at)
@@ -167,9 +196,9 @@ fn disturbed_time(changes: &[(TaskEnd, i32)], began_at: SimTime, closes_at: SimT
 
 /// The net fraction of delayed tasks at the end of the run, if that is hardly above the noise. The system has then settled
 /// with a little more load, as after the takeover of one agent.
-fn slight_shift(changes: &[(TaskEnd, i32)]) -> f64 {
-    let last = &changes[changes.len() - (CALM_RATIO_MIN * changes.len() as f64) as usize..];
-    let [faster, delayed] = [-1, 1].map(|wanted| last.iter().filter(|(_, change)| *change == wanted).count());
+fn slight_shift(tasks: &[Compared]) -> f64 {
+    let last = last_part(tasks);
+    let [faster, delayed] = [-1, 1].map(|wanted| last.iter().filter(|task| task.change == wanted).count());
     let is_slight = delayed <= LASTING_FACTOR_MIN * faster;
     if is_slight { delayed.saturating_sub(faster) as f64 / last.len().max(1) as f64 } else { 0.0 }
 }

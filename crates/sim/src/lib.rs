@@ -31,6 +31,7 @@ mod learning_recorder;
 mod ledger;
 mod measurements;
 mod model_metrics;
+mod overdrawn;
 mod own_demand;
 mod paths;
 mod period_latencies;

@@ -31,7 +31,7 @@ const GROWTH_RATIO_MAX: f64 = 0.05;
 /// # Errors
 /// Returns an error if a conservation check fails or the workload cannot be read.
 pub fn run(request: &RunRequest<'_>) -> Result<RunSummary, RunError> {
-    request.as_run(|request| with_fastest_loop(request, |planes| summary(request, planes)))
+    request.as_run(|request| with_fastest_loop(request, |planes| steady_summary(request, planes)))
 }
 
 /// Runs a request with custom planes instead of the topology's own. The topology's transport, assignment and context
@@ -45,8 +45,16 @@ pub fn run_planes<C: Coordination + Clone, L: Learning + Clone>(
     learning: &L,
 ) -> Result<RunSummary, RunError> {
     request.as_run(|request| {
-        summary(request, &TypedPlanes::<_, _, false> { coordination, learning, is_built_in: false })
+        steady_summary(request, &TypedPlanes::<_, _, false> { coordination, learning, is_built_in: false })
     })
+}
+
+fn steady_summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {
+    let first = summary(request, planes)?;
+    match super::overdrawn::with_spent_quotas(request, &first) {
+        Some(scenario) => summary(&RunRequest { scenario: &scenario, ..*request }, planes),
+        None => Ok(first),
+    }
 }
 
 fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {

@@ -152,7 +152,7 @@ pub fn words(note: &Note, terms: &Terms) -> String {
         Note::Slower { slower } => comparison::slower(slower),
         Note::RankingOfSweep { metric, case_count, wins, tie_count } => comparison::of_sweep(*metric, *case_count, wins, *tie_count),
         Note::UnequalCores { agent_count, names_by_cores } => comparison::unequal_cores(*agent_count, names_by_cores, terms),
-        Note::UnequalWork { work, at } => comparison::unequal_work(work, &aside(at)),
+        Note::UnequalWork { work, at } => comparison::unequal_work(work, &aside(at), terms),
         Note::BusyCores { agent_count, at, cores, has_database } => comparison::busy_cores(*agent_count, &aside(at), cores, *has_database),
         Note::MeasuredHub { label, date, cpu_s, database_s, history, is_measured, is_per_call } => format!(
             "A {} takes {} of CPU{}: {label}, {} messages, {} {date}.",

@@ -226,3 +226,20 @@ fn a_lock_stays_the_next_limit_if_the_confirming_runs_overshoot_it() {
     // 0.8 ÷ 250 ms
     assert_within(&found("second_lock")["next_limits"][0]["throughput_hz"], 2.9..=3.5);
 }
+
+#[test]
+fn frequent_waits_for_the_remaining_agents_are_normal() {
+    for duration in ["duration=1500 s", "duration=4500 s"] {
+        let output = json("subagents_lost", &["run", "--set", duration]);
+        // The takeover takes 30 s, and a task 5 s.
+        assert_within(&output["cells"][0]["metrics"]["normal_after_s"]["mean"], 30.0..=45.0);
+    }
+}
+
+#[test]
+fn closed_loop_clients_complete_no_more_than_a_quota_restores() {
+    let output = json("initial_allowance", &["run"]);
+    // 190 ÷ 60 s
+    assert_within(&output["cells"][0]["metrics"]["throughput_hz"]["mean"], 3.13..=3.2);
+    assert_eq!(output["answers"][0]["verdict"], "yes");
+}

@@ -85,6 +85,7 @@ impl ProviderLaw {
                 capacity: burst.into(),
                 renewal: Renewal::Continuous { amount: per_minute.into(), period },
                 allows_debt: true,
+                starts_spent: false,
             })
         };
         let tokens = quota(Counted::Tokens, OwnQuota::Tokens, self.tokens);

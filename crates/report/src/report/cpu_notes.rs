@@ -19,6 +19,9 @@ use super::{RunStudy, SweepStudy};
 const UNEQUAL_FACTOR: f64 = 2.0;
 const UNEQUAL_S: f64 = 0.000_5;
 
+/// The work of one topology varies if it differs by this factor between agent counts.
+const VARYING_FACTOR: f64 = 1.06;
+
 /// The most measured hubs that the answer of a sweep names.
 const HUB_COUNT_MAX: usize = 5;
 
@@ -56,7 +59,7 @@ impl SweepStudy<'_> {
             if index == 1 {
                 cores = cores_note(study.loaded, Some(count), at.clone(), &sides);
             }
-            unequal = unequal_work(study.loaded, at, &sides);
+            unequal = unequal_work(study.loaded, work_varies(study).then_some(count), at, &sides);
         });
         form.add_common(unlimited);
         form.add_common(hubs.into_iter().map(|(_, note)| note));
@@ -131,8 +134,25 @@ pub(super) fn cores_note(
     (sides.len() > 1 && !cores.is_empty()).then_some(Note::BusyCores { agent_count, at, cores, has_database })
 }
 
+/// Whether the coordination work per task of a topology depends on the agent count, as that of polling does.
+fn work_varies(study: &RunStudy<'_>) -> bool {
+    study.topologies().into_iter().any(|topology| {
+        let times = || {
+            study
+                .of_topology(topology)
+                .filter_map(|cell| Some(cell.estimate_of(MetricKey::CoordinationCpu)?.mean))
+        };
+        times().fold(0.0, f64::max) > VARYING_FACTOR * times().fold(f64::INFINITY, f64::min)
+    })
+}
+
 /// Names the topologies with the most and the least coordination work per task, if they differ much.
-pub(super) fn unequal_work(loaded: &Loaded, at: Option<String>, sides: &[Side<'_>]) -> Option<Note> {
+pub(super) fn unequal_work(
+    loaded: &Loaded,
+    agent_count: Option<u32>,
+    at: Option<String>,
+    sides: &[Side<'_>],
+) -> Option<Note> {
     let work = |(topology, runs): &Side<'_>| {
         let of_runs = runs.iter().map(|run| run.summary.figures.cpu().cpu_s(&[Payer::Database]));
         let database_s = of_runs.sum::<f64>() / runs.len() as f64;
@@ -149,6 +169,7 @@ pub(super) fn unequal_work(loaded: &Loaded, at: Option<String>, sides: &[Side<'_
     let is_left_out = file.hub_of(light).is_none() && file.result_of(light).is_none();
     let is_own = |index: &usize| file.result_of(*index).is_some() && !file.does_stated_work(*index);
     let work = UnequalWork {
+        agent_count,
         heavy: (name(heavy), heavy_s),
         light: (name(light), light_s),
         omitted_s: file.hub_result_s(heavy).filter(|result_s| is_left_out && *result_s >= UNEQUAL_S),

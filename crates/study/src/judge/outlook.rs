@@ -218,6 +218,9 @@ impl Outlook {
 impl Projected {
     fn of(sample: Sample<'_>, usage: &Usage, resource: &ResourceLoad) -> Projected {
         let has_bottleneck = usage.resources.iter().any(|other| other.busy_ratio > resource.busy_ratio);
+        // The calls of more agents take longer, which fills even agents that each bring their own arrivals.
+        let is_slowed =
+            resource.is_of_agents() && grows_with_agents(sample, resource) && has_slowdown(sample.scenario);
         Projected {
             // Equal databases differ only by chance.
             resource: match resource.is_database() {
@@ -225,8 +228,10 @@ impl Projected {
                 false => resource.clone(),
             },
             level: allowed_utilization(sample.scenario, resource),
-            grows_with_agents: grows_with_agents(sample, resource),
-            may_fall: may_fall(sample.scenario, resource, has_bottleneck) || waits_for_lock(usage, resource),
+            grows_with_agents: grows_with_agents(sample, resource) && !is_slowed,
+            may_fall: is_slowed
+                || may_fall(sample.scenario, resource, has_bottleneck)
+                || waits_for_lock(usage, resource),
             curve: usage.proportional(resource),
         }
     }
@@ -271,6 +276,11 @@ pub fn allowed_utilization(scenario: &Model, resource: &ResourceLoad) -> f64 {
 fn may_fall(scenario: &Model, resource: &ResourceLoad, has_bottleneck: bool) -> bool {
     let is_held = matches!(resource.kind, ResourceKind::Agents | ResourceKind::Held);
     is_held && has_bottleneck || scenario.knowledge.is_some() && resource.server().is_some()
+}
+
+fn has_slowdown(scenario: &Model) -> bool {
+    let all = scenario.step_model.iter().chain(&scenario.behavior.models);
+    all.flat_map(|models| &models.servers).any(|server| server.slowdown > 0.0)
 }
 
 /// A core of a coordinator also counts as busy while it waits for the serial part.

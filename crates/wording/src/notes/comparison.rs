@@ -134,8 +134,15 @@ pub(super) fn unequal_cores(
     format!("The cores that process results are unequal {load}: {}.", groups.join("; "))
 }
 
-pub(super) fn unequal_work(work: &UnequalWork, at: &str) -> String {
-    let UnequalWork { heavy: (heavy, heavy_s), light: (light, light_s), omitted_s, with_own_work } = work;
+pub(super) fn unequal_work(work: &UnequalWork, at: &str, terms: &Terms) -> String {
+    let UnequalWork {
+        heavy: (heavy, heavy_s),
+        light: (light, light_s),
+        omitted_s,
+        with_own_work,
+        agent_count,
+    } = work;
+    let load = agent_count.map(|count| format!(" with {}", terms.count(count))).unwrap_or_default();
     let time = |seconds: f64| Notation::Seconds.number(seconds, 2);
     let cause = match (omitted_s, with_own_work) {
         (Some(result_s), _) => format!(
@@ -146,7 +153,7 @@ pub(super) fn unequal_work(work: &UnequalWork, at: &str) -> String {
         (None, None) => String::new(),
     };
     format!(
-        "The coordination work per task is unequal{at}: {} in `{heavy}`, but {} in `{light}`.{cause}",
+        "The coordination work per task is unequal{load}{at}: {} in `{heavy}`, but {} in `{light}`.{cause}",
         time(*heavy_s),
         if *light_s > 0.0 { time(*light_s) } else { "none".to_owned() },
     )

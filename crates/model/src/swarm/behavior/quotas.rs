@@ -26,6 +26,8 @@ pub struct Quota {
     pub renewal: Renewal,
     /// Whether a call that is larger than the capacity is admitted when the quota is unused. Otherwise it never is.
     pub allows_debt: bool,
+    /// Whether nothing is available at the start of a run.
+    pub starts_spent: bool,
 }
 
 /// What a quota counts.

@@ -34,7 +34,7 @@ pub(super) fn add_cpu_notes(study: &CeilingStudy<'_>, form: &mut Form) {
     form.add_common(Note::of_needs(&outlooks.collect::<Vec<_>>(), NamedLoad::OfVerdict, None));
     form.add_common(measured_hubs(study.loaded, &sides));
     form.add_common(cores_note(study.loaded, None, None, &near));
-    let unequal = unequal_work(study.loaded, None, &sides);
+    let unequal = unequal_work(study.loaded, None, None, &sides);
     if study.loaded.scenario.behavior.reuse.returns_answers && study.loaded.scenario.has_prices() {
         form.add_common([Note::SavingNeedsRun]);
         form.add_common_details(unequal);

@@ -148,5 +148,5 @@ fn quota(context: &mut Context<'_>, written: Written) -> Quota {
         Some(period) if resets => Renewal::FixedWindow(period),
         Some(period) => Renewal::Continuous { amount: units(limit), period },
     };
-    Quota { id, key, counts, capacity, renewal, allows_debt: false }
+    Quota { id, key, counts, capacity, renewal, allows_debt: false, starts_spent: false }
 }

@@ -110,6 +110,8 @@ pub struct Slower {
 /// The topologies with the most and the least coordination work.
 #[derive(Clone, Debug)]
 pub struct UnequalWork {
+    /// The agent count of the comparison, if the work depends on it.
+    pub agent_count: Option<u32>,
     /// The name of the one with the most, and its seconds per task.
     pub heavy: (String, f64),
     /// The same for the one with the least.

@@ -30,6 +30,9 @@ const CONTRADICTING_FACTOR: f64 = 1.1;
 /// Waiting clients may seem this much faster than those of a light load by chance.
 const PACE_FACTOR_MAX: f64 = 1.03;
 
+/// Below this utilization, a self-hosted model is too far from saturation for a projection.
+const HOSTED_RATIO_MIN: f64 = 0.75;
+
 impl FoundCeiling {
     /// Returns the value at which the bottleneck would reach 100 % utilization, extrapolated from the per-agent
     /// throughput at light load.
@@ -76,7 +79,13 @@ impl FoundCeiling {
             self.bottleneck.as_ref()?.id.server_limit(),
             Some(ServerLimit::KvCache | ServerLimit::Slots)
         );
-        if is_filling || self.is_over_agents() && self.evaluations.iter().any(has_posts) {
+        // Larger batches slow closed-loop clients down, so that they may never saturate a replica's compute.
+        let is_slowing = self
+            .bottleneck
+            .as_ref()
+            .is_some_and(|one| one.hosting_server().is_some() && one.busy_ratio < HOSTED_RATIO_MIN)
+            && self.evaluations.iter().all(is_closed);
+        if is_filling || is_slowing || self.is_over_agents() && self.evaluations.iter().any(has_posts) {
             return None;
         }
         match () {

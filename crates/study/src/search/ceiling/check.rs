@@ -41,13 +41,15 @@ impl FoundCeiling {
         }
     }
 
-    /// Steps back to the next smaller value if the events ran out at one that the check refutes, or that only a few tasks
-    /// have passed. Returns whether it has.
+    /// Steps back to the next smaller value if the search has no estimate, and has ended at one that the check refutes, or that
+    /// only a few tasks have passed. Returns whether it has.
     pub(super) fn retreat(&mut self) -> bool {
         let is_refuted = self.check().is_some_and(|check| {
             Some(check.value) == self.holds_at && check.judgement.first(Standing::Broken).is_some()
         });
-        let is_rough = self.ending == Ending::BudgetSpent && self.estimate.is_none() && !self.is_need;
+        let exceeds_limit = is_refuted && matches!(self.violation(), None | Some(Violation::Limit(_)));
+        let is_rough =
+            (self.ending == Ending::BudgetSpent || exceeds_limit) && self.estimate.is_none() && !self.is_need;
         let smaller = self.evaluations.iter().rfind(|one| Some(one.value) < self.holds_at);
         let holding = self.evaluations.iter().rfind(|one| Some(one.value) == self.holds_at);
         let is_unfounded = holding.is_some_and(|one| {

@@ -33,7 +33,7 @@ pub(super) fn values_of(runs: &[RunResult], metric: MetricKey) -> Option<Vec<f64
 }
 
 /// Returns by how much the lasting load of each run exceeds the capacity. Closed-loop clients have no offered load, but
-/// they can use a long quota faster than it is restored.
+/// they can use a long quota faster than it is restored, and also a quota that has filled up during a fault.
 pub(super) fn overloads(runs: &[RunResult], quotas: &LongQuotas) -> Option<Vec<f64>> {
     let (offered, queues) = (values_of(runs, MetricKey::OfferedLoad), queue_loads(runs));
     let is_metered = runs.iter().any(|run| !run.summary.figures.queues().queues.is_empty());
@@ -42,12 +42,16 @@ pub(super) fn overloads(runs: &[RunResult], quotas: &LongQuotas) -> Option<Vec<f
         .map(|queue| queue.lasting.clone());
     let long =
         queues.iter().filter(|queue| offered.is_none() && quotas.restored.contains(&queue.resource.id));
-    let long = long.map(|queue| queue.lasting.iter().map(|ratio| ratio / OVERLOADED_RATIO).collect());
+    let has_fault = values_of(runs, MetricKey::Halted).is_some();
+    let refilled = unbounded_queues(runs, &queues).filter(|_| offered.is_none() && has_fault);
+    let overdrawn = long
+        .chain(refilled)
+        .map(|queue| queue.lasting.iter().map(|ratio| ratio / OVERLOADED_RATIO).collect());
     let all = offered
         .iter()
         .cloned()
         .chain(unbounded)
-        .chain(long)
+        .chain(overdrawn)
         .filter(|loads: &Vec<f64>| loads.len() == runs.len());
     let highest = all.max_by(|one, other| mean(one).total_cmp(&mean(other)))?;
     Some(highest.into_iter().map(|load| load - 1.0).collect())

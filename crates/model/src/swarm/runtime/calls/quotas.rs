@@ -85,7 +85,11 @@ impl Quotas {
             shortage: SimTime::ZERO..SimTime::ZERO,
             wanted: 0,
         };
-        Quotas(configs.iter().map(state).collect())
+        let mut states: Vec<State> = configs.iter().map(state).collect();
+        for state in states.iter_mut().filter(|state| state.config.starts_spent) {
+            state.allowance.take(state.config.capacity);
+        }
+        Quotas(states)
     }
 
     /// The time until all quotas have enough: zero if they have now, and `None` if one never will.
