@@ -8,8 +8,8 @@ use ceiling_study::analysis::utilization::CONGESTED_RATIO;
 use ceiling_study::answer::Answer;
 use ceiling_study::judge::{Doubt, Support};
 use ceiling_study::run::StudyError;
-use ceiling_study::search::FoundCeiling;
 use ceiling_study::search::what_if::{Budget, Part};
+use ceiling_study::search::{Ending, FoundCeiling};
 use ceiling_study::session::RequestError;
 
 use crate::PlanRequest;
@@ -277,6 +277,7 @@ impl<'a> Survey<'a> {
         let (found, load) = (&self.found, |value| self.runner.axis.of_searched(value));
         let interval = match (found.estimate, found.holds_at, found.breaks_at) {
             (_, Some(holds_at), Some(breaks_at)) if breaks_at < holds_at => return None,
+            (None, None, _) if found.ending == Ending::BudgetSpent => return None,
             (_, None, Some(_)) => Interval::around(0.0, 0.0),
             _ if found.violation().is_some() => return None,
             (Some(estimate), ..) => Interval::of(estimate),

@@ -3,6 +3,7 @@
 use ceiling_core::metrics::MetricKey;
 use ceiling_study::answer::{Answer, Gap, Note};
 use ceiling_study::judge::{AnswerRange, Doubt, Judgement, Support};
+use ceiling_study::search::Ending;
 use ceiling_wording::gaps::{OpenQuestion, open_quotas};
 use ceiling_wording::hosting::{collapse, gaps_of_parameters};
 use ceiling_wording::notation::Notation;
@@ -183,6 +184,10 @@ fn by_ceiling(survey: &Survey<'_>, answer: &Answer, axis: &LoadAxis) -> Option<S
 }
 
 fn stated_ceiling(survey: &Survey<'_>, answer: &Answer, interval: Interval, unit: Unit) -> String {
+    if survey.found.estimate.is_none() && survey.found.ending == Ending::BudgetSpent {
+        let [lower, upper] = [interval.lower, interval.upper].map(|load| unit.format(load));
+        return format!("the ceiling is between {lower} and {upper}, where the search ran out of events");
+    }
     let ceiling = interval.value;
     let is_saturated = survey.capacity().is_some_and(|capacity| capacity.upper < ceiling);
     let remark = match survey.runner.is_closed() && survey.peak().is_none() && is_saturated {

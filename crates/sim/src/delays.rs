@@ -7,7 +7,7 @@ use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{Figures, MetricKey};
 use ceiling_core::random::mixed;
 use ceiling_core::stations::Window;
-use ceiling_model::swarm::Task;
+use ceiling_model::swarm::{FaultLaw, FaultSchedule, Task};
 
 /// A run keeps at most this many tasks. Beyond them it keeps a sample, which is the same in both runs.
 const TASK_COUNT_MAX: usize = 1 << 17;
@@ -23,9 +23,6 @@ const DEVIATION_COUNT: f64 = 3.0;
 
 /// The factor by which delayed tasks must outnumber the faster ones to be a disturbance, and must get rarer at its end.
 const LASTING_FACTOR_MIN: usize = 4;
-
-/// A delay of this multiple of the longest one at the end of a run is no ordinary wait for the agents that are left.
-const UNUSUAL_FACTOR_MIN: f64 = 2.0;
 
 /// A closed loop that loses this fraction of its throughput is not normal.
 const HALTED_RATIO_MIN: f64 = 0.05;
@@ -93,13 +90,14 @@ impl TaskEnds {
         }
     }
 
-    /// Sets the metrics of delays. `began_at` is the start of the first fault, unless a fault recurs.
+    /// Sets the metrics of delays. `began_at` is the start of the first fault, unless a fault recurs. If agents are lost for
+    /// good, `replaced_at` is when the others have taken over, and all other faults are repaired.
     pub(super) fn compare(
         &self,
         mut baseline: TaskEnds,
         window: Window,
         began_at: Option<SimTime>,
-        loses_agents: bool,
+        replaced_at: Option<SimTime>,
         metrics: &mut Figures,
     ) {
         baseline.ends.retain(|end| end.ending == Ending::Completed);
@@ -114,23 +112,36 @@ impl TaskEnds {
         let net_count: i32 =
             measured().filter(|task| task.end.ending != Ending::Lost).map(|task| task.change).sum();
         metrics.set(MetricKey::Delayed, f64::from(net_count.max(0)) / measured().count() as f64);
-        if let Some(began_at) = began_at.filter(|_| loses_agents) {
-            ignore_usual_queueing(&mut tasks, began_at, mean_s);
+        if let Some((began_at, replaced_at)) = began_at.zip(replaced_at) {
+            ignore_usual_queueing(&mut tasks, began_at, replaced_at, mean_s);
         }
         let disturbed = began_at.and_then(|began_at| disturbed_time(&tasks, began_at, window.closes_at()));
         metrics.set(MetricKey::NormalAfter, disturbed.map(SimDuration::as_s));
     }
 }
 
+/// When the last fault is repaired or taken over. Returns `None` unless agents are lost for good, and no fault recurs.
+pub(super) fn replaced_at(faults: &[FaultLaw], takeover: Option<SimDuration>) -> Option<SimTime> {
+    let mut latest = SimTime::ZERO;
+    let mut loses_agents = false;
+    for fault in faults {
+        let FaultSchedule::Once { at, lasts } = &fault.schedule else { return None };
+        loses_agents |= fault.target.is_agents() && lasts.is_none();
+        let duration = lasts.as_ref().map(|lasts| SimDuration::from_s(lasts.mean()));
+        latest = latest.max(SimTime::ZERO + *at + duration.or(takeover).unwrap_or_default());
+    }
+    loses_agents.then_some(latest)
+}
+
 /// After a lasting loss of agents, tasks wait more often for the others. The last such wait would set the time until normal,
 /// which would grow with the length of the run.
 ///
-/// If the average task at the end of the run is not delayed, the delays there are usual. A somewhat longer delay counts only
-/// if its task arrives before the earlier delayed tasks have ended.
-fn ignore_usual_queueing(tasks: &mut [Compared], began_at: SimTime, mean_s: f64) {
+/// If the average task at the end of the run is not delayed, the delays there are usual. A longer delay counts only
+/// if its task arrives before `replaced_at`, or before the earlier delayed tasks have ended.
+fn ignore_usual_queueing(tasks: &mut [Compared], began_at: SimTime, replaced_at: SimTime, mean_s: f64) {
     let delays = || last_part(tasks).iter().map(|task| task.delay_s);
     let is_hit = |task: &Compared| {
-        task.end.arrived_at <= began_at || task.end.ending == Ending::Unfinished && task.change > 0
+        task.end.arrived_at <= replaced_at || task.end.ending == Ending::Unfinished && task.change > 0
     };
     let has_settled = delays().sum::<f64>() <= DELAY_RATIO_MIN * mean_s * delays().count() as f64
         && !last_part(tasks).iter().any(is_hit);
@@ -138,14 +149,13 @@ fn ignore_usual_queueing(tasks: &mut [Compared], began_at: SimTime, mean_s: f64)
         return;
     }
     let usual_s = delays().fold(0.0, f64::max);
-    let unusual_s = mean_s.max(UNUSUAL_FACTOR_MIN * usual_s);
     let mut changed: Vec<&mut Compared> = tasks.iter_mut().filter(|task| task.change != 0).collect();
     changed.sort_unstable_by_key(|task| (task.end.arrived_at, task.end.key));
-    let mut disturbed_until = began_at;
+    let mut disturbed_until = replaced_at;
     for task in changed {
         let TaskEnd { arrived_at, ended_at, ending, .. } = task.end;
-        let delay_s_min = if arrived_at <= disturbed_until { usual_s } else { unusual_s };
-        if arrived_at <= began_at || ending == Ending::Lost || task.delay_s.abs() > delay_s_min {
+        let is_unusual = arrived_at <= disturbed_until && task.delay_s.abs() > usual_s;
+        if arrived_at <= began_at || ending == Ending::Lost || is_unusual {
             disturbed_until = disturbed_until.max(ended_at);
         } else {
             task.change = 0;

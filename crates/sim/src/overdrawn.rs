@@ -17,9 +17,6 @@ const UTILIZATION_MAX: f64 = 1.01;
 /// The scenario in which the quotas that the run of `request` has overdrawn start used up, if there are any.
 pub(super) fn with_spent_quotas(request: &RunRequest<'_>, summary: &RunSummary) -> Option<Model> {
     let scenario = request.scenario;
-    let is_steady = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. })
-        && request.opens_at > SimTime::ZERO
-        && !scenario.lasts_until_done();
     let is_overdrawn = |quota: &Quota| {
         matches!(quota.renewal, Renewal::Continuous { .. })
             && quota.long_period().is_none()
@@ -30,7 +27,7 @@ pub(super) fn with_spent_quotas(request: &RunRequest<'_>, summary: &RunSummary) 
                 .any(|load| load.id == quota.id && load.busy_ratio > UTILIZATION_MAX)
     };
     let all = scenario.step_model.iter().chain(&scenario.behavior.models);
-    if !is_steady || !all.flat_map(|models| &models.quotas).any(is_overdrawn) {
+    if !may_overdraw(request) || !all.flat_map(|models| &models.quotas).any(is_overdrawn) {
         return None;
     }
     let mut spent = scenario.clone();
@@ -39,4 +36,13 @@ pub(super) fn with_spent_quotas(request: &RunRequest<'_>, summary: &RunSummary) 
         quota.starts_spent = is_overdrawn(quota);
     }
     Some(spent)
+}
+
+/// Whether `request` measures closed-loop clients under a quota, after a warm-up.
+pub(super) fn may_overdraw(request: &RunRequest<'_>) -> bool {
+    let scenario = request.scenario;
+    matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. })
+        && request.opens_at > SimTime::ZERO
+        && !scenario.lasts_until_done()
+        && scenario.step_model.iter().chain(&scenario.behavior.models).any(|models| !models.quotas.is_empty())
 }

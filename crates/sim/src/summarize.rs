@@ -57,7 +57,7 @@ fn steady_summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSu
     }
 }
 
-fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {
+pub(super) fn summary(request: &RunRequest<'_>, planes: &dyn Planes) -> Result<RunSummary, RunError> {
     if request.scenario.lasts_until_done() {
         return summary_until_done(request, planes);
     }
@@ -154,14 +154,11 @@ fn compare_without_faults(
     };
     let starts = || request.scenario.faults.iter().map(start);
     let (began_at, ended_at) = (starts().min().flatten(), completions.faults_ended_at());
-    let loses_agents = request.scenario.faults.iter().any(|fault| {
-        fault.target.is_agents() && matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
-    });
     completions.tasks.compare(
         std::mem::take(&mut baseline.tasks),
         request.window(),
         began_at,
-        loses_agents,
+        super::delays::replaced_at(&request.scenario.faults, request.topology.failover.takeover),
         figures,
     );
     completions.compare(&baseline, starts().all(|start| start.is_none()), figures);

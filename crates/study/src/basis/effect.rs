@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceLoad, RunStatus};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Limited;
+use ceiling_scenario::{Limit, Limited};
 
 use super::subject::Subject;
 use crate::analysis::utilization::SATURATED_RATIO;
@@ -31,6 +31,9 @@ pub(super) struct Headlines {
     grows: bool,
     /// Whether work arrives regardless of the work in progress.
     is_open: bool,
+    /// Whether a percentile is limited in a saturated closed loop. Little's law fixes the mean latency there, but longer steps
+    /// still lengthen the tail.
+    hides_tail: bool,
 }
 
 impl Headlines {
@@ -63,13 +66,19 @@ impl Headlines {
             (!has_ceiling && !scenario.is_one_job()).then_some(MetricKey::TaskLatencyMean),
             (!has_ceiling && !scenario.is_one_job()).then_some(MetricKey::Throughput),
         ];
+        let is_open = !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
+        let mut required = scenario.ceiling.limits.iter().filter_map(Limit::figure);
+        let hides_tail = !is_open
+            && required.any(|metric| steadier(metric) != metric)
+            && queues.clone().any(|resource| resource.busy_ratio >= SATURATED_RATIO);
         Headlines {
             resources: queues.map(of_resource).collect(),
             limited: limited.collect(),
             printed: printed.into_iter().flatten().collect(),
             has_ceiling,
             grows: scenario.grows_with_agents(),
-            is_open: !matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. }),
+            is_open,
+            hides_tail,
         }
     }
 
@@ -98,7 +107,14 @@ impl Headlines {
             };
             (*closeness, busy_ratio(base).zip(busy_ratio(varied)).map_or(1.0, |(old, new)| needed(new) / old))
         });
-        let of_limits = self.limited.iter().map(|(metric, closeness)| (*closeness, factor(*metric)));
+        let of_steps =
+            values(MetricKey::DecideMean).zip(values(MetricKey::TaskLatencyMean)).filter(|_| self.hides_tail);
+        let tail_factor =
+            of_steps.map_or(0.0, |((old_s, new_s), (latency_s, _))| 1.0 + (new_s - old_s) / latency_s);
+        let of_limits = self.limited.iter().map(|(metric, closeness)| {
+            let is_of_tail = *metric == MetricKey::TaskLatencyMean && tail_factor > 1.0 + DECIDING_RATIO;
+            (*closeness, if is_of_tail { factor(*metric).max(tail_factor) } else { factor(*metric) })
+        });
         let nearest = |(old, new): (f64, f64), (closeness, factor): (f64, f64)| {
             (old.max(closeness), new.max(closeness * factor))
         };

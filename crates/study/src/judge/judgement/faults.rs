@@ -63,10 +63,19 @@ pub(super) fn caveats(sample: Sample<'_>) -> Vec<Caveat> {
         assumed.push(FaultAssumption::NoTarget);
     }
     let (opens_s, closes_s) = sample.window_s();
-    let false_death_count = sample.mean(MetricKey::FalseDeaths).unwrap_or(0.0) * (closes_s - opens_s);
+    // No agent reconnects to a coordinator that never returns, and no step runs again.
+    let never_returns = !sample.scenario.topologies[sample.topology].replaces_shards()
+        && faults.iter().any(|fault| is_lasting_outage(fault) && fault.target.is_coordinator());
+    assumed.retain(|one| !never_returns || *one != FaultAssumption::FreeReconnects);
+    let false_death_count =
+        sample.mean(MetricKey::FalseDeaths).filter(|_| !never_returns).unwrap_or(0.0) * (closes_s - opens_s);
     let after = (after_faults(sample, &faults, false_death_count).map(Caveat::AfterFaults))
         .or((false_death_count > 0.0).then_some(Caveat::FalseDeaths(false_death_count)));
     after.into_iter().chain(assumed.into_iter().map(Caveat::FaultAssumption)).collect()
+}
+
+fn is_lasting_outage(fault: &FaultLaw) -> bool {
+    fault.effect.is_outage() && matches!(fault.schedule, FaultSchedule::Once { lasts: None, .. })
 }
 
 fn after_faults(sample: Sample<'_>, faults: &[&FaultLaw], false_death_count: f64) -> Option<AfterFaults> {

@@ -65,9 +65,12 @@ impl FoundCeiling {
     fn has_only_own_arrivals(&self) -> bool {
         let is_by_utilization =
             !matches!(&self.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_busy_share());
+        // A stall fills the agents for a while, whatever their number.
+        let has_fault =
+            self.evaluations.iter().any(|one| one.first().figures.value(MetricKey::Halted).is_some());
         self.bottleneck.as_ref().is_some_and(ResourceLoad::is_of_agents)
             && self.is_over_agents()
-            && !(self.is_need || is_by_utilization || self.evaluations.iter().all(is_closed))
+            && !(self.is_need || is_by_utilization && !has_fault || self.evaluations.iter().all(is_closed))
     }
 
     /// The capacity that the search's own runs project, which may lie on either side of the ceiling `mean`.
@@ -128,8 +131,18 @@ impl FoundCeiling {
         let light_hz = light
             .pace_hz()
             .map(|hz| near.pace_hz().filter(|near_hz| *near_hz > PACE_FACTOR_MAX * hz).unwrap_or(hz));
-        let pace_hz = light_hz.or(near.pace_hz().filter(|_| !is_hindered)).filter(|hz| *hz > 0.0)?;
+        let pace_hz = light_hz
+            .filter(|_| is_hindered || !self.is_slowed_by_batches())
+            .or(near.pace_hz().filter(|_| !is_hindered))
+            .filter(|hz| *hz > 0.0)?;
         Some(near.over_throughput()?.reaches(1.0)? / pace_hz)
+    }
+
+    /// Whether the calls of a self-hosted model other than the bottleneck take longer at the ceiling than at a light load.
+    fn is_slowed_by_batches(&self) -> bool {
+        let is_hosted = |resource: &ResourceLoad| resource.hosting_server().is_some();
+        !self.bottleneck.as_ref().is_some_and(is_hosted)
+            && self.nearest_evaluation().is_some_and(|one| one.first().figures.loads().iter().any(is_hosted))
     }
 
     /// With reuse, tasks get shorter as the swarm grows, and their demand changes. So both are taken near the ceiling, and
