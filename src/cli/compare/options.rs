@@ -28,8 +28,8 @@ pub(in crate::cli) struct CompareOptions {
     #[arg(long, alias = "threshold", value_name = "FRACTION", default_value = "5%", value_parser = fraction)]
     pub(super) max_increase: f64,
     /// Ignore absolute changes smaller than CHANGE. "1 ms" applies to all metrics that measure time, and "p99 task
-    /// latency=1 ms" to that metric only. Can be repeated. Without --metric, a loss counts from 0.1 percentage
-    /// points, and a utilization from 0.5.
+    /// latency=1 ms" to that metric only. Can be repeated. Without --metric, a loss or a fraction of redundant solves
+    /// counts from 0.1 percentage points, and a utilization from 0.5.
     #[arg(long, value_name = "[METRIC=]CHANGE", value_parser = deltas)]
     pub(super) min_delta: Vec<Deltas>,
     /// Compare only METRIC, and no ceilings. It is given as a column name or in words, such as "p99 task latency". Can be repeated.

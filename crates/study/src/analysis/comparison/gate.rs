@@ -184,7 +184,8 @@ impl Gate {
 
 fn usual_delta(metric: MetricKey) -> Option<f64> {
     match metric {
-        _ if metric.is_loss() || metric == MetricKey::Availability => Some(LOSS_DELTA_MIN),
+        MetricKey::Availability | MetricKey::RedundantSolves => Some(LOSS_DELTA_MIN),
+        _ if metric.is_loss() => Some(LOSS_DELTA_MIN),
         _ if Limited::Metric(metric).is_busy_share() => Some(UTILIZATION_DELTA_MIN),
         _ => None,
     }
