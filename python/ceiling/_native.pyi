@@ -99,6 +99,7 @@ class Plan:
         topology: str | None,
         imported: Imported | None,
         queries: Study | None,
+        core_price: float | None,
         jobs: int | None,
         progress: Progress | None,
     ) -> Plan: ...

@@ -102,6 +102,16 @@ class Plan:
         cost: float | None = self.report["cost_per_request"]
         return cost
 
+    @property
+    def designs(self) -> list[dict[str, Any]]:
+        """What each topology needs for the target, such as its `cores` and `settings`; empty with one topology."""
+        return list(self.report.get("sizing", {}).get("designs", []))
+
+    @property
+    def recommended(self) -> list[str]:
+        """The names of the cheapest designs. Several are a tie."""
+        return list(self.report.get("sizing", {}).get("recommended", []))
+
     def to_markdown(self) -> str:
         """Return the plan as Markdown."""
         return self._plan.markdown()
@@ -146,6 +156,7 @@ def plan(
     queries: Study | str | PathLike[str] | None = None,
     jobs: int | None = None,
     progress: Progress | None = None,
+    core_price: float | None = None,
 ) -> Plan:
     """Say whether a system holds at a target load, as `ceiling plan` does.
 
@@ -155,11 +166,14 @@ def plan(
     recovers from a stall. `changes` overrides keys, as `--set` does.
     `workers`, `pools`, `sampled` and `no_other_limits` describe a recorded system, as in `import_traces`.
     `queries` is a scenario fitted to the system's queries, from which the savings on similar requests follow.
+    `core_price` is the price of a core for a month, by which several topologies are compared.
     """
     if sum(target is not None for target in (scale, users, rate)) > 1:
         raise ValueError("a plan has one target; pass only one of `scale`, `users` and `rate`")
     if users is not None and users < 1:
         raise ValueError("`users` must be 1 or more")
+    if core_price is not None and not 0 < core_price < float("inf"):
+        raise ValueError("`core_price` must be above zero")
     required = _names(limits) if limits else []
     of_load = [text for text in required if text.strip().lower() != "recovers"]
     overrides = {
@@ -181,7 +195,7 @@ def plan(
     native = study._study  # noqa: SLF001
     fitted = queries if queries is None or isinstance(queries, Study) else Study(queries)
     fit = None if fitted is None else fitted._study  # noqa: SLF001
-    planned = _native.Plan(native, scale, users, rate, topology, imported, fit, _threads(jobs), progress)
+    planned = _native.Plan(native, scale, users, rate, topology, imported, fit, core_price, _threads(jobs), progress)
     return Plan(planned, study)
 
 

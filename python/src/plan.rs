@@ -34,6 +34,7 @@ impl Plan {
         topology: Option<String>,
         imported: Option<&Imported>,
         queries: Option<&Study>,
+        core_price: Option<f64>,
         jobs: Option<usize>,
         progress: Option<Bound<'_, PyAny>>,
     ) -> PyResult<Plan> {
@@ -43,8 +44,14 @@ impl Plan {
         let report = report.or_else(|| ImportSummary::saved_beside(&study));
         let no_fit = || PyValueError::new_err("`queries` has no fit to your own queries");
         let queries = queries.map(|study| QueryFit::of(study.0.base()).ok_or_else(no_fit)).transpose()?;
-        let request =
-            PlanRequest { target: target.unwrap_or_default(), topology, report, queries, is_quick: false };
+        let request = PlanRequest {
+            target: target.unwrap_or_default(),
+            topology,
+            report,
+            queries,
+            core_price,
+            is_quick: false,
+        };
         let planned = run_in_background(py, progress.as_ref(), move |watch| {
             let plan = CapacityPlan::of(&study, &request, &watch.session(&study, jobs).execution(), &|_| ())?;
             Ok(Plan { study, plan })

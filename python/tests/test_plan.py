@@ -99,3 +99,11 @@ def test_a_statement_applies_to_an_imported_scenario(known: dict[str, Any], tmp_
     (tmp_path / "mine_timeline.bin").unlink()
     with pytest.raises(ValueError, match="need the recorded times"):
         ceiling.plan(tmp_path / "mine.toml", **known)
+
+
+def test_every_design_is_sized() -> None:
+    # 2 tasks per second keep 1 or 2 cores busy, which takes 2 or 3 at 80 %. The agents need one more.
+    hubs = [{"name": name, "coordination": {"hub": {"result": name}}} for name in ("1 s", "500 ms")]
+    plan = ceiling.plan(queue(), changes={**QUICK, "topology": hubs}, core_price=10)
+    assert [design["monthly_cost"] for design in plan.designs] == [40, 30]
+    assert plan.recommended == ["500 ms"]

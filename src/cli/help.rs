@@ -12,8 +12,8 @@ use super::arguments::Arguments;
 
 /// The headings and their commands, in the order of the help. Only `help --all` shows more than the first.
 const GROUPS: [(&str, &[&str]); 6] = [
-    ("Commands", &["init", "run", "compare", "reproduce", "record", "probe", "plan"]),
-    ("More questions", &["find", "explain", "trace", "import"]),
+    ("Commands", &["init", "run", "find", "compare", "reproduce", "record", "probe", "plan"]),
+    ("More questions", &["explain", "trace", "import"]),
     ("Scenarios and results", &["check", "show", "list", "report", "watch"]),
     ("Batch systems", &["cell", "merge"]),
     ("Checking the simulator", &["verify", "fuzz", "coverage"]),

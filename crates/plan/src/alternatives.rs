@@ -8,6 +8,7 @@ use ceiling_study::run::StudyError;
 use ceiling_study::search::what_if::{Bisection, Bracket};
 
 use crate::changes::{Change, TriedChange};
+use crate::designs::Sizing;
 use crate::runner::Proposal;
 use crate::sharing::Sharing;
 use crate::survey::Survey;
@@ -24,7 +25,11 @@ type Ladder = Vec<(String, Proposal)>;
 const CACHE: &str = "share outcomes through a cache";
 
 /// For each change that applies: its smallest step that reaches the target, or else its largest.
-pub(crate) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Vec<Change>, StudyError> {
+pub(crate) fn tried(
+    survey: &Survey<'_>,
+    sharing: Option<&Sharing>,
+    sizing: Option<&Sizing>,
+) -> Result<Vec<Change>, StudyError> {
     let shared_cache = sharing.and_then(Sharing::cache).map(|proposal| (CACHE.to_owned(), proposal.clone()));
     let singles = in_process(survey)
         .into_iter()
@@ -37,7 +42,11 @@ pub(crate) fn tried(survey: &Survey<'_>, sharing: Option<&Sharing>) -> Result<Ve
     let mut changes = Vec::new();
     for mut ladder in [subagent_caps(survey), lifetimes(survey)].into_iter().chain(singles) {
         let Some(largest) = ladder.last() else { continue };
-        let Some(is_enough) = trial.passes(&largest.1)? else { continue };
+        let topology = largest.1.topology.and_then(|index| survey.runner.scenario().topologies.get(index));
+        let is_hopeless = largest.1.settings.is_empty()
+            && topology.zip(sizing).is_some_and(|(topology, sizing)| sizing.is_far_too_small(&topology.name));
+        let passes = if is_hopeless { Some(false) } else { trial.passes(&largest.1)? };
+        let Some(is_enough) = passes else { continue };
         if !is_enough && largest.0 == CACHE && sharing.is_some_and(Sharing::is_understated) {
             continue;
         }

@@ -10,7 +10,7 @@ use ceiling_wording::verdict::VerdictText;
 
 use crate::performance::Performance;
 use crate::sections::{cost, or_missing};
-use crate::{CapacityPlan, PlanVerdict};
+use crate::{CapacityPlan, PlanVerdict, Section};
 
 /// The lines of a plan, with its table and its footer.
 const LINE_COUNT_MAX: usize = 20;
@@ -27,7 +27,14 @@ pub fn plan_brief(plan: &CapacityPlan) -> String {
     };
     let brief = form(plan).within(LINE_COUNT_MAX - table.lines().count() - 3);
     let gap = if table.is_empty() { "" } else { "\n" };
-    format!("{}\n{table}{gap}{}", brief.text, brief.footer("all limits, checks and assumptions"))
+    let designs = plan.designs(false).map(|section| designs(&section)).unwrap_or_default();
+    format!("{}\n{table}{gap}{designs}{}", brief.text, brief.footer("all limits, checks and assumptions"))
+}
+
+/// The recommendation, and then its table.
+fn designs(section: &Section) -> String {
+    let table = if section.table.is_empty() { String::new() } else { section.aligned() + "\n" };
+    format!("{}\n\n{table}", section.sentences.join("\n  "))
 }
 
 fn form(plan: &CapacityPlan) -> Form {

@@ -26,6 +26,7 @@ pub fn plan_text(plan: &CapacityPlan) -> String {
         |section: Section| titled(section.title, &(section.aligned() + &section.sentences.join("\n")));
     let requirements: Vec<Vec<String>> = plan.thresholds().iter().map(threshold).collect();
     let mut text = format!("{}\n{}{}", plan.answer(), plan.input_lines(), worded(plan.what_to_change()));
+    text.extend(plan.designs(true).map(worded));
     text += &titled(LOADS, &aligned(&plan.loads().map(Vec::from), &[true, true]));
     text += &titled(REQUIREMENTS, &aligned(&requirements, &[true, true]));
     text.extend(plan.sections().map(worded));
@@ -46,6 +47,7 @@ pub fn plan_markdown(plan: &CapacityPlan) -> String {
     };
     let mut text = format!("### {} ceiling: {}\n", mark(plan.verdict()), escaped(plan.answer()));
     text += &markdown_section(plan.what_to_change());
+    text.extend(plan.designs(true).map(markdown_section));
     text += &format!("\n#### {LOADS}\n");
     let range = if plan.table.is_some() { "range" } else { "95 % interval and cause" };
     let header = ["", "load", range].map(str::to_owned);

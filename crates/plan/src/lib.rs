@@ -6,6 +6,7 @@
 mod alternatives;
 mod brief;
 mod changes;
+mod designs;
 mod diagram;
 mod evidence;
 mod formats;
@@ -21,6 +22,7 @@ mod point;
 mod query_fit;
 mod question;
 mod recovery;
+mod request;
 mod requirement_rows;
 mod runner;
 mod saved;
@@ -37,20 +39,20 @@ mod verdict;
 mod view;
 mod waterfall;
 
-use ceiling_import::summary::ImportSummary;
 use ceiling_numbers::RateUnit;
 use ceiling_scenario::Model;
 use ceiling_study::answer::{Answer, NamedLoad, Note};
 use ceiling_study::judge::{Basis, Recovery, StoredCaveat};
-use ceiling_study::run::{Execution, Study};
+use ceiling_study::run::{Execution, Study, StudyError};
 use ceiling_study::session::RequestError;
 use ceiling_wording::answer::AnswerRecord;
 use ceiling_wording::phrases::limit_label;
 use ceiling_wording::terms::Terms;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 pub use self::brief::plan_brief;
 use self::changes::Change;
+use self::designs::Sizing;
 use self::diagram::Node;
 use self::evidence::Evidence;
 pub use self::formats::{plan_json, plan_junit, plan_markdown, plan_text};
@@ -62,6 +64,7 @@ use self::load::Unit;
 use self::performance::{Interval, Performance};
 pub use self::query_fit::QueryFit;
 pub use self::question::answer_page;
+pub use self::request::PlanRequest;
 pub use self::requirement_rows::Threshold;
 use self::runner::Runner;
 pub use self::sections::Section;
@@ -72,22 +75,6 @@ use self::unknowns::Unknown;
 pub use self::verdict::PlanVerdict;
 use self::verdict::Wording;
 use self::waterfall::Waterfall;
-
-/// What a plan is asked.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct PlanRequest {
-    /// The load to plan for.
-    pub target: Target,
-    /// The name of the topology in use. The default is the scenario's first.
-    pub topology: Option<String>,
-    /// What the import that wrote the scenario has reported.
-    pub report: Option<ImportSummary>,
-    /// A fit to the system's queries. The default is the scenario's own, if it has one.
-    #[serde(skip)]
-    pub queries: Option<QueryFit>,
-    /// Whether to make fewer runs, and omit the changes and the sharing of outcomes.
-    pub is_quick: bool,
-}
 
 /// The answer to a [`PlanRequest`]. Its serialized form is the JSON of `ceiling plan`.
 #[derive(Clone, Debug, Serialize)]
@@ -132,6 +119,9 @@ pub struct CapacityPlan {
     /// The scenario, if its runs describe the system.
     #[serde(skip_serializing_if = "Option::is_none")]
     inputs: Option<saved::Inputs>,
+    /// What each topology needs for the target, if there are several.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sizing: Option<Sizing>,
     /// The parts of `answer`, and what it cites.
     #[serde(skip)]
     wording: Wording,
@@ -206,23 +196,39 @@ impl CapacityPlan {
         let prepared = runner::prepared(study, request)?;
         let runner = Runner::new(study, &prepared, request, execution)?;
         let survey = Survey::of(&runner, request, on_stage)?;
-        let limits = headroom::rows(&survey);
+        let plan = CapacityPlan::of_survey(study, &survey, request, on_stage)?;
+        Ok(if plan.evidence.is_contradicted { plan.without_estimates() } else { plan })
+    }
+
+    fn of_survey(
+        study: &Study,
+        survey: &Survey<'_>,
+        request: &PlanRequest,
+        on_stage: &dyn Fn(&str),
+    ) -> Result<CapacityPlan, RequestError> {
+        let runner = survey.runner;
+        let limits = headroom::rows(survey);
         let mut answer = survey.answer();
+        let evidence = Evidence::new(survey, &answer);
+        let sizing = match request.is_quick || evidence.is_contradicted {
+            true => None,
+            false => Sizing::of(survey, request.core_price, on_stage).map_err(StudyError::Search)?,
+        };
         let (mut changes, mut sharing) = (Vec::new(), None);
         if !request.is_quick {
-            sharing = Sharing::of(&survey, request.queries.clone(), on_stage)?;
-            if changes::are_needed(&survey, &answer) {
+            sharing = Sharing::of(survey, request.queries.clone(), on_stage)?;
+            if changes::are_needed(survey, &answer) {
                 on_stage("confirming changes");
-                changes = confirmed_changes(&survey, &limits, sharing.as_ref())?;
+                changes.extend(changes::raised_limits(survey, &limits)?);
+                changes.extend(alternatives::tried(survey, sharing.as_ref(), sizing.as_ref())?);
             }
         }
-        let evidence = Evidence::new(&survey, &answer);
         if !evidence.is_contradicted {
-            answer.basis.recovery = recovery::at_target(&survey, &answer)?;
+            answer.basis.recovery = recovery::at_target(survey, &answer)?;
         }
-        let wording = verdict::wording(&survey, &answer, &evidence);
+        let wording = verdict::wording(survey, &answer, &evidence);
         let (at_today, at_target) = (survey.performance(survey.today), survey.performance(survey.target));
-        let plan = CapacityPlan {
+        Ok(CapacityPlan {
             verdict: answer.verdict.into(),
             answer: wording.text(),
             scenario: runner.scenario().name.clone(),
@@ -231,34 +237,31 @@ impl CapacityPlan {
             today: survey.today,
             target: survey.target,
             ceiling: survey.ceiling(),
-            limited_by: limited_by(&survey),
+            limited_by: limited_by(survey),
             capacity: survey.capacity(),
             peak: survey.peak(),
             bottleneck: survey.bottleneck().map(ceiling_wording::phrases::resource),
             bottleneck_label: survey
                 .bottleneck()
-                .map(|one| names::in_system(&survey, one, names::of_limit(one))),
+                .map(|one| names::in_system(survey, one, names::of_limit(one))),
             cost_per_request: at_target.cost_per_request,
-            thresholds: requirement_rows::at_target(&survey, &answer, &wording.cited),
+            thresholds: requirement_rows::at_target(survey, &answer, &wording.cited),
             requirements: runner.scenario().question(),
-            work: saved::work(&survey, &answer),
-            unknowns: unknowns::of(&survey, &answer, &evidence, &at_target),
+            work: saved::work(survey, &answer),
+            unknowns: unknowns::of(survey, &answer, &evidence, &at_target),
             curve: survey.points.iter().map(|point| survey.performance(point.load)).collect(),
             answers: [AnswerRecord::of(runner.scenario(), runner.topology_name(), &answer)],
             utilization_max: runner.utilization_max(),
             latency_limits: requirement_rows::on_latency(runner.scenario()),
             has_periods: survey.at(survey.target).unwrap_or(survey.reference()).has_periods(),
-            peak_factor: runner
-                .scenario()
-                .peak_load()
-                .filter(|factor| *factor != 1.0 && runner.axis.key.is_some()),
-            diagram: diagram::nodes(&survey, &limits),
-            waterfalls: waterfall::typical_and_slow(&survey),
+            peak_factor: runner.peak_factor(),
+            diagram: diagram::nodes(survey, &limits),
+            waterfalls: waterfall::typical_and_slow(survey),
             request: request.clone(),
             input: unknowns::of_input(runner.scenario(), survey.report),
             notes: notes(&answer, runner.scenario()),
-            terms: terms(&survey, &answer),
-            inputs: (!evidence.is_contradicted).then(|| saved::Inputs::of(study, &survey)),
+            terms: terms(survey, &answer),
+            inputs: (!evidence.is_contradicted).then(|| saved::Inputs::of(study, survey)),
             wording,
             recovery: answer.basis.recovery,
             is_recovery_asked: recovery::is_required(study, runner.topology_name())
@@ -270,8 +273,8 @@ impl CapacityPlan {
             changes,
             sharing,
             table: None,
-        };
-        Ok(if plan.evidence.is_contradicted { plan.without_estimates() } else { plan })
+            sizing,
+        })
     }
 
     /// Removes what the runs have estimated, because they do not reproduce the input.
@@ -295,6 +298,11 @@ impl CapacityPlan {
     pub fn first_change(&self) -> Option<&[String]> {
         let mut confirmed = self.changes.iter().filter(|change| change.reaches_target == PlanVerdict::Yes);
         Some(&confirmed.next()?.settings[..]).filter(|settings| !settings.is_empty())
+    }
+
+    /// The name of the recommended design, and the overrides that size it.
+    pub fn recommended(&self) -> Option<(&str, Vec<String>)> {
+        self.sizing.as_ref()?.first_choice()
     }
 
     /// The lines that state the failures, losses and guesses in the input.
@@ -358,17 +366,6 @@ fn notes(answer: &Answer, scenario: &Model) -> Vec<Note> {
     notes.extend(rest);
     notes.extend(Note::of_bases(&[&Basis { defaults: Vec::new(), ..answer.basis.clone() }]));
     notes
-}
-
-/// The higher limits and the other topologies that were tried at the target.
-fn confirmed_changes(
-    survey: &Survey<'_>,
-    limits: &[LimitRow],
-    sharing: Option<&Sharing>,
-) -> Result<Vec<Change>, RequestError> {
-    let mut changes = Vec::from_iter(changes::raised_limits(survey, limits)?);
-    changes.extend(alternatives::tried(survey, sharing)?);
-    Ok(changes)
 }
 
 /// The label of what fails first above the ceiling.

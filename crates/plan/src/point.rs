@@ -23,7 +23,7 @@ const FAILURES: [MetricKey; 5] = [
 ];
 
 /// The runs at one load.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct Point {
     pub(crate) load: f64,
     pub(crate) model: Model,

@@ -156,6 +156,11 @@ impl<'a> Runner<'a> {
         matches!(self.scenario().workload.arrivals, ArrivalPlan::Closed { .. })
     }
 
+    /// The factor by which the peak phase raises a rate.
+    pub(crate) fn peak_factor(&self) -> Option<f64> {
+        self.scenario().peak_load().filter(|factor| *factor != 1.0 && self.axis.key.is_some())
+    }
+
     /// The highest utilization that the limits allow any resource.
     pub(crate) fn utilization_max(&self) -> Option<f64> {
         let limits = self.scenario().ceiling.limits.iter();
@@ -239,17 +244,22 @@ impl<'a> Runner<'a> {
     }
 
     fn variant(&self, proposal: &Proposal, load: f64) -> Variant<'a> {
-        let variant = self.original.with(&proposal.settings).with(self.axis.assignment(load));
-        // If the load is a rate, the proposal may set the agents.
+        let variant = self.at_load(&self.original.with(&proposal.settings), load);
+        variant.in_cell(Cell { topology: proposal.topology.unwrap_or(self.topology), ..variant.cell() })
+    }
+
+    pub(crate) fn at_load(&self, variant: &Variant<'a>, load: f64) -> Variant<'a> {
+        let variant = variant.with(self.axis.assignment(load));
+        // If the load is a rate, the variant may set the agents.
         let agent_count = match variant.loaded() {
             Some(loaded) if self.axis.key.is_some() => loaded.scenario.agent_counts[0],
             _ => load as u32,
         };
-        variant.in_cell(Cell { topology: proposal.topology.unwrap_or(self.topology), agent_count })
+        variant.with_agents(agent_count)
     }
 
     /// Fits the length of a run to the load, and returns the expected number of its events.
-    fn resize(&self, model: &mut Model, proposal: &Proposal, load: f64, pace: Pace) -> f64 {
+    pub(crate) fn resize(&self, model: &mut Model, proposal: &Proposal, load: f64, pace: Pace) -> f64 {
         let offered_hz = load * pace.hz_per_load;
         let hz = if self.is_closed() { offered_hz.min(pace.capacity_hz) } else { offered_hz };
         let written_warm_up_s = model.horizon.warm_up.map_or(0.0, SimDuration::as_s);

@@ -213,6 +213,11 @@ impl CapacityPlan {
         Section::new("Today and the target", header, rows.into_iter().flatten().collect(), sentences)
     }
 
+    /// What each topology needs for the target, if there are several.
+    pub(crate) fn designs(&self, is_full: bool) -> Option<Section> {
+        Some(self.sizing.as_ref()?.section(&self.terms, is_full))
+    }
+
     /// The section that follows the verdict.
     pub fn what_to_change(&self) -> Section {
         let title = if self.table.is_some() { "What the measurements show" } else { "What to change" };
@@ -230,7 +235,16 @@ impl CapacityPlan {
         }
         let is_listed =
             |change: &&Change| change.reaches_target != PlanVerdict::No || change.remark.is_some();
-        let (listed, others): (Vec<&Change>, Vec<&Change>) = self.changes.iter().partition(is_listed);
+        let (listed, mut others): (Vec<&Change>, Vec<&Change>) = self.changes.iter().partition(is_listed);
+        // The table of designs says what another topology needs.
+        others.retain(|change| {
+            let is_sized = change
+                .topology
+                .as_ref()
+                .zip(self.sizing.as_ref())
+                .is_some_and(|(name, sizing)| sizing.has(name));
+            !is_sized || !change.settings.is_empty()
+        });
         let mut notes = Vec::from_iter(listed.into_iter().map(|change| Note::Change {
             what: change.what.clone(),
             reaches: change.reaches_target.into(),

@@ -35,11 +35,9 @@ impl Setting {
         Some(Setting { is_whole: value.fract() == 0.0 && !key.ends_with("budget_per_day"), key, value })
     }
 
-    /// The setting with the least round value that is at least `value`. Round values have two significant digits.
+    /// The setting with the least round value that is at least `value`.
     pub(crate) fn at_least(&self, value: f64) -> Setting {
-        let step = libm::pow(10.0, libm::log10(value).floor() - 1.0);
-        let step = if self.is_whole { step.max(1.0) } else { step };
-        Setting { value: ceiling_numbers::rounded((value / step - 1e-9).ceil() * step, 6), ..self.clone() }
+        Setting { value: round_up(value, self.is_whole), ..self.clone() }
     }
 
     /// The amount that makes [`Setting::at_least`] round a midpoint down.
@@ -54,6 +52,13 @@ impl Setting {
     pub(crate) fn amount(&self) -> String {
         integer(self.value)
     }
+}
+
+/// Rounds up to two significant digits.
+pub(crate) fn round_up(value: f64, is_whole: bool) -> f64 {
+    let step = libm::pow(10.0, libm::log10(value).floor() - 1.0);
+    let step = if is_whole { step.max(1.0) } else { step };
+    ceiling_numbers::rounded((value / step - 1e-9).ceil() * step, 6)
 }
 
 /// Whether an override can use this path of names. It reads a number as an index, and knows no escapes.

@@ -139,6 +139,7 @@ pub(crate) fn plan(study: &Study, request: &PlanRequest) -> Result<Option<Capaci
         answers: [AnswerRecord::without_runs(&topology, verdict.into(), target, bounds)],
         table: Some(view(table, &axis, target)),
         inputs: None,
+        sizing: None,
         input: of_input(scenario, None),
         notes: Vec::new(),
         terms: Terms::default(),

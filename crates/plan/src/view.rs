@@ -22,6 +22,7 @@ impl CapacityPlan {
             "checks": self.checks(),
             "comparison": self.comparison(),
             "changes": self.what_to_change(),
+            "designs": self.designs(true),
             "sharing": self.sharing_outcomes(),
             "backtest": self.backtest(),
             "assumptions": self.assumptions(),

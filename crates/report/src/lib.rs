@@ -15,6 +15,7 @@ pub mod internal {
     pub use crate::report::comparison::saved_scenario::SavedScenario;
     pub use crate::report::comparison::saved_work::SavedWork;
     pub use crate::report::comparison::settling::Simulator;
+    pub use crate::report::cpu_notes::unequal_work;
     pub use crate::report::expectation_report::ExpectationReport;
     pub use crate::report::junit::{Case, CaseOutcome, Suite, report as junit_report};
     pub use crate::report::manifest::{differ_only_in_checks, file_hashes, with_keys_of, with_version};

@@ -49,7 +49,7 @@ pub(super) struct FindOptions {
     /// topology.coordination.hub.cores=1..256.
     ///
     /// The agent count stays fixed unless KEY is `agents`. To compare options, repeat the flag and add a price per
-    /// unit, as in `--knob agents=10..200@5`. The cheapest option is reported first.
+    /// unit, as in `--knob agents=10..200@5`. The answer is the cheapest change, of one knob or of several together.
     #[arg(long, value_name = "KEY=FROM..TO[@PRICE]")]
     knob: Vec<String>,
     /// Also find the agent count at which each pair of topologies swaps rank in METRIC, such as "p99 task latency". Can

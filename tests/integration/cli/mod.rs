@@ -22,6 +22,7 @@ mod command_line;
 mod compare;
 mod cost;
 mod defaults;
+mod designs;
 mod dry_run;
 mod evidence;
 mod expectations;

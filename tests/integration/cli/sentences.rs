@@ -243,3 +243,35 @@ fn closed_loop_clients_complete_no_more_than_a_quota_restores() {
     assert_within(&output["cells"][0]["metrics"]["throughput_hz"]["mean"], 3.13..=3.2);
     assert_eq!(output["answers"][0]["verdict"], "yes");
 }
+
+#[test]
+fn a_long_wait_after_a_calm_time_is_no_part_of_the_disturbance() {
+    assert_within(
+        &json("rare_long_wait", &["run"])["cells"][0]["metrics"]["normal_after_s"]["mean"],
+        35.0..=65.0,
+    );
+}
+
+#[test]
+fn no_agent_reconnects_to_a_hub_that_never_returns() {
+    let settings = [
+        "duration=600 s",
+        "fault=[{ of = 'hub', at = '200 s' }]",
+        "topology.coordination.hub.heartbeat_interval=5 s",
+    ];
+    let options = settings.iter().flat_map(|setting| ["--set", setting]);
+    let output = json("rare_long_wait", &["run"].into_iter().chain(options).collect::<Vec<_>>());
+    let text = &output["answers"][0]["notes"].to_string();
+    assert_says(text, "not back to normal");
+    assert!(!text.contains("run again") && !text.contains("reconnecting"), "{text}");
+}
+
+#[test]
+fn an_unfinished_search_does_not_rest_on_one_lucky_run() {
+    assert_says(&brief("lucky_run", "find"), "needs between 29 and 40 agents");
+}
+
+#[test]
+fn a_default_that_moves_only_the_tail_is_named() {
+    assert_says(&brief("tail_of_default", "find"), "`workload.task.solve`");
+}

@@ -26,5 +26,5 @@ fn find_sizes_an_imported_worker_pool_for_the_peak_load() {
         .output()
         .expect("the program starts");
     // The peak needs 130 /h × 2 min ÷ 80 % = 5.4 workers. The mean load would need only 1.5.
-    assert!(String::from_utf8_lossy(&output.stdout).contains("needs 5."), "{output:?}");
+    assert!(String::from_utf8_lossy(&output.stdout).contains("needs 6 agents"), "{output:?}");
 }

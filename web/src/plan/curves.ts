@@ -48,6 +48,16 @@ export function measuredCurve(plan: Plan, { basis, rows, forecast }: MeasuredTab
   return section("Measurements and forecast", chart);
 }
 
+/** The cores that each design needs as the load grows. */
+export function designCurves({ sizing, unit, target }: Plan): HTMLElement | false {
+  const all = (sizing?.designs ?? []).map(({ topology, curve }, index): Line => ({ name: topology, color: color(index), points: curve }));
+  const lines = all.filter(({ points }) => points.length > 0);
+  const marks = [{ name: `target: ${count(target)}`, at: target, color: styleOf("--strong") }];
+  const note = h("p", { class: "quiet" }, "Runs confirm the cores at the target. Those at lighter loads are estimates.");
+  const chart = () => lineChart({ xName: unit, marks, file: "designs", yName: "cores in total", metric: { name: "", unit: "1" }, lines });
+  return lines.length > 0 && section("The cores that each design needs as the load grows", chart(), note);
+}
+
 export function curves({ plan, latency_limits }: PlanView): HTMLElement[] {
   const changed = [plan.changes.find((change) => change.at_target)?.at_target];
   const steady = plan.curve.filter((performance) => !performance.is_overloaded);

@@ -54,6 +54,8 @@ export interface Plan {
   curve: AtLoad[];
   /** Present if the plan rests on measurements instead of runs. */
   table?: MeasuredTable;
+  /** Present if the scenario has several topologies. */
+  sizing?: { designs: { topology: string; curve: [load: number, cores: number][] }[] };
 }
 
 export interface MeasuredTable {
@@ -110,6 +112,7 @@ export interface PlanView {
   headroom: Section;
   comparison: Section;
   changes: Section;
+  designs?: Section | null;
   sharing: Section;
   backtest: Section | null;
   assumptions: Section;

@@ -4,7 +4,7 @@ import { utilizationBars } from "../bars";
 import { type Child, h, section, sentence, table } from "../dom";
 import { storedPlanAnswer } from "../stored";
 import { threshold } from "../verdicts";
-import { curves, measuredCurve } from "./curves";
+import { curves, designCurves, measuredCurve } from "./curves";
 import type { Check, PlanView, Section, Verdict } from "./data";
 import { diagram } from "./diagram";
 import { Sliders } from "./sliders";
@@ -32,6 +32,12 @@ function loads({ loads: all }: PlanView): HTMLElement {
     h("div", { class: "tile" }, h("dt", {}, name), h("dd", {}, h("strong", {}, value), h("span", { class: "quiet" }, remark)));
   const terms = "The ceiling is the largest load that meets all requirements. At the capacity, the bottleneck saturates. Ranges are 95 % intervals.";
   return section("Load", h("dl", { class: "tiles" }, ...all.map(tile)), h("p", { class: "quiet" }, terms));
+}
+
+function designs({ plan, designs: words }: PlanView): Child[] {
+  if (!words) return [];
+  const [recommendation = "", ...sentences] = words.sentences;
+  return [worded({ ...words, sentences }, h("p", {}, h("strong", {}, ...sentence(recommendation)))), designCurves(plan)];
 }
 
 function requirements({ plan }: PlanView): HTMLElement {
@@ -67,7 +73,7 @@ export function showPlan(root: HTMLElement, stored: PlanView, version: string): 
     const note = !isStored && h("p", { class: "note" }, "This plan was simulated in your browser, with the settings of the sliders.");
     const fill = (part: HTMLElement, ...children: Child[]) => part.replaceChildren(h("div", {}, ...children));
     fill(top, note, verdict(view));
-    fill(above, isStored && worded(view.changes), loads(view), requirements(view), checks(view), ...curves(view), headroom(view));
+    fill(above, isStored && worded(view.changes), ...designs(view), loads(view), requirements(view), checks(view), ...curves(view), headroom(view));
     fill(
       below,
       worded(view.comparison),

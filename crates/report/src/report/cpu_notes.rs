@@ -147,7 +147,7 @@ fn work_varies(study: &RunStudy<'_>) -> bool {
 }
 
 /// Names the topologies with the most and the least coordination work per task, if they differ much.
-pub(super) fn unequal_work(
+pub fn unequal_work(
     loaded: &Loaded,
     agent_count: Option<u32>,
     at: Option<String>,

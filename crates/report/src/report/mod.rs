@@ -10,7 +10,7 @@ pub use ceiling_charts as charts;
 mod claims;
 pub(crate) mod comparison;
 mod cost_note;
-mod cpu_notes;
+pub(crate) mod cpu_notes;
 mod dataset;
 mod decisions;
 pub(crate) mod expectation_report;

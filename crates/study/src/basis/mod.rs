@@ -12,5 +12,6 @@ mod shares;
 mod subject;
 mod unused;
 
+pub use ranges::{RangedTopology, ranged_inputs};
 pub use recovery::{RecoveryBudget, RecoveryRequest};
 pub use sensitivity::{Sensitivity, Tried, sensitivity};

@@ -15,6 +15,7 @@ use crate::judge::{AnswerRange, RangedInput};
 use crate::run::ExperimentError;
 
 pub(super) use self::inputs::PresetTimes;
+pub use self::inputs::{RangedTopology, ranged_inputs};
 
 /// The answer at the corners that have been evaluated so far.
 struct Exploration<'a> {
@@ -27,7 +28,7 @@ struct Exploration<'a> {
 impl Subject<'_> {
     /// Returns `None` if no input has a range.
     pub(super) fn range(&self) -> Result<Option<AnswerRange>, ExperimentError> {
-        let inputs = inputs::ranged(self.loaded);
+        let inputs = ranged_inputs(self.loaded);
         if inputs.is_empty() {
             return Ok(None);
         }

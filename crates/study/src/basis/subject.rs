@@ -173,7 +173,12 @@ impl<'a> Subject<'a> {
 
     /// The scenario at `load`, with further overrides.
     pub(super) fn variant_at(&self, load: Load<'_>, settings: &[String]) -> Variant<'a> {
-        self.original.with(settings).with(self.searched.setting(load.value)).with_agents(load.agent_count)
+        self.at(load, &self.original.with(settings))
+    }
+
+    /// `variant` at `load`.
+    pub(super) fn at(&self, load: Load<'_>, variant: &Variant<'a>) -> Variant<'a> {
+        variant.with(self.searched.setting(load.value)).with_agents(load.agent_count)
     }
 
     pub(super) fn sample(&self, load: Load<'a>) -> Sample<'a> {

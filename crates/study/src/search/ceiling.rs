@@ -31,6 +31,7 @@ mod larger_teams;
 mod law_counts;
 mod length;
 mod look_ahead;
+mod need;
 mod objective;
 mod observed;
 mod outlook;
@@ -46,6 +47,7 @@ mod replicates;
 mod search;
 mod stability;
 pub(crate) mod steadiness;
+mod unfinished;
 mod variable;
 mod varied;
 

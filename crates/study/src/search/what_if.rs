@@ -11,6 +11,7 @@
 //! | choose the length of a run | [`Variant::shortened`], or [`Traffic::window_s`] |
 //! | find a variant's ceiling | [`Variant::search`], with a [`SearchEffort`] |
 //! | find the value that just passes a test | [`Bisection`] |
+//! | find the cheapest sizes that pass together | [`cheapest_sizes`], with [`Variant::run_until_clear`] |
 //!
 //! All variants that derive from one original share their runs, so a question may ask for a run twice at no cost.
 
@@ -23,6 +24,8 @@ mod pair;
 mod run;
 mod search;
 mod searched;
+mod sizing;
+mod trial;
 mod variant;
 
 pub use bisection::{Bisection, Bracket, Scale};
@@ -33,4 +36,6 @@ pub use pair::{PairRuns, VariantPair};
 pub use run::{Effort, VariantRuns};
 pub use search::SearchEffort;
 pub use searched::Searched;
+pub use sizing::{Size, cheapest_sizes};
+pub use trial::Trial;
 pub use variant::{Edit, Variant};

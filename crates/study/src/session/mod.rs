@@ -7,6 +7,7 @@
 mod context;
 mod explain;
 mod find;
+mod knobs;
 mod narrow;
 mod run;
 mod search;
@@ -15,6 +16,7 @@ mod variable;
 
 pub use context::{Session, Stage, Watcher};
 pub use find::{FindRequest, FoundCeilings};
+pub use knobs::PricedKnob;
 pub use run::{RunSettings, Runs};
 pub use search::crossovers;
 pub use searched::{CeilingRow, CrossoverRow};

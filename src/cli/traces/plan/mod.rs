@@ -53,9 +53,13 @@ pub(in crate::cli) struct PlanOptions {
     /// [default: "peak utilization <= 80 %"]
     #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
     limit: Vec<String>,
-    /// The topology in use. The scenario's others are tried as changes. [default: the first]
+    /// The topology in use. The verdict is about it, but every topology is sized for the target. [default: the first]
     #[arg(long, value_name = "NAME")]
     topology: Option<String>,
+    /// The price of one core for a month, in the currency of the models' prices. Several topologies are then compared by their
+    /// monthly cost.
+    #[arg(long, value_name = "PRICE", value_parser = price, allow_negative_numbers = true)]
+    core_price: Option<f64>,
     /// The scenario that `ceiling import` has fitted to the system's queries. The plan then estimates what sharing saves
     /// on similar requests, and how many answers it makes wrong.
     #[arg(long, value_name = "FILE")]
@@ -123,6 +127,11 @@ pub(in crate::cli) fn factor(text: &str) -> Result<f64, String> {
     factor
         .filter(|factor| factor.is_finite() && *factor > 0.0)
         .ok_or_else(|| "expected a factor above zero, such as 10 or 1.5".to_owned())
+}
+
+fn price(text: &str) -> Result<f64, String> {
+    let price = text.trim().parse::<f64>().ok().filter(|price| price.is_finite() && *price > 0.0);
+    price.ok_or_else(|| "expected a number above zero, without a currency, such as 30".to_owned())
 }
 
 pub(in crate::cli) fn rate_hz(text: &str) -> Result<f64, String> {
@@ -196,15 +205,23 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
     if !options.quiet {
         system.notes.iter().for_each(|note| eprint_text(format_args!("note: {note}")));
         if let Some(settings) = plan.first_change() {
-            let flags: Vec<String> =
-                settings.iter().map(|one| format!("--set {}", shell_quote::argument(one))).collect();
             // With a recording, `--set` would state what the limit was while it was recorded.
             let scenario =
                 system.files.first().map(|file| shell_quote::path(&system.folder.join(&file.name)));
             let start = scenario
                 .map(|path| format!("pass {path}\n    in place of the recording, and "))
                 .unwrap_or_default();
-            eprint(format_args!("to try the first change, {start}add: {}", flags.join(" ")));
+            eprint(format_args!("to try the first change, {start}add:{}", set_flags(settings)));
+        }
+        if let Some((topology, settings)) = plan.recommended().filter(|_| system.files.is_empty()) {
+            let topology = shell_quote::argument(topology);
+            eprint(format_args!(
+                "to try the cheapest design, add: --topology {topology}{}",
+                set_flags(&settings)
+            ));
+        }
+        if options.core_price.is_some() && system.study.base().scenario.topologies.len() == 1 {
+            eprint_text("note: `--core-price` has no effect, because the scenario has only one topology");
         }
         eprint(format_args!("wrote {}", page.display()));
     }
@@ -213,6 +230,11 @@ fn plan_and_report(options: &PlanOptions) -> Outcome {
     }
     // The verdict is already on the screen.
     if plan.verdict() == PlanVerdict::Yes { Ok(()) } else { Err(Failure::expectation("").rendered()) }
+}
+
+/// A `--set` for each override, each after a space.
+fn set_flags(settings: &[String]) -> String {
+    settings.iter().map(|one| format!(" --set {}", shell_quote::argument(one))).collect()
 }
 
 fn planned(
@@ -235,6 +257,7 @@ fn planned(
         topology: options.topology.clone(),
         report: system.report.clone(),
         queries,
+        core_price: options.core_price,
         is_quick: false,
     };
     let mut plan =

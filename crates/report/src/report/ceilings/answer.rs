@@ -23,16 +23,13 @@ use super::deadlock::remedy;
 use super::notes::{
     add_cpu_notes, add_recovery, projection, quota_of_backlog, rate, slower, too_few, too_little_throughput,
 };
-use super::value::{CeilingValue, counts_users};
+use super::value::{CeilingValue, counts_users, needed_count};
 use super::{CeilingStudy, exact, hosted, in_agents, replayed};
 use crate::report::caveats::{assumptions, exhausted_quota, notes_on_verdict};
 use crate::report::cost_note::cost_note;
 
 /// Agents that are not a bottleneck are mentioned if their utilization reaches this value.
 const UTILIZATION_MIN: f64 = 0.8;
-
-/// Up to this many agents, an estimate has decimals, so the answer also gives it rounded up.
-const ROUNDED_MAX: u64 = 100;
 
 /// The sentence for a search that exhausted its event budget.
 const BUDGET_EXHAUSTED: &str =
@@ -300,13 +297,8 @@ fn needed(scenario: &Model, found: &FoundCeiling, basis: Option<&Basis>, terms: 
             Claim::Needs(value.with_unit(unit.text())).then(&cause_with(found, unit, terms, true))
         }
         (Some(estimate), ..) => {
-            let is_whole = estimate.half_width.is_none();
-            let whole = found.whole().filter(|whole| !is_whole && *whole <= ROUNDED_MAX);
-            let whole = whole.map_or_else(String::new, |whole| format!(" ({whole} when rounded up)"));
-            let plural = if is_whole && estimate.mean == 1.0 { "" } else { "s" };
-            let estimate =
-                if is_whole { exact(estimate.mean) } else { ceiling_estimate(in_agents(found, estimate)) };
-            Claim::Needs(format!("{estimate} {}{plural}{whole}", terms.noun()))
+            let plural = if estimate.mean <= 1.0 { "" } else { "s" };
+            Claim::Needs(format!("{} {}{plural}", needed_count(estimate), terms.noun()))
                 .then(&cause(found, unit, terms))
         }
         (None, Some(holds_at), None) => Claim::Enough(terms.count_is(holds_at)) + ".",

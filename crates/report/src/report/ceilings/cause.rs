@@ -82,8 +82,8 @@ pub(super) fn cause_with(found: &FoundCeiling, unit: Unit<'_>, terms: &Terms, is
         Some(Criterion::Limit(limit)) if limit.limited.is_busy_share() => {
             let is_crossing = found.estimate.is_some_and(|estimate| estimate.half_width.is_some());
             let (above, condition) = match (is_crossing, found.is_need && found.estimate.is_some()) {
-                (true, _) => ("", ""),
-                (false, true) => ("above ", " with fewer agents"),
+                (_, true) => ("above ", " with fewer agents"),
+                (true, false) => ("", ""),
                 (false, false) => ("above ", ""),
             };
             let is_projected =

@@ -27,6 +27,7 @@ impl CeilingValue {
         let estimate = found.estimate?;
         let is_users = counts_users(scenario);
         let estimated = match estimate.half_width.map(f64::round).filter(|half_width| *half_width > 0.0) {
+            _ if found.is_need => needed_count(estimate),
             _ if !is_users => ceiling_estimate(in_agents(found, estimate)),
             Some(half_width) => format!("{} ± {}", integer(estimate.mean.floor()), integer(half_width)),
             None => integer(estimate.mean.floor()),
@@ -72,6 +73,13 @@ impl CeilingValue {
     pub(super) fn is_ranged(&self) -> bool {
         matches!(self, Self::Ranged(_))
     }
+}
+
+/// The whole number of agents that are needed: `76`, or `76 ± 1` if the interval includes another.
+pub(super) fn needed_count(Estimate { mean, half_width, .. }: Estimate) -> String {
+    let half_width = half_width.filter(|half_width| (mean - half_width).ceil() != (mean + half_width).ceil());
+    integer(mean.ceil())
+        + &half_width.map(|half_width| format!(" ± {}", integer(half_width.ceil()))).unwrap_or_default()
 }
 
 /// Whether the agent count of a scenario is a number of users.

@@ -4,9 +4,9 @@ use ceiling_core::kernel::SimDuration;
 use ceiling_scenario::Loaded;
 use ceiling_scenario::internal::{HubPresets, ResultFile};
 
-use crate::basis::subject::Subject;
 use crate::judge::RangedInput;
 use crate::judge::basis::Position;
+use crate::search::what_if::{Edit, Variant};
 
 /// The CPU times of a topology that come from a preset, and have no range of the user's.
 pub(in crate::basis) struct PresetTimes {
@@ -37,7 +37,7 @@ impl PresetTimes {
 }
 
 /// The inputs of the whole scenario that have a range.
-pub(super) fn ranged(loaded: &Loaded) -> Vec<RangedInput> {
+pub fn ranged_inputs(loaded: &Loaded) -> Vec<RangedInput> {
     let stated = loaded.file.range.iter().map(|range| RangedInput::Stated {
         key: range.key.clone(),
         ends: [range.from.toml(), range.to.toml()],
@@ -65,7 +65,41 @@ pub(super) fn ranged(loaded: &Loaded) -> Vec<RangedInput> {
     all
 }
 
-impl Subject<'_> {
+/// A topology whose inputs can be moved.
+#[derive(Clone, Copy)]
+pub struct RangedTopology<'a> {
+    /// The scenario.
+    pub loaded: &'a Loaded,
+    /// The index of the topology.
+    pub topology: usize,
+}
+
+impl RangedTopology<'_> {
+    /// `variant` with each of the `inputs` at its first (0) or second (1) end. Returns `None` if none can affect the topology.
+    pub fn at_ends<'v>(
+        &self,
+        variant: &Variant<'v>,
+        inputs: &[(&RangedInput, usize)],
+    ) -> Option<Variant<'v>> {
+        let own = inputs.iter().filter(|(input, _)| self.has(input));
+        let moved: Vec<_> = own.map(|(input, end)| (*input, Position::ENDS[*end])).collect();
+        (!moved.is_empty()).then(|| self.moved(variant, &moved))
+    }
+
+    /// `variant` with the `moved` inputs.
+    pub(super) fn moved<'v>(&self, variant: &Variant<'v>, moved: &[(&RangedInput, Position)]) -> Variant<'v> {
+        let mut variant = variant.with(moved.iter().flat_map(|(input, at)| self.assignments(input, *at)));
+        let per_call: Vec<_> = self.loaded.scenario.cpu.iter().map(|cpu| cpu.results.per_call).collect();
+        if per_call.iter().any(|work| work.is_any()) {
+            variant = variant.edited(Edit::WorkPerCall(per_call));
+        }
+        let measured = moved.iter().find(|(input, _)| matches!(input, RangedInput::Measured { .. }));
+        if let Some(end) = measured.and_then(|(_, position)| position.end()) {
+            variant = variant.edited(Edit::MeasuredEnd(end));
+        }
+        variant
+    }
+
     /// Whether `input` can affect the topology.
     pub(super) fn has(&self, input: &RangedInput) -> bool {
         let scenario = &self.loaded.scenario;
@@ -81,7 +115,7 @@ impl Subject<'_> {
     }
 
     /// The overrides that move `input` to a `position`. Only a stated range has values between its ends.
-    pub(super) fn assignments(&self, input: &RangedInput, position: Position) -> Vec<String> {
+    fn assignments(&self, input: &RangedInput, position: Position) -> Vec<String> {
         match (input, position.end()) {
             (RangedInput::Stated { key, ends }, Some(end)) => vec![format!("{key}={}", ends[end])],
             (RangedInput::Stated { key, .. }, None) => {

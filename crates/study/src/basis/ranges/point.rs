@@ -4,12 +4,13 @@ use ceiling_core::internal::ResourceId;
 use ceiling_core::metrics::{MetricKey, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
 
+use super::RangedTopology;
 use crate::basis::pace;
 use crate::basis::subject::Subject;
 use crate::judge::basis::Position;
 use crate::judge::{Headline, RangedInput, Sample, Support, Usage, allowed_utilization, judge};
 use crate::run::{ExperimentError, RunResult, pooled_estimate};
-use crate::search::what_if::{Edit, Effort, Part, SearchEffort, Searched};
+use crate::search::what_if::{Effort, Part, SearchEffort, Searched};
 use crate::search::{Criterion, Ending, FoundCeiling};
 
 /// A search at a corner goes at most this multiple beyond the central ceiling.
@@ -86,6 +87,10 @@ impl Point {
 }
 
 impl Subject<'_> {
+    fn ranged(&self) -> RangedTopology<'_> {
+        RangedTopology { loaded: self.loaded, topology: self.topology }
+    }
+
     pub(super) fn central_point(&self) -> Point {
         let mut point = Point::of(self.sample(self.reported));
         point.headline.ceiling = self.ceiling;
@@ -99,7 +104,7 @@ impl Subject<'_> {
         central: &Point,
         mut moved: Vec<(&RangedInput, Position)>,
     ) -> Result<Point, ExperimentError> {
-        moved.retain(|(input, _)| self.has(input));
+        moved.retain(|(input, _)| self.ranged().has(input));
         let projected = match moved[..] {
             [] => Some(central.clone()),
             [(RangedInput::Preset { .. }, position)] => {
@@ -127,17 +132,7 @@ impl Subject<'_> {
         central: &Point,
         moved: &[(&RangedInput, Position)],
     ) -> Result<Point, ExperimentError> {
-        let assignments: Vec<String> =
-            moved.iter().flat_map(|(input, at)| self.assignments(input, *at)).collect();
-        let mut variant = self.variant_at(self.reported, &assignments);
-        let per_call: Vec<_> = self.loaded.scenario.cpu.iter().map(|cpu| cpu.results.per_call).collect();
-        if per_call.iter().any(|work| work.is_any()) {
-            variant = variant.edited(Edit::WorkPerCall(per_call));
-        }
-        let measured = moved.iter().find(|(input, _)| matches!(input, RangedInput::Measured { .. }));
-        if let Some(end) = measured.and_then(|(_, position)| position.end()) {
-            variant = variant.edited(Edit::MeasuredEnd(end));
-        }
+        let variant = self.at(self.reported, &self.ranged().moved(self.original, moved));
         let replicate_count = (self.reported.runs.len() as u32).min(self.loaded.scenario.replicate_count);
         let Some(done) = variant.run(&Effort::of_replicates(0..replicate_count))? else {
             return Ok(Point::unknown());

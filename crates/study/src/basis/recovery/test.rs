@@ -7,7 +7,7 @@ use ceiling_scenario::{Loaded, Model};
 use super::stall;
 use super::stalled_run::{StalledRun, Undisturbed};
 use super::trials::{TrialEffort, Trials};
-use crate::judge::{LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall, may_deadlock};
+use crate::judge::{Collapse, LoadUnit, Obstacle, Recovery, RecoveryOutcome, Stall, may_deadlock};
 use crate::run::queues::IDLE_RATIO;
 use crate::run::{Cell, Execution, ExperimentError, RunResult, Study, fullest_resource};
 use crate::search::what_if::{Budget, Edit, Part, Variant};
@@ -34,6 +34,8 @@ pub enum RecoveryBudget {
     OfRun(Budget),
     /// It follows a search.
     OfSearch(Budget),
+    /// It follows the sizing of a design, with the budget after one run. It only says whether the load recovers.
+    OfDesign(Budget),
     /// The user has asked for it, so it runs even where no work waits, and up to `ceiling.events_max`.
     Required,
 }
@@ -72,7 +74,8 @@ impl Study {
         let loops = loaded.feedback_loops(cell.topology);
         let is_required = budget == RecoveryBudget::Required;
         let is_suspected = is_required || !loops.is_empty() || may_deadlock(&loaded.scenario);
-        if !is_suspected && fullest_resource(runs).is_none_or(|resource| resource.busy_ratio < IDLE_RATIO) {
+        let is_wanted = is_suspected || matches!(budget, RecoveryBudget::OfDesign(_));
+        if !is_wanted && fullest_resource(runs).is_none_or(|resource| resource.busy_ratio < IDLE_RATIO) {
             return Ok(None);
         }
         let original = self.variant(loaded, cell.topology, execution).in_cell(cell).edited(Edit::BeforeStall);
@@ -122,6 +125,12 @@ impl RecoveryBudget {
         let (budget, healthy) = match self {
             RecoveryBudget::OfRun(budget) => (budget, Part::HealthyAfterRun),
             RecoveryBudget::OfSearch(budget) => (budget, Part::HealthyAfterSearch),
+            RecoveryBudget::OfDesign(budget) => {
+                let healthy_count = (budget.of(Part::StalledDesign) as u64).min(event_count_max);
+                let (effort, left_count) =
+                    RecoveryBudget::OfSearch(budget).divided(event_count_max, is_suspected);
+                return (TrialEffort { healthy_count, ..effort }, left_count);
+            }
             RecoveryBudget::Required => {
                 let event_count = Budget::INITIAL.of(Part::RequiredStalledLoad) as u64;
                 return (
@@ -151,6 +160,9 @@ impl<'a> Test<'a> {
         }
         Ok(match self.trials.recovers(&run, self.effort)? {
             Some(true) => RecoveryOutcome::Recovers,
+            Some(false) if matches!(self.request.budget, RecoveryBudget::OfDesign(_)) => {
+                RecoveryOutcome::Collapses(Box::new(Collapse { fails_at: self.load, ..Collapse::default() }))
+            }
             Some(false) => RecoveryOutcome::Collapses(Box::new(self.collapse()?)),
             None => RecoveryOutcome::TooLong,
         })

@@ -31,6 +31,13 @@ impl Crossed {
         Some(Estimate { half_width, ..estimate })
     }
 
+    /// Whether all values in the interval round up to the same whole number.
+    pub(super) fn has_settled_whole(&self) -> bool {
+        self.estimate().is_some_and(|Estimate { mean, half_width, .. }| {
+            half_width.is_some_and(|half_width| (mean - half_width).ceil() == (mean + half_width).ceil())
+        })
+    }
+
     /// Returns the ending if the search can stop, or `None` if more replicates can still narrow the interval.
     pub(super) fn ending(&self, precision: f64) -> Option<Ending> {
         let Estimate { mean, half_width, .. } = self.estimate()?;

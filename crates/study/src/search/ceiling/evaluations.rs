@@ -288,6 +288,11 @@ impl<'a> Evaluations<'a> {
         self.is_within_budget(known.map_or(0.0, |one| run_count * one.first().counts.events as f64))
     }
 
+    /// Adds the events that have been spent to the budget.
+    pub(super) fn renew_budget(&mut self) {
+        self.event_count_max = self.event_count_max.saturating_add(self.event_count.get());
+    }
+
     /// Returns `true` unless this many more events are known to exceed the budget.
     pub(super) fn is_within_budget(&self, event_count: f64) -> bool {
         event_count.is_nan() || self.event_count.get() as f64 + event_count <= self.event_count_max as f64

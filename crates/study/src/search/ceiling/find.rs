@@ -1,12 +1,10 @@
 //! The entry points for searching over the number of agents.
 
-use std::ops::RangeInclusive;
-
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{FaultLaw, FaultTarget};
-use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
+use ceiling_scenario::{CeilingFile, CeilingQuestion, Limit, Limited, Model};
 
-use super::bracket::{bracket_at_ends, bracket_from_above};
+use super::bracket::{Ends, bracket_at_ends, bracket_from_above};
 use super::check::differs_from_search;
 use super::crossed::Crossed;
 use super::ending::Ending;
@@ -16,6 +14,7 @@ use super::failure_limit::with_failure_limit;
 use super::found::{Criterion, FoundCeiling};
 use super::larger_teams::LargerTeams;
 use super::length::BIAS_MAX;
+use super::need::{has_jumps, too_many_max};
 use super::objective::Criteria;
 use super::paired::Anchor;
 use super::peak::PeakSearch;
@@ -145,7 +144,11 @@ fn find_in(
     let stays_below = !is_need && !LongQuotas::of(scenario).never_restored.is_empty();
     let start = if stays_below { range.min } else { first_count(scenario, range) };
     let is_answer = purpose == Purpose::Answer && !is_need && !stays_below;
+    let mut whole = None;
     let mut found = search(&variable, topology, question, range, execution, |search| {
+        search.is_rounded = purpose == Purpose::Answer
+            && is_need
+            && question.precision == CeilingFile::default().precision.get();
         let ending = match theory.filter(|_| !is_need) {
             Some(expected) => search.bracket_near(range.nearest(expected), is_need),
             None if is_answer && !differs_from_search(original) => search.bracket_by_prediction(start),
@@ -154,17 +157,20 @@ fn find_in(
         if is_answer {
             search.measure_around();
         }
+        if is_need && has_jumps(scenario) && !matches!(ending, Err(Halt::Failed(_))) {
+            whole = match search.smallest_whole() {
+                Err(Halt::BudgetSpent | Halt::OutOfRange) => None,
+                whole => whole?,
+            };
+        }
         ending
     })?;
     found.is_need = is_need;
-    if is_need && (scenario.roles.len() > 1 || scenario.workload.backlog.is_some()) {
-        snap_to_whole_count(&mut found, scenario, topology, question, range, execution)?;
+    if let Some(mean) = whole {
+        found.estimate = found.estimate.map(|estimate| Estimate { mean, half_width: None, ..estimate });
     }
     if let Some(enough) = found.holds_at.filter(|_| is_need && found.estimate.is_some()) {
-        let max = match scenario.topologies[topology].coordination.is_asked_by_idle_agents() {
-            true => range.max.min(IDLE_SEARCH_FACTOR * enough),
-            false => range.max,
-        };
+        let max = range.max.min(too_many_max(scenario, topology, enough, purpose == Purpose::Answer));
         let above = Range { min: enough.max(range.min), max, ..range };
         let too_many = search(&variable, topology, question, above, execution, |search| {
             let bracket = search.bracket(|objective, range, _| bracket_from_above(objective, range))?;
@@ -192,34 +198,6 @@ fn first_count(scenario: &Model, range: Range) -> f64 {
     best.map_or(scenario.agent_counts[0].into(), |count| range.nearest(count.into()))
 }
 
-/// If idle agents generate events, the search for an upper limit stops at this multiple of the required agent count.
-const IDLE_SEARCH_FACTOR: f64 = 20.0;
-
-/// Replaces an interpolated estimate with the smallest sufficient whole agent count. Interpolation is meaningless if
-/// results change in jumps, as they do when a few agents are divided among roles, or work through a backlog in rounds.
-fn snap_to_whole_count(
-    found: &mut FoundCeiling,
-    scenario: &Model,
-    topology: usize,
-    question: &CeilingQuestion,
-    range: Range,
-    execution: &Execution<'_>,
-) -> Result<(), ExperimentError> {
-    let (Some(holds_at), Some(_)) = (found.holds_at, found.estimate) else { return Ok(()) };
-    if holds_at > WHOLE_MAX {
-        return Ok(());
-    }
-    let enough = enough_agents(scenario, topology, range.min..=holds_at, question, execution)?;
-    let Some(mean) = enough.holds_at else { return Ok(()) };
-    found.estimate = found.estimate.map(|estimate| Estimate { mean, half_width: None, ..estimate });
-    (found.holds_at, found.breaks_at) = (enough.holds_at, enough.breaks_at.or(found.breaks_at));
-    found.event_count += enough.event_count;
-    Ok(())
-}
-
-/// Above this agent count, one agent more or less in a role is negligible.
-const WHOLE_MAX: f64 = 100.0;
-
 /// Searches between `ends` for the smallest whole agent count that meets all criteria. The result is in
 /// [`FoundCeiling::holds_at`].
 ///
@@ -232,25 +210,14 @@ pub fn find_enough_agents(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    let found = enough_agents(scenario, topology, ends.0..=ends.1, question, execution)?;
-    let reported = found.reported_setting();
-    found.checked(reported, topology, question, execution, &|size| Some((scenario.clone(), size as u32)))
-}
-
-fn enough_agents(
-    scenario: &Model,
-    topology: usize,
-    sizes: RangeInclusive<f64>,
-    question: &CeilingQuestion,
-    execution: &Execution<'_>,
-) -> Result<FoundCeiling, ExperimentError> {
-    let scenario = &*scenario.as_searched(question);
-    let (min, max) = sizes.into_inner();
-    let range = Range { min: min.max(scenario.agent_count_min().into()), max, is_whole: true };
-    search(&Size::of(scenario), topology, question, range, execution, |search| {
+    let searched = &*scenario.as_searched(question);
+    let range = Range { min: ends.0.max(searched.agent_count_min().into()), max: ends.1, is_whole: true };
+    let found = search(&Size::of(searched), topology, question, range, execution, |search| {
         let bracket = search.bracket(bracket_at_ends)?;
         search.decide(&bracket)
-    })
+    })?;
+    let reported = found.reported_setting();
+    found.checked(reported, topology, question, execution, &|size| Some((scenario.clone(), size as u32)))
 }
 
 /// Returns the range of agent counts to search. It starts at the smallest count that gives every role an agent, and with
@@ -299,7 +266,15 @@ pub(super) fn search(
     };
     let mut search = Search::new(&mut criteria, range, question.precision);
     let mut ending = search.ended(begin)?;
-    let Search { mut crossed, holds_at, mut breaks_at, crossing, projected_from, .. } = search;
+    let Search { mut crossed, mut holds_at, mut breaks_at, crossing, projected_from, .. } = search;
+    if ending == Ending::BudgetSpent
+        && crossed.as_ref().and_then(Crossed::estimate).is_none()
+        && let Some((holds, breaks)) = holds_at.zip(breaks_at)
+        && let Some((holds, breaks)) = super::unfinished::corrected(&mut criteria, Ends { holds, breaks })
+    {
+        holds_at = holds;
+        breaks_at = Some(breaks);
+    }
     let is_result =
         |crossing: &Crossing| crossed.as_ref().is_some_and(|one| one.per_replicate == crossing.per_replicate);
     let anchor = crossing.filter(is_result).and_then(|crossing| Anchor::of(&mut criteria, &crossing));

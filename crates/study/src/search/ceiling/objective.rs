@@ -109,6 +109,9 @@ pub(super) trait Objective {
         true
     }
 
+    /// Allows as many further events as a new search would have.
+    fn renew_budget(&mut self) {}
+
     /// Whether the scenario is a replay with similar replicates, and the search needs only a coarse precision.
     fn is_coarse_replay(&self) -> bool {
         false
@@ -222,6 +225,10 @@ impl Objective for Criteria<'_> {
 
     fn affords(&self, value: f64, run_count: f64) -> bool {
         self.evaluations.affords(value, run_count)
+    }
+
+    fn renew_budget(&mut self) {
+        self.evaluations.renew_budget();
     }
 
     fn is_coarse_replay(&self) -> bool {

@@ -27,6 +27,8 @@ pub(super) struct Search<'g> {
     pub(super) objective: &'g mut dyn Objective,
     pub(super) range: Range,
     pub(super) precision: f64,
+    /// Whether an interval within two neighboring whole numbers is precise enough.
+    pub(super) is_rounded: bool,
     /// The crossings of the same replicates in another scenario. If set, only the change from them has to be precise.
     pub(super) references: Vec<f64>,
     /// The measurements behind the current result, if it has a curve.
@@ -47,6 +49,7 @@ impl<'g> Search<'g> {
             objective,
             range,
             precision,
+            is_rounded: false,
             references: Vec::new(),
             crossing: None,
             projected_from: None,
@@ -338,7 +341,13 @@ impl<'g> Search<'g> {
             relative_change(&crossed.per_replicate, &self.references).filter(|_| crossed.resolution == 0.0);
         let is_precise =
             change.and_then(|change| change.half_width).is_some_and(|half| half <= self.precision);
-        if is_precise { Some(Ending::Precise) } else { crossed.ending(self.precision) }
+        if is_precise {
+            Some(Ending::Precise)
+        } else {
+            crossed
+                .ending(self.precision)
+                .or((self.is_rounded && crossed.has_settled_whole()).then_some(Ending::WholeNumbers))
+        }
     }
 
     /// Whether the backlog grows at a value before the crossing of a limit.

@@ -72,6 +72,16 @@ pub enum Part {
     RetryingRun,
     /// All runs and searches with which `compare` decides the checks of two results.
     Comparison,
+    /// The replicates that test one set of sizes, beyond the first three.
+    SizeTrial,
+    /// Those replicates at a lighter load, or at an end of the inputs' ranges.
+    RoughSizeTrial,
+    /// One run that tests sizes.
+    SizeRun,
+    /// All runs that size one design at one load.
+    Design,
+    /// One stalled run of a sized design that shows no collapse.
+    StalledDesign,
     /// What a paired run may take beyond its [overrun](Budget::overrun).
     PairedOverrun,
     /// What a run of a plan may take beyond its overrun.
@@ -110,6 +120,11 @@ impl Part {
             Part::HopelessRun => (0.0, 200e3, ANY),
             Part::RetryingRun => (0.0, 150e3, ANY),
             Part::Comparison => (3.0, 20e6, ANY),
+            Part::SizeTrial => (0.0, 2e6, ANY),
+            Part::RoughSizeTrial => (0.0, 100e3, ANY),
+            Part::SizeRun => (0.0, 25e6, ANY),
+            Part::Design => (0.0, 150e6, ANY),
+            Part::StalledDesign => (15.0, 2e6, 25e6),
             Part::PairedOverrun => (0.0, 100e3, ANY),
         }
     }

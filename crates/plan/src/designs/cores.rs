@@ -1,0 +1,61 @@
+//! Counts all cores of a design.
+
+use ceiling_model::coordination::CoordinationVisitor;
+use ceiling_model::swarm::{Coordination, Learning};
+use ceiling_scenario::Loaded;
+use ceiling_study::run::Cell;
+use serde::Serialize;
+
+/// The cores of a design, by their use. Whatever runs on the agents' hosts counts with the agents.
+#[derive(Clone, Copy, Debug, Default, Serialize)]
+pub(super) struct Cores {
+    /// Those of hubs, queues and logs.
+    pub(super) coordinators: f64,
+    pub(super) stores: f64,
+    pub(super) databases: f64,
+    pub(super) agents: f64,
+}
+
+/// Sums the cores of the coordinators for this many agents.
+struct CoordinatorCores(u32);
+
+impl CoordinationVisitor for CoordinatorCores {
+    type Outcome = f64;
+
+    fn visit<C: Coordination + Clone>(self, plane: &C) -> f64 {
+        plane
+            .coordinators(self.0)
+            .iter()
+            .map(|shape| f64::from(shape.cores))
+            .fold(0.0, |sum, cores| sum + cores)
+    }
+}
+
+impl Cores {
+    pub(super) fn of(loaded: &Loaded, Cell { topology: index, agent_count }: Cell) -> Cores {
+        let topology = &loaded.scenario.topologies[index];
+        let hosts = loaded.scenario.behavior.hosts;
+        let agents = hosts.map_or(0.0, |hosts| f64::from(hosts.cores) * f64::from(hosts.count(agent_count)));
+        if hosts.is_some_and(|hosts| hosts.runs_servers) {
+            return Cores { agents, ..Cores::default() };
+        }
+        // The `cores` of a hub that is a language model are calls at once.
+        let is_model = loaded.file.hub_of(index).is_some_and(|hub| hub.supervisor.is_some());
+        let database = loaded.file.topology[index].database.filter(|database| !database.per_host);
+        Cores {
+            coordinators: if is_model {
+                0.0
+            } else {
+                topology.coordination.accept(CoordinatorCores(agent_count))
+            },
+            stores: topology.learning.stores(agent_count).iter().map(|shape| shape.cores).sum::<u32>().into(),
+            databases: database
+                .map_or(0.0, |one| one.cores.get() * one.count.map_or(1.0, |count| count.get().into())),
+            agents,
+        }
+    }
+
+    pub(super) fn total(self) -> f64 {
+        self.coordinators + self.stores + self.databases + self.agents
+    }
+}

@@ -1,0 +1,25 @@
+//! What a plan is asked.
+
+use ceiling_import::summary::ImportSummary;
+use serde::{Deserialize, Serialize};
+
+use crate::{QueryFit, Target};
+
+/// What a plan is asked.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct PlanRequest {
+    /// The load to plan for.
+    pub target: Target,
+    /// The name of the topology in use. The default is the scenario's first.
+    pub topology: Option<String>,
+    /// What the import that wrote the scenario has reported.
+    pub report: Option<ImportSummary>,
+    /// A fit to the system's queries. The default is the scenario's own, if it has one.
+    #[serde(skip)]
+    pub queries: Option<QueryFit>,
+    /// The price of one core for a month, in the currency of the models' prices.
+    #[serde(skip)]
+    pub core_price: Option<f64>,
+    /// Whether to make fewer runs, and omit the changes, the designs and the sharing of outcomes.
+    pub is_quick: bool,
+}
