@@ -195,7 +195,9 @@ def plan(
     native = study._study  # noqa: SLF001
     fitted = queries if queries is None or isinstance(queries, Study) else Study(queries)
     fit = None if fitted is None else fitted._study  # noqa: SLF001
-    planned = _native.Plan(native, scale, users, rate, topology, imported, fit, core_price, _threads(jobs), progress)
+    planned = _native.Plan(
+        native, scale, users, rate, topology, imported, fit, core_price, _threads(jobs), progress
+    )
     return Plan(planned, study)
 
 

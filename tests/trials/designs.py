@@ -51,7 +51,8 @@ class Case:
         done = subprocess.run(line, capture_output=True, text=True, check=False, cwd=self.directory)
         if not done.stdout:
             sys.exit(done.stderr)
-        output: Json = json.loads(done.stdout)
+        printed = json.loads(done.stdout)
+        output: Json = printed[0] if isinstance(printed, list) else printed
         return output
 
     def verdict(self, design: Json, sizes: dict[str, int], replicate_count: int) -> str:
@@ -60,8 +61,8 @@ class Case:
         settings = [*design["settings"], *(f"{key}={value}" for key, value in sizes.items())]
         settings += [sweep, "seed=0", f"replicates={replicate_count}"]
         options = [f"--set={setting}" for setting in settings]
-        outputs = self.ceiling("run", "--topology", design["topology"], *options)
-        return str(dict(*outputs)["answers"][0]["verdict"])
+        output = self.ceiling("run", "--topology", design["topology"], *options)
+        return str(output["answers"][0]["verdict"])
 
     def suffices(self, design: Json, sizes: dict[str, int]) -> bool:
         few, many = REPLICATE_COUNTS
