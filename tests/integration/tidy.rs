@@ -152,10 +152,10 @@ fn no_source_file_uses_a_hash_map_or_hash_set() {
     assert_none(lines_with(&["HashMap", "HashSet"], |_| false));
 }
 
-/// The test profile in `Cargo.toml` turns debug assertions off for most other crates.
+/// The test profile in `Cargo.toml` turns debug assertions off. `CHECKS_INVARIANTS` replaces them.
 #[test]
-fn only_core_and_model_have_debug_assertions() {
-    assert_none(lines_with(&["debug_assert"], |file| file.is_in(&["crates/core/", "crates/model/"])));
+fn no_assertion_is_skipped_in_tests() {
+    assert_none(lines_with(&["debug_assert!", "debug_assert_"], |_| false));
 }
 
 /// Searching a crate for examples takes `cargo test` a second, so the crates without any set `doctest = false`.

@@ -3,12 +3,12 @@
 use ceiling_scenario::CeilingFile;
 use ceiling_study::run::StudyError;
 use ceiling_study::search::what_if::{Budget, Part, SearchEffort, Searched};
-use ceiling_study::search::{Criterion, Ending, FoundCeiling};
+use ceiling_study::search::{Criterion, Ending, FoundCeiling, Purpose};
 
 use crate::runner::Runner;
 
-/// The precision for a replay by utilization, and by another requirement.
-const REPLAY_PRECISIONS: (f64, f64) = (0.015, 0.03);
+/// The precision for a replay with a requirement other than utilization.
+const REPLAY_PRECISION: f64 = 0.03;
 const QUICK_PRECISION: f64 = 0.04;
 /// The precision for a replay whose runs are too large for its first events.
 const ROUGH_PRECISION: f64 = 0.08;
@@ -42,15 +42,13 @@ impl Runner<'_> {
         let default = CeilingFile::default();
         let has_budget = question.event_count_max != default.events_max;
         let event_count = if has_budget { f64::INFINITY } else { Budget::INITIAL.of(Part::PlanSearch) };
-        let is_replay = self.scenario().recording.is_some() && question.precision == default.precision.get();
+        let is_replay = self.scenario().recording.is_some() && !self.study.loaded.sets("ceiling.precision");
         if self.is_quick {
             return self.search_within(event_count, QUICK_PRECISION);
-        } else if !is_replay {
+        } else if !is_replay || question.is_of_busy_shares() || has_budget {
             return self.search_within(event_count, question.precision);
-        } else if question.is_of_busy_shares() || has_budget {
-            return self.search_within(event_count, REPLAY_PRECISIONS.0);
         }
-        let found = self.search_within(Budget::INITIAL.of(Part::ReplaySearch), REPLAY_PRECISIONS.1)?;
+        let found = self.search_within(Budget::INITIAL.of(Part::ReplaySearch), REPLAY_PRECISION)?;
         match found.ending == Ending::BudgetSpent && found.estimate.is_none() {
             true => self.search_within(event_count, ROUGH_PRECISION),
             false => Ok(found),
@@ -58,7 +56,7 @@ impl Runner<'_> {
     }
 
     fn search_within(&self, event_count: f64, precision: f64) -> Result<FoundCeiling, StudyError> {
-        let effort = SearchEffort { precision, ..SearchEffort::within(event_count) };
+        let effort = SearchEffort { precision, purpose: Purpose::Part, ..SearchEffort::within(event_count) };
         self.original.search(&self.searched(), effort).map_err(StudyError::Search)
     }
 }

@@ -57,8 +57,9 @@ pub struct Input {
     pub(crate) siblings: Option<String>,
 }
 
-impl Input {
-    fn of(parameter: Parameter, document: &Document) -> Input {
+/// The input counts as not set.
+impl From<Parameter> for Input {
+    fn from(parameter: Parameter) -> Input {
         let Parameter { path, label, text, variations } = parameter;
         let is_whole = |text: &str| text.parse::<i64>().is_ok();
         let kind = match () {
@@ -70,8 +71,13 @@ impl Input {
         };
         let table = if path.starts_with("topology") { "topology." } else { "" };
         let key = format!("{table}{}", without_distribution(&label));
-        let is_set = document.states(&path);
-        Input { key: Spelling::standard_path(&key), is_set, path, text, kind, siblings: None }
+        Input { key: Spelling::standard_path(&key), is_set: false, path, text, kind, siblings: None }
+    }
+}
+
+impl Input {
+    fn of(parameter: Parameter, document: &Document) -> Input {
+        Input { is_set: document.states(&parameter.path), ..parameter.into() }
     }
 
     /// The override that multiplies the value by `factor`. A whole number stays at least 1. Returns `None` if nothing changes.

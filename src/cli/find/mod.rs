@@ -91,7 +91,7 @@ pub(super) struct QuestionOptions {
     /// ceiling, such as "hub ceiling >= 200".
     #[arg(long = "require", alias = "limit", value_name = "REQUIREMENT")]
     limit: Vec<String>,
-    /// Stop when the 95 % confidence interval is within FRACTION of the ceiling, such as 2%.
+    /// Stop when the 95 % confidence interval is within FRACTION of the ceiling. The default is 1.5%.
     #[arg(long, value_name = "FRACTION")]
     precision: Option<String>,
     /// Do not try more than N agents.

@@ -162,7 +162,7 @@ released_enum! {
 
 released_struct! {
     #[derive(Clone, Debug)]
-    Tried = ceiling_study::basis::Tried { parameter: Parameter; found: Vec<(Variation, Option<FoundBeside>)> }
+    Tried = ceiling_study::basis::Tried { parameter: Parameter; found: Vec<(Variation, Option<FoundBeside>)>; is_screened_out }
 }
 
 released_struct! {

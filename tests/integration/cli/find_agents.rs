@@ -152,7 +152,8 @@ fn rejected_requests_are_not_capacity_unless_a_limit_allows_them() {
     let scenario = CALLS.to_owned()
         + "workload.arrivals.poisson.rate = \"0.2 /s\"\nadmission = { max_in_progress = 4, queue_capacity = 0 }";
     let over = ["--over", "workload.arrivals.rate", "--agents", "50"];
-    let answer = find(&scenario, &over);
+    let precise = [&["find", "scenario.toml", "--quiet", "--precision", "2%"], &over[..]].concat();
+    let answer = Sandbox::with(&scenario).ceiling(&precise).data().to_owned();
     // By the Erlang B formula, four slots reject 1 % of an offered load of 0.87, and 10 % of one of 2.045.
     assert_number(&answer, "app: supports workload.arrivals.poisson.rate = ", 0.087);
     assert!(answer.contains("abandoned <= 1 %") && answer.contains("resource: admission"), "{answer}");

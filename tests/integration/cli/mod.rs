@@ -24,6 +24,7 @@ mod cost;
 mod defaults;
 mod designs;
 mod dry_run;
+mod effort;
 mod evidence;
 mod expectations;
 mod explain;

@@ -78,8 +78,10 @@ fn a_transient_outage_keeps_the_ceiling_and_is_a_caveat() {
 /// s would end in the middle of their third wave.
 #[test]
 fn synchronized_clients_are_measured_after_they_have_spread_out() {
-    let answer =
-        answer(&format!("{HUB}workload.arrivals.closed.think = '100 s'"), &["--set", "duration=330 s"]);
+    let answer = answer(
+        &format!("{HUB}workload.arrivals.closed.think = '100 s'"),
+        &["--set", "duration=330 s", "--precision", "1%"],
+    );
     let error = (answer.found - 0.8 * 110.3 / 0.1).abs();
     assert!(error <= 2.0 * answer.half_width && answer.half_width < 9.0, "{}", answer.sentence);
 }

@@ -82,7 +82,10 @@ impl Station {
         jobs: &mut impl VisitTable,
         window: Window,
     ) -> Admission {
-        debug_assert_eq!(jobs.visit(job).arrived_at, now, "the visit's arrival time must be now");
+        assert!(
+            !crate::CHECKS_INVARIANTS || jobs.visit(job).arrived_at == now,
+            "the visit's arrival time must be now"
+        );
         self.change_level(now, self.level + 1, window);
         if self.busy_cores < self.cores {
             return Admission::Begins;

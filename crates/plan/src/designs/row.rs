@@ -89,7 +89,7 @@ impl Design {
                 )),
             ),
             Outcome::TooLarge => {
-                (PlanVerdict::Unknown, Some("its runs would take too many events".to_owned()))
+                (PlanVerdict::Unknown, Some("the runs would take too many events".to_owned()))
             }
             Outcome::Invalid => {
                 (PlanVerdict::Unknown, Some("the scenario does not allow this load or its sizes".to_owned()))

@@ -78,6 +78,15 @@ impl Survey<'_> {
         if let Some(capacity) = self.found.capacity().filter(|_| is_checked || has_faults) {
             self.demands[0].saturate_at(axis.of_searched(capacity), reference, hz_per_load);
         }
+        // Clients that slow down as their number grows leave the bottleneck idle time beyond its projected saturation.
+        let utilization = self.found.bottleneck.as_ref()?.busy_ratio;
+        if let Some((ceiling, capacity)) = self.ceiling().zip(self.capacity())
+            && self.found.peak().is_none()
+            && utilization <= REFERENCE_RATIO_MAX
+            && capacity.upper < ceiling.lower
+        {
+            self.demands[0].saturate_at(ceiling.value / utilization, reference, hz_per_load);
+        }
         let next =
             outlook.simulated_limits?.into_iter().next().filter(|next| next.grounds == Grounds::Simulated)?;
         let level = allowed_utilization(self.runner.scenario(), &next.resource);

@@ -2,7 +2,7 @@
 
 use ceiling_core::metrics::{MetricKey, ResourceKind, ResourceLoad};
 use ceiling_model::workload::ArrivalPlan;
-use ceiling_scenario::Loaded;
+use ceiling_scenario::{Loaded, Model};
 use ceiling_study::answer::{Difference, Note, Slower};
 use ceiling_study::run::{RunResult, pooled_estimate, queue_loads};
 
@@ -103,9 +103,25 @@ impl Compared<'_> {
     }
 }
 
+/// The mean latency by Little's law, if the load is a closed loop. A search may end its runs before their slow tasks, which
+/// shortens the measured latency.
+pub(super) fn closed_loop_latency_s(scenario: &Model, agent_count: f64, throughput_hz: f64) -> Option<f64> {
+    let arrivals = &scenario.workload.arrivals;
+    let ArrivalPlan::Closed { think, .. } = arrivals else { return None };
+    let whole_count = agent_count.round();
+    let client_count = arrivals.client_count(whole_count as u32) as f64 * (agent_count / whole_count);
+    Some(client_count / throughput_hz - think.mean())
+        .filter(|time_s| time_s.is_finite() && scenario.behavior.sessions.is_none())
+}
+
 /// A note for each topology that supports more closed-loop agents than a faster one. Slower agents send less work.
 pub(super) fn slower_notes(loaded: &Loaded, all: &[SupportedLoad<'_>]) -> Vec<Note> {
-    let latency_s = |one: &SupportedLoad<'_>| one.near.mean(MetricKey::TaskLatencyMean);
+    let measured_s = |one: &SupportedLoad<'_>| one.near.mean(MetricKey::TaskLatencyMean);
+    let latency_s = |one: &SupportedLoad<'_>| {
+        let is_censored = one.near.runs.iter().any(|run| run.summary.counts.censored > 0);
+        let by_law_s = closed_loop_latency_s(&loaded.scenario, one.agent_count, one.throughput_hz);
+        by_law_s.filter(|_| is_censored).unwrap_or_else(|| measured_s(one))
+    };
     let pace_hz = |one: &SupportedLoad<'_>| one.throughput_hz / one.agent_count;
     let of_topology = |own: &SupportedLoad<'_>| {
         let smaller = all.iter().filter(|other| own.agent_count >= FACTOR_MIN * other.agent_count);
@@ -114,7 +130,12 @@ pub(super) fn slower_notes(loaded: &Loaded, all: &[SupportedLoad<'_>]) -> Vec<No
         });
         let other = faster.max_by(|one, other| one.throughput_hz.total_cmp(&other.throughput_hz))?;
         let completes_more = own.throughput_hz >= FACTOR_MIN * other.throughput_hz;
-        let cause = own.near.difference(other.near, loaded);
+        let cause = own.near.difference(other.near, loaded).map(|cause| {
+            let factor = (latency_s(own) - latency_s(other)) / (measured_s(own) - measured_s(other));
+            // The unfinished tasks are mostly those with a long execution.
+            let factor = if cause.component == MetricKey::DecideMean { factor } else { 1.0 };
+            Difference { added_s: factor * cause.added_s, ..cause }
+        });
         // A design without reuse that also completes more work does not owe its agent count to being slower.
         let is_by_reuse = cause.as_ref().is_some_and(|cause| cause.component == MetricKey::DecideMean);
         let slower = Slower {

@@ -38,18 +38,6 @@ pub(super) struct Row<'a> {
     pub(super) effects: Vec<(&'a Variation, Effect)>,
 }
 
-/// The parameters of a topology, classified by their effect.
-pub(super) struct Sorted<'a> {
-    /// Parameters with a significant effect, largest first.
-    pub(super) moving: Vec<Row<'a>>,
-    /// Parameters whose effect is not significant.
-    pub(super) insignificant: Vec<Row<'a>>,
-    /// Parameters that do not change any event.
-    pub(super) idle: Vec<Row<'a>>,
-    /// Parameters for which no changed value is valid.
-    pub(super) refused: Vec<Row<'a>>,
-}
-
 impl Effect {
     fn of(found: Option<&FoundBeside>, base: &FoundCeiling) -> Effect {
         match found {
@@ -116,28 +104,36 @@ fn signed(estimate: Estimate) -> String {
     format!("{:+.1}{} %", 100.0 * estimate.mean, half_width.unwrap_or_default())
 }
 
-impl<'a> Sorted<'a> {
-    pub(super) fn of(sensitivity: &'a Sensitivity) -> Sorted<'a> {
-        let mut sorted =
-            Sorted { moving: Vec::new(), insignificant: Vec::new(), idle: Vec::new(), refused: Vec::new() };
-        for tried in &sensitivity.tried {
-            let effect = |(variation, found): &'a (Variation, Option<FoundBeside>)| {
-                (variation, Effect::of(found.as_ref(), &sensitivity.base))
-            };
-            let effects: Vec<(&Variation, Effect)> = tried.found.iter().map(effect).collect();
-            let is_any =
-                |predicate: &dyn Fn(Effect) -> bool| effects.iter().any(|(_, effect)| predicate(*effect));
-            let list = match () {
-                () if is_any(&Effect::is_significant) => &mut sorted.moving,
-                () if is_any(&|effect| effect.estimate().is_some()) => &mut sorted.insignificant,
-                () if is_any(&|effect| effect == Effect::Unmoved) => &mut sorted.idle,
-                () => &mut sorted.refused,
-            };
-            list.push(Row { tried, effects });
-        }
-        sorted.moving.sort_by(|one, other| other.size().total_cmp(&one.size()));
-        sorted
+/// The parameters with a significant effect, largest first.
+pub(super) fn moving<'a>(sensitivity: &'a Sensitivity) -> Vec<Row<'a>> {
+    let effect = |(variation, found): &'a (Variation, Option<FoundBeside>)| {
+        (variation, Effect::of(found.as_ref(), &sensitivity.base))
+    };
+    let refined = sensitivity.tried.iter().filter(|tried| !tried.is_screened_out);
+    let mut rows: Vec<Row<'a>> =
+        refined.map(|tried| Row { tried, effects: tried.found.iter().map(effect).collect() }).collect();
+    rows.retain(|row| row.effects.iter().any(|(_, effect)| effect.is_significant()));
+    rows.sort_by(|one, other| other.size().total_cmp(&one.size()));
+    rows
+}
+
+/// Counts the parameters that the table omits, and names those for which no changed value is valid.
+fn omitted(name: &str, sensitivity: &Sensitivity, moving_count: usize) -> String {
+    let refused =
+        sensitivity.tried.iter().filter(|tried| tried.found.iter().all(|(_, found)| found.is_none()));
+    let refused: Vec<String> = refused.map(|tried| Spelling::standard_path(&tried.parameter.label)).collect();
+    let count = sensitivity.tried.len();
+    let small_count = count - moving_count - refused.len();
+    let mut text = String::new();
+    if small_count > 0 {
+        text += &format!(
+            "{name}: the runs show little or no effect for {small_count} of {count} parameters. `sensitivity.csv` lists all.\n"
+        );
     }
+    if !refused.is_empty() {
+        text += &format!("{name}: cannot be varied: {}\n", refused.join(", "));
+    }
+    text
 }
 
 impl Row<'_> {
@@ -186,7 +182,7 @@ pub(super) fn changed(variation: &Variation) -> String {
     }
 }
 
-/// Formats a table of the parameters that affect each ceiling, followed by the ceilings and lists of the other
+/// Formats a table of the parameters that affect each ceiling, followed by the ceilings and a count of the other
 /// parameters.
 pub fn sensitivity_table(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) -> String {
     let columns = [
@@ -204,21 +200,12 @@ pub fn sensitivity_table(study: &RunStudy<'_>, sensitivities: &[Sensitivity]) ->
     let mut has_large_change = false;
     for sensitivity in sensitivities {
         let name = study.loaded.scenario.topologies[sensitivity.topology].name.as_str();
-        let sorted = Sorted::of(sensitivity);
-        rows.extend(sorted.moving.iter().map(|row| row.fields(name)));
-        let mut variations = sorted.moving.iter().flat_map(|row| &row.effects);
+        let moving = moving(sensitivity);
+        rows.extend(moving.iter().map(|row| row.fields(name)));
+        let mut variations = moving.iter().flat_map(|row| &row.effects);
         has_large_change |= variations.any(|(variation, _)| variation.change.abs() >= LARGE_CHANGE);
         notes += &format!("{name}: {}\n", ceiling(study, &sensitivity.base));
-        let lists = [
-            ("no significant effect", &sorted.insignificant),
-            ("no effect", &sorted.idle),
-            ("cannot be varied", &sorted.refused),
-        ];
-        for (class, list) in lists.into_iter().filter(|(_, list)| !list.is_empty()) {
-            let labels: Vec<String> =
-                list.iter().map(|row| Spelling::standard_path(&row.tried.parameter.label)).collect();
-            notes += &format!("{name}: {class}: {}\n", labels.join(", "));
-        }
+        notes += &omitted(name, sensitivity, moving.len());
     }
     let mut legend = "\nelasticity: % change in the ceiling per 1 % increase in the parameter\n".to_owned();
     if has_large_change && study.loaded.scenario.behavior.models.is_some() {

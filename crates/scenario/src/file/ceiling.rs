@@ -31,7 +31,8 @@ pub struct CeilingFile {
     /// The largest agent count to try. Default: 100,000.
     pub agents_max: NonZeroU32,
     /// The target precision. The search stops adding replicates when the half-width of the 95 % confidence interval is
-    /// within this fraction of the ceiling. Default: 1 %.
+    /// within this fraction of the ceiling. Default: 1.5 %. With the default, a search for the needed agents
+    /// also stops once their whole number is settled.
     pub precision: Share,
     /// The maximum number of events that the search simulates per topology. Default: 2,000,000,000 (a few minutes).
     pub events_max: u64,
@@ -43,7 +44,7 @@ impl Default for CeilingFile {
             limits: vec!["busiest resource <= 80 %".to_owned()],
             stable: true,
             agents_max: NonZeroU32::new(100_000).unwrap_or(NonZeroU32::MAX),
-            precision: Share::new(0.01).expect("0.01 is a valid fraction"),
+            precision: Share::new(0.015).expect("0.015 is a valid fraction"),
             events_max: 2_000_000_000,
         }
     }
@@ -63,6 +64,14 @@ pub struct CeilingQuestion {
     pub precision: f64,
     /// The maximum number of events in all runs of a search.
     pub event_count_max: u64,
+}
+
+impl CeilingQuestion {
+    /// Whether the precision is the default, which a command may adapt to what it prints.
+    #[doc(hidden)]
+    pub fn has_default_precision(&self) -> bool {
+        self.precision == CeilingFile::default().precision.get()
+    }
 }
 
 impl Model {

@@ -53,14 +53,20 @@ impl LocalCurves {
     }
 
     /// Returns the root of each replicate's curve, or `None` if the slope is zero. If any parabola has no root, all
-    /// replicates use straight lines instead.
+    /// replicates use straight lines instead, whose mean root is that of the mean parabola if it is within reach.
     pub fn crossings(&self) -> Option<Vec<f64>> {
         if self.slope == 0.0 {
             return None;
         }
         let quadratic_roots = self.intercepts.iter().map(|intercept| self.root(*intercept));
         let quadratic_roots: Option<Vec<f64>> = quadratic_roots.collect();
-        let linear_roots = || self.intercepts.iter().map(|intercept| -intercept / self.slope).collect();
+        let mean = self.intercepts.iter().sum::<f64>() / self.intercepts.len() as f64;
+        let shift = self
+            .root(mean)
+            .filter(|root| root.abs() <= 1.0 + REACH)
+            .map_or(0.0, |root| root + mean / self.slope);
+        let linear_roots =
+            || self.intercepts.iter().map(|intercept| shift - intercept / self.slope).collect();
         let roots: Vec<f64> = quadratic_roots.unwrap_or_else(linear_roots);
         Some(roots.into_iter().map(|root| self.middle + self.half_range * root).collect())
     }
@@ -90,6 +96,14 @@ mod tests {
 
     fn scores(curve: impl Fn(f64) -> f64) -> [f64; 3] {
         VALUES.map(curve)
+    }
+
+    /// The mean curve is −1.5 + u + 0.5 u², which has its root at the last value.
+    #[test]
+    fn a_replicate_without_a_root_does_not_move_the_mean_crossing() {
+        let scores = [3.0, -3.0].map(|offset| [-2.0, -1.5, 0.0].map(|score| score + offset));
+        let crossings = LocalCurves::through([16.0, 17.0, 18.0], &scores).and_then(|one| one.crossings());
+        assert_eq!(crossings, Some(vec![15.0, 21.0]));
     }
 
     #[test]

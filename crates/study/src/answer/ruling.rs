@@ -252,6 +252,9 @@ impl Ruling {
     }
 }
 
+/// The bound of a check is often near the ceiling, so its search is finer than the default.
+const CHECK_PRECISION: f64 = 0.01;
+
 /// Searches for the ceiling that a check is about, up to `agent_count_max`.
 pub(super) fn search_for_check(
     scenario: &Model,
@@ -261,7 +264,11 @@ pub(super) fn search_for_check(
 ) -> Result<FoundCeiling, ExperimentError> {
     let cell = Cell { topology, agent_count: scenario.agent_counts[0] };
     let effort = SearchEffort { agent_count_max, ..SearchEffort::FULL };
-    Variant::of_model(scenario.clone(), cell, execution).search(&Searched::Agents, effort)
+    let mut scenario = scenario.clone();
+    if scenario.ceiling.has_default_precision() {
+        scenario.ceiling.precision = CHECK_PRECISION;
+    }
+    Variant::of_model(scenario, cell, execution).search(&Searched::Agents, effort)
 }
 
 /// The smallest agent count that meets a lower bound, or violates an upper one.

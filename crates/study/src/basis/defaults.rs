@@ -2,7 +2,7 @@
 //!
 //! Most defaults move nothing. So they are first changed in groups, and only a group with an effect is divided.
 
-use ceiling_core::metrics::ResourceKind;
+use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_numbers::with_separators;
 use ceiling_scenario::internal::{Input, InputKind};
 
@@ -10,11 +10,14 @@ use super::effect::{DECIDING_RATIO, Headlines};
 use super::subject::Subject;
 use crate::judge::{DecidingDefault, Effect};
 use crate::run::original::Text;
-use crate::run::{ExperimentError, RunResult, fullest_resource};
+use crate::run::{ExperimentError, RunResult, fullest_resource, pooled_estimate};
 use crate::search::what_if::{Edit, Effort, Part, Searched, Variant};
 
 /// No defaults are sought if the shortest run that resembles the scenario takes more than this multiple of the wanted events.
 const OVERRUN_FACTOR_MAX: f64 = 50.0;
+
+/// Agents that share nothing, and reuse less than this from their own memory, need no longer runs than those without any.
+const REUSE_RATIO_MIN: f64 = 0.05;
 
 /// A group is divided from this effect upward. It is below a deciding one, because short runs are noisy.
 const GROUP_EFFECT_MIN: f64 = 0.07;
@@ -52,7 +55,10 @@ impl Subject<'_> {
         if scenario.recording.is_some() && !(is_of_cpu && self.ceiling.is_some()) {
             return Ok((Vec::new(), None));
         }
-        let part = if scenario.knowledge.is_some() { Part::DefaultWithReuse } else { Part::Default };
+        let shares = !scenario.topologies[self.topology].learning.description().is_baseline;
+        let reuses = pooled_estimate(self.nearest.runs, MetricKey::Reuse)
+            .is_some_and(|reuse| shares || reuse.mean >= REUSE_RATIO_MIN);
+        let part = if reuses { Part::DefaultWithReuse } else { Part::Default };
         let event_count = self.budget.of(part);
         let headlines = Headlines::of(self);
         let Some(pairs) = Pairs::of(self, &headlines, event_count, 0)? else { return Ok((Vec::new(), None)) };

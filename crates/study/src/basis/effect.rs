@@ -82,6 +82,11 @@ impl Headlines {
         }
     }
 
+    /// Only the ceiling, without the other numbers of the answer.
+    pub(super) fn of_ceiling(self) -> Headlines {
+        Headlines { printed: Vec::new(), grows: false, has_ceiling: true, ..self }
+    }
+
     /// The largest relative change of a headline number from `base` to `varied`. A changed verdict decides in any case.
     pub(super) fn effect(&self, base: &RunResult, varied: &RunResult) -> f64 {
         if (base.summary.status == RunStatus::Unstable) != (varied.summary.status == RunStatus::Unstable) {

@@ -1,5 +1,7 @@
 //! One-at-a-time sensitivity analysis of a topology's ceiling.
 
+mod screening;
+
 use ceiling_scenario::{Parameter, Variation};
 
 use crate::run::pool::thread_count;
@@ -25,6 +27,8 @@ pub struct Tried {
     pub parameter: Parameter,
     /// The ceiling for each variation; `None` if the scenario does not allow it.
     pub found: Vec<(Variation, Option<FoundBeside>)>,
+    /// Whether short runs have shown little effect, so that the ceilings rest on the fewest runs.
+    pub is_screened_out: bool,
 }
 
 /// The variations of at least this many parameters are searched in parallel.
@@ -38,15 +42,28 @@ const PARALLEL_PARAMETER_COUNT_MIN: usize = 8;
 pub fn sensitivity<'a>(
     original: &Variant<'a>,
     parameters: Vec<Parameter>,
-    mut varied: impl FnMut(&Variation) -> Option<Variant<'a>>,
+    varied: impl FnMut(&Variation) -> Option<Variant<'a>>,
 ) -> Result<Sensitivity, ExperimentError> {
     let topology = original.cell().topology;
     if !has_ceiling_in_agents(original) {
         return Ok(Sensitivity { topology, base: FoundCeiling::unknown(), tried: Vec::new() });
     }
     let base = original.search(&Searched::Agents, SearchEffort::FULL)?;
-    let effort = SearchEffort::within(Budget::after(base.event_count).of(Part::Sensitivity));
-    let parameters: Vec<Parameter> = parameters.into_iter().filter(|_| base.estimate.is_some()).collect();
+    let parameters = if base.estimate.is_some() { &parameters[..] } else { &[] };
+    let tried = try_each(original, &base, parameters, 0.0, varied)?;
+    Ok(Sensitivity { topology, base, tried })
+}
+
+/// Searches beside `base` with each variation of `parameters`, to `precision` or the scenario's coarser one.
+fn try_each<'a>(
+    original: &Variant<'a>,
+    base: &FoundCeiling,
+    parameters: &[Parameter],
+    precision: f64,
+    mut varied: impl FnMut(&Variation) -> Option<Variant<'a>>,
+) -> Result<Vec<Tried>, ExperimentError> {
+    let event_count = Budget::after(base.event_count).of(Part::Sensitivity);
+    let effort = SearchEffort { precision, ..SearchEffort::within(event_count) };
 
     // Each scenario may hold a recording, so only a few are loaded at a time.
     let execution = original.execution();
@@ -55,15 +72,16 @@ pub fn sensitivity<'a>(
         let variants: Vec<Option<Variant<'_>>> =
             parameters.iter().flat_map(|one| &one.variations).map(&mut varied).collect();
         let found = search_each(execution, variants.len(), |index| {
-            variants[index].as_ref().map_or(Ok(None), |variant| variant.search_beside(&base, effort))
+            variants[index].as_ref().map_or(Ok(None), |variant| variant.search_beside(base, effort))
         })?;
         let mut found = found.into_iter();
         tried.extend(parameters.iter().map(|parameter| Tried {
             parameter: parameter.clone(),
             found: parameter.variations.iter().cloned().zip(&mut found).collect(),
+            is_screened_out: false,
         }));
     }
-    Ok(Sensitivity { topology, base, tried })
+    Ok(tried)
 }
 
 /// The searches vary the agent count, which is not the load of an open replay.

@@ -61,23 +61,10 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<(), ExperimentError> {
         self.confirm_projections((loaded, topology), searched, found, execution)?;
-        let Some(nearest) = Load::nearest(found) else { return Ok(()) };
-        // A parameter that takes whole numbers has no estimate between them.
-        let enough = found.breaks_at.and(found.holds_at).filter(|_| matches!(searched, Searched::Need(..)));
-        let subject = Subject {
-            study: self,
-            loaded,
-            topology,
-            searched,
-            reported: nearest,
-            nearest,
-            ceiling: found.answer().ceiling.value.or(enough),
-            throughput_hz: found.outlook().map(|outlook| outlook.throughput_hz),
-            found: Some(found),
-            budget: Budget::after(found.event_count),
-            original: &self.variant(loaded, topology, execution),
-        };
-        found.basis = subject.basis()?;
+        let original = &self.variant(loaded, topology, execution);
+        if let Some(subject) = Subject::of_search(self, loaded, original, searched, found) {
+            found.basis = subject.basis()?;
+        }
         Ok(())
     }
 
@@ -162,6 +149,32 @@ impl<'a> Load<'a> {
 }
 
 impl<'a> Subject<'a> {
+    /// The result of a search of `original`. Returns `None` if it has no runs.
+    pub(super) fn of_search(
+        study: &'a Study,
+        loaded: &'a Loaded,
+        original: &'a Variant<'a>,
+        searched: &'a Searched,
+        found: &'a FoundCeiling,
+    ) -> Option<Self> {
+        let nearest = Load::nearest(found)?;
+        // A parameter that takes whole numbers has no estimate between them.
+        let enough = found.breaks_at.and(found.holds_at).filter(|_| matches!(searched, Searched::Need(..)));
+        Some(Subject {
+            study,
+            loaded,
+            topology: original.cell().topology,
+            searched,
+            reported: nearest,
+            nearest,
+            ceiling: found.answer().ceiling.value.or(enough),
+            throughput_hz: found.outlook().map(|outlook| outlook.throughput_hz),
+            found: Some(found),
+            budget: Budget::after(found.event_count),
+            original,
+        })
+    }
+
     fn basis(&self) -> Result<Basis, ExperimentError> {
         let range = self.range()?;
         let (defaults, constant) = match self.loaded.scenario.topologies.len() <= TOPOLOGY_COUNT_MAX {

@@ -19,7 +19,7 @@ struct Comparisons<'a> {
     original: Variant<'a>,
     /// The [`description`] of the original.
     described: Option<String>,
-    /// The short run of each topology.
+    /// The short runs of each topology.
     short: Vec<(Cell, Effort)>,
     cells: &'a [CellResult],
     follow_ups: &'a [FollowUp],
@@ -61,7 +61,10 @@ impl Study {
 
         let original = self.variant(self.base(), 0, execution);
         let budget = Budget::after(cells.iter().map(event_count).sum());
-        let short = largest.iter().filter_map(|cell| {
+        // Most keys show their effect with the fewest agents, where runs are cheapest.
+        let smallest =
+            cells.chunk_by(|one, other| one.cell.topology == other.cell.topology).map(|own| &own[0]);
+        let short = smallest.chain(largest).filter_map(|cell| {
             let short = original.in_cell(cell.cell).shortened(&cell.runs, budget.of(Part::FirstEffect), 0)?;
             Some((cell.cell, short.effort))
         });

@@ -116,7 +116,7 @@ pub fn execute_replicates(
         set_statuses(plan.scenario, *cell, start, &mut runs);
         CellResult { cell: *cell, runs }
     };
-    Ok(plan.cells.iter().zip(execute_unassessed(plan, replicates, execution)?).map(result).collect())
+    Ok(plan.cells.iter().zip(execute_unassessed(plan, None, replicates, execution)?).map(result).collect())
 }
 
 /// Executes a range of replicates of one cell.
@@ -130,17 +130,20 @@ pub(crate) fn runs_of_cell(
 }
 
 /// Runs the given replicates of every cell, without deciding from all of a cell's runs whether it is overloaded. Returns
-/// the start and the runs of each cell.
+/// the start and the runs of each cell. A known `start` saves the pilot runs.
 pub(crate) fn execute_unassessed(
     plan: &Plan<'_>,
+    start: Option<Start>,
     replicates: Range<u32>,
     execution: &Execution<'_>,
 ) -> Result<Vec<(Start, Vec<RunResult>)>, ExperimentError> {
-    execution.observer.on_started(&plan.pieces(replicates.clone()));
+    let mut pieces = plan.pieces(replicates.clone());
+    pieces.retain(|piece| start.is_none() || !piece.is_pilot);
+    execution.observer.on_started(&pieces);
     let cache_keys = execution.keeping.map(|keeping| CacheKeys::of_resolved(plan, keeping.files));
     let plans = [(plan.clone(), cache_keys)];
     let work = Work::of(&plans, Timelines::LargestOnly);
-    let wanted = vec![Wanted::from(replicates); work.len()];
+    let wanted = vec![Wanted { start, replicates }; work.len()];
     let done = in_pool(execution.job_count, || execute_work(&work, &wanted, execution, None))?;
     done.map_err(|(_, error): Failed| error)
 }

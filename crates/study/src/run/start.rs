@@ -1,6 +1,6 @@
 //! Determines when each cell's measurement window opens, from the scenario's warm-up or from pilot runs.
 
-use ceiling_core::kernel::SimTime;
+use ceiling_core::kernel::{SimDuration, SimTime};
 use ceiling_core::metrics::{LatencyBatches, RunStatus, RunSummary, Truncation, truncation_by_mser5};
 use ceiling_model::swarm::FaultSchedule;
 use ceiling_scenario::Model;
@@ -8,9 +8,9 @@ use ceiling_sim::RunError;
 use ceiling_sim::internal::pilot_with_end;
 use serde::{Deserialize, Serialize};
 
-use super::Execution;
 use super::memory::within_memory;
 use super::work::Work;
+use super::{Execution, RunResult};
 
 /// The start of a cell's measurement window, and whether the cell reaches a steady state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +20,13 @@ pub(crate) struct Start {
 }
 
 impl Start {
+    /// The start that these runs of a cell have had. Only runs with a steady state show it.
+    pub(crate) fn of_steady(runs: &[RunResult]) -> Option<Start> {
+        let is_steady = runs.iter().all(|run| run.summary.status < RunStatus::NoSteadyState);
+        let opens_at = SimTime::ZERO + SimDuration::from_s(runs.first()?.summary.warm_up_s);
+        is_steady.then_some(Start { opens_at, is_steady })
+    }
+
     /// Applies [`Start::status`] to a summary.
     pub(super) fn with_own_status(self, summary: RunSummary) -> RunSummary {
         RunSummary { status: self.status(summary.status), ..summary }

@@ -1,10 +1,11 @@
 //! The two steps of an explanation: the runs that break down latency, and the sensitivity of the ceilings.
 
-use ceiling_scenario::Loaded;
+use ceiling_core::kernel::SimDuration;
+use ceiling_scenario::internal::Input;
+use ceiling_scenario::{Loaded, Parameter, VARIATION_RATIO, Variation};
 
 use super::{Session, Stage};
-use crate::basis::{Sensitivity, sensitivity};
-use crate::run::original::Text;
+use crate::basis::Sensitivity;
 use crate::run::{CellResult, ExperimentError, Plan, StudyError, execute};
 
 impl Session<'_> {
@@ -31,12 +32,32 @@ impl Session<'_> {
     }
 
     fn sensitivity(&self, loaded: &Loaded, topology: usize) -> Result<Sensitivity, ExperimentError> {
-        let parameters = loaded.file.parameters(topology);
+        let mut parameters = loaded.file.parameters(topology);
+        // The resolved file lacks the defaults that depend on other keys, such as the duration of a task.
+        for input in self.study.loaded.defaults(loaded, topology) {
+            if parameters.iter().all(|known| known.path != input.path) {
+                parameters.extend(duration_parameter(&input));
+            }
+        }
         self.watcher.on_stage(Stage::SensitivityStarted {
             topology: &loaded.scenario.topologies[topology].name,
             parameter_count: parameters.len(),
         });
-        let original = self.study.variant(loaded, topology, &self.execution).in_text(Text::Resolved);
-        sensitivity(&original, parameters, |variation| Some(original.with([&variation.assignment])))
+        self.study.screened_sensitivity((loaded, topology), &parameters, &self.execution)
     }
+}
+
+/// Returns `None` unless `input` is a duration.
+fn duration_parameter(input: &Input) -> Option<Parameter> {
+    let time_s = input.text.parse::<SimDuration>().ok()?.as_s();
+    let variation = |change: f64| {
+        let text = SimDuration::from_s((1.0 + change) * time_s).to_string();
+        Some(Variation { text, change, assignment: input.scaled(1.0 + change)? })
+    };
+    Some(Parameter {
+        path: input.path.clone(),
+        label: input.key.trim_start_matches("topology.").to_owned(),
+        text: input.text.clone(),
+        variations: vec![variation(-VARIATION_RATIO)?, variation(VARIATION_RATIO)?],
+    })
 }

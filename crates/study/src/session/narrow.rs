@@ -9,7 +9,7 @@ use crate::judge::{Caveat, Support, Violation};
 use crate::run::{CellResult, Execution, ExperimentError, Study, is_of_speedup, search_each};
 use crate::search::ceiling::check::differs_from_search;
 use crate::search::what_if::{Budget, Part, SearchEffort, Searched};
-use crate::search::{FoundCeiling, SizeJudgement, SupportedSizes};
+use crate::search::{FoundCeiling, Purpose, SizeJudgement, SupportedSizes};
 
 /// If all agent counts are supported, the search goes at most this multiple beyond the largest.
 const BEYOND_FACTOR: u64 = 10;
@@ -58,13 +58,18 @@ impl Study {
                 event_count_max,
                 agent_count_max,
                 start: Some(start.into()),
+                purpose: Purpose::Part,
                 ..SearchEffort::FULL
             };
-            searches.push((cells[0].cell.topology, effort));
+            searches.push((cells, effort));
         }
         search_each(execution, searches.len(), |index| {
-            let (topology, effort) = searches[index];
-            Ok((topology, self.variant(base, topology, execution).search(&Searched::Agents, effort)?))
+            let (cells, effort) = searches[index];
+            let topology = cells[0].cell.topology;
+            Ok((
+                topology,
+                self.variant(base, topology, execution).search_after(cells, &Searched::Agents, effort)?,
+            ))
         })
     }
 }

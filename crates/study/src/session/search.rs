@@ -6,7 +6,7 @@ use ceiling_scenario::{Loaded, Model};
 use super::{CeilingRow, CrossoverRow};
 use crate::run::{Cell, Execution, ExperimentError, Study};
 use crate::search::what_if::{SearchEffort, Searched, Variant};
-use crate::search::{FoundCeiling, find_crossover};
+use crate::search::{FoundCeiling, Purpose, find_crossover};
 
 impl Study {
     /// Searches one topology for the value at which a limit is reached. `loaded` must be a combination of this study.
@@ -24,7 +24,8 @@ impl Study {
         execution: &Execution<'_>,
     ) -> Result<CeilingRow, ExperimentError> {
         let original = self.variant(loaded, topology, execution);
-        let found = original.search(searched, SearchEffort { is_answer: true, ..SearchEffort::FULL })?;
+        let found =
+            original.search(searched, SearchEffort { purpose: Purpose::Answer, ..SearchEffort::FULL })?;
         let mut row = CeilingRow { topology, found, own_limits: None };
         self.add_basis((loaded, topology), searched, &mut row.found, execution)?;
         let own_load = match (searched, &loaded.scenario.agent_counts[..]) {

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::Model;
 use ceiling_study::analysis::{Change, Gate};
 use ceiling_study::judge::{Basis, Support};
@@ -11,6 +10,8 @@ use ceiling_study::run::{RunResult, pooled_estimate};
 use ceiling_study::search::{Evaluation, FoundCeiling, SupportedSizes};
 use ceiling_wording::recovery::RecoveryRecord;
 use serde::{Deserialize, Serialize};
+
+use crate::report::latency_difference::closed_loop_latency_s;
 
 /// Results of version 0.3.0 and earlier lack all of it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -135,15 +136,9 @@ fn saved_value(run: &RunResult, metric: MetricKey) -> Option<f64> {
     }
 }
 
-/// The mean task latency. A search may end its runs before the slow tasks, so a closed loop uses Little's law.
+/// The mean task latency.
 fn latency_s(evaluation: &Evaluation, scenario: &Model) -> Option<f64> {
     let mean = |metric| Some(pooled_estimate(&evaluation.runs, metric)?.mean);
-    match &scenario.workload.arrivals {
-        ArrivalPlan::Closed { think, .. } if scenario.behavior.sessions.is_none() => {
-            let client_count = scenario.workload.arrivals.client_count(evaluation.agent_count);
-            Some(client_count as f64 / mean(MetricKey::Throughput)? - think.mean())
-                .filter(|time_s| time_s.is_finite())
-        }
-        _ => mean(MetricKey::TaskLatencyMean),
-    }
+    closed_loop_latency_s(scenario, evaluation.agent_count.into(), mean(MetricKey::Throughput)?)
+        .or_else(|| mean(MetricKey::TaskLatencyMean))
 }

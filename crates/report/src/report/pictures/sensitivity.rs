@@ -11,7 +11,7 @@ use ceiling_wording::notation::ceiling_estimate;
 
 use super::{heading_of_search, rendered};
 use crate::report::ceilings::in_agents;
-use crate::report::sensitivity::{Effect, Row, Sorted, changed};
+use crate::report::sensitivity::{Effect, Row, changed, moving};
 use crate::report::{OutputFile, RunStudy};
 
 /// The most parameters in a chart. The table lists all of them.
@@ -50,11 +50,11 @@ fn file_name(topology: &str) -> String {
 fn chart(study: &RunStudy<'_>, sensitivity: &Sensitivity) -> Option<Chart> {
     let name = &study.loaded.scenario.topologies[sensitivity.topology].name;
     let estimate = in_agents(&sensitivity.base, sensitivity.base.estimate?);
-    let sorted = Sorted::of(sensitivity);
-    if sorted.moving.is_empty() {
+    let moving = moving(sensitivity);
+    if moving.is_empty() {
         return None;
     }
-    let rows = sorted.moving.iter().take(ROWS_MAX).map(row);
+    let rows = moving.iter().take(ROWS_MAX).map(row);
     let axis = Axis::linear("change in the ceiling", Unit::Ratio);
     let parts = [Part::new("lower value", PARTS[0]), Part::new("higher value", PARTS[1])];
     let keys = [Key::new("95 % interval", Sample::Interval)];

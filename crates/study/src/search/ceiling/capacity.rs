@@ -30,6 +30,9 @@ const CONTRADICTING_FACTOR: f64 = 1.1;
 /// Waiting clients may seem this much faster than those of a light load by chance.
 const PACE_FACTOR_MAX: f64 = 1.03;
 
+/// Tasks count as slowed from this multiple of their time at a light load. Less may be chance.
+const SLOWED_FACTOR_MIN: f64 = 1.1;
+
 /// Below this utilization, a self-hosted model is too far from saturation for a projection.
 const HOSTED_RATIO_MIN: f64 = 0.75;
 
@@ -66,8 +69,10 @@ impl FoundCeiling {
         let is_by_utilization =
             !matches!(&self.broke_first, Some(Criterion::Limit(limit)) if !limit.limited.is_busy_share());
         // A stall fills the agents for a while, whatever their number.
-        let has_fault =
-            self.evaluations.iter().any(|one| one.first().figures.value(MetricKey::Halted).is_some());
+        let is_in_period =
+            self.nearest_evaluation().and_then(|one| self.bottleneck_in(one)?.period).is_some();
+        let has_fault = is_in_period
+            || self.evaluations.iter().any(|one| one.first().figures.value(MetricKey::Halted).is_some());
         self.bottleneck.as_ref().is_some_and(ResourceLoad::is_of_agents)
             && self.is_over_agents()
             && !(self.is_need || is_by_utilization && !has_fault || self.evaluations.iter().all(is_closed))
@@ -132,17 +137,23 @@ impl FoundCeiling {
             .pace_hz()
             .map(|hz| near.pace_hz().filter(|near_hz| *near_hz > PACE_FACTOR_MAX * hz).unwrap_or(hz));
         let pace_hz = light_hz
-            .filter(|_| is_hindered || !self.is_slowed_by_batches())
+            .filter(|_| is_hindered || !self.is_slowed_by_load(ceiling))
             .or(near.pace_hz().filter(|_| !is_hindered))
             .filter(|hz| *hz > 0.0)?;
         Some(near.over_throughput()?.reaches(1.0)? / pace_hz)
     }
 
-    /// Whether the calls of a self-hosted model other than the bottleneck take longer at the ceiling than at a light load.
-    fn is_slowed_by_batches(&self) -> bool {
+    /// Whether model calls take longer at the ceiling than at a light load. Those of a self-hosted model always do, but that
+    /// is a wait if the model is the bottleneck.
+    fn is_slowed_by_load(&self, ceiling: f64) -> bool {
         let is_hosted = |resource: &ResourceLoad| resource.hosting_server().is_some();
+        let execution_s = |one: &Evaluation| Some(pooled_estimate(&one.runs, MetricKey::DecideMean)?.mean);
+        let light = self.lighter_than(ceiling / 2.0).or_else(|| self.lighter_than(ceiling));
+        let times = light.and_then(execution_s).zip(self.best_near(ceiling).and_then(execution_s));
+        let has_server =
+            self.nearest_evaluation().is_some_and(|one| one.first().figures.loads().iter().any(is_hosted));
         !self.bottleneck.as_ref().is_some_and(is_hosted)
-            && self.nearest_evaluation().is_some_and(|one| one.first().figures.loads().iter().any(is_hosted))
+            && (has_server || times.is_some_and(|(light_s, near_s)| near_s > SLOWED_FACTOR_MIN * light_s))
     }
 
     /// With reuse, tasks get shorter as the swarm grows, and their demand changes. So both are taken near the ceiling, and

@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use ceiling_core::metrics::RunStatus;
 use ceiling_scenario::Model;
 
-use super::early_run::EarlyRun;
+use super::early_run::EarlyRuns;
 use super::evaluation::Evaluation;
 use super::length::{Length, LengthChoice, RunSize, Volume, is_mostly_uncensored, is_throttled, start_up};
 use super::steadiness::has_common_shocks;
@@ -46,11 +46,13 @@ pub(super) struct Evaluations<'a> {
     pub(super) done: Vec<Evaluation>,
     /// Whether the search may change the run length, which is allowed if it only needs utilizations.
     pub(super) chooses_lengths: bool,
+    /// The precision for which it chooses them.
+    pub(super) precision: f64,
     pub(super) long_quotas: LongQuotas,
     /// See [`is_steady_replay`].
     pub(super) is_steady_replay: bool,
     pub(super) probes: Vec<Evaluation>,
-    pub(super) early_runs: RefCell<Vec<EarlyRun>>,
+    pub(super) early_runs: RefCell<EarlyRuns>,
     /// Whether probes show the same loads as longer runs. `None` until this has been tested.
     pub(super) are_probes_valid: Option<bool>,
     /// For each value: the excess coordinator load of each replicate, caused by the random placement of agents.
@@ -75,10 +77,11 @@ impl<'a> Evaluations<'a> {
             done: Vec::new(),
             are_probes_valid: None,
             chooses_lengths: false,
+            precision: 0.0,
             long_quotas: LongQuotas::default(),
             is_steady_replay: false,
             probes: Vec::new(),
-            early_runs: RefCell::default(),
+            early_runs: RefCell::new(variable.early_runs()),
             excesses: Vec::new(),
             sizes: Vec::new(),
         }
@@ -138,8 +141,13 @@ impl<'a> Evaluations<'a> {
     pub(super) fn run_size(&self, value: f64) -> RunSize {
         let even = self.variable.at(value).filter(|(scenario, _)| !has_common_shocks(scenario));
         let Some((scenario, agent_count)) = even else { return RunSize::Small };
-        let duration_ratio = self.length(&scenario, value, agent_count).duration_ratio;
-        self.volume(value, agent_count).map_or(RunSize::Small, |volume| volume.scaled(duration_ratio).size())
+        self.run_volume(&scenario, value, agent_count).size()
+    }
+
+    /// The expected volume of a run at a value, with the length that it would get.
+    pub(super) fn run_volume(&self, scenario: &Model, value: f64, agent_count: u32) -> Volume {
+        let whole = self.volume(value, agent_count).unwrap_or_else(|| Volume::guessed(scenario, agent_count));
+        whole.scaled(self.length(scenario, value, agent_count).duration_ratio)
     }
 
     /// Caps `size` at the largest agent count whose run is expected to fit the scenario's event budget. The estimate
@@ -326,7 +334,8 @@ impl<'a> Evaluations<'a> {
         let references =
             nearest.into_iter().chain(uncensored.max_by_key(|run| run.counts.completed)).collect();
         let topology = &scenario.topologies[self.topology];
-        LengthChoice { scenario, topology, agent_count, volume, references }.length()
+        LengthChoice { scenario, topology, agent_count, volume, references, precision: self.precision }
+            .length()
     }
 
     fn not_overloaded(&self) -> impl Iterator<Item = &Evaluation> {

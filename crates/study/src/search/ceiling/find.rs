@@ -1,11 +1,14 @@
 //! The entry points for searching over the number of agents.
 
+use std::borrow::Cow;
+
 use ceiling_core::metrics::MetricKey;
 use ceiling_model::swarm::{FaultLaw, FaultTarget};
-use ceiling_scenario::{CeilingFile, CeilingQuestion, Limit, Limited, Model};
+use ceiling_scenario::{CeilingQuestion, Limit, Limited, Model};
 
 use super::bracket::{Ends, bracket_at_ends, bracket_from_above};
 use super::check::differs_from_search;
+use super::criteria::Criteria;
 use super::crossed::Crossed;
 use super::ending::Ending;
 use super::evaluation::Evaluation;
@@ -13,20 +16,22 @@ use super::evaluations::{Evaluations, Halt};
 use super::failure_limit::with_failure_limit;
 use super::found::{Criterion, FoundCeiling};
 use super::larger_teams::LargerTeams;
-use super::length::BIAS_MAX;
+use super::length::{BIAS_MAX, RunSize};
 use super::need::{has_jumps, too_many_max};
-use super::objective::Criteria;
 use super::paired::Anchor;
 use super::peak::PeakSearch;
 use super::refine::Crossing;
 use super::remedy::RemedySearch;
-use super::replicates::{LARGE_REPLICATES, fewest_width_ratio};
+use super::replicates::{FEW_REPLICATES_MAX, LARGE_REPLICATES, fewest_width_ratio};
 use super::search::Search;
 use super::variable::{Range, Size, Variable};
 use crate::analysis::{Estimate, closed_form_ceiling};
 use crate::judge::{LongQuotas, Violation};
-use crate::run::{Cell, Execution, ExperimentError, fullest_resource};
+use crate::run::{Cell, CellResult, Execution, ExperimentError, fullest_resource};
 use crate::search::Remedy;
+
+/// The search for a large ceiling starts at this fraction of its closed form, where runs are cheap.
+const PREDICTING_RATIO: f64 = 1.0 / 24.0;
 
 /// Searches for the largest agent count at which a topology meets all criteria.
 ///
@@ -41,7 +46,7 @@ pub fn find_ceiling(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    find(scenario, topology, question, execution, Purpose::Comparison)
+    find(scenario, topology, question, execution, Purpose::Comparison, &[])
 }
 
 /// Searches like [`find_ceiling`], but for an answer of its own instead of a comparison. It measures enough agent counts to
@@ -56,33 +61,39 @@ pub fn find_ceiling_and_law(
     question: &CeilingQuestion,
     execution: &Execution<'_>,
 ) -> Result<FoundCeiling, ExperimentError> {
-    find(scenario, topology, question, execution, Purpose::Answer)
+    find(scenario, topology, question, execution, Purpose::Answer, &[])
 }
 
 /// What a search is for.
-#[derive(Clone, Copy, PartialEq)]
-enum Purpose {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
     /// Other searches or verdicts build on its runs.
     Comparison,
-    /// It is the answer of `ceiling find`.
+    /// It is a part of the answer of `ceiling run` or `ceiling plan`.
+    Part,
+    /// It is the answer of `ceiling find`. See [`find_ceiling_and_law`].
     Answer,
 }
 
-/// Searches over the agent count and, if the scenario deadlocks, for the changes that avoid it.
-fn find(
+/// Searches over the agent count and, if the scenario deadlocks, for the changes that avoid it. `grid` has finished
+/// runs of `scenario`.
+pub(crate) fn find(
     scenario: &Model,
     topology: usize,
     question: &CeilingQuestion,
     execution: &Execution<'_>,
     purpose: Purpose,
+    grid: &[CellResult],
 ) -> Result<FoundCeiling, ExperimentError> {
     let range = sizes(scenario, question);
     let (searched, start) = (scenario.as_searched(question), scenario.agent_counts[0].into());
-    let peak = PeakSearch { variable: &Size::of(&searched), topology, question, execution, start };
+    let grid = if matches!(searched, Cow::Borrowed(_)) { grid } else { &[] };
+    let peak =
+        PeakSearch { variable: &Size { grid, ..Size::of(&searched) }, topology, question, execution, start };
     let find_in = |range| {
         peak.then(range, |range| {
             with_failure_limit(scenario, question, |question| {
-                find_in(scenario, topology, question, range, execution, purpose)
+                find_in(scenario, topology, question, range, execution, purpose, grid)
             })
         })
     };
@@ -135,9 +146,10 @@ fn find_in(
     range: Range,
     execution: &Execution<'_>,
     purpose: Purpose,
+    grid: &[CellResult],
 ) -> Result<FoundCeiling, ExperimentError> {
     let (original, scenario) = (scenario, &*scenario.as_searched(question));
-    let variable = Size::of(scenario);
+    let variable = Size { grid, ..Size::of(scenario) };
     let is_need = !scenario.grows_with_agents();
     let theory = closed_form_ceiling(scenario, &scenario.topologies[topology], question);
     // Once a budget is spent, closed-loop clients fail and resubmit at once, which takes very many events.
@@ -146,12 +158,18 @@ fn find_in(
     let is_answer = purpose == Purpose::Answer && !is_need && !stays_below;
     let mut whole = None;
     let mut found = search(&variable, topology, question, range, execution, |search| {
-        search.is_rounded = purpose == Purpose::Answer
-            && is_need
-            && question.precision == CeilingFile::default().precision.get();
+        search.is_rounded = purpose != Purpose::Comparison && is_need && question.has_default_precision();
+        let may_predict = purpose != Purpose::Comparison && !stays_below && !differs_from_search(original);
         let ending = match theory.filter(|_| !is_need) {
+            Some(expected)
+                if may_predict
+                    && expected < range.max
+                    && search.objective.run_size(expected) == RunSize::Large =>
+            {
+                search.bracket_by_prediction(PREDICTING_RATIO * expected)
+            }
             Some(expected) => search.bracket_near(range.nearest(expected), is_need),
-            None if is_answer && !differs_from_search(original) => search.bracket_by_prediction(start),
+            None if is_answer && may_predict => search.bracket_by_prediction(start),
             None => search.bracket_by_load(start, is_need),
         };
         if is_answer {
@@ -255,6 +273,7 @@ pub(super) fn search(
 ) -> Result<FoundCeiling, ExperimentError> {
     let mut evaluations = Evaluations::new(variable, topology, execution, question.event_count_max);
     evaluations.chooses_lengths = question.is_of_busy_shares();
+    evaluations.precision = question.precision;
     let mut criteria = Criteria {
         evaluations,
         last: range.min,
@@ -311,10 +330,10 @@ pub(super) fn search(
 }
 
 /// Widens the interval of a utilization-based ceiling to at least the initialization bias, which all replicates may
-/// have in common.
+/// have in common. That of a few replicates has a minimum too.
 fn with_bias(estimate: Estimate, question: &CeilingQuestion) -> Estimate {
     let ratio = if question.is_of_busy_shares() { BIAS_MAX.min(question.precision) } else { 0.0 };
-    let ratio = if estimate.count == LARGE_REPLICATES as usize {
+    let ratio = if (LARGE_REPLICATES..=FEW_REPLICATES_MAX).contains(&(estimate.count as u32)) {
         ratio.max(fewest_width_ratio(question.precision))
     } else {
         ratio
@@ -386,7 +405,7 @@ mod tests {
     fn the_ceiling_of_a_large_hub_matches_theory_with_any_number_of_threads() {
         ceiling_testing::two_forms!();
         let cores = format!("topology.near.coordination.hub.cores={}", ceiling_testing::sized(30, 2_000));
-        let scenario = hubs(&[&cores, "ceiling.agents_max=200000"]);
+        let scenario = hubs(&[&cores, "ceiling.agents_max=200000", "ceiling.precision=1 %"]);
         let truth =
             closed_form_ceiling(&scenario, &scenario.topologies[0], &scenario.ceiling).expect("it has one");
         let [one, two] = [1, 2].map(|job_count| {
@@ -417,6 +436,7 @@ mod tests {
             "workload.task.solve=6 s",
             "workload.arrivals.closed.think={ exponential = { mean = '60 s' } }",
             "ceiling.agents_max=1000000",
+            "ceiling.precision=1 %",
         ]);
         let found = find_ceiling(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED);
         let crossings = found.unwrap_or_else(|error| panic!("{error}")).per_replicate;

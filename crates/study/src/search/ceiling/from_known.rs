@@ -8,6 +8,8 @@ use ceiling_scenario::{CeilingQuestion, Limited, Model};
 use super::evaluation::Evaluation;
 use super::find::{find_ceiling, search, sizes};
 use super::found::{Criterion, FoundCeiling};
+use super::paired::ANY_PRECISION;
+use super::replicates::ROUGH_PRECISION_MIN;
 use super::variable::Size;
 use crate::analysis::{Estimate, relative_change};
 use crate::run::execute::runs_of_cell;
@@ -48,7 +50,8 @@ pub fn find_ceiling_beside(
     if known.peak().is_some() {
         return Ok(FoundBeside::Again(Box::new(find_ceiling(written, topology, question, execution)?)));
     }
-    let (variable, range) = (Size { scenario, length: Some(nearest.length) }, sizes(scenario, question));
+    let (variable, range) =
+        (Size { length: Some(nearest.length), ..Size::of(scenario) }, sizes(scenario, question));
     let references = &known.per_replicate;
     let mut found = search(&variable, topology, question, range, execution, |search| {
         search.references.clone_from(references);
@@ -57,6 +60,10 @@ pub fn find_ceiling_beside(
         {
             return Ok(ending);
         }
+        // A bisection of stability needs a real precision.
+        if search.precision >= ANY_PRECISION {
+            search.precision = 2.0 * ROUGH_PRECISION_MIN;
+        }
         search.bracket_near(range.nearest(nearest.value), !scenario.grows_with_agents())
     })?;
     if matches!(found.broke_first, Some(Criterion::Limit(_))) && found.per_replicate.len() < references.len()
@@ -64,6 +71,18 @@ pub fn find_ceiling_beside(
         found.estimate = moved(references, &found.per_replicate).or(found.estimate);
     }
     Ok(FoundBeside::Again(Box::new(found)))
+}
+
+/// Whether [`find_ceiling_beside`] would find the `known` ceiling unmoved.
+pub(crate) fn has_same_runs(
+    scenario: &Model,
+    topology: usize,
+    known: &FoundCeiling,
+    execution: &Execution<'_>,
+) -> Result<bool, ExperimentError> {
+    let Some(nearest) = nearest(known) else { return Ok(false) };
+    let question = &scenario.ceiling;
+    is_unmoved(&scenario.as_searched(question), topology, question, nearest, execution)
 }
 
 /// Returns `true` if the runs nearest to the ceiling are identical in the modified scenario.

@@ -21,7 +21,10 @@ impl Search<'_> {
         if is_large && has_small_runs {
             return;
         }
-        let values = FACTORS.into_iter().map(|factor| self.range.nearest(factor * estimate.mean));
+        // The largest count would cost as much as the few runs of the search itself.
+        let count =
+            FACTORS.len() - usize::from(self.objective.may_need_few(self.range.nearest(estimate.mean)));
+        let values = FACTORS[..count].iter().map(|factor| self.range.nearest(factor * estimate.mean));
         let within = values.filter(|value| *value < self.range.max);
         let wanted: Vec<(f64, u32)> = within.map(|value| (value, REPLICATE_COUNT)).collect();
         self.objective.look_ahead(&wanted, None);

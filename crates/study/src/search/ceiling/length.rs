@@ -15,6 +15,7 @@ use ceiling_model::swarm::{FaultLaw, FaultSchedule};
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{Horizon, Model, Topology};
 
+use super::replicates::COARSE_PRECISION_MIN;
 use super::steadiness::has_constant_work;
 use crate::analysis::utilization::LEVELING_RATIO;
 use crate::analysis::{StartUp, work_bias};
@@ -29,6 +30,12 @@ const WORKFLOW_COUNT_MAX: f64 = 15_000.0;
 
 /// The target for the initialization bias of utilization when a length is chosen.
 pub(super) const BIAS_MAX: f64 = 0.001;
+
+/// The target for the bias in the long runs of a coarse search, whose interval is at least three times as wide.
+const COARSE_BIAS_MAX: f64 = 0.003;
+
+/// Up to this many events, a run takes so little time that a search need not save on it.
+pub(super) const CHEAP_EVENT_COUNT_MAX: f64 = 50_000.0;
 
 /// A length whose initialization bias exceeds this value is replaced.
 const TOLERATED_BIAS_MAX: f64 = 0.005;
@@ -206,11 +213,33 @@ pub(super) struct LengthChoice<'a> {
     pub(super) volume: Volume,
     /// Earlier runs from which to estimate the [`start_up`] behavior.
     pub(super) references: Vec<&'a RunSummary>,
+    /// The precision of the search.
+    pub(super) precision: f64,
 }
 
 impl LengthChoice<'_> {
     pub(super) fn length(&self) -> Length {
-        self.custom_length().unwrap_or_else(|| Length::whole(self.volume))
+        self.custom_length().unwrap_or_else(|| self.own_length())
+    }
+
+    /// The scenario's own window. A utilization needs no drain, so a coarse search omits it once a run has shown the tail.
+    fn own_length(&self) -> Length {
+        let omits_drain = self.precision >= COARSE_PRECISION_MIN
+            && self.volume.event_count > CHEAP_EVENT_COUNT_MAX
+            && has_constant_work(self.scenario)
+            && self.knows_tail();
+        let horizon = Horizon { drain: Some(SimDuration::ZERO), ..self.scenario.horizon };
+        Length { horizon: omits_drain.then_some(horizon), ..Length::whole(self.volume) }
+    }
+
+    fn knows_tail(&self) -> bool {
+        self.references.iter().any(|run| is_mostly_uncensored(run))
+    }
+
+    /// The tolerated bias, and the shortest window as a fraction of the warm-up.
+    fn margins(&self) -> (f64, f64) {
+        let is_coarse = self.precision >= COARSE_PRECISION_MIN && self.volume.size() == RunSize::Large;
+        if is_coarse { (COARSE_BIAS_MAX, 0.25) } else { (BIAS_MAX, 0.5) }
     }
 
     /// Returns a custom length if the scenario's own is either much longer than needed or too short.
@@ -251,19 +280,20 @@ impl LengthChoice<'_> {
         };
         let precise_s = (whole_s * self.precise_window_ratio()).min(window_s_max);
         let window_s_min = for_sessions_s(SessionStart::window_s, 0.6).max(CYCLE_COUNT_MIN * latency_s);
-        let window_s = |warm_up_s: f64| precise_s.max(warm_up_s / 2.0).max(window_s_min);
+        let (bias_max, window_ratio) = self.margins();
+        let window_s = |warm_up_s: f64| precise_s.max(window_ratio * warm_up_s).max(window_s_min);
         let fits = |warm_up_s: f64| {
             warm_up_s > 0.0
                 && warm_up_s <= (LONGER_FACTOR_MAX * least_s).max(whole_s)
                 && warm_up_s + window_s(warm_up_s) <= longest_s
         };
         let mut warm_up_s = fits(least_s).then_some(least_s)?;
-        while bias(warm_up_s, window_s(warm_up_s)) > BIAS_MAX && fits(WARM_UP_STEP * warm_up_s) {
+        while bias(warm_up_s, window_s(warm_up_s)) > bias_max && fits(WARM_UP_STEP * warm_up_s) {
             warm_up_s *= WARM_UP_STEP;
         }
         let window_s = window_s(warm_up_s);
-        let knows_tail = self.references.iter().any(|run| is_mostly_uncensored(run));
-        let length = Length::of_window(warm_up_s, window_s, if knows_tail { 0.0 } else { window_s }, whole_s);
+        let drain_s = if self.knows_tail() { 0.0 } else { window_s };
+        let length = Length::of_window(warm_up_s, window_s, drain_s, whole_s);
         let bias = |opens_s: f64, window_s: f64| {
             let of_sessions = sessions.map_or(0.0, |sessions| sessions.bias(opens_s, opens_s + window_s));
             bias(opens_s, window_s).max(of_sessions)
@@ -306,7 +336,10 @@ impl LengthChoice<'_> {
         let Volume { event_count, workflow_count } = self.volume;
         let duration_ratio = (EVENT_COUNT / event_count).min(WORKFLOW_COUNT_MAX / workflow_count);
         let station_count = self.topology.coordination.coordinator_count(self.agent_count).max(1);
-        station_count as f64 * duration_ratio.max(WORKFLOW_COUNT_MIN / workflow_count)
+        // The noise of a utilization falls with the square root of the work.
+        let noise_factor = (self.precision / COARSE_PRECISION_MIN).max(1.0);
+        station_count as f64
+            * (duration_ratio / (noise_factor * noise_factor)).max(WORKFLOW_COUNT_MIN / workflow_count)
     }
 
     /// Returns the minimum warm-up for effects that latencies do not reveal: think times, repairs, the provider's burst

@@ -10,18 +10,15 @@ use ceiling_core::metrics::RunStatus;
 use ceiling_scenario::Model;
 use rayon::prelude::*;
 
-use super::early_run::{EarlyRun, Setting};
+use super::early_run::Setting;
 use super::evaluations::{Evaluations, NEIGHBOR_FACTOR_MAX};
-use super::length::Length;
+use super::length::{CHEAP_EVENT_COUNT_MAX, Length};
 use super::replicates::BRIEF_REPLICATES;
 use crate::run::cell_status::set_statuses;
 use crate::run::execute::execute_unassessed;
 use crate::run::pool::{has_other_searches, in_pool, thread_count};
 use crate::run::start::Start;
 use crate::run::{Cell, Execution, ExperimentError, Plan, RunResult};
-
-/// Shorter runs are not worth starting threads for.
-const EVENT_COUNT_MIN: f64 = 50_000.0;
 
 /// The runs that the search is expected to request at one value.
 struct Expected<'a> {
@@ -81,21 +78,18 @@ impl<'a> Evaluations<'a> {
         mut replicates: Range<u32>,
     ) -> Result<Vec<RunResult>, ExperimentError> {
         let (setting, mut early) = (Setting::of(scenario, value, cell), self.early_runs.borrow_mut());
-        let (mut start, mut runs) = (None, Vec::new());
-        while let Some(index) =
-            early.iter().position(|one| one.setting == setting && one.run.replicate == replicates.start)
-            && replicates.next().is_some()
-        {
-            let one = early.swap_remove(index);
-            start = Some(one.start);
-            runs.push(one.run);
-        }
+        let mut runs: Vec<RunResult> =
+            replicates.clone().map_while(|replicate| early.take(setting, replicate)).collect();
+        replicates.start += runs.len() as u32;
         if !replicates.is_empty() {
-            let (own_start, rest) = unassessed_runs(scenario, cell, replicates, self.execution)?;
-            start = Some(own_start);
+            let (start, rest) =
+                unassessed_runs(scenario, cell, early.start(setting), replicates, self.execution)?;
+            early.add(setting, start, Vec::new());
             runs.extend(rest);
         }
-        start.into_iter().for_each(|start| set_statuses(scenario, cell, start, &mut runs));
+        if let Some(start) = early.start(setting) {
+            set_statuses(scenario, cell, start, &mut runs);
+        }
         Ok(runs)
     }
 
@@ -119,9 +113,9 @@ impl<'a> Evaluations<'a> {
         let event_count = self.volume(value, agent_count)?.event_count * length.duration_ratio;
         let scenario = length.applied(scenario);
         let setting = Setting::of(&scenario, value, Cell { topology: self.topology, agent_count });
-        let early_count = self.early_runs.borrow().iter().filter(|one| one.setting == setting).count() as u32;
+        let early_count = self.early_runs.borrow().count(setting);
         let replicates = run_count + early_count..replicate_count;
-        (event_count >= EVENT_COUNT_MIN && !replicates.is_empty()).then_some(Expected {
+        (event_count >= CHEAP_EVENT_COUNT_MAX && !replicates.is_empty()).then_some(Expected {
             scenario,
             setting,
             length,
@@ -138,16 +132,23 @@ impl<'a> Evaluations<'a> {
         replicates: impl Fn(&Expected<'_>) -> Range<u32> + Sync,
     ) -> bool {
         let execution = self.execution;
-        let execute =
-            |one: &Expected<'_>| unassessed_runs(&one.scenario, one.setting.cell, replicates(one), execution);
+        let early = &mut *self.early_runs.borrow_mut();
+        let execute = |one: &Expected<'_>| {
+            unassessed_runs(
+                &one.scenario,
+                one.setting.cell,
+                early.start(one.setting),
+                replicates(one),
+                execution,
+            )
+        };
         let execute_all = || all.par_iter().with_max_len(1).map(execute).collect::<Vec<_>>();
         let Ok(done) = in_pool(execution.job_count, execute_all) else { return false };
         let mut is_within_budget = true;
         for (one, done) in all.iter().zip(done) {
             let Ok((start, runs)) = done else { return false };
             is_within_budget &= runs.iter().all(|run| run.summary.status != RunStatus::Unstable);
-            let early = runs.into_iter().map(|run| EarlyRun { setting: one.setting, start, run });
-            self.early_runs.borrow_mut().extend(early);
+            early.add(one.setting, start, runs);
         }
         is_within_budget
     }
@@ -157,8 +158,10 @@ impl<'a> Evaluations<'a> {
 fn unassessed_runs(
     scenario: &Model,
     cell: Cell,
+    start: Option<Start>,
     replicates: Range<u32>,
     execution: &Execution<'_>,
 ) -> Result<(Start, Vec<RunResult>), ExperimentError> {
-    Ok(execute_unassessed(&Plan { scenario, cells: vec![cell] }, replicates, execution)?.swap_remove(0))
+    Ok(execute_unassessed(&Plan { scenario, cells: vec![cell] }, start, replicates, execution)?
+        .swap_remove(0))
 }

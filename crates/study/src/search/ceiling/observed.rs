@@ -128,6 +128,15 @@ pub(super) fn efficiencies(swarm_hz: &[f64], smallest_hz: &[f64], growth: f64) -
     (smallest_mean_hz > 0.0).then(|| swarm_hz.iter().zip(smallest_hz).map(linear).collect())
 }
 
+/// The score of each run. A mean of logarithms is below the logarithm of the mean, on which a verdict rests, so the scores of
+/// a mean latency are raised by that gap.
+pub(super) fn scores(limit: &Limit, values: &[f64]) -> Vec<f64> {
+    let own: Vec<f64> = values.iter().map(|observed| score(limit, *observed)).collect();
+    let is_of_mean = limit.figure() == Some(MetricKey::TaskLatencyMean);
+    let gap = if is_of_mean { score(limit, mean(values)) - mean(&own) } else { 0.0 };
+    own.into_iter().map(|score| score + gap).collect()
+}
+
 /// Returns the amount by which a value violates a limit. It is negative if the limit is met.
 pub(super) fn score(limit: &Limit, observed: f64) -> f64 {
     let beyond = match limit.limited.unit() {

@@ -3,10 +3,11 @@
 //! The known slope turns each replicate's score into a crossing. The value moves until it is so near those crossings that an
 //! error in the slope hardly matters.
 
+use super::criteria::Criteria;
 use super::crossed::Crossed;
 use super::ending::Ending;
 use super::evaluations::Halt;
-use super::objective::{Criteria, Measurement, Objective};
+use super::objective::{Measurement, Objective};
 use super::observed::mean;
 use super::refine::{ANCHOR_RATIO_MAX, Crossing, SPREAD_RATIO};
 use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES};
@@ -23,6 +24,9 @@ const MOVE_COUNT_MAX: usize = 5;
 /// known slope must be in this range. A latency is steeper above its limit than below.
 const SLOPE_RATIOS: std::ops::RangeInclusive<f64> = 0.5..=3.0;
 
+/// One replicate shows a slope only over a distance of this multiple of the precision.
+const SLOPE_DISTANCE_FACTOR: f64 = 6.0;
+
 /// The score of a percentile depends slightly on the number of replicates, so crossings this near each other are the same.
 const SAME_RATIO_MAX: f64 = 0.0005;
 
@@ -32,6 +36,9 @@ const PRECISION_FACTOR_MAX: f64 = 3.0;
 
 /// Less than a block of replicates can agree by chance, so they must meet this fraction of the precision.
 const FEW_PRECISION_RATIO: f64 = 0.25;
+
+/// With this precision, any interval of a change suffices.
+pub(crate) const ANY_PRECISION: f64 = 1.0;
 
 /// The scores of a finished search at the value near its crossing where it has all replicates.
 #[derive(Clone, Debug)]
@@ -104,11 +111,12 @@ impl Anchor {
         })
     }
 
-    /// Whether the first replicate's scores at the anchor and at `value` agree with the known slope.
-    fn has_known_slope(&self, first_score: f64, value: f64, score: f64) -> bool {
+    /// Whether the first replicate's scores at the anchor and at `value` agree with the known slope, as far as they show one.
+    fn has_known_slope(&self, first_score: f64, value: f64, score: f64, precision: f64) -> bool {
         let distance = (value - self.value) / value;
         let ratio = self.slopes[self.limit].map(|slope| (score - first_score) / distance / slope);
-        distance.abs() < SPREAD_RATIO || ratio.is_some_and(|ratio| SLOPE_RATIOS.contains(&ratio))
+        distance.abs() < SPREAD_RATIO.max(SLOPE_DISTANCE_FACTOR * precision)
+            || ratio.is_some_and(|ratio| SLOPE_RATIOS.contains(&ratio))
     }
 }
 
@@ -125,11 +133,11 @@ impl Search<'_> {
             let Some(change) = relative_change(&per_replicate, &self.references) else { break };
             let found = mean(&self.references) * (1.0 + change.mean);
             let distance = if value == anchor.value { change.mean } else { found / value - 1.0 };
-            if distance.abs() > ANCHOR_RATIO_MAX {
+            if distance.abs() > (2.0 * self.precision).clamp(ANCHOR_RATIO_MAX, SPREAD_RATIO) {
                 (value, move_count) = (self.range.nearest(found), move_count + 1);
                 continue;
             }
-            let is_followed = anchor.has_known_slope(first_score, value, scores[0])
+            let is_followed = anchor.has_known_slope(first_score, value, scores[0], self.precision)
                 && anchor.is_first_to_cross(&measurement, found / value - 1.0)
                 && (VALUE_MIN.max(self.range.min)..=self.range.max).contains(&found);
             if !is_followed {
@@ -138,7 +146,10 @@ impl Search<'_> {
             // The budget may end before the next replicates.
             let crossed = Crossed::without_values(Some(anchor.limit));
             self.crossed = Some(Crossed { per_replicate, is_censored: measurement.is_censored, ..crossed });
-            let is_precise = count >= BRIEF_REPLICATES.min(count_max) && self.is_precise(change);
+            let is_precise = match self.precision >= ANY_PRECISION {
+                true => change.half_width.is_some(),
+                false => count >= BRIEF_REPLICATES.min(count_max) && self.is_precise(change),
+            };
             if is_precise || count == count_max {
                 let is_broken = self.objective.broken(&measurement).is_any();
                 *(if is_broken { &mut self.breaks_at } else { &mut self.holds_at }) = Some(value);

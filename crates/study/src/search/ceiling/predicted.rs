@@ -1,6 +1,6 @@
 //! Predicts a large ceiling from small runs by the utilization law, and confirms it with one run.
 //!
-//! The utilization of a central station is proportional to the agent count. Runs at a twelfth of the ceiling therefore predict
+//! The utilization of a central station is proportional to the agent count. Runs at a fraction of the ceiling therefore predict
 //! it, and give the variance between replicates. The result itself comes from the run at the ceiling.
 
 use super::crossed::Crossed;
@@ -9,12 +9,13 @@ use super::evaluations::Halt;
 use super::objective::{Measurement, Objective};
 use super::observed::mean;
 use super::refine::BEND_RATIO_MAX;
-use super::replicates::{BRIEF_REPLICATES, fewest_width_ratio};
+use super::replicates::{BRIEF_REPLICATES, COARSE_PRECISION_MIN, fewest_width_ratio};
 use super::search::Search;
 use crate::analysis::Estimate;
 
-/// The agent count of the small runs, as a fraction of the first guess.
+/// The agent count of the small runs, as a fraction of the first guess. A coarse search tolerates noisier ones.
 const SMALL_RATIO: f64 = 1.0 / 12.0;
+const COARSE_SMALL_RATIO: f64 = 1.0 / 18.0;
 
 /// The numbers of small runs to try, until they show that one large run is precise enough.
 const REPLICATE_COUNTS: [u32; 2] = [BRIEF_REPLICATES, 2 * BRIEF_REPLICATES];
@@ -32,7 +33,8 @@ const NOISE_RATIO_MIN: f64 = 0.5;
 impl Search<'_> {
     /// Locates a crossing near `guess`. If the prediction fails, searches from its last value in the usual way.
     pub(super) fn predict_and_confirm(&mut self, guess: f64) -> Result<Ending, Halt> {
-        let small = self.range.nearest(SMALL_RATIO * guess);
+        let ratio = if self.precision >= COARSE_PRECISION_MIN { COARSE_SMALL_RATIO } else { SMALL_RATIO };
+        let small = self.range.nearest(ratio * guess);
         let first = self.objective.evaluate(small, REPLICATE_COUNTS[0])?;
         let Some(load) = first.load.filter(|load| *load > 0.0 && first.is_far()) else {
             return self.bracket_by_load(small, false);
@@ -124,7 +126,11 @@ mod tests {
         let found = find_ceiling_and_law(&scenario, 0, &scenario.ceiling, &SINGLE_THREADED).expect("it runs");
         let estimate = found.estimate.expect("the hub is a bottleneck");
         let half_width = estimate.half_width.expect("the small runs give an interval");
-        assert!((estimate.mean - 38_502.0).abs() <= half_width && half_width <= 385.0, "{estimate:?}");
+        assert!(
+            (estimate.mean - 38_502.0).abs() <= half_width
+                && half_width <= scenario.ceiling.precision * estimate.mean,
+            "{estimate:?}"
+        );
         let large = found.evaluations.iter().filter(|one| one.value > 10_000.0);
         assert_eq!(large.map(|one| one.runs.len()).sum::<usize>(), 1);
         assert!(found.capacity().is_some_and(|capacity| (0.8 * capacity / 38_502.0 - 1.0).abs() < 0.02));

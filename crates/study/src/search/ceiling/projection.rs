@@ -20,8 +20,8 @@ pub(super) fn shortcut(objective: &dyn Objective, range: Range, value: f64, load
         target > value && target <= LAST_STEP_MAX * value && objective.run_size(target) == RunSize::Large
     };
     let is_far = |target: f64| objective.projected_load(value, target).is_some_and(|load| load <= FAR_LOAD);
-    // The budget of a run is only known from nearby runs.
-    let ends = [Some(range.max), Some(largest).filter(|largest| *largest <= STEP_MAX * value)];
+    // The budget of a run is only known from nearby runs. A step to half of it would be the last.
+    let ends = [Some(range.max), Some(largest).filter(|largest| *largest <= 2.0 * STEP_MAX * value)];
     if let Some(up_to) = ends.into_iter().flatten().find(|end| is_expensive(*end) && is_far(*end)) {
         return Some(Bracket::Projected { from: value, up_to });
     }
@@ -102,7 +102,7 @@ mod tests {
     /// An inbox at 5 % with 1,280 agents could hide another that reaches 100 % with 20 times as many.
     #[test]
     fn a_load_that_could_hide_a_proportional_one_is_simulated() {
-        let found = find(&["agent.send=500 ms", "ceiling.events_max=2000000"]);
+        let found = find(&["agent.send=500 ms", "ceiling.events_max=2000000", "ceiling.precision=1 %"]);
         assert_eq!(found.projected_from(), Some(20_480.0));
     }
 }

@@ -9,6 +9,15 @@ pub(super) const BLOCK_REPLICATES: u32 = 10;
 /// The number of large runs added at a time.
 pub(super) const LARGE_REPLICATES: u32 = 3;
 
+/// The number of replicates that follows a brief measurement in a coarse search. So few may still agree by chance.
+pub(super) const FEW_REPLICATES_MAX: u32 = 6;
+
+/// From this precision upward, a search is coarse: a few long runs may measure a utilization.
+pub(super) const COARSE_PRECISION_MIN: f64 = 0.015;
+
+/// From this precision upward, a few long runs may also measure a latency, or a utilization during a fault.
+pub(super) const ROUGH_PRECISION_MIN: f64 = 0.03;
+
 /// The fewest replicates can agree by chance, so their interval has at least this fraction of the requested width.
 const FEWEST_WIDTH_RATIO: f64 = 0.75;
 /// Large runs meet a coarser precision without luck, so the fraction is at most that of this one.

@@ -12,7 +12,9 @@ use super::objective::Objective;
 use super::observed::mean;
 use super::projection::shortcut;
 use super::refine::{Crossing, locate, locate_by_anchor, locate_by_proportion, measure};
-use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES, LARGE_REPLICATES};
+use super::replicates::{
+    BLOCK_REPLICATES, BRIEF_REPLICATES, COARSE_PRECISION_MIN, FEW_REPLICATES_MAX, LARGE_REPLICATES,
+};
 use super::stability;
 use super::stability::StabilityCrossings;
 use super::variable::Range;
@@ -169,8 +171,12 @@ impl<'g> Search<'g> {
         if located.is_none() {
             bracket = narrow(self.objective, self.range, holds, breaks)?;
             (self.holds_at, self.breaks_at) = (Some(bracket.holds), Some(bracket.breaks));
-            let replicate_count = self.block_replicates(RunSize::Small);
+            let replicate_count = self.block_replicates(RunSize::Small, bracket);
             located = locate(self.objective, self.range, bracket, replicate_count)?;
+            // The noise of a few runs can hide a slope.
+            if replicate_count < BLOCK_REPLICATES && !located.as_ref().is_some_and(|one| one.is_within) {
+                located = locate(self.objective, self.range, bracket, BLOCK_REPLICATES)?;
+            }
         }
         let (is_within, candidate_limit) = match &located {
             Some(crossing) => (crossing.is_within, Some(crossing.limit)),
@@ -229,7 +235,7 @@ impl<'g> Search<'g> {
     /// Locates the crossing of a utilization limit. Utilization is nearly linear, so a wide bracket is sufficient.
     fn locate_utilization(&mut self, bracket: Ends) -> Result<Option<Crossing>, Halt> {
         let size = self.objective.run_size(bracket.holds.max(bracket.breaks));
-        let replicate_count = self.block_replicates(size);
+        let replicate_count = self.block_replicates(size, bracket);
         if size == RunSize::Large
             && bracket.breaks > bracket.holds
             && self.references.is_empty()
@@ -247,12 +253,13 @@ impl<'g> Search<'g> {
         Ok(locate(self.objective, self.range, bracket, replicate_count)?.filter(|one| one.is_within))
     }
 
-    /// Returns the number of replicates to add at a time. Large runs, paired comparisons and coarse replays need fewer.
-    fn block_replicates(&self, size: RunSize) -> u32 {
+    /// Returns the number of replicates to add at a time. Large runs, paired comparisons and coarse searches need fewer.
+    fn block_replicates(&self, size: RunSize, bracket: Ends) -> u32 {
         match size {
             _ if self.objective.is_coarse_replay() => BRIEF_REPLICATES,
             RunSize::Large => LARGE_REPLICATES,
             RunSize::Medium if !self.references.is_empty() => BRIEF_REPLICATES,
+            _ if self.objective.may_need_few(bracket.holds.max(bracket.breaks)) => BRIEF_REPLICATES,
             _ => BLOCK_REPLICATES,
         }
     }
@@ -269,7 +276,10 @@ impl<'g> Search<'g> {
             if self.is_out_of_reach(&crossing) {
                 return Ok(Ending::BudgetSpent);
             }
-            let replicate_count = crossing.per_replicate.len() as u32 + block;
+            // Two further runs already narrow the interval of four by a third.
+            let count = crossing.per_replicate.len() as u32;
+            let is_first_step = count == BRIEF_REPLICATES && self.precision >= COARSE_PRECISION_MIN;
+            let replicate_count = if is_first_step { FEW_REPLICATES_MAX } else { count + block };
             let mut measured = measure(self.objective, &crossing, is_rising, replicate_count)?;
             // More replicates can shift the crossing. In that case, recenter the three values.
             if measured.as_ref().is_none_or(|crossing| !crossing.is_within) {

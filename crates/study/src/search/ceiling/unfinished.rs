@@ -1,7 +1,8 @@
 //! Corrects the bracket of a search that has run out of events before it had an estimate.
 
 use super::bracket::Ends;
-use super::objective::{Criteria, Objective};
+use super::criteria::Criteria;
+use super::objective::Objective;
 
 /// One lucky run may have set the end that holds. If more runs violate a criterion there or beyond, returns the next value
 /// that holds, if there is one, and the last that does not.

@@ -5,7 +5,9 @@ use std::borrow::Cow;
 use ceiling_model::swarm::Headcount;
 use ceiling_scenario::Model;
 
+use super::early_run::EarlyRuns;
 use super::length::{Length, Volume};
+use crate::run::CellResult;
 
 /// A scenario that depends on one number.
 pub(super) trait Variable {
@@ -29,6 +31,11 @@ pub(super) trait Variable {
     /// Returns the required run length, if the runs are compared with those of another search.
     fn length(&self) -> Option<Length> {
         None
+    }
+
+    /// The runs that are known before the search starts.
+    fn early_runs(&self) -> EarlyRuns {
+        EarlyRuns::default()
     }
 }
 
@@ -60,11 +67,13 @@ fn in_six_digits(value: f64) -> f64 {
 pub(super) struct Size<'a> {
     pub(super) scenario: &'a Model,
     pub(super) length: Option<Length>,
+    /// Finished runs of this scenario.
+    pub(super) grid: &'a [CellResult],
 }
 
 impl<'a> Size<'a> {
     pub(super) fn of(scenario: &'a Model) -> Self {
-        Size { scenario, length: None }
+        Size { scenario, length: None, grid: &[] }
     }
 }
 
@@ -92,5 +101,9 @@ impl Variable for Size<'_> {
 
     fn length(&self) -> Option<Length> {
         self.length
+    }
+
+    fn early_runs(&self) -> EarlyRuns {
+        EarlyRuns::of_grid(self.scenario, self.grid)
     }
 }

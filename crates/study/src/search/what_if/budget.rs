@@ -32,6 +32,8 @@ pub enum Part {
     RangeEnd,
     /// The search with one variation of a parameter, in `explain`.
     Sensitivity,
+    /// One short run that screens a parameter for that search.
+    Screening,
     /// One short run with other defaults.
     Default,
     /// One such run if agents reuse outcomes, which builds up slowly.
@@ -101,6 +103,7 @@ impl Part {
             Part::NextLimit => (0.08, 1.5e6, ANY),
             Part::RangeEnd => (2.0, 4e6, ANY),
             Part::Sensitivity => (6.0, 0.0, ANY),
+            Part::Screening => (1.0 / 300.0, 10e3, ANY),
             Part::Default => (1.0 / 400.0, 4e3, ANY),
             Part::DefaultWithReuse => (1.0 / 400.0, 40e3, ANY),
             Part::FirstEffect => (0.0, 2e3, ANY),

@@ -61,7 +61,7 @@ impl KnownRuns {
         let missing = replicates.start + runs.len() as u32..replicates.end;
         if !missing.is_empty() {
             let plan = Plan { scenario, cells: vec![cell] };
-            let (own_start, new) = execute_unassessed(&plan, missing, execution)?.swap_remove(0);
+            let (own_start, new) = execute_unassessed(&plan, start, missing, execution)?.swap_remove(0);
             self.add(inputs, own_start, &new);
             start = Some(own_start);
             runs.extend(new);

@@ -6,10 +6,11 @@ use super::searched::Searched;
 use super::variant::Variant;
 use crate::analysis::SamplingError;
 use crate::judge::{is_of_cost, may_deadlock};
-use crate::run::{Cell, ExperimentError};
+use crate::run::{Cell, CellResult, ExperimentError};
+use crate::search::ceiling::{find, has_same_runs};
 use crate::search::{
-    FoundBeside, FoundCeiling, VariedScenario, find_ceiling, find_ceiling_and_law, find_ceiling_beside,
-    find_enough_agents, find_load, find_need,
+    FoundBeside, FoundCeiling, Purpose, VariedScenario, find_ceiling_beside, find_enough_agents, find_load,
+    find_need,
 };
 
 /// How far a search goes. It never goes further than the scenario's `[ceiling]` allows.
@@ -23,8 +24,8 @@ pub struct SearchEffort {
     pub agent_count_max: u32,
     /// The agent count or load at which the search starts, instead of the scenario's own.
     pub start: Option<f64>,
-    /// Whether the result is an answer of its own, to which no other search is compared. See [`find_ceiling_and_law`].
-    pub is_answer: bool,
+    /// What the result is for.
+    pub purpose: Purpose,
 }
 
 impl SearchEffort {
@@ -34,7 +35,7 @@ impl SearchEffort {
         precision: 0.0,
         agent_count_max: u32::MAX,
         start: None,
-        is_answer: false,
+        purpose: Purpose::Comparison,
     };
 
     /// At most this many events.
@@ -67,6 +68,16 @@ impl Variant<'_> {
     /// # Panics
     /// Panics if the topology does not exist.
     pub fn search(&self, searched: &Searched, effort: SearchEffort) -> Result<FoundCeiling, ExperimentError> {
+        self.search_after(&[], searched, effort)
+    }
+
+    /// Like [`Variant::search`], but does not repeat the runs in `grid`, which must be this variant's.
+    pub(crate) fn search_after(
+        &self,
+        grid: &[CellResult],
+        searched: &Searched,
+        effort: SearchEffort,
+    ) -> Result<FoundCeiling, ExperimentError> {
         let Some(mut scenario) = self.scenario().filter(|own| !self.has_nothing_to_find(own, searched))
         else {
             return Ok(FoundCeiling::unknown());
@@ -82,8 +93,7 @@ impl Variant<'_> {
                 if let Some(start) = effort.start {
                     scenario.agent_counts = vec![(start as u32).min(question.agent_count_max)];
                 }
-                let find = if effort.is_answer { find_ceiling_and_law } else { find_ceiling };
-                find(&scenario, topology, question, execution)
+                find(&scenario, topology, question, execution, effort.purpose, grid)
             }
             Searched::Load(key) => {
                 find_load(varied(key), effort.start.unwrap_or(key.value), question, execution)
@@ -115,6 +125,12 @@ impl Variant<'_> {
             found.add_measurement_error(&scenario);
         }
         Ok(Some(beside))
+    }
+
+    /// Whether the variant is valid, and has the same events as the runs at the `known` ceiling.
+    pub(crate) fn has_runs_of(&self, known: &FoundCeiling) -> Result<bool, ExperimentError> {
+        self.scenario()
+            .map_or(Ok(false), |own| has_same_runs(&own, self.cell.topology, known, &self.execution))
     }
 
     /// Returns `true` for a search of the load of a replay in which no load can violate a requirement.

@@ -1,0 +1,101 @@
+"""Compares the CPU time of whole commands in two builds, with one thread each.
+
+commands.py NEW OLD [--only templates|single|small]
+
+The two builds run each command in turn. `small` runs only NEW, on the files in `small_scenarios`, and divides
+its times by that of OLD for the starter.
+"""
+
+from __future__ import annotations
+
+import argparse
+import re
+import resource
+import statistics
+import subprocess
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+STARTER_ROUND_COUNT = 3
+SLOWEST_COUNT = 5
+
+
+def cpu_s(binary: Path, *arguments: str | Path) -> float:
+    """The time of one command without cached runs."""
+    with tempfile.TemporaryDirectory() as scratch:
+        before = resource.getrusage(resource.RUSAGE_CHILDREN)
+        line = [binary, *arguments, "--jobs=1", "--quiet"]
+        done = subprocess.run(line, capture_output=True, text=True, check=False, cwd=scratch)
+        after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    if not done.stdout:
+        print(f"{binary} {arguments[0]} {Path(arguments[1]).name} has no answer: {done.stderr[:80]!r}")
+    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+
+
+def report(label: str, new_s: float, old_s: float) -> None:
+    print(f"{label:40} {new_s:7.1f} s {old_s:7.1f} s {new_s / old_s:6.2f}", flush=True)
+
+
+def write_tutorial_files(binary: Path, directory: Path) -> None:
+    """Writes the starter, and `mine.toml` as the tutorial edits it."""
+    subprocess.run([binary, "init"], capture_output=True, check=True, cwd=directory)
+    tutorial = (ROOT / "docs/tutorial.md").read_text()
+    for edit in re.findall(r"^\$ ((?:sed|echo) .*)", tutorial, re.MULTILINE):
+        subprocess.run(["sh", "-c", edit], check=True, cwd=directory)
+
+
+def compare_templates(builds: list[Path]) -> None:
+    times = []
+    for file in sorted((ROOT / "scenarios/templates").glob("*.toml")):
+        for command in ("run", "find"):
+            times.append([cpu_s(binary, command, file) for binary in builds])
+            report(f"{command} {file.stem}", *times[-1])
+    report("all templates", *(sum(column) for column in zip(*times, strict=True)))
+    report("the slowest", *(max(column) for column in zip(*times, strict=True)))
+
+
+def compare_single(builds: list[Path], directory: Path) -> None:
+    commands: list[list[str | Path]] = [
+        *(["run", directory / "scenario.toml"] for _ in range(STARTER_ROUND_COUNT)),
+        ["run", ROOT / "scenarios/coordination_ceiling.toml"],
+        ["explain", directory / "mine.toml", "--topology=hub", "--agents=200"],
+        ["find", ROOT / "scenarios/every_topology.toml"],
+    ]
+    for command in commands:
+        report(f"{command[0]} {Path(command[1]).name}", *(cpu_s(binary, *command) for binary in builds))
+
+
+def compare_small(new: Path, old: Path, starter: Path) -> None:
+    starter_s = statistics.median(cpu_s(old, "run", starter) for _ in range(STARTER_ROUND_COUNT))
+    times = {
+        f"{command} {file.stem}": cpu_s(new, command, file)
+        for file in sorted((ROOT / "benches/small_scenarios").glob("*.toml"))
+        for command in ("run", "find", "plan")
+    }
+    report("the median", statistics.median(times.values()), starter_s)
+    for label in sorted(times, key=times.__getitem__)[-SLOWEST_COUNT:]:
+        report(label, times[label], starter_s)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("builds", type=lambda path: Path(path).resolve(), nargs=2, metavar="BINARY")
+    parser.add_argument("--only", choices=["templates", "single", "small"])
+    options = parser.parse_args()
+    new, old = options.builds
+    with tempfile.TemporaryDirectory() as scratch:
+        directory = Path(scratch)
+        write_tutorial_files(new, directory)
+        if options.only in (None, "templates"):
+            compare_templates(options.builds)
+        if options.only in (None, "single"):
+            compare_single(options.builds, directory)
+        if options.only in (None, "small"):
+            compare_small(new, old, directory / "scenario.toml")
+
+
+if __name__ == "__main__":
+    main()
