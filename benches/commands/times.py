@@ -1,8 +1,8 @@
 """Compares the CPU time of whole commands in two builds, with one thread each.
 
-commands.py NEW OLD [--only templates|single|small]
+times.py NEW OLD [--only templates|single|small]
 
-The two builds run each command in turn. `small` runs only NEW, on the files in `small_scenarios`, and divides
+The two builds run each command in turn. `small` runs only NEW, on the files in `small/`, and divides
 its times by that of OLD for the starter.
 """
 
@@ -16,13 +16,13 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 STARTER_ROUND_COUNT = 3
 SLOWEST_COUNT = 5
 
 
 def cpu_s(binary: Path, *arguments: str | Path) -> float:
-    """The time of one command without cached runs."""
+    """Return the time of one command without cached runs."""
     with tempfile.TemporaryDirectory() as scratch:
         before = resource.getrusage(resource.RUSAGE_CHILDREN)
         line = [binary, *arguments, "--jobs=1", "--quiet"]
@@ -34,18 +34,20 @@ def cpu_s(binary: Path, *arguments: str | Path) -> float:
 
 
 def report(label: str, new_s: float, old_s: float) -> None:
+    """Print both times and their ratio."""
     print(f"{label:40} {new_s:7.1f} s {old_s:7.1f} s {new_s / old_s:6.2f}", flush=True)
 
 
 def write_tutorial_files(binary: Path, directory: Path) -> None:
-    """Writes the starter, and `mine.toml` as the tutorial edits it."""
+    """Write the starter, and `mine.toml` as the tutorial edits it."""
     subprocess.run([binary, "init"], capture_output=True, check=True, cwd=directory)
     tutorial = (ROOT / "docs/tutorial.md").read_text()
     for edit in re.findall(r"^\$ ((?:sed|echo) .*)", tutorial, re.MULTILINE):
-        subprocess.run(["sh", "-c", edit], check=True, cwd=directory)
+        subprocess.run(["/bin/sh", "-c", edit], check=True, cwd=directory)
 
 
 def compare_templates(builds: list[Path]) -> None:
+    """Time `run` and `find` on each template."""
     times = []
     for file in sorted((ROOT / "scenarios/templates").glob("*.toml")):
         for command in ("run", "find"):
@@ -56,8 +58,10 @@ def compare_templates(builds: list[Path]) -> None:
 
 
 def compare_single(builds: list[Path], directory: Path) -> None:
+    """Time the starter, README's first scenario, an explanation and a long search."""
+    starter: list[str | Path] = ["run", directory / "scenario.toml"]
     commands: list[list[str | Path]] = [
-        *(["run", directory / "scenario.toml"] for _ in range(STARTER_ROUND_COUNT)),
+        *[starter] * STARTER_ROUND_COUNT,
         ["run", ROOT / "scenarios/coordination_ceiling.toml"],
         ["explain", directory / "mine.toml", "--topology=hub", "--agents=200"],
         ["find", ROOT / "scenarios/every_topology.toml"],
@@ -67,10 +71,11 @@ def compare_single(builds: list[Path], directory: Path) -> None:
 
 
 def compare_small(new: Path, old: Path, starter: Path) -> None:
+    """Time three commands on each small scenario."""
     starter_s = statistics.median(cpu_s(old, "run", starter) for _ in range(STARTER_ROUND_COUNT))
     times = {
         f"{command} {file.stem}": cpu_s(new, command, file)
-        for file in sorted((ROOT / "benches/small_scenarios").glob("*.toml"))
+        for file in sorted((ROOT / "benches/commands/small").glob("*.toml"))
         for command in ("run", "find", "plan")
     }
     report("the median", statistics.median(times.values()), starter_s)
@@ -79,6 +84,7 @@ def compare_small(new: Path, old: Path, starter: Path) -> None:
 
 
 def main() -> None:
+    """Run the chosen comparisons."""
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
