@@ -155,6 +155,7 @@ pub fn find_crossover(
     )
 }
 
+#[allow(clippy::needless_pass_by_value, reason = "the signature is released")]
 pub fn sensitivity(
     scenario: &Scenario,
     topology: usize,
@@ -172,7 +173,7 @@ pub fn sensitivity(
     };
     released(ceiling_study::basis::sensitivity(
         &Variant::of_model(original, cell, execution),
-        parameters,
+        &parameters,
         varied,
     ))
 }

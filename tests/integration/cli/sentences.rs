@@ -200,6 +200,18 @@ fn agents_with_their_own_arrivals_have_no_capacity() {
 }
 
 #[test]
+fn agents_that_only_a_stall_fills_have_no_capacity() {
+    let answer = found("filled_by_a_stall");
+    assert!(answer["ceiling"].is_number() && answer["capacity"].is_null(), "{answer}");
+}
+
+#[test]
+fn the_capacity_of_a_slowing_provider_has_the_pace_at_the_ceiling() {
+    // 63 calls of 14.6 s are in progress, and 9 clients pause.
+    assert_within(&found("slowing_provider")["capacity"], 68.0..=76.0);
+}
+
+#[test]
 fn a_cpu_time_that_was_measured_by_load_is_a_projected_next_limit() {
     // With many connections, plain runs have the hub at 81 % with 2.87 tasks per second.
     let next = &found("measured_next_limit")["next_limits"][0];

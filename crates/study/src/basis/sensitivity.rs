@@ -41,7 +41,7 @@ const PARALLEL_PARAMETER_COUNT_MIN: usize = 8;
 /// Returns an error if a run fails.
 pub fn sensitivity<'a>(
     original: &Variant<'a>,
-    parameters: Vec<Parameter>,
+    parameters: &[Parameter],
     varied: impl FnMut(&Variation) -> Option<Variant<'a>>,
 ) -> Result<Sensitivity, ExperimentError> {
     let topology = original.cell().topology;
@@ -49,7 +49,7 @@ pub fn sensitivity<'a>(
         return Ok(Sensitivity { topology, base: FoundCeiling::unknown(), tried: Vec::new() });
     }
     let base = original.search(&Searched::Agents, SearchEffort::FULL)?;
-    let parameters = if base.estimate.is_some() { &parameters[..] } else { &[] };
+    let parameters = if base.estimate.is_some() { parameters } else { &[] };
     let tried = try_each(original, &base, parameters, 0.0, varied)?;
     Ok(Sensitivity { topology, base, tried })
 }
