@@ -20,7 +20,9 @@ def twins(case: Case) -> Violations:
         scenario = case.scenario.changed(twin.changes)
         with suppress(RefusedError):
             if twin.hub_only and case.draft.hub:
-                runs = [case.measure(one, HUB_CPU, "100 %") for one in (case.scenario, scenario)]
+                # Each subagent is submitted, but the steps of a workflow are submitted together.
+                both = [one.changed({f"{case.draft.hub}.submit": "0 s"}) for one in (case.scenario, scenario)]
+                runs = [case.measure(one, HUB_CPU, "100 %") for one in both]
                 pairs = {"hub CPU per task": [run.value(HUB_CPU) / (run.throughput or 1) for run in runs]}
             elif not twin.hub_only:
                 runs = [case.plain(case.load, one) for one in (case.scenario, scenario)]

@@ -115,7 +115,13 @@ impl TaskEnds {
         if let Some((began_at, replaced_at)) = began_at.zip(replaced_at) {
             ignore_usual_queueing(&mut tasks, began_at, replaced_at, mean_s);
         }
-        let disturbed = began_at.and_then(|began_at| disturbed_time(&tasks, began_at, window.closes_at()));
+        let time_of = |tasks: &[Compared]| disturbed_time(tasks, began_at?, window.closes_at());
+        let mut disturbed = time_of(&tasks);
+        let delay_s = tasks.iter().map(|task| task.delay_s).sum::<f64>() / tasks.len() as f64;
+        if disturbed.is_some_and(SimDuration::is_zero) && delay_s > DELAY_RATIO_MIN * mean_s {
+            keep_only_long_delays(&mut tasks);
+            disturbed = time_of(&tasks);
+        }
         metrics.set(MetricKey::NormalAfter, disturbed.map(SimDuration::as_s));
     }
 }
@@ -160,6 +166,15 @@ fn ignore_usual_queueing(tasks: &mut [Compared], began_at: SimTime, replaced_at:
         } else {
             task.change = 0;
         }
+    }
+}
+
+/// Tasks that wait for a failed part leave the others more room. As many may then get slightly faster as get much slower,
+/// so only a delay beyond the largest gain counts.
+fn keep_only_long_delays(tasks: &mut [Compared]) {
+    let gain_s = tasks.iter().filter(|task| task.change < 0).map(|task| -task.delay_s).fold(0.0, f64::max);
+    for task in tasks.iter_mut().filter(|task| task.delay_s <= gain_s && task.end.ending != Ending::Lost) {
+        task.change = 0;
     }
 }
 

@@ -287,3 +287,13 @@ fn an_unfinished_search_does_not_rest_on_one_lucky_run() {
 fn a_default_that_moves_only_the_tail_is_named() {
     assert_says(&brief("tail_of_default", "find"), "`workload.task.solve`");
 }
+
+#[test]
+fn a_default_that_raises_a_need_is_named() {
+    assert_says(&brief("need_with_a_cache", "find"), "`workload.task.solve`");
+}
+
+#[test]
+fn slightly_faster_tasks_do_not_hide_long_delays() {
+    assert_says(&brief("few_wait_long", "run"), "back to normal");
+}

@@ -31,8 +31,8 @@ pub struct CeilingFile {
     /// The largest agent count to try. Default: 100,000.
     pub agents_max: NonZeroU32,
     /// The target precision. The search stops adding replicates when the half-width of the 95 % confidence interval is
-    /// within this fraction of the ceiling. Default: 1.5 %. With the default, a search for the needed agents
-    /// also stops once their whole number is settled.
+    /// within this fraction of the ceiling. At the default value, a search for the needed agents also stops once
+    /// their whole number is settled. Default: 1.5 %.
     pub precision: Share,
     /// The maximum number of events that the search simulates per topology. Default: 2,000,000,000 (a few minutes).
     pub events_max: u64,

@@ -27,6 +27,8 @@ pub(super) struct Headlines {
     /// The metrics that the answer prints.
     printed: Vec<MetricKey>,
     has_ceiling: bool,
+    /// Whether the answer is the least that suffices.
+    is_need: bool,
     /// Whether the ceiling is a number of agents whose load grows with them, so that the throughput there follows the demand.
     grows: bool,
     /// Whether work arrives regardless of the work in progress.
@@ -76,6 +78,7 @@ impl Headlines {
             limited: limited.collect(),
             printed: printed.into_iter().flatten().collect(),
             has_ceiling,
+            is_need: subject.found.is_some_and(|found| found.is_need),
             grows: scenario.grows_with_agents(),
             is_open,
             hides_tail,
@@ -124,7 +127,9 @@ impl Headlines {
             (old.max(closeness), new.max(closeness * factor))
         };
         let (old, new) = of_resources.chain(of_limits).fold((0.0, 0.0), nearest);
-        let change = if new > 0.0 && old > 0.0 { (old / new - 1.0).abs() } else { 0.0 };
+        // A higher demand lowers a ceiling, but raises a need.
+        let answer_factor = if self.is_need { new / old } else { old / new };
+        let change = if new > 0.0 && old > 0.0 { (answer_factor - 1.0).abs() } else { 0.0 };
         let of_ceiling = match () {
             () if self.has_ceiling && self.grows && new > 0.0 => {
                 change.max((factor(MetricKey::Throughput) * old / new - 1.0).abs())

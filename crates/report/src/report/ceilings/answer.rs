@@ -91,7 +91,7 @@ fn add_topology(form: &mut Form, study: &CeilingStudy<'_>, row: &CeilingRow) -> 
     form.add(quota_of_backlog(scenario, found));
     let [opening, closing] = notes_on_verdict(&found.answer(), scenario);
     form.add(opening);
-    form.add(hosted::notes(study, found));
+    form.add(hosted::notes(study, row.topology, found));
     form.add(replayed::notes_at_ceiling(study, found));
     closing
 }

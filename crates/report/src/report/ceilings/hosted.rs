@@ -13,7 +13,7 @@ use ceiling_wording::hosting::{gap_of_extrapolation, gaps_of_parameters};
 use super::CeilingStudy;
 
 /// The notes on the peak of the throughput, and on what the servers leave unknown.
-pub(super) fn notes(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Vec<Note> {
+pub(super) fn notes(study: &CeilingStudy<'_>, topology: usize, found: &FoundCeiling) -> Vec<Note> {
     let scenario = &study.loaded.scenario;
     let is_closed = matches!(scenario.workload.arrivals, ArrivalPlan::Closed { .. });
     let levels: Vec<Level> =
@@ -23,7 +23,9 @@ pub(super) fn notes(study: &CeilingStudy<'_>, found: &FoundCeiling) -> Vec<Note>
         let ceiling = found.estimate.map(|estimate| estimate.mean).or(found.holds_at);
         let is_exceeded = ceiling.is_some_and(|ceiling| ceiling > peak.top.value + peak.half_width);
         notes.push(Note::Peak { top: peak.top, beyond: peak.beyond, is_located: true, is_exceeded });
-        if is_closed && study.searched == Searched::Agents && scenario.behavior.admission.is_none() {
+        // A lease can expire while its session waits, and the job then runs twice.
+        let can_wait = is_closed && !scenario.topologies[topology].failover.has_lease;
+        if can_wait && study.searched == Searched::Agents && scenario.behavior.admission.is_none() {
             let session_count = scenario.workload.arrivals.client_count(peak.top.value as u32);
             notes.push(Note::SessionsAtPeak { session_count });
         }

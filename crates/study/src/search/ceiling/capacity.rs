@@ -88,11 +88,13 @@ impl FoundCeiling {
             Some(ServerLimit::KvCache | ServerLimit::Slots)
         );
         // Larger batches slow closed-loop clients down, so that they may never saturate a replica's compute.
-        let is_slowing = self
-            .bottleneck
-            .as_ref()
-            .is_some_and(|one| one.hosting_server().is_some() && one.busy_ratio < HOSTED_RATIO_MIN)
-            && self.evaluations.iter().all(is_closed);
+        // A stall fills it only for a while.
+        let lasting =
+            self.nearest_evaluation().and_then(|one| Some(self.bottleneck_in(one)?.lasting_ratio()));
+        let is_light = |one: &ResourceLoad| lasting.unwrap_or(1.0).min(one.busy_ratio) < HOSTED_RATIO_MIN;
+        let is_slowing =
+            self.bottleneck.as_ref().is_some_and(|one| one.hosting_server().is_some() && is_light(one))
+                && self.evaluations.iter().all(is_closed);
         if is_filling || is_slowing || self.is_over_agents() && self.evaluations.iter().any(has_posts) {
             return None;
         }
