@@ -21,6 +21,7 @@ from errors import SwarmError
 from measure import measure
 from saturation import saturate
 from simulate import Simulator
+from steady import SteadySwarm
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -128,15 +129,29 @@ def saturation(options: argparse.Namespace, simulator: Simulator) -> bool:
     return saturate(setup, options.repeats, simulator)
 
 
+def steady(options: argparse.Namespace, simulator: Simulator) -> bool:
+    """Forecast the latency of steady swarms from 100 saturated agents, and then measure it."""
+    setup = Setup("hub", 1, options.step, options.cosine, options.hosts)
+    queries = embedded.load(options.queries, None, dict(options.column))
+    swarm = SteadySwarm(setup, Path(options.queries).name, queries, options.repeats)
+    return swarm.compare(sorted(set(options.agents)), simulator, options.out or simulator.directory)
+
+
 def parser() -> argparse.ArgumentParser:
     """Describe the commands."""
     top = argparse.ArgumentParser(prog="swarm", description=__doc__)
     top.set_defaults(out=None)
-    commands = top.add_subparsers(required=True, metavar="{run,forecast,saturate}")
-    live, recorded, hub = (
+    commands = top.add_subparsers(required=True, metavar="{steady,run,forecast,saturate}")
+    long, live, recorded, hub = (
         commands.add_parser(name, help=command.__doc__, description=command.__doc__)
-        for name, command in (("run", run), ("forecast", forecast), ("saturate", saturation))
+        for name, command in (
+            ("steady", steady),
+            ("run", run),
+            ("forecast", forecast),
+            ("saturate", saturation),
+        )
     )
+    long.set_defaults(command=steady)
     live.set_defaults(command=run)
     recorded.set_defaults(command=forecast)
     hub.set_defaults(command=saturation)
@@ -149,21 +164,34 @@ def parser() -> argparse.ArgumentParser:
     count, seconds, both = number(int, 1, 1_000_000), number(float, 0.001, 600), [live, recorded]
     add([recorded], "table", "CSV files with measurements", type=Path, nargs="+")
     add([recorded], "--data", "the directory with the table's queries", type=Path, default=".")
-    add([live], "--queries", "a table of embedded queries", default=embedded.GENERATED, metavar="FILE")
+    add([long, live], "--queries", "a table of embedded queries", default=embedded.GENERATED, metavar="FILE")
     add([live], "--tasks", "use a random sample of the queries", type=number(int, 50, 1_000_000))
     add([live], "--agents", "numbers of agents", type=count, nargs="+", default=[30, 100, 300], metavar="N")
     add([live], "--designs", "designs to run", choices=DESIGNS, nargs="+", default=list(DESIGNS))
-    add([live], "--cosine", "minimum similarity for a reuse", type=number(float, 0.75, 0.95), default=0.85)
-    add([live], "--step", "mean seconds to solve a query", type=seconds, default=1.0)
+    add(
+        [long, live],
+        "--cosine",
+        "minimum similarity for a reuse",
+        type=number(float, 0.75, 0.95),
+        default=0.85,
+    )
+    add([long, live], "--step", "mean seconds to solve a query", type=seconds, default=1.0)
     add([live], "--repeats", "runs of each design and size", type=count, default=1)
+    add([long], "--agents", "numbers of agents", type=count, nargs="+", default=[1000, 3000], metavar="N")
+    add([long], "--repeats", "runs of each design and size", type=count, default=5)
     add([hub], "--step", "mean seconds to solve a query", type=seconds, default=0.5)
     add([hub], "--repeats", "pairs of runs", type=count, default=5)
     add([hub], "--history", "messages that the hub serializes for each result", type=count, default=1000)
-    add([live, hub], "--hosts", "processes that run agents", type=number(int, 1, 64), default=4)
-    add(both, "--column", "embedding=NAME or label=NAME", type=column, action="append", default=[])
+    add([long, live, hub], "--hosts", "processes that run agents", type=number(int, 1, 64), default=4)
+    add([long, *both], "--column", "embedding=NAME or label=NAME", type=column, action="append", default=[])
     add(both, "--costs-up-to", "use the CPU costs of at most N agents", type=count, default=100, metavar="N")
-    add(both, "--out", "write the scenario and new measurements to DIR", type=Path, metavar="DIR")
-    add([*both, hub], "--ceiling", "the simulator to use instead of the Python package's", metavar="PATH")
+    add([long, *both], "--out", "write the scenario and new measurements to DIR", type=Path, metavar="DIR")
+    add(
+        [long, *both, hub],
+        "--ceiling",
+        "the simulator to use instead of the Python package's",
+        metavar="PATH",
+    )
     return top
 
 

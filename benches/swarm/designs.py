@@ -45,6 +45,9 @@ class Setup:
     cosine: float
     host_count: int
     history_length: int = 0
+    # If set, each agent does this many tasks, and the agents start one after another within a step.
+    turn_count: int | None = None
+    lifetime_s: float | None = None
 
 
 @dataclass(frozen=True)
@@ -91,7 +94,9 @@ class Process:
         self.is_server = index == self.setup.host_count
         capacity = BUCKET_CAPACITY if self.setup.design == "routing" else len(shared.vectors)
         self.routers: dict[int, ceiling.VectorRouter] = defaultdict(
-            lambda: ceiling.VectorRouter(cosine=self.setup.cosine, capacity=capacity)
+            lambda: ceiling.VectorRouter(
+                cosine=self.setup.cosine, capacity=capacity, time_to_live=self.setup.lifetime_s
+            )
         )
         # Only encodes outcomes: an agent has no memory of its own.
         self.encoder = ceiling.VectorRouter(cosine=self.setup.cosine, capacity=1)
@@ -134,25 +139,33 @@ class Process:
         """Run the agents of this host until the backlog is empty."""
         agent = self.obey_hub if self.setup.design.startswith("hub") else self.take_queries
         agents = () if self.is_server else range(self.index, self.setup.agent_count, self.setup.host_count)
-        done = await asyncio.gather(*(agent(index, began_at) for index in agents))
+
+        async def start(index: int) -> list[Task]:
+            if not self.setup.turn_count:
+                return await agent(index, began_at)
+            await asyncio.sleep(self.setup.step_s * index / self.setup.agent_count)
+            return await agent(index, time.monotonic())
+
+        done = await asyncio.gather(*map(start, agents))
         return [task for tasks in done for task in tasks]
 
     async def obey_hub(self, agent: int, free_at: float) -> list[Task]:
         """Follow the hub's instructions, and report each result."""
         tasks: list[Task] = []
         request = REQUEST.pack(HELLO, 0)
-        while True:
+        while len(tasks) != self.setup.turn_count:
             query, source = INSTRUCTION.unpack_from(await self.links[0].ask(request))
             if query == NO_QUERY:
-                return tasks
+                break
             tasks.append(await self.call_model(query, agent, source, free_at))
             free_at = tasks[-1].ended_at
             request = REQUEST.pack(RESULT, 0) + (self.outcome(tasks[-1]) if source == NO_QUERY else b"")
+        return tasks
 
     async def take_queries(self, agent: int, free_at: float) -> list[Task]:
         """Take queries from the backlog. Look up each one, and publish its outcome if it was solved from scratch."""
-        tasks = []
-        while (query := self.next_query()) != NO_QUERY:
+        tasks: list[Task] = []
+        while len(tasks) != self.setup.turn_count and (query := self.next_query()) != NO_QUERY:
             tasks.append(await self.call_model(query, agent, await self.find_source(query, agent), free_at))
             free_at = tasks[-1].ended_at
             if tasks[-1].source == NO_QUERY and self.setup.design != "alone":

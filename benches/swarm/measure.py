@@ -47,7 +47,7 @@ def measure(setup: Setup, queries: list[Query], seed: int) -> dict[str, float]:
         "step_s": setup.step_s,
         "cosine": setup.cosine,
         "cores": len(os.sched_getaffinity(0)),
-        "latency_s_mean": sum(task.ended_at - task.free_at for task in tasks) / count,
+        "latency_s_mean": latency_s(tasks, setup),
         "steady_rate_hz": steady_rate_hz([task.ended_at for task in tasks], setup.agent_count),
         "server_cpu_ms_per_task": 1e3 * server.cpu_s / count,
         "result_cpu_ms_per_task": 1e3 * server.result_s / count,
@@ -55,6 +55,17 @@ def measure(setup: Setup, queries: list[Query], seed: int) -> dict[str, float]:
         "messages_per_task": sum(usage.message_count for usage in (*hosts, server)) / count,
         **sharing(tasks, [query.labels for query in queries]),
     }
+
+
+def latency_s(tasks: list[Task], setup: Setup) -> float:
+    """Return the mean latency. With turns, it follows by Little's law from the time in which all agents work."""
+    if not setup.turn_count:
+        return sum(task.ended_at - task.free_at for task in tasks) / len(tasks)
+    closes_at = min({task.agent: task.ended_at for task in tasks}.values())
+    ends = sorted(task.ended_at for task in tasks if task.ended_at <= closes_at)
+    # The first third is the warm-up.
+    steady = ends[len(ends) // 3 :]
+    return setup.agent_count * (steady[-1] - steady[0]) / (len(steady) - 1)
 
 
 def steady_rate_hz(ends: list[float], agent_count: int) -> float:
@@ -96,8 +107,13 @@ def run(setup: Setup, queries: list[Query], solve_s: list[float]) -> tuple[list[
     vectors = [query.vector for query in queries]
     # Like the embeddings, the signatures are computed in advance.
     signer = ceiling.OutcomeRouter(capacity=1, embed=lambda query: vectors[int(query)].tolist())
-    signed = range(len(vectors) if setup.design == "routing" else 0)
-    signatures = [int(signer.emit("signer", str(query), "", 1).problem_signature, 16) for query in signed]
+    signed = vectors if setup.design == "routing" else []
+    # A steady swarm repeats its queries.
+    by_vector = {
+        key: int(signer.emit("signer", str(query), "", 1).problem_signature, 16)
+        for key, query in {id(vector): query for query, vector in enumerate(signed)}.items()
+    }
+    signatures = [by_vector[id(vector)] for vector in signed]
     with ExitStack() as stack:
         redis_url = stack.enter_context(redis_server()) if setup.design == "redis" else ""
         listeners = [stack.enter_context(listener()) for _ in range(setup.host_count + 1)]

@@ -21,20 +21,16 @@ STATED_SIZE_LOG2 = 18
 COMMON = """\
 question = "How does a real swarm behave beyond the sizes at which its costs were measured?"
 agents = {agents}
-replicates = {replicates}
-
-[workload]
-backlog.jobs = {tasks:.0f}
+{load}
 task.solve = {{ lognormal = {{ mean = "{step_s:g} s", cv = {cv} }} }}
-workflow.step = [{{ name = "query" }}]
-
+{steps}
 [workload.queries]
 {queries}
 
 # Only hubs, stores and buckets remember outcomes.
 [knowledge]
 memory = 0
-threshold = {cosine:g}
+threshold = {cosine:g}{lifetime}
 reuse = {{ lognormal = {{ mean = "{reuse_s:g} s", cv = {cv} }} }}
 
 # All processes share one machine.
@@ -63,7 +59,7 @@ def scenario(
 
     `queries` has the keys of `[workload.queries]`, and `beyond` says how costs continue beyond the measured sizes.
     """
-    constants = {"replicates": REPLICATE_COUNT, "cv": STEP_CV, "reuse_s": REUSE_RATIO * settings["step_s"]}
+    constants = load(settings) | {"cv": STEP_CV, "reuse_s": REUSE_RATIO * settings["step_s"]}
     tables = [COMMON.format_map(settings | constants | {"agents": sizes, "queries": queries})]
     for design in dict.fromkeys(design for design, _ in measured):
         cells = {count: values for (name, count), values in measured.items() if name == design}
@@ -72,7 +68,11 @@ def scenario(
         )
         costs: dict[str, dict[int, float]] = defaultdict(dict)
         for count, values in cells.items():
-            for key, cpu_ms in costs_ms(design, values, growth(cells[max(cells)])).items():
+            # If the cost of a task without messages is known, only the rest is divided among them.
+            task_ms = settings.get("task_cpu_ms", 0)
+            rest = values | {"hosts_cpu_ms_per_task": values["hosts_cpu_ms_per_task"] - task_ms}
+            of_rest = costs_ms(design, rest, growth(cells[max(cells)]))
+            for key, cpu_ms in ({"agent.step_cpu": task_ms} | of_rest).items():
                 costs[key][count] = cpu_ms
         if design == "hub_memory" and all(values["search_cpu_ms_per_task"] for values in cells.values()):
             costs["topology.learning.hub_memory.look_up"] = hub_scans_ms(
@@ -85,6 +85,21 @@ def scenario(
             if min(points.values()) > 0
         ]
     return "\n".join(tables)
+
+
+def load(settings: Values) -> dict[str, str]:
+    """Return the lines for a backlog, or for a steady swarm if outcomes have a lifetime."""
+    if "lifetime_s" not in settings:
+        backlog = f"replicates = {REPLICATE_COUNT}\n\n[workload]\nbacklog.jobs = {settings['tasks']:.0f}"
+        return {"load": backlog, "steps": 'workflow.step = [{ name = "query" }]\n', "lifetime": ""}
+    horizon = (
+        f'duration = "{12 * settings["step_s"]:g} s"\nwarm_up = "{4 * settings["step_s"]:g} s"\ndrain = "0 s"'
+    )
+    return {
+        "load": f"replicates = 2\n{horizon}\nceiling.events_max = 1\n\n[workload]",
+        "steps": "",
+        "lifetime": f'\ntime_to_live = "{settings["lifetime_s"]:g} s"',
+    }
 
 
 def planes(design: str, largest: Values) -> str:

@@ -71,6 +71,16 @@ def test_thirty_agents_send_the_messages_and_reuse_what_the_simulator_says(tmp_p
         assert "; 6 of 6 within" in line, printed
 
 
+def test_a_steady_swarm_is_forecast_before_it_is_measured(tmp_path: Path) -> None:
+    done = swarm("steady", "--agents", 8, "--step", 0.02, "--repeats", 1, "--out", tmp_path)
+    # The verdict depends on the machine.
+    assert done.returncode in (0, 1), done.stderr
+    assert len(done.stdout.splitlines()) == 4, done.stderr
+    assert [row.values["tasks"] for row in rows.read(tmp_path / "measured.csv")] == [8 * 20] * 3
+    assert (tmp_path / "forecast.csv").stat().st_mtime < (tmp_path / "measured.csv").stat().st_mtime
+    assert (tmp_path / "scenario.toml").read_text().count('key = "agent.step_cpu"') == 3
+
+
 def test_one_agent_reuses_exactly_what_a_full_scan_finds(tmp_path: Path) -> None:
     designs = ["hub_memory", "store", "redis"]
     real, _ = measured(tmp_path, "--agents", 1, "--tasks", 250, "--step", 0.001, "--designs", *designs)

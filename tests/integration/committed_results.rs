@@ -7,18 +7,15 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
-use ceiling_testing::{in_repository, public_data, record, sized, two_forms};
+use ceiling_testing::{in_repository, record, sized, two_forms};
 use serde_json::Value;
 
 use crate::starts::record_starts;
 use crate::sweep::load_file;
 
-/// The directory whose scenario replays a public trace.
-const REPLAY: &str = "mooncake_replay";
-
 macro_rules! directories {
     ($($name:ident $(= $scenario:literal)?)*) => {
-        const DIRECTORIES: &[&str] = &[$(stringify!($name)),*];
+        pub(crate) const DIRECTORIES: &[&str] = &[$(stringify!($name)),*];
         $(
             #[test]
             fn $name() {
@@ -31,71 +28,42 @@ macro_rules! directories {
 
 // Each directory, and its scenario if that has another name.
 directories! {
-    address_changes_mid_stream
-    agent_churn
-    article_hub
+    address_changes_mid_stream = "claims/address_changes_mid_stream"
     ceiling_controls
     ceiling_coverage = "oracles/ceiling"
-    ceiling_recovery_ceilings = "ceiling_recovery"
     coordination_ceiling
-    dead_holder
-    desk
-    election_of_networks
-    election_of_outcomes
-    election_of_similarity
-    event_spine_pipeline
+    dead_holder = "claims/dead_holder"
+    event_spine_pipeline = "claims/event_spine_pipeline"
     event_spine_pipeline_llm
-    every_topology
-    exact_or_similar
-    fan_out_and_join
-    framework_hub
-    hot_bucket
-    how_much_repetition
-    hub_against_outcome_routing
+    exact_or_similar = "claims/exact_or_similar"
+    fan_out_and_join = "claims/fan_out_and_join"
+    first_limit
     hub_ceiling
     hub_ceiling_ceilings = "hub_ceiling"
-    hub_cpu
-    hub_crash
+    hub_cpu = "claims/hub_cpu"
+    hub_crash = "claims/hub_crash"
     human_gate
-    hybrid
-    identical_problem
+    identical_problem = "claims/identical_problem"
     kinds_of_queries
     kv_collapse
-    kv_collapse_joins
-    llm_supervisor
-    loops_under_a_quota
-    network_partition
-    new_output_form
-    one_job
-    outcome_packet
-    poisoned_outcomes
-    polling_rate
-    polling_storm
-    provider_limit
+    links_and_polls = "claims/links_and_polls"
+    llm_supervisor = "claims/llm_supervisor"
+    new_output_form = "claims/new_output_form"
+    outcome_packet = "claims/outcome_packet"
+    paths_and_hops = "claims/paths_and_hops"
+    polling_storm = "claims/polling_storm"
     provider_stall = "templates/provider_stall"
-    race_on_a_booking
-    rate_limit
-    retry_storm
-    real_queries
-    routing_at_scale
-    sequencer_failover
-    shards_and_locks
-    shards_and_trees
-    shards_and_trees_ceilings = "shards_and_trees"
-    shared_lock
-    shared_store_is_a_hub
-    smarter_with_size
+    push_or_pull
+    race_on_a_booking = "claims/race_on_a_booking"
+    retries_after_a_stall
     stale_and_stampede
     store_against_routing
     swarm_without_hub
-    when_routing_wins
-    where_they_cross
-    workflows_across_hubs
 }
 
 fn assert_is_current(directory: &str, scenario: &str) {
     if sized(false, true) {
-        return assert_reproduces(directory, &[]);
+        return assert_reproduces(directory);
     }
     let name = scenario.rsplit('/').next().unwrap_or(scenario);
     let loaded = load_file(&format!("{scenario}.toml"), &[&format!("name={name}")]);
@@ -114,17 +82,11 @@ fn assert_is_current(directory: &str, scenario: &str) {
     record_starts(loaded.scenario);
 }
 
-fn assert_reproduces(directory: &str, options: &[&str]) {
+fn assert_reproduces(directory: &str) {
     let mut command = crate::program();
-    command.args(["reproduce", "--check", &format!("results/{directory}")]).args(options);
+    command.args(["reproduce", "--check", &format!("results/{directory}")]);
     let output = command.current_dir(in_repository("")).output().expect("the program starts");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-}
-
-#[test]
-#[ignore = "needs public data in CEILING_DATA"]
-fn the_replay_of_a_trace_is_current_with_public_data() {
-    assert_reproduces(REPLAY, &["--trace", &public_data("traces/mooncake_conversation_trace.jsonl.gz")]);
 }
 
 #[test]
@@ -134,5 +96,5 @@ fn every_committed_directory_has_a_test_with_tools() {
     let output = git.args(["ls-files", "*/manifest.json"]).current_dir(in_repository("results")).output();
     let listed = String::from_utf8(output.expect("git starts").stdout).expect("the names are UTF-8");
     let committed: BTreeSet<&str> = listed.lines().filter_map(|path| path.split('/').next()).collect();
-    assert_eq!(committed, DIRECTORIES.iter().copied().chain([REPLAY]).collect());
+    assert_eq!(committed, DIRECTORIES.iter().copied().collect());
 }

@@ -14,23 +14,29 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use ceiling_core::metrics::MetricKey;
+use ceiling_numbers::{rounded, with_separators};
 use ceiling_testing::in_repository;
+use ceiling_wording::notation::Notation;
+use ceiling_wording::phrases::integer;
 
 const PAGE: &str = "results/findings.md";
 
 /// Headings for the metrics whose labels are unclear without their descriptions, and for the keys of sweep axes.
-const HEADINGS: [(&str, &str); 11] = [
-    ("error_amplification_ratio", "error amplification"),
-    ("hub_cpu_ratio", "hub utilization"),
-    ("synthesis_paths_potential_count", "possible paths"),
-    ("synthesis_paths_in_window_count", "paths used"),
-    ("knowledge.aggregate", "rule"),
-    ("knowledge.changes", "changes"),
-    ("knowledge.coalesce", "coalescing"),
+const HEADINGS: [(&str, &str); 14] = [
+    ("throughput_hz", "tasks/s"),
+    ("reuse_ratio", "answers reused"),
+    ("wrong_by_reuse_ratio", "answers made wrong"),
+    ("given_up_ratio", "failed requests"),
+    ("synthesis_paths_potential_count", "possible pairs"),
+    ("synthesis_paths_in_window_count", "pairs used in a minute"),
+    ("knowledge.changes", "changes of a fact"),
+    ("knowledge.coalesce", "waiting for a similar task"),
     ("knowledge.invalidate_after", "invalidation after"),
-    ("knowledge.misleading.share", "liars"),
-    ("model.input_tokens_per_minute", "quota"),
+    ("model.queue_capacity", "queue capacity"),
     ("workload.queries.preset", "queries"),
+    ("topology", "design"),
+    ("adapt", "if a hit needs a model call"),
+    ("return", "if a hit is returned"),
 ];
 
 /// The table that a marker describes.
@@ -108,48 +114,35 @@ fn label(name: &str) -> String {
     }
 }
 
-/// A column heading, such as `mean task latency (s), N = 1,000` or `reuse at 80 %`.
-fn column_heading(metric: &str, point: &str, is_by_agents: bool) -> String {
-    // Summaries also have derived metrics, which have no key.
-    let derived_unit = if metric.ends_with("_s_mean") { "s" } else { "1" };
-    let unit = match MetricKey::named(metric).map_or(derived_unit, MetricKey::unit) {
-        "1" | "currency" => String::new(),
-        unit => format!(" ({unit})"),
-    };
-    let separator = if is_by_agents { ", N = " } else { " at " };
-    format!("{}{unit}{separator}{}", label(metric), group_thousands(point))
-}
-
-/// Adds thousands separators to an integer. Other text is unchanged.
-fn group_thousands(text: &str) -> String {
-    match text.parse::<u64>() {
-        Ok(number) if number >= 1000 => {
-            format!("{},{:03}", group_thousands(&(number / 1000).to_string()), number % 1000)
-        }
-        _ => text.to_owned(),
+/// A column heading, such as `failed requests with 600 agents`. A table with one point does not repeat it.
+fn column_heading(spec: &TableSpec, metric: &str, point: &str, is_by_agents: bool) -> String {
+    match () {
+        () if spec.points.len() == 1 => label(metric),
+        () if is_by_agents => format!("{} with {} agents", label(metric), with_separators(point)),
+        () if label(point) == point => format!("{} at {point}", label(metric)),
+        () => format!("{} {}", label(metric), label(point)),
     }
 }
 
-/// Rounds a number for display, usually to three significant digits. A missing value is a dash.
-fn rounded(number: &str) -> String {
-    let Ok(value) = number.parse::<f64>() else { return "–".to_owned() };
-    let digits_before = if value.abs() >= 1.0 { libm::log10(value.abs()).floor() as i32 + 1 } else { 0 };
-    match digits_before {
-        _ if value == 0.0 => "0".to_owned(),
-        0 if value.abs() < 0.001 => format!("{value:.1e}"),
-        0 => format!("{value:.4}"),
-        1..=3 => format!("{value:.*}", (3 - digits_before) as usize),
-        _ => format!("{value:.0}"),
+/// A mean with two digits and its unit. A count without any variance is exact, and a missing value is a dash.
+fn shown(metric: &str, mean: &str, half_width: &str) -> String {
+    let Ok(value) = mean.parse::<f64>() else { return "–".to_owned() };
+    match () {
+        () if metric.ends_with("_ratio") => {
+            format!("{} %", integer(rounded((1e3 * value).round() / 10.0, 2)))
+        }
+        () if metric.ends_with("_s_mean") => Notation::Seconds.number(value, 2),
+        () if metric.ends_with("_count") && half_width == "0" => integer(value),
+        () => integer(rounded(value, 2)),
     }
 }
 
 fn table(spec: &TableSpec, csv: &str) -> String {
     let summary = summary(spec, csv);
     let is_by_agents = summary.is_by_agents;
-    let headings = spec
-        .metrics
-        .iter()
-        .flat_map(|metric| spec.points.iter().map(move |point| column_heading(metric, point, is_by_agents)));
+    let headings = spec.metrics.iter().flat_map(|metric| {
+        spec.points.iter().map(move |point| column_heading(spec, metric, point, is_by_agents))
+    });
     let headings: Vec<String> = headings.collect();
     let names = " --- |".repeat(summary.heading.split(" | ").count());
     let mut text = format!(
@@ -164,10 +157,7 @@ fn table(spec: &TableSpec, csv: &str) -> String {
             spec.points.iter().map(|point| {
                 let key = (topology.clone(), point.clone(), metric.clone());
                 let (mean, half_width) = summary.values.get(&key).cloned().unwrap_or_default();
-                match (rounded(&mean), rounded(&half_width)) {
-                    (mean, half_width) if half_width == "–" || half_width == "0" => mean,
-                    (mean, half_width) => format!("{mean} ± {half_width}"),
-                }
+                shown(metric, &mean, &half_width)
             })
         });
         let cells: Vec<String> = cells.collect();
@@ -218,17 +208,9 @@ fn the_tables_match_the_committed_results() {
 }
 
 #[test]
-fn the_table_of_recovery_has_the_committed_answers() {
+fn there_are_at_most_ten_findings_each_with_a_picture_or_a_table() {
     let page = fs::read_to_string(in_repository(PAGE)).expect("the page exists");
-    let path = in_repository("results/ceiling_recovery_ceilings/ceilings.csv");
-    let mut reader = csv::Reader::from_path(path).expect("the result exists");
-    let rows: Vec<BTreeMap<String, String>> = reader.deserialize().flatten().collect();
-    assert_eq!(rows.len(), 4);
-    for row in rows {
-        let answer = &row["answer"];
-        assert!(answer.contains("Recovers from a 90 min stall of the model at "), "{answer}");
-        let (ceiling, _) = answer.split_once(", or ").expect("an answer has a rate");
-        let cells = ceiling.replace(": supports about ", " | ").replace(" agents", "");
-        assert!(page.contains(&format!("| {cells} | yes |")), "{cells}");
-    }
+    let findings: Vec<&str> = page.split("\n## ").skip(1).collect();
+    assert!((1..=10).contains(&findings.len()));
+    assert!(findings.iter().all(|text| text.contains("\n![") || text.contains("\n| ")));
 }

@@ -1,30 +1,28 @@
-//! The ten tests of the first chart's fairness. Those on its own points read the committed runs.
+//! The nine tests of the first chart. Those on its own points read the committed runs.
 
 use std::collections::BTreeMap;
 use std::fs;
 
 use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{RateUnit, rounded};
 use ceiling_testing::{first_or_all, in_repository, sized, two_forms};
-use ceiling_wording::notation::Notation;
-use ceiling_wording::outlook::tasks;
 use toml::{Table, Value};
 
 use crate::sweep::{Sweep, load_file};
 
 const CHART: &str = "coordination_ceiling";
-const CONTROLS: &str = "ceiling_controls";
-const LINES: [&str; 4] = [
-    "hub in one process",
-    "128 processes + 1 database",
-    "128 processes + 16 databases",
-    "16 databases + outcome routing",
-];
+const LINES: [&str; 4] =
+    ["hub, 8 cores", "hub, 1 core", "hub + outcome routing, 1 core", "outcome routing, no hub, 8 cores"];
+const HUB: usize = 0;
+const SMALL_HUB: usize = 1;
+const NO_HUB: usize = 3;
+const LARGEST: u32 = 10_000;
 const THROUGHPUT: &str = "throughput_hz";
+const WINDOW_S: f64 = 60.0;
+const ROUTING: &str =
+    "topology[0].learning={ outcome_routing = { route = 'topic', mode = 'pull', bucket_packets = 4096 } }";
 
-/// Runs that are long enough for a throughput.
-const SHORT: [&str; 6] =
-    ["replicates=1", "duration=75 s", "warm_up=45 s", "drain=0 s", "expect=[]", "claim=[]"];
+/// Only a latency needs the drain.
+const SHORT: [&str; 4] = ["replicates=1", "drain=0 s", "expect=[]", "claim=[]"];
 
 fn text(path: &str) -> String {
     fs::read_to_string(in_repository(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
@@ -45,12 +43,23 @@ fn mean(scenario: &str, topology: &str, agent_count: u32, column: &str) -> f64 {
     values.iter().sum::<f64>() / values.len() as f64
 }
 
-/// The throughput of one line of the chart with other settings.
-fn throughput(line: usize, agent_count: u32, settings: &[&str]) -> f64 {
+/// Runs one line with other settings, and returns its metrics.
+fn measured(line: usize, agent_count: u32, settings: &[&str]) -> impl Fn(MetricKey) -> f64 + use<> {
     let agents = format!("agents=[{agent_count}]");
     let mut loaded = load_file(&format!("{CHART}.toml"), &[&SHORT[..], &[&agents], settings].concat());
     loaded.scenario.topologies = vec![loaded.scenario.topologies[line].clone()];
-    Sweep::unreduced(loaded).mean(LINES[line], agent_count, MetricKey::Throughput)
+    let sweep = Sweep::unreduced(loaded);
+    move |metric| sweep.mean(LINES[line], agent_count, metric)
+}
+
+fn plateau(line: usize, settings: &[&str]) -> f64 {
+    measured(line, sized(4_000, LARGEST), settings)(MetricKey::Throughput)
+}
+
+/// The texts of the chart.
+fn labels() -> Vec<String> {
+    let chart = text(&format!("results/{CHART}/ceiling.svg"));
+    chart.split("</text>").filter_map(|part| Some(part.rsplit_once('>')?.1.to_owned())).collect()
 }
 
 #[track_caller]
@@ -64,153 +73,139 @@ fn topologies(scenario: &str) -> Vec<Value> {
 }
 
 #[test]
-fn neighboring_lines_differ_in_one_setting() {
-    let settings = |topology: &Value| {
-        let database = &topology["database"];
-        [topology.get("coordination"), database.get("cores"), database.get("count"), topology.get("learning")]
-            .map(Option::<&Value>::cloned)
-    };
+fn neighboring_lines_differ_in_one_setting_and_pay_the_same_for_a_result() {
+    const SETTINGS: [&str; 3] = ["coordination", "database", "learning"];
     let all = topologies(CHART);
     assert_eq!(all.iter().map(|one| one["name"].as_str().unwrap()).collect::<Vec<_>>(), LINES);
     for pair in all.windows(2) {
-        let [one, next] = [settings(&pair[0]), settings(&pair[1])];
-        assert_eq!(one.iter().zip(&next).filter(|(one, next)| one != next).count(), 1, "{pair:?}");
-    }
-    let known = ["name", "color", "coordination", "database", "learning"];
-    assert!(
-        all.iter().flat_map(|one| one.as_table().unwrap().keys()).all(|key| known.contains(&key.as_str()))
-    );
-}
-
-#[test]
-fn all_lines_pay_the_same_cpu_time_per_result() {
-    let scenario = load_file(&format!("{CHART}.toml"), &[]).scenario;
-    let costs =
-        |index: usize| format!("{:?}", scenario.cpu_of(&scenario.topologies[index]).map(|cpu| cpu.database));
-    let cpu_s = |line| mean(CHART, line, 250, "cluster_cpu_s_per_task");
-    for (index, line) in LINES.into_iter().enumerate() {
-        assert_eq!(costs(index), costs(0));
-        // Routing adds its searches.
-        assert_within(0.03, cpu_s(line), cpu_s(LINES[0]));
-    }
-}
-
-#[test]
-fn unsaturated_lines_without_sharing_agree() {
-    for (line, agent_counts) in [(0, &[30, 100][..]), (1, &[30, 100, 250, 750, 1_800])] {
-        for count in agent_counts {
-            assert_within(
-                0.02,
-                mean(CHART, LINES[line], *count, THROUGHPUT),
-                mean(CHART, LINES[2], *count, THROUGHPUT),
-            );
-        }
-    }
-}
-
-#[test]
-fn each_plateau_is_cores_divided_by_cost_and_no_other_resource_moves_it() {
-    let loaded = load_file(&format!("{CHART}.toml"), &[]);
-    let (preset, history) = loaded.measured_hub(0).unwrap();
-    let plateaus = [1.0 / preset.cpu_at(history).as_s(), 8.0 / preset.database_at(history).unwrap().as_s()];
-    let doubled = ["topology[0].database.cores=16", "topology[1].coordination.hub.cores=256"];
-    for (line, plateau) in plateaus.into_iter().enumerate() {
-        assert_within(0.02, mean(CHART, LINES[line], 10_000, THROUGHPUT), plateau);
-        assert_within(0.02, throughput(line, 4_000, &doubled), plateau);
-    }
-}
-
-#[test]
-fn routing_moves_neither_plateau() {
-    let routing = "topology[0].learning={ outcome_routing = { route = 'topic', mode = 'pull' } }";
-    assert_within(0.02, throughput(0, 1_000, &[routing]), mean(CHART, LINES[0], 10_000, THROUGHPUT));
-    assert_within(
-        0.02,
-        mean(CONTROLS, "1 database + routing", 10_000, THROUGHPUT),
-        mean(CHART, LINES[1], 10_000, THROUGHPUT),
-    );
-}
-
-#[test]
-fn a_store_and_routing_without_a_hub_match_the_top_line() {
-    for count in [1_000, 2_500, 10_000] {
-        for control in ["16 databases + shared store", "routing without a hub"] {
-            assert_within(
-                0.05,
-                mean(CONTROLS, control, count, THROUGHPUT),
-                mean(CONTROLS, LINES[3], count, THROUGHPUT),
-            );
-        }
-    }
-    assert_within(
-        0.01,
-        mean(CONTROLS, LINES[3], 10_000, THROUGHPUT),
-        mean(CHART, LINES[3], 10_000, THROUGHPUT),
-    );
-}
-
-#[test]
-fn the_order_holds_for_all_presets_of_queries_and_checkpoints() {
-    two_forms!();
-    let queries = ["assistant", "factual_questions", "search_log"]
-        .map(|name| format!("workload.queries.preset={name}"));
-    let results = ["langgraph_agent_postgres", "langgraph_agent_postgres_exit", "temporal"];
-    let results = results.map(|name| format!("workload.result.preset={name}"));
-    for setting in first_or_all(queries).chain(first_or_all(results)) {
-        let all = [0, 1, 2, 3].map(|line| throughput(line, sized(600, 10_000), &[&setting]));
-        assert!(all.windows(2).all(|pair| pair[1] >= 0.98 * pair[0]), "{setting}: {all:?}");
-    }
-}
-
-#[test]
-fn every_point_is_simulated_and_no_latency_is_censored() {
-    let scenario = load_file(&format!("{CHART}.toml"), &[]).scenario;
-    let runs = runs(CHART);
-    assert_eq!(runs.len(), LINES.len() * scenario.agent_counts.len() * scenario.replicate_count as usize);
-    assert!(runs.iter().all(|run| run["status"] == "complete"));
-}
-
-#[test]
-fn each_label_names_its_metric_and_has_the_number_of_the_results() {
-    let chart = text(&format!("results/{CHART}/ceiling.svg"));
-    let rate = |line| {
-        format!(">{} with 10,000 agents<", tasks(mean(CHART, line, 10_000, THROUGHPUT), RateUnit::PerSecond))
-    };
-    let manifest: serde_json::Value =
-        serde_json::from_str(&text(&format!("results/{CHART}/manifest.json"))).unwrap();
-    let verdicts = manifest["answer"].as_str().unwrap().split("supports about ").skip(1);
-    let ceilings: Vec<String> =
-        verdicts.map(|text| format!(">ceiling: {})<", text.split(')').next().unwrap())).collect();
-    assert_eq!(ceilings.len(), 2);
-    let names =
-        ["Completed work, tasks/s", "Latency", "Hub CPU", "Avoidable work", "redundant", "Synthesis paths"];
-    let causes = ["cause: hub CPU", "cause: database CPU", "Dividing the hub lifts its ceiling"];
-    let fixed = names.into_iter().chain(causes).map(str::to_owned);
-    for label in fixed.chain(ceilings).chain([rate(LINES[2]), rate(LINES[3])]) {
-        assert!(chart.contains(&label), "{label}");
-    }
-}
-
-#[test]
-fn reuse_never_appears_without_its_wrong_answers() {
-    let percent = |column| Notation::Percent.number(rounded(mean(CHART, LINES[3], 10_000, column), 2), 2);
-    let label =
-        format!(">{} of answers reused, {} wrong<", percent("reuse_ratio"), percent("wrong_by_reuse_ratio"));
-    assert!(text(&format!("results/{CHART}/ceiling.svg")).contains(&label), "{label}");
-    for scenario in [CHART, CONTROLS] {
-        let chart = text(&format!("results/{scenario}/ceiling.svg"));
-        assert!(
-            chart.lines().filter(|line| line.contains("answers reused")).all(|line| line.contains("% wrong"))
+        assert_eq!(
+            SETTINGS.iter().filter(|key| pair[0].get(**key) != pair[1].get(**key)).count(),
+            1,
+            "{pair:?}"
         );
+    }
+    let mut keys = all.iter().flat_map(|one| one.as_table().unwrap().keys());
+    assert!(keys.all(|key| SETTINGS.contains(&key.as_str()) || key == "name" || key == "color"));
+    let cpu_s = |line| mean(CHART, line, 150, "cluster_cpu_s_per_task");
+    for line in LINES {
+        // Routing adds its searches.
+        assert_within(0.03, cpu_s(line), cpu_s(LINES[HUB]));
+    }
+}
+
+#[test]
+fn the_preset_has_as_many_model_calls_as_a_task() {
+    let loaded = load_file(&format!("{CHART}.toml"), &[]);
+    assert!(loaded.file.body.is_empty() && loaded.file.workload.workflow.is_none());
+    assert_eq!(loaded.measured_hub(HUB).unwrap().0.calls, 1);
+}
+
+#[test]
+fn every_line_saturates_and_has_a_ceiling_and_no_censored_latency() {
+    assert!(LINES.iter().all(|line| mean(CHART, line, LARGEST, MetricKey::BusiestResource.name()) > 0.99));
+    assert_eq!(labels().iter().filter(|label| label.contains(" tasks/s (")).count(), LINES.len());
+    assert!(runs(CHART).iter().all(|run| run["status"] == "complete"));
+}
+
+#[test]
+fn the_plateau_of_each_hub_is_the_smallest_capacity_divided_by_its_demand() {
+    let loaded = load_file(&format!("{CHART}.toml"), &[]);
+    let (preset, history) = loaded.measured_hub(HUB).unwrap();
+    let database_hz = 8.0 / preset.database_at(history).unwrap().as_s();
+    for (line, cores) in LINES.into_iter().zip([8.0, 1.0, 1.0]) {
+        assert_within(
+            0.02,
+            mean(CHART, line, LARGEST, THROUGHPUT),
+            database_hz.min(cores / preset.cpu_at(history).as_s()),
+        );
+    }
+    assert!(
+        ["8 cores ÷ 24 ms", "1 core ÷ 24 ms"].iter().all(|law| labels().iter().any(|label| label == law))
+    );
+}
+
+#[test]
+fn equal_cores_give_the_same_plateau_without_a_hub() {
+    two_forms!();
+    for (hub, setting) in
+        first_or_all([(SMALL_HUB, "hosts.cores=1"), (HUB, "hosts.cores=8"), (HUB, "hosts.runs=everything")])
+    {
+        assert_within(0.1, plateau(NO_HUB, &[setting]), plateau(hub, &[setting]));
+    }
+}
+
+#[test]
+fn sharing_and_shards_leave_the_plateau_and_a_store_reuses_as_much_as_routing() {
+    two_forms!();
+    let store = "topology[0].learning={ shared_store = {} }";
+    let shards = "topology[0].coordination={ sharded_hub = { shards = 8, hub.cores = 1 } }";
+    for setting in first_or_all([ROUTING, store, shards]) {
+        assert_within(0.02, plateau(HUB, &[setting]), mean(CHART, LINES[HUB], LARGEST, THROUGHPUT));
+    }
+    let reuse = |setting| measured(HUB, sized(300, LARGEST), &[setting])(MetricKey::Reuse);
+    assert!((reuse(store) - reuse(ROUTING)).abs() <= 0.03);
+}
+
+/// `robustness::coordination_ceiling` halves and doubles each number, and tries the other queries.
+#[test]
+fn the_title_survives_other_frameworks_hits_and_arrivals() {
+    two_forms!();
+    let others = [
+        "knowledge.hit=return",
+        "workload.arrivals.closed.think=10 s",
+        "workload.arrivals={ poisson.rate_per_agent = '0.04 /s' }",
+    ];
+    let presets: Table = text("crates/scenario/src/hub_presets.toml").parse().unwrap();
+    let presets = presets.values().filter_map(Value::as_array).flatten();
+    let presets = presets.map(|preset| {
+        // A framework that was measured without a database gets the chart's.
+        let database = if preset.get("database_ms").is_some() { "" } else { ", database_cpu = '7.6 ms'" };
+        format!("workload.result={{ preset = {}{database} }}", preset["name"])
+    });
+    for setting in first_or_all(others.map(str::to_owned).into_iter().chain(presets)) {
+        let [hub, routing] = [HUB, NO_HUB].map(|line| measured(line, sized(1_500, LARGEST), &[&setting]));
+        assert!(hub(MetricKey::Throughput) >= 2.0 * plateau(SMALL_HUB, &[&setting]), "{setting}");
+        assert!(
+            routing(MetricKey::Throughput) >= 2.0 * plateau(NO_HUB, &[&setting, "hosts.cores=1"]),
+            "{setting}"
+        );
+        assert!(routing(MetricKey::Solves) <= 0.95 * hub(MetricKey::Solves), "{setting}");
+        assert!(routing(MetricKey::WrongByReuse) > 0.0, "{setting}");
+    }
+    // Only the tie has a condition, and the title claims none.
+    let conditions = text(&format!("results/conditions/{CHART}.csv"));
+    assert!(conditions.lines().all(|row| !row.starts_with("expect") || row.starts_with("expect[2]")));
+}
+
+#[test]
+fn paths_never_exceed_the_reuses_in_the_window() {
+    for run in runs(CHART) {
+        let value = |metric: MetricKey| run[metric.name()].parse::<f64>().unwrap();
+        let solve_count = value(MetricKey::Solves) * value(MetricKey::Throughput) * WINDOW_S;
+        let reuse_count = solve_count * value(MetricKey::Reuse) / (1.0 - value(MetricKey::Reuse));
+        assert!(value(MetricKey::PathsInWindow) <= reuse_count.round(), "{reuse_count} in {run:?}");
+    }
+}
+
+#[test]
+fn the_title_has_no_number_and_reuse_has_its_range_and_its_wrong_answers() {
+    let title = load_file(&format!("{CHART}.toml"), &[]).file.title.unwrap();
+    let labels = labels();
+    assert!(labels.join(" ").contains(&title) && !title.contains(|one: char| one.is_ascii_digit()));
+    let pairs: Vec<&[String]> = labels.windows(2).filter(|pair| pair[0].starts_with("reuses ")).collect();
+    assert_eq!(pairs.len(), 2);
+    for pair in pairs {
+        assert!(pair[1].contains("% wrong") && pair.iter().all(|label| label.contains(" to ")), "{pair:?}");
     }
 }
 
 #[test]
 fn a_design_has_one_color_in_the_gallery() {
     let mut colors = BTreeMap::new();
-    for topology in [CHART, CONTROLS, "store_against_routing", "hub_ceiling", "kv_collapse", "human_gate"]
-        .into_iter()
-        .flat_map(topologies)
+    for topology in
+        [CHART, "ceiling_controls", "store_against_routing", "hub_ceiling", "kv_collapse", "human_gate"]
+            .into_iter()
+            .flat_map(topologies)
     {
         let color = topology["color"].clone();
         assert_eq!(*colors.entry(topology["name"].to_string()).or_insert(color.clone()), color);

@@ -8,6 +8,7 @@ mod committed_files;
 mod committed_results;
 mod docs;
 mod encodings_and_spellings;
+mod examples;
 mod findings;
 mod first_chart;
 mod import;
@@ -20,6 +21,8 @@ mod questions;
 mod readers;
 mod readme;
 mod released;
+mod robustness;
+mod shipped;
 mod shipped_checks;
 mod starts;
 #[expect(dead_code, reason = "the tests of ceiling-study use the rest")]

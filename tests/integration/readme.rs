@@ -57,7 +57,7 @@ fn documented_commands_refer_to_existing_files() {
     }
     for path in [
         "scenarios/coordination_ceiling.toml",
-        "scenarios/azure_replay.toml",
+        "scenarios/examples/azure_replay.toml",
         "tests/all",
         "scenarios/oracles",
     ] {
@@ -65,7 +65,7 @@ fn documented_commands_refer_to_existing_files() {
     }
     assert!(
         text("docs/how-to/replay-a-request-log.md")
-            .contains("ceiling run scenarios/azure_replay.toml --trace ")
+            .contains("ceiling run scenarios/examples/azure_replay.toml --trace ")
     );
     assert!(text(".ci/run").contains("\ncargo test | tests/slowest\n"));
 }
@@ -104,10 +104,8 @@ fn every_metric_is_documented() {
 #[test]
 fn every_scenario_is_listed() {
     let list = text("scenarios/README.md");
-    for entry in fs::read_dir(in_repository("scenarios")).expect("the directory exists") {
-        let name =
-            entry.expect("the entry can be read").file_name().into_string().expect("the name is UTF-8");
-        assert!(!name.ends_with(".toml") || list.contains(&format!("({name})")), "{name}");
+    for name in crate::shipped::names() {
+        assert!(list.contains(&format!("[{name}](")), "{name}");
     }
 }
 

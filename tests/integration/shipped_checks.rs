@@ -7,42 +7,13 @@ use std::fs;
 
 use ceiling_core::metrics::{Figures, MetricKey, RunCounts, RunStatus, RunSummary};
 use ceiling_report::report::{Judged, SweepStudy};
-use ceiling_scenario::document::Sources;
-use ceiling_scenario::{FilesIn, LoadedSweep, StatementKind};
+use ceiling_scenario::{LoadedSweep, StatementKind};
 use ceiling_study::analysis::Verdict;
 use ceiling_study::run::{Cell, CellResult, RunResult};
 use ceiling_testing::in_repository;
 
-/// Synthetic substitutes for the real traces, which are not in the repository. A trace is needed only to load the
-/// scenario, and does not affect the verdicts.
-const SYNTHETIC_TRACES: [(&str, &str); 2] = [
-    ("azure_replay", "tests/data/azure_llm_synthetic.csv"),
-    ("mooncake_replay", "tests/data/mooncake_synthetic.jsonl"),
-];
-
-/// Loads a shipped scenario.
-fn load(name: &str) -> LoadedSweep {
-    let path = in_repository(&format!("scenarios/{name}.toml"));
-    let mut sources = Sources::read(&path).unwrap_or_else(|errors| panic!("{errors}"));
-    if let Some((_, trace)) = SYNTHETIC_TRACES.into_iter().find(|(replay, _)| *replay == name) {
-        let file = format!("workload.arrivals.trace.file={:?}", in_repository(trace).to_string_lossy());
-        // The synthetic traces are shorter than the real ones, so the scenario's own warm-up does not fit.
-        sources = sources.with_overrides([file.as_str(), "warm_up=auto"]);
-    }
-    let files = FilesIn::new(in_repository("scenarios"));
-    LoadedSweep::from_sources(sources, name, files).unwrap_or_else(|errors| panic!("{errors}"))
-}
-
-/// Returns the names of the shipped scenarios, sorted.
-fn names() -> Vec<String> {
-    let entries = fs::read_dir(in_repository("scenarios")).expect("scenarios are shipped");
-    let paths = entries.map(|entry| entry.expect("an entry can be read").path());
-    let files = paths.filter(|path| path.extension().is_some_and(|extension| extension == "toml"));
-    let mut names: Vec<String> =
-        files.filter_map(|path| Some(path.file_stem()?.to_string_lossy().into_owned())).collect();
-    names.sort();
-    names
-}
+use crate::committed_results::DIRECTORIES;
+use crate::shipped::{names, open};
 
 /// Rebuilds a run from its row in `runs.csv`. Fields that the file lacks do not affect verdicts.
 fn run(fields: &BTreeMap<&str, &str>) -> RunResult {
@@ -148,7 +119,7 @@ fn evaluation(name: &str, judged: &Judged<'_>) -> Evaluation {
 /// Evaluates the checks of all shipped scenarios against the committed results.
 fn evaluate_all() -> Vec<Evaluation> {
     let evaluate_scenario = |name: String| {
-        let loaded = load(&name);
+        let loaded = open(&name).loaded;
         let judged = recorded(&name, &loaded).unwrap_or_default();
         let (searched, read): (Vec<_>, Vec<_>) =
             judged.iter().partition(|judged| judged.statement.measure.is_searched());
@@ -157,13 +128,17 @@ fn evaluate_all() -> Vec<Evaluation> {
         }
         read.into_iter().map(|judged| evaluation(&name, judged)).collect::<Vec<Evaluation>>()
     };
-    names().into_iter().flat_map(evaluate_scenario).collect()
+    names()
+        .into_iter()
+        .filter(|name| DIRECTORIES.contains(&name.as_str()))
+        .flat_map(evaluate_scenario)
+        .collect()
 }
 
 #[test]
 fn every_shipped_scenario_has_an_expectation() {
     let expects = |name: &String| {
-        load(name).base().statements.iter().any(|statement| statement.kind == StatementKind::Expectation)
+        open(name).base().statements.iter().any(|statement| statement.kind == StatementKind::Expectation)
     };
     let unchecked: Vec<String> = names().into_iter().filter(|name| !expects(name)).collect();
     assert_eq!(unchecked, [""; 0]);
@@ -174,7 +149,7 @@ fn every_shipped_scenario_has_an_expectation() {
 fn the_committed_runs_give_the_committed_verdicts() {
     let mut count = 0;
     for name in names() {
-        let loaded = load(&name);
+        let loaded = open(&name).loaded;
         let Some(results) = results(&name, &loaded) else { continue };
         let study = SweepStudy { loaded: &loaded, results: &results, searched: None };
         let recorded = recorded(&name, &loaded).expect("runs have a manifest");

@@ -33,7 +33,7 @@ async function counts(shown: Page, of: "queue" | "completed"): Promise<number[]>
 /** The page of the headline scenario, from its cheapest runs. */
 function headline(): string {
   const small = ["--agents", "10,100,400", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
-  ceiling("run", join(ROOT, "scenarios/one_process.toml"), ...small, "--out", "headline");
+  ceiling("run", join(ROOT, "scenarios/examples/one_process.toml"), ...small, "--out", "headline");
   return page("headline.html", "headline");
 }
 
@@ -136,7 +136,7 @@ test("a slider reruns the scenario, and the stored results can be restored", asy
 
 test("a sweep is drawn against any of its dimensions", async () => {
   const small = ["--agents", "10,20", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
-  ceiling("run", join(ROOT, "scenarios/poisoned_outcomes.toml"), ...small, "--out", "sweep");
+  ceiling("run", join(ROOT, "scenarios/examples/poisoned_outcomes.toml"), ...small, "--out", "sweep");
   const shown = await opened(page("sweep.html", "sweep"));
   const drawn = async () => (await shown.locator(".chart").first().getAttribute("aria-label")) ?? "";
   assert.match(await drawn(), /against knowledge.misleading.share/);
@@ -199,7 +199,7 @@ test("on a phone, the answer stays in view and follows the work for each result"
 
 test("nothing overflows, and no accessibility rule is violated", async () => {
   const brief = ["--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
-  ceiling("run", join(ROOT, "scenarios/polling_rate.toml"), ...brief, "--out", "polling");
+  ceiling("run", join(ROOT, "scenarios/examples/polling_rate.toml"), ...brief, "--out", "polling");
   ceiling("run", join(ROOT, "scenarios/every_topology.toml"), ...brief, "--agents", "10,30,100", "--out", "every");
   const pages = [plan, address, page("all.html", "every", "polling"), page("alone.html")];
   for (const one of pages) {

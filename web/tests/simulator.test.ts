@@ -27,7 +27,7 @@ function compare(file: string, set: string[]): void {
 }
 
 test("scenarios give the same results as in the CLI", () => {
-  const files = ["hub_ceiling", "human_gate", "hub_crash", "shared_lock", "race_on_a_booking", "fan_out_and_join"];
+  const files = ["hub_ceiling", "human_gate", "claims/hub_crash", "examples/shared_lock", "claims/race_on_a_booking", "claims/fan_out_and_join"];
   for (const file of files) {
     const size = randomInteger(20, 60);
     compare(`${file}.toml`, [`seed=${randomInteger(1, 1_000_000)}`, "replicates=2", `agents=[${size}]`]);

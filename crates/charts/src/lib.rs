@@ -40,7 +40,7 @@ mod values;
 
 use canvas::scene::Scene;
 pub use description::*;
-pub use lines::{CeilingMark, Overview, OverviewLine};
+pub use lines::{Overview, OverviewLine, SmallPanel};
 use paint::{png_image, svg};
 pub use tiles::{Tile, TileChart};
 

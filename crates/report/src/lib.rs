@@ -7,6 +7,9 @@ pub mod report;
 /// For the other crates of the workspace. These items are not public API and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    /// Where the scenario of a saved result may be, relative to the working directory.
+    pub const SCENARIO_FOLDERS: [&str; 4] = ["", "scenarios", "scenarios/claims", "scenarios/examples"];
+
     pub use crate::page::question::respond;
     pub use crate::report::ceilings::{brief_ceiling_table, verbose_ceiling_table};
     pub use crate::report::comparison::pair::{ResultPair, SavedResult};

@@ -63,7 +63,7 @@ pub(in crate::cli) fn report(options: &ReportOptions) -> Outcome {
 /// The text of the scenario with this name, in the current directory or in `scenarios`.
 fn scenario_text(name: &str) -> Option<String> {
     let file = format!("{}.toml", Path::new(name).file_name()?.to_str()?);
-    let paths = ["", "scenarios"].map(|directory| Path::new(directory).join(&file));
+    let paths = ceiling_report::internal::SCENARIO_FOLDERS.map(|directory| Path::new(directory).join(&file));
     paths.iter().filter(|path| path.is_file()).find_map(|path| std::fs::read_to_string(path).ok())
 }
 

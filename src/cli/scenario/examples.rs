@@ -5,7 +5,7 @@ use ceiling_wording::columns::aligned;
 
 use crate::cli::terminal::exit::Failure;
 
-/// A scenario from `scenarios/` or `scenarios/templates/`.
+/// A scenario from `scenarios/`.
 #[derive(Clone, Copy)]
 pub(in crate::cli) struct Example {
     pub(in crate::cli) name: &'static str,
@@ -32,43 +32,52 @@ const TEMPLATES: [Example; 16] = examples![
     "merge_queue" "model_supervisor" "log_pipeline"
 ];
 
-/// Examples that read no other file, in the order of scenarios/README.md.
-const SELF_CONTAINED: [Example; 57] = examples![
+/// The main scenarios, in the order of scenarios/README.md.
+const MAIN: [Example; 16] = examples![
     "scenarios":
-    "coordination_ceiling" "ceiling_controls" "ceiling_recovery" "store_against_routing" "one_process" "when_routing_wins" "article_hub"
-    "hub_ceiling" "hub_cpu" "framework_hub" "llm_supervisor" "measured_hub" "azure_replay"
-    "every_topology" "event_spine_pipeline" "event_spine_pipeline_llm" "shards_and_trees" "shards_and_locks"
-    "one_job"
-    "workflows_across_hubs" "polling_rate" "polling_storm" "fan_out_and_join" "human_gate" "provider_limit" "where_they_cross"
-    "hub_crash" "sequencer_failover" "network_partition" "agent_churn" "swarm_without_hub" "dead_holder"
-    "retry_storm" "rate_limit" "shared_lock" "race_on_a_booking" "address_changes_mid_stream" "new_output_form"
-    "hub_against_outcome_routing" "routing_at_scale" "hybrid" "how_much_repetition" "exact_or_similar" "hot_bucket"
-    "shared_store_is_a_hub" "outcome_packet" "smarter_with_size" "loops_under_a_quota"
-    "real_queries" "kinds_of_queries" "stale_and_stampede" "kv_collapse" "kv_collapse_joins"
-    "poisoned_outcomes" "election_of_outcomes" "election_of_similarity" "election_of_networks"
+    "coordination_ceiling" "ceiling_controls" "first_limit" "hub_ceiling" "framework_hub" "every_topology"
+    "hub_against_outcome_routing" "store_against_routing" "kinds_of_queries" "stale_and_stampede"
+    "push_or_pull" "event_spine_pipeline_llm" "swarm_without_hub" "retries_after_a_stall" "kv_collapse"
+    "human_gate"
+];
+
+const OF_CLAIMS: [Example; 14] = examples![
+    "scenarios/claims":
+    "address_changes_mid_stream" "dead_holder" "event_spine_pipeline" "exact_or_similar" "fan_out_and_join"
+    "hub_cpu" "hub_crash" "links_and_polls" "llm_supervisor" "new_output_form" "outcome_packet"
+    "paths_and_hops" "polling_storm" "race_on_a_booking"
+];
+
+const FURTHER: [Example; 33] = examples![
+    "scenarios/examples":
+    "agent_churn" "article_hub" "azure_replay" "ceiling_recovery" "election_of_networks"
+    "election_of_outcomes" "election_of_similarity" "hot_bucket" "how_much_repetition" "hybrid"
+    "kv_collapse_joins" "loops_under_a_quota" "measured_hub" "mooncake_replay" "network_partition" "one_job"
+    "one_process" "poisoned_outcomes" "polling_rate" "provider_limit" "rate_limit" "real_queries"
+    "retry_storm" "routing_at_scale" "sequencer_failover" "shards_and_locks" "shards_and_trees"
+    "shared_lock" "shared_store_is_a_hub" "smarter_with_size" "when_routing_wins" "where_they_cross"
+    "workflows_across_hubs"
 ];
 
 /// Examples that sample from a CSV file of the same name.
 const WITH_TABLE: [Example; 2] = [
     Example {
         name: "identical_problem",
-        text: include_str!("../../../scenarios/identical_problem.toml"),
+        text: include_str!("../../../scenarios/claims/identical_problem.toml"),
         table: Some((
             "data/identical_problem.csv",
-            include_str!("../../../scenarios/data/identical_problem.csv"),
+            include_str!("../../../scenarios/claims/data/identical_problem.csv"),
         )),
     },
     Example {
         name: "desk",
-        text: include_str!("../../../scenarios/desk.toml"),
-        table: Some(("data/desk.csv", include_str!("../../../scenarios/data/desk.csv"))),
+        text: include_str!("../../../scenarios/examples/desk.toml"),
+        table: Some(("data/desk.csv", include_str!("../../../scenarios/examples/data/desk.csv"))),
     },
 ];
 
-const LAST: [Example; 1] = examples!["scenarios": "mooncake_replay"];
-
 pub(in crate::cli) fn all() -> impl Iterator<Item = Example> {
-    TEMPLATES.into_iter().chain(SELF_CONTAINED).chain(WITH_TABLE).chain(LAST)
+    TEMPLATES.into_iter().chain(MAIN).chain(OF_CLAIMS).chain(FURTHER).chain(WITH_TABLE)
 }
 
 /// The example with this name.
@@ -120,7 +129,8 @@ mod tests {
 
     #[test]
     fn every_shipped_scenario_is_an_example_with_a_question() {
-        let folders = ["scenarios", "scenarios/templates"].map(std::fs::read_dir);
+        let folders = ["scenarios", "scenarios/claims", "scenarios/examples", "scenarios/templates"]
+            .map(std::fs::read_dir);
         let entries = folders.into_iter().flat_map(|folder| folder.expect("the repository has it"));
         let names = entries.flatten().map(|entry| entry.file_name().to_string_lossy().into_owned());
         let mut names: Vec<String> =

@@ -153,7 +153,9 @@ fn bundled_scenarios() -> Vec<(PathBuf, Vec<String>)> {
         let names = names_in(&directory).into_iter().filter(|name| name.ends_with(".toml"));
         names.map(move |name| directory.join(name)).collect::<Vec<_>>()
     };
-    let paths = [in_directory("scenarios"), in_directory("scenarios/oracles")].concat();
+    let paths = ["scenarios", "scenarios/claims", "scenarios/examples", "scenarios/oracles"]
+        .map(in_directory)
+        .concat();
     assert!(!paths.is_empty());
     let with_changes = paths.into_iter().map(|path| {
         let text = fs::read_to_string(&path).expect("the file is in the repository");
@@ -172,14 +174,15 @@ fn every_bundled_scenario_round_trips_through_show() {
     two_forms!();
     for (path, changes) in every(5, bundled_scenarios()) {
         let sandbox = Sandbox::with("");
-        let data = ["identical_problem", "one_rumour"].map(|name| format!("scenarios/data/{name}.csv"));
+        let data =
+            ["claims/data/identical_problem", "data/one_rumour"].map(|name| format!("scenarios/{name}.csv"));
         for trace in [TRACE, MOONCAKE].into_iter().chain(data.iter().map(String::as_str)) {
             let name = trace.rsplit('/').next().expect("a path ends in a name");
             fs::copy(repo_path(trace), sandbox.path(name)).expect("the file is in the repository");
         }
         // This scenario refers to its table of observed times by a path that includes the directory.
         fs::create_dir(sandbox.path("data")).expect("the sandbox is writable");
-        fs::copy(repo_path("scenarios/data/desk.csv"), sandbox.path("data/desk.csv"))
+        fs::copy(repo_path("scenarios/examples/data/desk.csv"), sandbox.path("data/desk.csv"))
             .expect("the file is in the repository");
         let path = path.display().to_string();
         let changes: Vec<&str> = changes.iter().map(String::as_str).collect();

@@ -8,7 +8,8 @@ use super::Sandbox;
 
 fn comparison() -> Sandbox {
     Sandbox::with(
-        fs::read(in_repository("scenarios/one_process.toml")).expect("the file is in the repository"),
+        fs::read(in_repository("scenarios/examples/one_process.toml"))
+            .expect("the file is in the repository"),
     )
 }
 
@@ -36,15 +37,9 @@ fn a_comparison_fits_one_screen_and_draws_the_ceilings() {
         "{short}"
     );
     let chart = read_file(&sandbox, "out/ceiling.svg");
-    for label in [
-        "Latency",
-        "CPU",
-        "Avoidable work",
-        "Synthesis paths",
-        "ceiling: 220 agents (87 to 290)",
-        "LangGraph",
-        last_label,
-    ] {
+    for label in
+        ["Latency", "CPU", "Redundant work", "Synthesis paths", "23 tasks/s (", "LangGraph", last_label]
+    {
         assert!(chart.contains(label), "{label}");
     }
     assert!(sandbox.path("out/ceiling.png").is_file());
@@ -70,6 +65,28 @@ fn the_first_command_of_the_readme_ends_with_the_chart_that_the_readme_shows() {
     let output = sandbox.ceiling(&[&["run", path.to_str().expect("a UTF-8 path")], &small[..]].concat());
     let chart = output.stderr.split_whitespace().last().expect("it prints notes").replace('\\', "/");
     assert!(readme.contains(&format!("]({chart})")) && sandbox.path(&chart).is_file(), "{}", output.stderr);
+}
+
+#[test]
+fn only_the_plateau_of_one_machine_with_a_constant_demand_gets_a_law() {
+    let sandbox = Sandbox::with(
+        r#"
+agents = [5, 100]
+replicates = 2
+duration = "20 min"
+warm_up = "10 min"
+ceiling.events_max = 1
+workload.result = { cpu = "100 ms", database_cpu = "800 ms" }
+topology = [
+  { name = "one", coordination.hub = {}, database.cores = 1 },
+  { name = "several", coordination.hub = {}, database = { cores = 1, count = 2 } },
+  { name = "beats", coordination.hub = { cores = 1, heartbeat = "80 ms", heartbeat_interval = "10 s" } },
+]"#,
+    );
+    sandbox.ceiling(&["run", "scenario.toml", "--out", "out"]);
+    let chart = read_file(&sandbox, "out/ceiling.svg");
+    assert!(chart.contains(">database: 1 core ÷ 800 ms<"));
+    assert_eq!(chart.matches('÷').count(), 1);
 }
 
 /// The scenario's header states this result.

@@ -25,7 +25,7 @@ pub(crate) fn new_canvas(heading: &Heading, size: Size) -> (Scene, Area) {
     let mut scene = Scene::new(size.width_px, size.height_px);
     let mut area =
         Area { left: MARGIN_PX, top: MARGIN_PX - 4.0, right: width - MARGIN_PX, bottom: height - 18.0 };
-    for line in wrap(&heading.title, TITLE_PX, Weight::Semibold, area.width()) {
+    for line in title_lines(&heading.title, area.width()) {
         area.top += TITLE_PX * LINE_HEIGHT;
         let baseline = Position::new(area.left, area.top - 0.3 * TITLE_PX);
         scene.text(Text::new(line, baseline, TITLE_PX, TITLE).semibold());
@@ -41,6 +41,13 @@ pub(crate) fn new_canvas(heading: &Heading, size: Size) -> (Scene, Area) {
     }
     area.top += 20.0;
     (scene, area)
+}
+
+/// Each sentence starts a line, unless that takes more lines.
+fn title_lines(title: &str, width_px: f64) -> Vec<String> {
+    let lines = |text: &str| wrap(text, TITLE_PX, Weight::Semibold, width_px);
+    let by_sentence: Vec<String> = title.split_inclusive(". ").flat_map(lines).collect();
+    std::cmp::min_by_key(by_sentence, lines(title), Vec::len)
 }
 
 /// Shortens the source line at the same characters for every `version` of the program, because `ceiling reproduce`

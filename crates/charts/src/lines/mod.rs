@@ -12,4 +12,4 @@ mod polylines;
 mod ranges;
 
 pub(crate) use layout::lay_out;
-pub use overview::{CeilingMark, Overview, OverviewLine};
+pub use overview::{Overview, OverviewLine, SmallPanel};

@@ -1,19 +1,23 @@
 //! A chart with one large panel, whose lines have notes and ceilings, above a row of small panels.
 
+mod marks;
+mod pens;
+
+use self::pens::Pens;
 use crate::canvas::frame::{self, LABEL_PX, PANEL_TITLE_PX};
 use crate::canvas::legend::{self, Entry};
 use crate::canvas::panel_frame::{
     AxisDisplay, PanelFrame, X_CAPTION_PX, X_TICKS_PX, fits_along_y, gutter_px,
 };
 use crate::canvas::placement::Obstacles;
-use crate::canvas::scene::{Anchor, Area, Ink, Position, Scene, Text};
+use crate::canvas::scene::{Anchor, Area, Position, Scene, Text};
 use crate::canvas::spread::{SPACING_PX, spread};
-use crate::canvas::theme::{SUBTITLE, TITLE, WHITE};
+use crate::canvas::theme::{SUBTITLE, TITLE};
 use crate::canvas::typography::{Weight, shorten, wrap};
-use crate::description::{Axis, ChartError, Heading, Key, LineChart, Panel, Point, Series, Size};
+use crate::description::{Axis, ChartError, Heading, Key, LineChart, Panel, Series, Size};
 use crate::lines::absent_rows::AbsentRows;
 use crate::lines::guides;
-use crate::lines::polylines::{draw_line, polylines};
+use crate::lines::polylines::polylines;
 use crate::lines::ranges::{x_range, x_ticks, y_range};
 use crate::paint::{png_image, svg};
 use crate::values::mapping::Mapping;
@@ -22,12 +26,12 @@ use crate::values::ticks::ticks;
 const WIDE_PX: u32 = 1_000;
 const NARROW_PX: u32 = 460;
 const MAIN_HEIGHT_PX: f64 = 360.0;
-const SMALL_HEIGHT_PX: f64 = 112.0;
+const SMALL_HEIGHT_PX: f64 = 132.0;
 /// The width of the notes to the right of the large panel.
-const NOTES_PX: f64 = 290.0;
+const NOTES_PX: f64 = 340.0;
 const NOTE_PX: f64 = LABEL_PX - 0.5;
+const FOOTNOTE_PX: f64 = LABEL_PX - 2.0;
 const GAP_PX: f64 = 22.0;
-const DOT_PX: f64 = 6.5;
 
 /// One large panel and several small ones over the same x axis.
 #[derive(Clone, Debug, PartialEq)]
@@ -40,8 +44,10 @@ pub struct Overview {
     pub main: Panel,
     /// What the large panel says about each of its series, in their order.
     pub lines: Vec<OverviewLine>,
-    /// The small panels, whose series have no labels of their own.
-    pub small: Vec<Panel>,
+    /// What the notes of the lines rest on.
+    pub footnote: String,
+    /// The small panels.
+    pub small: Vec<SmallPanel>,
     /// The legend entries for line styles.
     pub keys: Vec<Key>,
 }
@@ -51,17 +57,25 @@ pub struct Overview {
 pub struct OverviewLine {
     /// The lines below its name.
     pub notes: Vec<String>,
-    /// Its ceiling, if that is known.
-    pub ceiling: Option<CeilingMark>,
+    /// The x and the y value of its ceiling, if that is known.
+    pub ceiling: Option<(f64, f64)>,
+    /// What sets the plateau on which it ends, if it has one.
+    pub law: Option<String>,
 }
 
-/// A dot on a line.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct CeilingMark {
-    /// The x and the y value.
-    pub at: (f64, f64),
-    /// The x values at which its whisker ends.
-    pub range: Option<[f64; 2]>,
+/// A panel in which only the reference lines have labels.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SmallPanel {
+    /// Its axis and its lines.
+    pub panel: Panel,
+    /// The indices of two series, and the label of the shaded area between them.
+    pub gap: Option<([usize; 2], String)>,
+}
+
+impl From<Panel> for SmallPanel {
+    fn from(panel: Panel) -> Self {
+        SmallPanel { panel, gap: None }
+    }
 }
 
 impl Overview {
@@ -92,10 +106,10 @@ impl Overview {
         let column_count = if is_narrow { 2 } else { self.small.len().max(2) };
         let width = (content.width() + GAP_PX) / column_count as f64;
         for row in self.small.chunks(column_count) {
-            let lines = |panel: &Panel| caption(panel, width - GAP_PX).len();
+            let lines = |small: &SmallPanel| caption(&small.panel, width - GAP_PX).len();
             let line_count = row.iter().map(lines).max().unwrap_or(0);
             let plot_top = top + GAP_PX + SPACING_PX * line_count as f64 + 12.0;
-            for (index, panel) in row.iter().enumerate() {
+            for (index, SmallPanel { panel, gap }) in row.iter().enumerate() {
                 let left = content.left + width * index as f64;
                 draw_caption(&mut scene, panel, Position::new(left, top + GAP_PX), width - GAP_PX);
                 let area = Area {
@@ -104,7 +118,12 @@ impl Overview {
                     top: plot_top,
                     bottom: plot_top + SMALL_HEIGHT_PX,
                 };
-                self.draw_panel(&mut scene, panel, area, x);
+                let (frame, mut obstacles) = self.draw_panel(&mut scene, panel, area, x);
+                if let Some((indices, label)) = gap {
+                    let pair = indices.map(|index| &panel.series[index]);
+                    marks::gap(&mut scene, pair, label, &frame, &obstacles);
+                }
+                marks::reference_labels(&mut scene, panel, &frame, &mut obstacles);
             }
             top = plot_top + SMALL_HEIGHT_PX + X_TICKS_PX;
         }
@@ -119,24 +138,30 @@ impl Overview {
     fn draw_main(&self, scene: &mut Scene, content: Area, x: Mapping, is_narrow: bool) -> f64 {
         let notes_px = if is_narrow { content.width() } else { NOTES_PX - GAP_PX };
         let mut notes = self.notes(notes_px);
-        let notes_height = SPACING_PX * notes.iter().map(|(_, lines)| lines.len()).sum::<usize>() as f64;
+        let footnote = wrap(&self.footnote, FOOTNOTE_PX, Weight::Regular, notes_px);
+        let footnote_px = SPACING_PX * footnote.len() as f64;
+        let notes_height =
+            footnote_px + SPACING_PX * notes.iter().map(|(_, lines)| lines.len()).sum::<usize>() as f64;
         let right = if is_narrow { content.right } else { content.right - NOTES_PX };
         let line_count =
             draw_caption(scene, &self.main, Position::new(content.left, content.top), right - content.left);
         let top = content.top + SPACING_PX * line_count as f64 + 12.0;
-        let height = if is_narrow { 0.75 * MAIN_HEIGHT_PX } else { MAIN_HEIGHT_PX.max(notes_height) };
-        let frame =
+        let needed_px = notes_height - (top - content.top) - X_TICKS_PX - X_CAPTION_PX;
+        let height = if is_narrow { 0.75 * MAIN_HEIGHT_PX } else { MAIN_HEIGHT_PX.max(needed_px) };
+        let (frame, mut obstacles) =
             self.draw_panel(scene, &self.main, Area { top, bottom: top + height, right, ..content }, x);
-        for (series, line) in self.main.series.iter().zip(&self.lines) {
-            line.ceiling.into_iter().for_each(|mark| draw_ceiling(scene, mark, series, &frame));
-        }
+        marks::ceilings(scene, self, &frame);
+        marks::laws(scene, self, &frame, &mut obstacles);
         let bottom = frame.plot.bottom + X_TICKS_PX + X_CAPTION_PX;
         let below = Position::new(frame.plot.left.midpoint(frame.plot.right), bottom - 6.0);
         scene.text(Text::new(self.x.caption(x.scale), below, LABEL_PX, SUBTITLE).anchored(Anchor::Middle));
         let end_of =
             |series: &Series| polylines(series, &frame).last().and_then(|line| line.spots.last().copied());
         let end_y = |series: &Series| end_of(series).map_or(frame.plot.bottom, |end| end.y);
-        notes.sort_by(|one, other| end_y(one.0).total_cmp(&end_y(other.0)));
+        // Lines that end together keep their order.
+        let level =
+            |series: &Series| self.main.series.iter().map(end_y).find(|y| (y - end_y(series)).abs() < 1.0);
+        notes.sort_by_key(|(series, _)| level(series).map(|y| y as i64));
         let wanted = notes.iter().flat_map(|(series, lines)| {
             let first = if is_narrow { bottom } else { end_y(series) };
             (0..lines.len()).map(move |index| first + SPACING_PX * index as f64)
@@ -144,23 +169,22 @@ impl Overview {
         let wanted: Vec<f64> = wanted.collect();
         let (left, lowest, highest) = match is_narrow {
             true => (content.left, bottom + SPACING_PX, f64::MAX),
-            false => (right + GAP_PX, content.top + 8.0, bottom),
+            false => (right + GAP_PX, content.top + 8.0, bottom - footnote_px),
         };
-        let mut heights = spread(&wanted, SPACING_PX, lowest, highest).into_iter();
-        for (series, lines) in notes {
-            for (index, (line, y)) in lines.into_iter().zip(&mut heights).enumerate() {
-                if let Some(end) = end_of(series).filter(|_| index == 0 && !is_narrow) {
-                    let points = vec![
-                        end.moved(3.0, 0.0),
-                        Position::new(right + 3.0, end.y),
-                        Position::new(left - 4.0, y),
-                    ];
-                    scene.path(points, Ink::translucent(series.colour.rgb(), 0.5), 1.0);
-                }
-                scene.text(Text { at: Position::new(left, y + 0.35 * LABEL_PX), ..line });
-            }
+        let heights = spread(&wanted, SPACING_PX, lowest, highest);
+        for (line, y) in notes.into_iter().flat_map(|(_, lines)| lines).zip(heights) {
+            scene.text(Text { at: Position::new(left, y + 0.35 * LABEL_PX), ..line });
         }
-        if is_narrow { bottom + notes_height } else { bottom }
+        let end = if is_narrow { bottom + notes_height } else { bottom };
+        for (index, line) in footnote.into_iter().rev().enumerate() {
+            scene.text(Text::new(
+                line,
+                Position::new(left, end - SPACING_PX * index as f64),
+                FOOTNOTE_PX,
+                SUBTITLE,
+            ));
+        }
+        end
     }
 
     /// Each series with the lines of its name and its notes, of which the last is empty.
@@ -178,7 +202,13 @@ impl Overview {
     }
 
     /// Draws the axes and the lines. `area` includes the labels of the y axis.
-    fn draw_panel(&self, scene: &mut Scene, panel: &Panel, area: Area, x: Mapping) -> PanelFrame {
+    fn draw_panel(
+        &self,
+        scene: &mut Scene,
+        panel: &Panel,
+        area: Area,
+        x: Mapping,
+    ) -> (PanelFrame, Obstacles) {
         let y = y_range(&panel.y, std::slice::from_ref(panel));
         let rows = AbsentRows::of(&panel.series, y.scale);
         let (above_px, below_px) = rows.reserved_px(area.height());
@@ -200,26 +230,10 @@ impl Overview {
         );
         guides::draw_lines(scene, &panel.guides, &frame);
         let mut obstacles = Obstacles::default();
-        for series in self.back_to_front(panel) {
-            for polyline in polylines(series, &frame) {
-                draw_line(scene, &polyline, series);
-                obstacles.add_line(&polyline.spots);
-            }
-        }
+        Pens::of(&self.main, x).draw(scene, panel, &frame, &mut obstacles);
         rows.draw(scene, &panel.series, &frame, &mut obstacles);
         guides::label(scene, &panel.guides, &frame, &mut obstacles);
-        frame
-    }
-
-    /// Where lines coincide, the one that levels off first is on top. Each is then visible up to its ceiling.
-    fn back_to_front<'a>(&self, panel: &'a Panel) -> Vec<&'a Series> {
-        let end = |series: &Series| {
-            let main = self.main.series.iter().find(|main| main.colour == series.colour);
-            main.and_then(|main| main.points.iter().rev().find_map(Point::value)).unwrap_or(f64::MAX)
-        };
-        let mut all: Vec<&Series> = panel.series.iter().collect();
-        all.sort_by(|one, other| end(other).total_cmp(&end(one)));
-        all
+        (frame, obstacles)
     }
 }
 
@@ -241,25 +255,11 @@ fn draw_caption(scene: &mut Scene, panel: &Panel, top_left: Position, width_px: 
     lines.len()
 }
 
-fn draw_ceiling(scene: &mut Scene, mark: CeilingMark, series: &Series, frame: &PanelFrame) {
-    let Some(at) = frame.spot(mark.at.0, mark.at.1) else { return };
-    let ink = Ink::solid(series.colour.rgb());
-    for end in mark.range.into_iter().flatten() {
-        let Some(x) = frame.x_px(frame.x.clamp(end)) else { continue };
-        scene.line(at, Position::new(x, at.y), ink, 1.4);
-        if frame.x.contains(end) {
-            scene.line(Position::new(x, at.y - 4.5), Position::new(x, at.y + 4.5), ink, 1.4);
-        }
-    }
-    scene.disc(at, DOT_PX + 1.5, Ink::solid(WHITE));
-    scene.disc(at, DOT_PX, ink);
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::canvas::scene::Mark;
-    use crate::description::{Colour, Unit};
+    use crate::description::{Colour, Point, Unit};
 
     fn overview(line_count: usize) -> Overview {
         let series = |index: usize| {
@@ -272,14 +272,16 @@ mod tests {
             Axis::log("a label that needs more than one line in a small panel", Unit::Count),
         )
         .with_series((0..line_count).map(series));
-        let ceiling = Some(CeilingMark { at: (40.0, 40.0), range: Some([1.0, 90.0]) });
-        let line = OverviewLine { notes: vec!["ceiling: 40 agents (1 to 90)".to_owned(); 3], ceiling };
+        let notes = vec!["40 tasks/s (1 to 90), 40 agents".to_owned(); 3];
+        let line =
+            OverviewLine { notes, ceiling: Some((40.0, 40.0)), law: Some("1 core ÷ 24 ms".to_owned()) };
         Overview {
             heading: Heading::new("A finding that is too long for one line ".repeat(3), "subtitle", "source"),
             x: Axis::log("agents", Unit::Count),
             main: panel.clone(),
             lines: vec![line; line_count],
-            small: vec![panel; 4],
+            footnote: "a footnote of several lines ".repeat(4),
+            small: vec![panel.into(); 4],
             keys: Vec::new(),
         }
     }

@@ -97,10 +97,20 @@ pub(crate) fn draw_line(scene: &mut Scene, polyline: &Polyline, series: &Series)
         Stroke::Dashed => (series.colour.formula_rgb(), DASHED_PX),
         Stroke::Dotted => (series.colour.rgb(), DASHED_PX),
     };
+    draw_styled(scene, polyline, series, (rgb, series.stroke, width_px));
+}
+
+/// Like [`draw_line`], with another color, stroke and width for the settled sections.
+pub(super) fn draw_styled(
+    scene: &mut Scene,
+    polyline: &Polyline,
+    series: &Series,
+    (rgb, stroke, width_px): (Rgb, Stroke, f64),
+) {
     for (section, is_unsettled) in sections(polyline) {
         let (stroke, width_px) = match is_unsettled {
             true => (Stroke::Dashed, UNSETTLED_PX),
-            false => (series.stroke, width_px),
+            false => (stroke, width_px),
         };
         for dash in dash::split(section, stroke) {
             scene.path(dash, Ink::solid(rgb), width_px);

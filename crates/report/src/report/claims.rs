@@ -29,8 +29,8 @@ const CLAIMS_HEADER: &str = "| statement | verdict | tests |\n| --- | --- | --- 
 const INTRODUCTION: &str = "
 This page tests published claims about multi-agent systems against the simulator. `ceiling reproduce` generates it.
 
-A statement *holds* if it passes all its tests, and *fails* if it passes none. Otherwise its verdict names conditions under
-which it holds, or is *undecided*. A verdict covers only the settings of its scenarios, which may give topologies unequal cores or unequal work.
+A statement *holds* if it passes all its tests, and *fails* if it passes none. Otherwise its verdict names conditions, or is
+*undecided*. A verdict covers only the settings of its scenarios.
 
 Each measurement is a mean ± the half-width of its 95 % confidence interval. A test passes (✓) if the whole interval meets
 its condition, fails (✗) if the whole interval violates it, and is undecided (?) otherwise. A test that covers several
@@ -88,23 +88,28 @@ pub fn claims_markdown(scenarios: &[TestedScenario<'_>]) -> Option<String> {
 }
 
 fn verdict(tests: &[Test<'_>]) -> String {
-    let are_all = |verdict| tests.iter().all(|test| test.judged.judgement.verdict == verdict);
-    let stated = tests.iter().filter(|test| test.judged.judgement.verdict == Verdict::Holds);
-    let stated: Vec<String> =
-        stated.filter_map(|test| Some(test.variant?.strip_prefix("if ")?.to_owned())).collect();
-    let is_unconditional = are_all(Verdict::Holds) && stated.len() < tests.len();
-    // A condition that the scenario words is clearer than one that is derived from its settings.
-    let mut conditions =
-        if stated.is_empty() { tests.iter().filter_map(Test::condition).collect() } else { stated };
-    conditions.dedup();
-    match conditions.is_empty() {
-        _ if is_unconditional => "**holds**".to_owned(),
-        false => format!("**holds if** {}", escaped(&conditions.join(", or "))),
-        true if tests.iter().any(|test| test.judged.judgement.verdict == Verdict::DoesNotHold) => {
-            "**fails**".to_owned()
-        }
-        true => "**undecided**".to_owned(),
+    let with = |verdict| tests.iter().filter(move |test| test.judged.judgement.verdict == verdict);
+    let stated = |verdict| -> Vec<String> {
+        with(verdict).filter_map(|test| Some(test.variant?.strip_prefix("if ")?.to_owned())).collect()
+    };
+    let (mut holds_if, fails_if) = (stated(Verdict::Holds), stated(Verdict::DoesNotHold));
+    if with(Verdict::Holds).count() == tests.len() && holds_if.len() < tests.len() {
+        return "**holds**".to_owned();
     }
+    // A condition that the scenario words is clearer than one that is derived from its settings.
+    if holds_if.is_empty() {
+        holds_if = tests.iter().filter_map(Test::condition).collect();
+    }
+    if holds_if.is_empty() && fails_if.len() < with(Verdict::DoesNotHold).count() {
+        return "**fails**".to_owned();
+    }
+    let clause = |(word, mut conditions): (&str, Vec<String>)| {
+        conditions.dedup();
+        (!conditions.is_empty()).then(|| format!("**{word} if** {}", escaped(&conditions.join(", or "))))
+    };
+    let clauses: Vec<String> =
+        [("holds", holds_if), ("fails", fails_if)].into_iter().filter_map(clause).collect();
+    if clauses.is_empty() { "**undecided**".to_owned() } else { clauses.join("; ") }
 }
 
 impl Test<'_> {
@@ -225,6 +230,8 @@ claim,a|b <i>,Somebody,hub,hub_cpu_ratio,,10,,0.04,0.001,> 0.8,does_not_hold,-0.
             claims_markdown(&[TestedScenario { command: String::new(), topologies: vec!["hub"], judged }])
                 .unwrap()
         };
+        let conditional = text(vec![Judged { statement: &variant, ..failed.clone() }]);
+        assert!(conditional.contains("| **fails if** the hub is slow | ✗"), "{conditional}");
         let mixed = text(vec![failed, passed.clone()]);
         assert!(
             mixed.contains("&gt; | **holds if** the hub is slow | ✗")

@@ -12,6 +12,17 @@ pub(super) fn in_window(study: &RunStudy<'_>) -> String {
     windows.text()
 }
 
+/// The same for a small panel: "in 100 s".
+#[cfg(feature = "charts")]
+pub(super) fn in_time(study: &RunStudy<'_>) -> String {
+    let mut windows = Windows::default();
+    windows.add(study);
+    match windows.range_s.filter(|(least_s, most_s)| least_s == most_s) {
+        Some((length_s, _)) => format!("in {}", ceiling_wording::phrases::duration(length_s)),
+        None => windows.text(),
+    }
+}
+
 /// The lengths of the windows of one or more studies.
 #[derive(Default)]
 pub(super) struct Windows {

@@ -72,7 +72,7 @@ fn full_buckets(study: &RunStudy<'_>, at: Option<String>) -> Option<Note> {
 }
 
 /// Warns if the measurement begins before the first outcomes expire.
-fn still_filling(study: &RunStudy<'_>, at: Option<String>) -> Option<Note> {
+pub(super) fn still_filling(study: &RunStudy<'_>, at: Option<String>) -> Option<Note> {
     let scenario = &study.loaded.scenario;
     scenario.behavior.reuse.queries.filter(|_| !scenario.lasts_until_done())?;
     let lifetime = study.loaded.file.knowledge.time_to_live;

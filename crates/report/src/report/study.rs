@@ -41,6 +41,11 @@ impl Derived {
 }
 
 impl<'a> RunStudy<'a> {
+    /// Whether the agents of a topology get each other's outcomes.
+    pub(super) fn shares(&self, topology: usize) -> bool {
+        !self.loaded.file.topology[topology].learning.description().is_baseline
+    }
+
     /// The name of a cell's topology.
     pub fn topology_name(&self, cell: &CellResult) -> &'a str {
         &self.loaded.scenario.topologies[cell.cell.topology].name

@@ -177,11 +177,11 @@ impl<'a> SweepCharts<'a> {
         Some(Chart { heading: with_question_as_title(chart.heading), ..chart })
     }
 
-    /// A vertical line for each expectation about one value of the x axis.
+    /// A vertical line for each expectation about one value of the x axis, unless it covers only some panels.
     fn marks_of_expectations(&self) -> impl Iterator<Item = Guide> {
         let axis = &self.axes[x_of(self.axes)];
         let expectations = self.first.statements.iter().filter(|one| one.kind == StatementKind::Expectation);
-        expectations.filter(|one| !one.is_added_check()).filter_map(move |one| {
+        expectations.filter(|one| !one.is_added_check() && one.at.len() == 1).filter_map(move |one| {
             let (_, text) = one.at.iter().find(|(key, _)| axis.keys.all().contains(key))?;
             let index = axis.values.iter().position(|value| value.text() == *text)?;
             Some(Guide::vertical(self.x.positions[index], &one.says, Colour::Guide))

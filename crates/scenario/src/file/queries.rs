@@ -60,6 +60,20 @@ pub enum QueryPreset {
 }
 
 impl QueryPreset {
+    /// Each preset, with its name in a scenario.
+    const NAMED: [(QueryPreset, &'static str); 4] = [
+        (QueryPreset::SupportDesk, "support_desk"),
+        (QueryPreset::Assistant, "assistant"),
+        (QueryPreset::FactualQuestions, "factual_questions"),
+        (QueryPreset::SearchLog, "search_log"),
+    ];
+
+    /// The overrides that replace the queries with each other preset.
+    pub fn alternatives(self) -> impl Iterator<Item = String> {
+        let others = Self::NAMED.into_iter().filter(move |(preset, _)| *preset != self);
+        others.map(|(_, name)| format!("workload.queries={{ preset = '{name}' }}"))
+    }
+
     /// The name in sentences.
     pub fn label(self) -> &'static str {
         match self {

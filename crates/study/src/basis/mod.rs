@@ -9,6 +9,7 @@ mod ranges;
 mod recovery;
 mod sensitivity;
 mod shares;
+mod sharing;
 mod subject;
 mod unused;
 

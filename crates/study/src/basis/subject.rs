@@ -133,7 +133,7 @@ impl Study {
             original: &self.variant(self.base(), topology, execution),
         };
         let recovery = self.recovery_of_cells(&sizes, subject.budget, execution)?;
-        Ok(Basis { recovery, ..subject.basis()? })
+        Ok(Basis { recovery, sharing: subject.sharing()?, ..subject.basis()? })
     }
 }
 
@@ -181,7 +181,7 @@ impl<'a> Subject<'a> {
             true => self.deciding_values()?,
             false => (Vec::new(), None),
         };
-        Ok(Basis { defaults, constant, range, recovery: None })
+        Ok(Basis { defaults, constant, range, ..Basis::default() })
     }
 
     /// The scenario at `load`, with further overrides.

@@ -22,6 +22,28 @@ pub struct Basis {
     pub range: Option<AnswerRange>,
     /// Whether the answer outlasts a stall, if that is in question.
     pub recovery: Option<Recovery>,
+    /// The reuse at the ceiling, after a run of a topology that shares outcomes.
+    pub sharing: Option<Sharing>,
+}
+
+/// What sharing does at the simulated load that is nearest to the ceiling.
+#[derive(Clone, Debug)]
+pub struct Sharing {
+    /// That load.
+    pub agent_count: u32,
+    /// With the scenario's own tasks.
+    pub own: Reuse,
+    /// With each other preset of queries, if the scenario has one.
+    pub alternatives: Vec<Reuse>,
+}
+
+/// The reused answers, and their price.
+#[derive(Clone, Copy, Debug)]
+pub struct Reuse {
+    /// Their fraction of all answers.
+    pub ratio: f64,
+    /// The fraction of all answers that reuse makes wrong, if that is known.
+    pub wrong_ratio: Option<f64>,
 }
 
 /// A default whose doubling or halving changes the verdict, or a headline number by a tenth.

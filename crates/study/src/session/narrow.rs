@@ -7,7 +7,7 @@ use ceiling_core::metrics::MetricKey;
 
 use crate::judge::{Caveat, Support, Violation};
 use crate::run::{CellResult, Execution, ExperimentError, Study, is_of_speedup, search_each};
-use crate::search::ceiling::check::differs_from_search;
+use crate::search::ceiling::check::needs_check;
 use crate::search::what_if::{Budget, Part, SearchEffort, Searched};
 use crate::search::{FoundCeiling, Purpose, SizeJudgement, SupportedSizes};
 
@@ -47,7 +47,7 @@ impl Study {
             let sizes = SupportedSizes::of(&base.scenario, cells);
             let Some((start, agent_count_max, event_count_max)) = range(&sizes, cells) else { continue };
             // Such a ceiling counts only if a run of the scenario's full length confirms it, and the events must cover both.
-            if differs_from_search(&base.scenario.without_distant_limits(start))
+            if needs_check(&base.scenario, start)
                 && cells
                     .iter()
                     .any(|cell| cell.cell.agent_count == start && 2 * run_events(cell) > event_count_max)

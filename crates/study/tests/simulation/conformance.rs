@@ -211,8 +211,10 @@ fn all_event_queues_give_the_same_result_for_every_shipped_scenario() {
     let (event_count, size_count) = sized((2_000, 1), (15_000, 2));
     for file in shipped_scenarios() {
         let trace: &[&str] = match file.as_str() {
-            "azure_replay.toml" => &["workload.arrivals.trace.file=../tests/data/azure_llm_synthetic.csv"],
-            "mooncake_replay.toml" => {
+            "examples/azure_replay.toml" => {
+                &["workload.arrivals.trace.file=../tests/data/azure_llm_synthetic.csv"]
+            }
+            "examples/mooncake_replay.toml" => {
                 &["workload.arrivals.trace.file=../tests/data/mooncake_synthetic.jsonl", "warm_up=9 s"]
             }
             _ => &[],

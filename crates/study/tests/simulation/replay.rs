@@ -9,7 +9,7 @@ use crate::sweep::{PLAINLY, Sweep, load_file};
 fn replayed(trace: &str, sizes: &str) -> Sweep {
     let file = format!("workload.arrivals.trace.file={:?}", in_repository(trace).to_string_lossy());
     let overrides = [&file, &format!("agents={sizes}"), "duration=600 s", "warm_up=60 s", "replicates=1"];
-    Sweep::of(load_file("azure_replay.toml", &overrides), &PLAINLY)
+    Sweep::of(load_file("examples/azure_replay.toml", &overrides), &PLAINLY)
 }
 
 #[test]

@@ -185,7 +185,7 @@ impl SavedCeilings {
     /// Opens the saved scenario. Its input files may lie next to one of the `scenario_files`, in the result directory or
     /// above it, in the working directory, or in `scenarios`.
     fn open(&self, scenario_files: &[PathBuf]) -> Result<Study, Obstacle> {
-        let folders = self.folder.ancestors().chain(["", "scenarios"].map(Path::new));
+        let folders = self.folder.ancestors().chain(crate::internal::SCENARIO_FOLDERS.map(Path::new));
         let usual = folders.map(|folder| folder.join(format!("{}.toml", self.name)));
         let paths: Vec<PathBuf> = scenario_files.iter().cloned().chain(usual).collect();
         self.scenario.as_ref().ok_or(Obstacle::NoScenario)?.open(&paths)

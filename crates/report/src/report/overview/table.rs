@@ -18,7 +18,7 @@ use crate::report::{RunStudy, SweepStudy};
 const ROW_COUNT_MAX: usize = 12;
 
 /// A longer name or swept value is cut.
-const NAME_LENGTH_MAX: usize = 28;
+const NAME_LENGTH_MAX: usize = 32;
 
 /// The text of the table.
 pub(super) struct Table {
@@ -36,6 +36,7 @@ struct Units {
     highest: Vec<(MetricKey, f64)>,
 }
 
+const REUSE: Column = ("reuse", MetricKey::Reuse);
 const WRONG: Column = ("wrong", MetricKey::WrongByReuse);
 const PATHS: Column = ("paths", MetricKey::PathsInWindow);
 
@@ -66,20 +67,23 @@ pub(super) fn table(swept: &SweepStudy<'_>) -> Option<Table> {
         });
         let text = aligned(&rows, &vec![true; swept.loaded.axes().len() + 1]);
         if text.lines().all(|line| width(line) <= WIDTH) {
-            let has_reuse = columns.contains(&WRONG);
+            let has_reuse = columns.contains(&REUSE);
             let legend = if has_reuse { legend(&first) } else { String::new() };
             let paths =
                 if columns.contains(&PATHS) { wrapped(&windows.note(), WIDTH) } else { String::new() };
             return Some(Table { text: text + &legend + &paths, has_reuse });
         }
-        columns.pop()?;
+        // Reuse never appears without its wrong answers.
+        if columns.pop()? == WRONG {
+            columns.retain(|column| *column != REUSE);
+        }
     }
 }
 
 fn legend(study: &RunStudy<'_>) -> String {
     let text = format!(
-        "avoidable: solved from scratch although an agent has found the answer, or is finding it\nwrong: {}\n",
-        wrong_by_reuse_note(study)
+        "reuse: of all answers, those taken from an earlier, similar task (shown for designs that share)\nwrong: {}\n",
+        if study.has_values(WRONG.1) { wrong_by_reuse_note(study) } else { "unknown for these queries" }
     );
     wrapped(&text, WIDTH)
 }
@@ -108,13 +112,15 @@ fn columns(swept: &SweepStudy<'_>, rate_unit: RateUnit) -> Vec<Column> {
         ("duplicates", MetricKey::DuplicateJobs),
         ("conflicts", MetricKey::ConflictingWrites),
     ]);
-    if is_positive(MetricKey::AvoidableWork) || is_positive(MetricKey::Reuse) {
-        all.extend([("reuse", MetricKey::Reuse), ("avoidable", MetricKey::AvoidableWork), WRONG]);
+    let throughput = (rate_unit.tasks_label(), MetricKey::Throughput);
+    if first.topologies().into_iter().any(|topology| first.shares(topology)) && is_positive(MetricKey::Reuse)
+    {
+        all.extend([REUSE, WRONG, throughput]);
         // Queries are rarely identical.
         all.extend((!has_queries).then_some(("simultaneous", MetricKey::ConcurrentDuplicates)));
         all.push(PATHS);
     } else {
-        all.extend([("p99", MetricKey::TaskLatencyP99), (rate_unit.tasks_label(), MetricKey::Throughput)]);
+        all.extend([("p99", MetricKey::TaskLatencyP99), throughput]);
     }
     all.retain(|column| is_positive(column.1) || (*column == WRONG && first.has_values(WRONG.1)));
     all
@@ -145,7 +151,8 @@ fn row(
 
 fn field(study: &RunStudy<'_>, size: &SizeJudgement<'_>, metric: MetricKey, units: &Units) -> Option<String> {
     let (_, highest) = units.highest.iter().find(|(own, _)| *own == metric)?;
-    let mean = study.estimate(size.cell, metric)?.mean;
+    let applies = study.shares(size.cell.cell.topology) || ![REUSE.1, WRONG.1, PATHS.1].contains(&metric);
+    let mean = study.estimate(size.cell, metric).filter(|_| applies)?.mean;
     Some(match metric {
         // The verdict rests on the worst queue and period.
         MetricKey::BusiestResource => format!(

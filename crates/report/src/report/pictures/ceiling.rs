@@ -1,10 +1,11 @@
-//! The overview chart: the completed work of each topology with its ceiling, above latency, hub CPU, avoidable work and
+//! The overview chart: the completed work of each topology with its ceiling, above latency, hub CPU, redundant work and
 //! synthesis paths.
 
+mod labels;
 mod panels;
 mod texts;
 
-use ceiling_charts::{Axis, CeilingMark, Heading, Overview, OverviewLine, Panel, Point, Series, Unit};
+use ceiling_charts::{Axis, Heading, Overview, OverviewLine, Panel, Point, Series, SmallPanel, Unit};
 use ceiling_core::metrics::MetricKey;
 
 use super::answer::LINE_COUNT_MAX;
@@ -34,10 +35,11 @@ pub(super) fn overview(study: &RunStudy<'_>, title: Option<&str>) -> Option<Over
         .with_series(series);
     let title = title.map_or_else(|| texts::finding(study, &findings), str::to_owned);
     main.shows_something().then(|| Overview {
-        heading: Heading { subtitle: texts::subtitle(study), ..heading(study, &title) },
+        heading: Heading { subtitle: texts::subtitle(study, &lines), ..heading(study, &title) },
         x: Axis::log(study.size_noun(), Unit::Count),
         main: convert_panel(study.rate_unit(), main),
         lines,
+        footnote: labels::footnote(study),
         small: panels::small(study, &findings).into_iter().map(plain).collect(),
         keys: unsettled_key(&study.cells).into_iter().collect(),
     })
@@ -54,9 +56,16 @@ fn line(study: &RunStudy<'_>, topology: usize, finding: &Finding) -> (Series, Ov
         .filter(|_| finding.is_estimated())
         .map(|at| on_line(&mut points, at, sizes.found.is_some()));
     let seconds = study.rate_unit().seconds();
-    let ceiling = at.map(|(x, hz)| CeilingMark { at: (x, hz * seconds), range: finding.range });
+    let ceiling = at.map(|(x, hz)| (x, hz * seconds));
     let series = Series::new(&finding.name, finding.colour).with_points(points);
-    (plain_series(series), OverviewLine { notes: texts::notes(study, topology, finding), ceiling })
+    (
+        plain_series(series),
+        OverviewLine {
+            notes: labels::notes(study, topology, finding),
+            ceiling,
+            law: labels::law(study, topology),
+        },
+    )
 }
 
 /// Adds a ceiling to a line, and returns its position. It takes the line's value next to a point, where the noise of its
@@ -77,8 +86,9 @@ fn on_line(points: &mut Vec<Point>, (x, y): (f64, f64), is_searched: bool) -> (f
     (x, y)
 }
 
-fn plain(panel: Panel) -> Panel {
-    Panel { series: panel.series.into_iter().map(plain_series).collect(), ..panel }
+fn plain(mut small: SmallPanel) -> SmallPanel {
+    small.panel.series = small.panel.series.into_iter().map(plain_series).collect();
+    small
 }
 
 /// The only marker of the chart is that of a ceiling. Other charts have the confidence intervals.

@@ -6,7 +6,7 @@ use ceiling_charts::{
 use ceiling_scenario::Limit;
 use ceiling_study::analysis::Estimate;
 use ceiling_study::answer::Bounds;
-use ceiling_study::judge::Support;
+use ceiling_study::judge::{Support, Violation};
 use ceiling_study::search::{Criterion, FoundCeiling, SizeJudgement};
 use ceiling_wording::phrases::{integer, limit_label, queue};
 
@@ -35,7 +35,7 @@ pub(super) struct Finding {
     /// The limit that an estimated ceiling reaches.
     limit: Option<Limit>,
     /// The lowest and the highest ceiling within the ranges of the inputs.
-    pub(super) range: Option<[f64; 2]>,
+    range: Option<[f64; 2]>,
 }
 
 impl Finding {
@@ -68,7 +68,10 @@ impl Finding {
             });
         // The chart marks the supported count, so a failure must name the count at which it occurs.
         let failure = next.filter(|next| fails(next) && last.is_some() && scenario.behavior.models.is_some());
-        let failure = failure.map(|next| format!("the work fails with {}", integer(next.agent_count())));
+        let failure = failure.map(|next| match next.judgement.violations.first() {
+            Some(Violation::BeyondPeak(_)) => "the KV cache overflows".to_owned(),
+            _ => format!("the work fails with {}", integer(next.agent_count())),
+        });
         let limit = match sizes.found.and_then(|found| found.broke_first.as_ref()) {
             Some(Criterion::Limit(limit)) => {
                 Some(limit).filter(|_| sizes.found.is_some_and(|found| !found.is_set_by_peak()))
@@ -76,6 +79,7 @@ impl Finding {
             Some(Criterion::Stability) => None,
             None => next.and_then(|next| Some(&next.judgement.exceeded()?.limit)),
         };
+        let easiest = if grows { next.or(sizes.all.first()) } else { sizes.all.last() };
         Finding {
             name: scenario.topologies[topology].name.clone(),
             colour: study.colour(topology),
@@ -92,7 +96,7 @@ impl Finding {
                 .filter(|ends| ends[0] > 0.0 && ends[1].is_finite()),
             cause: failure
                 .or_else(|| sizes.found.filter(|_| estimate.is_some()).and_then(cause_of_search))
-                .or_else(|| next.or(sizes.all.first().filter(|_| last.is_none())).and_then(cause)),
+                .or_else(|| easiest.filter(|_| last.is_none()).or(next).and_then(cause)),
         }
     }
 
@@ -171,7 +175,9 @@ fn cause(size: &SizeJudgement<'_>) -> Option<String> {
     }
     match judgement.exceeded() {
         Some(check) => Some(check.queue.as_ref().map_or_else(|| limit_label(&check.limit.text), queue)),
-        None if judgement.doubt.is_some() => Some(format!("undecided at {}", integer(size.agent_count()))),
+        None if judgement.doubt.is_some() && judgement.support() == Support::Unknown => {
+            Some(format!("undecided at {}", integer(size.agent_count())))
+        }
         None => judgement.bottleneck.as_ref().map(queue),
     }
 }

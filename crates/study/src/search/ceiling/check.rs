@@ -120,8 +120,7 @@ impl FoundCeiling {
             most.into_iter().flat_map(|one| of_search(one).caveats).filter(is_of_length).collect();
         let replicate_count =
             self.affordable_count(nearest.volume().event_count, question).min(scenario.replicate_count);
-        let is_needed =
-            reported.is_some() && differs_from_search(&scenario.without_distant_limits(agent_count));
+        let is_needed = reported.is_some() && needs_check(&scenario, agent_count);
         if is_needed && replicate_count > 0 {
             scenario.replicate_count = replicate_count;
             let runs =
@@ -198,8 +197,19 @@ fn is_clearly_broken(check: &LimitCheck) -> bool {
     check.limit.relation.is_upper() && !check.limit.holds(least / (1.0 + BROKEN_MARGIN))
 }
 
+/// Whether runs of the scenario as written must confirm a ceiling. Hosts and databases have no closed form, but the search
+/// measures their utilization like any other.
+pub(crate) fn needs_check(scenario: &Model, agent_count: u32) -> bool {
+    let mut rest = scenario.without_distant_limits(agent_count).into_owned();
+    if !rest.ceiling.limits.is_empty() && rest.ceiling.is_of_busy_shares() {
+        rest.behavior.hosts = None;
+        rest.cpu.iter_mut().for_each(|cpu| cpu.results.database = None);
+    }
+    differs_from_search(&rest)
+}
+
 /// Returns `true` if a scenario has a requirement or a failure mode that the runs of a search may miss.
-pub(crate) fn differs_from_search(scenario: &Model) -> bool {
+pub(super) fn differs_from_search(scenario: &Model) -> bool {
     let workload = &scenario.workload;
     !scenario.is_undisturbed()
         || workload.blueprint.deadline.is_some()

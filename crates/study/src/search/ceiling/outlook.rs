@@ -1,5 +1,6 @@
 //! The projections at the value that a search reports, from the runs that it has made.
 
+use ceiling_core::metrics::ResourceKind;
 use ceiling_model::workload::ArrivalPlan;
 use ceiling_scenario::{CeilingQuestion, Model};
 
@@ -11,6 +12,12 @@ use crate::run::{fullest_resource, queue_loads};
 
 /// Runs within this relative distance of the reported value stand for it.
 const NEAR_RATIO: f64 = 0.1;
+
+/// Within this relative distance, the throughput is proportional to the agents.
+const STRAIGHT_RATIO_MAX: f64 = 0.02;
+
+/// Waiting explains a deviation from that proportion up to this fraction.
+const BEND_RATIO_MAX: f64 = 0.01;
 
 /// Up to this fraction of the ceiling, queueing is negligible: under the default requirement, the bottleneck is idle more
 /// than half of the time. Such a load is also far enough from the ceiling to show the trend of a demand.
@@ -52,7 +59,7 @@ impl FoundCeiling {
                 .inspect(|lighter| outlook.follow_trend(lighter, Trend::Rising));
             let loads: Vec<_> = self.evaluations.iter().map(|one| (one.agent_count, &one.runs[..])).collect();
             outlook.plateau = Plateau::first(&scenario, &loads);
-            outlook.throughput_hz *= value / nearest.value;
+            outlook.throughput_hz *= self.throughput_factor(nearest, value);
         } else if let Some((at_value, at_nearest)) =
             model_at(value).and_then(|model| rate_hz(&model, nearest)).zip(rate_hz(&scenario, nearest))
         {
@@ -68,6 +75,18 @@ impl FoundCeiling {
             .filter(|_| is_of_bottleneck)
             .inspect(|one| outlook.set_reached(one));
         Some(outlook)
+    }
+
+    /// The throughput with `value` agents, relative to that of `nearest`. Agents wait longer as a hub fills, so its
+    /// utilization gives a large step more exactly than their number, unless it also has work that no task causes.
+    fn throughput_factor(&self, nearest: &Evaluation, value: f64) -> f64 {
+        let by_agents = value / nearest.value;
+        let Some(Criterion::Limit(limit)) = &self.broke_first else { return by_agents };
+        let is_far = limit.limited.is_busy_share() && (by_agents - 1.0).abs() > STRAIGHT_RATIO_MAX;
+        let hub =
+            fullest_resource(&nearest.runs).filter(|one| is_far && one.kind == ResourceKind::Coordinator);
+        let by_hub = hub.map(|hub| limit.level / hub.busy_ratio);
+        by_hub.filter(|factor| (factor / by_agents - 1.0).abs() <= BEND_RATIO_MAX).unwrap_or(by_agents)
     }
 
     /// Whether the searched value is the number of agents.

@@ -7,7 +7,7 @@ use super::bracket::{Ends, estimate};
 use super::evaluations::Halt;
 use super::objective::{Measurement, Objective};
 use super::observed::mean;
-use super::replicates::BLOCK_REPLICATES;
+use super::replicates::{BLOCK_REPLICATES, BRIEF_REPLICATES};
 use super::variable::Range;
 use crate::analysis::LocalCurves;
 
@@ -116,8 +116,18 @@ pub(super) fn locate_by_anchor(
     let nearest = nearest(first.design, found);
     let is_near = (nearest - found).abs() <= NEAR_RATIO_MAX * found;
     let first = Crossing { anchor: Some(if is_near { nearest } else { range.nearest(found) }), ..first };
-    Ok(measure(objective, &first, bracket.breaks > bracket.holds, replicate_count)?
-        .filter(|one| one.is_within))
+    let is_rising = bracket.breaks > bracket.holds;
+    let Some(all) = measure(objective, &first, is_rising, replicate_count)? else { return Ok(None) };
+    let found = mean(&all.per_replicate);
+    if all.is_within
+        || replicate_count != BRIEF_REPLICATES
+        || !(all.design[0]..all.design[2]).contains(&found)
+    {
+        return Ok(Some(all).filter(|one| one.is_within));
+    }
+    // One replicate has misplaced the anchor. Another anchor costs less than all replicates at three values.
+    let moved = Crossing { anchor: Some(range.nearest(found)), ..all };
+    Ok(measure(objective, &moved, is_rising, replicate_count)?.filter(|one| one.is_within))
 }
 
 /// Like [`locate_by_anchor`], but takes the slope from runs at an eighth and a quarter of the estimate, which cost far less

@@ -38,6 +38,8 @@ pub enum Part {
     Default,
     /// One such run if agents reuse outcomes, which builds up slowly.
     DefaultWithReuse,
+    /// One run with another preset of queries.
+    OtherQueries,
     /// The one short run in which most keys show that they have an effect.
     FirstEffect,
     /// All runs of full length that confirm keys without an effect. It suffices to halve and double two keys.
@@ -106,6 +108,7 @@ impl Part {
             Part::Screening => (1.0 / 300.0, 10e3, ANY),
             Part::Default => (1.0 / 400.0, 4e3, ANY),
             Part::DefaultWithReuse => (1.0 / 400.0, 40e3, ANY),
+            Part::OtherQueries => (0.1, 1e6, ANY),
             Part::FirstEffect => (0.0, 2e3, ANY),
             Part::UnusedKeys => (4.0, 5e6, ANY),
             Part::StalledLoad => (0.12, 300e3, ANY),

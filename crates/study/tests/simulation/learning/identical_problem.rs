@@ -192,7 +192,7 @@ fn on_a_ring_every_hop_delays_the_packet_and_the_pull() {
 /// to solve.
 #[test]
 fn all_topologies_with_memory_avoid_the_same_redundant_work() {
-    let sweep = Sweep::of_file("identical_problem.toml", &[]);
+    let sweep = Sweep::of_file("claims/identical_problem.toml", &[]);
     for agent_count in [100, 1_000, 10_000] {
         for topology in &sweep.scenario.topologies {
             let name = topology.name.as_str();

@@ -75,7 +75,7 @@ fn cells() -> impl Iterator<Item = (&'static str, String, u32)> {
 
 fn simulate(topology: &str, size: u32, overrides: &[&str]) -> Sweep {
     Sweep::of_topology(
-        "measured_hub.toml",
+        "examples/measured_hub.toml",
         topology,
         &[&[format!("agents=[{size}]").as_str()], overrides].concat(),
     )
@@ -89,7 +89,7 @@ fn simulated_mean(size: u32, metric: MetricKey, overrides: &[&str]) -> f64 {
 
 #[test]
 fn the_scenario_has_the_measured_cpu_per_step() {
-    let loaded = load_file("measured_hub.toml", &[]);
+    let loaded = load_file("examples/measured_hub.toml", &[]);
     for size in MEASURED_SIZES {
         let name = format!("cpu_at_{size}");
         let topology = loaded.scenario.topologies.iter().find(|topology| topology.name == name);

@@ -1,25 +1,30 @@
 //! The small panels of the overview chart.
 
-use ceiling_charts::{Axis, Panel, Point, Series, Unit};
-use ceiling_core::metrics::MetricKey;
+use ceiling_charts::{Axis, Guide, Panel, Point, Reading, Series, SmallPanel, Stroke, Unit};
+use ceiling_core::metrics::{MetricKey, ResourceKind};
 use ceiling_study::run::CellResult;
 use ceiling_study::search::SizeJudgement;
 
 use super::super::by_agent_count::{topology_series, without_reasons};
+use super::super::links::{all_pairs, links_of_hub};
 use super::super::supported::Finding;
 use crate::report::RunStudy;
 use crate::report::headline_chart::limits;
-use crate::report::paths::in_window;
+use crate::report::paths::in_time;
 
 /// A lower utilization looks like zero.
 const VISIBLE_MIN: f64 = 0.01;
 
 /// The panels that apply.
-pub(super) fn small(study: &RunStudy<'_>, findings: &[Finding]) -> Vec<Panel> {
+pub(super) fn small(study: &RunStudy<'_>, findings: &[Finding]) -> Vec<SmallPanel> {
     let latency = Panel::new("Latency", Axis::log("mean per task", Unit::Seconds))
         .with_series(lines(study, MetricKey::TaskLatencyMean));
-    let all = [latency, utilization(study, findings), saved_work(study), synthesis_paths(study)];
-    all.into_iter().filter(Panel::shows_something).collect()
+    let mut all: Vec<SmallPanel> = vec![latency.into(), utilization(study, findings).into()];
+    if study.topologies().into_iter().any(|topology| study.shares(topology)) {
+        all.extend([redundant_work(study), synthesis_paths(study).into()]);
+    }
+    all.retain(|small| small.panel.shows_something());
+    all
 }
 
 /// The large panel has the reasons for missing values.
@@ -28,11 +33,16 @@ fn lines(study: &RunStudy<'_>, metric: MetricKey) -> Vec<Series> {
     topology_series(study, metric).into_iter().map(unlabeled).collect()
 }
 
-/// The CPU of the hubs, or the most utilized resource if no hub is busy enough to show.
+/// The CPU of the hubs, or the most utilized resource if only others set ceilings, or no hub is busy enough to show.
 fn utilization(study: &RunStudy<'_>, findings: &[Finding]) -> Panel {
     let has_busy_hub =
         |cell: &CellResult| cell.estimate_of(MetricKey::HubCpu).is_some_and(|cpu| cpu.mean >= VISIBLE_MIN);
-    let (title, metric) = match study.cells.iter().any(has_busy_hub) {
+    let bottleneck_of = |topology| {
+        Some(study.supported_sizes(topology).beyond()?.judgement.bottleneck.as_ref()?.resource.kind)
+    };
+    let kinds: Vec<ResourceKind> = study.topologies().into_iter().filter_map(bottleneck_of).collect();
+    let is_of_hub = kinds.is_empty() || kinds.contains(&ResourceKind::Coordinator);
+    let (title, metric) = match is_of_hub && study.cells.iter().any(has_busy_hub) {
         true => ("Hub CPU", MetricKey::HubCpu),
         false => ("Bottleneck", MetricKey::BusiestResource),
     };
@@ -47,7 +57,12 @@ fn utilization(study: &RunStudy<'_>, findings: &[Finding]) -> Panel {
     }
     Panel::new(title, Axis::linear("utilization", Unit::Ratio).covering(0.0, 1.0))
         .with_series(series)
-        .with_guides(limits(study.loaded, metric).into_iter().take(1))
+        .with_guides(limits(study.loaded, metric).into_iter().take(1).map(without_label))
+}
+
+/// The large panel names the limit.
+fn without_label(guide: Guide) -> Guide {
+    if let Guide::Limit { at, .. } = guide { Guide::limit(at, "") } else { guide }
 }
 
 /// The utilization on which the verdicts rest.
@@ -59,17 +74,27 @@ fn bottleneck(study: &RunStudy<'_>, topology: usize) -> Series {
     Series::new("", study.colour(topology)).with_points(study.supported_sizes(topology).all.iter().map(point))
 }
 
-/// The work that sharing could still save.
-fn saved_work(study: &RunStudy<'_>) -> Panel {
-    let reuse = study.loaded.scenario.behavior.reuse;
-    match reuse.queries.is_some() && reuse.knows_avoidable_work() {
-        true => {
-            let axis = Axis::linear("redundant: another agent has or seeks the answer", Unit::Ratio);
-            Panel::new("Avoidable work", axis.covering(0.0, 1.0))
-                .with_series(lines(study, MetricKey::AvoidableWork))
+/// The gap lies between the best topology without sharing and the best with it.
+fn redundant_work(study: &RunStudy<'_>) -> SmallPanel {
+    let mut series = lines(study, MetricKey::Reuse);
+    for point in series.iter_mut().flat_map(|line| &mut line.points) {
+        if let Reading::Value(ratio) | Reading::Unsettled(ratio) = &mut point.reading {
+            *ratio = 1.0 - *ratio;
         }
-        false => Panel::new("Redundant work", Axis::linear("tasks that solve a problem again", Unit::Ratio))
-            .with_series(lines(study, MetricKey::RedundantSolves)),
+    }
+    let least = |index: &usize| series[*index].points.iter().filter_map(Point::value).fold(1.0, f64::min);
+    let best = |shares: bool| {
+        let topologies = study.topologies().into_iter().filter(|topology| study.shares(*topology) == shares);
+        let indices = topologies
+            .filter_map(|topology| series.iter().position(|line| line.colour == study.colour(topology)));
+        indices.min_by(|one, other| least(one).total_cmp(&least(other)))
+    };
+    let pair = best(false).zip(best(true)).filter(|(alone, sharing)| least(sharing) < least(alone));
+    let noun = if study.loaded.file.workload.workflow.is_some() { "steps" } else { "tasks" };
+    let axis = Axis::linear(format!("{noun} solved from scratch"), Unit::Ratio).covering(0.0, 1.0);
+    SmallPanel {
+        panel: Panel::new("Redundant work", axis).with_series(series),
+        gap: pair.map(|pair| (pair.into(), "redundant".to_owned())),
     }
 }
 
@@ -79,6 +104,10 @@ fn synthesis_paths(study: &RunStudy<'_>) -> Panel {
     for line in &mut series {
         line.points.retain(|point: &Point| point.value().is_some_and(|count| count > 0.0));
     }
-    let label = format!("pairs that shared an outcome {}", in_window(study));
+    if series.iter().any(|line| !line.points.is_empty()) {
+        series.push(Series { label: "N(N−1)/2".to_owned(), stroke: Stroke::Solid, ..all_pairs(study) });
+        series.push(Series { label: "N".to_owned(), ..links_of_hub(study) });
+    }
+    let label = format!("pairs used {}", in_time(study));
     Panel::new("Synthesis paths", Axis::log(label, Unit::Count)).with_series(series)
 }

@@ -1,18 +1,13 @@
-//! The texts of the overview chart: its finding, what it rests on, and the notes on each line.
+//! The headings of the overview chart: its finding, what it rests on, and the meaning of its dots.
 
 use ceiling_charts::OverviewLine;
-use ceiling_core::metrics::MetricKey;
-use ceiling_numbers::{counted, rounded};
-use ceiling_study::judge::AnswerRange;
-use ceiling_study::run::CellResult;
+use ceiling_numbers::counted;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::tasks;
-use ceiling_wording::phrases::{agents, integer, limit_label};
-use ceiling_wording::terms::Terms;
+use ceiling_wording::phrases::{integer, limit_label};
 
 use super::super::supported::Finding;
 use crate::report::RunStudy;
-use crate::report::sharing_notes::agents_at_end_of_data;
 use crate::report::unequal_cores::UnequalCores;
 
 /// Topologies complete the same work at their ceilings if it differs by at most this factor.
@@ -56,7 +51,7 @@ fn by_agent_count(study: &RunStudy<'_>, findings: &[Finding]) -> String {
 }
 
 /// What is known about the ceiling of a topology, or about the agents that it needs.
-fn statement(study: &RunStudy<'_>, finding: &Finding) -> String {
+pub(super) fn statement(study: &RunStudy<'_>, finding: &Finding) -> String {
     let (grows, noun) = (study.loaded.scenario.grows_with_agents(), study.size_noun());
     let summary = &finding.with_noun;
     match finding.at.zip(finding.until).map(|(at, until)| (integer(at), integer(until))) {
@@ -69,98 +64,42 @@ fn statement(study: &RunStudy<'_>, finding: &Finding) -> String {
     }
 }
 
-/// Explains the dots and the whiskers of the large panel.
+/// Explains the dots of the large panel.
 pub(super) fn marks(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
     let limits = study.loaded.scenario.ceiling.limits.iter();
     let limits: Vec<String> = limits.map(|limit| limit_label(&limit.text)).collect();
     let limits = if limits.is_empty() { "stable queues".to_owned() } else { limits.join(", ") };
-    let marks: Vec<_> = lines.iter().filter_map(|line| line.ceiling).collect();
     let noun = if study.loaded.scenario.grows_with_agents() { "ceiling" } else { "need" };
-    match (marks.is_empty(), marks.iter().any(|mark| mark.range.is_some())) {
-        (true, _) => format!("requirement: {limits}"),
-        (false, false) => format!("● {noun}: {limits}"),
-        (false, true) => format!("● {noun} ({limits}), with the range of its inputs"),
+    let ends = |topology| study.supported_sizes(topology).basis?.range.as_ref()?.ceilings();
+    let has_range = study.topologies().into_iter().any(|topology| ends(topology).is_some());
+    match lines.iter().any(|line| line.ceiling.is_some()) {
+        true if has_range => format!("● {noun}: {limits}. Its range follows from uncertain inputs."),
+        true => format!("● {noun}: {limits}"),
+        false => format!("requirement: {limits}"),
     }
 }
 
-/// The ceiling and its cause, the throughput if there is no ceiling, and the reuse with its wrong answers.
-pub(super) fn notes(study: &RunStudy<'_>, topology: usize, finding: &Finding) -> Vec<String> {
-    let (scenario, noun) = (&study.loaded.scenario, study.size_noun());
-    let (grows, sizes) = (scenario.grows_with_agents(), study.supported_sizes(topology));
-    let mut notes = match finding.at.filter(|_| grows && !finding.is_bounded) {
-        Some(count) => {
-            let range = sizes.basis.and_then(|basis| basis.range.as_ref());
-            let limit = match range.is_some_and(AnswerRange::changes_verdict) {
-                true => "no ceiling up to there, unless inputs are worse",
-                false => "no ceiling up to there",
-            };
-            let rate = sizes
-                .outlook()
-                .map(|outlook| format!("{} with ", tasks(outlook.throughput_hz, study.rate_unit())));
-            vec![format!("{}{} {noun}", rate.unwrap_or_default(), integer(count)), limit.to_owned()]
-        }
-        None => vec![statement(study, finding)],
-    };
-    notes.extend(finding.cause.as_ref().map(|cause| format!("cause: {cause}")));
-    if scenario.is_one_job() && !finding.is_bounded {
-        notes = Vec::from_iter(study.of_topology(topology).last().and_then(time_of_job));
-    }
-    let shares = !study.loaded.file.topology[topology].learning.description().is_baseline;
-    let cell = study.of_topology(topology).last().filter(|_| shares);
-    let percent = |metric| Some(Notation::Percent.number(cell?.estimate_of(metric)?.mean, 2));
-    let wrong = percent(MetricKey::WrongByReuse).or_else(|| percent(MetricKey::WrongAnswers));
-    let wrong = wrong.map_or("wrong ones unknown".to_owned(), |wrong| format!("{wrong} wrong"));
-    notes.extend(percent(MetricKey::Reuse).map(|reuse| format!("{reuse} of answers reused, {wrong}")));
-    notes
-}
-
-fn time_of_job(cell: &CellResult) -> Option<String> {
-    let time = Notation::Seconds.number(cell.estimate_of(MetricKey::BacklogDoneMax)?.mean, 3);
-    Some(format!("done in {time} with {}", agents(cell.cell.agent_count)))
-}
-
-/// States what the chart rests on: the measured hub, any unequal cores, the databases, the queries and the hosts.
-pub(super) fn subtitle(study: &RunStudy<'_>) -> String {
-    let (file, scenario) = (&study.loaded.file, &study.loaded.scenario);
-    let terms = Terms::of(scenario);
+/// States what the chart rests on: the measured CPU time, unequal cores that no law shows, and a missing quota.
+pub(super) fn subtitle(study: &RunStudy<'_>, lines: &[OverviewLine]) -> String {
+    let file = &study.loaded.file;
     let hub_of = |topology| study.loaded.measured_hub(topology);
     let name_of = |topology| hub_of(topology).map(|(preset, history)| (&preset.name, history));
     let result = hub_of(0).filter(|_| (1..file.topology.len()).all(|other| name_of(other) == name_of(0)));
     let result = result.map(|(preset, history)| {
         let cpu = Notation::Seconds.number(preset.cpu_at(history).as_s(), 2);
-        format!(
-            "{cpu} of CPU per result of {}, as measured in {}",
-            counted(preset.calls, "model call"),
-            preset.label
-        )
+        let calls = counted(preset.calls, "model call");
+        format!("The result of {calls} takes {cpu} of CPU, as measured in {}.", preset.label)
     });
-    let cores = UnequalCores::of(study).map(|cores| format!("unequal cores for results: {}", cores.range()));
-    let sizes: Vec<f64> =
-        file.topology.iter().filter_map(|one| Some(one.database.as_ref()?.cores.get())).collect();
-    let database = sizes.first().filter(|first| sizes.iter().all(|cores| cores == *first));
-    let database = database.map(|cores| format!("cores per database: {}", integer(*cores)));
-    let queries = file.workload.queries.and_then(|queries| queries.preset).map(|preset| {
-        let lifetime = file.knowledge.time_to_live.map(|lifetime| format!(" for {lifetime}"));
-        format!(
-            "{}, reused from a similarity of {}{}",
-            preset.label(),
-            file.knowledge.threshold.get(),
-            lifetime.unwrap_or_default()
-        )
-    });
-    let forecast = agents_at_end_of_data(study).map(|count| match count > 0.0 {
-        true => format!("reuse is a forecast beyond {}", terms.count(rounded(count, 1))),
-        false => "reuse is a forecast".to_owned(),
-    });
-    let hosts = scenario.behavior.hosts.map(|hosts| match hosts.agents_each {
-        Some(each) => format!("hosts: {} for {} each", counted(hosts.cores, "core"), terms.count(each)),
-        None => format!("hosts: {} × {}", hosts.fixed_count, counted(hosts.cores, "core")),
-    });
-    let quota = (file.provider.is_none() && file.model.is_empty()).then(|| "no model quota".to_owned());
-    let has_presets = result.is_some() || queries.is_some();
-    let parts: Vec<String> =
-        [result, cores, database, hosts, queries, forecast, quota].into_iter().flatten().collect();
-    let facts = (!parts.is_empty()).then(|| format!("Simulated: {}", parts.join(" · ")));
-    // The question describes a scenario that has no presets.
-    format!("{} {}", if has_presets { "" } else { &scenario.question }, facts.unwrap_or_default())
+    // In a body, that time follows each model call, so a reuse saves some of it.
+    let shares =
+        file.body.is_empty() && study.topologies().into_iter().any(|topology| study.shares(topology));
+    let reuse = (shares && result.is_some()).then_some("A reused answer is assumed to take as much.");
+    let cores = UnequalCores::of(study).filter(|_| lines.iter().any(|line| line.law.is_none()));
+    let cores = cores.map(|cores| format!("The designs have unequal cores for results: {}.", cores.range()));
+    let quota = (file.provider.is_none() && file.model.is_empty())
+        .then_some("No model quota: a real one often comes first.");
+    // The question describes a scenario that has no preset.
+    let question = result.is_none().then_some(study.loaded.scenario.question.as_str());
+    let parts = [question, Some("Simulated."), result.as_deref(), reuse, cores.as_deref(), quota];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
