@@ -61,7 +61,10 @@ fn assert_meets_expectations(name: &str) {
         record(study.base().as_toml());
         return record_starts(study.base().scenario.clone());
     }
-    if statements.iter().any(|statement| statement.measure.is_searched()) {
+    // Speed-ups and searches need further runs.
+    if study.base().scenario.is_one_job()
+        || statements.iter().any(|statement| statement.measure.is_searched())
+    {
         return assert_runs(name, &[]);
     }
     for combination in 0..study.loaded.combination_count() {

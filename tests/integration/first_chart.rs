@@ -156,7 +156,7 @@ fn the_title_survives_other_frameworks_hits_and_arrivals() {
         "workload.arrivals={ poisson.rate_per_agent = '0.04 /s' }",
     ];
     let presets: Table = text("crates/scenario/src/hub_presets.toml").parse().unwrap();
-    let presets = presets.values().filter_map(Value::as_array).flatten();
+    let presets = presets.values().filter_map(Value::as_array).flatten().filter(|one| one.is_table());
     let presets = presets.map(|preset| {
         // A framework that was measured without a database gets the chart's.
         let database = if preset.get("database_ms").is_some() { "" } else { ", database_cpu = '7.6 ms'" };

@@ -212,10 +212,10 @@ fn all_event_queues_give_the_same_result_for_every_shipped_scenario() {
     for file in shipped_scenarios() {
         let trace: &[&str] = match file.as_str() {
             "examples/azure_replay.toml" => {
-                &["workload.arrivals.trace.file=../tests/data/azure_llm_synthetic.csv"]
+                &["workload.arrivals.trace.file=../../tests/data/azure_llm_synthetic.csv"]
             }
             "examples/mooncake_replay.toml" => {
-                &["workload.arrivals.trace.file=../tests/data/mooncake_synthetic.jsonl", "warm_up=9 s"]
+                &["workload.arrivals.trace.file=../../tests/data/mooncake_synthetic.jsonl", "warm_up=9 s"]
             }
             _ => &[],
         };
