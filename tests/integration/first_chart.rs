@@ -163,7 +163,10 @@ fn the_title_survives_other_frameworks_hits_and_arrivals() {
         format!("workload.result={{ preset = {}{database} }}", preset["name"])
     });
     for setting in first_or_all(others.map(str::to_owned).into_iter().chain(presets)) {
-        let [hub, routing] = [HUB, NO_HUB].map(|line| measured(line, sized(1_500, LARGEST), &[&setting]));
+        // With CrewAI, the first task of each agent would outlast the scenario's runs.
+        let longer = [setting.as_str(), "duration=15 min", "warm_up=10 min"];
+        let settings = if setting.contains("crewai") { &longer[..] } else { &longer[..1] };
+        let [hub, routing] = [HUB, NO_HUB].map(|line| measured(line, sized(1_500, LARGEST), settings));
         assert!(hub(MetricKey::Throughput) >= 2.0 * plateau(SMALL_HUB, &[&setting]), "{setting}");
         assert!(
             routing(MetricKey::Throughput) >= 2.0 * plateau(NO_HUB, &[&setting, "hosts.cores=1"]),
