@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import math
 import re
 import struct
 import time
@@ -30,9 +31,10 @@ REUSE_RATIO, STEP_CV = 0.35, 0.5
 BAND_COUNT, BUCKET_CAPACITY = 8, 64
 
 # A request is its kind and a bucket, then a vector or an outcome. A reply is a match, or an instruction.
-REQUEST, MATCH, INSTRUCTION = struct.Struct("<BH"), struct.Struct("<fi"), struct.Struct("<ii")
+REQUEST, MATCH, INSTRUCTION = struct.Struct("<BH"), struct.Struct("<fid"), struct.Struct("<ii")
 HELLO, RESULT, LOOK_UP, PUBLISH = range(4)
 NO_QUERY = -1
+NO_MATCH = (0.0, NO_QUERY, math.inf)
 
 
 @dataclass(frozen=True)
@@ -197,14 +199,16 @@ class Process:
                     self.routers[0].receive(outcome)
                     self.replicated_count += 1
             return self.search(0, vector)[1]
-        matches, replies = [(0.0, NO_QUERY)], []
+        matches, replies = [NO_MATCH], []
         for bucket, link in self.holders(query, agent):
             if link is None:
                 matches.append(self.search(bucket, vector))
             else:
                 replies.append(link.ask(REQUEST.pack(LOOK_UP, bucket) + vector.tobytes()))
         matches += [MATCH.unpack(await reply) for reply in replies]
-        return max(matches)[1]
+        # Like a router that receives an outcome, the agent drops one that has expired on its way.
+        oldest_at = time.time() - (self.setup.lifetime_s or math.inf)
+        return max(match for match in matches if match[2] > oldest_at)[1]
 
     def publish(self, task: Task) -> None:
         """Send an outcome to everyone who stores it."""
@@ -234,10 +238,10 @@ class Process:
         vector = self.shared.vectors[task.query]
         return bytes(self.encoder.emit(f"agent {task.agent}", str(task.query), "solved", 1, vector=vector))
 
-    def search(self, bucket: int, vector: NDArray[np.float32]) -> tuple[float, int]:
-        """Return the cosine and the query of the best match in a bucket."""
+    def search(self, bucket: int, vector: NDArray[np.float32]) -> tuple[float, int, float]:
+        """Return the cosine, the query and the time of the best match in a bucket."""
         match = self.routers[bucket].lookup(vector)
-        return (0.0, NO_QUERY) if match is None else (match.similarity, int(match.key))
+        return NO_MATCH if match is None else (match.similarity, int(match.key), match.emitted_at)
 
     def serve(self, request: bytes) -> bytes | None:
         """Handle a request to the hub, the store or the holder of a bucket, and return the reply."""
