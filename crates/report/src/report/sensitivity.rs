@@ -2,7 +2,7 @@
 
 use ceiling_scenario::Variation;
 use ceiling_scenario::internal::Spelling;
-use ceiling_study::analysis::{Estimate, could_be_zero, elasticity, relative_change};
+use ceiling_study::analysis::{Estimate, could_be_zero, elasticity};
 use ceiling_study::basis::{Sensitivity, Tried};
 use ceiling_study::search::{Ending, FoundBeside, FoundCeiling};
 use ceiling_wording::notation::ceiling_estimate;
@@ -44,7 +44,7 @@ impl Effect {
             None => Effect::Refused,
             Some(FoundBeside::Unmoved) => Effect::Unmoved,
             Some(FoundBeside::Again(found)) => {
-                let moved = relative_change(&found.per_replicate, &base.per_replicate);
+                let moved = found.change_from(base);
                 moved.map_or(Effect::NoCeiling(found.ending), Effect::Moved)
             }
         }

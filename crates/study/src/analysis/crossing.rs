@@ -71,6 +71,19 @@ impl LocalCurves {
         Some(roots.into_iter().map(|root| self.middle + self.half_range * root).collect())
     }
 
+    /// How far the root of each replicate with these `scores` moves if it gets its own slope and curvature. The mean is zero.
+    pub(crate) fn own_shifts(&self, values: [f64; 3], scores: &[[f64; 3]], crossing: f64) -> Vec<f64> {
+        let u = (crossing - self.middle) / self.half_range;
+        let at = |curves: &LocalCurves, replicate: usize| {
+            curves.intercepts[replicate] + curves.slope * u + curves.curvature * u * u
+        };
+        let shift = |(replicate, own): (usize, &[f64; 3])| {
+            let own = LocalCurves::through(values, &[*own])?;
+            Some((at(self, replicate) - at(&own, 0)) / self.slope * self.half_range)
+        };
+        scores.iter().enumerate().map_while(shift).collect()
+    }
+
     /// Returns `true` if the score increases with the value.
     pub fn is_rising(&self) -> bool {
         self.slope > 0.0
@@ -112,6 +125,15 @@ mod tests {
         let crossings = curves.crossings().expect("it rises");
         assert!((crossings[0] - 21.0).abs() < 1e-9, "{crossings:?}");
         assert!(curves.is_rising() && curves.reaches(21.0) && !curves.reaches(24.0));
+    }
+
+    #[test]
+    fn noise_at_one_value_moves_a_replicate_in_full_only_with_its_own_shape() {
+        let scores = [0.3, -0.3].map(|noise| [-2.0, noise, 2.0]);
+        let curves = LocalCurves::through(VALUES, &scores).expect("it is finite");
+        let shared = curves.crossings().expect("they rise")[0];
+        let shift = curves.own_shifts(VALUES, &scores, 20.0)[0];
+        assert!((shared - 19.9).abs() < 1e-9 && (shared + shift - 19.7).abs() < 1e-9, "{shared}, {shift}");
     }
 
     #[test]

@@ -296,7 +296,8 @@ pub(super) fn search(
     }
     let is_result =
         |crossing: &Crossing| crossed.as_ref().is_some_and(|one| one.per_replicate == crossing.per_replicate);
-    let anchor = crossing.filter(is_result).and_then(|crossing| Anchor::of(&mut criteria, &crossing));
+    let crossing = crossing.filter(is_result);
+    let anchor = crossing.as_ref().and_then(|crossing| Anchor::of(&mut criteria, crossing));
     let event_count = criteria.evaluations.event_count.get();
     let evaluations = criteria.evaluations.into_all();
     // Runs that exceed their budget show nothing about the limits.
@@ -315,6 +316,7 @@ pub(super) fn search(
         is_censored: crossed.as_ref().is_some_and(|crossed| is_lower_bound(crossed, question)),
         broke_first: crossed.as_ref().map(|crossed| criterion(crossed, question)),
         per_replicate: crossed.map_or_else(Vec::new, |crossed| crossed.per_replicate),
+        own_shifts: crossing.map_or_else(Vec::new, |crossing| crossing.own_shifts),
         estimate,
         bottleneck,
         ending,

@@ -44,6 +44,8 @@ pub enum SizeVerdict {
 pub struct FoundCeiling {
     /// The value at which each replicate crosses the first violated criterion. Empty if there is no estimate.
     pub per_replicate: Vec<f64>,
+    /// How far the first of them would move if they did not share the shape of one curve.
+    pub own_shifts: Vec<f64>,
     /// The mean crossing with its 95 % confidence interval.
     pub estimate: Option<Estimate>,
     /// The criterion that is violated first.

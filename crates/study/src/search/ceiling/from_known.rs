@@ -27,6 +27,10 @@ pub enum FoundBeside {
 /// The number of replicates that are compared with the original runs before a new search starts.
 const COMPARED_REPLICATES: u32 = 2;
 
+/// Latencies are skewed, and a search stops when its replicates happen to agree. Without this factor, only 88 % of the
+/// intervals of a change cover the exact one for M/M/2//N.
+const SKEWED_FACTOR: f64 = 1.3;
+
 /// Searches for the ceiling of a topology, starting from the `known` ceiling of another scenario. It uses runs of the
 /// same length, and adds replicates until the change is measured precisely.
 ///
@@ -71,6 +75,35 @@ pub fn find_ceiling_beside(
         found.estimate = moved(references, &found.per_replicate).or(found.estimate);
     }
     Ok(FoundBeside::Again(Box::new(found)))
+}
+
+impl FoundCeiling {
+    /// The relative change from the `known` ceiling. Pairing cancels the offsets of the replicates, so the errors in the shapes
+    /// of two fitted curves matter, and the interval includes them.
+    pub fn change_from(&self, known: &FoundCeiling) -> Option<Estimate> {
+        let change = relative_change(&self.per_replicate, &known.per_replicate)?;
+        // A crossing that has followed the known one shares its curve.
+        if self.own_shifts.is_empty() {
+            return Some(change);
+        }
+        let [own, references] = [self, known].map(|found| {
+            let shifts = found.own_shifts.iter().chain(std::iter::repeat(&0.0));
+            found
+                .per_replicate
+                .iter()
+                .zip(shifts)
+                .map(|(crossing, shift)| crossing + shift)
+                .collect::<Vec<f64>>()
+        });
+        let widths = [change.half_width, relative_change(&own, &references)?.half_width];
+        let is_of_utilization =
+            matches!(&self.broke_first, Some(Criterion::Limit(limit)) if limit.limited.is_busy_share());
+        let factor = if is_of_utilization { 1.0 } else { SKEWED_FACTOR };
+        Some(Estimate {
+            half_width: widths.into_iter().flatten().reduce(f64::max).map(|width| factor * width),
+            ..change
+        })
+    }
 }
 
 /// Whether [`find_ceiling_beside`] would find the `known` ceiling unmoved.

@@ -20,6 +20,7 @@ impl FoundCeiling {
     pub fn unknown() -> FoundCeiling {
         FoundCeiling {
             per_replicate: Vec::new(),
+            own_shifts: Vec::new(),
             estimate: None,
             broke_first: None,
             bottleneck: None,

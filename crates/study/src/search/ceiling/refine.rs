@@ -33,6 +33,8 @@ pub(super) struct Crossing {
     pub(super) limit: usize,
     /// The crossing of each replicate.
     pub(super) per_replicate: Vec<f64>,
+    /// How far the first of them would move with a curve of their own.
+    pub(super) own_shifts: Vec<f64>,
     /// The three values at which the curve was measured.
     pub(super) design: Design,
     /// The value near the crossing at which all replicates were measured, if only a few were measured at the three
@@ -282,6 +284,7 @@ fn first_crossing(
             is_passed,
             Crossing {
                 limit,
+                own_shifts: curves.own_shifts(design, &scores, mean(&per_replicate)),
                 per_replicate,
                 design,
                 anchor: None,
