@@ -43,8 +43,9 @@ impl CapacityPlan {
 
     /// The ceiling in agents, unless it rests on a recording, which may hide a limit.
     pub fn firm_ceiling(&self) -> Option<Bounds> {
-        let ceiling =
-            self.ceiling.filter(|_| self.unit == Unit::Agents && self.verdict != PlanVerdict::Unknown)?;
+        let ceiling = self.ceiling.filter(|_| {
+            matches!(self.unit, Unit::Agents | Unit::AgentsOfUsers) && self.verdict != PlanVerdict::Unknown
+        })?;
         let half_width = (ceiling.upper - ceiling.value).max(ceiling.value - ceiling.lower);
         Some(Bounds {
             value: Some(ceiling.value),

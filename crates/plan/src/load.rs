@@ -10,6 +10,7 @@ use ceiling_wording::basis::Ranged;
 use ceiling_wording::gaps::times;
 use ceiling_wording::phrases::integer;
 use ceiling_wording::replay::amount;
+use ceiling_wording::terms::Terms;
 use serde::{Deserialize, Serialize};
 
 use crate::performance::Interval;
@@ -37,6 +38,9 @@ pub enum Target {
 pub(crate) enum Unit {
     Users,
     Agents,
+    /// Agents that each serve one user. The released JSON calls them agents.
+    #[serde(rename = "agents")]
+    AgentsOfUsers,
     #[serde(rename = "requests/s")]
     Rate,
 }
@@ -55,7 +59,7 @@ pub(crate) struct LoadAxis {
 impl Unit {
     /// Formats a load: `6 users`, `1.20 requests/s`. A count is rounded down.
     pub(crate) fn format(self, load: f64) -> String {
-        let noun = if self == Unit::Users { "user" } else { "agent" };
+        let noun = if self == Unit::Agents { "agent" } else { "user" };
         match self {
             Unit::Rate => {
                 let (unit_s, symbol) = rate_unit(load);
@@ -79,8 +83,8 @@ impl Unit {
     pub(crate) fn with_range(self, load: Interval, ends: [f64; 2]) -> Option<String> {
         let (factor, unit) = match self {
             Unit::Rate => (rate_unit(load.value).0, format!(" requests/{}", rate_unit(load.value).1)),
-            Unit::Users => (1.0, " users".to_owned()),
-            _ => (1.0, " agents".to_owned()),
+            Unit::Users | Unit::AgentsOfUsers => (1.0, " users".to_owned()),
+            Unit::Agents => (1.0, " agents".to_owned()),
         };
         let estimate = Estimate {
             mean: factor * load.value,
@@ -120,7 +124,11 @@ impl LoadAxis {
             let is_imported = scenario.recording.is_some() || report.is_some();
             let are_users =
                 matches!(arrivals, ArrivalPlan::Closed { clients_per_agent: 1, agents_per_client: 1, .. });
-            let unit = if is_imported && are_users { Unit::Users } else { Unit::Agents };
+            let unit = match (is_imported && are_users, Terms::of(scenario).has_users) {
+                (true, _) => Unit::Users,
+                (false, true) => Unit::AgentsOfUsers,
+                (false, false) => Unit::Agents,
+            };
             return Ok(LoadAxis { unit, today: agent_count.into(), agent_count, key: None });
         }
         let key = match arrivals {
@@ -151,7 +159,7 @@ impl LoadAxis {
             (Target::Scale(factor), Unit::Rate) => factor * self.today,
             // A count is rounded up, so that a small growth is never taken for none.
             (Target::Scale(factor), _) => (factor * self.today * (1.0 - 1e-12)).ceil(),
-            (Target::Users(count), Unit::Users | Unit::Agents) => count as f64,
+            (Target::Users(count), Unit::Users | Unit::Agents | Unit::AgentsOfUsers) => count as f64,
             (Target::Rate(hz), Unit::Rate) => hz,
             (Target::Users(_), Unit::Rate) => {
                 let message =

@@ -89,10 +89,7 @@ impl Wording {
 /// States the verdict, its reason, the bottleneck and the caveats.
 pub(crate) fn wording(survey: &Survey<'_>, answer: &Answer, evidence: &Evidence) -> Wording {
     let terms = &names::terms(survey);
-    let mut axis = survey.runner.axis.clone();
-    if terms.has_users && axis.unit == Unit::Agents {
-        axis.unit = Unit::Users;
-    }
+    let axis = survey.runner.axis.clone();
     let quotas = open_quotas(evidence.open_quotas).filter(|_| answer.verdict == Support::Supported);
     let condition = quotas.map(|quotas| format!(", if your provider allows {quotas}")).unwrap_or_default();
     let claim = Claim::OnTarget(answer.verdict, axis.with_scale(survey.target) + &condition);
