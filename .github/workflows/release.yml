@@ -57,14 +57,13 @@ jobs:
           archive: target/dist/coordination-ceiling-${{ matrix.target }}.tgz
           scenario: scenarios/hub_ceiling.toml
           base: ${{ github.sha }}
-      - name: Write the page of README's first command
+      - name: Write the page of index.html as one file
         if: matrix.target == 'x86_64-unknown-linux-gnu'
         run: |
           mkdir "$RUNNER_TEMP/ceiling"
           tar --extract --file target/dist/coordination-ceiling-x86_64-unknown-linux-gnu.tgz --directory "$RUNNER_TEMP/ceiling"
           ceiling=$(find "$RUNNER_TEMP/ceiling" -type f -name ceiling)
-          "$ceiling" run scenarios/coordination_ceiling.toml --out "$RUNNER_TEMP/first"
-          "$ceiling" report "$RUNNER_TEMP/first" --site site
+          "$ceiling" report --site site
       - uses: actions/upload-pages-artifact@v4
         if: matrix.target == 'x86_64-unknown-linux-gnu'
         with:

@@ -1,4 +1,4 @@
-/** Records the animation of a page as a GIF: `record PAGE.html OUT.gif RIGHT`, where RIGHT is the topology on the right. */
+/** Records the first screen of the page with the form as a GIF: `record PAGE.html OUT.gif`. */
 
 import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
@@ -9,17 +9,27 @@ import { PNG } from "pngjs";
 const FRAME_COUNT = 30;
 const FRAME_MS = 130;
 const LAST_FRAME_MS = 2500;
-const COLOR_COUNT = 15;
+const COLOR_COUNT = 63;
 
-/** Takes a picture of both sides of the animation at evenly spaced times. */
-async function frames(page: Page, right: string): Promise<PNG[]> {
-  await page.locator(".animation").scrollIntoViewIfNeeded();
-  await page.getByLabel("Right").selectOption({ label: right }, { timeout: 120_000 });
-  await page.locator('.stage[aria-busy="false"]').waitFor({ timeout: 120_000 });
+/** Makes the designs differ only in their processes, at a load between their ceilings. */
+async function fillForm(page: Page): Promise<void> {
+  const second = page.getByRole("group", { name: "Design 2" });
+  await second.getByLabel("Sharing").selectOption("none");
+  for (const [box, value] of [[second.getByLabel("Hub processes"), "8"], [page.getByRole("spinbutton", { name: "Users" }), "1000"]] as const) {
+    await box.fill(value);
+    await box.blur();
+  }
+  for (const part of ['.screen[data-stage="current"]', '.stage[aria-busy="false"]', '.curve[aria-busy="false"]']) {
+    await page.locator(part).waitFor({ timeout: 120_000 });
+  }
+}
+
+/** Takes a picture at evenly spaced times of the animation. */
+async function frames(page: Page): Promise<PNG[]> {
   const all: PNG[] = [];
   for (let frame = 1; frame <= FRAME_COUNT; frame += 1) {
     await page.getByRole("slider", { name: "Simulated time" }).fill(String(Math.round((1000 * frame) / FRAME_COUNT)));
-    all.push(PNG.sync.read(await page.locator(".sides").screenshot()));
+    all.push(PNG.sync.read(await page.screenshot({ style: ":focus-visible { outline: none }" })));
   }
   return all;
 }
@@ -41,13 +51,14 @@ function encoded(pictures: PNG[]): Uint8Array {
   return gif.bytes();
 }
 
-const [source = "", target = "", right = ""] = process.argv.slice(2);
+const [source = "", target = ""] = process.argv.slice(2);
 const quiet = ["gpu", "quic", "background-networking", "component-update", "sync"].map((what) => `--disable-${what}`);
 const browser = await chromium.launch({ executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium", args: quiet });
 try {
-  const page = await browser.newPage({ viewport: { width: 820, height: 560 }, reducedMotion: "reduce" });
+  const page = await browser.newPage({ viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" });
   await page.goto(pathToFileURL(source).href);
-  writeFileSync(target, encoded(await frames(page, right)));
+  await fillForm(page);
+  writeFileSync(target, encoded(await frames(page)));
 } finally {
   await browser.close();
 }

@@ -42,11 +42,12 @@ function verdictOfSearch(study: Study, row: Row, ofRuns: Line[]): Line {
 /** The answers of `find`, or else of `run`. Older results store no answer, so they get metric values without a verdict. */
 export function answers(study: Study, metrics: Metric[]): Line[] {
   const { manifest } = study.results;
-  const ofRuns = manifest.answer_lines ?? withOwners(storedLines(manifest), study.cells.map((cell) => cell.topology));
+  const ofRuns = manifest.tiles?.lines ?? manifest.answer_lines ?? withOwners(storedLines(manifest), study.cells.map((cell) => cell.topology));
   if (study.ceilings.length > 0) {
     // Only the runs state what the resources without a limit need.
     const needs = ofRuns.filter((line) => line.kind === "unlimited");
     const verdicts = study.ceilings.map((row) => verdictOfSearch(study, row, ofRuns));
+    if (manifest.tiles?.rows.length) return [...ofRuns, ...verdicts.map((line) => ({ ...line, text: `By \`find\`, ${line.text}` }))];
     return [...verdicts, ...needs.map((line) => ({ ...line, is_folded: false }))];
   }
   if (ofRuns.length > 0) return ofRuns;
@@ -63,13 +64,7 @@ export function isDetail(line: Line): boolean {
 /** Removes the note that ranks the topologies. An older simulator may rank them without a caveat that the command now gives. */
 export function withoutRanking(results: Results): Results {
   const { manifest } = results;
-  const lines = (manifest.answer_lines ?? storedLines(manifest)).filter((line) => !RANKINGS.has(line.kind ?? ""));
-  const kept = manifest.answer_lines ? { answer_lines: lines } : { answer: lines.map((line) => line.text).join("\n") };
-  return lines.length > 0 ? { ...results, manifest: { ...manifest, ...kept } } : results;
-}
-
-/** The first clause of the verdict on a topology. It is empty unless there is exactly one verdict. */
-export function briefAnswer(lines: Line[], topology: string): string {
-  const own = lines.filter((line) => line.topology === topology && line.headline !== undefined);
-  return own.length === 1 ? (own[0]?.headline ?? "") : "";
+  if (!manifest.tiles) return results;
+  const lines = manifest.tiles.lines.filter((line) => !RANKINGS.has(line.kind ?? ""));
+  return { ...results, manifest: { ...manifest, tiles: { ...manifest.tiles, lines } } };
 }

@@ -30,6 +30,10 @@ const NAMED: Record<string, string> = {
 /** The color of a line: the one that the resolved `scenario` names for `topology`, or else that of the line's index. */
 export function colorOf(scenario: string | undefined, topology: string, index: number): string {
   const name = scenario?.split(`[[topology]]\nname = ${JSON.stringify(topology)}\ncolor = "`)[1]?.split('"')[0];
+  return namedColor(name, index);
+}
+
+export function namedColor(name: string | undefined, index: number): string {
   return NAMED[name ?? ""] ?? color(index);
 }
 
@@ -82,6 +86,11 @@ export function intervals(name: string, of: string, data: number[][], isFlat: bo
       return { type: "group", children: [line({ x1, y1, x2, y2 }), ...caps] };
     },
   };
+}
+
+/** Frees the charts in an element that leaves the page. */
+export function disposeCharts(element: HTMLElement): void {
+  for (const canvas of element.querySelectorAll<HTMLElement>(".chart")) echarts.dispose(canvas);
 }
 
 export class Chart {

@@ -24,6 +24,30 @@ export interface Line {
   is_folded?: boolean;
 }
 
+export interface Tile {
+  label: string;
+  value: string;
+  remark: string;
+}
+
+/** The answer on one topology, as `crates/report/src/report/tiles.rs` describes it. */
+export interface TileRow {
+  topology: string;
+  load: string;
+  is_supported: boolean | null;
+  tiles: Tile[];
+  faults: Tile | null;
+  ceiling: [agents: number, throughputHz: number] | null;
+  bottleneck: { name: string; station: string; key: string | null } | null;
+}
+
+export interface Tiles {
+  noun: string;
+  rows: TileRow[];
+  unsettled: [topology: string, agents: number][];
+  lines: Line[];
+}
+
 export interface Manifest {
   version?: string;
   scenario?: string;
@@ -44,6 +68,8 @@ export interface Manifest {
   rate_unit?: string;
   /** The ceilings that `ceiling run` searched for. */
   ceilings?: { topology: string; ceiling: number | null; half_width: number | null }[];
+  /** Results up to 0.4.0 have none. */
+  tiles?: Tiles;
   [key: string]: unknown;
 }
 
@@ -72,6 +98,10 @@ export interface Contents {
   topologies: string[];
   /** For each topology, whether it has a hub. */
   has_hub: boolean[];
+  /** Whether any topology has a hub, a queue or a log. */
+  has_coordinator: boolean;
+  /** It is unset if each run detects its own. */
+  warm_up_s: number | null;
   /** The scenario with all defaults, as TOML. */
   resolved: string;
 }
@@ -82,7 +112,7 @@ export interface PageData {
   /** The latency components in display order, as pairs of metric name and label. */
   parts: [string, string][];
   results: Results[];
-  /** The scenario that a page without results opens. */
+  /** The scenario of a page with a form. It is empty on the page of a result. */
   scenario: string;
   /** Whether results come from `ceiling watch`. */
   watches: boolean;
@@ -90,28 +120,19 @@ export interface PageData {
   plan: PlanView | null;
 }
 
-export async function unpacked(id: "data" | "simulator"): Promise<ArrayBuffer> {
-  const text = document.getElementById(id)?.textContent?.trim() ?? "";
-  return gunzipped(id === "simulator" ? bytesOfBase85(text) : bytesOf(text));
+/** The data of a page that opens the example in its form. `example.js` defines it. */
+declare const CEILING_EXAMPLE: string | undefined;
+
+export async function pageData(): Promise<PageData> {
+  const packed = typeof CEILING_EXAMPLE === "string" ? CEILING_EXAMPLE : (document.getElementById("data")?.textContent ?? "");
+  return JSON.parse(await unpackedText(packed.trim())) as PageData;
 }
 
-/** Decodes what `crates/report/src/page/base85.rs` writes. */
-function bytesOfBase85(text: string): Uint8Array<ArrayBuffer> {
-  const padded = text.replaceAll("~", "<").padEnd(5 * Math.ceil(text.length / 5), "w");
-  const words = new DataView(new ArrayBuffer((padded.length / 5) * 4));
-  for (let at = 0; at < padded.length; at += 5) {
-    let value = 0;
-    for (let digit = at; digit < at + 5; digit += 1) value = 85 * value + padded.charCodeAt(digit) - 35;
-    words.setUint32((at / 5) * 4, value);
-  }
-  return new Uint8Array(words.buffer, 0, words.byteLength - (padded.length - text.length));
-}
-
-export function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
+function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 }
 
-export async function gunzipped(bytes: Uint8Array<ArrayBuffer>): Promise<ArrayBuffer> {
+async function gunzipped(bytes: Uint8Array<ArrayBuffer>): Promise<ArrayBuffer> {
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
   return new Response(stream).arrayBuffer();
 }

@@ -6,8 +6,8 @@ import { checkbox, choice, h, section, table } from "./dom";
 import { count, isFraction, rateFactor, formatValue } from "./notation";
 import { caveat, csvOf, type Study } from "./study";
 
-/** The default metrics, in order of preference. */
-const FIRST = ["task_latency_s_mean", "throughput_hz"];
+/** The metrics that the menu has until the user asks for more, in order of preference. */
+const FIRST = ["task_latency_s_mean", "throughput_hz", "task_latency_s_p99", "busiest_resource_ratio", "cost_per_request", "wrong_by_reuse_ratio"];
 
 /** The user's selections, which persist when new results arrive. */
 export interface View {
@@ -131,14 +131,22 @@ export function explore(study: Study, metrics: Metric[], view: View): HTMLElemen
       return box;
     }),
   );
-  const controls = h(
-    "div",
-    { class: "controls" },
-    choice("Metric", known.map((metric) => [metric.name, metric.words]), first.name, (name) => {
+  const menu = h("div");
+  const fillMenu = (hasAll: boolean) => {
+    const listed = known.filter((metric) => hasAll || metric === state.metric || names.includes(metric.name));
+    const onChosen = (name: string) => {
       state.metric = known.find((metric) => metric.name === name) ?? first;
       view.metric = name;
       draw();
-    }),
+    };
+    menu.replaceChildren(choice("Metric", listed.map((metric) => [metric.name, metric.words]), state.metric.name, onChosen));
+  };
+  fillMenu(false);
+  const controls = h(
+    "div",
+    { class: "controls" },
+    menu,
+    checkbox("More metrics", false, fillMenu),
     isOverSizes && checkbox("Logarithmic x axis", isWide, (is) => ((state.hasLogSizes = is), draw())),
     checkbox("Logarithmic y axis", view.hasLogValues, (is) => ((view.hasLogValues = is), draw())),
   );

@@ -1,9 +1,13 @@
 /** Unpacks and starts the page's script, which is less than half as large when it is compressed. */
 
 import packed from "../node_modules/.build/bundle.js.gz";
-import { bytesOf, gunzipped } from "./data";
+import { unpackedText } from "./data";
 
-const script = document.createElement("script");
-script.type = "module";
-script.textContent = new TextDecoder().decode(await gunzipped(bytesOf(packed)));
-document.body.append(script);
+document.getElementById("page")?.replaceChildren();
+// A `file:` address loads no modules, so this script is none, and cannot await.
+void unpackedText(packed).then((text) => {
+  const script = document.createElement("script");
+  script.type = "module";
+  script.textContent = text;
+  document.body.append(script);
+});

@@ -1,18 +1,21 @@
-/** The entry point of the page, which shows the answer, the supporting charts and the scenario editor. */
+/** The entry point of the page, which has the first screen, the scenario file and the supporting charts. */
 
 import { Agreement, type Subject } from "./agreement/agreement";
 import { checkResults, contradicts } from "./agreement/evidence";
-import { Animation } from "./animation/section";
-import { answers, briefAnswer, isDetail } from "./answer";
+import { answers } from "./answer";
 import { ceilings, isOfKnob } from "./ceilings";
+import { disposeCharts } from "./chart";
 import { cost } from "./cost";
-import { type Line, type PageData, type Results, unpacked, unpackedText } from "./data";
-import { button, choice, h, saveAs, section, sentence } from "./dom";
+import { type Contents, pageData, type PageData, type Results } from "./data";
+import { button, choice, h, saveAs, section } from "./dom";
+import { Editor } from "./editor";
 import { explore, type View } from "./explore";
 import { searchedLatency, timeline, utilization } from "./history";
-import { Live } from "./live";
+import { type Listener, Live, type Progress } from "./live";
 import { quoted, withRateUnit } from "./notation";
 import { showPlan } from "./plan/page";
+import { Screen } from "./screen/screen";
+import { type State, stateOf } from "./state";
 import { Study } from "./study";
 import type { Slice } from "./sweep";
 import { timeParts } from "./time";
@@ -21,7 +24,7 @@ import { verdicts } from "./verdicts";
 /** The interval at which the page polls `ceiling watch`. */
 const POLL_INTERVAL_MS = 500;
 
-const PLAYGROUND_TITLE = "How many agents can this architecture support?";
+const DAMAGED_LINK = "The scenario in this link is cut off or damaged, so the page shows its own.";
 
 const REMEDY = "The sliders, the editor and the animation are therefore off. Use the command to try other values.";
 
@@ -34,11 +37,11 @@ function recovery({ recovery_figure: svg }: Results): HTMLElement | undefined {
 }
 
 /** The overview chart, in its narrow form on a phone. It is embedded as an image, so the SVG cannot run scripts. */
-function figure({ figure: svg, narrow_figure: narrow }: Results): HTMLElement[] {
-  if (!svg) return [];
+function figure({ figure: svg, narrow_figure: narrow }: Results): HTMLElement | undefined {
+  if (!svg) return undefined;
   const alt = "Completed work by number of agents, with the ceiling of each topology, and below it latency and CPU";
   const sources = narrow ? [h("source", { media: "(max-width: 44rem)", srcset: address(narrow) })] : [];
-  return [h("picture", {}, ...sources, h("img", { class: "figure", alt, src: address(svg) }))];
+  return h("picture", {}, ...sources, h("img", { class: "figure", alt, src: address(svg) }));
 }
 
 /** The text for the editor: the user's own file, if the page has it. */
@@ -52,12 +55,12 @@ function overrides({ manifest }: Results): HTMLElement[] {
   return flags ? [h("p", { class: "note" }, `These results use overrides: ${flags.join(" ")}`)] : [];
 }
 
-class Page {
+class Page implements Listener {
   private readonly agreement: Agreement;
-  private readonly animation: Animation;
-  private readonly head = h("header");
-  private readonly watched = h("div", { hidden: true });
-  private readonly shown = h("div");
+  private readonly screen: Screen;
+  private readonly editor: Editor;
+  private readonly backButton: HTMLElement;
+  private readonly shown = h("div", { class: "further" });
   private readonly live: Live;
   private readonly subjects = new WeakMap<Results, Subject>();
   private readonly view: View = { hidden: new Set(), hasLogValues: false };
@@ -68,40 +71,57 @@ class Page {
   /** The latest results of the command, with which those of the simulator must agree. */
   private reference: Results | undefined;
   private showsReference = false;
+  private turn = 0;
 
   constructor(private readonly data: PageData, root: HTMLElement) {
     this.agreement = new Agreement(data.version, (isOn) => this.switchSimulator(isOn));
-    this.animation = new Animation(this.agreement);
-    this.live = new Live(this.agreement, (results, command) => this.showSimulated(results, command));
-    this.watched.append(this.animation.element);
-    root.append(this.head, this.agreement.element, this.watched, this.live.tuning, this.shown, this.live.element);
+    this.live = new Live(this.agreement, this);
+    this.editor = new Editor(this.live);
+    this.backButton = button(data.scenario ? "Reset" : "Back to the stored results", () => this.openStored(this.stored), { hidden: true });
+    this.screen = new Screen(this.agreement, this.live, data.scenario !== "" && !data.watches, () => this.editor.focus(), this.backButton);
+    root.classList.add("wide");
+    root.append(this.screen.element, h("div", { class: "rest" }, this.editor.element, this.shown));
   }
 
   async begin(): Promise<void> {
     addEventListener("hashchange", () => location.reload());
-    const packed = /^#scenario=([\w-]+)$/.exec(location.hash)?.[1];
-    const linked = packed && (await unpackedText(packed).catch(() => undefined));
+    const linked = await stateOf(location.hash).catch(() => null);
     const [first] = this.data.results;
     this.compareWith(first);
     if (linked) {
-      await this.tryOut(linked, "Running the linked scenario …");
+      void this.live.change(linked);
     } else if (first) {
-      this.show(first, "", false);
-      await this.load(textOf(first));
+      this.openStored(0);
     } else if (this.data.watches) {
-      this.title(PLAYGROUND_TITLE, [{ text: "Running an example …" }]);
-      await this.load(this.data.scenario);
+      this.load(this.data.scenario);
     } else {
-      await this.tryOut(this.data.scenario, "Running an example …");
+      void this.live.change({ text: this.data.scenario });
     }
+    if (linked === null) this.screen.showError(DAMAGED_LINK);
     if (this.data.watches) await this.watch();
   }
 
-  private async tryOut(text: string, status: string): Promise<void> {
-    this.title(PLAYGROUND_TITLE, [{ text: status }]);
-    await this.load(text);
-    await this.live.tryOut();
-    if (this.live.hasErrors && !this.shown.hasChildNodes()) this.title(PLAYGROUND_TITLE, [{ text: "The scenario did not run: see the errors below." }]);
+  onState(state: State): void {
+    this.screen.showState(state);
+    this.editor.show(state);
+  }
+
+  onChecked(state: State, contents: Contents): void {
+    this.screen.showChecked(state, contents);
+  }
+
+  onProgress(progress: Progress): void {
+    this.screen.showProgress(progress);
+    this.editor.errors.hidden = progress.stage !== "failed";
+    this.editor.errors.textContent = progress.text ?? "";
+    if (progress.stage === "current") return;
+    this.showsReference = false;
+    this.backButton.hidden = this.data.results.length === 0;
+  }
+
+  onResults(results: Results): void {
+    if (this.reference && contradicts(results, this.reference)) this.agreement.contradict();
+    else this.show(results, true);
   }
 
   private compareWith(results: Results | undefined): void {
@@ -121,100 +141,84 @@ class Page {
   }
 
   private switchSimulator(isOn: boolean): void {
-    this.live.element.hidden = this.live.tuning.hidden = !isOn;
-    this.animation.setOn(isOn);
+    this.editor.element.hidden = !isOn;
+    this.screen.setSimulatorOn(isOn);
     if (isOn || !this.reference || this.showsReference) return;
-    this.show(this.reference, "", false);
+    this.live.stop();
+    this.onProgress({ stage: "current" });
+    this.show(this.reference, false);
     this.agreement.element.scrollIntoView({ block: "center" });
   }
 
-  private showSimulated(results: Results, command: string): void {
-    if (!this.reference || !contradicts(results, this.reference)) return this.show(results, command, true);
-    this.showsReference = false;
-    this.agreement.contradict();
-  }
-
-  private async load(text: string): Promise<void> {
+  private load(text: string): void {
     this.scenario = text;
-    await this.live.load(text);
-  }
-
-  /** Shows the question and its answer. The notes that the command leaves to `--verbose` stay folded. */
-  private title(question: string, lines: Line[], ...further: HTMLElement[]): void {
-    document.title = question;
-    const selects = () => [...this.head.querySelectorAll("select")];
-    const focused = selects().findIndex((select) => select === document.activeElement);
-    const paragraph = (line: Line) => h("p", { class: isDetail(line) ? "answer detail" : "answer" }, ...sentence(line.text));
-    const notes = lines.filter((line) => line.is_folded);
-    const folded = notes.length > 0 ? [h("details", {}, h("summary", {}, "More notes"), ...notes.map(paragraph))] : [];
-    const banner = h("div", { class: "banner" }, ...lines.filter((line) => !line.is_folded).map(paragraph), ...folded);
-    this.head.replaceChildren(h("h1", {}, question), ...further, banner);
-    selects()[focused]?.focus();
+    void this.live.open(text);
   }
 
   /** Shows results, which are stored in the file, simulated in the page, or sent by `ceiling watch`. */
-  private show(results: Results, command: string, isLive: boolean): void {
+  private show(results: Results, isLive: boolean): void {
     if (!isLive) this.compareWith(results);
     this.showsReference = !isLive;
+    if (!isLive) this.backButton.hidden = true;
     const study = new Study(results, this.slice);
     const { parts } = this.data;
     const metrics = withRateUnit(this.data.metrics, results.manifest.rate_unit);
-    const sweep = study.sweep.controls(() => this.show(results, command, isLive));
+    const sweep = study.sweep.controls(() => this.show(results, isLive));
     const opening = [...this.choices(results, isLive), ...overrides(results), ...sweep];
-    const lines = answers(study, metrics);
-    this.title(results.question || results.name, lines, ...opening);
-    this.live.setAnswer(lines.filter((line) => !line.is_folded).map((line) => line.text));
-    this.animate(results, lines);
+    this.screen.showResults(study, answers(study, metrics), opening);
     const hasRuns = study.cells.length > 0;
-    const found = [
-      ...figure(results),
-      recovery(results),
-      verdicts(study, metrics),
-      ceilings(study),
-      hasRuns ? explore(study, metrics, this.view) : searchedLatency(study),
-      hasRuns ? timeParts(study, parts) : undefined,
-      cost(study),
-      utilization(study),
-      timeline(study),
-      this.origin(study, command),
-    ];
-    this.shown.replaceChildren(...found.filter((part) => part !== undefined));
+    void this.showFurther([
+      () => figure(results),
+      () => recovery(results),
+      () => verdicts(study, metrics),
+      () => ceilings(study),
+      () => (hasRuns ? explore(study, metrics, this.view) : searchedLatency(study)),
+      () => (hasRuns ? timeParts(study, parts) : undefined),
+      () => cost(study),
+      () => utilization(study),
+      () => timeline(study),
+      () => (isLive || this.data.scenario ? undefined : this.origin(study)),
+    ]);
   }
 
-  /** A selector if there are several stored results, or a button that returns to them after a live run. */
+  /** Draws one part at a time, so that the controls respond meanwhile. */
+  private async showFurther(parts: (() => HTMLElement | undefined)[]): Promise<void> {
+    const turn = ++this.turn;
+    const drawn: HTMLElement[] = [];
+    this.shown.setAttribute("aria-busy", "true");
+    for (const draw of parts) {
+      await new Promise((resolve) => setTimeout(resolve));
+      if (turn !== this.turn) return drawn.forEach(disposeCharts);
+      drawn.push(...[draw() ?? []].flat());
+    }
+    disposeCharts(this.shown);
+    this.shown.replaceChildren(...drawn);
+    this.shown.setAttribute("aria-busy", "false");
+  }
+
+  private openStored(index: number): void {
+    const chosen = this.data.results[index];
+    if (!chosen) return;
+    if (index !== this.stored) this.slice = { held: new Map() };
+    this.stored = index;
+    this.show(chosen, false);
+    this.load(textOf(chosen));
+  }
+
+  /** A selector if there are several stored results. */
   private choices(results: Results, isLive: boolean): HTMLElement[] {
     const stored = this.data.results;
-    const open = (index: number) => {
-      const chosen = stored[index];
-      if (!chosen) return;
-      if (index !== this.stored) this.slice = { held: new Map() };
-      this.stored = index;
-      this.show(chosen, "", false);
-      void this.load(textOf(chosen));
-    };
-    if (isLive) {
-      const back = stored.length > 0 && !this.data.watches;
-      const note = h("p", { class: "note" }, "These results were simulated in your browser. ");
-      if (back) note.append(button("Back to the stored results", () => open(this.stored)));
-      return [note];
-    }
+    if (isLive) return this.data.scenario && !this.data.watches ? [] : [h("p", { class: "note" }, "These results were simulated in your browser.")];
     if (stored.length < 2) return [];
     const names = stored.map((one, index): [string, string] => {
       const isSearch = one.tables["ceilings.csv"] !== undefined;
       return [String(index), isSearch ? `${one.name}: ceilings` : one.name];
     });
-    return [choice("Results", names, String(stored.indexOf(results)), (index) => open(Number(index)))];
-  }
-
-  /** Shows the animation, unless the scenario reads a file. */
-  private animate({ manifest }: Results, lines: Line[]): void {
-    const text = manifest.resolved_scenario ?? "";
-    this.watched.hidden = !text || Boolean(manifest.trace) || /^file = /m.test(text);
-    if (!this.watched.hidden) this.animation.load(text, (topology) => briefAnswer(lines, topology));
+    return [choice("Results", names, String(stored.indexOf(results)), (index) => this.openStored(Number(index)))];
   }
 
   /** The inputs of the results, and the command that reproduces them. */
-  private origin({ results, ceilings: found }: Study, command: string): HTMLElement {
+  private origin({ results, ceilings: found }: Study): HTMLElement {
     const { resolved_scenario: scenario = "", ...manifest } = results.manifest;
     const searched = found[0]?.["searched"] ?? "agents";
     const over = searched === "agents" ? "" : ` --over ${searched}`;
@@ -223,7 +227,7 @@ class Page {
     const argument = /^[\w.-]+$/.test(file) ? file : quoted(file);
     const commands = { "summary.csv": `run ${argument}`, "ceilings.csv": `find ${argument}${find}` };
     const known = Object.entries(commands).filter(([table]) => table in results.tables);
-    const again = command ? [command] : known.map(([, args]) => `ceiling ${args}`);
+    const again = known.map(([, args]) => `ceiling ${args}`);
     return section(
       "Reproduce these results",
       h("p", {}, "Save the scenario, then run: ", ...again.flatMap((line) => [h("code", {}, line), " "])),
@@ -237,7 +241,7 @@ class Page {
   private async watch(): Promise<void> {
     let version = -1;
     const note = h("p", { class: "note printed", role: "status" });
-    this.head.before(note);
+    this.screen.element.before(note);
     for (;;) {
       const answer = await fetch(`results?after=${version}`).catch(() => undefined);
       if (!answer?.ok) {
@@ -248,17 +252,17 @@ class Page {
       if (update.version !== version) {
         version = update.version;
         note.textContent = update.status ?? "";
-        if (update.results) this.show(update.results, "", false);
-        if (typeof update.text === "string" && update.text !== this.scenario) void this.load(update.text);
+        if (update.results) this.show(update.results, false);
+        const text = update.text ?? this.scenario;
+        if (update.results || text !== this.scenario) this.load(text);
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
   }
 }
 
-const packed = await unpacked("data");
 const root = document.getElementById("page");
-const data = JSON.parse(new TextDecoder().decode(packed)) as PageData;
+const data = await pageData();
 root?.after(h("footer", {}, `Coordination Ceiling ${data.version}`));
 if (root && data.plan) showPlan(root, data.plan, data.version);
 else if (root) await new Page(data, root).begin();

@@ -5,6 +5,8 @@ import { slider, steps } from "./slider";
 /** A parameter, as `crates/report/src/page/sliders.rs` writes it. */
 export interface Parameter {
   path: string;
+  /** The path in the spelling of the manual. */
+  key: string;
   /** The path, with the user's names in place of indices. */
   label: string;
   text: string;
@@ -84,17 +86,24 @@ function labelOf({ label, topology, action }: Parameter): string {
   return remarks.length > 0 ? `${name} (${remarks.join(", ")})` : name;
 }
 
-/** `onChange` gets the override, or nothing at the written value. Returns nothing if the value is not a quantity. */
-export function parameterSlider(parameter: Parameter, onChange: (assignment: string | undefined) => void): HTMLElement | undefined {
+/**
+ * The slider starts at its override in `set`. `onChange` gets the new one, or nothing at the written value.
+ * Returns nothing if the value is not a quantity.
+ */
+export function parameterSlider(parameter: Parameter, set: string[], onChange: (assignment: string | undefined) => void): HTMLElement | undefined {
   const [, number, unit = ""] = /^\s*([\d.]+(?:e[+-]?\d+)?)\s*(.*)$/i.exec(parameter.text) ?? [];
   const value = Number(number);
   if (!(value > 0)) return undefined;
   const isWhole = (unit === "" || unit === "B") && Number.isInteger(value);
-  const isFraction = (unit === "%" && value <= 100) || (unit === "" && value < 1);
+  const isFraction = (unit === "%" && value <= 100) || (unit === "" && value < 1 && !parameter.key.endsWith("cores"));
   const min = /^hosts\.(cores|count)$/.test(parameter.path) ? 1 : value / RANGE_FACTOR;
   const max = Math.min(value * RANGE_FACTOR, isFraction ? (unit === "%" ? 100 : 1) : Infinity);
   const values = steps(min, max, isWhole, value);
   const text = (one: number) => (one === value ? parameter.text : `${one} ${unit}`.trim());
-  const settings = { label: labelOf(parameter), title: parameter.path, values, value, text };
-  return slider(settings, (one) => onChange(one === value ? undefined : `${parameter.path}=${text(one)}`));
+  const assignment = (one: number) => `${parameter.path}=${text(one)}`;
+  const start = values.find((one) => set.includes(assignment(one))) ?? value;
+  const settings = { label: labelOf(parameter), title: parameter.key, values, value: start, text };
+  const element = slider(settings, (one) => onChange(one === value ? undefined : assignment(one)));
+  element.dataset["key"] = parameter.key;
+  return element;
 }

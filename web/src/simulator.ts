@@ -1,8 +1,12 @@
 /** Runs the simulator in a Web Worker, so that the page stays responsive. */
 
-import { unpacked } from "./data";
+import { code as compiledCode } from "./code";
 
-type Answer = Record<string, unknown> & { mistakes?: string };
+export type Answer = Record<string, unknown> & {
+  mistakes?: string;
+  /** Whether the simulator has run out of memory, or failed otherwise. */
+  has_crashed?: boolean;
+};
 
 /** The body of the worker. It is serialized, so it must not refer to anything outside itself. */
 function work(): void {
@@ -12,11 +16,11 @@ function work(): void {
     answer(question: number, length: number): number;
   }
   let exports: Exports | undefined;
-  onmessage = async (event: MessageEvent<{ code?: ArrayBuffer; question: string }>) => {
+  onmessage = async (event: MessageEvent<{ code?: WebAssembly.Module; question: string }>) => {
     const { code, question } = event.data;
     try {
       if (code) {
-        const { instance } = await WebAssembly.instantiate(code, {});
+        const instance = await WebAssembly.instantiate(code, {});
         exports = instance.exports as unknown as Exports;
       }
       if (!exports) throw new Error("the simulator is not loaded");
@@ -28,7 +32,7 @@ function work(): void {
       const text = new TextDecoder().decode(new Uint8Array(exports.memory.buffer, answer + 4, length));
       postMessage(text);
     } catch (error) {
-      postMessage(JSON.stringify({ mistakes: `the simulator crashed: ${error}` }));
+      postMessage(JSON.stringify({ mistakes: `the simulator crashed: ${error}`, has_crashed: true }));
     }
   };
 }
@@ -38,9 +42,6 @@ export const STOPPED = "stopped";
 
 /** The error that the simulator reports if a scenario reads a file. */
 export const NO_FILES = "operation not supported on this platform";
-
-/** The WebAssembly code, which all workers share. */
-let unpackedCode: Promise<ArrayBuffer> | undefined;
 
 export class Simulator {
   private worker: Worker | undefined;
@@ -71,10 +72,10 @@ export class Simulator {
   }
 
   private async answer(question: Record<string, unknown>): Promise<Answer> {
-    let code: ArrayBuffer | undefined;
+    let code: WebAssembly.Module | undefined;
     if (!this.worker) {
       const asked = this.stopCount;
-      code = (await (unpackedCode ??= unpacked("simulator"))).slice(0);
+      code = await compiledCode();
       if (asked !== this.stopCount) return { mistakes: STOPPED };
       const address = URL.createObjectURL(new Blob([`(${work})()`], { type: "text/javascript" }));
       this.worker = new Worker(address);
@@ -84,8 +85,8 @@ export class Simulator {
     return new Promise((resolve) => {
       this.stopped = () => resolve({ mistakes: STOPPED });
       worker.onmessage = (event: MessageEvent<string>) => resolve(JSON.parse(event.data) as Answer);
-      worker.onerror = (event) => resolve({ mistakes: `the simulator crashed: ${event.message}` });
-      worker.postMessage({ code, question: JSON.stringify(question) }, code ? [code] : []);
+      worker.onerror = (event) => resolve({ mistakes: `the simulator crashed: ${event.message}`, has_crashed: true });
+      worker.postMessage({ code, question: JSON.stringify(question) });
     });
   }
 }

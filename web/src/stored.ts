@@ -39,9 +39,3 @@ export function withOwners(lines: Line[], topologies: string[]): Line[] {
     return { ...line, topology, headline, is_support: headline.startsWith("supports") };
   });
 }
-
-/** The first sentence of a plan's answer, and the others. */
-export function storedPlanAnswer(answer: string): { heading: string; reason: string } {
-  const [, heading = answer, reason = ""] = /^(.*?\.) (.*)$/.exec(answer) ?? [];
-  return { heading, reason };
-}

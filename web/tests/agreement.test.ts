@@ -8,7 +8,7 @@ import { gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import type { PageData, Results } from "../src/data";
 import { blank, violations } from "./browser";
-import { ceiling, directory, edited, failingPlan, page, PROGRAM, read, withData, withOwnSimulator, write } from "./program";
+import { ceiling, directory, edited, failingPlan, formPage, page, PROGRAM, read, withData, withOwnSimulator, write } from "./program";
 
 const SCENARIO = `name = "small"
 agents = [5, 40]
@@ -141,12 +141,12 @@ test("each of several results has its own decision", async () => {
 });
 
 test("a page without results says that its simulator is older, also next to an error", async () => {
-  page("alone.html");
+  formPage("alone.html", SCENARIO);
   const address = changed("alone.html", (data) => Object.assign(data, { version: LATER, scenario: `later_key = 1\n${SCENARIO}` }));
   const shown = await decided(address, "unrelated");
   assert.match(await shown.locator(".agreement").innerText(), /is older than the command that wrote it/);
   await shown.getByText("The scenario did not run").waitFor(WAIT);
-  assert.match(await shown.locator(".errors").innerText(), /later_key[^]*older than the command, which may accept/);
+  assert.match(await shown.getByRole("alert").innerText(), /later_key[^]*older than the command, which may accept/);
 });
 
 test("a plan keeps its sliders only if the simulator repeats it", async () => {
@@ -184,15 +184,4 @@ test("`watch` decides again after each save", async (context) => {
   await assertSliderWorks(shown);
   await shown.unrouteAll({ behavior: "ignoreErrors" });
   await shown.close();
-});
-
-test("the committed simulator, however old, works with the page's scripts", async () => {
-  ceiling("report", "--out", "committed.html");
-  const address = changed("committed.html", (data) => Object.assign(data, { version: LATER, scenario: SCENARIO }));
-  const alone = await decided(address, "unrelated");
-  assert.match(await alone.locator(".agreement").innerText(), /is older/);
-  await alone.getByText(/^done in/).first().waitFor(WAIT);
-  await alone.locator(".animation").scrollIntoViewIfNeeded();
-  await alone.locator(".side .completed strong").waitFor(WAIT);
-  assert.ok((await alone.locator(".sliders input").count()) > 0);
 });

@@ -5,7 +5,7 @@ import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
-import { opened, violations } from "./browser";
+import { answered, assertIsOneScreen, numberIn, opened, violations } from "./browser";
 import { ceiling, directory, edited, failingPlan, page, read, ROOT, withOwnSimulator, write } from "./program";
 
 const results = (name: string) => join(ROOT, "results", name);
@@ -32,12 +32,21 @@ async function counts(shown: Page, of: "queue" | "completed"): Promise<number[]>
 
 /** The page of the headline scenario, from its cheapest runs. */
 function headline(): string {
-  const small = ["--agents", "10,100,400", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
-  ceiling("run", join(ROOT, "scenarios/examples/one_process.toml"), ...small, "--out", "headline");
+  const few = ["--agents", "10,100,400", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
+  ceiling("run", join(ROOT, "scenarios/examples/one_process.toml"), ...few, "--out", "headline");
   return page("headline.html", "headline");
 }
 
 const address = page("hub.html", results("hub_ceiling"), results("hub_ceiling_ceilings"));
+
+const SMALL = `agents = [10, 100]
+replicates = 2
+duration = "5 min"
+workload.result.cpu = "200 ms"
+topology = [{ name = "hub", coordination.hub.cores = 1 }]
+`;
+ceiling("run", write("small.toml", SMALL), "--out", "small");
+const small = page("small.html", "small");
 
 const recording = join(ROOT, "tests/data/recordings/langgraph_openinference_6users.jsonl.gz");
 const prices = "workload.prices={input_per_million=0.15,output_per_million=0.6}";
@@ -75,7 +84,7 @@ test("the sliders of a plan simulate the imported system", async () => {
 test("all charts are drawn, and the answer comes first", async () => {
   const shown = await opened(address);
   assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
-  const charts = shown.locator(".chart");
+  const charts = shown.locator(".further .chart");
   assert.equal(await charts.count(), existsSync(join(results("hub_ceiling"), "timeline.csv")) ? 4 : 3);
   for (const chart of await charts.all()) {
     assert.ok((await chart.locator("svg path").count()) > 5, await chart.getAttribute("aria-label") ?? "");
@@ -93,20 +102,20 @@ topology = [{ name = "hub", coordination.hub = {} }, { name = "peer", coordinati
   assert.ok((await figure.evaluate((image: HTMLImageElement) => image.naturalWidth)) > 0);
   assert.ok(((await figure.boundingBox())?.y ?? 0) > ((await shown.locator(".sliders").boundingBox())?.y ?? Infinity));
   assert.match(await shown.getByLabel("Scenario", { exact: true }).inputValue(), /send = "1 ms"/);
-  assert.match((await shown.locator("header .note").textContent()) ?? "", /--set '?agent.send=1ms/);
+  assert.match((await shown.locator(".choices .note").textContent()) ?? "", /--set '?agent.send=1ms/);
   await shown.getByLabel("Quantity").selectOption("in_progress_count");
   assert.equal(await shown.getByRole("img", { name: /^tasks in progress against simulated time/ }).count(), 1);
 });
 
-test("the starter's page opens with the animation and the sliders, and its editor has the user's file", async () => {
+test("the starter's page has one screen with sliders for its limits, and its editor has the user's file", async () => {
   ceiling("init", "mine.toml");
   ceiling("run", "mine.toml", "--out", "mine");
   for (const one of [edited("mine/report.html", withOwnSimulator), page("mine.html", "mine")]) {
     const shown = await opened(one);
     assert.equal(await shown.getByLabel("Scenario", { exact: true }).inputValue(), read("mine.toml"));
-    const tops = await Promise.all([".banner", ".animation", ".sliders", ".figure"].map(async (part) => (await shown.locator(part).boundingBox())?.y ?? NaN));
-    assert.deepEqual(tops, [...tops].sort((above, below) => above - below));
-    assert.ok((tops[1] ?? NaN) < 500, String(tops));
+    await assertIsOneScreen(shown);
+    assert.equal(await shown.getByRole("slider", { name: /^database cores/ }).count(), 2);
+    assert.deepEqual(await shown.locator(".lifts span").allTextContents(), ["hub cores", "hub cores (hub with routing)"]);
   }
   const onPhone = (await opened(page("mine.html", "mine"), { width: 390 })).locator(".figure");
   const scale = await onPhone.evaluate((image: HTMLImageElement) => image.width / image.naturalWidth);
@@ -115,32 +124,39 @@ test("the starter's page opens with the animation and the sliders, and its edito
 
 test("a topology can be hidden, and another metric can be selected", async () => {
   const shown = await opened(address);
-  const chart = shown.locator(".chart").nth(1);
+  const chart = shown.locator(".further .chart").nth(1);
   const drawn = () => chart.locator('svg path[stroke="#D94A0B"]').count();
   assert.ok((await drawn()) > 0);
   await shown.getByLabel("hub", { exact: true }).uncheck();
-  await shown.waitForFunction(() => !document.querySelectorAll('.chart')[1]?.querySelector('path[stroke="#D94A0B"]'));
+  await shown.waitForFunction(() => !document.querySelectorAll('.further .chart')[1]?.querySelector('path[stroke="#D94A0B"]'));
+  assert.ok((await shown.getByLabel("Metric", { exact: true }).locator("option").count()) <= 7);
+  await shown.getByLabel("More metrics").check();
   await shown.getByLabel("Metric", { exact: true }).selectOption("hub_cpu_ratio");
   assert.match((await chart.getAttribute("aria-label")) ?? "", /^hub CPU against/);
 });
 
 test("a slider reruns the scenario, and the stored results can be restored", async () => {
-  const shown = await opened(address);
+  const shown = await opened(small);
+  const stored = await answered(shown);
   await shown.locator(".sliders input").first().focus();
   await shown.keyboard.press("PageUp");
   await shown.getByText("These results were simulated in your browser.").waitFor({ timeout: 120_000 });
-  assert.match((await shown.getByRole("region", { name: "Reproduce these results" }).locator("code").first().textContent()) ?? "", /^ceiling run .* --set '/);
+  assert.match((await shown.locator(".command").textContent()) ?? "", /^ceiling run .* --set '/);
+  const changed = await answered(shown);
+  assert.notDeepEqual(changed, stored);
+  assert.deepEqual(await answered(await opened(shown.url())), changed);
   await shown.getByRole("button", { name: "Back to the stored results" }).click();
-  assert.match((await shown.locator(".answer").first().textContent()) ?? "", /^hub: supports 200/);
+  assert.deepEqual(await answered(shown), stored);
 });
 
 test("a sweep is drawn against any of its dimensions", async () => {
-  const small = ["--agents", "10,20", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
-  ceiling("run", join(ROOT, "scenarios/examples/poisoned_outcomes.toml"), ...small, "--out", "sweep");
+  const few = ["--agents", "10,20", "--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
+  ceiling("run", join(ROOT, "scenarios/examples/poisoned_outcomes.toml"), ...few, "--out", "sweep");
   const shown = await opened(page("sweep.html", "sweep"));
-  const drawn = async () => (await shown.locator(".chart").first().getAttribute("aria-label")) ?? "";
+  const drawn = async () => (await shown.locator('.further[aria-busy="false"] .chart').first().getAttribute("aria-label")) ?? "";
   assert.match(await drawn(), /against knowledge.misleading.share/);
   await shown.getByLabel("knowledge.aggregate", { exact: true }).selectOption("reputation");
+  await drawn();
   assert.equal(await shown.locator(".topologies input").count(), 2);
   await shown.getByLabel("X axis", { exact: true }).selectOption("agents");
   assert.match(await drawn(), /against agents/);
@@ -174,34 +190,22 @@ test("the hub's queue is empty below the ceiling and grows above it, while the p
   await shown.getByText("waiting for the store").waitFor({ timeout: 120_000 });
 });
 
-test("with reduced motion, the page without results shows the end of the animation until it is played", async () => {
-  const shown = await opened(page("alone.html"), { width: 390 });
-  await shown.getByText(/^done in/).first().waitFor({ timeout: 120_000 });
-  await animate(shown);
-  assert.ok(((await counts(shown, "queue"))[0] ?? 0) > 500);
-  assert.match((await shown.locator(".supports").first().textContent()) ?? "", /^supports (about )?\d+/);
-  assert.equal(await shown.getByRole("slider", { name: "Simulated time" }).inputValue(), "1000");
-  await shown.getByRole("button", { name: "Play" }).click();
-  await shown.getByRole("button", { name: "Pause" }).waitFor();
-});
-
-test("on a phone, the answer stays in view and follows the work for each result", async () => {
-  const shown = await opened(page("alone.html"), { width: 390 });
-  const done = () => shown.locator(".pinned").getByText(/^done in/).waitFor({ timeout: 120_000 });
-  const hub = async () => Number(/hub: supports (?:about )?(\d+)/.exec(await answerInView(shown))?.[1]);
-  await done();
-  await shown.locator(".sliders input").last().scrollIntoViewIfNeeded();
-  const before = await hub();
+test("on a phone, the ceiling stays in view and follows the work for each result", async () => {
+  const shown = await opened(small, { width: 390 });
+  const brief = shown.locator(".brief");
+  const before = numberIn(await brief.innerText());
   await shown.getByRole("slider", { name: "CPU time per result" }).press("End");
-  await done();
-  assert.ok((await hub()) < before / 5, `${before}, ${await hub()}`);
+  await answered(shown);
+  await shown.locator(".curve").scrollIntoViewIfNeeded();
+  assert.ok(numberIn(await brief.innerText()) < before / 5, await brief.innerText());
+  assert.ok(((await brief.boundingBox())?.y ?? -1) >= 0);
 });
 
 test("nothing overflows, and no accessibility rule is violated", async () => {
   const brief = ["--replicates", "2", "--set", "expect=[]", "--set", "claim=[]"];
   ceiling("run", join(ROOT, "scenarios/examples/polling_rate.toml"), ...brief, "--out", "polling");
   ceiling("run", join(ROOT, "scenarios/every_topology.toml"), ...brief, "--agents", "10,30,100", "--out", "every");
-  const pages = [plan, address, page("all.html", "every", "polling"), page("alone.html")];
+  const pages = [plan, address, page("all.html", "every", "polling")];
   for (const one of pages) {
     for (const settings of [{ width: 390 }, { width: 1400, colorScheme: "dark" as const }]) {
       const shown = await opened(one, settings);

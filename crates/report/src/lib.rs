@@ -23,7 +23,6 @@ pub mod internal {
     pub use crate::report::junit::{Case, CaseOutcome, Suite, report as junit_report};
     pub use crate::report::manifest::{differ_only_in_checks, file_hashes, with_keys_of, with_version};
     pub use crate::report::markdown_text::escaped as escaped_markdown;
-    #[cfg(feature = "files")]
     pub use crate::report::overview::overview;
     #[cfg(feature = "charts")]
     pub use crate::report::pictures::rendered;

@@ -108,7 +108,7 @@ pub(crate) fn ranged_presets(
     let verb = if follows_keys { "also follows" } else { "follows" };
     match is_per_call {
         true => format!(
-            "The range {verb} from {time} for each model call. Your own `result.cpu` would be that of a whole step."
+            "The range {verb} from {time} for each model call, and from that of any database. Your own `result.cpu` would be that of a whole step."
         ),
         false => format!("The range {verb} from {time}. Set your own in `[workload.result]`."),
     }

@@ -13,10 +13,7 @@ const DELAYED_RATIO_MIN: f64 = 0.0005;
 pub(crate) fn effect(after: AfterFaults, at: Option<&str>) -> String {
     let is_one = after.fault_count == 1 && !after.is_recurring;
     let (subject, start) = if is_one { ("fault delays", "it") } else { ("faults delay", "the first") };
-    let tasks = match after.delayed_ratio {
-        ..DELAYED_RATIO_MIN => "less than 0.05 %".to_owned(),
-        ratio => Notation::Percent.number(ratio, 2),
-    };
+    let tasks = delayed(after);
     let normal = match after.normal_after_s {
         _ if after.is_recurring => String::new(),
         None => ", and the system is not back to normal when the runs end".to_owned(),
@@ -32,6 +29,14 @@ pub(crate) fn effect(after: AfterFaults, at: Option<&str>) -> String {
     let drops =
         (after.false_death_count > 0.0).then(|| format!(" {}", false_deaths(after.false_death_count)));
     format!("{opening} {subject} {tasks} of the tasks{normal}.{}", drops.unwrap_or_default())
+}
+
+/// The fraction of the tasks that faults delay.
+pub fn delayed(after: AfterFaults) -> String {
+    match after.delayed_ratio {
+        ..DELAYED_RATIO_MIN => "less than 0.05 %".to_owned(),
+        ratio => Notation::Percent.number(ratio, 2),
+    }
 }
 
 /// `count` is the mean over the runs.

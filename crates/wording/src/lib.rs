@@ -9,7 +9,7 @@ pub mod answer;
 pub mod basis;
 mod caveats;
 pub mod columns;
-mod faults;
+pub mod faults;
 pub mod fit;
 pub mod forecast;
 pub mod form;

@@ -23,16 +23,20 @@ pub fn core_count(count: f64) -> String {
 }
 
 pub(crate) fn next_limit(next: &NextLimit, terms: &Terms) -> String {
+    format!("Next limit: {}, at {}.", terms.resource(&next.resource), load_at(next, terms))
+}
+
+/// The load at a next limit: `about 54 tasks/s or 590 agents`.
+pub fn load_at(next: &NextLimit, terms: &Terms) -> String {
     let unit = terms.rate_unit;
     let count =
         next.agent_count.map(|count| format!(" or {}", terms.count(rounded(count, 2).round().max(1.0))));
     let rate = format!("{} {}", integer(rounded(next.throughput_hz * unit.seconds(), 2)), unit.tasks_label());
-    let load = match next.grounds {
+    match next.grounds {
         Grounds::Simulated => format!("about {rate}{}", count.unwrap_or_default()),
         Grounds::Projected => format!("about {rate}{} (projected)", count.unwrap_or_default()),
         Grounds::LowerBound => format!("{rate} or more (projected)"),
-    };
-    format!("Next limit: {}, at {load}.", terms.resource(&next.resource))
+    }
 }
 
 pub(crate) fn plateau(Plateau { from, to, gain }: Plateau, terms: &Terms) -> String {

@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use ceiling_report::internal::{FolderScan, scan_result_folders};
-use ceiling_report::outputs::STARTER;
 use ceiling_report::page::{Page, Shown};
 use ceiling_report::report::ResultsError;
 use clap::Args;
@@ -16,8 +15,8 @@ use crate::cli::terminal::shell_quote;
 /// Options of `report`.
 #[derive(Args, Debug)]
 pub(in crate::cli) struct ReportOptions {
-    /// Result directories of `run` and `find`, or directories that contain them. Without any, the page has only the
-    /// simulator.
+    /// Result directories of `run` and `find`, or directories that contain them. Without any, the page has a form
+    /// to design a system.
     #[arg(value_name = "DIR")]
     results: Vec<PathBuf>,
     /// Write the page to FILE. [default: report.html, or simulator.html if there are no results]
@@ -45,7 +44,7 @@ pub(in crate::cli) fn report(options: &ReportOptions) -> Outcome {
         );
     }
     let has_results = !results.is_empty();
-    let page = if results.is_empty() { Page::playground(STARTER) } else { Page::of(results) };
+    let page = Page::of(results);
     let (path, flag) = match (&options.site, &options.out) {
         (Some(site), _) => {
             std::fs::create_dir_all(site)

@@ -31,6 +31,9 @@ const CIRCLE_COUNT_MAX = 70;
 /** The most dots of a queue. In a longer one, a dot stands for several jobs. */
 const QUEUE_DOT_COUNT_MAX = 3000;
 
+/** The resources for which the ring stands. */
+const AGENT_STATIONS = ["agents", "host", "inbox"];
+
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 
 function polar(radius: number, angle: number): Point {
@@ -53,6 +56,8 @@ function ring(count: number): { points: Point[]; radius: number } {
 export class Scene {
   private readonly agents: { points: Point[]; radius: number };
   private readonly services = new Map<Service, Point>();
+  /** The radius of the area of one service. */
+  private readonly reach: number;
   private readonly serviceRadius: number;
   private readonly queue: { points: Point[]; radius: number };
   private readonly jobsPerDot: number;
@@ -61,18 +66,22 @@ export class Scene {
   constructor(private readonly recording: Recording, queueMax: number) {
     this.agents = ring(recording.agents[0]?.length ?? 0);
     const weight = ({ waiting, served }: Service) => 1000 * Math.max(...waiting) + Math.max(...served);
-    const shown = [...recording.services].sort((one, other) => weight(other) - weight(one)).slice(0, SERVICE_COUNT_MAX);
+    // The work on an agent's own CPU has a station, but is no service.
+    const services = recording.services.filter(({ name }) => name !== "local CPU");
+    const shown = services.sort((one, other) => weight(other) - weight(one)).slice(0, SERVICE_COUNT_MAX);
+    shown.sort((one, other) => Number(other.name === "hub") - Number(one.name === "hub") || one.name.localeCompare(other.name));
     const sine = Math.sin(Math.PI / Math.max(2, shown.length));
     const reach = shown.length > 1 ? (RING.inside * sine) / (1 + sine) : RING.inside;
     shown.forEach((service, index) => this.services.set(service, polar(RING.inside - reach, (2 * Math.PI * index) / shown.length)));
+    this.reach = reach;
     this.serviceRadius = shown.length > 1 ? 0.04 : 0.075;
     const dotCount = Math.min(queueMax, QUEUE_DOT_COUNT_MAX);
     this.queue = spiral(dotCount, this.serviceRadius + 0.012, Math.min(reach, 0.1 + 0.025 * Math.sqrt(dotCount)));
     this.jobsPerDot = queueMax / dotCount;
   }
 
-  /** Draws the state at `progress`, which runs from 0 to 1. */
-  draw(canvas: HTMLCanvasElement, progress: number): void {
+  /** Draws the state at `progress`, which runs from 0 to 1, and circles the station of the `bottleneck`. */
+  draw(canvas: HTMLCanvasElement, progress: number, bottleneck: string | undefined): void {
     const [context, size] = [canvas.getContext("2d"), Math.round(canvas.clientWidth * devicePixelRatio)];
     if (!context || size === 0) return;
     if (canvas.width !== size || canvas.height !== size) canvas.width = canvas.height = size;
@@ -102,7 +111,18 @@ export class Scene {
       dots([[x, y]], this.serviceRadius, served[frame] ? COLORS.working : COLORS.idle);
       dots([[x, y]], this.serviceRadius - 0.009, "--page");
     }
+    if (bottleneck) this.drawBottleneck(context, style, bottleneck);
     this.drawNames(context, style, size);
+  }
+
+  private drawBottleneck(context: CanvasRenderingContext2D, style: CSSStyleDeclaration, station: string): void {
+    const center = [...this.services].find(([{ name }]) => name === station || name === `model ${station}`)?.[1];
+    context.beginPath();
+    if (center) context.arc(...center, this.reach, 0, 2 * Math.PI);
+    else if (AGENT_STATIONS.includes(station)) context.arc(0, 0, RING.outer + 0.008, 0, 2 * Math.PI);
+    context.lineWidth = 0.01;
+    context.strokeStyle = style.getPropertyValue(COLORS.waiting);
+    context.stroke();
   }
 
   private position(node: Node): Point | undefined {
@@ -135,12 +155,13 @@ export class Scene {
   private drawNames(context: CanvasRenderingContext2D, style: CSSStyleDeclaration, size: number): void {
     const width = size / devicePixelRatio;
     context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, size / 2, size / 2);
-    context.font = `600 ${width < 260 ? 10 : 14}px ${style.fontFamily}`;
+    context.font = `600 ${width < 260 ? 11 : 14}px ${style.fontFamily}`;
     [context.textAlign, context.textBaseline, context.lineJoin, context.lineWidth] = ["center", "middle", "round", 4];
     [context.strokeStyle, context.fillStyle] = [style.getPropertyValue("--page"), style.color];
-    for (const [service, [x, y]] of this.services) {
-      context.strokeText(nameOf(service), x * width, y * width, width / 2);
-      context.fillText(nameOf(service), x * width, y * width, width / 2);
+    for (const [service, [x, center]] of this.services) {
+      const y = this.services.size > 1 ? center + 0.09 : center;
+      context.strokeText(nameOf(service), x * width, y * width, 1.9 * this.reach * width);
+      context.fillText(nameOf(service), x * width, y * width, 1.9 * this.reach * width);
     }
   }
 }

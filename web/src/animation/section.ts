@@ -1,11 +1,12 @@
 /** Animates the start of a run for two topologies side by side, at a number of agents that the user chooses. */
 
 import type { Agreement } from "../agreement/agreement";
-import type { Contents } from "../data";
-import { h, legend, section } from "../dom";
+import type { Contents, TileRow } from "../data";
+import { h, legend } from "../dom";
 import { count } from "../notation";
 import { Simulator } from "../simulator";
 import { slider } from "../slider";
+import type { State } from "../state";
 import { hasFailures, longestQueue, type Recording } from "./data";
 import { Player } from "./player";
 import { COLORS } from "./scene";
@@ -15,6 +16,9 @@ const AGENT_COUNTS = [10, 15, 20, 30, 50, 70, 100, 150, 200, 250, 300, 400, 500,
 
 /** The most agents with which the animation opens. */
 const OPENING_COUNT_MAX = 1000;
+
+/** The most agents of the form that are animated. */
+const FIXED_COUNT_MAX = 5000;
 
 /** A hub, or else the first topology, and the one that differs most from it. */
 function defaultPair({ has_hub, resolved }: Contents): number[] {
@@ -41,15 +45,17 @@ export class Animation {
     "div",
     { class: "failures", hidden: "" },
     legend([[`var(${COLORS.down})`, "down"], [`var(${COLORS.reconnecting})`, "reconnecting"]]),
-    h("p", { class: "quiet" }, "Faults that occur once are moved to the start of the run."),
+    h("p", { class: "quiet" }, "A single fault is moved to the start."),
   );
   private readonly player = new Player((progress) => this.sides.forEach((side) => side.draw(progress)));
   private sides: Side[] = [];
   private names: string[] = [];
-  private text = "";
+  private scenario: State = { text: "", set: [] };
   /** The scenario for which the controls were made. */
-  private checkedText = "";
-  private answerOf: (topology: string) => string = () => "";
+  private checked: State | undefined;
+  private rows: TileRow[] = [];
+  /** The load of the form, which replaces the slider. */
+  private fixedCount: number | undefined;
   private agentCount = 0;
   private isInView = false;
   private isStale = false;
@@ -57,15 +63,14 @@ export class Animation {
 
   constructor(private readonly agreement: Agreement) {
     const keys = legend([
-      [`var(${COLORS.working})`, "working"],
+      [`var(${COLORS.working})`, "working agent"],
       [`var(${COLORS.idle})`, "idle or blocked"],
-      [`var(${COLORS.waiting})`, "waiting in a queue"],
+      [`var(${COLORS.waiting})`, "queued"],
       [`var(${COLORS.outcome})`, "shared outcome"],
-      [`var(${COLORS.message})`, "other message"],
+      [`var(${COLORS.message})`, "message"],
     ]);
-    const note = "Each dot of the ring is an agent. This is the start of a simulated run. Messages are slowed down, and sampled if there are many.";
-    this.element = section("Watch the ceiling", this.stage, this.player.element, this.status, keys, this.failures, h("p", { class: "quiet" }, note));
-    this.element.classList.add("animation");
+    this.element = h("section", { class: "animation", "aria-label": "The animation" }, this.stage, this.player.element, this.status, keys, this.failures);
+    this.stage.title = "Each dot of the ring is an agent. This is the start of a run. Messages are slowed down, and sampled if there are many.";
     new IntersectionObserver((entries) => {
       this.isInView = entries.at(-1)?.isIntersecting ?? false;
       void this.update();
@@ -75,12 +80,17 @@ export class Animation {
   }
 
   /** Sets the scenario, which is simulated once the section is in view. */
-  load(text: string, answerOf: (topology: string) => string): void {
-    this.answerOf = answerOf;
-    this.showAnswers();
-    if (text === this.text) return;
-    this.text = text;
+  load(scenario: State, fixedCount: number | undefined): void {
+    if (JSON.stringify(scenario) === JSON.stringify(this.scenario)) return;
+    this.scenario = scenario;
+    this.fixedCount = fixedCount;
     this.invalidate();
+  }
+
+  markBottlenecks(rows: TileRow[]): void {
+    this.rows = rows;
+    for (const side of this.sides) side.bottleneck = rows.find((row) => row.topology === this.names[side.topology])?.bottleneck ?? undefined;
+    this.player.redraw();
   }
 
   /** Hides the section, or shows it again with a new run. */
@@ -91,36 +101,32 @@ export class Animation {
 
   private invalidate(): void {
     this.isStale = true;
-    this.showAnswers();
+    this.stage.setAttribute("aria-busy", "true");
     void this.update();
-  }
-
-  private showAnswers(): void {
-    for (const side of this.sides) side.setAnswer(this.answerOf(this.names[side.topology] ?? ""));
   }
 
   /** Simulates until the sides show the latest choices. A run is short, so it is not worth restarting the simulator. */
   private async update(): Promise<void> {
     if (this.isBusy || !this.isStale || !this.isInView) return;
     [this.isBusy, this.isStale] = [true, false];
-    this.stage.setAttribute("aria-busy", "true");
-    this.status.textContent = "Simulating …";
     const error = await this.check();
     if (error === undefined) await this.record();
     this.isBusy = false;
     if (this.isStale) return this.update();
-    this.status.textContent = error ?? "";
+    const isCut = this.agentCount < (this.fixedCount ?? 0);
+    this.status.textContent = error ?? (isCut ? `The animation is limited to ${count(this.agentCount)} agents, which is a lighter load than yours.` : "");
+    this.element.classList.toggle("failed", error !== undefined);
     this.stage.setAttribute("aria-busy", "false");
   }
 
   /** Makes the controls, unless the scenario has the same topologies as before. Returns its errors. */
   private async check(): Promise<string | undefined> {
-    const text = this.text;
-    if (text === this.checkedText) return undefined;
-    const answer = await this.simulator.ask({ ask: "check", text });
-    if (answer.mistakes) return answer.mistakes;
+    const { scenario } = this;
+    if (scenario === this.checked) return undefined;
+    const answer = await this.simulator.ask({ ask: "check", ...scenario });
+    if (answer.mistakes) return "This scenario has no animation.";
     const contents = answer as unknown as Contents;
-    this.checkedText = text;
+    this.checked = scenario;
     if (JSON.stringify(contents.topologies) === JSON.stringify(this.names)) return undefined;
     [this.names, this.agentCount] = [contents.topologies, openingCount(contents)];
     const pair = defaultPair(contents);
@@ -133,15 +139,15 @@ export class Animation {
       this.agentCount = value;
       this.invalidate();
     });
-    this.stage.replaceChildren(agents, h("div", { class: "sides" }, ...this.sides.map((side) => side.element)));
-    this.showAnswers();
+    this.stage.replaceChildren(this.fixedCount ? "" : agents, h("div", { class: "sides" }, ...this.sides.map((side) => side.element)));
     return undefined;
   }
 
   private async record(): Promise<void> {
+    if (this.fixedCount) this.agentCount = Math.min(this.fixedCount, FIXED_COUNT_MAX);
     const recordings: (Recording | string)[] = [];
     for (const { topology } of this.sides) {
-      const answer = await this.simulator.ask({ ask: "replay", text: this.text, topology, agents: this.agentCount });
+      const answer = await this.simulator.ask({ ask: "replay", ...this.scenario, topology, agents: this.agentCount });
       if (this.isStale) return;
       recordings.push(answer.mistakes ?? (answer as unknown as Recording));
     }
@@ -150,6 +156,7 @@ export class Animation {
     this.failures.hidden = !valid.some(hasFailures);
     const queueMax = Math.max(this.agentCount, ...valid.flatMap((recording) => longestQueue(recording).waiting));
     recordings.forEach((recording, index) => this.sides[index]?.show(recording, queueMax));
+    this.markBottlenecks(this.rows);
     if (valid[0]) this.player.start(valid[0].seconds);
   }
 }

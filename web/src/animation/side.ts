@@ -1,5 +1,6 @@
-/** One side of the animation: a topology with its answer, its scene, and its queue over time. */
+/** One side of the animation: a topology with its scene, and its queue over time. */
 
+import type { TileRow } from "../data";
 import { choice, h } from "../dom";
 import { count } from "../notation";
 import { frameAt, longestQueue, type Recording } from "./data";
@@ -9,7 +10,8 @@ const SVG = "http://www.w3.org/2000/svg";
 
 export class Side {
   readonly element: HTMLElement;
-  private readonly answer = h("p", { class: "supports" });
+  bottleneck: TileRow["bottleneck"] | undefined;
+  private readonly tag = h("p", { class: "tag" });
   private readonly canvas = h("canvas", { role: "img", "aria-label": "The agents, their messages and the queues" });
   private readonly area = document.createElementNS(SVG, "path");
   private readonly queue = h("p", { class: "queue" });
@@ -27,11 +29,7 @@ export class Side {
       history.setAttribute(name, value);
     }
     history.append(this.area);
-    this.element = h("div", { class: "side" }, chosen, this.answer, this.canvas, history, this.queue, this.completed);
-  }
-
-  setAnswer(text: string): void {
-    this.answer.textContent = text;
+    this.element = h("div", { class: "side" }, chosen, this.canvas, h("div", {}, this.tag, history, this.queue, this.completed));
   }
 
   /** Shows a recording, or the reason why there is none. `queueMax` is the scale of the queues. */
@@ -48,10 +46,11 @@ export class Side {
   }
 
   draw(progress: number): void {
+    this.tag.textContent = this.bottleneck ? `bottleneck: ${this.bottleneck.name}` : "";
     if (!this.shown) return;
     const { recording, scene, name, waiting, queueMax } = this.shown;
     const frame = frameAt(recording, progress);
-    scene.draw(this.canvas, progress);
+    scene.draw(this.canvas, progress, this.bottleneck?.station);
     const points = waiting.slice(0, frame + 1).map((length, index) => `L${index / (waiting.length - 1)} ${1 - length / queueMax}`);
     this.area.setAttribute("d", `M0 1${points.join("")}V1Z`);
     this.queue.replaceChildren(h("strong", {}, count(waiting[frame] ?? 0)), ` waiting for ${name}`);

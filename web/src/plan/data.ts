@@ -55,7 +55,7 @@ export interface Plan {
   /** Present if the plan rests on measurements instead of runs. */
   table?: MeasuredTable;
   /** Present if the scenario has several topologies. */
-  sizing?: { designs: { topology: string; curve: [load: number, cores: number][] }[] };
+  sizing?: { designs: { topology: string; sizes: { key: string; needed: number }[]; curve: [load: number, cores: number][] }[] };
 }
 
 export interface MeasuredTable {
@@ -96,9 +96,9 @@ export interface Question {
 
 export interface PlanView {
   plan: Plan;
-  /** The first sentence of the plan's answer, and the others. The simulator of 0.4.0 gives neither. */
-  heading?: string;
-  reason?: string;
+  /** The first sentence of the plan's answer, and the others. */
+  heading: string;
+  reason: string;
   /** Today's load, the target, the ceiling and the capacity. */
   loads: [name: string, value: string, remark: string][];
   utilization_max: number | null;

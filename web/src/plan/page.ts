@@ -2,7 +2,6 @@
 
 import { utilizationBars } from "../bars";
 import { type Child, h, section, sentence, table } from "../dom";
-import { storedPlanAnswer } from "../stored";
 import { threshold } from "../verdicts";
 import { curves, designCurves, measuredCurve } from "./curves";
 import type { Check, PlanView, Section, Verdict } from "./data";
@@ -21,9 +20,7 @@ function worded({ title, table: rows, text_column_count, sentences }: Section, .
   return section(title, ...before, ...(isText ? [...paragraphs, cells] : [cells, ...paragraphs]));
 }
 
-function verdict(view: PlanView): HTMLElement {
-  const { plan } = view;
-  const { heading, reason = "" } = view.heading === undefined ? storedPlanAnswer(plan.answer) : view;
+export function verdict({ plan, heading, reason }: PlanView): HTMLElement {
   return h("div", { class: `banner ${plan.verdict}` }, h("p", { class: "answer" }, h("strong", {}, heading)), h("p", {}, ...sentence(reason)));
 }
 

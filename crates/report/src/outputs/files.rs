@@ -14,6 +14,7 @@ use crate::report::manifest::{ANSWER_LINES, INPUT_TABLES, SEARCH_LINES, with_val
 use crate::report::models::{MODELS, models};
 use crate::report::rate_unit::manifest_value;
 use crate::report::run_answer::form;
+use crate::report::tiles::{TILES, Tiles};
 use crate::report::{
     CeilingStudy, Dataset, OutputFile, RunStudy, SweepStudy, ceilings, crossings, crossovers, decisions,
     evaluations, explanation, groups, propagation, runs, sensitivity, summary, synthesis_paths, timeline,
@@ -45,6 +46,7 @@ pub fn run_files(
     let files = with_value(files, CEILINGS_KEY, serde_json::json!(runs.saved_ceilings()));
     let files = with_value(files, REQUIREMENTS_KEY, runs.loaded.base().scenario.question().into());
     let files = with_text(files, "rate_unit", manifest_value(runs.rate_unit()).unwrap_or_default());
+    let files = with_value(files, TILES, serde_json::json!(Tiles::of(runs)));
     let form = form(runs, false);
     let files = with_value(files, ANSWER_LINES, serde_json::json!(form.lines()));
     let files = with_text(files, "brief_answer", form.brief().lines.trim_end());

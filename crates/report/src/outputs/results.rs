@@ -23,6 +23,11 @@ impl<'a> Results<'a> {
         Ok(Results { loaded: &study.loaded, runs: study.session().run(&RunSettings::cells_of(names))? })
     }
 
+    /// Runs all that `ceiling run` does.
+    pub(crate) fn run_with_searches(study: &'a Study) -> Result<Self, StudyError> {
+        Ok(Results { loaded: &study.loaded, runs: study.session().run(&RunSettings::default())? })
+    }
+
     /// The cells of each combination of a sweep. A scenario without a sweep has one combination.
     pub fn cells(&self) -> &[Vec<CellResult>] {
         &self.runs.cells

@@ -5,24 +5,24 @@ use std::io::Write;
 use askama::Template;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use ceiling_core::metrics::MetricKey;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::{Value, json};
 
 use super::Shown;
 use super::contents::Contents;
-use crate::report::latency_part_names;
+use super::vocabulary::vocabulary;
 
 const SCRIPT: &str = include_str!("assets/page.js");
 const STYLE: &str = include_str!("assets/page.css");
-/// `assets/simulator.wasm.gz`, as the build script has encoded it.
-const SIMULATOR: &str = include_str!(concat!(env!("OUT_DIR"), "/simulator.base85"));
+const SIMULATOR: &str = include_str!("assets/simulator.js");
+/// The scenario with which the form opens, and its results.
+const EXAMPLE: &str = include_str!("assets/example.js");
 
 /// Larger data get a faster compression, because the best one would take longer than a sweep of small cells.
 const LARGE_DATA_BYTES: usize = 4 << 20;
 
-/// An HTML page with the simulator, and optionally with results.
+/// An HTML page with the simulator. Without results or a scenario, it opens an example in its form.
 #[derive(Clone, Debug, Default)]
 pub struct Page {
     results: Vec<Shown>,
@@ -41,6 +41,7 @@ struct PageTemplate<'a> {
     script: &'static str,
     contents: Option<Contents>,
     data: String,
+    example: Option<&'static str>,
     simulator: &'static str,
 }
 
@@ -57,7 +58,7 @@ impl Page {
         page
     }
 
-    /// Creates a page without results, which opens `scenario` in the editor.
+    /// Creates a page without results, which opens `scenario` in the form.
     pub fn playground(scenario: impl Into<String>) -> Page {
         Page { scenario: scenario.into(), ..Page::default() }
     }
@@ -81,38 +82,27 @@ impl Page {
             _ => "Coordination Ceiling",
         };
         let data = self.data();
+        let has_results = self.plan.is_some() || !self.results.is_empty();
         let template = PageTemplate {
             title,
             connections: if self.watches { "'self'" } else { "'none'" },
             style: STYLE,
             script: SCRIPT,
-            contents: (self.plan.is_some() || !self.results.is_empty()).then(|| Contents::of(&data)),
+            contents: has_results.then(|| Contents::of(&data)),
             data: compressed(&data),
+            example: (!has_results && self.scenario.is_empty() && !self.watches).then_some(EXAMPLE),
             simulator: SIMULATOR,
         };
         template.render().expect("the template renders to a string")
     }
 
     fn data(&self) -> Value {
-        let metrics = MetricKey::ALL.iter().map(|metric| {
-            let (label, qualifier) = metric.words();
-            let label = qualifier.map_or(label.clone(), |qualifier| format!("{label}, {qualifier}"));
-            json!({
-                "name": metric.name(),
-                "words": label,
-                "unit": metric.unit(),
-                "meaning": metric.description(),
-            })
-        });
-        json!({
-            "version": env!("CARGO_PKG_VERSION"),
-            "metrics": metrics.collect::<Vec<Value>>(),
-            "parts": latency_part_names(),
-            "results": self.results,
-            "scenario": self.scenario,
-            "watches": self.watches,
-            "plan": self.plan.as_ref().map(|(_, data)| data),
-        })
+        let mut data = vocabulary();
+        data["results"] = json!(self.results);
+        data["scenario"] = json!(self.scenario);
+        data["watches"] = json!(self.watches);
+        data["plan"] = json!(self.plan.as_ref().map(|(_, data)| data));
+        data
     }
 }
 

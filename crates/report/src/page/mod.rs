@@ -8,8 +8,6 @@
 //! of the last release, so the page compares it with its results before it uses it (`web/src/agreement`).
 
 mod animation;
-#[cfg(test)]
-mod base85;
 #[cfg(feature = "files")]
 mod contents;
 #[cfg(feature = "files")]
@@ -17,6 +15,7 @@ mod html;
 pub(crate) mod question;
 mod shown;
 mod sliders;
+mod vocabulary;
 
 #[cfg(feature = "files")]
 pub use html::Page;

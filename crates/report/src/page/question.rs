@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use ceiling_core::kernel::SimDuration;
 use ceiling_scenario::FilesIn;
 use ceiling_scenario::document::Sources;
 use ceiling_study::run::{Study, StudyError};
@@ -18,6 +19,7 @@ use serde_json::{Value, json};
 use super::Shown;
 use super::animation::Animation;
 use super::sliders::slider_parameters;
+use super::vocabulary::vocabulary;
 use crate::outputs::Results;
 use crate::report::CeilingStudy;
 
@@ -52,8 +54,12 @@ enum Ask {
     Check,
     /// List the most influential parameters.
     Numbers,
-    /// Run the scenario.
+    /// Run the agent counts of the scenario.
     Run,
+    /// Also run the searches that follow, as `ceiling run` does.
+    Answer,
+    /// Describe the metrics, for a page that no command writes.
+    Vocabulary,
     /// Search for the ceiling of each topology.
     Find,
     /// Record the start of a run for the animation.
@@ -102,6 +108,11 @@ impl Question {
                 let digests: Vec<String> = runs.map(|run| format!("{:016x}", run.summary.digest)).collect();
                 Ok(json!({ "results": Shown::of_runs(&results), "digests": digests }))
             }
+            Ask::Answer => {
+                let results = Results::run_with_searches(study).map_err(|error| error.to_string())?;
+                Ok(json!({ "results": Shown::of_runs(&results) }))
+            }
+            Ask::Vocabulary => Ok(vocabulary()),
             Ask::Find => {
                 let found = study.session().find(study.base(), &FindRequest::all(study.base()));
                 let found = CeilingStudy::new(study.base(), found.map_err(|error| error.to_string())?);
@@ -126,8 +137,10 @@ fn contents(study: &Study) -> Value {
         "replicates": scenario.replicate_count,
         "topologies": topologies,
         "has_hub": (0..topologies.len()).map(|index| file.hub_of(index).is_some()).collect::<Vec<bool>>(),
+        "has_coordinator": scenario.topologies.iter().any(|one| one.coordination.coordinator_count(1) > 0),
         "grows_with_agents": scenario.grows_with_agents() && !scenario.lasts_until_done(),
         "agents_min": scenario.agent_count_min(),
+        "warm_up_s": scenario.horizon.warm_up.map(SimDuration::as_s),
         "resolved": study.base().as_toml(),
     })
 }
@@ -158,6 +171,31 @@ body = [
         let replay = ask("replay");
         assert!(replay["seconds"].as_f64() > Some(300.0), "{}", replay["seconds"]);
         assert!(replay["services"].to_string().contains("model large"), "{}", replay["services"]);
+    }
+
+    /// A result takes the hub 50 ms and its database 200 ms, and an agent takes 10 s for a task.
+    const SLOW_DATABASE: &str = r#"agents = [20]
+replicates = 2
+duration = "10 min"
+warm_up = "1 min"
+ceiling.precision = "5 %"
+workload.task.solve.exponential.mean = "10 s"
+workload.arrivals.closed.think = "0 s"
+workload.result = { cpu = "50 ms", database_cpu = "200 ms" }
+topology = [{ name = "hub", coordination.hub.cores = 1, database.cores = 1 }]
+"#;
+
+    #[test]
+    fn the_tiles_name_the_bottleneck_whose_key_has_a_slider() {
+        let [ran, sliders] = ["answer", "numbers"].map(|ask| {
+            let response = answer(&json!({ "ask": ask, "text": SLOW_DATABASE }).to_string());
+            serde_json::from_str::<Value>(&response).expect("a response is JSON")
+        });
+        let row = &ran["results"]["manifest"]["tiles"]["rows"][0];
+        assert!(row["ceiling"][1].as_f64().is_some_and(|hz| (hz / 4.0 - 1.0).abs() < 0.05), "{row}");
+        assert_eq!([&row["tiles"][1]["value"], &row["tiles"][2]["value"]], ["database CPU", "hub CPU"]);
+        assert_eq!(row["bottleneck"]["key"], "topology[0].database.cores");
+        assert_eq!(sliders["numbers"][0]["key"], row["bottleneck"]["key"]);
     }
 
     #[test]

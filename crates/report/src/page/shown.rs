@@ -13,6 +13,7 @@ use crate::report::manifest::{ANSWER_LINES, SEARCH_LINES, differ_only_in_checks}
 use crate::report::models::MODELS;
 use crate::report::rate_unit::manifest_value;
 use crate::report::run_answer::form;
+use crate::report::tiles::{TILES, Tiles};
 use crate::report::{
     CeilingStudy, ResultFolder, RunStudy, ceilings_csv, evaluations_csv, manifest, timeline,
 };
@@ -102,7 +103,7 @@ impl Shown {
         self.figure = self.figure.take().or(other.figure);
         self.narrow_figure = self.narrow_figure.take().or(other.narrow_figure);
         self.recovery_figure = other.recovery_figure.or(self.recovery_figure.take());
-        for key in ["answer", "brief_answer", ANSWER_LINES, SEARCH_LINES, "rate_unit"] {
+        for key in ["answer", "brief_answer", ANSWER_LINES, SEARCH_LINES, TILES, "rate_unit"] {
             if let Some(value) = other.manifest.get(key) {
                 self.manifest[key] = value.clone();
             }
@@ -131,6 +132,7 @@ impl Shown {
         shown.manifest["answer"] = form.full().trim_end().into();
         shown.manifest["brief_answer"] = form.brief().lines.trim_end().into();
         shown.manifest[ANSWER_LINES] = json!(form.lines());
+        shown.manifest[TILES] = json!(Tiles::of(&results.study()));
         if let Some(unit) = manifest_value(results.study().rate_unit()) {
             shown.manifest["rate_unit"] = unit.into();
         }

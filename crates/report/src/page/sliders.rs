@@ -1,14 +1,19 @@
 //! Finds the most influential parameters of a scenario, which the page offers as sliders.
 
+use std::collections::BTreeSet;
+
 use ceiling_core::metrics::MetricKey;
 use ceiling_scenario::internal::Spelling;
 use ceiling_scenario::{Loaded, Model, Parameter};
-use ceiling_study::run::{Cell, Study, Text, execution, pooled_estimate};
+use ceiling_study::run::{Cell, QueueLoad, Study, Text, execution, pooled_estimate, queue_loads};
 use ceiling_study::search::what_if::{Budget, Effort, Part, Variant};
 use serde_json::{Value, json};
 
-/// The number of sliders.
+/// The most sliders for the sizes of limits, and the most for other parameters.
 const COUNT: usize = 8;
+
+/// A limit gets a slider from this fraction of the utilization of its topology's bottleneck.
+const UTILIZATION_RATIO_MIN: f64 = 0.02;
 
 /// The largest agent count at which parameters are tested.
 const AGENT_COUNT_MAX: u32 = 100;
@@ -23,7 +28,8 @@ const EFFECT_MIN: f64 = 0.1;
 /// shape a distribution, or multiply the agent count.
 const SKIPPED_KEYS: [&str; 6] = ["result.history", ".cv", ".sigma", ".lower", ".upper", ".clients_per_agent"];
 
-/// Returns the parameters with the largest effect on latency, throughput and utilization, each with its written value.
+/// Returns the sizes of the limits, and then the parameters with the largest effect on latency, throughput and
+/// utilization, each with its written value.
 ///
 /// Each parameter is changed for one run.
 pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
@@ -33,15 +39,17 @@ pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
     let agent_count = sizes.iter().copied().filter(|size| *size <= AGENT_COUNT_MAX).max().unwrap_or(sizes[0]);
     let original = study.variant(loaded, 0, &execution()).in_text(Text::Resolved);
 
+    let limits = limits(loaded, &original, agent_count);
+    let spent_count = original.spent_event_count();
     let mut tried_count = 0;
     let mut found: Vec<(f64, usize, Parameter)> = Vec::new();
     for (topology, parameter) in candidates(loaded, &written) {
-        if original.spent_event_count() as f64 > Budget::INITIAL.of(Part::Sliders)
+        if (original.spent_event_count() - spent_count) as f64 > Budget::INITIAL.of(Part::Sliders)
             || tried_count >= TRIED_COUNT_MAX
         {
             break;
         }
-        if found.iter().any(|(.., known)| known.path == parameter.path) {
+        if limits.iter().chain(&found).any(|(.., known)| known.path == parameter.path) {
             continue;
         }
         let unchanged = original.in_cell(Cell { topology, agent_count });
@@ -63,9 +71,30 @@ pub(super) fn slider_parameters(study: &Study) -> Vec<Value> {
         let topology =
             if path.starts_with("topology") { &loaded.scenario.topologies[*topology].name } else { "" };
         let label = Spelling::standard_path(label);
-        json!({ "path": path, "label": label, "text": text, "topology": topology, "action": action(&written, path) })
+        let key = Spelling::standard_path(path);
+        json!({ "path": path, "key": key, "label": label, "text": text, "topology": topology, "action": action(&written, path) })
     };
-    found.iter().map(to_json).collect()
+    limits.iter().chain(&found).map(to_json).collect()
+}
+
+/// The sizes of the resources, each with its utilization relative to the bottleneck, and its topology.
+fn limits(loaded: &Loaded, original: &Variant<'_>, agent_count: u32) -> Vec<(f64, usize, Parameter)> {
+    let mut all = Vec::new();
+    for topology in 0..loaded.scenario.topologies.len().min(COUNT) {
+        let variant = original.in_cell(Cell { topology, agent_count });
+        let Ok(Some(done)) = variant.run(&Effort::of_count(1)) else { continue };
+        let sized = |queue: QueueLoad| {
+            Some((queue.resource.busy_ratio, loaded.file.size_of(topology, &queue.resource.id)?))
+        };
+        let own: Vec<(f64, Parameter)> = queue_loads(&done.runs).into_iter().filter_map(sized).collect();
+        let peak_ratio = own.iter().map(|(ratio, _)| *ratio).fold(0.0, f64::max);
+        all.extend(own.into_iter().map(|(ratio, size)| (ratio / peak_ratio, topology, size)));
+    }
+    all.sort_by(|(one, ..), (other, ..)| other.total_cmp(one));
+    let mut paths = BTreeSet::new();
+    all.retain(|(ratio, _, size)| *ratio >= UTILIZATION_RATIO_MIN && paths.insert(size.path.clone()));
+    all.truncate(COUNT);
+    all
 }
 
 /// The parameters to test, each with a topology. The likeliest come first, because long runs use up the event budget

@@ -10,6 +10,7 @@ use ceiling_study::run::TraceRecord;
 use serde_json::{Map, Value, json};
 
 use super::comparison::saved_ceilings::CEILINGS_KEY;
+use super::tiles::TILES;
 use super::{OutputFile, RunStudy};
 
 pub(super) const MANIFEST: &str = "manifest.json";
@@ -147,14 +148,15 @@ fn chart_of_version(svg: &str, _version: &str) -> String {
     svg.to_owned()
 }
 
-/// Returns `files` without those parts of the manifest that an older `saved` one lacks: the lines of the answer, the
+/// Returns `files` without those parts of the manifest that an older `saved` one lacks: the lines and tiles of the answer, the
 /// hashes of the input tables, and interpolated ceilings.
 pub fn with_keys_of(mut files: Vec<OutputFile>, saved: &Value) -> Vec<OutputFile> {
     if let Some(file) = files.iter_mut().find(|file| file.name == MANIFEST)
         && let Ok(mut document) = serde_json::from_slice::<Map<String, Value>>(&file.bytes)
     {
         document.retain(|key, _| {
-            ![ANSWER_LINES, SEARCH_LINES, INPUT_TABLES].contains(&key.as_str()) || saved.get(key).is_some()
+            ![ANSWER_LINES, SEARCH_LINES, TILES, INPUT_TABLES].contains(&key.as_str())
+                || saved.get(key).is_some()
         });
         let ceilings = document.get_mut(CEILINGS_KEY).and_then(Value::as_array_mut).into_iter().flatten();
         for (index, own) in

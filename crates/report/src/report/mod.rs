@@ -16,6 +16,7 @@ mod decisions;
 pub(crate) mod expectation_report;
 mod explanation;
 mod file;
+mod finding;
 mod groups;
 #[cfg(feature = "charts")]
 mod headline_chart;
@@ -30,7 +31,6 @@ pub(crate) mod markdown_text;
 mod metric_labels;
 pub(crate) mod models;
 mod output_folder;
-#[cfg(feature = "files")]
 pub(crate) mod overview;
 #[cfg(feature = "charts")]
 mod panel_bars;
@@ -70,6 +70,7 @@ mod sweep_study;
 #[cfg(feature = "charts")]
 mod sweep_subjects;
 pub(crate) mod table;
+pub(crate) mod tiles;
 mod trace;
 #[cfg(feature = "charts")]
 mod turnover;

@@ -1,12 +1,12 @@
 //! The screen that `ceiling run` prints by default: the answer, a few rows of the main metrics, and the expectations.
 
-mod table;
+pub(super) mod table;
 
 use ceiling_numbers::counted;
 use ceiling_scenario::StatementKind;
 use ceiling_study::analysis::Verdict;
 use ceiling_wording::columns::wrapped;
-use ceiling_wording::form::WIDTH;
+use ceiling_wording::form::{Form, WIDTH};
 
 use super::run_answer::form;
 use super::table::VerdictFields;
@@ -33,15 +33,21 @@ impl RunStudy<'_> {
 
 /// Returns the screen.
 pub fn overview(study: &SweepStudy<'_>) -> String {
-    let table = table::table(study);
-    let brief = form(study, table.as_ref().is_some_and(|table| table.has_reuse)).brief();
-    let table = table.map(|table| format!("\n{}", table.text)).unwrap_or_default();
+    let (form, table) = form_and_table(study);
+    let brief = form.brief();
     format!(
         "{}{table}\n{}{}",
         brief.text,
         wrapped(&checks(study), WIDTH),
         brief.footer("all agent counts and metrics")
     )
+}
+
+/// The answer without what the table shows, and the text of that table.
+pub(super) fn form_and_table(study: &SweepStudy<'_>) -> (Form, String) {
+    let table = table::table(study);
+    let form = form(study, table.as_ref().is_some_and(|table| table.has_reuse));
+    (form, table.map(|table| format!("\n{}", table.text)).unwrap_or_default())
 }
 
 /// A line for each requirement of the command line and each expectation that does not hold, and the number of the rest.

@@ -11,6 +11,7 @@ use ceiling_wording::metrics::TIME_USES;
 use ceiling_wording::notation::Notation;
 use ceiling_wording::phrases::integer;
 
+use crate::report::cost_note::is_in_first_wave;
 use crate::report::paths::Windows;
 use crate::report::table::wrong_by_reuse_note;
 use crate::report::{RunStudy, SweepStudy};
@@ -160,6 +161,9 @@ fn field(study: &RunStudy<'_>, size: &SizeJudgement<'_>, metric: MetricKey, unit
             100.0 * size.judgement.bottleneck.as_ref().map_or(mean, |queue| queue.resource.busy_ratio)
         ),
         MetricKey::Throughput => Notation::BareRate(units.rate).number(mean, 3),
+        MetricKey::CostPerRequest if !study.loaded.scenario.lasts_until_done() && is_in_first_wave(size) => {
+            return None;
+        }
         MetricKey::CostPerRequest | MetricKey::TotalCost => price(mean),
         MetricKey::Speedup | MetricKey::RelativeCost | MetricKey::Turns => Notation::Plain.number(mean, 3),
         MetricKey::PathsInWindow => integer(rounded(mean, 3).round()),
@@ -173,7 +177,7 @@ fn field(study: &RunStudy<'_>, size: &SizeJudgement<'_>, metric: MetricKey, unit
 }
 
 /// Whether so much work was unfinished or still piling up that the latencies are too low.
-fn is_lower_bound(cell: &CellResult) -> bool {
+pub(in crate::report) fn is_lower_bound(cell: &CellResult) -> bool {
     let sum = |of: fn(&RunCounts) -> u64| cell.runs.iter().map(|run| of(&run.summary.counts)).sum::<u64>();
     cell.status() == RunStatus::NoSteadyState
         || 200 * sum(|counts| counts.censored) > sum(|counts| counts.released)

@@ -8,8 +8,8 @@ use ceiling_study::run::CellResult;
 use super::by_agent_count::{agents, clamp_fractions, lines_over, run_keys, topology_series};
 use super::heading;
 use super::single_agent_count::as_bars;
-use super::supported::Finding;
 use crate::report::RunStudy;
+use crate::report::finding::Finding;
 use crate::report::headline_metric::HeadlineMetric;
 use crate::report::rate_unit::convert_panel;
 
@@ -40,7 +40,7 @@ pub(super) fn answer(study: &RunStudy<'_>) -> Option<Chart> {
         return Some(Chart { heading: with_question_as_title(chart.heading), ..chart });
     }
     // Utilization can look healthy even though the work fails.
-    let fails = |topology| study.supported_sizes(topology).all.iter().any(super::supported::fails);
+    let fails = |topology| study.supported_sizes(topology).all.iter().any(crate::report::finding::fails);
     if asks_for_ceilings
         && (topology_count > CEILING_LINE_COUNT_MAX || study.topologies().into_iter().any(fails))
     {

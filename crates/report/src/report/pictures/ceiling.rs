@@ -11,8 +11,8 @@ use ceiling_core::metrics::MetricKey;
 use super::answer::LINE_COUNT_MAX;
 use super::by_agent_count::{points, unsettled_key};
 use super::heading;
-use super::supported::Finding;
 use crate::report::RunStudy;
+use crate::report::finding::Finding;
 use crate::report::rate_unit::convert_panel;
 
 /// A ceiling is next to a point if both their coordinates differ by less than this factor.

@@ -22,7 +22,6 @@ use columns::{Column, columns_of_backlog, columns_of_coordination, columns_of_le
 pub(super) use cost::{cost, unpriced_models};
 use losses::losses;
 use sharing::sharing;
-#[cfg(feature = "files")]
 pub(super) use sharing::wrong_by_reuse_note;
 use utilization::utilization;
 pub(super) use verdicts::{VerdictFields, verdicts};

@@ -11,9 +11,9 @@ use ceiling_wording::outlook::tasks;
 use ceiling_wording::phrases::{agents, integer};
 use ceiling_wording::terms::Terms;
 
-use super::super::supported::Finding;
 use super::texts::statement;
 use crate::report::RunStudy;
+use crate::report::finding::Finding;
 use crate::report::sharing_notes::{agents_at_end_of_data, still_filling};
 
 /// Two agent counts, paces or demands differ from this factor upward.

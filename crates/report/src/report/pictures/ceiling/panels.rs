@@ -7,8 +7,8 @@ use ceiling_study::search::SizeJudgement;
 
 use super::super::by_agent_count::{topology_series, without_reasons};
 use super::super::links::{all_pairs, links_of_hub};
-use super::super::supported::Finding;
 use crate::report::RunStudy;
+use crate::report::finding::Finding;
 use crate::report::headline_chart::limits;
 use crate::report::paths::in_time;
 

@@ -6,8 +6,8 @@ use ceiling_wording::notation::Notation;
 use ceiling_wording::outlook::tasks;
 use ceiling_wording::phrases::{integer, limit_label};
 
-use super::super::supported::Finding;
 use crate::report::RunStudy;
+use crate::report::finding::Finding;
 use crate::report::unequal_cores::UnequalCores;
 
 /// Topologies complete the same work at their ceilings if it differs by at most this factor.

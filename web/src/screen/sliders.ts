@@ -1,0 +1,49 @@
+/** The controls on the page of a result: sliders for the scenario's own limits, and for the inputs that matter most. */
+
+import { h } from "../dom";
+import { type Parameter, parameterSlider } from "../parameters";
+import { AGENT_COUNT_MAX } from "../runner";
+import { Simulator } from "../simulator";
+import type { State } from "../state";
+
+export class Sliders {
+  private readonly legend = h("legend", {}, "Try other values");
+  readonly element = h("fieldset", { class: "sliders", hidden: true }, this.legend);
+  private readonly simulator = new Simulator();
+  private parameters: Parameter[] = [];
+  private text: string | undefined;
+  private set: string[] = [];
+
+  constructor(private readonly onChange: (changes: Partial<State>) => void, private readonly onBuilt: () => void) {}
+
+  show({ text, set }: State): void {
+    const isOwnChange = set === this.set;
+    this.set = set;
+    if (text !== this.text) void this.load(text);
+    else if (!isOwnChange) this.build();
+  }
+
+  private async load(text: string): Promise<void> {
+    this.text = text;
+    this.parameters = [];
+    this.build();
+    const checked = await this.simulator.askNow({ ask: "check", text });
+    if (checked.mistakes || Math.min(...(checked["agents"] as number[])) > AGENT_COUNT_MAX) return;
+    const found = await this.simulator.ask({ ask: "numbers", text });
+    if (text !== this.text) return;
+    this.parameters = (found["numbers"] ?? []) as Parameter[];
+    this.build();
+  }
+
+  private build(): void {
+    const sliders = this.parameters.flatMap((parameter) => parameterSlider(parameter, this.set, (assignment) => this.change(parameter, assignment)) ?? []);
+    this.element.replaceChildren(this.legend, ...sliders);
+    this.element.hidden = sliders.length === 0;
+    this.onBuilt();
+  }
+
+  private change({ path }: Parameter, assignment: string | undefined): void {
+    this.set = this.set.filter((one) => !one.startsWith(`${path}=`)).concat(assignment ?? []);
+    this.onChange({ set: this.set });
+  }
+}
