@@ -55,7 +55,7 @@ const [source = "", target = ""] = process.argv.slice(2);
 const quiet = ["gpu", "quic", "background-networking", "component-update", "sync"].map((what) => `--disable-${what}`);
 const browser = await chromium.launch({ executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium", args: quiet });
 try {
-  const page = await browser.newPage({ viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" });
+  const page = await browser.newPage({ viewport: { width: 1366, height: 768 }, reducedMotion: "reduce" });
   await page.goto(pathToFileURL(source).href);
   await fillForm(page);
   writeFileSync(target, encoded(await frames(page)));

@@ -105,11 +105,11 @@ function loadMark(load: number, noun: string): object {
   return { type: "line", data: [[load, null]], markLine: { silent: true, symbol: "none", label, lineStyle: { color: styleOf("--quiet") }, data: [{ xAxis: load }] } };
 }
 
-/** A light load, the saturation of each ceiling, and a load beyond them. */
+/** A light load, the saturation of each ceiling, and loads beyond the lowest and the highest. */
 function furtherCounts(load: number, rows: TileRow[]): number[] {
   const ceilings = rows.flatMap((row) => row.ceiling?.[0] ?? []);
   const saturated = ceilings.length <= SATURATION_COUNT_MAX ? ceilings.map((one) => SATURATION_FACTOR * one) : [];
-  const all = [Math.min(load, ...ceilings) / 8, ...saturated, ...(ceilings.length > 0 ? [END_FACTOR * Math.max(...ceilings)] : [])];
+  const all = [Math.min(load, ...ceilings) / 8, ...saturated, ...(ceilings.length > 0 ? [Math.min(...ceilings), Math.max(...ceilings)].map((one) => END_FACTOR * one) : [])];
   const whole = all.map((one) => Math.min(AGENT_COUNT_MAX, Math.ceil(one)));
   return [...new Set(whole)].filter((one) => one !== load).sort((one, other) => one - other);
 }
